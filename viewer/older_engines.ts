@@ -22,6 +22,7 @@ import "core-js/actual/map/get-or-insert.js";
 import "core-js/actual/map/get-or-insert-computed.js";
 import "core-js/actual/map/group-by.js";
 import "core-js/actual/promise/with-resolvers.js";
+import "core-js/actual/regexp/escape.js";
 import "core-js/actual/set/difference.js";
 import "core-js/actual/set/intersection.js";
 import "core-js/actual/set/is-disjoint-from.js";

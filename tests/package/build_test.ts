@@ -7,7 +7,7 @@ import ts from "typescript";
 import * as library from "../../checkers/mod.ts";
 import { type History } from "../../checkers/history.ts";
 import { toEdn } from "../../workbench/store/edn.ts";
-import { needsOf } from "../support/modules.ts";
+import { modulesBelow } from "../support/modules.ts";
 import { HAS_NPM, Installed } from "../support/npm.ts";
 import { show, testPage } from "../support/pages.ts";
 import { trial } from "../support/trial.js";
@@ -206,15 +206,15 @@ Deno.test("package: what Node.js 20 lacks is brought along", () => {
     new URL("viewer/older_engines.ts", root),
   );
   const kebab = (name: string) =>
-    name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+    name.replace(".", "/").replaceAll(/\B[A-Z]/g, "-$&").toLowerCase();
   const used = new Set<string>();
-  for (const name of needsOf("checkers/mod.ts")) {
-    if (!name.endsWith(".ts")) continue; // a package, for old engines itself
+  const parts = ["lib/", "checkers/", "viewer/", "workbench/", "playground/"];
+  for (const name of parts.flatMap(modulesBelow)) {
     const code = Deno.readTextFileSync(name).replaceAll(/^ *\*.*$/gm, "");
     const methods = [
       /\.(getOrInsert|getOrInsertComputed)\(/g,
       /\.(union|intersection|difference|symmetricDifference|isSubsetOf|isSupersetOf|isDisjointFrom)\(/g,
-      /\b(?:Map|Object)\.(groupBy)\(/g,
+      /\b((?:Map|Object)\.groupBy)\(/g,
       /\b(?:Promise|Array|RegExp|Math|Error|Iterator)\.(withResolvers|try|fromAsync|escape|sumPrecise|isError|from|concat|zip)\(/g,
       /\.(?:entries|values|keys)\(\)\s*\.(\w+)\(/g,
       /\.matchAll\([^()]*\)\s*\.(\w+)\(/g,

@@ -111,9 +111,8 @@ const modelTable = () =>
  * one in a row, and the strongest of the models that they include.
  */
 function consistencyModelTable(): string {
-  const rows = Object.entries(
-    Object.groupBy(consistencyModelNames, canonical),
-  ).map(([model, names = []]) => {
+  const models = Map.groupBy(consistencyModelNames, canonical);
+  const rows = [...models].map(([model, names]) => {
     const weaker = new Set([...weakerThan([model])].map(canonical));
     weaker.delete(model);
     const next = [...weaker].filter((it) =>

@@ -135,7 +135,7 @@ export class SimulatedFile {
 }
 
 export const sizeOf = (files: Iterable<SimulatedFile>): number =>
-  Iterator.from(files).reduce((size, { length }) => size + length, 0);
+  [...files].reduce((size, { length }) => size + length, 0);
 
 /** Flips one bit somewhere in files that are not all empty. */
 export function rot(files: readonly SimulatedFile[], random: Random): void {
