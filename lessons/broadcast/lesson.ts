@@ -119,7 +119,7 @@ export const broadcast: Lesson = {
           below: { msgsPerOp: 4 },
         },
         {
-          trial: "25 nodes, 100 ms apart",
+          trial: "25 nodes, 100 ms of latency",
           title: "25 nodes, slow network: fast, for 13 messages a request",
           flags: many,
           seed: "lesson",

@@ -78,7 +78,7 @@ export const counter: Lesson = {
           valid: 10,
         },
         {
-          trial: "Five nodes, 50 ms apart",
+          trial: "Five nodes, 50 ms of latency",
           title: "Five nodes fall over each other: some adds take seconds",
           flags: far,
           seed: "count",
@@ -99,7 +99,7 @@ export const counter: Lesson = {
           valid: 20,
         },
         {
-          trial: "Five nodes, 50 ms apart",
+          trial: "Five nodes, 50 ms of latency",
           title: "Five nodes do not disturb each other",
           flags: far,
           seed: "count",
@@ -143,7 +143,7 @@ export const counter: Lesson = {
           below: { median: 1 },
         },
         {
-          trial: "Five nodes, 50 ms apart",
+          trial: "Five nodes, 50 ms of latency",
           title: "Reads cost nothing, and adds share",
           flags: far,
           seed: "count",

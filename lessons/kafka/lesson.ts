@@ -101,7 +101,7 @@ export const kafka: Lesson = {
           above: { max: 1500 },
         },
         {
-          trial: "Five nodes, 50 ms apart",
+          trial: "Five nodes, 50 ms of latency",
           title: "It needs 15 messages for each request",
           flags: far,
           seed: "log",
@@ -115,7 +115,7 @@ export const kafka: Lesson = {
       title: "One log of all",
       claims: [
         {
-          trial: "Five nodes, 50 ms apart",
+          trial: "Five nodes, 50 ms of latency",
           title: "Messages share a slot, but polls have to wait",
           flags: far,
           seed: "log",
@@ -167,7 +167,7 @@ export const kafka: Lesson = {
           above: { max: 1000 },
         },
         {
-          trial: "Five nodes, 50 ms apart",
+          trial: "Five nodes, 50 ms of latency",
           title: "A tenth of the messages, and no waiting",
           flags: far,
           seed: "log",
