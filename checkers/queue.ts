@@ -11,7 +11,7 @@ import { Anomalies, nothingRead, verdictOf } from "./anomalies.ts";
 import { type CheckResult } from "./result.ts";
 import { say, type Telling, token } from "./story.ts";
 import { stepsOf } from "./storytelling.ts";
-import { tell } from "./words.ts";
+import { counted, tell } from "./words.ts";
 import { canonicalJson, stringifyJson } from "./json.ts";
 import { type History, type Op, type Pair, pairs } from "./history.ts";
 
@@ -202,8 +202,6 @@ export function checkTotalQueue(history: History): CheckResult {
   const verdict = verdictOf(anomalies, { aborted: IGNORES_FAILURES });
   const jepsens = missing.length + counts.late + found.unexpected.length === 0;
   const differs = isOpen || verdict.valid !== jepsens;
-  const many = (count: number, noun: string) =>
-    `${count} ${noun}${count === 1 ? "" : "s"}`;
   return {
     ...verdict,
     valid: verdict.valid === false ? false : isOpen ? "unknown" : true,
@@ -233,7 +231,9 @@ export function checkTotalQueue(history: History): CheckResult {
       ...verdict.explanation ?? [],
       ...isOpen
         ? [
-          `queue: ${many(missing.length, "message")} did not come out, such ` +
+          `queue: ${
+            counted(missing.length, "message")
+          } did not come out, such ` +
           `as ${stringifyJson(missing[0].message.value)}, acknowledged at ` +
           `${tell(missing[0].end)}; but dequeues of unknown outcome may have ` +
           `taken ${mayBeTaken === Infinity ? "any number" : mayBeTaken}`,
@@ -246,13 +246,15 @@ export function checkTotalQueue(history: History): CheckResult {
         : [],
       ...isLost && mayBeTaken > 0
         ? [
-          `queue: of ${many(missing.length, "lost message")}, dequeues of ` +
+          `queue: of ${counted(missing.length, "lost message")}, dequeues of ` +
           `unknown outcome may have taken ${mayBeTaken}.`,
         ]
         : [],
       ...counts.late > 0
         ? [
-          `queue: ${many(counts.late, "message")} that did not come out had ` +
+          `queue: ${
+            counted(counts.late, "message")
+          } that did not come out had ` +
           "not been acknowledged when the last dequeue began, so they need " +
           "not be lost; Jepsen's checker calls them lost.",
         ]

@@ -12,6 +12,10 @@ export function tell(op: Op): string {
   return `op ${op.index} of ${who(op)}`;
 }
 
+/** `1 seed`, `2 seeds`. */
+export const counted = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? "" : "s"}`;
+
 /** `a read`, `an add`. */
 export const withArticle = (noun: string): string =>
   `${/^[aeiou]/i.test(noun) ? "an" : "a"} ${noun}`;

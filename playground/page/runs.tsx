@@ -5,6 +5,7 @@
  */
 import { render } from "preact";
 import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
+import { counted } from "../../checkers/words.ts";
 import { type ListedRun, type Listing } from "../../viewer/run/listing.ts";
 import { changesOf } from "../../viewer/page/changes.ts";
 import { Said } from "../../viewer/page/stage/sentence.tsx";
@@ -197,7 +198,7 @@ function Row({ run, isDoomed, doom, remove }: {
   const about = [
     program ?? workload,
     // A history alone has none.
-    ...nodes ? [`${nodes} node${nodes === 1 ? "" : "s"}`] : [],
+    ...nodes ? [counted(nodes, "node")] : [],
     ...trouble === "" ? [] : [trouble],
     ...run.mishaps ?? [],
     ...run.author === "jepsen" ? ["by Jepsen"] : [],

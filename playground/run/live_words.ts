@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { counted } from "../../checkers/words.ts";
 import { list, plain, type Sentence } from "../../checkers/story.ts";
 import { type LiveCluster } from "./live_cluster.ts";
 
@@ -41,7 +42,7 @@ export function wordsFor(live: LiveCluster, click: string): LiveWords {
       mood,
     };
   }
-  const numbers = `${sum} number${sum === 1 ? "" : "s"}`;
+  const numbers = counted(sum, "number");
   if (sum > 0 && compares) {
     return {
       title: `${node} asks around for what it missed`,

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { counted } from "../../checkers/words.ts";
 import { list, plain } from "../../checkers/story.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
 import { lostValues } from "../../viewer/story/about.ts";
@@ -32,11 +33,9 @@ export const spanOf = (run: RunDocument): string =>
     ? "At the end"
     : "In the whole run";
 
-const many = (n: number, one: string) => `${n} ${one}${n === 1 ? "" : "s"}`;
-
 /** `5 nodes, 10 requests a second`. */
 export const loadOf = ({ nodeIds, rate }: SimulatedRun): string =>
-  `${many(nodeIds.length, "node")}, ${many(rate, "request")} a second`;
+  `${counted(nodeIds.length, "node")}, ${counted(rate, "request")} a second`;
 
 /** `a message takes 20 ms`. */
 export const distanceOf = ({ latency, latencyDist }: SimulatedRun): string =>

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { counted } from "../../checkers/words.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Failure } from "../../workbench/search/shrinker.ts";
 
@@ -44,14 +45,12 @@ export function sizeOf({ run, verdict }: Failure): Size {
   };
 }
 
-const many = (n: number, what: string) => `${n} ${what}${n === 1 ? "" : "s"}`;
-
 export function sizeInWords(failure: Failure): string {
   const { nodes, time, operations, faults, steps } = sizeOf(failure);
   return [
-    ...[many(nodes, "node"), `${time} s`, many(operations, "request")],
-    many(faults, "fault"),
-    ...(steps > 0 ? [`${many(steps, "step")} by hand`] : []),
+    ...[counted(nodes, "node"), `${time} s`, counted(operations, "request")],
+    counted(faults, "fault"),
+    ...(steps > 0 ? [`${counted(steps, "step")} by hand`] : []),
   ].join(", ");
 }
 
@@ -87,7 +86,7 @@ export function changeOf(before: SimulatedRun, after: SimulatedRun): string {
     [differs("nodeIds"), "fewer nodes"],
     [
       differs("concurrency") && !differs("nodeIds"),
-      many(after.concurrency, "client"),
+      counted(after.concurrency, "client"),
     ],
     [differs("timeLimit"), "less time"],
     [differs("rate"), `${after.rate} requests a second`],

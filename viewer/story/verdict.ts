@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { counted } from "../../checkers/words.ts";
 import { type Validity } from "../../checkers/result.ts";
 import { list, plain } from "../../checkers/story.ts";
 import { duration } from "../pictures/scale.ts";
@@ -66,9 +67,6 @@ export function verdictOf(run: RunDocument): string {
 /** What stands on the tokens of a run, where that is not a whole value. */
 export const tokensOf = (run: RunDocument): string | undefined =>
   longWords(ValuesNow.of(run)?.spread.values.map(({ value }) => value) ?? []);
-
-export const counted = (count: number, one: string): string =>
-  `${count} ${one}${count === 1 ? "" : "s"}`;
 
 /** What a run came to, beside what is asked for. */
 export interface Fact {

@@ -6,9 +6,10 @@
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { counted } from "../../checkers/words.ts";
 import { messageOf } from "../../lib/errors.ts";
 import { UsageError } from "../../checkers/flags.ts";
-import { counted, Tally, type TallyFile } from "../search/tally.ts";
+import { Tally, type TallyFile } from "../search/tally.ts";
 import { say } from "../cluster/terminal.ts";
 
 /**

@@ -4,8 +4,8 @@
  *
  * @module
  */
+import { counted } from "../../checkers/words.ts";
 import { StatusLine } from "./status_line.ts";
-import { counted } from "../search/tally.ts";
 import { say } from "../cluster/terminal.ts";
 
 /** Time between two lines that stay, in ms. */

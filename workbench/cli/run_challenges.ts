@@ -5,6 +5,7 @@
  */
 import { delimiter, join, relative, resolve } from "node:path";
 import { styleText } from "node:util";
+import { counted } from "../../checkers/words.ts";
 import { tellMaelstroms, worst } from "../../checkers/result.ts";
 import { tellFindings } from "../../checkers/story_text.ts";
 import {
@@ -531,7 +532,7 @@ function announce(request: Request): string {
   const total = seconds(alone) +
     seconds(shared) / Math.max(1, Math.min(lanes(request), shared.length));
   const what = isBeyond ? "workload" : "challenge";
-  return `Running ${length} ${what}${length === 1 ? "" : "s"} on ` +
+  return `Running ${counted(length, what)} on ` +
     `${maelstrom ? "Maelstrom" : "the workbench"}, about ${
       Math.ceil(total)
     } s` +

@@ -5,6 +5,7 @@
  * @module
  */
 import { relative } from "node:path";
+import { counted } from "../../checkers/words.ts";
 import { isOwnFile } from "../cluster/own_file.ts";
 import {
   parseSimulateOptions,
@@ -26,7 +27,7 @@ import {
 } from "../search/describe.ts";
 import { type SeedJob, shortHash } from "../search/verdict.ts";
 import { shrink } from "./shrink.ts";
-import { counted, type Shard, sizeOf, Tally } from "../search/tally.ts";
+import { type Shard, sizeOf, Tally } from "../search/tally.ts";
 import { type SimulatedRun } from "../cluster/run_options.ts";
 import { Store } from "../store/store.ts";
 import { type TestResult } from "../store/test_result.ts";

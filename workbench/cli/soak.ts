@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { counted } from "../../checkers/words.ts";
 import { runCommand } from "./command.ts";
 import { usage } from "../run/arguments.ts";
 import { commands, parseSoakOptions } from "./options.ts";
@@ -14,13 +15,7 @@ import { SeedPool } from "../search/seed_pool.ts";
 import { type SeedRunner } from "../search/seeds.ts";
 import { type SeedJob } from "../search/verdict.ts";
 import { describeWithHash } from "../search/describe.ts";
-import {
-  counted,
-  inShard,
-  type Shard,
-  sizeOf,
-  Tally,
-} from "../search/tally.ts";
+import { inShard, type Shard, sizeOf, Tally } from "../search/tally.ts";
 import { named, programsOf, type Subject } from "../search/subjects.ts";
 import { say } from "../cluster/terminal.ts";
 

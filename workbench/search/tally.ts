@@ -6,6 +6,7 @@
  */
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { counted } from "../../checkers/words.ts";
 import { type Validity } from "../../checkers/result.ts";
 import { aligned } from "../store/table.ts";
 import { type Verdict } from "./verdict.ts";
@@ -71,10 +72,6 @@ export interface TallyFile {
   readonly operations: number;
   readonly messages: number;
 }
-
-/** Such as "1 seed" and "2 seeds". */
-export const counted = (count: number, one: string): string =>
-  `${count} ${one}${count === 1 ? "" : "s"}`;
 
 export class Tally {
   readonly #cells: Cell[] = [];

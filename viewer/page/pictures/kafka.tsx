@@ -5,6 +5,7 @@
  * @module
  */
 import { useMemo, useState } from "preact/hooks";
+import { counted } from "../../../checkers/words.ts";
 import { type KeyLog, type LogRow, logsOf } from "../../pictures/logs.ts";
 import { duration, moment, ticks } from "../../pictures/scale.ts";
 import { type RunDocument } from "../../run/document.ts";
@@ -60,8 +61,7 @@ function Log({ log, run, actions }: {
     <section class="log" aria-label={`The log of key ${key}`}>
       <div class="caption">
         <h2>
-          Key {key}: {rows.length} message{rows.length === 1 ? "" : "s"},{" "}
-          {wrong > 0
+          Key {key}: {counted(rows.length, "message")}, {wrong > 0
             ? <span class="wrong">{wrong} of them wrong</span>
             : "none of them wrong"}
         </h2>
