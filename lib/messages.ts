@@ -102,7 +102,7 @@ export function message<
 >(type: T, body: B, reply: R): RequestType<T, ObjectOf<B>, ObjectOf<R>>;
 export function message(
   type: string,
-  body: Fields,
+  body: Fields = {},
   reply?: Fields,
 ): unknown {
   const request = object(body);

@@ -1047,6 +1047,7 @@ export class Node implements RpcClient {
    * ```
    */
   after(ms: number, task: () => Awaitable<void>): Timer {
+    checkTask("after", task);
     return this.#runtime.setTimer(() => this.#run(task), ms);
   }
 
@@ -1070,6 +1071,7 @@ export class Node implements RpcClient {
    * ```
    */
   every(ms: number, task: () => Awaitable<void>): Timer {
+    checkTask("every", task);
     if (!(ms > 0)) {
       throw new RangeError(`every wants more than 0 ms, got ${ms}`);
     }
@@ -1145,6 +1147,15 @@ function checkDestination(dest: unknown, { type }: Body): void {
   throw new TypeError(
     `${type} is to be sent to ${dest}, which is no name: node.ids and ` +
       "node.peers are empty before init, and node.peers is in a cluster of one",
+  );
+}
+
+/** `setTimeout` has its arguments the other way round. */
+function checkTask(method: string, task: unknown): void {
+  if (typeof task === "function") return;
+  throw new TypeError(
+    `node.${method} wants the time first, then a function: ` +
+      `node.${method}(100, () => ...)`,
   );
 }
 

@@ -25,13 +25,14 @@ export function outgoing(message: Outgoing | Body): Outgoing {
 }
 
 /**
- * Accepts a request or, in the older form, only its body. Any reply will do
- * then.
+ * Accepts a request or, in the older form, only its body. Where no reply is
+ * declared, any will do.
  */
 export function outgoingRequest(
   request: OutgoingRequest<Body> | Body,
 ): OutgoingRequest<Body> {
-  return isBody(request) ? { body: request, answer: anyReply } : request;
+  if (isBody(request)) return { body: request, answer: anyReply };
+  return request.answer ? request : { ...request, answer: anyReply };
 }
 
 function isBody(message: Outgoing | Body): message is Body {

@@ -313,6 +313,12 @@ export type ObjectOf<F extends Fields> = Flat<
 export function object<F extends Fields>(fields: F): Shape<ObjectOf<F>> {
   const keys = Object.keys(fields);
   const shapes = Object.values(fields);
+  const odd = keys.find((key) => typeof fields[key]?.test !== "function");
+  if (odd !== undefined) {
+    throw new TypeError(
+      `the field ${odd} needs a shape, such as json, integer or array(string)`,
+    );
+  }
   return {
     expected: `{${keys.map((k) => `${k}: ${fields[k].expected}`).join(", ")}}`,
     fields: keys,
