@@ -88,11 +88,10 @@ const WATCH = `
   };
   requestAnimationFrame(look);`;
 
-/** @param flags of `simulate` */
-async function open(browser: Browser, site: Site, flags: string) {
+async function open(browser: Browser, address: URL): Promise<Page> {
   const page = await openPage(browser);
   await page.addInitScript(WATCH);
-  await page.goto(site.addressOf(flags).href);
+  await page.goto(address.href);
   return page;
 }
 
@@ -155,22 +154,30 @@ export async function* rows(): AsyncGenerator<Row> {
   }
   await using site = new Site();
   await using browser = await launch();
-  const pictures: number[] = [];
-  for (let i = 0; i < 5; i++) {
-    const page = await open(browser, site, small);
-    pictures.push(await firstPicture(page));
-    await page.close();
+  const screens = {
+    "the start screen": site.address(""),
+    "a run of 5 nodes": site.addressOf(small),
+  };
+  for (const [name, address] of Object.entries(screens)) {
+    const pictures: number[] = [];
+    for (let i = 0; i < 5; i++) {
+      await using page = await open(browser, address);
+      pictures.push(await firstPicture(page));
+    }
+    yield atMost(1000, {
+      area,
+      figure: `first picture, ${name}`,
+      value: median(pictures),
+      unit: "ms",
+      peer: "from the address to the cluster, in a new page",
+    });
   }
-  yield atMost(1000, {
-    area,
-    figure: "first picture, 5 nodes",
-    value: median(pictures),
-    unit: "ms",
-    peer: "from the address to the cluster, in a new page",
-  });
-  const large = await open(browser, site, run3d);
-  await firstPicture(large);
-  const [page, deno] = [await inPage(large), await here()];
+  // One page at a time: a ring that plays takes a core.
+  const still = await openPage(browser);
+  await still.goto(site.address("#lesson").href);
+  const page = await inPage(still);
+  await still.close();
+  const deno = await here();
   yield atLeast(0.5, {
     area,
     figure: "3d's 20 s in a page's worker, of the speed here",
@@ -178,6 +185,8 @@ export async function* rows(): AsyncGenerator<Row> {
     unit: "x",
     peer: `${page.toFixed(0)} ms there, ${deno.toFixed(0)} ms in this process`,
   });
+  const large = await open(browser, site.addressOf(run3d));
+  await firstPicture(large);
   yield atLeast(50, {
     area,
     figure: "25 nodes play",
@@ -185,7 +194,15 @@ export async function* rows(): AsyncGenerator<Row> {
     unit: "frames/s",
     peer: "headless Chromium, which draws without a graphics card",
   });
-  const few = await open(browser, site, small);
+  yield noTarget({
+    area,
+    figure: "3d, from Control-Enter to the next verdict and picture",
+    value: await edited(large),
+    unit: "ms",
+    peer: "for orientation",
+  });
+  await large.close();
+  const few = await open(browser, site.addressOf(small));
   await firstPicture(few);
   yield atMost(2000, {
     area,
@@ -193,12 +210,5 @@ export async function* rows(): AsyncGenerator<Row> {
     value: await edited(few),
     unit: "ms",
     peer: "what one waits for without losing one's thought",
-  });
-  yield noTarget({
-    area,
-    figure: "3d, from Control-Enter to the next verdict and picture",
-    value: await edited(large),
-    unit: "ms",
-    peer: "for orientation",
   });
 }
