@@ -67,6 +67,7 @@ export function Cluster(props: Props) {
     }
   >();
   const recorded = Recorded.of(run);
+  const tokens = tokensOf(run);
   const shape = useMemo(() => shapeOf(run), [run]);
   // A program that does not run is not as good as the one before it.
   const mood = failure === undefined ? shape.mood : undefined;
@@ -172,6 +173,7 @@ export function Cluster(props: Props) {
             All settings
           </button>
         </span>
+        {tokens && <span>{tokens}</span>}
       </p>
     </section>
   );
@@ -184,7 +186,7 @@ function Verdict({ plan, run, explain }: {
   readonly explain?: () => void;
 }) {
   const words = useMemo(() => headlineOf(run), [run]);
-  const tokens = tokensOf(run);
+
   const missing = troubleMissing(plan.run, run);
   return (
     <>
@@ -213,7 +215,6 @@ function Verdict({ plan, run, explain }: {
           ))}
         </p>
       ))}
-      {tokens && <p>{tokens}</p>}
     </>
   );
 }

@@ -126,7 +126,7 @@ function Trials({ found: { step }, shown, progress, show, address }: Props & {
       <h2>
         Try it {isNew.includes(true) && (
           <small>
-            Guess first: will it hold or fail?
+            Guess first: will the others hold?
           </small>
         )}
       </h2>

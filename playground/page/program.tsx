@@ -5,7 +5,9 @@
  */
 import { basename, relative } from "pathe";
 import { useMemo } from "preact/hooks";
+import { counted } from "../../checkers/words.ts";
 import { type Catalog } from "../run/catalog.ts";
+import { findStep } from "../run/place.ts";
 import { type Plan, programOf, unedited } from "../run/plan.ts";
 import { type Failure, type LogLine } from "../run/protocol.ts";
 import { withProgram } from "../run/suited.ts";
@@ -70,9 +72,7 @@ export function ProgramWords(props: Props) {
           ))}
           {isModuleFile(path) && <option value={path}>{path}</option>}
         </select>
-        <span class="small soft" role="status">
-          {isRunning && "runs …"}
-        </span>
+        <span class="small soft" role="status">{isRunning && "runs …"}</span>
         {isChanged && (
           <button
             type="button"
@@ -104,6 +104,7 @@ export function ProgramWords(props: Props) {
           </>
         )}
       <p class="below rest">
+        <LessonLink path={path} />
         {!isModuleFile(path) &&
           ["Runs again when you stop typing. ", inWords(hints[path] ?? KEYS)]}
         {" "}
@@ -113,12 +114,25 @@ export function ProgramWords(props: Props) {
   );
 }
 
+/** In a tab of its own, so that the learner's changes stay where they are. */
+function LessonLink({ path }: { readonly path: string }) {
+  const [, step] = /^lessons\/(.+)\.ts$/.exec(path) ?? [];
+  if (step === undefined || findStep(step) === undefined) return null;
+  return (
+    <>
+      <a class="link" href={`#lesson/${step}`} target="_blank">
+        Read its lesson
+      </a>.{" "}
+    </>
+  );
+}
+
 function Log({ lines }: { readonly lines: readonly LogLine[] }) {
   if (lines.length === 0) return null;
   return (
     <details class="log rest">
       <summary>
-        {lines.length} {lines.length === 1 ? "line" : "lines"} that nodes logged
+        {counted(lines.length, "line")} that nodes logged
       </summary>
       <pre>
         {lines.map(({ node, time, text }) =>

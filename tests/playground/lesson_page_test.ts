@@ -29,7 +29,7 @@ testRun(
     });
 
     await t.step("it is asked only what comes of other trials", async () => {
-      await page.getByText("Guess first: will it hold or fail?").waitFor();
+      await page.getByText("Guess first: will the others hold?").waitFor();
     });
 
     await t.step("trials are in sight, whatever the screen", async () => {
@@ -131,6 +131,16 @@ testRun(
       },
     );
 
+    await t.step("a lesson's program links to its lesson", async () => {
+      await page.getByRole("button", { name: "Read and change" }).click();
+      const link = page.getByRole("link", { name: "Read its lesson" });
+      assert.equal(
+        await link.getAttribute("href"),
+        `#lesson/broadcast/${next.id}`,
+      );
+      await page.goBack();
+    });
+
     await t.step(
       "after the last step one writes a program, which is judged",
       async () => {
@@ -148,7 +158,17 @@ testRun(
       await page.locator(".cm-content").click();
       await page.keyboard.type(" ");
       await page.getByRole("button", { name: "Undo my changes" }).waitFor();
+      // Room for "runs …", which stands there too briefly to be caught.
+      await page.locator(".file [role=status]").evaluate((it) => {
+        it.style.minWidth = "45px";
+      });
       assert.equal((await name.boundingBox())?.width, before?.width);
+    });
+
+    await t.step("a small phone has room for the program", async () => {
+      await page.setViewportSize({ width: 390, height: 660 });
+      const { height = 0 } = await page.locator(".editor").boundingBox() ?? {};
+      assert.ok(height >= 300, `${height} px`);
     });
   },
 );

@@ -26,9 +26,7 @@ export function shortOf(value: unknown): string | undefined {
 /** What the end of a long value is, once some of these are long. */
 export function longWords(values: readonly unknown[]): string | undefined {
   const long = values.find((it) => shortOf(it)?.startsWith("…"));
-  return long === undefined
-    ? undefined
-    : `Values are long: ${shortOf(long)} is the end of ${long}`;
+  return long === undefined ? undefined : `${shortOf(long)} stands for ${long}`;
 }
 
 /**

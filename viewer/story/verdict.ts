@@ -54,7 +54,7 @@ export const wordsOf = (valid: Validity): string =>
 export function verdictOf(run: RunDocument): string {
   const { valid, findings, forgiven } = run;
   if (valid === true && forgiven) {
-    return `It holds, ${forgiven.count} lost`;
+    return `It holds, ${forgiven.count}\u00a0excused`;
   }
   if (valid !== false) return wordsOf(valid);
   const lost = lostValues(run).length;

@@ -91,7 +91,7 @@ Deno.test("story: a run that holds because losses are forgiven says so", async (
   const { run, result } = await allKilled(0, `${load} --forgive-victims`);
   const { forgivenCount: lost, attemptCount: all } = result.workload.details ??
     {};
-  assert.equal(verdictOf(run), `It holds, ${lost} lost`);
+  assert.equal(verdictOf(run), `It holds, ${lost}\u00a0excused`);
   assert.equal(
     whatHolds(run),
     `${lost} of ${all} numbers got lost, which is forgiven`,

@@ -91,7 +91,7 @@ Deno.test("tokens: where values are long, it is said what their ends are", () =>
   assert.equal(longWords([7, 12]), undefined);
   assert.equal(
     longWords([100000123450802]),
-    "Values are long: …0802 is the end of 100000123450802",
+    "…0802 stands for 100000123450802",
   );
 });
 
