@@ -29,19 +29,16 @@ export function* rows(): Generator<Row> {
     for (const model of oracleModels) {
       const { allowed, forbidden, unknown, undecided, falseAlarms, missed } =
         compare(write, model, seeds(COUNT));
-      const figure = `${writes[write]}, ${model}, ${allowed} right ` +
-        `histories, of which ${unknown} unknown, and ${forbidden} broken ones`;
-      const row = { area, unit: "", peer: "every order tried" };
-      yield atMost(0, {
-        ...row,
-        figure: `${figure}: false alarms`,
-        value: falseAlarms.length,
-      });
       const isOpen = write === "w" && open.has(model);
       yield atMost(0, {
-        ...row,
-        figure: `${figure}: missed${isOpen ? "" : " or unknown"}`,
-        value: missed.length + (isOpen ? 0 : undecided.length),
+        area,
+        figure: `${writes[write]}, ${model}: false alarms and misses`,
+        value: falseAlarms.length + missed.length +
+          (isOpen ? 0 : undecided.length),
+        unit: "",
+        peer:
+          `all orders of ${allowed} right histories (${unknown} unknown), ` +
+          `${forbidden} broken (${undecided.length} unknown)`,
       });
     }
   }
