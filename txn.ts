@@ -135,8 +135,10 @@ export default function transactions(node: Node): void {
   const askFor = (peer: string) =>
     node.send(peer, ask({ since: heard.get(peer)?.upTo ?? 0 }));
 
-  // If the last delta was lost, no later one shows it.
-  node.every(500, () => node.peers.forEach(askFor));
+  // If the last delta was lost, no later one shows it: ask about nine peers.
+  const isAsked = () =>
+    node.peers.length <= 9 || node.random() < 9 / node.peers.length;
+  node.every(500, () => node.peers.filter(isAsked).forEach(askFor));
 
   node.onInit(async () => {
     if (node.peers.length === 0) return;

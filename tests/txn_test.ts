@@ -391,3 +391,17 @@ for (
     if (flags.includes("2")) assert.ok(msgsPerOp <= 0.3, `${msgsPerOp}`);
   });
 }
+
+Deno.test("txn: an idle node of a large cluster sends no more than one of ten", async () => {
+  async function sentByEach(nodes: number): Promise<number> {
+    const sentIn = async (seconds: number) => {
+      const flags = "-w txn-rw-register --bin - --seed test --rate 0.1 " +
+        `--node-count ${nodes} --time-limit ${seconds}`;
+      const { net } = await simulate(parseTestOptions(flags.split(" ")), txn);
+      return net.servers.sendCount;
+    };
+    return (await sentIn(8) - await sentIn(2)) / nodes;
+  }
+  const [few, many] = [await sentByEach(10), await sentByEach(30)];
+  assert.ok(few > 0 && many < 1.3 * few, `${few} and ${many}`);
+});

@@ -601,7 +601,7 @@ const txnBugs: readonly Bug[] = [
     name: "txn-last-lost",
     bug: "a lost batch is noticed only when another follows",
     file: "txn.ts",
-    from: "node.every(500, () => node.peers.forEach(askFor));",
+    from: "node.every(500, () => node.peers.filter(isAsked).forEach(askFor));",
     to: "",
     flags: txn,
   },
