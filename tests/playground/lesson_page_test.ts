@@ -125,6 +125,7 @@ testRun(
         const after = page.getByRole("article", { name: next.title });
         await after.waitFor();
         assert.equal(await after.evaluate((it) => it.scrollTop), 0);
+        await page.waitForURL(({ hash }) => hash.includes(next.id));
         await page.reload();
         await page.getByRole("link", { name: `1: ${step.title}, done` })
           .waitFor();
@@ -138,6 +139,7 @@ testRun(
         await link.getAttribute("href"),
         `#lesson/broadcast/${next.id}`,
       );
+      await page.waitForURL(({ hash }) => !hash.startsWith("#lesson"));
       await page.goBack();
     });
 
