@@ -67,7 +67,7 @@ export function Cluster(props: Props) {
     }
   >();
   const recorded = Recorded.of(run);
-  const tokens = tokensOf(run);
+  const tokens = useMemo(() => tokensOf(run), [run]);
   const shape = useMemo(() => shapeOf(run), [run]);
   // A program that does not run is not as good as the one before it.
   const mood = failure === undefined ? shape.mood : undefined;
@@ -186,7 +186,6 @@ function Verdict({ plan, run, explain }: {
   readonly explain?: () => void;
 }) {
   const words = useMemo(() => headlineOf(run), [run]);
-
   const missing = troubleMissing(plan.run, run);
   return (
     <>
