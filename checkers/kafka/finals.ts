@@ -17,7 +17,7 @@ import {
   NONE,
   seeksToBeginning,
 } from "./logs.ts";
-import { capital, seconds } from "../words.ts";
+import { capital, counted, seconds } from "../words.ts";
 import { type Teller } from "./words.ts";
 
 /** So many polls, one after the other, must have brought nothing, */
@@ -96,8 +96,8 @@ export function findMissingAtNodes(
         explanation: `${capital(who(last.op))} polled ` +
           `${teller.key(key)} from offset ${position} and got nothing, ` +
           `${empty.length} times from ${seconds(first.invocation)} to ` +
-          `${seconds(last.op)}, op ${last.op.index}. ${missing.length} ` +
-          `${missing.length === 1 ? "message" : "messages"} that others had ` +
+          `${seconds(last.op)}, op ${last.op.index}. ` +
+          `${counted(missing.length, "message")} that others had ` +
           `been given stood there.\n` +
           teller.excerpt(key, [logs.rankAt(missing[0])]),
       }));

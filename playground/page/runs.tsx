@@ -100,7 +100,7 @@ function Runs() {
         <div class="head-line">
           <h1>Your runs</h1>
           <p class="soft" aria-live="polite">
-            {found.length} {found.length === 1 ? "run" : "runs"},{" "}
+            {counted(found.length, "run")},{" "}
             <button
               type="button"
               class="dial"

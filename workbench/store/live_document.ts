@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { counted } from "../../checkers/words.ts";
 import { compose } from "../../viewer/run/compose.ts";
 import { type RunDocument, type Setting } from "../../viewer/run/document.ts";
 import { type NetworkEvent, Recording } from "../../viewer/run/recording.ts";
@@ -141,9 +142,7 @@ export function settingsOf(options: RunOptions): Setting[] {
 const told = ({ scriptOfFaults: script }: RunOptions): string =>
   script === undefined
     ? ""
-    : `${script.file} (${script.steps.length} ${
-      script.steps.length === 1 ? "step" : "steps"
-    })`;
+    : `${script.file} (${counted(script.steps.length, "step")})`;
 
 /** An event of a history, from its line; long integers become texts. */
 export const parseOp = (line: string): Op => parseStored(line) as Op;

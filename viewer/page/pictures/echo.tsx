@@ -4,6 +4,7 @@
  * @module
  */
 import { useMemo, useState } from "preact/hooks";
+import { counted } from "../../../checkers/words.ts";
 import { type Echo, echoesOf, wrongFirst } from "../../pictures/echoes.ts";
 import { duration, moment } from "../../pictures/scale.ts";
 import { type TabProps } from "../actions.ts";
@@ -27,7 +28,7 @@ export function Echoes({ run, actions }: TabProps) {
   return (
     <>
       <p class="lead">
-        {echoes.length} {echoes.length === 1 ? "request" : "requests"}:{" "}
+        {counted(echoes.length, "request")}:{" "}
         {wrong + silent === 0 ? "each reply is its echo" : (
           <span class="wrong">
             {[

@@ -5,6 +5,7 @@
  * @module
  */
 import { useMemo, useRef, useState } from "preact/hooks";
+import { counted } from "../../../checkers/words.ts";
 import { columnsOf, ringOf } from "../../pictures/ring.ts";
 import { moment } from "../../pictures/scale.ts";
 import {
@@ -64,9 +65,7 @@ function namesOf(stories: readonly Story[]): string[] {
   return stories.map(({ anomaly, transactions, edges }) => {
     const count = (counts.get(anomaly) ?? 0) + 1;
     counts.set(anomaly, count);
-    const of = `${transactions.length} ${
-      transactions.length === 1 ? "transaction" : "transactions"
-    }`;
+    const of = counted(transactions.length, "transaction");
     return `${anomaly}${count > 1 ? ` (${count})` : ""}: ${
       edges.length > 0 ? `cycle of ${transactions.length}` : of
     }`;
