@@ -1,11 +1,11 @@
 /**
- * What the scripts say to each other, message for message: see
- * `tests/support/golden.ts` for how to read and write the files in
- * `tests/golden/`. `deno task golden` writes them anew after a change that was
- * meant to change what is said; look at the difference before you commit it.
+ * Compares the messages that the solutions exchange with the traces in
+ * `tests/golden/`, whose format is described in `tests/support/golden.ts`. After
+ * an intended change, run `deno task golden` and review the diff.
  */
 import assert from "node:assert/strict";
 import { play } from "./support/golden.ts";
+import { assertFileText } from "./support/snapshot.ts";
 
 const folder = new URL("golden/", import.meta.url);
 const files = [...Deno.readDirSync(folder)].map(({ name }) => name).toSorted();
@@ -13,16 +13,7 @@ const files = [...Deno.readDirSync(folder)].map(({ name }) => name).toSorted();
 for (const file of files) {
   Deno.test(`golden: ${file} is what happens`, async () => {
     const path = new URL(file, folder);
-    const told = await Deno.readTextFile(path);
-    const played = await play(told);
-    if (Deno.args.includes("--rewrite")) {
-      if (played === told) return;
-      await Deno.writeTextFile(path, played);
-      console.log(`tests/golden/${file} is written anew`);
-    } else {
-      const hint = "if it was meant to change: deno task golden";
-      assert.equal(played, told, `tests/golden/${file}; ${hint}`);
-    }
+    assertFileText(path, await play(await Deno.readTextFile(path)));
   });
 }
 
