@@ -5,7 +5,7 @@
  * @module
  */
 import { cpuUsage, memoryUsage } from "node:process";
-import { checkKafka } from "../checkers/kafka.ts";
+import { checkKafka } from "../checkers/kafka/check.ts";
 import { type History, type Op } from "../checkers/history.ts";
 import { atMost, noTarget, type Row } from "./row.ts";
 

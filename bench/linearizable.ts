@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { linearize } from "../checkers/linearizability/linearize.ts";
+import { linearize } from "../checkers/linearizability/search/linearize.ts";
 import { type Interval } from "../checkers/linearizability/model.ts";
 import {
   casRegister,

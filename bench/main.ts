@@ -9,10 +9,10 @@
 import { cpus } from "node:os";
 import { runCommand } from "../workbench/cli/command.ts";
 import { usage } from "../workbench/run/arguments.ts";
-import { UsageError } from "../checkers/flags.ts";
+import { UsageError } from "../checkers/util/flags.ts";
 import { commands, parseBenchOptions } from "../workbench/cli/options.ts";
 import { RunError } from "../workbench/cluster/node_host.ts";
-import { linesOf } from "../checkers/lines.ts";
+import { linesOf } from "../checkers/util/lines.ts";
 import { type Row } from "./row.ts";
 import { sources } from "./sources.ts";
 

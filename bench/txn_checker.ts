@@ -7,8 +7,8 @@
  */
 import process from "node:process";
 import { type Isolation, runDatabase } from "../tests/support/txn_database.ts";
-import { checkListAppend } from "../checkers/txn/list_append.ts";
-import { checkRwRegister } from "../checkers/txn/rw_register.ts";
+import { checkListAppend } from "../checkers/txn/list/list_append.ts";
+import { checkRwRegister } from "../checkers/txn/register/rw_register.ts";
 import { atMost, noTarget, type Row } from "./row.ts";
 
 const area = "txn_checker";

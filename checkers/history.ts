@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { NONE, tableOf } from "./operation_table.ts";
+import { NONE, tableOf } from "./util/operation_table.ts";
 
 /**
  * `invoke` begins an operation of a process. Then exactly one of these ends it:

@@ -21,8 +21,8 @@
  *
  * @module
  */
-export { check, type CheckOptions } from "./judges/check_history.ts";
-export { type ModelInfo, type ModelOption, models } from "./judges/models.ts";
+export { check, type CheckOptions } from "./models/check_history.ts";
+export { type ModelInfo, type ModelOption, models } from "./models/listing.ts";
 export { type FormatInfo, formats, HistoryError } from "./formats/read.ts";
 export { type Assumption } from "./normalize/assumptions.ts";
 export { type MapEntries } from "./normalize/mapping.ts";
@@ -31,15 +31,15 @@ export {
   readHistory,
   type ReadOptions,
 } from "./normalize/read_history.ts";
-export { inspect } from "./judges/check_history.ts";
-export { type Inspection } from "./judges/inspection.ts";
+export { inspect } from "./models/check_history.ts";
+export { type Inspection } from "./models/inspection.ts";
 export { consistencyModelNames } from "./dependencies/consistency_models.ts";
 export {
   type Call,
   type HistoryModel,
   type Model,
 } from "./linearizability/model.ts";
-export { type Limits } from "./linearizability/search.ts";
+export { type Limits } from "./linearizability/search/search.ts";
 export {
   type Anomaly,
   type CheckResult,
@@ -55,5 +55,5 @@ export {
   type Story,
   type StoryStep,
   type Token,
-} from "./story.ts";
+} from "./findings/story.ts";
 export { type History, NEMESIS, type Op, type OpType } from "./history.ts";

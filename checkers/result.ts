@@ -8,8 +8,8 @@
  * @module
  */
 
-import { bothNames } from "./everyday_names.ts";
-import { type Story } from "./story.ts";
+import { bothNames } from "./findings/everyday_names.ts";
+import { type Story } from "./findings/story.ts";
 
 /** `"unknown"`: neither proven right nor wrong, e.g. nothing was ever read. */
 export type Validity = boolean | "unknown";

@@ -54,7 +54,7 @@ function compile(folder: string): void {
     noUncheckedSideEffectImports: false,
     outDir: folder,
     paths: {
-      papaparse: [`${root}checkers/formats/papaparse.d.ts`],
+      papaparse: [`${root}checkers/formats/csv/papaparse.d.ts`],
     },
     rewriteRelativeImportExtensions: true,
     rootDir: root,

@@ -17,7 +17,7 @@ const levels = {
     "checkers/",
     "checkers/formats/",
     "checkers/normalize/",
-    "checkers/judges/",
+    "checkers/models/",
     "checkers/mod.ts",
   ],
   "what draws a run": ["viewer/"],

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import kafka from "../kafka.ts";
 import { type Body } from "../lib/maelstrom.ts";
-import { stringifyJson } from "../checkers/json.ts";
+import { stringifyJson } from "../checkers/util/json.ts";
 import { parseTestOptions } from "../workbench/cli/options.ts";
 import { simulate } from "../workbench/run/run.ts";
 import { TestCluster } from "../workbench/testing.ts";

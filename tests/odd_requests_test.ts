@@ -24,7 +24,7 @@ import {
 } from "../lib/maelstrom.ts";
 import txn from "../txn.ts";
 import uniqueIds from "../unique_ids.ts";
-import { copyJson, stringifyJson } from "../checkers/json.ts";
+import { copyJson, stringifyJson } from "../checkers/util/json.ts";
 import { TestCluster } from "../workbench/testing.ts";
 import { tries } from "./support/tries.ts";
 

@@ -27,7 +27,7 @@ import { type KillKind } from "./cluster/kill_kind.ts";
 import { type DiskOptions } from "./cluster/simulated_disk.ts";
 import { SimulatedNode } from "./cluster/simulated_node.ts";
 import { Invariants } from "./cluster/invariants/invariants.ts";
-import { parseNumbers, stringifyJson } from "../checkers/json.ts";
+import { parseNumbers, stringifyJson } from "../checkers/util/json.ts";
 
 export type { NetworkOptions } from "./cluster/network.ts";
 export type { DiskOptions } from "./cluster/simulated_disk.ts";

@@ -4,9 +4,9 @@
  * @module
  */
 import { type Op, who } from "../history.ts";
-import { type Anomalies, type Instance } from "../anomalies.ts";
+import { type Anomalies, type Instance } from "../findings/anomalies.ts";
 import { type CycleStep } from "../result.ts";
-import { brief, show } from "../words.ts";
+import { brief, show } from "../findings/words.ts";
 import { findAgainstTime } from "./against_time.ts";
 import { type Cycle, findCycles, ofKeys, type RelName } from "./cycles.ts";
 import { type EdgeList, Graph } from "./graph.ts";

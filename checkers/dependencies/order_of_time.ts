@@ -6,7 +6,7 @@
 
 import { EdgeList, IntList } from "./graph.ts";
 import { type Op } from "../history.ts";
-import { Status } from "../anomalies.ts";
+import { Status } from "../findings/anomalies.ts";
 
 /** When transactions, which are numbered, began and ended. */
 export interface Timeline {

@@ -14,7 +14,7 @@ import {
   type TextFormat,
   tooLong,
 } from "./format.ts";
-import { valueIn } from "./json_text.ts";
+import { valueIn } from "./json/json_text.ts";
 import { type Step, Transactions } from "./transactions.ts";
 
 export const dbcopJson: TextFormat = {

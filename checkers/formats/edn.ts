@@ -11,8 +11,13 @@
  *
  * @module
  */
-import { MAX_DEPTH, NestingError, sameJson, stringifyJson } from "../json.ts";
-import { describeDuplicate } from "./duplicate_keys.ts";
+import {
+  MAX_DEPTH,
+  NestingError,
+  sameJson,
+  stringifyJson,
+} from "../util/json.ts";
+import { describeDuplicate } from "./json/duplicate_keys.ts";
 import { show } from "./format.ts";
 
 /** What is wrong with a text, and where. */

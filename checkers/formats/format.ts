@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { abridgeText } from "../abridge.ts";
-import { stringifyJson } from "../json.ts";
+import { abridgeText } from "../findings/abridge.ts";
+import { stringifyJson } from "../util/json.ts";
 
 /**
  * A file that can't be read as a history; the message names line and fault.

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { counted } from "../words.ts";
+import { counted } from "../findings/words.ts";
 import { ByLine } from "./by_line.ts";
 import { EdnError, EdnLimitError, EdnReader } from "./edn.ts";
 import {

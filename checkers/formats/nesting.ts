@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { MAX_DEPTH, NestingError } from "../json.ts";
+import { MAX_DEPTH, NestingError } from "../util/json.ts";
 import { HistoryError } from "./format.ts";
 
 /** @throws {HistoryError} if a record is nested too deeply or contains itself */

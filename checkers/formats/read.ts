@@ -5,7 +5,7 @@
  * @module
  */
 import { iteratorOf, joined } from "./bytes.ts";
-import { csv } from "./csv.ts";
+import { csv } from "./csv/csv.ts";
 import { edn } from "./edn_history.ts";
 import {
   type BinaryFormat,
@@ -21,10 +21,10 @@ import {
 import { dbcop } from "./dbcop.ts";
 import { dbcopJson } from "./dbcop_json.ts";
 import { jepsenLog, jepsenText } from "./jepsen_log.ts";
-import { jsonArray } from "./json_array.ts";
+import { jsonArray } from "./json/json_array.ts";
 import { kv } from "./kv.ts";
 import { transactionLines } from "./transaction_lines.ts";
-import { jsonl } from "./jsonl.ts";
+import { jsonl } from "./json/jsonl.ts";
 import { textOf } from "./text.ts";
 
 export { type FormatInfo, HistoryError } from "./format.ts";

@@ -18,12 +18,12 @@
  */
 
 import { type Op } from "../history.ts";
-import { type Integer, isInteger } from "../integers.ts";
-import { type Anomalies, Status } from "../anomalies.ts";
-import { countLeading } from "../count_leading.ts";
+import { type Integer, isInteger } from "../util/integers.ts";
+import { type Anomalies, Status } from "../findings/anomalies.ts";
+import { countLeading } from "../util/count_leading.ts";
 import { assigns, type Call, type Logs, NONE } from "./logs.ts";
-import { say, type Telling } from "../story.ts";
-import { actor, capital, nameOf } from "../words.ts";
+import { say, type Telling } from "../findings/story.ts";
+import { actor, capital, nameOf } from "../findings/words.ts";
 import { type Teller } from "./words.ts";
 
 /** The highest offset of a key that some call committed. */

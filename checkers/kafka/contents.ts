@@ -4,10 +4,10 @@
  * @module
  */
 
-import { compare } from "../integers.ts";
-import { Anomalies, Status } from "../anomalies.ts";
+import { compare } from "../util/integers.ts";
+import { Anomalies, Status } from "../findings/anomalies.ts";
 import { type Call, type Logs, NONE } from "./logs.ts";
-import { capital } from "../words.ts";
+import { capital } from "../findings/words.ts";
 import { type Teller } from "./words.ts";
 
 /** How many of a key's unseen messages a result names. */

@@ -11,7 +11,7 @@ import { Rel } from "../dependencies/cycles.ts";
 import { EdgeList } from "../dependencies/graph.ts";
 import { addRealtimeOrder } from "../dependencies/order_of_time.ts";
 import { addCycles } from "../dependencies/explain_cycles.ts";
-import { type Anomalies, Status } from "../anomalies.ts";
+import { type Anomalies, Status } from "../findings/anomalies.ts";
 import { type Logs, NONE, touchesMessages } from "./logs.ts";
 import { type Teller } from "./words.ts";
 

@@ -7,8 +7,8 @@
  */
 
 import { type Op, who } from "../history.ts";
-import { type Integer, successor } from "../integers.ts";
-import { type Anomalies, Status } from "../anomalies.ts";
+import { type Integer, successor } from "../util/integers.ts";
+import { type Anomalies, Status } from "../findings/anomalies.ts";
 import { isFinal } from "./commits.ts";
 import {
   assigns,
@@ -17,7 +17,7 @@ import {
   NONE,
   seeksToBeginning,
 } from "./logs.ts";
-import { capital, counted, seconds } from "../words.ts";
+import { capital, counted, seconds } from "../findings/words.ts";
 import { type Teller } from "./words.ts";
 
 /** So many polls, one after the other, must have brought nothing, */

@@ -5,9 +5,9 @@
  */
 
 import { type Op } from "../history.ts";
-import { type Integer } from "../integers.ts";
-import { Status } from "../anomalies.ts";
-import { countLeading } from "../count_leading.ts";
+import { type Integer } from "../util/integers.ts";
+import { Status } from "../findings/anomalies.ts";
+import { countLeading } from "../util/count_leading.ts";
 import { assigns, type Logs, NONE } from "./logs.ts";
 
 /** The worst lag of a poll, and whose it was; times in seconds. */

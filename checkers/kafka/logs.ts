@@ -7,13 +7,13 @@
  * @module
  */
 
-import { countLeading } from "../count_leading.ts";
+import { countLeading } from "../util/count_leading.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
-import { compare, type Integer } from "../integers.ts";
-import { stringifyJson } from "../json.ts";
+import { compare, type Integer } from "../util/integers.ts";
+import { stringifyJson } from "../util/json.ts";
 import { IntList } from "../dependencies/graph.ts";
-import { Status, UncheckableError } from "../anomalies.ts";
-import { shorten } from "../words.ts";
+import { Status, UncheckableError } from "../findings/anomalies.ts";
+import { shorten } from "../findings/words.ts";
 
 /** In place of the number of a message, operation or entry: there is none. */
 export const NONE = -1;

@@ -6,8 +6,8 @@
  */
 
 import { type Op, who } from "../history.ts";
-import { type Integer, isInteger, successor } from "../integers.ts";
-import { type Anomalies, Status } from "../anomalies.ts";
+import { type Integer, isInteger, successor } from "../util/integers.ts";
+import { type Anomalies, Status } from "../findings/anomalies.ts";
 import {
   assigns,
   type Call,
@@ -16,7 +16,7 @@ import {
   seeksToBeginning,
   wasRebalanced,
 } from "./logs.ts";
-import { capital, seconds } from "../words.ts";
+import { capital, seconds } from "../findings/words.ts";
 import { type Teller } from "./words.ts";
 
 /** How many skipped messages a result names. */

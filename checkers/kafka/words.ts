@@ -6,12 +6,12 @@
  */
 
 import { type Op, who } from "../history.ts";
-import { type Integer } from "../integers.ts";
-import { stringifyJson } from "../json.ts";
-import { type FaultPeriod, meanwhile } from "../faults.ts";
-import { Status } from "../anomalies.ts";
-import { seconds, shorten } from "../words.ts";
-import { countLeading } from "../count_leading.ts";
+import { type Integer } from "../util/integers.ts";
+import { stringifyJson } from "../util/json.ts";
+import { type FaultPeriod, meanwhile } from "../run/faults.ts";
+import { Status } from "../findings/anomalies.ts";
+import { seconds, shorten } from "../findings/words.ts";
+import { countLeading } from "../util/count_leading.ts";
 import { type Logs, NONE } from "./logs.ts";
 
 /** How many places of a log are shown on either side of the one at issue. */

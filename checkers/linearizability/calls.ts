@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { canonicalJson, stringifyJson } from "../json.ts";
+import { canonicalJson, stringifyJson } from "../util/json.ts";
 import { type History, type Op, type Pair, pairs } from "../history.ts";
-import { isFlatCas, valueAtKey } from "../keyed.ts";
-import { tableOf } from "../operation_table.ts";
+import { isFlatCas, valueAtKey } from "../util/keyed.ts";
+import { tableOf } from "../util/operation_table.ts";
 import { type Call, type HistoryModel } from "./model.ts";
 import { type Part, type Placeable } from "./parts.ts";
 
-export { looksKeyed } from "../keyed.ts";
+export { looksKeyed } from "../util/keyed.ts";
 
 /**
  * The operations by the object that they concern, in the order of their first

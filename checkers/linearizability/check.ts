@@ -3,17 +3,17 @@
  *
  * @module
  */
-import { parseJson } from "../json.ts";
+import { parseJson } from "../util/json.ts";
 import { type History } from "../history.ts";
 import { type Anomaly, type CheckResult, type Validity } from "../result.ts";
 import { looksKeyed, partsOf } from "./calls.ts";
 import { withFailedWriters } from "./failed_writers.ts";
-import { DEFAULT_LIMITS } from "./linearize.ts";
+import { DEFAULT_LIMITS } from "./search/linearize.ts";
 import { type Call, type HistoryModel, type Model } from "./model.ts";
 import { decide, evidenceOf, type Finding, type Told } from "./parts.ts";
-import { type Story } from "../story.ts";
-import { toldStory } from "../storytelling.ts";
-import { type Limits } from "./search.ts";
+import { type Story } from "../findings/story.ts";
+import { toldStory } from "../findings/storytelling.ts";
+import { type Limits } from "./search/search.ts";
 
 /** How a history is checked. */
 export interface LinearizabilityOptions {

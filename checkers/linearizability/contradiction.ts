@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { stringifyJson } from "../json.ts";
+import { stringifyJson } from "../util/json.ts";
 import { type Interval, type Model } from "./model.ts";
-import { numbered } from "./linearize.ts";
-import { type Limits, search } from "./search.ts";
+import { numbered } from "./search/linearize.ts";
+import { type Limits, search } from "./search/search.ts";
 
 /** Among more operations nobody waits for the few. */
 const MOST_OPERATIONS = 3000;

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { canonicalJson, parseJson, stringifyJson } from "../json.ts";
+import { canonicalJson, parseJson, stringifyJson } from "../util/json.ts";
 import { type History, type Op, who } from "../history.ts";
-import { isRefused } from "../failures.ts";
+import { isRefused } from "../run/failures.ts";
 import { failuresIn, valueOf } from "./calls.ts";
 import { type HistoryModel } from "./model.ts";
-import { tellFailedWriters } from "./tell.ts";
+import { tellFailedWriters } from "./explain.ts";
 import { type Finding, type Part, type Placeable, tellOf } from "./parts.ts";
 
 /** So many are named of an object. */

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { stringifyJson } from "../json.ts";
+import { stringifyJson } from "../util/json.ts";
 import { type History } from "../history.ts";
 import { type CheckResult } from "../result.ts";
 import { looksKeyed, partsOf } from "./calls.ts";
 import { resultOf } from "./check.ts";
 import { withFailedWriters } from "./failed_writers.ts";
-import { DEFAULT_LIMITS } from "./linearize.ts";
+import { DEFAULT_LIMITS } from "./search/linearize.ts";
 import {
   keyValue,
   type KeyValueOperation,

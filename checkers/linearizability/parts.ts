@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { parseJson, stringifyJson } from "../json.ts";
+import { parseJson, stringifyJson } from "../util/json.ts";
 import { type Op, who } from "../history.ts";
 import { type Evidence, type Validity } from "../result.ts";
-import { type Telling } from "../story.ts";
-import { seconds } from "../words.ts";
-import { FIRST, linearize } from "./linearize.ts";
+import { type Telling } from "../findings/story.ts";
+import { seconds } from "../findings/words.ts";
+import { FIRST, linearize } from "./search/linearize.ts";
 import {
   type HistoryModel,
   type Interval,
@@ -16,8 +16,8 @@ import {
   type Shortcut,
 } from "./model.ts";
 import { type Part, type Placeable } from "./part.ts";
-import { type Limits, type Linearization } from "./search.ts";
-import { tellContradiction, tellMisfits, tellUndecided } from "./tell.ts";
+import { type Limits, type Linearization } from "./search/search.ts";
+import { tellContradiction, tellMisfits, tellUndecided } from "./explain.ts";
 
 export { type Part, type Placeable } from "./part.ts";
 

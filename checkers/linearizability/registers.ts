@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { canonicalJson, parseJson, stringifyJson } from "../json.ts";
+import { canonicalJson, parseJson, stringifyJson } from "../util/json.ts";
 import { type History } from "../history.ts";
 import { type CheckResult, combine, stricter } from "../result.ts";
 import { partsOf, valueOf } from "./calls.ts";
@@ -14,7 +14,7 @@ import {
   storiesOf,
 } from "./check.ts";
 import { withFailedWriters } from "./failed_writers.ts";
-import { DEFAULT_LIMITS } from "./linearize.ts";
+import { DEFAULT_LIMITS } from "./search/linearize.ts";
 import {
   casRegister,
   NOTHING,
@@ -27,8 +27,8 @@ import {
   type Inferred,
   notesOfStarts,
 } from "./starts.ts";
-import { type Limits } from "./search.ts";
-import { tellForgotten } from "./tell.ts";
+import { type Limits } from "./search/search.ts";
+import { tellForgotten } from "./explain.ts";
 
 type Call = Placeable<RegisterOperation>;
 

@@ -6,11 +6,11 @@
  */
 import { type History } from "../history.ts";
 import { type CheckResult } from "../result.ts";
-import { withoutType } from "../types_differ.ts";
+import { withoutType } from "../util/types_differ.ts";
 import { failuresIn } from "./calls.ts";
 import { type HistoryModel } from "./model.ts";
 import { decide, type Finding, type Part, type Placeable } from "./parts.ts";
-import { type Limits } from "./search.ts";
+import { type Limits } from "./search/search.ts";
 
 /** A verdict that rests on initial values inferred from the history. */
 export interface Inferred {

@@ -4,7 +4,7 @@
  * @module
  */
 import { HistoryError } from "../formats/format.ts";
-import { counted } from "../words.ts";
+import { counted } from "../findings/words.ts";
 
 /** One interpretation that was applied to a history. */
 export interface Assumption {

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { SUM } from "../counter_sums.ts";
+import { SUM } from "../counters/counter_sums.ts";
 import { type Fields } from "../formats/format.ts";
 import { type History, isOpType, NEMESIS, type Op } from "../history.ts";
-import { canonicalJson } from "../json.ts";
-import { isPair } from "../keyed.ts";
-import { attachTable, NONE } from "../operation_table.ts";
-import { TOLD_VERSION } from "../versions.ts";
+import { canonicalJson } from "../util/json.ts";
+import { isPair } from "../util/keyed.ts";
+import { attachTable, NONE } from "../util/operation_table.ts";
+import { TOLD_VERSION } from "../linearizability/register_versions.ts";
 import { type Operation } from "./operation.ts";
 import { type Recording } from "./records/interpret.ts";
 import { type Parts } from "./records/parts.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { quoted } from "../flags.ts";
+import { quoted } from "../util/flags.ts";
 import { fold, nameInPath, type Role, ROLES } from "../formats/field_names.ts";
 import { HistoryError } from "../formats/format.ts";
 

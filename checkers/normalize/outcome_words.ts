@@ -4,7 +4,7 @@
  * @module
  */
 import { fold } from "../formats/field_names.ts";
-import { isInteger } from "../integers.ts";
+import { isInteger } from "../util/integers.ts";
 import { type Meaning } from "./mapping.ts";
 
 /**

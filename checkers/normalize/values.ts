@@ -4,7 +4,7 @@
  * @module
  */
 import { type Fields, isFields } from "../formats/format.ts";
-import { floatText } from "../json.ts";
+import { floatText } from "../util/json.ts";
 
 export function isNothing(value: unknown): value is null | undefined {
   return value === undefined || value === null;

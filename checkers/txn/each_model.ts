@@ -9,7 +9,7 @@
 import { canonical, weakerThan } from "../dependencies/consistency_models.ts";
 import { asMaelstrom, type CheckResult, combine, worst } from "../result.ts";
 import { type History } from "../history.ts";
-import { uncheckable, UncheckableError } from "../anomalies.ts";
+import { uncheckable, UncheckableError } from "../findings/anomalies.ts";
 import { modelsOf, type TxnOptions } from "./result.ts";
 import { type Transactions, transactions } from "./transactions.ts";
 

@@ -4,10 +4,14 @@
  *
  * @module
  */
-import { stringifyJson } from "../json.ts";
+import { stringifyJson } from "../util/json.ts";
 import { type Op } from "../history.ts";
-import { type Anomalies, type Instance, Status } from "../anomalies.ts";
-import { brief, show } from "../words.ts";
+import {
+  type Anomalies,
+  type Instance,
+  Status,
+} from "../findings/anomalies.ts";
+import { brief, show } from "../findings/words.ts";
 import { NIL, type Transactions } from "./transactions.ts";
 
 /**

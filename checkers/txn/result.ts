@@ -4,7 +4,7 @@
  * @module
  */
 
-import { type Anomalies, type Instance } from "../anomalies.ts";
+import { type Anomalies, type Instance } from "../findings/anomalies.ts";
 import {
   prohibitedAnomalies,
   prohibitedByElle,
@@ -19,8 +19,8 @@ import {
 import { addRealtimeOfKeys } from "../dependencies/order_of_keys.ts";
 import { type Doubts } from "../dependencies/explain_cycles.ts";
 import { type Anomaly, type CheckResult } from "../result.ts";
-import { capital } from "../words.ts";
-import { say, type Sentence, type Story } from "../story.ts";
+import { capital } from "../findings/words.ts";
+import { say, type Sentence, type Story } from "../findings/story.ts";
 import { type Transactions } from "./transactions.ts";
 
 /** What must hold, by the names of Elle's models. */

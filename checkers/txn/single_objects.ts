@@ -12,7 +12,7 @@
  *
  * @module
  */
-import { type Anomalies } from "../anomalies.ts";
+import { type Anomalies } from "../findings/anomalies.ts";
 import {
   canonical,
   prohibitedAnomalies,

@@ -6,11 +6,11 @@
  */
 
 import { type History, NEMESIS, type Op } from "../history.ts";
-import { canonicalJson, stringifyJson } from "../json.ts";
-import { Status, UncheckableError } from "../anomalies.ts";
-import { countLeading } from "../count_leading.ts";
+import { canonicalJson, stringifyJson } from "../util/json.ts";
+import { Status, UncheckableError } from "../findings/anomalies.ts";
+import { countLeading } from "../util/count_leading.ts";
 import { IntList } from "../dependencies/graph.ts";
-import { shorten } from "../words.ts";
+import { shorten } from "../findings/words.ts";
 
 /** In place of a version: the state before the first write, or unknown. */
 export const NIL = -1;

@@ -14,9 +14,13 @@
  * @module
  */
 import { type Op, who } from "../history.ts";
-import { stringifyJson } from "../json.ts";
-import { type Anomalies, type Instance, Status } from "../anomalies.ts";
-import { brief, show } from "../words.ts";
+import { stringifyJson } from "../util/json.ts";
+import {
+  type Anomalies,
+  type Instance,
+  Status,
+} from "../findings/anomalies.ts";
+import { brief, show } from "../findings/words.ts";
 import { NIL, type Transactions } from "./transactions.ts";
 
 /** These anomalies, and what Maelstrom leaves out without them. */

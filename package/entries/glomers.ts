@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import process from "node:process";
 import { runInDeno } from "../run_in_deno.ts";
 import { commandsOfWorkbench as names } from "../../workbench/cli/options.ts";
-import { closest } from "../../checkers/closest.ts";
+import { closest } from "../../checkers/util/closest.ts";
 import { wantsHelp } from "../../workbench/run/arguments.ts";
 import { callAs, calledAs } from "../../workbench/run/called_as.ts";
 import { guardOutput } from "../../workbench/cli/standard_streams.ts";

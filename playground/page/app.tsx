@@ -7,8 +7,8 @@ import "../global.ts";
 import "../../viewer/older_engines.ts";
 import { render } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { type Key, Keys } from "../../viewer/page/keys.tsx";
-import { Report } from "../../viewer/page/viewer.tsx";
+import { type Key, Keys } from "../../viewer/report/keys.tsx";
+import { Report } from "../../viewer/report/viewer.tsx";
 import { type Catalog } from "../run/catalog.ts";
 import {
   claimShown,

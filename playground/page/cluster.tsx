@@ -5,17 +5,17 @@
  * @module
  */
 import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
-import { Clock } from "../../viewer/page/stage/clock.tsx";
-import { type Player } from "../../viewer/page/stage/player.ts";
-import { Ring } from "../../viewer/page/stage/ring.tsx";
-import { unbroken } from "../../viewer/page/words.ts";
+import { Clock } from "../../viewer/playback/controls.tsx";
+import { type Player } from "../../viewer/playback/player.ts";
+import { Ring } from "../../viewer/ring/ring.tsx";
+import { unbroken } from "../../viewer/ui/number_format.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
-import { type Target } from "../../viewer/stage/moment.ts";
-import { momentsOf, step } from "../../viewer/stage/moments.ts";
-import { Recorded } from "../../viewer/stage/recorded.ts";
-import { shapeOf } from "../../viewer/stage/shape.ts";
+import { type Target } from "../../viewer/ring/moment.ts";
+import { momentsOf, step } from "../../viewer/playback/moments.ts";
+import { Recorded } from "../../viewer/ring/recorded.ts";
+import { shapeOf } from "../../viewer/playback/shape.ts";
 import { type FaultStep } from "../../workbench/cluster/fault_script.ts";
-import { factsOf, tokensOf, whyForgiven } from "../../viewer/story/verdict.ts";
+import { factsOf, tokensOf, whyForgiven } from "../../viewer/causes/verdict.ts";
 import { type Deed, menuOf, type Offer, offersOf, told } from "../run/deeds.ts";
 import { type Plan } from "../run/plan.ts";
 import {

@@ -5,7 +5,7 @@
  */
 import { basename, resolve } from "pathe";
 import { useEffect, useState } from "preact/hooks";
-import { quoted } from "../../checkers/flags.ts";
+import { quoted } from "../../checkers/util/flags.ts";
 import { wordsFor } from "../../workbench/run/run_flags.ts";
 import { formatFaultScript } from "../../workbench/cluster/fault_script.ts";
 import { shortHash } from "../../workbench/search/verdict.ts";

@@ -12,14 +12,14 @@ import {
   useState,
 } from "preact/hooks";
 import { messageOf } from "../../lib/errors.ts";
-import { Clock } from "../../viewer/page/stage/clock.tsx";
-import { type Player } from "../../viewer/page/stage/player.ts";
-import { Ring } from "../../viewer/page/stage/ring.tsx";
+import { Clock } from "../../viewer/playback/controls.tsx";
+import { type Player } from "../../viewer/playback/player.ts";
+import { Ring } from "../../viewer/ring/ring.tsx";
 import { type RunDocument } from "../../viewer/run/document.ts";
-import { momentsOf, step } from "../../viewer/stage/moments.ts";
-import { Recorded } from "../../viewer/stage/recorded.ts";
-import { shapeOf } from "../../viewer/stage/shape.ts";
-import { factsOf, verdictOf } from "../../viewer/story/verdict.ts";
+import { momentsOf, step } from "../../viewer/playback/moments.ts";
+import { Recorded } from "../../viewer/ring/recorded.ts";
+import { shapeOf } from "../../viewer/playback/shape.ts";
+import { factsOf, verdictOf } from "../../viewer/causes/verdict.ts";
 import { isSamePlan, type Plan, programOf, runOf } from "../run/plan.ts";
 import { type ProgramSource } from "../run/protocol.ts";
 import {

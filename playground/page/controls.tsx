@@ -9,7 +9,7 @@ import {
   challengesOf,
   label,
 } from "../../workbench/workloads/challenges.ts";
-import { camel, type Flag } from "../../checkers/flags.ts";
+import { camel, type Flag } from "../../checkers/util/flags.ts";
 import { withChallenge, withFaults, withWorkload } from "../run/suited.ts";
 import { withNodes } from "../run/sweep.ts";
 import { latencies } from "../../workbench/cluster/latency.ts";

@@ -4,14 +4,14 @@
  * @module
  */
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { Why } from "../../viewer/page/cause.tsx";
-import { Player } from "../../viewer/page/stage/player.ts";
-import { Ring } from "../../viewer/page/stage/ring.tsx";
-import { Said } from "../../viewer/page/stage/sentence.tsx";
+import { Why } from "../../viewer/report/cause.tsx";
+import { Player } from "../../viewer/playback/player.ts";
+import { Ring } from "../../viewer/ring/ring.tsx";
+import { Said } from "../../viewer/report/sentence.tsx";
 import { type RunDocument } from "../../viewer/run/document.ts";
-import { Recorded } from "../../viewer/stage/recorded.ts";
-import { storiesOf } from "../../viewer/story/stories.ts";
-import { whatHolds } from "../../viewer/story/verdict.ts";
+import { Recorded } from "../../viewer/ring/recorded.ts";
+import { storiesOf } from "../../viewer/causes/stories.ts";
+import { whatHolds } from "../../viewer/causes/verdict.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { opensAt } from "../run/playback.ts";
 import { type ProgramSource } from "../run/protocol.ts";

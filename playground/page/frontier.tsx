@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { ticks } from "../../viewer/pictures/scale.ts";
+import { ticks } from "../../viewer/ui/scale.ts";
 import {
   challengesOf,
   targetsOf,

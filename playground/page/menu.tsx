@@ -4,7 +4,7 @@
  * @module
  */
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { within } from "../../viewer/stage/layout.ts";
+import { within } from "../../viewer/ring/layout.ts";
 import { type Deed, type Offer } from "../run/deeds.ts";
 
 export function Menu({ offers, x, y, choose }: {

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { type Player } from "../../viewer/page/stage/player.ts";
+import { type Player } from "../../viewer/playback/player.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
-import { Pace } from "../../viewer/stage/pace.ts";
-import { shapeOf } from "../../viewer/stage/shape.ts";
+import { Pace } from "../../viewer/playback/pace.ts";
+import { shapeOf } from "../../viewer/playback/shape.ts";
 
 /** Whoever wants no motion steps from event to event. */
 const isStill = (): boolean =>

@@ -5,7 +5,7 @@
  */
 import { basename, relative } from "pathe";
 import { useMemo } from "preact/hooks";
-import { counted } from "../../checkers/words.ts";
+import { counted } from "../../checkers/findings/words.ts";
 import { type Catalog } from "../run/catalog.ts";
 import { findStep } from "../run/place.ts";
 import { type Plan, programOf, unedited } from "../run/plan.ts";

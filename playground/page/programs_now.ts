@@ -5,7 +5,7 @@
  * @module
  */
 import { useEffect, useState } from "preact/hooks";
-import { changesOf } from "../../viewer/page/changes.ts";
+import { changesOf } from "../../viewer/ui/changes.ts";
 import { type Catalog } from "../run/catalog.ts";
 
 type Programs = Catalog["programs"];

@@ -5,11 +5,11 @@
  */
 import { render } from "preact";
 import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
-import { counted } from "../../checkers/words.ts";
+import { counted } from "../../checkers/findings/words.ts";
 import { type ListedRun, type Listing } from "../../viewer/run/listing.ts";
-import { changesOf } from "../../viewer/page/changes.ts";
-import { Said } from "../../viewer/page/stage/sentence.tsx";
-import { whatHolds } from "../../viewer/story/verdict.ts";
+import { changesOf } from "../../viewer/ui/changes.ts";
+import { Said } from "../../viewer/report/sentence.tsx";
+import { whatHolds } from "../../viewer/causes/verdict.ts";
 import { kindOf, type Search, shown } from "../run/runs_filter.ts";
 import { troubleIn } from "../run/run_words.ts";
 import { Frame } from "./frame.tsx";

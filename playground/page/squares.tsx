@@ -5,8 +5,8 @@
  * @module
  */
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { blank, useSize } from "../../viewer/page/canvas.ts";
-import { type Colours, useColours } from "../../viewer/page/colours.ts";
+import { blank, useSize } from "../../viewer/ui/canvas.ts";
+import { type Colours, useColours } from "../../viewer/ui/colors.ts";
 import { type Validity } from "../../checkers/result.ts";
 import { type Hunter } from "../run/hunter.ts";
 import { type Search, wordOf } from "../run/search.ts";

@@ -4,12 +4,12 @@
  * @module
  */
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { say, token } from "../../checkers/story.ts";
-import { Clock } from "../../viewer/page/stage/clock.tsx";
-import { Player } from "../../viewer/page/stage/player.ts";
-import { Ring } from "../../viewer/page/stage/ring.tsx";
-import { Said } from "../../viewer/page/stage/sentence.tsx";
-import { type Target } from "../../viewer/stage/moment.ts";
+import { say, token } from "../../checkers/findings/story.ts";
+import { Clock } from "../../viewer/playback/controls.tsx";
+import { Player } from "../../viewer/playback/player.ts";
+import { Ring } from "../../viewer/ring/ring.tsx";
+import { Said } from "../../viewer/report/sentence.tsx";
+import { type Target } from "../../viewer/ring/moment.ts";
 import { LiveCluster } from "../run/live_cluster.ts";
 import { wordsFor } from "../run/live_words.ts";
 import { hasMouse } from "./has_mouse.ts";

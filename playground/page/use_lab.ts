@@ -12,7 +12,7 @@ import {
   useState,
 } from "preact/hooks";
 import { messageOf } from "../../lib/errors.ts";
-import { Player } from "../../viewer/page/stage/player.ts";
+import { Player } from "../../viewer/playback/player.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Catalog } from "../run/catalog.ts";
 import { type Deed } from "../run/deeds.ts";

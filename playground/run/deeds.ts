@@ -5,9 +5,9 @@
  */
 import { type RunDocument } from "../../viewer/run/document.ts";
 import { isClient } from "../../viewer/run/recording.ts";
-import { type Target } from "../../viewer/stage/moment.ts";
-import { Recorded } from "../../viewer/stage/recorded.ts";
-import { linkKey, States } from "../../viewer/stage/state.ts";
+import { type Target } from "../../viewer/ring/moment.ts";
+import { Recorded } from "../../viewer/ring/recorded.ts";
+import { linkKey, States } from "../../viewer/ring/state.ts";
 import { type FaultStep } from "../../workbench/cluster/fault_script.ts";
 
 /** What is done, but for when. */

@@ -12,8 +12,8 @@ import {
   type Moment,
   type NodeNow,
   type Slot,
-} from "../../viewer/stage/moment.ts";
-import { type Shape, type Trouble } from "../../viewer/stage/shape.ts";
+} from "../../viewer/ring/moment.ts";
+import { type Shape, type Trouble } from "../../viewer/playback/shape.ts";
 import { type JournalEvent } from "../../workbench/cluster/journal.ts";
 import { type Random } from "../../workbench/cluster/clock/random.ts";
 import { TestCluster } from "../../workbench/testing.ts";

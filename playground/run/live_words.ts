@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { counted } from "../../checkers/words.ts";
-import { list, plain, type Sentence } from "../../checkers/story.ts";
+import { counted } from "../../checkers/findings/words.ts";
+import { list, plain, type Sentence } from "../../checkers/findings/story.ts";
 import { type LiveCluster } from "./live_cluster.ts";
 
 export interface LiveWords {

@@ -4,8 +4,8 @@
  * @module
  */
 import { type RunDocument } from "../../viewer/run/document.ts";
-import { Recorded } from "../../viewer/stage/recorded.ts";
-import { storiesOf } from "../../viewer/story/stories.ts";
+import { Recorded } from "../../viewer/ring/recorded.ts";
+import { storiesOf } from "../../viewer/causes/stories.ts";
 
 /**
  * Where a run is seen first: just before what its first story begins with; else

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { counted } from "../../checkers/words.ts";
-import { list, plain } from "../../checkers/story.ts";
+import { counted } from "../../checkers/findings/words.ts";
+import { list, plain } from "../../checkers/findings/story.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
-import { lostValues } from "../../viewer/story/about.ts";
-import { storiesOf } from "../../viewer/story/stories.ts";
-import { mishapsOf, verdictOf } from "../../viewer/story/verdict.ts";
+import { lostValues } from "../../viewer/causes/about.ts";
+import { storiesOf } from "../../viewer/causes/stories.ts";
+import { mishapsOf, verdictOf } from "../../viewer/causes/verdict.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 
 /**

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { counted } from "../../checkers/words.ts";
+import { counted } from "../../checkers/findings/words.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Failure } from "../../workbench/search/shrinker.ts";
 

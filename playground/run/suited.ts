@@ -5,7 +5,7 @@
  * @module
  */
 import { resolve } from "pathe";
-import { camel } from "../../checkers/flags.ts";
+import { camel } from "../../checkers/util/flags.ts";
 import { lessons } from "../../lessons/lessons.ts";
 import { wordsOf } from "../../lessons/lesson.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";

@@ -7,7 +7,7 @@ import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
 import { calledAs } from "../../workbench/run/called_as.ts";
-import { UsageError } from "../../checkers/flags.ts";
+import { UsageError } from "../../checkers/util/flags.ts";
 import { parseLabOptions } from "../../workbench/cli/options.ts";
 import { RunError } from "../../workbench/cluster/node_host.ts";
 import { bundle, isBundled } from "../../workbench/store/bundle.ts";

@@ -5,7 +5,7 @@
  */
 import { lstat } from "node:fs/promises";
 import { type Signature } from "../../viewer/run/listing.ts";
-import { scaleOf, shapeOf } from "../../viewer/stage/shape.ts";
+import { scaleOf, shapeOf } from "../../viewer/playback/shape.ts";
 import { readStoredRun } from "../../workbench/store/stored_run.ts";
 
 /** So many heights make a picture. */

@@ -5,7 +5,7 @@
  * @module
  */
 import { marked } from "marked";
-import { unbroken } from "../../viewer/page/words.ts";
+import { unbroken } from "../../viewer/ui/number_format.ts";
 
 /** @param text Markdown */
 export function lessonHtml(text: string): string {

@@ -80,8 +80,8 @@ export function playgroundPage(host: PlaygroundHost): string {
 }
 
 const styles = [
-  "viewer/page/style.css",
-  "viewer/page/stage/stage.css",
+  "viewer/report/style.css",
+  "viewer/report/stage.css",
   "playground/page/lab.css",
 ];
 

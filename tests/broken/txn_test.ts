@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type Program } from "../../lib/maelstrom.ts";
-import { checkListAppend } from "../../checkers/txn/list_append.ts";
-import { checkRwRegister } from "../../checkers/txn/rw_register.ts";
+import { checkListAppend } from "../../checkers/txn/list/list_append.ts";
+import { checkRwRegister } from "../../checkers/txn/register/rw_register.ts";
 import { parseTestOptions } from "../../workbench/cli/options.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import * as nodes from "./txn_nodes.ts";

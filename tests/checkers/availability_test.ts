@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checkAvailability } from "../../checkers/availability.ts";
+import { checkAvailability } from "../../checkers/run/availability.ts";
 import { history, op } from "../support/history.ts";
 
 Deno.test("availability: total, a share, and none asked", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { type BankOptions, checkBank } from "../../checkers/bank.ts";
+import { type BankOptions, checkBank } from "../../checkers/workloads/bank.ts";
 import { anomalyTypes } from "../../checkers/result.ts";
 import { type Event, history, op } from "../support/history.ts";
 

@@ -1,9 +1,9 @@
 /** Checkers of simple workloads, on histories whose verdict is known. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { checkCounter } from "../../checkers/counter.ts";
-import { checkSetFull } from "../../checkers/set_full.ts";
-import { checkUniqueIds } from "../../checkers/unique_ids.ts";
+import { checkCounter } from "../../checkers/counters/counter.ts";
+import { checkSetFull } from "../../checkers/sets/set_full.ts";
+import { checkUniqueIds } from "../../checkers/workloads/unique_ids.ts";
 import { type History, type Op, type OpType } from "../../checkers/history.ts";
 
 /** Operations of one client, one after the other. */

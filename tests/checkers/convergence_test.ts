@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { type Node, type RegisterOp } from "../../lib/maelstrom.ts";
 import txn from "../../txn.ts";
-import { checkConvergence, isLanding } from "../../checkers/convergence.ts";
+import {
+  checkConvergence,
+  isLanding,
+} from "../../checkers/txn/register/convergence.ts";
 import { type History, type Op } from "../../checkers/history.ts";
 import { parseTestOptions } from "../../workbench/cli/options.ts";
 import { simulate } from "../../workbench/run/run.ts";

@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import { checkCounter, isCounterLanding } from "../../checkers/counter.ts";
+import {
+  checkCounter,
+  isCounterLanding,
+} from "../../checkers/counters/counter.ts";
 import { type Op } from "../../checkers/history.ts";
 import { history, op } from "../support/history.ts";
 

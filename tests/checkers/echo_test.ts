@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checkEcho } from "../../checkers/echo.ts";
+import { checkEcho } from "../../checkers/workloads/echo.ts";
 import { type Event, history, op } from "../support/history.ts";
 
 Deno.test("echo: another payload is found", () => {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { everydayName } from "../../checkers/everyday_names.ts";
+import { everydayName } from "../../checkers/findings/everyday_names.ts";
 import { meanings } from "../../checkers/kafka/words.ts";
 import { disorders } from "../../checkers/txn/single_objects.ts";
 import { invisible } from "../../checkers/txn/visibility.ts";
-import { inferredAnomalies } from "../../checkers/txn/weak_models.ts";
+import { inferredAnomalies } from "../../checkers/txn/register/weak_models.ts";
 
 const checkers = new URL("../../checkers/", import.meta.url);
 
@@ -14,7 +14,7 @@ const others = new Set(["ok", "fail", "info", "invoke"]);
 function* namedIn(folder: URL): Iterable<string> {
   for (const { name, isDirectory } of Deno.readDirSync(folder)) {
     if (isDirectory) {
-      const isJudge = !["formats", "judges", "normalize"].includes(name);
+      const isJudge = !["formats", "models", "normalize"].includes(name);
       if (isJudge) yield* namedIn(new URL(`${name}/`, folder));
       continue;
     }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checkKafka } from "../../checkers/kafka.ts";
+import { checkKafka } from "../../checkers/kafka/check.ts";
 import { checkLinearizableRegisters } from "../../checkers/linearizability/registers.ts";
 import {
   type CheckResult,
@@ -7,8 +7,8 @@ import {
   type Evidence,
   written,
 } from "../../checkers/result.ts";
-import { checkListAppend } from "../../checkers/txn/list_append.ts";
-import { checkRwRegister } from "../../checkers/txn/rw_register.ts";
+import { checkListAppend } from "../../checkers/txn/list/list_append.ts";
+import { checkRwRegister } from "../../checkers/txn/register/rw_register.ts";
 import { toEdn } from "../../workbench/store/edn.ts";
 import { history, op, transactionHistory } from "../support/history.ts";
 

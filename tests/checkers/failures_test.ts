@@ -1,6 +1,6 @@
 /** The errors that beginners make are told for what they are. */
 import assert from "node:assert/strict";
-import { summarizeFailures } from "../../checkers/failures.ts";
+import { summarizeFailures } from "../../checkers/run/failures.ts";
 import { type Op } from "../../checkers/history.ts";
 import {
   integer,

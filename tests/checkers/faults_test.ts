@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
-import { countFaults, faultPeriods, meanwhile } from "../../checkers/faults.ts";
+import {
+  countFaults,
+  faultPeriods,
+  meanwhile,
+} from "../../checkers/run/faults.ts";
 import { NEMESIS, type Op } from "../../checkers/history.ts";
 
 let index = 0;

@@ -1,10 +1,13 @@
 /** Long fork, causal register, G2, and sequential, as Jepsen has them. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { checkCausalRegister } from "../../checkers/causal_register.ts";
-import { checkLongFork } from "../../checkers/long_fork.ts";
+import { checkCausalRegister } from "../../checkers/workloads/causal_register.ts";
+import { checkLongFork } from "../../checkers/workloads/long_fork.ts";
 import { anomalyTypes } from "../../checkers/result.ts";
-import { checkG2, checkSequential } from "../../checkers/small_tests.ts";
+import {
+  checkG2,
+  checkSequential,
+} from "../../checkers/workloads/g2_and_sequential.ts";
 import { type Event, history, op } from "../support/history.ts";
 
 // ------------------------------------------------------------------- long fork

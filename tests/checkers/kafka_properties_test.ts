@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { checkKafka } from "../../checkers/kafka.ts";
+import { checkKafka } from "../../checkers/kafka/check.ts";
 import { type Op } from "../../checkers/history.ts";
 import { atNodes, type Event, history, op } from "../support/history.ts";
 import { trials, tries } from "../support/tries.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { checkLinearizableCounter } from "../../checkers/linearizable_counter.ts";
+import { checkLinearizableCounter } from "../../checkers/counters/linearizable_counter.ts";
 import { anomalyTypes } from "../../checkers/result.ts";
 import { type History } from "../../checkers/history.ts";
 import { type Event, history, op } from "../support/history.ts";

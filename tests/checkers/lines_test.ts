@@ -1,7 +1,7 @@
 /** Lines of what comes in pieces. */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
-import { Lines, linesOf } from "../../checkers/lines.ts";
+import { Lines, linesOf } from "../../checkers/util/lines.ts";
 import { eachLineIn } from "../../workbench/store/file_lines.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);

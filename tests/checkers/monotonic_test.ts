@@ -1,7 +1,7 @@
 /** Counters that only grow, against the definition and in all their forms. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { checkMonotonic } from "../../checkers/monotonic.ts";
+import { checkMonotonic } from "../../checkers/counters/monotonic.ts";
 import { type Event, history, op } from "../support/history.ts";
 
 type Counts = Readonly<Record<string, number>>;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { anomalyTypes } from "../../checkers/result.ts";
-import { checkQueue, checkTotalQueue } from "../../checkers/queue.ts";
+import { checkQueue, checkTotalQueue } from "../../checkers/queues/queue.ts";
 import { type Event, history, op } from "../support/history.ts";
 import { concurrent, isLinearizable } from "../support/linear_orders.ts";
 import { trials, tries } from "../support/tries.ts";

@@ -7,9 +7,9 @@ import {
   tellMaelstroms,
   written,
 } from "../../checkers/result.ts";
-import { checkConvergence } from "../../checkers/convergence.ts";
-import { checkSetFull } from "../../checkers/set_full.ts";
-import { checkRwRegister } from "../../checkers/txn/rw_register.ts";
+import { checkConvergence } from "../../checkers/txn/register/convergence.ts";
+import { checkSetFull } from "../../checkers/sets/set_full.ts";
+import { checkRwRegister } from "../../checkers/txn/register/rw_register.ts";
 import { toEdn } from "../../workbench/store/edn.ts";
 import { parseTestOptions } from "../../workbench/cli/options.ts";
 import { simulate } from "../../workbench/run/run.ts";

@@ -8,11 +8,11 @@ import {
   type Node,
   type Program,
 } from "../../lib/maelstrom.ts";
-import { checkCounter } from "../../checkers/counter.ts";
+import { checkCounter } from "../../checkers/counters/counter.ts";
 import {
   checkCounterSessions,
   checkSetSessions,
-} from "../../checkers/sessions.ts";
+} from "../../checkers/sets/sessions.ts";
 import { parseTestOptions } from "../../workbench/cli/options.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import { type Event, history, op } from "../support/history.ts";

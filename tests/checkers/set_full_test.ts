@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checkSetFull } from "../../checkers/set_full.ts";
+import { checkSetFull } from "../../checkers/sets/set_full.ts";
 import { NEMESIS, type Op } from "../../checkers/history.ts";
 import { type Event, history, op } from "../support/history.ts";
 

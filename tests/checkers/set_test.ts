@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { checkCausalReverse } from "../../checkers/causal_reverse.ts";
+import { checkCausalReverse } from "../../checkers/workloads/causal_reverse.ts";
 import { anomalyTypes } from "../../checkers/result.ts";
-import { checkSet } from "../../checkers/set.ts";
-import { checkSetFull } from "../../checkers/set_full.ts";
+import { checkSet } from "../../checkers/sets/set.ts";
+import { checkSetFull } from "../../checkers/sets/set_full.ts";
 import { type History } from "../../checkers/history.ts";
 import { type Event, history, op } from "../support/history.ts";
 import { concurrent, isLinearizable } from "../support/linear_orders.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { checkStats } from "../../checkers/stats.ts";
-import { plain } from "../../checkers/story.ts";
+import { checkStats } from "../../checkers/run/stats.ts";
+import { plain } from "../../checkers/findings/story.ts";
 import { written } from "../../checkers/result.ts";
-import { stringifyJson } from "../../checkers/json.ts";
+import { stringifyJson } from "../../checkers/util/json.ts";
 import { toEdn } from "../../workbench/store/edn.ts";
 import { history, op } from "../support/history.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checkUniqueIds } from "../../checkers/unique_ids.ts";
+import { checkUniqueIds } from "../../checkers/workloads/unique_ids.ts";
 import { history, op } from "../support/history.ts";
 
 Deno.test("unique-ids: an id given out twice is found, whatever its type", () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { linesOf } from "../../checkers/lines.ts";
+import { linesOf } from "../../checkers/util/lines.ts";
 
 const ECHO = fileURLToPath(new URL("../../echo.ts", import.meta.url));
 

@@ -12,7 +12,7 @@ import {
   withStep,
 } from "../../playground/run/plan.ts";
 import { commandFor } from "../../workbench/run/run_flags.ts";
-import { UsageError } from "../../checkers/flags.ts";
+import { UsageError } from "../../checkers/util/flags.ts";
 
 const plan = planOf(
   "-w broadcast --program broadcast.ts --node-count 3 --seed x -- --durable"

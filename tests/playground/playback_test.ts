@@ -11,7 +11,7 @@ import { type Fault } from "../../viewer/run/document.ts";
 import { operationOf, runOf } from "../viewer/scene/runs.ts";
 import { simulated } from "../viewer/simulated.ts";
 import noAnswer from "../../lessons/echo/1_no_answer.ts";
-import { Recorded } from "../../viewer/stage/recorded.ts";
+import { Recorded } from "../../viewer/ring/recorded.ts";
 
 Deno.test("playback: a run opens just before something happens", () => {
   const at = opensAt(runOf({

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { ErrorCode } from "../../lib/maelstrom.ts";
 import { type CheckResult } from "../../checkers/result.ts";
-import { linesOf } from "../../checkers/lines.ts";
+import { linesOf } from "../../checkers/util/lines.ts";
 import { type TestResult } from "../../workbench/store/test_result.ts";
 import { Desk } from "../support/desk.ts";
 import { storedOptions } from "../../workbench/store/stored_formats.ts";

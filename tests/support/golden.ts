@@ -34,7 +34,7 @@
  */
 import { type Program } from "../../lib/maelstrom.ts";
 import { type Packet } from "../../workbench/cluster/journal.ts";
-import { parseNumbers, stringifyJson } from "../../checkers/json.ts";
+import { parseNumbers, stringifyJson } from "../../checkers/util/json.ts";
 import { TestCluster } from "../../workbench/testing.ts";
 
 const ROOT = new URL("../../", import.meta.url);

@@ -8,7 +8,7 @@ import {
   type ReadHistory,
   readHistory,
 } from "../../checkers/mod.ts";
-import { stringifyJson } from "../../checkers/json.ts";
+import { stringifyJson } from "../../checkers/util/json.ts";
 import { type History } from "../../checkers/history.ts";
 
 /** A file's bytes in pieces of so many. */

@@ -7,7 +7,7 @@ import {
   DEFAULT_LIMITS,
   linearize,
   numbered,
-} from "../../checkers/linearizability/linearize.ts";
+} from "../../checkers/linearizability/search/linearize.ts";
 import {
   type Interval,
   type Model,
@@ -30,7 +30,7 @@ import {
   stack,
   unorderedQueue,
 } from "../../checkers/linearizability/models/mod.ts";
-import { search } from "../../checkers/linearizability/search.ts";
+import { search } from "../../checkers/linearizability/search/search.ts";
 import { Random } from "../../workbench/cluster/clock/random.ts";
 import { faultOf, hasOrder, randomIntervals } from "./intervals.ts";
 

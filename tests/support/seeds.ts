@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { parseJson, stringifyJson } from "../../checkers/json.ts";
+import { parseJson, stringifyJson } from "../../checkers/util/json.ts";
 import { UnusableProgram } from "../../workbench/search/seed_pool.ts";
 import { perform } from "../../workbench/search/seed_worker.ts";
 import { inOrder, type SeedRunner } from "../../workbench/search/seeds.ts";

@@ -20,13 +20,13 @@ import {
   pointOf,
   stopOf,
   victimsOf,
-} from "../../checkers/faults.ts";
+} from "../../checkers/run/faults.ts";
 import { type Evidence, type Validity } from "../../checkers/result.ts";
-import { type Sentence, type Story } from "../../checkers/story.ts";
-import { besides } from "../../checkers/story_text.ts";
+import { type Sentence, type Story } from "../../checkers/findings/story.ts";
+import { besides } from "../../checkers/findings/story_text.ts";
 import { type History } from "../../checkers/history.ts";
-import { tellEarlyRetries } from "../story/early_retries.ts";
-import { storiesOf } from "../story/stories.ts";
+import { tellEarlyRetries } from "../causes/early_retries.ts";
+import { storiesOf } from "../causes/stories.ts";
 import { isClient, shortened } from "./recording.ts";
 import { deafnessOf, sidesOf, type Unheard } from "./sides.ts";
 
@@ -317,7 +317,7 @@ function clientsOf(
   }
   return [...threads].toSorted(([a], [b]) => a - b)
     .map(([thread, it]) => ({
-      // As stories call it, see `actor` in checkers/words.ts.
+      // As stories call it, see `actor` in checkers/findings/words.ts.
       name: it.node === ""
         ? `process ${Math.min(...it.processes)}${
           it.processes.size > 1 ? "…" : ""

@@ -8,7 +8,7 @@
  */
 
 import { type Evidence, type Validity } from "../../checkers/result.ts";
-import { type Story } from "../../checkers/story.ts";
+import { type Story } from "../../checkers/findings/story.ts";
 
 /** A run, ready to be shown. */
 export interface RunDocument {
@@ -20,7 +20,7 @@ export interface RunDocument {
   /** What is wrong, most telling first. */
   readonly findings: readonly Finding[];
   /**
-   * The same as a person would say it, see `checkers/story.ts`. Operations and
+   * The same as a person would say it, see `checkers/findings/story.ts`. Operations and
    * messages are positions here.
    */
   readonly stories: readonly Story[];

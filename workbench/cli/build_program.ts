@@ -17,7 +17,7 @@ import {
 import { tmpdir } from "node:os";
 import { basename, dirname, extname, join, relative } from "node:path";
 import process from "node:process";
-import { quoted } from "../../checkers/flags.ts";
+import { quoted } from "../../checkers/util/flags.ts";
 import { isCompiled } from "../cluster/executable.ts";
 import { RunError } from "../cluster/node_host.ts";
 import { warn } from "../cluster/terminal.ts";

@@ -7,7 +7,7 @@
 import { RunError } from "../cluster/node_host.ts";
 import { calledAs } from "../run/called_as.ts";
 import { complaint, wantsHelp } from "../run/arguments.ts";
-import { UsageError } from "../../checkers/flags.ts";
+import { UsageError } from "../../checkers/util/flags.ts";
 import { listenForInterruption, uninterrupted } from "./interruption.ts";
 import { guardOutput } from "./standard_streams.ts";
 import { warn } from "../cluster/terminal.ts";

@@ -9,12 +9,15 @@ import {
   tellMaelstroms,
   wordOf,
 } from "../../checkers/result.ts";
-import { plainStory, tellFindings } from "../../checkers/story_text.ts";
+import {
+  plainStory,
+  tellFindings,
+} from "../../checkers/findings/story_text.ts";
 import { clean } from "./clean.ts";
 import { runCommand } from "./command.ts";
 import { doc, updatePages } from "./doc.ts";
 import { usage } from "../run/arguments.ts";
-import { UsageError } from "../../checkers/flags.ts";
+import { UsageError } from "../../checkers/util/flags.ts";
 import { givenProgram } from "./given_file.ts";
 import { type History } from "../../checkers/history.ts";
 import {

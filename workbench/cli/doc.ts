@@ -13,16 +13,16 @@ import {
   ruledOut,
   weakerThan,
 } from "../../checkers/dependencies/consistency_models.ts";
-import { everydayNames } from "../../checkers/everyday_names.ts";
+import { everydayNames } from "../../checkers/findings/everyday_names.ts";
 import { ownFlags } from "./check/options.ts";
-import { judges } from "../../checkers/judges/judges.ts";
-import { models } from "../../checkers/judges/models.ts";
+import { judges } from "../../checkers/models/by_name.ts";
+import { models } from "../../checkers/models/listing.ts";
 import { isOwnFile } from "../cluster/own_file.ts";
 import { loadWorkload } from "../workloads/load.ts";
 import { workloadSpecs } from "../workloads/mod.ts";
 import { type Workload } from "../workloads/workload.ts";
 import { listOf } from "../run/arguments.ts";
-import { UsageError } from "../../checkers/flags.ts";
+import { UsageError } from "../../checkers/util/flags.ts";
 import { commands, flagGroups } from "./options.ts";
 import { workloadFlags } from "../run/run_flags.ts";
 

@@ -6,7 +6,7 @@
 import { statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { howToBuild } from "../cluster/executable.ts";
-import { UsageError } from "../../checkers/flags.ts";
+import { UsageError } from "../../checkers/util/flags.ts";
 
 /** Whether there is a file that can be looked at. */
 export function isFile(path: string): boolean {

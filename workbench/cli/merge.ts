@@ -5,9 +5,9 @@
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { counted } from "../../checkers/words.ts";
+import { counted } from "../../checkers/findings/words.ts";
 import { messageOf } from "../../lib/errors.ts";
-import { UsageError } from "../../checkers/flags.ts";
+import { UsageError } from "../../checkers/util/flags.ts";
 import { differenceBetween } from "../search/compare_shards.ts";
 import { relocateReplay } from "../search/relocate_replay.ts";
 import { Tally, type TallyFile } from "../search/tally.ts";

@@ -11,7 +11,7 @@ import { plant, root } from "../search/mutants/planting.ts";
 import { huntWithTests, type TestCatch } from "../search/mutants/test_hunt.ts";
 import { runCommand } from "./command.ts";
 import { usage } from "../run/arguments.ts";
-import { UsageError } from "../../checkers/flags.ts";
+import { UsageError } from "../../checkers/util/flags.ts";
 import { commands, parseMutantsOptions } from "./options.ts";
 import { parseRun } from "../run/run_flags.ts";
 import { SeedPool } from "../search/seed_pool.ts";

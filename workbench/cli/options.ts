@@ -31,7 +31,7 @@ import {
   toggle,
   UsageError,
   type Values,
-} from "../../checkers/flags.ts";
+} from "../../checkers/util/flags.ts";
 import {
   ignoredBy,
   maelstroms,

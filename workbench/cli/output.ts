@@ -5,8 +5,8 @@
  * @module
  */
 import process from "node:process";
-import { toggle } from "../../checkers/flags.ts";
-import { stringifyJson } from "../../checkers/json.ts";
+import { toggle } from "../../checkers/util/flags.ts";
+import { stringifyJson } from "../../checkers/util/json.ts";
 import { type Validity } from "../../checkers/result.ts";
 import {
   divert,

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { counted } from "../../checkers/words.ts";
+import { counted } from "../../checkers/findings/words.ts";
 import { StatusLine } from "./status_line.ts";
 import { say } from "../cluster/terminal.ts";
 

@@ -5,9 +5,9 @@
  */
 import { delimiter, join, relative, resolve } from "node:path";
 import { styleText } from "node:util";
-import { counted } from "../../checkers/words.ts";
+import { counted } from "../../checkers/findings/words.ts";
 import { tellMaelstroms, worst } from "../../checkers/result.ts";
-import { tellFindings } from "../../checkers/story_text.ts";
+import { tellFindings } from "../../checkers/findings/story_text.ts";
 import {
   beyond,
   type Challenge,
@@ -28,7 +28,7 @@ import { runMaelstrom } from "../store/maelstrom_results.ts";
 import { Pages } from "./draw_reports.ts";
 import { moreRuns } from "./more_runs.ts";
 import { rowsOf } from "../run/arguments.ts";
-import { quoted, UsageError } from "../../checkers/flags.ts";
+import { quoted, UsageError } from "../../checkers/util/flags.ts";
 import { givenFile, givenProgram, isFile } from "./given_file.ts";
 import {
   commands,

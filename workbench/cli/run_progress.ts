@@ -7,7 +7,7 @@ import {
   type FaultPeriod,
   faultPeriods,
   victimsOf,
-} from "../../checkers/faults.ts";
+} from "../../checkers/run/faults.ts";
 import { type History, NEMESIS, type Op } from "../../checkers/history.ts";
 import { StatusLine } from "./status_line.ts";
 

@@ -5,7 +5,7 @@
  * @module
  */
 import { relative } from "node:path";
-import { counted } from "../../checkers/words.ts";
+import { counted } from "../../checkers/findings/words.ts";
 import { isOwnFile } from "../cluster/own_file.ts";
 import {
   parseSimulateOptions,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { counted } from "../../checkers/words.ts";
+import { counted } from "../../checkers/findings/words.ts";
 import { runCommand } from "./command.ts";
 import { usage } from "../run/arguments.ts";
 import { commands, parseSoakOptions } from "./options.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Body, RpcError } from "../../lib/maelstrom.ts";
-import { errorTitle } from "../../checkers/failures.ts";
+import { errorTitle } from "../../checkers/run/failures.ts";
 import { type NodeStep } from "./fault_script.ts";
 import { type KillKind } from "./kill_kind.ts";
 import {

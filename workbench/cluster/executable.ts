@@ -7,7 +7,7 @@ import { closeSync, openSync, readSync, statSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { quoted } from "../../checkers/flags.ts";
+import { quoted } from "../../checkers/util/flags.ts";
 
 /**
  * The words that start a program. One written for Deno runs in Node.js where

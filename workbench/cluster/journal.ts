@@ -6,7 +6,11 @@
 import { type Body } from "../../lib/maelstrom.ts";
 import { mayBeInexact, parseExact } from "../../lib/json.ts";
 import { isClient } from "../../checkers/history.ts";
-import { copyJson, parseJson, stringifyJson } from "../../checkers/json.ts";
+import {
+  copyJson,
+  parseJson,
+  stringifyJson,
+} from "../../checkers/util/json.ts";
 
 /**
  * A message in the network.

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Lines } from "../../checkers/lines.ts";
+import { Lines } from "../../checkers/util/lines.ts";
 
 /** Length at which an unterminated line is passed on, in characters. */
 const MAX_PENDING = 1 << 20;

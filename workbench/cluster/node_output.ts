@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { NestingError, parseShallow } from "../../checkers/json.ts";
+import { NestingError, parseShallow } from "../../checkers/util/json.ts";
 
 /** What Maelstrom takes for a message, too: these fields and no others. */
 export interface Envelope {

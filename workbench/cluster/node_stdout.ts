@@ -6,8 +6,8 @@
  */
 import { messageOf } from "../../lib/errors.ts";
 import { type Body } from "../../lib/maelstrom.ts";
-import { stringifyJson } from "../../checkers/json.ts";
-import { Lines } from "../../checkers/lines.ts";
+import { stringifyJson } from "../../checkers/util/json.ts";
+import { Lines } from "../../checkers/util/lines.ts";
 import { type NodeEvents } from "./node_host.ts";
 import { type Envelope, isObject, parseEnvelope } from "./node_output.ts";
 

@@ -6,7 +6,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { messageOf } from "../../lib/errors.ts";
-import { quoted } from "../../checkers/flags.ts";
+import { quoted } from "../../checkers/util/flags.ts";
 import { faultOfFirstLine, startOf } from "./executable.ts";
 import { type Packet } from "./journal.ts";
 import {

@@ -9,8 +9,8 @@ import {
   RpcError,
   type Shape,
 } from "../../lib/maelstrom.ts";
-import { isInteger } from "../../checkers/integers.ts";
-import { stringifyJson } from "../../checkers/json.ts";
+import { isInteger } from "../../checkers/util/integers.ts";
+import { stringifyJson } from "../../checkers/util/json.ts";
 import { type Packet } from "./journal.ts";
 import { type Network } from "./network.ts";
 import { type Scheduler, type Timer } from "./clock/scheduler.ts";

@@ -7,7 +7,7 @@
  * @module
  */
 import { type Body, ErrorCode } from "../../lib/maelstrom.ts";
-import { sameJson, stringifyJson } from "../../checkers/json.ts";
+import { sameJson, stringifyJson } from "../../checkers/util/json.ts";
 import { type Random } from "./clock/random.ts";
 
 /** Answers a request from `client`. */

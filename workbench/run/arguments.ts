@@ -6,7 +6,7 @@
  */
 // As node:util has it, and for browsers, too.
 import { parseArgs } from "@pkgjs/parseargs";
-import { meant } from "../../checkers/closest.ts";
+import { meant } from "../../checkers/util/closest.ts";
 import { calledAs } from "./called_as.ts";
 import {
   camel,
@@ -15,7 +15,7 @@ import {
   quoted,
   UsageError,
   type Values,
-} from "../../checkers/flags.ts";
+} from "../../checkers/util/flags.ts";
 
 /** Hyphens or typographic dashes at the start of an argument. */
 const LEADING_DASHES = /^[-\u2010-\u2015\u2212]+/;

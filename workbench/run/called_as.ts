@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { quoted } from "../../checkers/flags.ts";
+import { quoted } from "../../checkers/util/flags.ts";
 
 /** The environment variable in which run.sh passes its own path, `$0`. */
 const VARIABLE = "RUN_SH";

@@ -11,12 +11,12 @@ import {
   type Validity,
 } from "../../checkers/result.ts";
 import { type Broken } from "../cluster/invariants/invariants.ts";
-import { checkAvailability } from "../../checkers/availability.ts";
-import { countFaults } from "../../checkers/faults.ts";
-import { latenciesOf } from "../../checkers/latencies.ts";
-import { isTimeout, summarizeFailures } from "../../checkers/failures.ts";
-import { checkRecovery } from "../../checkers/recovery.ts";
-import { checkStats } from "../../checkers/stats.ts";
+import { checkAvailability } from "../../checkers/run/availability.ts";
+import { countFaults } from "../../checkers/run/faults.ts";
+import { latenciesOf } from "../../checkers/run/latencies.ts";
+import { isTimeout, summarizeFailures } from "../../checkers/run/failures.ts";
+import { checkRecovery } from "../../checkers/run/recovery.ts";
+import { checkStats } from "../../checkers/run/stats.ts";
 import { Interrupted, type Outcome, type Stop } from "./conduct.ts";
 import { tellMildPartitions } from "./mild_partitions.ts";
 import { pairs } from "../../checkers/history.ts";

@@ -7,7 +7,7 @@ import {
   type FaultPeriod,
   faultPeriods,
   unheardBy,
-} from "../../checkers/faults.ts";
+} from "../../checkers/run/faults.ts";
 import { type History, NEMESIS } from "../../checkers/history.ts";
 import { type RunOptions } from "../cluster/run_options.ts";
 

@@ -44,7 +44,7 @@ import {
   text,
   toggle,
   UsageError,
-} from "../../checkers/flags.ts";
+} from "../../checkers/util/flags.ts";
 
 const names = oneOf(Object.keys(workloadSpecs), {
   short: "w",

@@ -4,7 +4,7 @@
  * @module
  */
 import { relative } from "node:path";
-import { camel } from "../../checkers/flags.ts";
+import { camel } from "../../checkers/util/flags.ts";
 import { maelstroms, ours, simulated } from "../run/run_flags.ts";
 import { type Origin } from "./origin.ts";
 import { type TallyFile } from "./tally.ts";

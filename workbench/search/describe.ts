@@ -4,7 +4,7 @@
  * @module
  */
 import { tellMaelstroms } from "../../checkers/result.ts";
-import { tellFindings } from "../../checkers/story_text.ts";
+import { tellFindings } from "../../checkers/findings/story_text.ts";
 import { commandFor } from "../run/run_flags.ts";
 import { type SeedRunner } from "./seeds.ts";
 import { type SeedJob, shortHash, type Verdict } from "./verdict.ts";

@@ -8,7 +8,7 @@
 import { existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import process from "node:process";
-import { quoted } from "../../checkers/flags.ts";
+import { quoted } from "../../checkers/util/flags.ts";
 import { ownArguments } from "../run/arguments.ts";
 import { calledAs } from "../run/called_as.ts";
 import { pathArgument } from "../run/path_argument.ts";

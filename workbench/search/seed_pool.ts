@@ -6,8 +6,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { parseJson } from "../../checkers/json.ts";
-import { linesOf } from "../../checkers/lines.ts";
+import { parseJson } from "../../checkers/util/json.ts";
+import { linesOf } from "../../checkers/util/lines.ts";
 import { LOG_LIMIT, logLimitAt } from "../cluster/log_limit.ts";
 import { MAX_PAGES_PER_MODULE } from "../cluster/memory_limit.ts";
 import { RunError } from "../cluster/node_host.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { UsageError } from "../../checkers/flags.ts";
+import { UsageError } from "../../checkers/util/flags.ts";
 import { parseRun } from "../run/run_flags.ts";
 
 /** A script with its promises: what `simulate` is to run. */

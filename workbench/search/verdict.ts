@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Story } from "../../checkers/story.ts";
+import { type Story } from "../../checkers/findings/story.ts";
 import { type MaelstromVerdict, type Validity } from "../../checkers/result.ts";
 import { kindsOf, type TestResult } from "../store/test_result.ts";
 import { type SimulatedRun } from "../cluster/run_options.ts";

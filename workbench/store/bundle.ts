@@ -22,7 +22,7 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
 
 /** What there is to be bundled, with the folders that it is made from. */
 const entries = {
-  report: { file: "viewer/page/report.tsx", folders: ["viewer", "checkers"] },
+  report: { file: "viewer/report/report.tsx", folders: ["viewer", "checkers"] },
   runs: {
     file: "playground/page/runs.tsx",
     folders: ["playground", "viewer", "checkers"],

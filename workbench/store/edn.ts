@@ -9,7 +9,7 @@
  * @module
  */
 import { type Form, type Forms } from "../../checkers/result.ts";
-import { floatText, parseJson } from "../../checkers/json.ts";
+import { floatText, parseJson } from "../../checkers/util/json.ts";
 
 /** @param indent what the lines after the first begin with */
 type Writer = (value: unknown, indent: string) => string;

@@ -4,7 +4,7 @@
  * @module
  */
 import { createReadStream } from "node:fs";
-import { Lines } from "../../checkers/lines.ts";
+import { Lines } from "../../checkers/util/lines.ts";
 
 /**
  * Reads a file line by line, also one that an editor has saved with CRLF. Files

@@ -11,7 +11,7 @@ import { basename, dirname } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
 import { compose, type FoundAnomaly } from "../../viewer/run/compose.ts";
 import { type RunDocument, type Setting } from "../../viewer/run/document.ts";
-import { latenciesOf } from "../../checkers/latencies.ts";
+import { latenciesOf } from "../../checkers/run/latencies.ts";
 import { type Validity } from "../../checkers/result.ts";
 import { RunError } from "../cluster/node_host.ts";
 import { type History } from "../../checkers/history.ts";

@@ -5,16 +5,16 @@
  *
  * @module
  */
-import { counted } from "../../checkers/words.ts";
+import { counted } from "../../checkers/findings/words.ts";
 import { compose } from "../../viewer/run/compose.ts";
 import { type RunDocument, type Setting } from "../../viewer/run/document.ts";
 import { type NetworkEvent, Recording } from "../../viewer/run/recording.ts";
-import { tellEarlyRetries } from "../../viewer/story/early_retries.ts";
-import { slowestStory } from "../../viewer/story/slowest.ts";
-import { plain as inWords, type Story } from "../../checkers/story.ts";
+import { tellEarlyRetries } from "../../viewer/causes/early_retries.ts";
+import { slowestStory } from "../../viewer/causes/slowest.ts";
+import { plain as inWords, type Story } from "../../checkers/findings/story.ts";
 import { combine } from "../../checkers/result.ts";
 import { type JournalEvent } from "../cluster/journal.ts";
-import { parseNumbers, stringifyJson } from "../../checkers/json.ts";
+import { parseNumbers, stringifyJson } from "../../checkers/util/json.ts";
 import { type History, type Op } from "../../checkers/history.ts";
 import { type RunOptions } from "../cluster/run_options.ts";
 import { type TestResult } from "./test_result.ts";

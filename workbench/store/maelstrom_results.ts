@@ -10,8 +10,8 @@ import { readFile, realpath, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Summary } from "../workloads/challenges.ts";
 import { quantiles } from "../../checkers/result.ts";
-import { linesOf } from "../../checkers/lines.ts";
-import { stringifyJson } from "../../checkers/json.ts";
+import { linesOf } from "../../checkers/util/lines.ts";
+import { stringifyJson } from "../../checkers/util/json.ts";
 import { type EdnMap, mapOf, numberOf, validityOf } from "./read_edn.ts";
 import { signalGroup, Watchdog } from "../cluster/watchdog.ts";
 

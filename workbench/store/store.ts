@@ -15,12 +15,12 @@ import {
 } from "node:fs";
 import { relative, resolve } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
-import { abridge } from "../../checkers/abridge.ts";
+import { abridge } from "../../checkers/findings/abridge.ts";
 import { combine, written } from "../../checkers/result.ts";
 import { toEdn } from "./edn.ts";
 import { type History } from "../../checkers/history.ts";
 import { journalLine, type JournalSink } from "../cluster/journal.ts";
-import { stringifyJson } from "../../checkers/json.ts";
+import { stringifyJson } from "../../checkers/util/json.ts";
 import { FORMAT } from "./stored_formats.ts";
 import { holdRun } from "./run_folder.ts";
 import { type RunOptions } from "../cluster/run_options.ts";

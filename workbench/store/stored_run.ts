@@ -10,9 +10,9 @@ import { compose } from "../../viewer/run/compose.ts";
 import { type Fate, type RunDocument } from "../../viewer/run/document.ts";
 import { type NetworkEvent, Recording } from "../../viewer/run/recording.ts";
 import { RunError } from "../cluster/node_host.ts";
-import { abridge } from "../../checkers/abridge.ts";
+import { abridge } from "../../checkers/findings/abridge.ts";
 import { type Anomaly, type Evidence } from "../../checkers/result.ts";
-import { type Story } from "../../checkers/story.ts";
+import { type Story } from "../../checkers/findings/story.ts";
 import { eachLineIn } from "./file_lines.ts";
 import { type Op } from "../../checkers/history.ts";
 import {

@@ -12,7 +12,7 @@ import {
   type Validity,
 } from "../../checkers/result.ts";
 
-import { type Story } from "../../checkers/story.ts";
+import { type Story } from "../../checkers/findings/story.ts";
 
 /** What a run came to. */
 export interface TestResult {

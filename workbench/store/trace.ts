@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { faultPeriods } from "../../checkers/faults.ts";
+import { faultPeriods } from "../../checkers/run/faults.ts";
 import { type History } from "../../checkers/history.ts";
 import { tellFate } from "../../viewer/run/document.ts";
 import {
@@ -13,7 +13,7 @@ import {
   type Loss,
   type Packet,
 } from "../cluster/journal.ts";
-import { stringifyJson } from "../../checkers/json.ts";
+import { stringifyJson } from "../../checkers/util/json.ts";
 
 /** Longer traces are cut. */
 const MAX_LINES = 300;

@@ -5,11 +5,11 @@
  * @module
  */
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { plain } from "../../checkers/story.ts";
+import { plain } from "../../checkers/findings/story.ts";
 import { messageOf } from "../../lib/errors.ts";
 import { RunError } from "../cluster/node_host.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
-import { verdictOf, wordsOf } from "../../viewer/story/verdict.ts";
+import { verdictOf, wordsOf } from "../../viewer/causes/verdict.ts";
 import { pack } from "../../viewer/run/pack.ts";
 import { bundle, inert } from "./bundle.ts";
 import { REPORT } from "./run_folder.ts";
@@ -67,8 +67,11 @@ export function keepReport(folder: string, page: string): string {
  * @throws {RunError} the page's code can't be made
  */
 export async function render(run: RunDocument): Promise<string> {
-  const style = ["style.css", "stage/stage.css"].map((name) =>
-    readFileSync(new URL(`../../viewer/page/${name}`, import.meta.url), "utf8")
+  const style = ["style.css", "stage.css"].map((name) =>
+    readFileSync(
+      new URL(`../../viewer/report/${name}`, import.meta.url),
+      "utf8",
+    )
   ).join("");
   const data = await pack(run);
   const script = inert(bundle("report"));

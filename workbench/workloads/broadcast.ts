@@ -1,8 +1,8 @@
 import { workloads } from "../../lib/maelstrom.ts";
 import { combine } from "../../checkers/result.ts";
-import { checkSetSessions } from "../../checkers/sessions.ts";
-import { checkSetFull } from "../../checkers/set_full.ts";
-import { oneOf } from "../../checkers/flags.ts";
+import { checkSetSessions } from "../../checkers/sets/sessions.ts";
+import { checkSetFull } from "../../checkers/sets/set_full.ts";
+import { oneOf } from "../../checkers/util/flags.ts";
 import { topologies } from "../cluster/topology.ts";
 import { elements, setFlags } from "./parts/elements.ts";
 import { readOrChange } from "./parts/read_or_change.ts";

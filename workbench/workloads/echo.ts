@@ -1,5 +1,5 @@
 import { workloads } from "../../lib/maelstrom.ts";
-import { checkEcho } from "../../checkers/echo.ts";
+import { checkEcho } from "../../checkers/workloads/echo.ts";
 import { failure, type Workload } from "./workload.ts";
 
 const message = workloads.echo.echo;

@@ -1,7 +1,7 @@
 import { workloads } from "../../lib/maelstrom.ts";
 import { combine } from "../../checkers/result.ts";
-import { checkSetSessions } from "../../checkers/sessions.ts";
-import { checkSetFull } from "../../checkers/set_full.ts";
+import { checkSetSessions } from "../../checkers/sets/sessions.ts";
+import { checkSetFull } from "../../checkers/sets/set_full.ts";
 import { elements, setFlags } from "./parts/elements.ts";
 import { readOrChange } from "./parts/read_or_change.ts";
 import { mix, once, workload } from "./workload.ts";

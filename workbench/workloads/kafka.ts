@@ -1,8 +1,8 @@
 import { workloads } from "../../lib/maelstrom.ts";
-import { checkKafka } from "../../checkers/kafka.ts";
-import { toggle, type Values } from "../../checkers/flags.ts";
+import { checkKafka } from "../../checkers/kafka/check.ts";
+import { toggle, type Values } from "../../checkers/util/flags.ts";
 import { type Op } from "../../checkers/history.ts";
-import { type Integer, max, successor } from "../../checkers/integers.ts";
+import { type Integer, max, successor } from "../../checkers/util/integers.ts";
 import {
   type ClientContext,
   type Completion,

@@ -4,21 +4,21 @@
  *
  * @module
  */
-export { checkAvailability } from "../../checkers/availability.ts";
-export { checkConvergence } from "../../checkers/convergence.ts";
-export { checkCounter } from "../../checkers/counter.ts";
-export { checkEcho } from "../../checkers/echo.ts";
-export { checkKafka } from "../../checkers/kafka.ts";
+export { checkAvailability } from "../../checkers/run/availability.ts";
+export { checkConvergence } from "../../checkers/txn/register/convergence.ts";
+export { checkCounter } from "../../checkers/counters/counter.ts";
+export { checkEcho } from "../../checkers/workloads/echo.ts";
+export { checkKafka } from "../../checkers/kafka/check.ts";
 export {
   type FaultPeriod,
   faultPeriods,
   meanwhile,
-} from "../../checkers/faults.ts";
+} from "../../checkers/run/faults.ts";
 export {
   checkLinearizability,
   type LinearizabilityOptions,
 } from "../../checkers/linearizability/check.ts";
-export { linearize } from "../../checkers/linearizability/linearize.ts";
+export { linearize } from "../../checkers/linearizability/search/linearize.ts";
 export {
   type Call,
   type HistoryModel,
@@ -29,7 +29,7 @@ export { checkLinearizableRegisters } from "../../checkers/linearizability/regis
 export {
   type Limits,
   type Linearization,
-} from "../../checkers/linearizability/search.ts";
+} from "../../checkers/linearizability/search/search.ts";
 export {
   type Anomaly,
   type CheckResult,
@@ -44,11 +44,11 @@ export {
 export {
   checkCounterSessions,
   checkSetSessions,
-} from "../../checkers/sessions.ts";
-export { checkSetFull } from "../../checkers/set_full.ts";
-export { checkListAppend } from "../../checkers/txn/list_append.ts";
-export { checkRwRegister } from "../../checkers/txn/rw_register.ts";
-export { checkUniqueIds } from "../../checkers/unique_ids.ts";
+} from "../../checkers/sets/sessions.ts";
+export { checkSetFull } from "../../checkers/sets/set_full.ts";
+export { checkListAppend } from "../../checkers/txn/list/list_append.ts";
+export { checkRwRegister } from "../../checkers/txn/register/rw_register.ts";
+export { checkUniqueIds } from "../../checkers/workloads/unique_ids.ts";
 export {
   type Flag,
   type Flags,
@@ -57,7 +57,7 @@ export {
   optional,
   text,
   toggle,
-} from "../../checkers/flags.ts";
+} from "../../checkers/util/flags.ts";
 export { type Random } from "../cluster/clock/random.ts";
 export { type Knowledge } from "../cluster/knowledge.ts";
 export {

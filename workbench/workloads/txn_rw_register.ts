@@ -1,5 +1,5 @@
 import { workloads } from "../../lib/maelstrom.ts";
-import { checkRwRegister } from "../../checkers/txn/rw_register.ts";
+import { checkRwRegister } from "../../checkers/txn/register/rw_register.ts";
 import {
   aboutTxn,
   transactions,

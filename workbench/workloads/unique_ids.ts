@@ -1,5 +1,5 @@
 import { workloads } from "../../lib/maelstrom.ts";
-import { checkUniqueIds } from "../../checkers/unique_ids.ts";
+import { checkUniqueIds } from "../../checkers/workloads/unique_ids.ts";
 import { failure, type Workload } from "./workload.ts";
 
 const { generate } = workloads["unique-ids"];

@@ -7,7 +7,7 @@
 import { type Shape } from "../../lib/maelstrom.ts";
 import { type History, type Op } from "../../checkers/history.ts";
 import { type CheckResult } from "../../checkers/result.ts";
-import { type Flags, type Values } from "../../checkers/flags.ts";
+import { type Flags, type Values } from "../../checkers/util/flags.ts";
 import { type Knowledge } from "../cluster/knowledge.ts";
 import { type Random } from "../cluster/clock/random.ts";
 import { type Completion, failure } from "../cluster/completion.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { countLeading } from "../../count_leading.ts";
+import { countLeading } from "../../util/count_leading.ts";
 import { type Interval, type Shortcut } from "../model.ts";
 
 /** An operation on a queue or stack. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { stringifyJson } from "../../json.ts";
+import { stringifyJson } from "../../util/json.ts";
 import { type HistoryModel } from "../model.ts";
 
 export interface KeyValueOperation {

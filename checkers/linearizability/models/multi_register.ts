@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { canonicalJson } from "../../json.ts";
+import { canonicalJson } from "../../util/json.ts";
 import { type HistoryModel } from "../model.ts";
 
 /** Reads and writes in turn; keys and values as JSON. */

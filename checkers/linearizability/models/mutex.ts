@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { canonicalJson } from "../../json.ts";
+import { canonicalJson } from "../../util/json.ts";
 import { type Call, type HistoryModel } from "../model.ts";
 
 type Fence = number | bigint;

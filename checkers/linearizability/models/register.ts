@@ -4,7 +4,7 @@
  * @module
  */
 import { ErrorCode, errorName } from "../../../lib/errors.ts";
-import { canonicalJson } from "../../json.ts";
+import { canonicalJson } from "../../util/json.ts";
 import { type Call, type HistoryModel } from "../model.ts";
 
 /** An operation on a register; values as JSON. */

@@ -15,7 +15,7 @@ import {
 } from "../../formats/field_names.ts";
 import { type Fields } from "../../formats/format.ts";
 import { isOpType, type OpType } from "../../history.ts";
-import { sameJson } from "../../json.ts";
+import { sameJson } from "../../util/json.ts";
 import { type Assumptions } from "../assumptions.ts";
 import { asFlags, type Mapping, MappingError } from "../mapping.ts";
 import { asWord, meaningOfWord, type WordMeaning } from "../outcome_words.ts";

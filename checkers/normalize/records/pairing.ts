@@ -10,8 +10,8 @@
 import { fold } from "../../formats/field_names.ts";
 import { HistoryError, show } from "../../formats/format.ts";
 import { NEMESIS } from "../../history.ts";
-import { sameJson } from "../../json.ts";
-import { counted } from "../../words.ts";
+import { sameJson } from "../../util/json.ts";
+import { counted } from "../../findings/words.ts";
 import { type Assumptions } from "../assumptions.ts";
 import { ANY_WORD, type Mapping, MappingError } from "../mapping.ts";
 import { asWord, meaningOfWord } from "../outcome_words.ts";

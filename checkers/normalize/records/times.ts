@@ -7,7 +7,7 @@
  */
 import { type TimeUnit, unitOfName } from "../../formats/field_names.ts";
 import { HistoryError, show } from "../../formats/format.ts";
-import { floatText } from "../../json.ts";
+import { floatText } from "../../util/json.ts";
 import { type Assumptions } from "../assumptions.ts";
 
 interface Unit {

@@ -5,7 +5,7 @@
  * @module
  */
 import { show } from "../../formats/format.ts";
-import { isInteger } from "../../integers.ts";
+import { isInteger } from "../../util/integers.ts";
 import { type Operation, refusal } from "../operation.ts";
 import { isNothing, isScalar } from "../values.ts";
 

@@ -5,9 +5,9 @@
  * @module
  */
 import { show } from "../../formats/format.ts";
-import { canonicalJson, sameJson } from "../../json.ts";
-import { isPair } from "../../keyed.ts";
-import { withArticle } from "../../words.ts";
+import { canonicalJson, sameJson } from "../../util/json.ts";
+import { isPair } from "../../util/keyed.ts";
+import { withArticle } from "../../findings/words.ts";
 import { MappingError } from "../mapping.ts";
 import {
   addUnused,

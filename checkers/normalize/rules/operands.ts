@@ -5,8 +5,8 @@
  */
 import { fold } from "../../formats/field_names.ts";
 import { show } from "../../formats/format.ts";
-import { sameJson } from "../../json.ts";
-import { capital, withArticle } from "../../words.ts";
+import { sameJson } from "../../util/json.ts";
+import { capital, withArticle } from "../../findings/words.ts";
 import { asFlags, MappingError } from "../mapping.ts";
 import {
   addUnused,

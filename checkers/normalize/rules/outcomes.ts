@@ -9,7 +9,7 @@ import { ErrorCode, errorName } from "../../../lib/errors.ts";
 import { fold, nameInPath } from "../../formats/field_names.ts";
 import { show } from "../../formats/format.ts";
 import { isOpType } from "../../history.ts";
-import { capital, withArticle } from "../../words.ts";
+import { capital, withArticle } from "../../findings/words.ts";
 import { ANY_WORD, asFlags, MappingError } from "../mapping.ts";
 import {
   type Assume,

@@ -5,9 +5,9 @@
  * @module
  */
 import { type Fields, show } from "../../formats/format.ts";
-import { isInteger } from "../../integers.ts";
-import { sameJson } from "../../json.ts";
-import { capital, withArticle } from "../../words.ts";
+import { isInteger } from "../../util/integers.ts";
+import { sameJson } from "../../util/json.ts";
+import { capital, withArticle } from "../../findings/words.ts";
 import { MappingError } from "../mapping.ts";
 import {
   addUnused,

@@ -6,8 +6,8 @@
  * @module
  */
 import { show } from "../../formats/format.ts";
-import { sameJson } from "../../json.ts";
-import { isPair } from "../../keyed.ts";
+import { sameJson } from "../../util/json.ts";
+import { isPair } from "../../util/keyed.ts";
 import { type Operation, refusal, type Rule } from "../operation.ts";
 import { isListOfSteps } from "../records/pairing.ts";
 import { type Parts } from "../records/parts.ts";

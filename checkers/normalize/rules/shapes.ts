@@ -5,10 +5,10 @@
  * @module
  */
 import { show } from "../../formats/format.ts";
-import { integerOf, isInteger } from "../../integers.ts";
-import { floatText } from "../../json.ts";
-import { isPair } from "../../keyed.ts";
-import { capital, withArticle } from "../../words.ts";
+import { integerOf, isInteger } from "../../util/integers.ts";
+import { floatText } from "../../util/json.ts";
+import { isPair } from "../../util/keyed.ts";
+import { capital, withArticle } from "../../findings/words.ts";
 import {
   type Assume,
   type Context,

@@ -5,7 +5,7 @@
  */
 import { fold } from "../../formats/field_names.ts";
 import { show } from "../../formats/format.ts";
-import { capital, withArticle } from "../../words.ts";
+import { capital, withArticle } from "../../findings/words.ts";
 import { MappingError } from "../mapping.ts";
 import {
   addUnused,

@@ -5,8 +5,8 @@
  * @module
  */
 import { fold } from "../../formats/field_names.ts";
-import { integerOf, isInteger } from "../../integers.ts";
-import { sameJson } from "../../json.ts";
+import { integerOf, isInteger } from "../../util/integers.ts";
+import { sameJson } from "../../util/json.ts";
 import { ANY_WORD } from "../mapping.ts";
 import { type Operation, type Rule } from "../operation.ts";
 

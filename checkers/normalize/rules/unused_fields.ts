@@ -12,7 +12,7 @@ import {
   wordsOf,
 } from "../../formats/field_names.ts";
 import { show } from "../../formats/format.ts";
-import { sameJson } from "../../json.ts";
+import { sameJson } from "../../util/json.ts";
 import { asFlags, MappingError } from "../mapping.ts";
 import {
   type Context,

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { isInteger } from "../../integers.ts";
-import { isPair } from "../../keyed.ts";
+import { isInteger } from "../../util/integers.ts";
+import { isPair } from "../../util/keyed.ts";
 import { type Operation, type Rule } from "../operation.ts";
 import { isNothing } from "../values.ts";
 

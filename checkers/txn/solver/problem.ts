@@ -22,7 +22,7 @@
  * @module
  */
 import { EdgeList, Graph } from "../../dependencies/graph.ts";
-import { INITIAL, type Registers } from "../registers.ts";
+import { INITIAL, type Registers } from "../register/registers.ts";
 
 /** Whether transactions begin and commit at one moment. */
 export type Level = "serializable" | "snapshot-isolation";

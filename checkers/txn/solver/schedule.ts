@@ -19,7 +19,7 @@
  */
 import { Rel } from "../../dependencies/cycles.ts";
 import { EdgeList, Graph, IntList } from "../../dependencies/graph.ts";
-import { INITIAL } from "../registers.ts";
+import { INITIAL } from "../register/registers.ts";
 import { type Edge, type Pair, type Situation } from "./problem.ts";
 
 /** An order, or why it is none. */

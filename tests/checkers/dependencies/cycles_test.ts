@@ -9,7 +9,7 @@ import {
   Rel,
   type RelName,
 } from "../../../checkers/dependencies/cycles.ts";
-import { Anomalies } from "../../../checkers/anomalies.ts";
+import { Anomalies } from "../../../checkers/findings/anomalies.ts";
 import { verdict } from "../../../checkers/txn/result.ts";
 import {
   components,

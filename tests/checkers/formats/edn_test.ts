@@ -3,7 +3,7 @@ import { parseEDNString } from "edn-data";
 import fc from "fast-check";
 import { EdnError, parseEdn } from "../../../checkers/formats/edn.ts";
 import { type Op } from "../../../checkers/history.ts";
-import { stringifyJson } from "../../../checkers/json.ts";
+import { stringifyJson } from "../../../checkers/util/json.ts";
 import { faultOf, readText } from "../../support/histories.ts";
 
 Deno.test("edn: whatever Clojure prints is read", () => {

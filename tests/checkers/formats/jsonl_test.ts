@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { MAX_LENGTH } from "../../../checkers/formats/format.ts";
 import { HistoryError, readHistory } from "../../../checkers/mod.ts";
-import { parseJson, stringifyJson } from "../../../checkers/json.ts";
+import { parseJson, stringifyJson } from "../../../checkers/util/json.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { parseSimulateOptions } from "../../../workbench/cli/options.ts";
 import { faultOf, jsonLines, readText } from "../../support/histories.ts";

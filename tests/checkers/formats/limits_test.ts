@@ -1,6 +1,6 @@
 /** Values that are nested very deeply or are very large. */
 import assert from "node:assert/strict";
-import { abridge } from "../../../checkers/abridge.ts";
+import { abridge } from "../../../checkers/findings/abridge.ts";
 import { refuseDeepRecords } from "../../../checkers/formats/nesting.ts";
 import { faultOf, readText } from "../../support/histories.ts";
 

@@ -1,6 +1,6 @@
 /** The page on histories is true: its examples, its recorders, its schema. */
 import assert from "node:assert/strict";
-import { checkSetFull } from "../../../checkers/set_full.ts";
+import { checkSetFull } from "../../../checkers/sets/set_full.ts";
 import { formats } from "../../../checkers/formats/read.ts";
 import { type Op } from "../../../checkers/history.ts";
 import { Desk } from "../../support/desk.ts";

@@ -1,6 +1,6 @@
 /** Which model a history is of, where nobody says. */
 import assert from "node:assert/strict";
-import { guessModel } from "../../../checkers/judges/guess.ts";
+import { guessModel } from "../../../checkers/models/guess.ts";
 import { type Event, history, op } from "../../support/history.ts";
 
 const guess = (...events: Event[][]) => guessModel(history(...events.flat()));

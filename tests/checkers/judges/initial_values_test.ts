@@ -1,6 +1,6 @@
 /** The initial values that a verdict may rest on. */
 import assert from "node:assert/strict";
-import { initial } from "../../../checkers/judges/initial_flag.ts";
+import { initial } from "../../../checkers/models/initial_flag.ts";
 import { check, type CheckResult } from "../../../checkers/mod.ts";
 import { anomalyTypes } from "../../../checkers/result.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";

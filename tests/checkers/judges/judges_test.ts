@@ -1,8 +1,8 @@
 /** All models, each on a history that is right and one that is broken. */
 import assert from "node:assert/strict";
-import { judges, knownModel } from "../../../checkers/judges/judges.ts";
-import { models } from "../../../checkers/judges/models.ts";
-import { objectJudges } from "../../../checkers/judges/objects.ts";
+import { judges, knownModel } from "../../../checkers/models/by_name.ts";
+import { models } from "../../../checkers/models/listing.ts";
+import { objectJudges } from "../../../checkers/models/objects.ts";
 import { parseCheckOptions } from "../../../workbench/cli/check/options.ts";
 import { type Event, history, op } from "../../support/history.ts";
 

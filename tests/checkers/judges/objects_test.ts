@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { knownModel } from "../../../checkers/judges/judges.ts";
-import { objectJudges } from "../../../checkers/judges/objects.ts";
+import { knownModel } from "../../../checkers/models/by_name.ts";
+import { objectJudges } from "../../../checkers/models/objects.ts";
 import { type Op } from "../../../checkers/history.ts";
 import { type Event, history, op } from "../../support/history.ts";
 

@@ -6,8 +6,8 @@ import {
   type CheckResult,
   HistoryError,
 } from "../../../checkers/mod.ts";
-import { guessModel } from "../../../checkers/judges/guess.ts";
-import { parseJson } from "../../../checkers/json.ts";
+import { guessModel } from "../../../checkers/models/guess.ts";
+import { parseJson } from "../../../checkers/util/json.ts";
 import { type Event, history, op } from "../../support/history.ts";
 
 const judged = (

@@ -1,8 +1,11 @@
 /** Models of Jepsen's small tests by their names, with their flags. */
 import assert from "node:assert/strict";
-import { functionsOf, type Judge } from "../../../checkers/judges/judge.ts";
-import { knownModel } from "../../../checkers/judges/judges.ts";
-import { smallJudges } from "../../../checkers/judges/small_judges.ts";
+import {
+  functionsOf,
+  type Judge,
+} from "../../../checkers/models/definition.ts";
+import { knownModel } from "../../../checkers/models/by_name.ts";
+import { smallJudges } from "../../../checkers/models/simple_models.ts";
 import { readHistory } from "../../../checkers/mod.ts";
 import { type Event, history, op } from "../../support/history.ts";
 

@@ -1,7 +1,7 @@
 /** Dequeues and pops that find nothing. */
 import assert from "node:assert/strict";
 import { checkLinearizability } from "../../../checkers/linearizability/check.ts";
-import { linearize } from "../../../checkers/linearizability/linearize.ts";
+import { linearize } from "../../../checkers/linearizability/search/linearize.ts";
 import { type Interval } from "../../../checkers/linearizability/model.ts";
 import {
   fifoQueue,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ModelTransitions } from "../../../checkers/linearizability/transitions.ts";
+import { ModelTransitions } from "../../../checkers/linearizability/search/transitions.ts";
 
 Deno.test("transitions: a state that is a list counts with all its elements", () => {
   const LENGTH = 1000;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { checkListAppend } from "../../../checkers/txn/list_append.ts";
-import { checkRwRegister } from "../../../checkers/txn/rw_register.ts";
+import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
+import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { type History, type Op } from "../../../checkers/history.ts";
 import {
   isSerializable,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { checkListAppend } from "../../../checkers/txn/list_append.ts";
-import { checkRwRegister } from "../../../checkers/txn/rw_register.ts";
+import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
+import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { type Isolation, runDatabase } from "../../support/txn_database.ts";
 import { tries } from "../../support/tries.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checkListAppend } from "../../../checkers/txn/list_append.ts";
+import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { type History } from "../../../checkers/history.ts";
 import { history, op, transactionHistory } from "../../support/history.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checkRwRegister } from "../../../checkers/txn/rw_register.ts";
+import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { anomalyTypes } from "../../../checkers/result.ts";
 import { type Op } from "../../../checkers/history.ts";
 import {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { checkRwRegister } from "../../../checkers/txn/rw_register.ts";
+import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { type History, pairs } from "../../../checkers/history.ts";
 import { transactionHistory } from "../../support/history.ts";
 import { randomTransactions } from "../../support/txn_histories.ts";

@@ -2,9 +2,12 @@ import assert from "node:assert/strict";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { Rel } from "../../../checkers/dependencies/cycles.ts";
 import { EdgeList } from "../../../checkers/dependencies/graph.ts";
-import { INITIAL, registersOf } from "../../../checkers/txn/registers.ts";
+import {
+  INITIAL,
+  registersOf,
+} from "../../../checkers/txn/register/registers.ts";
 import { prohibitedBy } from "../../../checkers/txn/result.ts";
-import { checkRwRegister } from "../../../checkers/txn/rw_register.ts";
+import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { minimalCore } from "../../../checkers/txn/solver/core.ts";
 import { decide } from "../../../checkers/txn/solver/decide.ts";
 import {
@@ -17,7 +20,7 @@ import {
 } from "../../../checkers/txn/solver/problem.ts";
 import { type Proof, prove } from "../../../checkers/txn/solver/prove.ts";
 import { Sat } from "../../../checkers/txn/solver/sat.ts";
-import { decideOrder } from "../../../checkers/txn/strong.ts";
+import { decideOrder } from "../../../checkers/txn/register/strong.ts";
 import { transactions } from "../../../checkers/txn/transactions.ts";
 import { transactionHistory } from "../../support/history.ts";
 import { tries } from "../../support/tries.ts";

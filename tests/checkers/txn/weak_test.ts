@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { INITIAL, type Registers } from "../../../checkers/txn/registers.ts";
-import { checkRwRegister } from "../../../checkers/txn/rw_register.ts";
-import { type Level, violations } from "../../../checkers/txn/weak.ts";
+import {
+  INITIAL,
+  type Registers,
+} from "../../../checkers/txn/register/registers.ts";
+import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
+import { type Level, violations } from "../../../checkers/txn/register/weak.ts";
 import { transactionHistory } from "../../support/history.ts";
 import { trials } from "../../support/tries.ts";
 

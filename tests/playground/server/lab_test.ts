@@ -1,7 +1,7 @@
 /** The lab as a person starts it. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { linesOf } from "../../../checkers/lines.ts";
+import { linesOf } from "../../../checkers/util/lines.ts";
 import { makePages } from "../../../playground/server/lab.ts";
 import { ours, withStore } from "../../support/stores.ts";
 

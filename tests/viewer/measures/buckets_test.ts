@@ -4,7 +4,7 @@ import {
   bucketsOf,
   middlesOf,
   ratesOf,
-} from "../../../viewer/measures/buckets.ts";
+} from "../../../viewer/plots/buckets.ts";
 
 Deno.test("buckets: lengths are round, and there are about as many as wanted", () => {
   for (const duration of [1, 7, 59.9, 1000, 12_345, 60_000, 3.6e6]) {

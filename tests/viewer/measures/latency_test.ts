@@ -3,7 +3,7 @@ import {
   groupsOf,
   quantilesOverTime,
   ratesOfGroup,
-} from "../../../viewer/measures/latency.ts";
+} from "../../../viewer/plots/latency.ts";
 import { type Operation } from "../../../viewer/run/document.ts";
 
 const operation = (

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { rowsOf } from "../../../viewer/measures/rows.ts";
+import { rowsOf } from "../../../viewer/tables/rows.ts";
 import { compose } from "../../../viewer/run/compose.ts";
 import { type OpType } from "../../../checkers/history.ts";
 

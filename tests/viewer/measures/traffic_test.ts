@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { loadsOf, streamsOf } from "../../../viewer/measures/traffic.ts";
+import { loadsOf, streamsOf } from "../../../viewer/plots/traffic.ts";
 import { compose } from "../../../viewer/run/compose.ts";
 import { Recording } from "../../../viewer/run/recording.ts";
 

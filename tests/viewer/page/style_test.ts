@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 
 const read = (path: string) =>
   readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
-const css = ["style.css", "stage/stage.css"]
-  .map((name) => read(`viewer/page/${name}`)).join("");
+const css = ["style.css", "stage.css"]
+  .map((name) => read(`viewer/report/${name}`)).join("");
 
 /** The style sheet's colours, in light and in dark. */
 const colours = new Map(

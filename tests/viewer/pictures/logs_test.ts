@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import kafka from "../../../kafka.ts";
-import { logsOf } from "../../../viewer/pictures/logs.ts";
+import { logsOf } from "../../../viewer/workloads/kafka.ts";
 import { compose } from "../../../viewer/run/compose.ts";
-import { checkKafka } from "../../../checkers/kafka.ts";
+import { checkKafka } from "../../../checkers/kafka/check.ts";
 import { forgetsMessages, node } from "../../broken/kafka_nodes.ts";
 import { type Event, history, op } from "../../support/history.ts";
 import { simulated } from "../simulated.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Places } from "../../../viewer/pictures/places.ts";
+import { Places } from "../../../viewer/workloads/values/json_numbers.ts";
 
 /** Values, and the same letter where the place is the same. */
 function scanned(...bodies: string[]): string[] {

@@ -3,7 +3,7 @@ import {
   firstShown,
   registerPicture,
   registersOf,
-} from "../../../viewer/pictures/registers.ts";
+} from "../../../viewer/workloads/lin_kv.ts";
 import { compose } from "../../../viewer/run/compose.ts";
 import { type Event, history, op } from "../../support/history.ts";
 import { proxy } from "../../support/lin_kv_proxy.ts";

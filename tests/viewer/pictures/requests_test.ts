@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { inColumns } from "../../../viewer/pictures/requests.ts";
-import { titleOf } from "../../../viewer/scene/words.ts";
+import { inColumns } from "../../../viewer/workloads/requests.ts";
+import { titleOf } from "../../../viewer/diagram/selection_text.ts";
 import { operationOf, runOf } from "../scene/runs.ts";
 
 Deno.test("requests: a bar says what was read; without an answer, what was asked", () => {

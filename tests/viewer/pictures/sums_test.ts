@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import counter from "../../../counter.ts";
 import { integer, message, type Node } from "../../../lib/maelstrom.ts";
-import { inWords, readsOfSums } from "../../../viewer/pictures/sums.ts";
+import { inWords, readsOfSums } from "../../../viewer/workloads/counters.ts";
 import {
   type Operation,
   type RunDocument,

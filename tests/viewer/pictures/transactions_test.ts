@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import { ringOf } from "../../../viewer/pictures/ring.ts";
+import { ringOf } from "../../../viewer/workloads/transactions/cycle_layout.ts";
 import {
   list,
   shortened,
   storiesOf,
-} from "../../../viewer/pictures/transactions.ts";
+} from "../../../viewer/workloads/transactions/transactions.ts";
 import { compose } from "../../../viewer/run/compose.ts";
-import { checkListAppend } from "../../../checkers/txn/list_append.ts";
-import { checkRwRegister } from "../../../checkers/txn/rw_register.ts";
+import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
+import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import * as nodes from "../../broken/txn_nodes.ts";
 import { transactionHistory } from "../../support/history.ts";
 import { simulated } from "../simulated.ts";

@@ -14,7 +14,7 @@ import {
   slowest,
   spreadOfValues,
   type SpreadValue,
-} from "../../../viewer/pictures/values.ts";
+} from "../../../viewer/workloads/values/values.ts";
 import forgetful from "../../nodes/forgetful.ts";
 import { simulated } from "../simulated.ts";
 

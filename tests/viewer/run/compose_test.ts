@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { compose, type RunRemains } from "../../../viewer/run/compose.ts";
 import { type Op, type OpType } from "../../../checkers/history.ts";
 import { Recording } from "../../../viewer/run/recording.ts";
-import { bandsOf } from "../../../viewer/scene/bands.ts";
+import { bandsOf } from "../../../viewer/diagram/bands.ts";
 
 const ms = 1e6;
 

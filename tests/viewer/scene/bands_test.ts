@@ -5,7 +5,7 @@ import {
   livesOf,
   rowsOf,
   sideOf,
-} from "../../../viewer/scene/bands.ts";
+} from "../../../viewer/diagram/bands.ts";
 import { faultOf, runOf } from "./runs.ts";
 
 const unheard = { n0: ["n1"], n1: ["n0", "n2"], n2: ["n1"] };

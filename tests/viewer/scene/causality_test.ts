@@ -5,9 +5,9 @@ import {
   effectsOf,
   future,
   past,
-} from "../../../viewer/scene/causality.ts";
-import { type Events } from "../../../viewer/scene/traffic.ts";
-import { spreadOf } from "../../../viewer/scene/spread.ts";
+} from "../../../viewer/diagram/messages/causality.ts";
+import { type Events } from "../../../viewer/diagram/messages/traffic.ts";
+import { spreadOf } from "../../../viewer/diagram/messages/spread.ts";
 
 /** Lanes 0, 1, 2; messages of `[from, to, sent, arrived or NaN, body]`. */
 function events(

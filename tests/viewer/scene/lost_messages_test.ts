@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { lostMessages } from "../../../viewer/scene/lost_messages.ts";
+import { lostMessages } from "../../../viewer/diagram/messages/lost_messages.ts";
 import { faultOf, runOf } from "./runs.ts";
 
 Deno.test("toll: a fault's messages are those that it ate, in its time", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { addressOf, placeOf } from "../../../viewer/scene/place.ts";
+import { addressOf, placeOf } from "../../../viewer/diagram/url_fragment.ts";
 import { faultOf, operationOf, runOf } from "./runs.ts";
 
 const run = runOf({

@@ -4,13 +4,13 @@ import {
   gutterOf,
   projection,
   scrollRoom,
-} from "../../../viewer/scene/frame.ts";
-import { fitted, Labels } from "../../../viewer/scene/labels.ts";
-import { MOST_LANES } from "../../../viewer/scene/lanes.ts";
-import { lineOf } from "../../../viewer/scene/lines.ts";
-import { hit, sceneOf } from "../../../viewer/scene/scene.ts";
-import { pinch } from "../../../viewer/scene/view.ts";
-import { nameOf } from "../../../viewer/scene/words.ts";
+} from "../../../viewer/diagram/frame.ts";
+import { fitted, Labels } from "../../../viewer/diagram/labels.ts";
+import { MOST_LANES } from "../../../viewer/diagram/lanes.ts";
+import { lineOf } from "../../../viewer/diagram/messages/lines.ts";
+import { hit, sceneOf } from "../../../viewer/diagram/scene.ts";
+import { pinch } from "../../../viewer/diagram/view.ts";
+import { nameOf } from "../../../viewer/diagram/selection_text.ts";
 import { faultOf, messagesOf, operationOf, runOf } from "./runs.ts";
 
 /** A pixel a ms; lanes of 0.7, 1, (a gap of 0.25) 0.7 and 1 times 40 pixels. */

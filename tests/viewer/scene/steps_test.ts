@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
-import { exchangeOf } from "../../../viewer/scene/exchange.ts";
-import { sceneOf } from "../../../viewer/scene/scene.ts";
-import { alongChain, alongLane } from "../../../viewer/scene/steps.ts";
-import { Traffic } from "../../../viewer/scene/traffic.ts";
+import { exchangeOf } from "../../../viewer/diagram/messages/exchange.ts";
+import { sceneOf } from "../../../viewer/diagram/scene.ts";
+import {
+  alongChain,
+  alongLane,
+} from "../../../viewer/diagram/messages/steps.ts";
+import { Traffic } from "../../../viewer/diagram/messages/traffic.ts";
 import { faultOf, operationOf, runOf } from "./runs.ts";
 
 const scene = sceneOf(runOf({

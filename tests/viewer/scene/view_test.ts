@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { lowerBound } from "../../../viewer/scene/spans.ts";
+import { lowerBound } from "../../../viewer/diagram/operations/spans.ts";
 import {
   around,
   pan,
@@ -7,7 +7,7 @@ import {
   ticks,
   whole,
   zoom,
-} from "../../../viewer/scene/view.ts";
+} from "../../../viewer/diagram/view.ts";
 
 Deno.test("view: what one points at stays where it is, and nobody leaves the run", () => {
   const view = { start: 100, end: 200 };

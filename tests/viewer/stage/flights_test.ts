@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { flightOf, Flights } from "../../../viewer/stage/flights.ts";
+import { flightOf, Flights } from "../../../viewer/ring/flights.ts";
 import { type Messages } from "../../../viewer/run/document.ts";
 import { type MessageRow, messagesOf } from "../scene/runs.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Pace } from "../../../viewer/stage/pace.ts";
+import { Pace } from "../../../viewer/playback/pace.ts";
 import { told } from "./told.ts";
 
 Deno.test("pace: a message takes about a second, quiet time runs at half speed, and what is folded is passed over", () => {

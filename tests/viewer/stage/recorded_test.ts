@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Recorded } from "../../../viewer/stage/recorded.ts";
+import { Recorded } from "../../../viewer/ring/recorded.ts";
 import { faultOf, operationOf, runOf } from "../scene/runs.ts";
 import { told } from "./told.ts";
 

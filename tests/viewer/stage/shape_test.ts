@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
-import { scaleOf, type Shape, shapeOf } from "../../../viewer/stage/shape.ts";
+import {
+  scaleOf,
+  type Shape,
+  shapeOf,
+} from "../../../viewer/playback/shape.ts";
 import { operationOf, runOf } from "../scene/runs.ts";
 import { told } from "./told.ts";
 

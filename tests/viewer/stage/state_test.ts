@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { linkKey, States } from "../../../viewer/stage/state.ts";
+import { linkKey, States } from "../../../viewer/ring/state.ts";
 import { type Fault } from "../../../viewer/run/document.ts";
 import { faultOf, runOf } from "../scene/runs.ts";
 

@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import { missedWrites, unreadMessages } from "../../../viewer/stage/unseen.ts";
+import {
+  missedWrites,
+  unreadMessages,
+} from "../../../viewer/playback/unseen.ts";
 import { operationOf, runOf } from "../scene/runs.ts";
 
 /** Transactions one after the other, each 10 ms long. */

@@ -4,7 +4,7 @@ import {
   legible,
   piecesOf,
   wayOf,
-} from "../../../viewer/stage/way.ts";
+} from "../../../viewer/workloads/values/route.ts";
 import { faultOf } from "../scene/runs.ts";
 import { told } from "./told.ts";
 

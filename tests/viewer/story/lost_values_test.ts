@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import broadcast from "../../../broadcast.ts";
-import { plain } from "../../../checkers/story.ts";
+import { plain } from "../../../checkers/findings/story.ts";
 import tellAll from "../../../lessons/broadcast/1_tell_all.ts";
 import untilHeard from "../../../lessons/broadcast/2_until_heard.ts";
 import { type Program } from "../../../lib/maelstrom.ts";
-import { verdictOf, whatHolds } from "../../../viewer/story/verdict.ts";
+import { verdictOf, whatHolds } from "../../../viewer/causes/verdict.ts";
 import { type FaultStep } from "../../../workbench/cluster/fault_script.ts";
 import { simulated } from "../simulated.ts";
 

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import { plain } from "../../../checkers/story.ts";
-import { slowestStory } from "../../../viewer/story/slowest.ts";
+import { plain } from "../../../checkers/findings/story.ts";
+import { slowestStory } from "../../../viewer/causes/slowest.ts";
 import {
   bestOf,
   factsOf,
   termsOf,
   verdictOf,
-} from "../../../viewer/story/verdict.ts";
+} from "../../../viewer/causes/verdict.ts";
 import { runOf } from "../scene/runs.ts";
-import { longWords } from "../../../viewer/stage/token_text.ts";
+import { longWords } from "../../../viewer/ring/token_text.ts";
 import { told } from "../stage/told.ts";
 
 Deno.test("verdict: lost values are counted, and what was asked of the cluster is told", () => {

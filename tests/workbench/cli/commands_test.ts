@@ -19,7 +19,7 @@ import {
   parseSoakOptions,
   parseTestOptions,
 } from "../../../workbench/cli/options.ts";
-import { UsageError } from "../../../checkers/flags.ts";
+import { UsageError } from "../../../checkers/util/flags.ts";
 
 const parsers: Record<
   keyof typeof commands,

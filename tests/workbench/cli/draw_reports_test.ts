@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Pages } from "../../../workbench/cli/draw_reports.ts";
-import { linesOf } from "../../../checkers/lines.ts";
+import { linesOf } from "../../../checkers/util/lines.ts";
 
 const path = (name: string) =>
   fileURLToPath(new URL(`../../../${name}`, import.meta.url));

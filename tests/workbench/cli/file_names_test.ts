@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { quoted } from "../../../checkers/flags.ts";
+import { quoted } from "../../../checkers/util/flags.ts";
 import { buildProgram } from "../../../workbench/cli/build_program.ts";
 import { calledAs } from "../../../workbench/run/called_as.ts";
 import { commandFor, parseRun } from "../../../workbench/run/run_flags.ts";

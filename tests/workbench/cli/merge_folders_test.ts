@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { quoted } from "../../../checkers/flags.ts";
+import { quoted } from "../../../checkers/util/flags.ts";
 import { merge } from "../../../workbench/cli/merge.ts";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
 import { differenceBetween } from "../../../workbench/search/compare_shards.ts";

@@ -6,7 +6,7 @@ import {
 } from "../../../workbench/cli/options.ts";
 import { commandFor, parseRun } from "../../../workbench/run/run_flags.ts";
 import { wantsHelp } from "../../../workbench/run/arguments.ts";
-import { UsageError } from "../../../checkers/flags.ts";
+import { UsageError } from "../../../checkers/util/flags.ts";
 import { parse as parseChallenges } from "../../../workbench/cli/run_challenges.ts";
 import { workloadSpecs } from "../../../workbench/workloads/mod.ts";
 

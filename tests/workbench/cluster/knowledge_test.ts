@@ -9,7 +9,7 @@ import {
 } from "../../../lib/maelstrom.ts";
 import { Packet } from "../../../workbench/cluster/journal.ts";
 import { Knowledge } from "../../../workbench/cluster/knowledge.ts";
-import { UsageError } from "../../../checkers/flags.ts";
+import { UsageError } from "../../../checkers/util/flags.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 

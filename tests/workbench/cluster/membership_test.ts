@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import broadcast from "../../../broadcast.ts";
 import { type Program, RpcError } from "../../../lib/maelstrom.ts";
-import { faultPeriods } from "../../../checkers/faults.ts";
+import { faultPeriods } from "../../../checkers/run/faults.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";

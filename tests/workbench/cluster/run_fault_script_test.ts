@@ -7,7 +7,7 @@ import {
   faultPeriods,
   meanwhile,
   victimsOf,
-} from "../../../checkers/faults.ts";
+} from "../../../checkers/run/faults.ts";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
 import { SetClock } from "../../../workbench/cluster/clock/skewed_clock.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";

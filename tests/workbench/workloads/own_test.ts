@@ -12,7 +12,7 @@ import {
   pairs,
   type Random,
 } from "../../../workbench/workloads/own.ts";
-import { UsageError } from "../../../checkers/flags.ts";
+import { UsageError } from "../../../checkers/util/flags.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { loadOwnWorkload } from "../../../workbench/cli/own_workload.ts";
 import { RunError } from "../../../workbench/cluster/node_host.ts";

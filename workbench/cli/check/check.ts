@@ -5,7 +5,10 @@
  * @module
  */
 import { relative } from "node:path";
-import { plainStory, tellFindings } from "../../../checkers/story_text.ts";
+import {
+  plainStory,
+  tellFindings,
+} from "../../../checkers/findings/story_text.ts";
 import {
   anomalyTypes,
   explainedTypes,
@@ -15,7 +18,7 @@ import {
   worst,
   written,
 } from "../../../checkers/result.ts";
-import { list } from "../../../checkers/flags.ts";
+import { list } from "../../../checkers/util/flags.ts";
 import { Pages } from "../draw_reports.ts";
 import { prepareOutput, type Summary, tellSummary } from "../output.ts";
 import { closing, spanOf } from "../summary.ts";
@@ -26,8 +29,8 @@ import { Store } from "../../store/store.ts";
 import {
   type Judge,
   type ModelOptions,
-} from "../../../checkers/judges/judge.ts";
-import { judgeRecording } from "../../../checkers/judges/pipeline.ts";
+} from "../../../checkers/models/definition.ts";
+import { judgeRecording } from "../../../checkers/models/pipeline.ts";
 import { type TestResult } from "../../store/test_result.ts";
 import { chooseModel } from "./choose_model.ts";
 import { dryRun } from "./dry_run.ts";

@@ -5,9 +5,9 @@
  */
 import { fold } from "../../../checkers/formats/field_names.ts";
 import { NEMESIS } from "../../../checkers/history.ts";
-import { guessModel } from "../../../checkers/judges/guess.ts";
-import { type Judge } from "../../../checkers/judges/judge.ts";
-import { judges } from "../../../checkers/judges/judges.ts";
+import { guessModel } from "../../../checkers/models/guess.ts";
+import { type Judge } from "../../../checkers/models/definition.ts";
+import { judges } from "../../../checkers/models/by_name.ts";
 import { asFlags } from "../../../checkers/normalize/mapping.ts";
 import { eventsOf } from "../../../checkers/normalize/read_history.ts";
 import { namesOf } from "../../../checkers/normalize/rules/function_names.ts";

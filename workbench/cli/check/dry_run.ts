@@ -7,9 +7,9 @@ import { show } from "../../../checkers/formats/format.ts";
 import {
   type Inspection,
   inspectionOf,
-} from "../../../checkers/judges/inspection.ts";
-import { normalizeFor } from "../../../checkers/judges/pipeline.ts";
-import { stringifyJson } from "../../../checkers/json.ts";
+} from "../../../checkers/models/inspection.ts";
+import { normalizeFor } from "../../../checkers/models/pipeline.ts";
+import { stringifyJson } from "../../../checkers/util/json.ts";
 import { eventsOf } from "../../../checkers/normalize/read_history.ts";
 import { print, say } from "../../cluster/terminal.ts";
 import { findModel, whyNoModel } from "./choose_model.ts";

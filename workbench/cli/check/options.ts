@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { meant } from "../../../checkers/closest.ts";
+import { meant } from "../../../checkers/util/closest.ts";
 import { resolve } from "node:path";
 import { Arguments } from "../../run/arguments.ts";
-import { type Flags, UsageError } from "../../../checkers/flags.ts";
+import { type Flags, UsageError } from "../../../checkers/util/flags.ts";
 import { checkFlags, commands } from "../options.ts";
 import { loadOwnWorkload } from "../own_workload.ts";
 import { textIn, workloadIn } from "../../run/run_flags.ts";
@@ -14,9 +14,9 @@ import { isOwnFile } from "../../cluster/own_file.ts";
 import {
   type Judge,
   type ModelOptions,
-} from "../../../checkers/judges/judge.ts";
+} from "../../../checkers/models/definition.ts";
 import { workloadSpecs } from "../../workloads/mod.ts";
-import { judges, knownModel } from "../../../checkers/judges/judges.ts";
+import { judges, knownModel } from "../../../checkers/models/by_name.ts";
 import { loadedModel, loadOwnModel } from "./own_model.ts";
 import { judgeNamed, judgeOfWorkload, modelNames } from "./workload_judges.ts";
 

@@ -12,7 +12,7 @@ import { type Model } from "../../../checkers/linearizability/model.ts";
 import { RunError } from "../../cluster/node_host.ts";
 import { objectsWith, type Wanted } from "../../cluster/own_file.ts";
 import { loadOwnModule } from "../../cluster/own_module.ts";
-import { type Judge } from "../../../checkers/judges/judge.ts";
+import { type Judge } from "../../../checkers/models/definition.ts";
 
 const loaded = new Map<string, Judge>();
 

@@ -7,8 +7,8 @@ import { type History } from "../../../checkers/history.ts";
 import {
   type Judge,
   type ModelOptions,
-} from "../../../checkers/judges/judge.ts";
-import { plain } from "../../../checkers/story.ts";
+} from "../../../checkers/models/definition.ts";
+import { plain } from "../../../checkers/findings/story.ts";
 
 /** A history of more events is not checked a second time for a note. */
 const MOST_EVENTS = 1000;

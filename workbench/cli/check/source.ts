@@ -16,7 +16,7 @@ import {
   type Interpretation,
   type Recording,
 } from "../../../checkers/normalize/records/interpret.ts";
-import { parseJson } from "../../../checkers/json.ts";
+import { parseJson } from "../../../checkers/util/json.ts";
 import { type JepsenSetup, readJepsenSetup } from "../../store/jepsen_run.ts";
 import { authorOf } from "../../store/run_folder.ts";
 import {

@@ -4,7 +4,7 @@
  * @module
  */
 import { rowOf, rowsOf } from "../../run/arguments.ts";
-import { judges } from "../../../checkers/judges/judges.ts";
+import { judges } from "../../../checkers/models/by_name.ts";
 import { ownersOf, ownFlags } from "./options.ts";
 
 /** The models of `check`, with their flags, for a terminal. */

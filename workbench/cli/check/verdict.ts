@@ -11,10 +11,10 @@ import {
   type Quantiles,
   type Validity,
 } from "../../../checkers/result.ts";
-import { checkAvailability } from "../../../checkers/availability.ts";
-import { latenciesOf } from "../../../checkers/latencies.ts";
-import { checkRecovery } from "../../../checkers/recovery.ts";
-import { checkStats } from "../../../checkers/stats.ts";
+import { checkAvailability } from "../../../checkers/run/availability.ts";
+import { latenciesOf } from "../../../checkers/run/latencies.ts";
+import { checkRecovery } from "../../../checkers/run/recovery.ts";
+import { checkStats } from "../../../checkers/run/stats.ts";
 import { type History, NEMESIS } from "../../../checkers/history.ts";
 import { type RunOptions } from "../../cluster/run_options.ts";
 import { type TestResult } from "../../store/test_result.ts";

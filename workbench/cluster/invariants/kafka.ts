@@ -11,7 +11,7 @@ import {
   string,
   tuple,
 } from "../../../lib/shapes.ts";
-import { sameJson } from "../../../checkers/json.ts";
+import { sameJson } from "../../../checkers/util/json.ts";
 import { type History } from "../../../checkers/history.ts";
 import { type Invariant } from "./invariant.ts";
 

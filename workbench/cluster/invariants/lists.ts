@@ -12,7 +12,7 @@
  * @module
  */
 import { canonicalJson } from "../../../lib/maelstrom.ts";
-import { sameJson } from "../../../checkers/json.ts";
+import { sameJson } from "../../../checkers/util/json.ts";
 import { type History, pairs } from "../../../checkers/history.ts";
 import { type Invariant } from "./invariant.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { sameJson } from "../../../checkers/json.ts";
+import { sameJson } from "../../../checkers/util/json.ts";
 import { type Invariant } from "./invariant.ts";
 
 /** A node's copy of a `ReplicatedLog`. */

@@ -7,7 +7,7 @@
  * @module
  */
 import { ErrorCode, isCode, RpcError } from "../../../lib/maelstrom.ts";
-import { errorTitle } from "../../../checkers/failures.ts";
+import { errorTitle } from "../../../checkers/run/failures.ts";
 import { type Random } from "../clock/random.ts";
 import { type RpcResult } from "../rpc_client.ts";
 import { failure } from "../completion.ts";

@@ -43,7 +43,7 @@ const linearizabilityBugs: readonly CheckerBug[] = [
   {
     name: "check-start-assumed",
     bug: "any initial value is accepted without confirmation",
-    file: "checkers/judges/initial_values.ts",
+    file: "checkers/models/initial_values.ts",
     from: "if (result.valid !== true) return result;",
     to: 'if (result.valid !== "unknown") return result;',
     test: `${TESTS}/judges/initial_values_test.ts`,
@@ -54,7 +54,7 @@ const transactionBugs: readonly CheckerBug[] = [
   {
     name: "check-aborted-read",
     bug: "a transaction may read a register that a failed one wrote",
-    file: "checkers/txn/register_reads.ts",
+    file: "checkers/txn/register/reads.ts",
     from: "if (aborted !== NOBODY) {",
     to: "if (aborted === t) {",
     test: `${TESTS}/txn/rw_register_test.ts`,
@@ -62,7 +62,7 @@ const transactionBugs: readonly CheckerBug[] = [
   {
     name: "check-repeated-element",
     bug: "a list may contain an appended element twice",
-    file: "checkers/txn/list_reads.ts",
+    file: "checkers/txn/list/reads.ts",
     from: "if (seenIn[v] === m) repeated = v;",
     to: "if (seenIn[v] > m) repeated = v;",
     test: `${TESTS}/txn/list_append_test.ts`,
@@ -70,7 +70,7 @@ const transactionBugs: readonly CheckerBug[] = [
   {
     name: "check-own-intermediate-read",
     bug: "a transaction may not read its own intermediate append",
-    file: "checkers/txn/list_reads.ts",
+    file: "checkers/txn/list/reads.ts",
     from: "if (writer === t) return;",
     to: "if (writer === NOBODY) return;",
     test: `${TESTS}/txn/list_append_test.ts`,
@@ -108,7 +108,7 @@ const setBugs: readonly CheckerBug[] = [
   {
     name: "check-set-first-read",
     bug: "set judges the first read instead of the last",
-    file: "checkers/set.ts",
+    file: "checkers/sets/set.ts",
     from: "reads.at(-1)",
     to: "reads.at(0)",
     test: `${TESTS}/set_test.ts`,
@@ -116,7 +116,7 @@ const setBugs: readonly CheckerBug[] = [
   {
     name: "check-set-failed-add",
     bug: "a set may contain an element whose add failed",
-    file: "checkers/set_elements.ts",
+    file: "checkers/sets/set_elements.ts",
     from: 'if (complete?.type !== "fail") it.begin ??= invoke;',
     to: "it.begin ??= invoke;",
     test: `${TESTS}/set_test.ts`,
@@ -124,7 +124,7 @@ const setBugs: readonly CheckerBug[] = [
   {
     name: "check-unread-key",
     bug: "a set that is never read passes if another key is read",
-    file: "checkers/judges/each_key.ts",
+    file: "checkers/models/each_key.ts",
     from: '({ type }) => type === "ok"',
     to: '({ f, type }) => f === "read" && type === "ok"',
     test: `${TESTS}/judges/unjudged_test.ts`,
@@ -135,7 +135,7 @@ const counterBugs: readonly CheckerBug[] = [
   {
     name: "check-counter-stale",
     bug: "a read of a linearizable counter may miss acknowledged adds",
-    file: "checkers/linearizable_counter.ts",
+    file: "checkers/counters/linearizable_counter.ts",
     from: "read.least = initial + certain.positive;",
     to: "read.least = initial;",
     test: `${TESTS}/linearizable_counter_test.ts`,
@@ -143,7 +143,7 @@ const counterBugs: readonly CheckerBug[] = [
   {
     name: "check-counter-goes-back",
     bug: "a read of a counter may be lower than an earlier read",
-    file: "checkers/linearizable_counter.ts",
+    file: "checkers/counters/linearizable_counter.ts",
     from: "findReturns(reads, sign, anomalies);",
     to: "findReturns([], sign, anomalies);",
     test: `${TESTS}/linearizable_counter_test.ts`,
@@ -151,7 +151,7 @@ const counterBugs: readonly CheckerBug[] = [
   {
     name: "check-counter-timeout-counts",
     bug: "a final read must include every indeterminate add",
-    file: "checkers/counter.ts",
+    file: "checkers/counters/counter.ts",
     from: 'isAcknowledged: complete?.type === "ok",',
     to: "isAcknowledged: true,",
     test: `${TESTS}/counter_test.ts`,
@@ -179,7 +179,7 @@ const queueBugs: readonly CheckerBug[] = [
   {
     name: "check-queue-loses-one",
     bug: "total-queue does not report a single lost message",
-    file: "checkers/queue.ts",
+    file: "checkers/queues/queue.ts",
     from: "missing.length > mayBeTaken;",
     to: "missing.length > mayBeTaken + 1;",
     test: `${TESTS}/queue_test.ts`,

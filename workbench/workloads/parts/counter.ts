@@ -1,8 +1,11 @@
 import { workloads } from "../../../lib/maelstrom.ts";
-import { checkCounter, isCounterLanding } from "../../../checkers/counter.ts";
+import {
+  checkCounter,
+  isCounterLanding,
+} from "../../../checkers/counters/counter.ts";
 import { combine } from "../../../checkers/result.ts";
-import { checkCounterSessions } from "../../../checkers/sessions.ts";
-import { toggle, type Values } from "../../../checkers/flags.ts";
+import { checkCounterSessions } from "../../../checkers/sets/sessions.ts";
+import { toggle, type Values } from "../../../checkers/util/flags.ts";
 import {
   once,
   type Rpc,

@@ -1,4 +1,4 @@
-import { toggle, type Values } from "../../../checkers/flags.ts";
+import { toggle, type Values } from "../../../checkers/util/flags.ts";
 import { recognisableElements } from "../../cluster/knowledge.ts";
 import { type WorkloadOptions } from "../workload.ts";
 import { sessionFlags } from "./sessions.ts";

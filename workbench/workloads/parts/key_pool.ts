@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { number, type Values } from "../../../checkers/flags.ts";
+import { number, type Values } from "../../../checkers/util/flags.ts";
 import { type Random } from "../../cluster/clock/random.ts";
 import { type WorkloadOptions } from "../workload.ts";
 

@@ -1,4 +1,4 @@
-import { type Flag, toggle } from "../../../checkers/flags.ts";
+import { type Flag, toggle } from "../../../checkers/util/flags.ts";
 
 /** A flag of workloads whose clients may be promised more than convergence. */
 export const sessionFlags = {

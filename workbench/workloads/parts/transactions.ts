@@ -5,17 +5,20 @@ import {
   combine,
 } from "../../../checkers/result.ts";
 import { named } from "../../../checkers/txn/result.ts";
-import { checkConvergence, isLanding } from "../../../checkers/convergence.ts";
-import { consistencyModels } from "../../../checkers/judges/consistency_models.ts";
+import {
+  checkConvergence,
+  isLanding,
+} from "../../../checkers/txn/register/convergence.ts";
+import { consistencyModels } from "../../../checkers/models/consistency_models.ts";
 import { checkNothingStored } from "../../../checkers/txn/nothing_stored.ts";
-import { checkRwRegister } from "../../../checkers/txn/rw_register.ts";
-import { number, toggle, type Values } from "../../../checkers/flags.ts";
+import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
+import { number, toggle, type Values } from "../../../checkers/util/flags.ts";
 import { keyFlags, keyPool } from "./key_pool.ts";
 import { type History, pairs } from "../../../checkers/history.ts";
-import { say, type Story } from "../../../checkers/story.ts";
-import { stepOf } from "../../../checkers/storytelling.ts";
-import { show } from "../../../checkers/words.ts";
-import { sameJson, stringifyJson } from "../../../checkers/json.ts";
+import { say, type Story } from "../../../checkers/findings/story.ts";
+import { stepOf } from "../../../checkers/findings/storytelling.ts";
+import { show } from "../../../checkers/findings/words.ts";
+import { sameJson, stringifyJson } from "../../../checkers/util/json.ts";
 import { MalformedReply } from "../../cluster/rpc_client.ts";
 import {
   failure,

@@ -7,7 +7,7 @@ import { type Program } from "../../../../lib/maelstrom.ts";
 import linKv from "../../../../beyond/lin_kv.ts";
 import { Desk } from "../../../support/desk.ts";
 import { keep } from "../../../support/reports.ts";
-import { UsageError } from "../../../../checkers/flags.ts";
+import { UsageError } from "../../../../checkers/util/flags.ts";
 import { checkCommand } from "../../../../workbench/cli/check/check.ts";
 import { RunError } from "../../../../workbench/cluster/node_host.ts";
 

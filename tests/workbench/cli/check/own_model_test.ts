@@ -1,7 +1,7 @@
 /** `check --model FILE`, with the model that docs/extending.md shows. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { stringifyJson } from "../../../../checkers/json.ts";
+import { stringifyJson } from "../../../../checkers/util/json.ts";
 import { type Event, history, op } from "../../../support/history.ts";
 import { codeOf, outputOf } from "../../../support/page_code.ts";
 import { Desk } from "../../../support/desk.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Desk } from "../../../support/desk.ts";
 import { history, op } from "../../../support/history.ts";
-import { stringifyJson } from "../../../../checkers/json.ts";
+import { stringifyJson } from "../../../../checkers/util/json.ts";
 
 /** A model whose search says that it has begun, and does not end. */
 const ENDLESS = `export default { name: "endless", init: 0, step() {

@@ -1,0 +1,100 @@
+/**
+ * Shortens huge values for display. A result repeats a value in its
+ * explanations, stories and evidence, so one value of many megabytes would
+ * otherwise exceed the longest string that the runtime can build.
+ *
+ * @module
+ */
+import { stringifyJson } from "../util/json.ts";
+
+/** The longest string value, or word in a text, that is kept whole. */
+const MAX_WORD = 2_000;
+
+const LONG_WORD = new RegExp(
+  `(?<![^\\s"])[^\\s"]{${MAX_WORD}}[^\\s"]+`,
+  "g",
+);
+
+/** The longest text that is kept whole. Real explanations are much shorter. */
+const MAX_TEXT = 50_000;
+
+/** The largest collection from a history that is kept whole, in characters. */
+const MAX_COLLECTION = 1_000_000;
+
+/** The number of characters that remain at each end of a shortened value. */
+const KEPT_OF_VALUE = 40;
+
+/** The number of characters that remain at each end of a shortened text. */
+const KEPT_OF_TEXT = 1_000;
+
+/** The fields of results and events that hold data from the history. */
+const DATA_FIELDS: ReadonlySet<string> = new Set(
+  ["value", "key", "next", "error"],
+);
+
+/**
+ * Returns a result or an event with its huge parts shortened. Parts that need
+ * no change are shared with the original.
+ */
+export function abridge<T>(value: T): T {
+  return abridgePart(value, false) as T;
+}
+
+function abridgePart(value: unknown, isData: boolean): unknown {
+  if (typeof value === "string") {
+    return isData ? abridgeString(value) : abridgeText(value);
+  }
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) {
+    const items = value.map((item) => abridgePart(item, isData));
+    return items.every((item, i) => item === value[i]) ? value : items;
+  }
+  let hasChanged = false;
+  const entries = Object.entries(value).map(([name, item]) => {
+    const shortName = abridgeString(name);
+    const shortItem = !isData && DATA_FIELDS.has(name)
+      ? abridgeData(item)
+      : abridgePart(item, isData);
+    hasChanged ||= shortName !== name || shortItem !== item;
+    return [shortName, shortItem];
+  });
+  return hasChanged ? Object.fromEntries(entries) : value;
+}
+
+/** Shortens a value from a history. A huge collection becomes a string. */
+export function abridgeData(value: unknown): unknown {
+  const short = abridgePart(value, true);
+  if (typeof short !== "object" || short === null) return short;
+  const json = stringifyJson(short);
+  return json.length > MAX_COLLECTION ? elide(json, KEPT_OF_VALUE) : short;
+}
+
+/** Shortens a string value. Different strings remain distinguishable. */
+export function abridgeString(text: string): string {
+  return text.length > MAX_WORD ? elide(text, KEPT_OF_VALUE) : text;
+}
+
+/** Shortens the values in a text, and keeps the words between them if possible. */
+export function abridgeText(text: string): string {
+  if (text.length <= MAX_WORD) return text;
+  const short = text.replaceAll(LONG_WORD, abridgeString);
+  return short.length > MAX_TEXT ? elide(short, KEPT_OF_TEXT) : short;
+}
+
+function elide(text: string, kept: number): string {
+  const start = text.slice(0, kept).toWellFormed();
+  const end = text.slice(-kept).toWellFormed();
+  return `${start}…(${text.length} characters, hash ${hashOf(text)})…${end}`;
+}
+
+const FNV_OFFSET = 0x811c9dc5;
+const FNV_PRIME = 0x01000193;
+
+/** Returns the 32-bit FNV-1a hash of a string's code units, in hexadecimal. */
+function hashOf(text: string): string {
+  let hash = FNV_OFFSET;
+  for (let i = 0; i < text.length; i++) {
+    hash = Math.imul(hash ^ text.charCodeAt(i), FNV_PRIME);
+  }
+  return (hash >>> 0).toString(16);
+}

@@ -1,0 +1,104 @@
+/**
+ * What transactions did, as a person would say it.
+ *
+ * @module
+ */
+import { sameJson } from "../util/json.ts";
+import { and, list, say, type Sentence } from "./story.ts";
+import { drawn, isNothing, nameOf } from "./words.ts";
+
+/** What a story is about: nothing else is said of long lists. */
+export interface Focus {
+  readonly key?: unknown;
+  /** @default the key */
+  readonly keys?: readonly unknown[];
+  readonly values: readonly unknown[];
+}
+
+/** A read, a write, a send or a poll. */
+type MicroOperation = readonly [f: string, ...more: readonly unknown[]];
+
+/** Whether it is a list of reads and writes, or of sends and polls. */
+export const isTransaction = (
+  value: unknown,
+): value is readonly MicroOperation[] =>
+  Array.isArray(value) && value.length > 0 &&
+  value.every((it) =>
+    Array.isArray(it) && ["r", "w", "append", "send", "poll"].includes(it[0])
+  );
+
+/** So many parts of a transaction are told, and so many messages of a poll. */
+const PARTS = 5;
+
+/** What a transaction did; if the story is about keys, what it did there. */
+export function tellTransaction(
+  all: readonly MicroOperation[],
+  focus: Focus,
+): Sentence {
+  const keys = focus.keys ?? (focus.key === undefined ? [] : [focus.key]);
+  const atKeys = all.filter(([f, name]) =>
+    f === "poll" || keys.some((key) => sameJson(key, name))
+  );
+  const parts = alike(atKeys.length > 0 ? atKeys : all)
+    .map((some) => part(some, focus));
+  return and(
+    parts.length > PARTS ? [...parts.slice(0, PARTS), say`more`] : parts,
+  );
+}
+
+/** Neighbours that do the same at the same key, together. */
+function alike(all: readonly MicroOperation[]): MicroOperation[][] {
+  const groups: MicroOperation[][] = [];
+  for (const it of all) {
+    const [[f, key] = []] = groups.at(-1) ?? [];
+    if (f === it[0] && f !== "poll" && sameJson(key, it[1])) {
+      groups[groups.length - 1].push(it);
+    } else groups.push([it]);
+  }
+  return groups;
+}
+
+function part(some: readonly MicroOperation[], focus: Focus): Sentence {
+  const [[f, key]] = some;
+  const values = list(some.map(([, , value]) => {
+    if (f === "r" && isNothing(value)) return "nothing";
+    // Once a send is acknowledged, it has an offset.
+    return drawn(f === "send" && Array.isArray(value) ? value[1] : value);
+  }));
+  switch (f) {
+    case "r":
+      return some.every(([, , value]) => isNothing(value))
+        ? say`found ${nameOf(key)} empty`
+        : say`read ${values} from ${nameOf(key)}`;
+    case "w":
+      return say`wrote ${values} to ${nameOf(key)}`;
+    case "append":
+      return say`appended ${values} to ${nameOf(key)}`;
+    case "send":
+      return say`sent ${values} to ${nameOf(key)}`;
+    default:
+      return polled(key, focus);
+  }
+}
+
+/** @param answer by key, offsets and messages */
+function polled(answer: unknown, { key, values }: Focus): Sentence {
+  const logs = typeof answer === "object" && answer !== null
+    ? Object.entries(answer)
+    : [];
+  const messages = logs.flatMap(([name, log]) =>
+    (key === undefined || sameJson(name, key)) && Array.isArray(log)
+      ? log.map((it) => Array.isArray(it) ? it[1] : it)
+      : []
+  );
+  if (messages.length === 0) return say`polled nothing`;
+  if (messages.length <= PARTS) return say`polled ${list(messages.map(drawn))}`;
+  const isThere = (value: unknown) =>
+    messages.some((it) => sameJson(it, value));
+  const shown = values.filter(isThere);
+  if (shown.length > 0) return say`polled ${list(shown.map(drawn))}`;
+  const missed = values.length === 0
+    ? []
+    : say`, but not ${list(values.slice(0, PARTS).map(drawn), "or")}`;
+  return say`polled ${messages.length} messages${missed}`;
+}

@@ -1,0 +1,87 @@
+/**
+ * How operations and values are shown.
+ *
+ * @module
+ */
+import { abridgeData, abridgeString } from "./abridge.ts";
+import { stringifyJson } from "../util/json.ts";
+import { type Op, who } from "../history.ts";
+import { type Token, token } from "./story.ts";
+
+/** Which operation it is, and whose: `op 17 of process 3 (node n0)`. */
+export function tell(op: Op): string {
+  return `op ${op.index} of ${who(op)}`;
+}
+
+/** `1 seed`, `2 seeds`. */
+export const counted = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? "" : "s"}`;
+
+/** `a read`, `an add`. */
+export const withArticle = (noun: string): string =>
+  `${/^[aeiou]/i.test(noun) ? "an" : "a"} ${noun}`;
+
+/** When an operation began or ended, since the run began: `1.250 s`. */
+export function seconds({ time }: Pick<Op, "time">): string {
+  return `${(time / 1e9).toFixed(3)} s`;
+}
+
+/** What a result shows of an operation. */
+export function brief(
+  op: Op,
+): Pick<Op, "index" | "process" | "node" | "type" | "value"> {
+  const { index, process, node, type, value } = op;
+  return { index, process, ...(node && { node }), type, value };
+}
+
+/** At most about 200 characters of a text. */
+export function shorten(text: string | undefined): string {
+  if (text === undefined) return "nothing";
+  return text.length > 200 ? `${text.slice(0, 200)}…` : text;
+}
+
+/** Lists longer than this are shown by their first and last elements. */
+const SHOWN_ELEMENTS = 8;
+
+/** A transaction or value as JSON, in about 200 characters at most. */
+export function show(value: unknown): string {
+  const text = (value: unknown): string => {
+    if (!Array.isArray(value)) return stringifyJson(value);
+    const items = value.map(text);
+    if (items.length > SHOWN_ELEMENTS && !value.some(Array.isArray)) {
+      items.splice(3, items.length - 6, "…");
+    }
+    return `[${items.join(",")}]`;
+  };
+  return shorten(text(value));
+}
+
+/** Whose operation it is: `client 3 (n1)`, or as a file has it, `process 3`. */
+export function actor({ process, node }: Pick<Op, "process" | "node">): string {
+  return node === undefined
+    ? `process ${process}`
+    : `client ${process} (${node})`;
+}
+
+export const capital = (text: string): string =>
+  text.charAt(0).toUpperCase() + text.slice(1);
+
+/** Returns a value for display. A long one is shortened. */
+export function drawn(value: unknown): Token | string {
+  const isLong = typeof value === "object" && value !== null &&
+    stringifyJson(value).length > 60;
+  return isLong ? show(value) : token(abridgeData(value));
+}
+
+/** Names a key: `x`, or `key 5`. */
+export function nameOf(key: unknown): string {
+  const name = abridgeString(
+    typeof key === "string" ? key : stringifyJson(key),
+  );
+  return typeof key === "string" && !/^\d*$/.test(key) ? name : `key ${name}`;
+}
+
+/** Whether nothing is there. */
+export const isNothing = (value: unknown) =>
+  value === null || value === undefined ||
+  (Array.isArray(value) && value.length === 0);

@@ -1,0 +1,114 @@
+/**
+ * Converts the cells of a table to values. CSV has no types, so every
+ * conversion that could surprise the user gets a note.
+ *
+ * @module
+ */
+import { floatText, NestingError, parseShallow } from "../../util/json.ts";
+import { refuseDuplicateKeys } from "../json/duplicate_keys.ts";
+import { isTimeName, roleOfName } from "../field_names.ts";
+import { HistoryError, quoted, show } from "../format.ts";
+import { parsePython } from "./python.ts";
+
+/** A number such as `007` or `1,000`, which JSON does not allow. */
+const FORMATTED_NUMBER = /^(?:0\d+|-?\d{1,3}(?:[,.'\s]\d{3}){1,6})$/;
+
+/** The spellings of null in the output of SQL, Redis and Go programs. */
+const NULL_MARKER = /^(?:NULL|\\N|\(nil\)|<nil>)$/;
+
+/** Reads the cells of one column. */
+export class Column {
+  readonly name: string;
+  readonly #isKey: boolean;
+  readonly #isTime: boolean;
+  readonly #allowsDecimalComma: boolean;
+  /** The note about the first conversion of each kind. */
+  readonly #notes = new Map<"null" | "number" | "text", string>();
+
+  constructor(name: string, delimiter: string) {
+    this.name = name;
+    this.#isKey = roleOfName(name) === "key";
+    this.#isTime = isTimeName(name);
+    this.#allowsDecimalComma = this.#isTime && delimiter !== ",";
+  }
+
+  get notes(): string[] {
+    return [...this.#notes.values()];
+  }
+
+  /** @throws {HistoryError} if the cell is a malformed or too deep collection */
+  read(text: string, line: number): unknown {
+    if (text === "") return null;
+    if (this.name === "type" || this.name === "f") return text;
+    const plain = this.#allowsDecimalComma
+      ? text.replace(/^(\d+),(\d+)$/, "$1.$2")
+      : text;
+    const value = this.#parse(plain, line);
+    if (this.#isTime) return value;
+    if (typeof value === "number") return this.#number(value, text, line);
+    if (value === null && text !== "null") {
+      this.#note("null", text, line, "null");
+    } else if (value === text && FORMATTED_NUMBER.test(text)) {
+      this.#note("text", text, line, "text, which does not equal any number");
+    }
+    return value;
+  }
+
+  #number(value: number, text: string, line: number): number | string {
+    // A data frame writes 2 as 2.0 if the column has gaps.
+    if (text === `${value}` || text === `${value}.0`) return value;
+    // The keys 1.1 and 1.10 differ, and 12e345 is a hexadecimal ID.
+    if (this.#isKey || !Number.isFinite(value)) return text;
+    this.#note("number", text, line, `the number ${value}`);
+    return value;
+  }
+
+  #note(
+    kind: "null" | "number" | "text",
+    text: string,
+    line: number,
+    meaning: string,
+  ): void {
+    if (this.#notes.has(kind)) return;
+    this.#notes.set(
+      kind,
+      `In the column ${show(this.name)}, ${quoted(text)} (line ${line}) is ` +
+        `read as ${meaning}.`,
+    );
+  }
+
+  #parse(text: string, line: number): unknown {
+    if (NULL_MARKER.test(text) && !this.#isKey) return null;
+    if (text === "TRUE" || text === "FALSE") return text === "TRUE"; // Excel
+    try {
+      return jsonOrPython(text, line);
+    } catch (error) {
+      if (error instanceof NestingError) {
+        throw new HistoryError(error.message, line);
+      }
+      if (!(error instanceof SyntaxError)) throw error;
+      if (!/^[[{"]/.test(text)) return text;
+      throw new HistoryError(
+        `${quoted(text)} in the column ${show(this.name)} is neither JSON ` +
+          "nor a Python literal",
+        line,
+      );
+    }
+  }
+}
+
+/** @throws {SyntaxError} if the text is neither */
+function jsonOrPython(text: string, line: number): unknown {
+  let value: unknown;
+  try {
+    value = parseShallow(text);
+  } catch (error) {
+    if (error instanceof NestingError) throw error;
+    return parsePython(text, line);
+  }
+  if (typeof value !== "object" || value === null) return value;
+  const float = floatText(value);
+  if (float !== undefined) return Number(float);
+  refuseDuplicateKeys(text, value, line);
+  return value;
+}

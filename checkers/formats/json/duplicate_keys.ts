@@ -1,0 +1,112 @@
+/**
+ * Detects repeated keys in JSON objects. `JSON.parse` silently keeps the last
+ * value, which could hide the one that shows a violation.
+ *
+ * @module
+ */
+import { excerpt, HistoryError, show } from "../format.ts";
+
+/** An object or array whose end the scan has not reached. */
+interface OpenCollection {
+  /** The JSON text of each completed field's value. */
+  readonly fields: Map<string, string>;
+  /** The field that is being scanned, and the position of its value. */
+  current?: { readonly key: string; readonly start: number };
+}
+
+/** Describes a key that has two different values, which are given as JSON. */
+export function describeDuplicate(
+  key: string,
+  first: string,
+  second: string,
+): string {
+  return `${show(key)} appears twice, with the values ${excerpt(first)} and ` +
+    `${excerpt(second)}. Remove or rename one of them`;
+}
+
+/**
+ * @param text valid JSON, except perhaps for trailing commas
+ * @param parsed the value of that text
+ * @throws {HistoryError} if an object has two different values for one key
+ */
+export function refuseDuplicateKeys(
+  text: string,
+  parsed: unknown,
+  line: number,
+): void {
+  // Each key is followed by a colon, so most records need no scan.
+  if (countPossibleKeys(text) === countKeys(parsed)) return;
+  const open: OpenCollection[] = [];
+  let lastString = "";
+  for (let i = 0; i < text.length; i++) {
+    const char = text[i];
+    if (char === '"') {
+      const end = endOfString(text, i);
+      lastString = text.slice(i, end + 1);
+      i = end;
+    } else if (char === "{" || char === "[") {
+      open.push({ fields: new Map() });
+    } else if (char === ":") {
+      const key: string = JSON.parse(lastString);
+      open[open.length - 1].current = { key, start: i + 1 };
+    } else if (char === "," || char === "}" || char === "]") {
+      const { fields, current } = open[open.length - 1];
+      if (current !== undefined) {
+        addField(
+          fields,
+          current.key,
+          text.slice(current.start, i).trim(),
+          line,
+        );
+      }
+      if (char === ",") open[open.length - 1].current = undefined;
+      else open.pop();
+    }
+  }
+}
+
+function addField(
+  fields: Map<string, string>,
+  key: string,
+  text: string,
+  line: number,
+): void {
+  const earlier = fields.get(key);
+  fields.set(key, text);
+  if (earlier === undefined || earlier === text) return;
+  throw new HistoryError(
+    `the key ${describeDuplicate(key, earlier, text)}`,
+    line,
+  );
+}
+
+/** Returns the position of the quote that closes the string at `start`. */
+export function endOfString(text: string, start: number): number {
+  const quote = text[start];
+  let end = start + 1;
+  while (end < text.length && text[end] !== quote) {
+    end += text[end] === "\\" ? 2 : 1;
+  }
+  return end;
+}
+
+/** Counts the colons that follow a quote or white space. */
+function countPossibleKeys(text: string): number {
+  let count = 0;
+  for (let i = text.indexOf(":"); i >= 0; i = text.indexOf(":", i + 1)) {
+    if (text[i - 1] === '"' || text[i - 1] <= " ") count++;
+  }
+  return count;
+}
+
+function countKeys(value: unknown): number {
+  if (typeof value !== "object" || value === null) return 0;
+  let count = 0;
+  if (Array.isArray(value)) {
+    for (const item of value) count += countKeys(item);
+  } else if (Object.getPrototypeOf(value) !== null) {
+    // The only objects without a prototype are floats such as 2.0.
+    for (const item of Object.values(value)) count += 1 + countKeys(item);
+  }
+  return count;
+}

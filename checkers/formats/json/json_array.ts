@@ -1,0 +1,115 @@
+/**
+ * Events in one JSON array, as elle-cli reads them, or in one that an object
+ * holds.
+ *
+ * https://github.com/ligurio/elle-cli
+ *
+ * @module
+ */
+import {
+  type Emit,
+  type Fields,
+  HistoryError,
+  MAX_LENGTH,
+  quoted,
+  type Reader,
+  type TextFormat,
+  tooLong,
+} from "../format.ts";
+import { JsonObjects } from "./json_objects.ts";
+import { eventIn } from "./json_text.ts";
+import { eventsBeginIn, refuseOtherEvents } from "./json_wrapper.ts";
+
+export const jsonArray: TextFormat = {
+  name: "json",
+  about: "elle-cli's JSON: all events in one array",
+  example:
+    `[{"type":"invoke","f":"txn","value":[["append","x",1],["r","y",null]],"process":0,"index":0},
+{"type":"ok","f":"txn","value":[["append","x",1],["r","y",[]]],"process":0,"index":1}]
+`,
+  matches: (head) =>
+    /^\s*\[\s*(\{\s*["}]|\])/.test(head) || eventsBeginIn(head) !== undefined,
+  reader: (emit) => new JsonArray(emit),
+};
+
+/** What may come next, outside of events. */
+type Expected = "[" | "event or ]" | ", or ]" | "nothing";
+
+class JsonArray implements Reader {
+  #expected: Expected = "[";
+  readonly #objects: JsonObjects;
+  /** What stands before and after the events of an object that holds them. */
+  #around: string[] | undefined;
+  #length = 0;
+  #first: Fields | undefined;
+
+  constructor(emit: Emit) {
+    this.#objects = new JsonObjects(
+      (text, line) => {
+        const record = eventIn(text, line);
+        this.#first ??= record;
+        emit(record, line);
+        this.#expected = ", or ]";
+      },
+      (char, rest) => this.#between(char, rest),
+    );
+  }
+
+  add(text: string): void {
+    let begin = 0;
+    if (this.#expected === "[") {
+      begin = eventsBeginIn(text) ?? 0;
+      if (begin > 0) this.#around = [text.slice(0, begin), "["];
+      this.#objects.line += text.slice(0, begin).split("\n").length - 1;
+    }
+    if (this.#expected !== "nothing") begin = this.#objects.add(text, begin);
+    if (this.#around === undefined || begin === text.length) return;
+    this.#around.push(text.slice(begin));
+    this.#length += text.length - begin;
+    if (this.#length > MAX_LENGTH) {
+      tooLong("what follows the events", this.#objects.line);
+    }
+  }
+
+  end(): void {
+    if (this.#expected === "nothing") {
+      if (this.#around === undefined) return;
+      return refuseOtherEvents(
+        this.#around.join(""),
+        this.#first,
+        this.#objects.line,
+      );
+    }
+    const { isOpen, begin, line } = this.#objects;
+    throw new HistoryError(
+      isOpen
+        ? "the file ends in the middle of the event that begins here: is it " +
+          "cut off?"
+        : 'the file ends before the "]" that ends its events: is it cut off?',
+      isOpen ? begin : line,
+    );
+  }
+  /** Takes a character that stands between events, or begins one. */
+  #between(char: string, rest: () => string): boolean {
+    const expected = this.#expected;
+    if (char === "[" && expected === "[") this.#expected = "event or ]";
+    else if (char === "," && expected === ", or ]") {
+      this.#expected = "event or ]"; // a comma too many does no harm
+    } else if (char === "]" && expected.endsWith("]")) {
+      this.#expected = "nothing";
+      return this.#around === undefined;
+    } else if (char !== "{" || expected !== "event or ]") {
+      const found = quoted(rest().slice(0, 100));
+      throw new HistoryError(
+        expected === "nothing"
+          ? `${found} follows the end of the events (has the file two ` +
+            "histories?)"
+          : `${found} stands where ${
+            expected.startsWith("event") ? "an event" : `"${expected}"`
+          } should: is JSON damaged here?`,
+        this.#objects.line,
+      );
+    }
+    return true;
+  }
+}

@@ -1,0 +1,72 @@
+/**
+ * Parses JSON, and tolerates trailing commas.
+ *
+ * @module
+ */
+import { messageOf } from "../../../lib/errors.ts";
+import { NestingError, parseShallow } from "../../util/json.ts";
+import { endOfString, refuseDuplicateKeys } from "./duplicate_keys.ts";
+import { type Fields, HistoryError, isFields, quoted } from "../format.ts";
+
+/** @throws {HistoryError} if the text is not an unambiguous JSON object */
+export function eventIn(text: string, line: number): Fields {
+  const value = valueIn(text, line);
+  if (!isFields(value)) {
+    throw new HistoryError(
+      `${quoted(text)} is not a record. A record is an object such as ` +
+        '{"type":"invoke","process":0,"f":"read","value":null}',
+      line,
+    );
+  }
+  refuseDuplicateKeys(text, value, line);
+  return value;
+}
+
+/** @throws {HistoryError} if the text is not JSON, or is nested too deeply */
+export function valueIn(text: string, line?: number): unknown {
+  try {
+    return parseLeniently(text);
+  } catch (error) {
+    throw new HistoryError(
+      error instanceof NestingError
+        ? error.message
+        : `${quoted(text)} is not valid JSON: ${messageOf(error)}`,
+      line,
+    );
+  }
+}
+
+/** @throws {SyntaxError} if the text is not JSON, or is nested too deeply */
+export function parseLeniently(text: string): unknown {
+  try {
+    return parseShallow(text);
+  } catch (error) {
+    if (error instanceof NestingError) throw error;
+    const strict = withoutTrailingCommas(text);
+    if (strict === text) throw error;
+    return parseShallow(strict);
+  }
+}
+
+/** Replaces trailing commas, as in `[1, 2, ]`, with spaces. */
+function withoutTrailingCommas(text: string): string {
+  const pieces: string[] = [];
+  let start = 0;
+  // The positions of the last two characters that are not white space.
+  let last = -1;
+  let beforeLast = -1;
+  for (let i = 0; i < text.length; i++) {
+    const char = text[i];
+    if (char <= " ") continue;
+    const isTrailing = (char === "]" || char === "}") && text[last] === "," &&
+      !"[{,:".includes(text[beforeLast]);
+    if (isTrailing) {
+      pieces.push(text.slice(start, last));
+      start = last + 1;
+    }
+    if (char === '"') i = endOfString(text, i);
+    beforeLast = last;
+    last = i;
+  }
+  return [...pieces, text.slice(start)].join(" ");
+}

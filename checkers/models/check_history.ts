@@ -1,0 +1,237 @@
+/**
+ * The library's entry points for checking and inspecting a history.
+ *
+ * @module
+ */
+import { messageOf } from "../../lib/errors.ts";
+import { camel, type Flag } from "../util/flags.ts";
+import { refuseDeepRecords } from "../formats/nesting.ts";
+import { formats } from "../formats/read.ts";
+import { type History } from "../history.ts";
+import { checkLinearizability } from "../linearizability/check.ts";
+import { type HistoryModel, type Model } from "../linearizability/model.ts";
+import { type Limits } from "../linearizability/search/search.ts";
+import { entriesOf, type MapEntries } from "../normalize/mapping.ts";
+import {
+  eventsOf,
+  type ReadHistory,
+  recordingBehind,
+} from "../normalize/read_history.ts";
+import { interpret, type Recording } from "../normalize/records/interpret.ts";
+import { type CheckResult } from "../result.ts";
+import { type Inspection, inspectionOf } from "./inspection.ts";
+import { type Judge, type ModelOptions } from "./definition.ts";
+import { judges, knownModel } from "./by_name.ts";
+import { judgeRecording, normalizeFor } from "./pipeline.ts";
+
+/** What is asked of a history besides its model. */
+export interface CheckOptions {
+  /**
+   * What transactions must satisfy: some of {@linkcode consistencyModelNames}.
+   *
+   * @default {["strict-serializable"]}, or the strongest that can be told
+   * without real time, where the history has none
+   */
+  readonly consistencyModels?: readonly string[];
+  /**
+   * When the search for an order is given up, for a model of one's own.
+   *
+   * @default 20 million configurations, 900 MB: about a minute
+   */
+  readonly limits?: Limits;
+  /**
+   * The meanings of the history's fields and words, as with `--map`. They add to
+   * those given to {@linkcode readHistory}.
+   */
+  readonly map?: MapEntries;
+  /** Whether to refuse a history that needs any interpretation. @default false */
+  readonly strict?: boolean;
+  /** Other options of a model, which {@linkcode models} lists. */
+  readonly [name: string]: unknown;
+}
+
+/**
+ * Holds a history against a model.
+ *
+ * An operation's evidence and explanation name it by its `index`. What was
+ * assumed to read the history is among the result's notes.
+ *
+ * @param history an array of events, which may lack index and time as if it had
+ * been read from a file, or what {@linkcode readHistory} gave
+ * @param model the name of one of {@linkcode models}, or an alias of it; or an
+ * object of one's own: then it is decided whether the history is linearizable
+ * @throws {HistoryError} the history is not well-formed, has operations that
+ * the model does not, or tells no real time although the options need it
+ * @throws {TypeError} there is no such model, it has no such option, or the
+ * option has no such value
+ *
+ * @example
+ * ```ts
+ * import assert from "node:assert/strict";
+ * import { check, readHistory } from "@gossip-glomers/maelstrom/checkers";
+ *
+ * const file = new Blob([`
+ * {"process":0,"type":"invoke","f":"txn","value":[["append","x",1]]}
+ * {"process":0,"type":"ok","f":"txn","value":[["append","x",1]]}
+ * {"process":0,"type":"invoke","f":"txn","value":[["r","x",null]]}
+ * {"process":0,"type":"ok","f":"txn","value":[["r","x",[]]]}
+ * `]);
+ * const { valid, anomalies, explanation } = check(
+ *   await readHistory(file.stream()),
+ *   "list-append",
+ *   { consistencyModels: ["strict-serializable"] },
+ * );
+ * assert.equal(valid, false);
+ * assert.equal(anomalies?.[0].type, "G-single-item-realtime");
+ * assert.match(explanation?.[0] ?? "", /op 1/);
+ * ```
+ */
+export function check(
+  history: History | ReadHistory,
+  model: string,
+  options?: CheckOptions,
+): CheckResult;
+/** Decides whether a history is linearizable. */
+export function check<State>(
+  history: History | ReadHistory,
+  model: Model<State>,
+  options?: Pick<CheckOptions, "limits" | "map" | "strict">,
+): CheckResult;
+/** Decides whether a history is linearizable. */
+export function check<State, Operation>(
+  history: History | ReadHistory,
+  model: HistoryModel<State, Operation>,
+  options?: Pick<CheckOptions, "limits" | "map" | "strict">,
+): CheckResult;
+export function check<State>(
+  history: History | ReadHistory,
+  model: string | Model<State>,
+  { limits, map, strict, ...options }: CheckOptions = {},
+): CheckResult {
+  const judge = typeof model === "string"
+    ? judgeNamed(model)
+    : judgeOfModel(model, limits);
+  const { result, notes } = judgeRecording(
+    recordingOf(history, { map, strict }),
+    judge,
+    {
+      options: valuesOf(judge, options),
+      isExplicit: options.consistencyModels !== undefined,
+    },
+  );
+  if (notes.length === 0) return result;
+  return { ...result, notes: [...notes, ...result.notes ?? []] };
+}
+
+/**
+ * Describes how a history is read, without checking it. This is the library's
+ * `--dry-run`.
+ *
+ * @param model the name of a model, whose rules are then applied too
+ * @throws {HistoryError} if the history cannot be read
+ * @throws {TypeError} if there is no such model
+ *
+ * @example
+ * ```ts
+ * import assert from "node:assert/strict";
+ * import { inspect, readHistory } from "@gossip-glomers/maelstrom/checkers";
+ *
+ * const file = new Blob(['{"client":0,"op":"put","val":1,"start":1,"end":2}']);
+ * const read = await readHistory(file.stream());
+ * const { fields, counts } = inspect(read, "register");
+ * assert.deepEqual(fields.val, ["value"]);
+ * assert.deepEqual(counts, { write: { ok: 1, fail: 0, info: 0 } });
+ * ```
+ */
+export function inspect(
+  history: History | ReadHistory,
+  model?: string,
+  options: Pick<CheckOptions, "map" | "strict"> = {},
+): Inspection {
+  const recording = recordingOf(history, options);
+  const normalized = model === undefined
+    ? eventsOf(recording)
+    : normalizeFor(recording, judgeNamed(model));
+  return inspectionOf(recording, normalized);
+}
+
+function recordingOf(
+  input: History | ReadHistory,
+  { map, strict = false }: Pick<CheckOptions, "map" | "strict">,
+): Recording {
+  const read = "history" in input ? input : undefined;
+  const events = read?.history ?? input as History;
+  const entries = entriesOf(map);
+  let recording = recordingBehind(events);
+  if (recording === undefined) {
+    refuseDeepRecords(events);
+    const file = {
+      records: events,
+      lines: events.map((_, position) => position + 1),
+      format: formats.find(({ name }) => name === read?.format),
+      notes: read?.notes ?? [],
+    };
+    recording = interpret(file, { map: entries, strict });
+  } else if (entries.length > 0 || strict) {
+    const earlier = recording.interpretation;
+    recording = interpret(recording.file, {
+      map: [...earlier.map, ...entries],
+      strict: strict || earlier.strict,
+    });
+  }
+  return read ? { ...recording, hasRealTime: read.hasRealTime } : recording;
+}
+
+function judgeNamed(name: string): Judge {
+  const judge = knownModel(name);
+  if (judge !== undefined) return judge;
+  const names = judges.map(({ name }) => name).join(", ");
+  throw new TypeError(`there is no model ${name}: there are ${names}`);
+}
+
+function judgeOfModel<State>(model: Model<State>, limits?: Limits): Judge {
+  return {
+    name: model.name,
+    about: "linearizable according to the model",
+    schema: "own-model",
+    functions: model.functions,
+    check: (history) => checkLinearizability(history, model, { limits }),
+  };
+}
+
+/** The values of a model's flags. */
+function valuesOf(
+  { name, flags = {} }: Judge,
+  options: ModelOptions,
+): ModelOptions {
+  const byName = new Map(
+    Object.entries(flags).map(([name, flag]) => [camel(name), flag]),
+  );
+  const odd = Object.keys(options).find((it) => !byName.has(it));
+  if (odd !== undefined) {
+    const known = [...byName.keys()].join(", ") || "none";
+    throw new TypeError(`${name} has no option ${odd}; it has: ${known}`);
+  }
+  return Object.fromEntries(
+    byName.entries().map(([name, flag]) => {
+      const value = options[name];
+      return [
+        name,
+        value === undefined ? flag.default : valid(name, flag, value),
+      ];
+    }),
+  );
+}
+
+/** @throws {TypeError} the flag can't have this value */
+function valid(name: string, flag: Flag<unknown>, value: unknown): unknown {
+  try {
+    const isSwitch = flag.value === undefined;
+    if (isSwitch && typeof value === "boolean") return value;
+    if (!isSwitch) return flag.read(flag.write(value), name, flag.default);
+    throw new TypeError("it is true or false");
+  } catch (error) {
+    const fault = messageOf(error).replace(/^--\S+ /, "");
+    throw new TypeError(`option ${name}: ${fault}`);
+  }
+}

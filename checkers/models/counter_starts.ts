@@ -1,0 +1,62 @@
+/**
+ * The initial values of counters.
+ *
+ * @module
+ */
+import { lowestPreviousSum } from "../counters/counter_sums.ts";
+import { HistoryError } from "../formats/format.ts";
+import { type History } from "../history.ts";
+import { integerOf, isInteger } from "../util/integers.ts";
+import { stringifyJson } from "../util/json.ts";
+import { type CheckResult } from "../result.ts";
+import { type Starts } from "./initial_values.ts";
+
+/** Checks a history with a function that returns the start of each counter. */
+type CheckCounters = (
+  startOf: (counter: History) => bigint,
+) => CheckResult;
+
+/**
+ * Returns the starts of counters. An empty counter is 0.
+ *
+ * A start is observed by a read that completed before any add began, or by an
+ * add that returned its sum. A start computed from later reads would excuse a
+ * lost or repeated add.
+ */
+export function counterStarts(check: CheckCounters): Starts {
+  return {
+    from(value) {
+      const start = value ?? 0;
+      if (isInteger(start)) return check(() => BigInt(start));
+      throw new HistoryError(
+        `the initial value of a counter must be an integer, not ${
+          stringifyJson(value)
+        }`,
+      );
+    },
+    fromObserved() {
+      const starts: bigint[] = [];
+      const result = check((counter) => {
+        const start = observedStart(counter);
+        if (start !== 0n) starts.push(start);
+        return start;
+      });
+      if (starts.length === 0) return { result, candidates: [] };
+      const note = "Each counter is assumed to start with the first value " +
+        `that was observed, such as ${starts[0]}.`;
+      return {
+        result: { ...result, notes: [note, ...result.notes ?? []] },
+        candidates: [integerOf(starts[0])],
+      };
+    },
+  };
+}
+
+function observedStart(counter: History): bigint {
+  const first = counter.find(({ f, type }) =>
+    f === "add" || f === "read" && type === "ok"
+  );
+  return first?.f === "read" && isInteger(first.value)
+    ? BigInt(first.value)
+    : lowestPreviousSum(counter) ?? 0n;
+}

@@ -1,0 +1,52 @@
+/**
+ * The option `--initial`: the value of every key before the history.
+ *
+ * @module
+ */
+import { type Flag } from "../util/flags.ts";
+import { parseJson, stringifyJson } from "../util/json.ts";
+
+/** The option's value that lets each key start with a value of its own. */
+export const ANY = "any";
+
+/** A value that is meant as data although it looks like {@linkcode ANY}. */
+interface Literal {
+  readonly literal: unknown;
+}
+
+function isLiteral(option: unknown): option is Literal {
+  return typeof option === "object" && option !== null &&
+    Object.keys(option).join() === "literal";
+}
+
+/** Returns the initial value that an option other than `"any"` states. */
+export function statedValue(option: unknown): unknown {
+  return isLiteral(option) ? option.literal : option;
+}
+
+/** Returns the option that states an initial value. */
+export function optionStating(value: unknown): unknown {
+  return value === ANY || isLiteral(value) ? { literal: value } : value;
+}
+
+export const initial: Flag<unknown> = {
+  value: "VALUE",
+  help: "the value of every register, key or counter at the start, as JSON " +
+    "(other text is a string), or `any` to let each key start with the " +
+    "value that is read first",
+  default: undefined,
+  defaultText: "nothing, or 0 for every key",
+  read(text) {
+    if (text === ANY) return ANY;
+    try {
+      return optionStating(parseJson(text));
+    } catch (error) {
+      if (error instanceof SyntaxError) return text;
+      throw error;
+    }
+  },
+  write(option) {
+    if (option === undefined) return "";
+    return option === ANY ? ANY : stringifyJson(statedValue(option));
+  },
+};

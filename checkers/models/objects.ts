@@ -1,0 +1,173 @@
+/**
+ * Objects that must be linearizable.
+ *
+ * @module
+ */
+import { looksKeyed } from "../util/keyed.ts";
+import { checkLinearizability } from "../linearizability/check.ts";
+import {
+  checkKeyValues,
+  inferKeyValues,
+} from "../linearizability/key_values.ts";
+import { type HistoryModel } from "../linearizability/model.ts";
+import {
+  fencedMutex,
+  fifoQueue,
+  mutex,
+  noop,
+  ownerAwareMutex,
+  reentrantMutex,
+  semaphore,
+  set,
+  stack,
+} from "../linearizability/models/mod.ts";
+import {
+  checkMultiRegisters,
+  inferMultiRegisters,
+} from "../linearizability/multi_registers.ts";
+import {
+  checkLinearizableRegisters,
+  inferRegisters,
+} from "../linearizability/registers.ts";
+import { checkUnorderedQueue } from "../linearizability/unordered_queues.ts";
+import { type History } from "../history.ts";
+import { type CheckResult, combine } from "../result.ts";
+import {
+  checkVersions,
+  TOLD_VERSION,
+} from "../linearizability/register_versions.ts";
+import { initial } from "./initial_flag.ts";
+import { checkFromInitial } from "./initial_values.ts";
+import { type Judge, judge } from "./definition.ts";
+import * as schemas from "./schemas.ts";
+import { missingFences, withGaps } from "./unjudged.ts";
+
+function checkRegisters(
+  history: History,
+  { initial }: { readonly initial?: unknown },
+): CheckResult {
+  const isKeyed = looksKeyed(history);
+  const result = checkFromInitial(initial, {
+    from: (initial) =>
+      checkLinearizableRegisters(history, { isKeyed, initial }),
+    fromObserved: () => inferRegisters(history, isKeyed),
+  });
+  const hasVersions = history.some((op) => TOLD_VERSION in op);
+  return hasVersions
+    ? combine(result, checkVersions(history, isKeyed))
+    : result;
+}
+
+const register = judge({
+  name: "register",
+  about:
+    "a linearizable register, or one for each key; a read of `null` found nothing",
+  schema: schemas.register,
+  flags: { initial },
+  check: checkRegisters,
+});
+
+const casRegister = judge({
+  ...register,
+  name: "cas-register",
+  aliases: ["linearizable-register"],
+  about:
+    "a linearizable register with compare-and-set; a refusal with error 20 or " +
+    "22 shows what was there",
+  schema: schemas.casRegister,
+});
+
+/** A model's judge, under the model's name. */
+function linearizable<State, Operation>(
+  model: HistoryModel<State, Operation>,
+  about: string,
+  schema: Judge["schema"],
+): Judge {
+  return {
+    name: model.name,
+    about,
+    schema,
+    check: (history) => checkLinearizability(history, model),
+  };
+}
+
+/** In the order of the docs. */
+export const objectJudges: readonly Judge[] = [
+  register,
+  casRegister,
+  judge({
+    name: "multi-register",
+    about:
+      "registers, of which one operation reads and writes several; a read of " +
+      "`null` found nothing",
+    schema: schemas.multiRegister,
+    flags: { initial },
+    check: (history, { initial }) =>
+      checkFromInitial(initial, {
+        from: (value) => checkMultiRegisters(history, value),
+        fromObserved: () => inferMultiRegisters(history),
+      }),
+  }),
+  linearizable(mutex, "a lock that one client holds at a time", schemas.mutex),
+  linearizable(
+    ownerAwareMutex,
+    "a lock that only its holder can release",
+    schemas.ownedLock,
+  ),
+  linearizable(
+    reentrantMutex(),
+    "a lock that its holder can acquire twice",
+    schemas.ownedLock,
+  ),
+  withGaps(
+    linearizable(
+      fencedMutex(),
+      "a lock that gives each holder a higher fence",
+      schemas.fencedLock,
+    ),
+    missingFences,
+  ),
+  withGaps(
+    linearizable(
+      fencedMutex(2),
+      "a lock with fences that grow; its holder can acquire it twice, with the " +
+        "same fence",
+      schemas.fencedLock,
+    ),
+    missingFences,
+  ),
+  linearizable(semaphore(), "a semaphore with two permits", schemas.ownedLock),
+  {
+    ...linearizable(set, "a linearizable set", schemas.set),
+    name: "linearizable-set",
+    aliases: ["knossos-set"],
+  },
+  linearizable(
+    fifoQueue,
+    "a queue, first in, first out; a dequeue of `null` found it empty",
+    schemas.queue,
+  ),
+  judge({
+    name: "unordered-queue",
+    about: "a queue that keeps no order; a dequeue of `null` found it empty",
+    schema: schemas.queue,
+    check: checkUnorderedQueue,
+  }),
+  linearizable(stack, "a stack; a pop of `null` found it empty", schemas.stack),
+  judge({
+    name: "kv",
+    about: 'a string, or one for each key, that can be extended; at first `""`',
+    schema: schemas.keyValue,
+    flags: { initial },
+    check: (history, { initial }) =>
+      checkFromInitial(initial, {
+        from: (value) => checkKeyValues(history, value),
+        fromObserved: () => inferKeyValues(history),
+      }),
+  }),
+  linearizable(
+    noop,
+    "anything at all: only whether the history can be read",
+    "workload",
+  ),
+];

@@ -1,0 +1,181 @@
+/**
+ * The one path from a recording to a verdict, for the command and the library.
+ *
+ * @module
+ */
+import { abridge } from "../findings/abridge.ts";
+import { HistoryError, show } from "../formats/format.ts";
+import { type History, NEMESIS, type Op } from "../history.ts";
+import { type Doubt } from "../normalize/assumptions.ts";
+import { asFlags, MappingError } from "../normalize/mapping.ts";
+import { normalize, type Normalized } from "../normalize/normalize.ts";
+import { interpret, type Recording } from "../normalize/records/interpret.ts";
+import { type CheckResult, combine } from "../result.ts";
+import { withTypes } from "../util/types_differ.ts";
+import { counted } from "../findings/words.ts";
+import { type Judge, type ModelOptions } from "./definition.ts";
+import { unknownResult } from "./unknown_result.ts";
+
+/** A verdict, and the history that it is about. */
+export interface Judgment {
+  readonly history: History;
+  /** The options that were checked, which may be weaker without real time. */
+  readonly options: ModelOptions;
+  /** The checker's result, without the notes below. */
+  readonly result: CheckResult;
+  /** The notes about how the file was read. */
+  readonly notes: readonly string[];
+}
+
+/** The options of a model, and whether the user chose them. */
+export interface Requested {
+  readonly options: ModelOptions;
+  readonly isExplicit: boolean;
+}
+
+/** @throws {HistoryError} if the history cannot be checked against the model */
+export function judgeRecording(
+  recording: Recording,
+  judge: Judge,
+  requested: Requested,
+): Judgment {
+  const normalized = normalizeFor(recording, judge);
+  const { history, doubts } = normalized;
+  const notes = abridge(normalized.notes);
+  const weaker = withoutRealTime(recording, judge, requested);
+  const options = { ...requested.options, ...weaker };
+  const { strict, isVerbatim } = recording.interpretation;
+  // Without a value, a checker would also try an initial value of 0.
+  const assumesEmpty = strict && options.initial === undefined;
+  const checked = assumesEmpty ? { ...options, initial: null } : options;
+
+  let result = judge.check(history, checked);
+  if (result.valid === false && doubts.length > 0) {
+    if (!isInvalidEitherWay(recording, doubts, judge, checked)) {
+      result = inDoubt(result, doubts);
+    }
+  }
+  // A run of the workbench has its own check that some operation succeeded.
+  if (!isVerbatim) result = requireSuccess(history, withTypes(history, result));
+  const weakened = Object.values(weaker ?? {}).flat().join(", ");
+  return {
+    history,
+    options,
+    result: abridge(result),
+    notes: weaker === undefined ? notes : [
+      ...notes,
+      `Without real time, the history is checked against ${weakened}. ` +
+      "--consistency-models selects another model.",
+    ],
+  };
+}
+
+/** Normalizes a recording, and refuses functions that the model does not have. */
+export function normalizeFor(recording: Recording, judge: Judge): Normalized {
+  const { name, functions } = judge;
+  const unknown = functions &&
+    recording.operations.find(({ process, f }) =>
+      process !== NEMESIS && !functions.includes(f)
+    );
+  if (!unknown) return normalize(recording, judge);
+  throw new MappingError(
+    `${name} has no function ${unknown.f}. Its functions are ` +
+      functions.join(", "),
+    unknown.line,
+    [`f.${unknown.f}=${functions[0]}`],
+    `If it is another name for ${functions[0]}`,
+  );
+}
+
+/** Interprets the same file again, with further entries of `--map`. */
+export function withEntries(
+  { file, interpretation }: Recording,
+  entries: readonly string[],
+): Recording {
+  const map = [...interpretation.map, ...entries];
+  return interpret(file, { ...interpretation, map });
+}
+
+/** Checks whether a violation remains under the lenient reading of all doubts. */
+function isInvalidEitherWay(
+  recording: Recording,
+  doubts: readonly Doubt[],
+  judge: Judge,
+  options: ModelOptions,
+): boolean {
+  try {
+    const lenient = withEntries(recording, doubts.map(({ entry }) => entry));
+    const { history } = normalize(lenient, judge);
+    return judge.check(history, options).valid === false;
+  } catch (error) {
+    // The file contradicts the lenient reading, which settles the doubts.
+    if (error instanceof HistoryError) return true;
+    throw error;
+  }
+}
+
+/** Returns the verdict for a violation that depends on a doubtful reading. */
+function inDoubt(strict: CheckResult, doubts: readonly Doubt[]): CheckResult {
+  const flags = asFlags(...doubts.map(({ entry }) => entry));
+  const violation = strict.explanation?.at(0);
+  const confirmations = doubts.flatMap(({ confirmation }) =>
+    confirmation ?? []
+  );
+  const otherwise = confirmations.length === doubts.length
+    ? `With ${asFlags(...confirmations)}`
+    : "Otherwise";
+  return unknownResult(
+    "ambiguous-input",
+    `The history is invalid unless it is read with ${flags}`,
+    [
+      ...doubts.map(({ text }) => text),
+      `If that is what the file means, add ${flags} to confirm it.`,
+      ...violation === undefined
+        ? []
+        : [`${otherwise} it is invalid: ${violation}`],
+    ].join(" "),
+  );
+}
+
+/** Makes the verdict unknown if no operation succeeded. */
+function requireSuccess(history: History, result: CheckResult): CheckResult {
+  const isClient = ({ process }: Op): boolean => process !== NEMESIS;
+  const isSuccess = (event: Op): boolean =>
+    isClient(event) && event.type === "ok";
+  if (result.valid === false || history.some(isSuccess)) return result;
+  const clients = history.filter(isClient);
+  const count = clients.filter(({ type }) => type === "invoke").length;
+  const error = clients.find(({ error }) => error !== undefined)?.error;
+  return combine(
+    unknownResult(
+      "nothing-succeeded",
+      "No operation succeeded",
+      `The history has ${counted(count, "operation")} and none succeeded, so ` +
+        "it proves nothing." +
+        (error === undefined ? "" : ` The first error is ${show(error)}.`),
+    ),
+    result,
+  );
+}
+
+/**
+ * Returns the options to use instead if the requested ones need real time and
+ * the history has none.
+ *
+ * @throws {HistoryError} if the model has no such options, or the user chose them
+ */
+function withoutRealTime(
+  { hasRealTime, file: { format } }: Recording,
+  { name, needsRealTime = () => true, withoutRealTime }: Judge,
+  { options, isExplicit }: Requested,
+): ModelOptions | undefined {
+  if (hasRealTime || !needsRealTime(options)) return undefined;
+  if (!isExplicit && withoutRealTime !== undefined) return withoutRealTime;
+  const source = format?.hasRealTime === false
+    ? `the format ${format.name}`
+    : "a history without invocations or start times";
+  throw new HistoryError(
+    `${source} has no real-time order, which ${name} requires` +
+      (isExplicit ? " with these options" : ""),
+  );
+}

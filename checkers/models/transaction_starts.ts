@@ -1,0 +1,92 @@
+/**
+ * The initial values of registers that are used in transactions.
+ *
+ * @module
+ */
+import { Anomalies, verdictOf } from "../findings/anomalies.ts";
+import { type History, NEMESIS, type Op } from "../history.ts";
+import { canonicalJson, parseJson, sameJson } from "../util/json.ts";
+import { type CheckResult, combine } from "../result.ts";
+import { isZeroValue } from "../txn/register/versions.ts";
+import { type TxnOptions } from "../txn/result.ts";
+import { checkRwRegister } from "../txn/register/rw_register.ts";
+import { tell } from "../findings/words.ts";
+import { ANY, statedValue } from "./initial_flag.ts";
+import { unconfirmedStart } from "./initial_values.ts";
+
+/** A read of a value that no transaction wrote to the key. Both are JSON. */
+interface InitialRead {
+  readonly op: Op;
+  readonly key: string;
+  readonly value: string;
+}
+
+/** The starts, as JSON, that need no confirmation if all keys share one. */
+const DEFAULT_STARTS: readonly string[] = ["null", "0"];
+
+/**
+ * Checks transactions, and that their reads agree on the initial values.
+ *
+ * Without `initial`, only `null`, `0`, `""` and `false` can be initial values.
+ * Any other value that no transaction wrote is a `garbage-read`.
+ */
+export function checkRwRegisterFromInitial(
+  history: History,
+  { initial, ...options }: TxnOptions & { readonly initial?: unknown },
+): CheckResult {
+  const isStated = initial !== undefined && initial !== ANY;
+  let hasUnwrittenValue = false;
+  const result = checkRwRegister(history, options, (value) => {
+    hasUnwrittenValue = true;
+    if (isStated) return sameJson(value, statedValue(initial));
+    return initial === ANY || isZeroValue(value);
+  });
+  // If every key was only ever found empty, the reads already agree.
+  if (result.valid === false || !hasUnwrittenValue && !isStated) return result;
+
+  const anomalies = new Anomalies(history);
+  const stated = isStated ? canonicalJson(statedValue(initial)) : undefined;
+  const starts = new Map<string, string>();
+  for (const { op, key, value } of initialReads(history)) {
+    const start = starts.getOrInsert(key, stated ?? value);
+    if (value === start) continue;
+    anomalies.add("garbage-read", () => ({
+      op: op.index,
+      key: parseJson(key),
+      value: parseJson(value),
+      explanation: `The transaction that ended at ${tell(op)} read ${value} ` +
+        `from key ${key}, but no transaction wrote that, and the key's ` +
+        `initial value is ${start}.`,
+    }));
+  }
+  if (anomalies.counts.size > 0) return combine(verdictOf(anomalies), result);
+  if (initial !== undefined || result.valid !== true) return result;
+
+  const [first = "null", ...others] = new Set(starts.values());
+  if (others.length > 0) return unconfirmedStart(undefined, undefined);
+  if (DEFAULT_STARTS.includes(first)) return result;
+  return unconfirmedStart(parseJson(first), undefined);
+}
+
+function* initialReads(history: History): Iterable<InitialRead> {
+  const written = new Map<string, Set<string>>();
+  for (const op of history) {
+    for (const [f, key, value = null] of stepsOf(op)) {
+      if (f !== "w") continue;
+      written.getOrInsertComputed(canonicalJson(key), () => new Set())
+        .add(canonicalJson(value));
+    }
+  }
+  for (const op of history) {
+    if (op.type !== "ok") continue;
+    for (const [f, key, value = null] of stepsOf(op)) {
+      if (f !== "r") continue;
+      const read = { op, key: canonicalJson(key), value: canonicalJson(value) };
+      if (!written.get(read.key)?.has(read.value)) yield read;
+    }
+  }
+}
+
+function stepsOf({ process, value }: Op): readonly (readonly unknown[])[] {
+  return process !== NEMESIS && Array.isArray(value) ? value : [];
+}

@@ -1,0 +1,137 @@
+/**
+ * Completed operations that a checker cannot judge. They make the verdict
+ * Unknown, because skipping them could hide a violation.
+ *
+ * @module
+ */
+import { type Flags } from "../util/flags.ts";
+import { type History, NEMESIS, type Op, pairs } from "../history.ts";
+import { canonicalJson } from "../util/json.ts";
+import { byKey, looksKeyed } from "../util/keyed.ts";
+import { valueOf } from "../linearizability/calls.ts";
+import { fenceIn } from "../linearizability/models/mutex.ts";
+import { combine } from "../result.ts";
+import { keyOf, setElements } from "../sets/set_elements.ts";
+import { counted, tell } from "../findings/words.ts";
+import { type Judge } from "./definition.ts";
+import { unknownResult } from "./unknown_result.ts";
+
+/** A kind of operation that a checker skips. */
+export interface Gap {
+  /** The reason, as a clause about one such operation. */
+  readonly reason: string;
+  /** Returns the completions of such operations. */
+  find(history: History): readonly Op[];
+}
+
+/** Returns a judge whose verdict is not Valid if an operation is in a gap. */
+export function withGaps<F extends Flags>(
+  judge: Judge<F>,
+  ...gaps: readonly Gap[]
+): Judge<F> {
+  return {
+    ...judge,
+    check(history, options) {
+      const result = judge.check(history, options);
+      if (result.valid !== true) return result;
+      for (const gap of gaps) {
+        const skipped = gap.find(history);
+        if (skipped.length === 0) continue;
+        const headline = `${
+          counted(skipped.length, "completed operation")
+        } could not be judged`;
+        const text = `${judge.name}: ${headline}. The first is ` +
+          `${tell(skipped[0])}, which ${gap.reason}.`;
+        const unknown = unknownResult("unjudged-operation", headline, text);
+        return combine(result, unknown);
+      }
+      return result;
+    },
+  };
+}
+
+function successes(history: History): Op[] {
+  return history.filter(({ type, process }) =>
+    type === "ok" && process !== NEMESIS
+  );
+}
+
+export const missingFences: Gap = {
+  reason: 'acquired the lock without a numeric fence, such as {"fence":7}',
+  find(history) {
+    const isKeyed = looksKeyed(history);
+    return pairs(history).flatMap(({ invoke, complete }) => {
+      if (invoke.f !== "acquire" || complete?.type !== "ok") return [];
+      const fence = fenceIn(valueOf(complete, invoke, isKeyed));
+      return fence === undefined ? [complete] : [];
+    });
+  },
+};
+
+export const readsWithoutParts: Gap = {
+  reason: "did not return [key, parts]",
+  find: (history) =>
+    successes(history).filter(({ f, value }) =>
+      f === "read" && !(Array.isArray(value) && Array.isArray(value[1]))
+    ),
+};
+
+export const unwrittenElements: Gap = {
+  reason: "returned an element that no operation in the history could have " +
+    "written. If it was there before, begin the history with its write",
+  find: (history) =>
+    byKey(history).flatMap(({ history }) => {
+      const { added, reads } = setElements(history, "write");
+      return reads.filter(({ values, complete }) =>
+        values.some((value) =>
+          (added.get(keyOf(value))?.begin?.index ?? Infinity) > complete.index
+        )
+      ).map(({ complete }) => complete);
+    }),
+};
+
+/** Returns the steps of a transaction, each as `[f, key, value]`. */
+function stepsOf({ value }: Op): readonly (readonly unknown[])[] {
+  return Array.isArray(value) ? value.filter(Array.isArray) : [];
+}
+
+export const mixedTransactions: Gap = {
+  reason: "is neither a single write nor only reads. The model rw-register " +
+    "checks such transactions",
+  find: (history) =>
+    successes(history).filter((op) => {
+      const steps = stepsOf(op);
+      return steps.length > 1 && steps.some(([f]) => f !== "r");
+    }),
+};
+
+export const unwrittenValues: Gap = {
+  reason: "read a value that no operation in the history could have written",
+  find(history) {
+    const written = new Set<string>();
+    for (const { invoke, complete } of pairs(history)) {
+      if (complete?.type === "fail") continue;
+      for (const [f, key, value] of stepsOf(invoke)) {
+        if (f === "w") written.add(canonicalJson([key, value]));
+      }
+    }
+    return successes(history).filter((op) =>
+      stepsOf(op).some(([f, key, value = null]) =>
+        f === "r" && value !== null && !written.has(canonicalJson([key, value]))
+      )
+    );
+  },
+};
+
+export const operationsAfterSession: Gap = {
+  reason: "follows an operation of another process, or an indeterminate one, " +
+    "on its register. The model covers one session for each register",
+  find: (history) =>
+    byKey(history).flatMap(({ history }) => {
+      const events = history.filter(({ process }) => process !== NEMESIS);
+      const end = events.findIndex(({ process, type }) =>
+        process !== events[0].process || type === "info"
+      );
+      return end < 0 ? [] : successes(events.slice(end));
+    }),
+};

@@ -1,0 +1,287 @@
+/**
+ * Checks histories of transactions that read lists and append to them, as Elle
+ * does (Kingsbury and Alvaro, Elle: Inferring isolation anomalies from
+ * experimental observations, VLDB 2020).
+ *
+ * @module
+ */
+
+import { type History } from "../../history.ts";
+import { stringifyJson } from "../../util/json.ts";
+import { Anomalies, Status } from "../../findings/anomalies.ts";
+import { canonical, friendly } from "../../dependencies/consistency_models.ts";
+import { Rel, type RelName } from "../../dependencies/cycles.ts";
+import { EdgeList, groups, IntList } from "../../dependencies/graph.ts";
+import {
+  addCycles,
+  type Doubts,
+  type Reason,
+} from "../../dependencies/explain_cycles.ts";
+import { type CheckResult } from "../../result.ts";
+import { disorders, findDisorder } from "../single_objects.ts";
+import { judgeHistory } from "../each_model.ts";
+import { findCausality } from "./causal.ts";
+import {
+  addWriteOrder,
+  type Choice,
+  chooseOrders,
+  keepCertainOrders,
+  perhapsUndone,
+  showsUndone,
+  tellChoice,
+} from "./contradictions.ts";
+import { consistentViews, decidedAbove, isOpen } from "./decisions.ts";
+import { checkOrders } from "./orders.ts";
+import { findMissedAppends } from "./own_appends.ts";
+import { checkLists } from "./reads.ts";
+import { decideUnseen } from "./snapshots.ts";
+import { ListVersions, NOBODY, UNSEEN } from "./versions.ts";
+import {
+  addTimeOrders,
+  asksTimeOfKeys,
+  modelsOf,
+  prohibitedBy,
+  type TxnOptions,
+  verdict,
+} from "../result.ts";
+import { hasConsistentView } from "./views.ts";
+import { NIL, type Transactions } from "../transactions.ts";
+import { asks, findInvisible, invisible } from "../visibility.ts";
+
+/** Anomalies that Elle does not look for. */
+const ours = {
+  ...invisible,
+  ...disorders,
+  "missed-own-write": "what a transaction appended itself",
+  "reordered-appends": "whether a transaction's own appends are in order",
+};
+
+/**
+ * Checks a history of `["r", key, list]` and `["append", key, element]`. A list
+ * that is missing is read as `null` or as `[]`.
+ */
+export function checkListAppend(
+  history: History,
+  options: TxnOptions,
+): CheckResult {
+  return judgeHistory(
+    history,
+    "append",
+    options,
+    (txns, model) => judge(txns, model).result,
+  );
+}
+
+function judge(txns: Transactions, model: string) {
+  const checker = new ListAppend(new ListVersions(txns));
+  const result = checker.check({ consistencyModels: [model] });
+  return { result, anomalies: checker.found };
+}
+
+class ListAppend {
+  readonly #anomalies: Anomalies;
+
+  constructor(private readonly lists: ListVersions) {
+    this.#anomalies = new Anomalies(lists.txns.history);
+  }
+
+  get found(): Anomalies {
+    return this.#anomalies;
+  }
+
+  check(options: TxnOptions): CheckResult {
+    const { txns } = this.lists;
+    const prohibited = prohibitedBy(options);
+    checkLists(this.lists, this.#anomalies, showsUndone(prohibited));
+    checkOrders(this.lists, this.#anomalies);
+    if (asks(prohibited, "missed-own-write", "internal")) {
+      findMissedAppends(this.lists, this.#anomalies);
+    }
+    findInvisible(txns, this.lists, prohibited, this.#anomalies);
+    const { edges, doubts, choice } = this.#findCycles(prohibited);
+    const isGivenUp = findCausality(this.lists, prohibited, this.#anomalies);
+    const { undecided, added } = decideUnseen(
+      this.lists,
+      edges,
+      prohibited,
+      this.#anomalies,
+    );
+    const [model] = modelsOf(options);
+    const open = doubts.isEmpty ? [] : this.#open(model, prohibited, edges);
+    const unseen = added.map((type) => [type, "appends that nobody saw"]);
+    const result = verdict(
+      this.#anomalies,
+      options,
+      {
+        ...doubts,
+        isEmpty: doubts.isEmpty && choice === undefined,
+        perhapsUndone: perhapsUndone(
+          this.lists,
+          prohibited,
+          this.#anomalies.counts.keys(),
+        ),
+        undecided: [...undecided, ...open],
+        isIncomplete: isGivenUp ||
+          (doubts.isIncomplete && prohibited.has("G-single-item")),
+      },
+      { ...ours, ...Object.fromEntries(unseen) },
+    );
+    return choice === undefined ? result : tellChoice(result, choice);
+  }
+
+  /** The model, if nothing tells whether it holds. Adds what rules it out. */
+  #open(
+    model: string,
+    prohibited: ReadonlySet<string>,
+    edges: EdgeList,
+  ): readonly string[] {
+    const isBad = () => this.#anomalies.hasAny(prohibited);
+    if (isBad()) return [];
+    const { txns } = this.lists;
+    findDisorder(
+      txns,
+      model,
+      this.#anomalies,
+      (parts, model) => judge(parts, model).anomalies,
+    );
+    if (isBad()) return [];
+    const name = canonical(model);
+    const isDecided = consistentViews.has(name);
+    if (isDecided || name === "PL-3U") {
+      const hasView = hasConsistentView(
+        this.lists,
+        edges,
+        this.#anomalies,
+        (before, after, rel) => this.#reason(before, after, rel),
+      );
+      if (hasView === false || (hasView && isDecided)) return [];
+    } else if (!isOpen(name, this.#anomalies)) return [];
+    const stronger = decidedAbove(name);
+    const holds = stronger !== undefined &&
+      judge(txns, stronger).result.valid === true;
+    return holds ? [] : [friendly(name)];
+  }
+
+  /** Where lists contradict each other, the longest ones may be wrong. */
+  #findCycles(
+    prohibited: ReadonlySet<string>,
+  ): { edges: EdgeList; doubts: Doubts; choice?: Choice } {
+    const { txns, isPossible } = this.lists;
+    const isUndoneShown = showsUndone(prohibited);
+    if (!isUndoneShown && this.#anomalies.counts.has("incompatible-order")) {
+      keepCertainOrders(this.lists);
+    }
+    const find = () => {
+      const edges = this.#dependencies();
+      addTimeOrders(txns, edges, prohibited, isPossible);
+      const doubts = addCycles(
+        txns,
+        edges,
+        this.#anomalies,
+        (before, after, rel) => this.#reason(before, after, rel),
+        false,
+        asksTimeOfKeys(prohibited),
+      );
+      return { edges, doubts };
+    };
+    const found = find();
+    if (!isUndoneShown || !this.#anomalies.hasAny(prohibited)) return found;
+    const choice = chooseOrders(this.lists, prohibited);
+    if (choice === undefined) return found;
+    this.#anomalies.forget((type) => /^G(0|1c|2|-)/.test(type));
+    return { ...find(), choice };
+  }
+
+  #dependencies(): EdgeList {
+    const { count, start, isWrite, key, version, keys, values, status } =
+      this.lists.txns;
+    const edges = new EdgeList();
+    // Readers by what they saw last; by the key, if they saw nothing.
+    const saw = new IntList();
+    const reader = new IntList();
+    for (let t = 0; t < count; t++) {
+      if (status[t] !== Status.ok) continue;
+      for (let m = start[t]; m < start[t + 1]; m++) {
+        if (isWrite[m] === 1) continue;
+        const last = version[m];
+        saw.push(last === NIL ? values.length + key[m] : last);
+        reader.push(t);
+        if (last === NIL) continue;
+        const writer = this.lists.possibleWriter(last);
+        if (writer !== NOBODY && writer !== t) edges.push(writer, t, Rel.wr);
+      }
+    }
+    const readers = groups(values.length + keys.length, saw, reader);
+    addWriteOrder(this.lists, edges);
+    for (let t = 0; t < count; t++) {
+      if (this.lists.isPossible[t] === 0) continue;
+      for (let m = start[t]; m < start[t + 1]; m++) {
+        if (isWrite[m] === 0) continue;
+        const before = this.lists.previous(version[m]);
+        const state = before === NIL ? values.length + key[m] : before;
+        for (let r = readers.start[state]; r < readers.start[state + 1]; r++) {
+          if (readers.to[r] !== t) edges.push(readers.to[r], t, Rel.rw);
+        }
+      }
+    }
+    return edges;
+  }
+
+  /** Why one transaction comes before another. */
+  #reason(before: number, after: number, rel: RelName): Reason {
+    const { start, isWrite, key, keys, version, values } = this.lists.txns;
+    const text = (v: number) => stringifyJson(values[v]);
+    for (let m = start[after]; m < start[after + 1]; m++) {
+      const v = version[m];
+      const k = key[m];
+      const name = stringifyJson(keys[k]);
+      if (rel === "wr") {
+        if (isWrite[m] === 1 || v === NIL) continue;
+        if (this.lists.possibleWriter(v) !== before) continue;
+        return {
+          key: keys[k],
+          value: values[v],
+          words: (a, b) =>
+            `${b} read ${a}'s append of ${text(v)} to key ${name}`,
+        };
+      }
+      if (isWrite[m] === 0) continue;
+      const previous = rel === "ww"
+        ? this.lists.previousPossible(v)
+        : this.lists.previous(v);
+      const detail = {
+        key: keys[k],
+        value: previous === NIL ? null : values[previous],
+        "value'": values[v],
+      };
+      const since = this.lists.place[v] === UNSEEN
+        ? `, which no read showed yet`
+        : "";
+      if (rel === "ww") {
+        if (previous === NIL || this.lists.writer[previous] !== before) {
+          continue;
+        }
+        return {
+          ...detail,
+          words: (a, b) =>
+            `${b} appended ${text(v)} to key ${name}${since}, after ${a} ` +
+            `appended ${text(previous)}`,
+        };
+      }
+      for (let r = start[before]; r < start[before + 1]; r++) {
+        if (isWrite[r] === 1 || key[r] !== k || version[r] !== previous) {
+          continue;
+        }
+        return {
+          ...detail,
+          words: (a, b) =>
+            previous === NIL
+              ? `${a} read key ${name} empty, and ${b} appended ${text(v)}`
+              : `${a} read key ${name} up to ${text(previous)}, without ` +
+                `${text(v)}, which ${b} appended`,
+        };
+      }
+    }
+    return { words: (a, b) => `${a} comes before ${b}` };
+  }
+}

@@ -1,0 +1,58 @@
+/**
+ * Reads that miss what their own transaction had appended before.
+ *
+ * @module
+ */
+import { stringifyJson } from "../../util/json.ts";
+import { type Anomalies, Status } from "../../findings/anomalies.ts";
+import { brief, show } from "../../findings/words.ts";
+import { type ListVersions } from "./versions.ts";
+
+/** Adds the first one of each transaction. */
+export function findMissedAppends(
+  lists: ListVersions,
+  anomalies: Anomalies,
+): void {
+  const { count, start, isWrite, key, version, status } = lists.txns;
+  for (let t = 0; t < count; t++) {
+    if (status[t] !== Status.ok) continue;
+    const own = new Map<number, number[]>();
+    for (let m = start[t]; m < start[t + 1]; m++) {
+      const appended = own.getOrInsertComputed(key[m], () => []);
+      if (isWrite[m] === 1) {
+        appended.push(version[m]);
+        continue;
+      }
+      if (appended.length === 0) continue;
+      const shown = new Set(lists.read(m));
+      const missed = appended.find((v) => !shown.has(v));
+      if (missed === undefined) continue;
+      add(lists, anomalies, t, m, missed);
+      break;
+    }
+  }
+}
+
+function add(
+  lists: ListVersions,
+  anomalies: Anomalies,
+  t: number,
+  read: number,
+  missed: number,
+): void {
+  anomalies.add("missed-own-write", () => {
+    const { ops, keys, key, values } = lists.txns;
+    const name = stringifyJson(keys[key[read]]);
+    const element = stringifyJson(values[missed]);
+    const value = [...lists.read(read)].map((v) => values[v]);
+    return {
+      op: brief(ops[t]),
+      key: keys[key[read]],
+      value,
+      element: values[missed],
+      explanation: `Op ${ops[t].index} ${show(ops[t].value)} read ` +
+        `${show(value)} of key ${name}: it missed ${element}, which it had ` +
+        `appended itself.`,
+    };
+  });
+}

@@ -1,0 +1,115 @@
+/**
+ * Plays a run, steps through it, and moves to any moment of it.
+ *
+ * @module
+ */
+import { useEffect, useMemo } from "preact/hooks";
+import { type Shape } from "./shape.ts";
+import { type Player } from "./player.ts";
+import { usePlayhead } from "./playhead_now.ts";
+import { Strip } from "./scrubber.tsx";
+
+/** Nobody wants it faster, or slower. */
+const [SLOWEST, FASTEST] = [1 / 16, 64];
+
+/** Elements that have a use of their own for keys, but the strip. */
+const TAKES_KEYS = "input, select, textarea, [contenteditable]";
+
+const stillWanted = () =>
+  matchMedia("(prefers-reduced-motion: reduce)").matches;
+
+const isPlayingNow = ({ isPlaying }: Player) => isPlaying;
+
+export function Clock({ shape, player, step }: {
+  readonly shape: Shape;
+  readonly player: Player;
+  /** The time of the next event, or of the last one before. */
+  readonly step: (time: number, direction: -1 | 1) => number;
+}) {
+  const isPlaying = usePlayhead(player, isPlayingNow);
+  const isStill = stillWanted();
+  const act = useMemo(() => {
+    const on = () => player.show(step(player.time, 1));
+    return {
+      play: () =>
+        stillWanted()
+          ? on()
+          : player.isPlaying
+          ? player.pause()
+          : player.play(),
+      back: () => player.show(step(player.time, -1)),
+      on,
+      toStart: () => player.show(0),
+      toEnd: () => player.show(player.duration),
+      slower: () => player.setSpeed(Math.max(SLOWEST, player.speed / 2)),
+      faster: () => player.setSpeed(Math.min(FASTEST, player.speed * 2)),
+    };
+  }, [player, step]);
+  useEffect(() => {
+    const keys: Readonly<Record<string, () => void>> = {
+      " ": act.play,
+      ",": act.back,
+      ".": act.on,
+      "Home": act.toStart,
+      "End": act.toEnd,
+      "-": act.slower,
+      "+": act.faster,
+      "=": act.faster,
+    };
+    const press = (event: KeyboardEvent) => {
+      if (event.ctrlKey || event.metaKey || event.altKey) return;
+      if (document.querySelector("dialog[open]")) return;
+      // Within a shadow tree, too.
+      const [target] = event.composedPath();
+      const taken = event.key === " "
+        ? `button, summary, a, ${TAKES_KEYS}`
+        : TAKES_KEYS;
+      if (target instanceof Element && target.closest(taken)) return;
+      const perform = keys[event.key];
+      if (perform === undefined) return;
+      event.preventDefault();
+      perform();
+    };
+    addEventListener("keydown", press);
+    return () => removeEventListener("keydown", press);
+  }, [act]);
+  const [name, shapeOfIcon] = isStill
+    ? ["On to the next event", "M2.5 1.5v13L10.5 8zM11.5 2H14v12h-2.5z"]
+    : isPlaying
+    ? ["Pause", "M3.5 2h3v12h-3zM9.5 2h3v12h-3z"]
+    : ["Play", "M4 1.5v13l10.5-6.5z"];
+  return (
+    <div class="clock" role="group" aria-label="Time">
+      <button
+        type="button"
+        class="play"
+        aria-label={name}
+        title={`${name} (space)`}
+        onClick={act.play}
+      >
+        <svg viewBox="0 0 16 16" aria-hidden="true">
+          <path d={shapeOfIcon} />
+        </svg>
+      </button>
+      <button
+        type="button"
+        class="step"
+        aria-label="Back to the last event"
+        title="Back to the last event (,)"
+        onClick={act.back}
+      >
+        ‹
+      </button>
+      <button
+        type="button"
+        class="step"
+        aria-label="On to the next event"
+        title="On to the next event (.)"
+        onClick={act.on}
+      >
+        ›
+      </button>
+      <Strip shape={shape} player={player} />
+    </div>
+  );
+}

@@ -1,0 +1,206 @@
+/**
+ * A run's shape, which is also its scrubber: click or drag it to be there.
+ *
+ * @module
+ */
+import { useEffect, useMemo, useRef } from "preact/hooks";
+import { moment, ticks } from "../ui/scale.ts";
+import { scaleOf, type Shape } from "./shape.ts";
+import { blank, useSize } from "../ui/canvas.ts";
+import { type Colours, useColours } from "../ui/colors.ts";
+import { FONT, hatch, write } from "../ui/pen.ts";
+import { type Player } from "./player.ts";
+import { usePlayhead } from "./playhead_now.ts";
+import { painted, type Pen } from "../ring/stamp.ts";
+
+/** Above the curve stand the words, below it the times. */
+const [TOP, BOTTOM] = [17, 17];
+/** The middle of the words. */
+const WORDS = 8;
+/** Where it is narrower, fewer words fit. */
+const NARROW = 420;
+/** A few that lack something are no mountain. */
+const LEAST_HIGH = 4;
+
+export function Strip({ shape, player }: {
+  readonly shape: Shape;
+  readonly player: Player;
+}) {
+  const ref = useRef<HTMLDivElement>(null);
+  const canvas = useRef<HTMLCanvasElement>(null);
+  const { width, height } = useSize(ref);
+  const colours = useColours(ref, shape.mood);
+  const scale = useMemo(() => scaleOf(shape), [shape]);
+  const time = usePlayhead(player, timeOf);
+  useEffect(() => {
+    const strip = { shape, colours, width, height };
+    /** All but the playhead, which alone moves; the caption makes way for it. */
+    const still = new Map<CaptionSide, OffscreenCanvas>();
+    const paint = () => {
+      const pen = blank(canvas.current, width, height);
+      if (pen === undefined) return;
+      const x = scale.at(player.time) * width;
+      const side = x < (isWide(strip) ? 220 : 140) ? "right" : "left";
+      const picture = still.getOrInsertComputed(side, () => {
+        const { width: wide, height: high } = pen.canvas;
+        return painted(wide, high, (quiet) => {
+          quiet.setTransform(pen.getTransform());
+          draw(quiet, strip, side);
+        });
+      });
+      pen.drawImage(picture, 0, 0, width, height);
+      drawNow(pen, strip, x, player.time);
+    };
+    paint();
+    return player.watch(paint);
+  }, [shape, scale, player, colours, width, height]);
+
+  const go = ({ buttons, clientX, currentTarget }: PointerEvent) => {
+    if (buttons !== 1 || !(currentTarget instanceof Element)) return;
+    const { left } = currentTarget.getBoundingClientRect();
+    const share = (clientX - left) / Math.max(1, width);
+    player.show(scale.timeAt(Math.min(1, Math.max(0, share))));
+  };
+  return (
+    <div
+      ref={ref}
+      class="scrub"
+      role="slider"
+      tabIndex={0}
+      aria-label="Time"
+      aria-valuemin={0}
+      aria-valuemax={Math.round(shape.end)}
+      aria-valuenow={Math.round(time)}
+      aria-valuetext={`${moment(time)}. ${shape.caption}: ${
+        Math.round(countAt(shape, time))
+      }`}
+      onPointerDown={(event) => {
+        event.currentTarget.setPointerCapture(event.pointerId);
+        go(event);
+      }}
+      onPointerMove={go}
+      onKeyDown={(event) => {
+        const by = { ArrowLeft: -0.01, ArrowRight: 0.01 }[event.key];
+        if (by === undefined) return;
+        event.preventDefault();
+        event.stopPropagation();
+        player.show(scale.timeAt(scale.at(player.time) + by));
+      }}
+    >
+      <canvas ref={canvas} aria-hidden="true" />
+    </div>
+  );
+}
+
+const timeOf = ({ time }: Player) => time;
+
+const countAt = ({ steps }: Shape, time: number): number =>
+  steps.findLast(([at]) => at <= time)?.[1] ?? 0;
+
+interface StripPicture {
+  readonly shape: Shape;
+  readonly colours: Colours;
+  readonly width: number;
+  readonly height: number;
+}
+
+type CaptionSide = "left" | "right";
+
+const isWide = ({ width }: StripPicture): boolean => width > NARROW;
+
+function draw(pen: Pen, picture: StripPicture, side: CaptionSide): void {
+  const { shape, colours, width, height } = picture;
+  const { steps, mood, trouble, fold, caption, brief, start, end } = shape;
+  const scale = scaleOf(shape);
+  const x = (time: number) => scale.at(time) * width;
+  const bottom = height - BOTTOM;
+  const most = steps.reduce((most, [, n]) => Math.max(most, n), LEAST_HIGH);
+  const y = (count: number) => bottom - count / most * (bottom - TOP - 2);
+  for (const { start, end, byHand } of trouble) {
+    const [left, right] = [x(start), x(end)];
+    pen.fillStyle = byHand ? colours.hand : hatch(pen, colours.hatch);
+    pen.globalAlpha = byHand ? 0.18 : 1;
+    pen.fillRect(left, TOP, Math.max(2, right - left), bottom - TOP);
+    pen.globalAlpha = 1;
+  }
+  const colour = mood === undefined ? colours.soft : colours[mood];
+  pen.beginPath();
+  pen.moveTo(0, bottom);
+  let last = 0;
+  for (const [at, count] of steps) {
+    pen.lineTo(x(at), y(last));
+    pen.lineTo(x(at), y(count));
+    last = count;
+  }
+  pen.lineTo(width, y(last));
+  pen.strokeStyle = pen.fillStyle = colour;
+  pen.lineWidth = 1.75;
+  pen.lineJoin = "round";
+  pen.stroke();
+  pen.lineTo(width, bottom);
+  pen.closePath();
+  pen.globalAlpha = 0.24;
+  pen.fill();
+  pen.globalAlpha = 1;
+  if (fold) drawFold(pen, picture, x(fold.start), x(fold.end));
+  const small = { size: 12, colour: colours.soft };
+  write(pen, isWide(picture) ? caption : brief, {
+    x: side === "right" ? width : 0,
+    y: WORDS,
+  }, { ...small, align: side });
+  const under = height - 7;
+  const final = Number((end / 1000).toPrecision(3));
+  write(pen, `${final} s`, { x: width, y: under }, {
+    ...small,
+    align: "right",
+  });
+  for (const at of ticks(start, end, width / (isWide(picture) ? 90 : 120))) {
+    const place = x(at);
+    const isFolded = fold && fold.start <= at && at <= fold.end;
+    if (isFolded || place > width - 50) continue;
+    write(pen, at === 0 ? "0" : `${at / 1000} s`, { x: place, y: under }, {
+      ...small,
+      align: place < 10 ? "left" : "center",
+    });
+  }
+}
+
+function drawFold(
+  pen: Pen,
+  { colours, height }: StripPicture,
+  left: number,
+  right: number,
+): void {
+  const bottom = height - BOTTOM;
+  pen.fillStyle = colours.stage;
+  pen.fillRect(left + 2, TOP - 4, right - left - 4, bottom - TOP + 8);
+  pen.strokeStyle = colours.soft;
+  pen.lineWidth = 1;
+  for (const x of [left + 2, right - 2]) {
+    pen.beginPath();
+    pen.moveTo(x + 3, TOP - 3);
+    pen.lineTo(x - 3, bottom + 4);
+    pen.stroke();
+  }
+}
+
+/** The playhead, with its time. */
+function drawNow(
+  pen: Pen,
+  { colours, width, height }: StripPicture,
+  x: number,
+  time: number,
+): void {
+  pen.fillStyle = colours.link;
+  pen.fillRect(x - 1, TOP - 5, 2, height - BOTTOM - TOP + 10);
+  const says = moment(time);
+  pen.font = `650 12px ${FONT}`;
+  const wide = pen.measureText(says).width + 12;
+  const left = Math.max(0, Math.min(width - wide, x - wide / 2));
+  pen.beginPath();
+  pen.roundRect(left, 0, wide, 2 * WORDS, 4);
+  pen.fill();
+  write(pen, says, { x: left + wide / 2, y: WORDS }, {
+    ...{ size: 12, weight: 650, colour: colours.page },
+  });
+}

@@ -1,0 +1,101 @@
+/**
+ * What later reads should have seen: writes of transactions that had been
+ * acknowledged, and messages in logs that nobody has read yet.
+ *
+ * @module
+ */
+import { countLeading } from "../../checkers/util/count_leading.ts";
+import { canonicalJson } from "../../checkers/util/json.ts";
+import { logsOf } from "../workloads/kafka.ts";
+import { type RunDocument } from "../run/document.ts";
+import { type Step, type Stretch } from "./step_function.ts";
+
+/** For each message in a log the time until somebody read it. */
+export const unreadMessages = (run: RunDocument): Stretch[] =>
+  logsOf(run).flatMap(({ rows }) =>
+    rows.flatMap(({ sent, polls }): Stretch[] => {
+      const start = sent === undefined ? undefined : run.operations[sent].end;
+      if (start === undefined) return [];
+      const read = polls.map((at) => run.operations[at].end ?? Infinity);
+      return [{ start, end: Math.min(Infinity, ...read) }];
+    })
+  );
+
+interface Write extends Stretch {
+  readonly value: string;
+}
+
+/** What was written to a key, by when it was acknowledged. */
+interface Key {
+  readonly writes: Write[];
+  /** By value. */
+  readonly by: Map<string, Write>;
+  /** For each write the latest start of those up to it. */
+  readonly latest: number[];
+}
+
+/** How many writes the latest reads of all keys lack that they must have seen. */
+export function missedWrites({ operations }: RunDocument): Step[] {
+  const ended = operations.filter(({ type, end }) =>
+    type === "ok" && end !== undefined
+  ).toSorted((a, b) => (a.end ?? 0) - (b.end ?? 0));
+  const keys = new Map<string, Key>();
+  const lacking = new Map<string, number>();
+  const steps: Step[] = [[0, 0]];
+  let sum = 0;
+  for (const { result, start, end = start } of ended) {
+    const micros = microsOf(result);
+    for (const { f, key, value } of micros) {
+      if (f !== "r") continue;
+      const missed = missedBy(keys.get(key), value, start);
+      sum += missed - (lacking.get(key) ?? 0);
+      lacking.set(key, missed);
+    }
+    if (steps.at(-1)?.[1] !== sum) steps.push([end, sum]);
+    for (const { f, key, value } of micros) {
+      if (f === "r") continue;
+      const { writes, by, latest } = keys.getOrInsertComputed(key, () => ({
+        ...{ writes: [], by: new Map(), latest: [] },
+      }));
+      const write = { start, end, value: canonicalJson(value) };
+      writes.push(write);
+      by.set(write.value, write);
+      latest.push(Math.max(start, latest.at(-1) ?? start));
+    }
+  }
+  return steps;
+}
+
+/** What a read from some time on lacks. */
+function missedBy(key: Key | undefined, seen: unknown, start: number): number {
+  if (key === undefined) return 0;
+  const { writes, by, latest } = key;
+  const sure = countLeading(writes.length, (i) => writes[i].end < start);
+  if (sure === 0) return 0;
+  if (Array.isArray(seen)) {
+    const found = seen.filter((it) =>
+      (by.get(canonicalJson(it))?.end ?? Infinity) < start
+    );
+    return sure - found.length;
+  }
+  // A register has one value: it is too old if another came wholly after it.
+  const write = by.get(canonicalJson(seen));
+  if (write === undefined && seen !== null) return 0;
+  return latest[sure - 1] > (write?.end ?? -Infinity) ? 1 : 0;
+}
+
+interface Micro {
+  readonly f: string;
+  readonly key: string;
+  readonly value: unknown;
+}
+
+/** `[["r", 3, 7], ["append", 3, 8]]` */
+const microsOf = (result: unknown): Micro[] =>
+  Array.isArray(result)
+    ? result.flatMap((micro: unknown): Micro[] => {
+      if (!Array.isArray(micro)) return [];
+      const [f, key, value] = micro;
+      return [{ f: `${f}`, key: canonicalJson(key), value }];
+    })
+    : [];

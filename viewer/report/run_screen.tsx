@@ -1,0 +1,417 @@
+/**
+ * The screen of one run: what happened left, the cluster right, its time below.
+ *
+ * @module
+ */
+import { type ComponentChildren } from "preact";
+import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
+import { type Story, type StoryStep } from "../../checkers/findings/story.ts";
+import { type RunDocument } from "../run/document.ts";
+import { type Selection } from "../diagram/scene.ts";
+import { momentsOf, step } from "../playback/moments.ts";
+import { type Target } from "../ring/moment.ts";
+import { Recorded } from "../ring/recorded.ts";
+import { shapeOf } from "../playback/shape.ts";
+import { ValuesNow } from "../ring/values_now.ts";
+import { wayOf } from "../workloads/values/route.ts";
+import { lostValues, storyAbout } from "../causes/about.ts";
+import { slowestStory } from "../causes/slowest.ts";
+import {
+  bestOf,
+  factsOf,
+  type Limit,
+  termsOf,
+  tokensOf,
+  verdictOf,
+  whatHolds,
+  whyForgiven,
+} from "../causes/verdict.ts";
+import { type Actions } from "./actions.ts";
+import { Why } from "./cause.tsx";
+import { pictures, type WorkloadPicture } from "../workloads/mod.tsx";
+import { Clock } from "../playback/controls.tsx";
+import { type Player } from "../playback/player.ts";
+import { Ring } from "../ring/ring.tsx";
+import { Said, TokenButton } from "./sentence.tsx";
+import { Steps } from "./story.tsx";
+import { WayOfValue } from "../workloads/values/route.tsx";
+import { Linked } from "./linked.tsx";
+import { whole } from "../diagram/view.ts";
+import { requestsOf } from "../workloads/requests.ts";
+import { Requests } from "../workloads/requests.tsx";
+import { unbroken } from "../ui/number_format.ts";
+
+/** So high is the way of a value at least, in pixels. */
+const WAY = 232;
+
+export interface RunScreenProps {
+  readonly run: RunDocument;
+  readonly player: Player;
+  readonly actions: Actions;
+  /** Whether the lab is around it, with its lessons. */
+  readonly isInLab: boolean;
+  /** Which finding is told. */
+  readonly at: number;
+  readonly go: (at: number) => void;
+  /** The value that is followed; undefined: all are. */
+  readonly subject: unknown;
+  /** Follows another value, or all. */
+  readonly follow: (value: string | number | undefined) => void;
+  /** Words that a message must contain. */
+  readonly filter: (words: string) => void;
+}
+
+export function RunScreen(props: RunScreenProps) {
+  const { run, player, actions, at, go, subject, follow } = props;
+  const [about, setAbout] = useState<string | number>();
+  useEffect(() => setAbout(undefined), [at]);
+  const story = useMemo(
+    () => storyAbout(run, run.findings[at], about),
+    [run, at, about],
+  );
+  const slowest = useMemo(() => slowestStory(run), [run]);
+  const told = story ?? slowest;
+  const shape = useMemo(() => shapeOf(run), [run]);
+  const value = subject ?? told?.subject?.value;
+  const way = useMemo(() => wayOf(run, value), [run, value]);
+  const recorded = useMemo(() => Recorded.of(run), [run]);
+  const now = useCallback(
+    () => recorded.at(player.time, subject),
+    [recorded, player, subject],
+  );
+  const watch = useCallback(
+    (changed: () => void) => player.watch(changed),
+    [player],
+  );
+  const moments = useMemo(() => momentsOf(run), [run]);
+  const show = (selection: Selection) => {
+    actions.show(selection);
+    scrollToPart("messages");
+  };
+  const act = (target: Target) => {
+    if (target.kind === "message") {
+      return show({ kind: "message", at: target.message });
+    }
+    props.filter(
+      target.kind === "node" ? target.node : target.link.join(" "),
+    );
+    scrollToPart("messages");
+  };
+  const own = explanationOf(run);
+  const requests = useMemo(() => requestsOf(run, at), [run, at]);
+  const isBrief = run.nodes.length === 0 && !way && !own &&
+    requests.length === 0;
+  const view = useMemo(() => whole(run.duration), [run]);
+  const choose = (value: string | number) => {
+    const told = run.stories.find(({ subject }) => subject?.value === value);
+    const found = run.findings.findIndex(({ text }) =>
+      told !== undefined && text.endsWith(told.exactly)
+    );
+    if (found >= 0) return go(found);
+    setAbout(value);
+    follow(value);
+    player.show(momentOf(run, storyAbout(run, undefined, value)));
+  };
+  return (
+    <div class={isBrief ? "run brief" : "run"}>
+      <section class="told" aria-labelledby="headline">
+        <h1 id="headline">
+          {story ? <Said text={story.headline} /> : whatHolds(run)}
+        </h1>
+        {told && (
+          <Told
+            {...{ run, player, actions, story: told, choose }}
+            isInLab={props.isInLab}
+            isFinding={story !== undefined}
+            about={told.subject?.value ?? run.findings[at]?.subject}
+          />
+        )}
+        <Facts run={run} />
+        {run.findings.length > 1 && (
+          <Pager at={at} count={run.findings.length} go={go} />
+        )}
+      </section>
+      <section
+        class={`cluster ${shape.mood ?? ""} ${
+          run.nodes.length === 0 ? "bare" : ""
+        }`}
+        aria-label="The cluster"
+      >
+        <Verdict run={run} />
+        {run.nodes.length > 0 && (
+          <Ring
+            {...{ now, watch, act, deed }}
+            label={`${run.nodes.length} nodes, and what they say to each other. The story beside it says the same.`}
+            mood={shape.mood}
+          />
+        )}
+        {way
+          ? (
+            <WayOfValue
+              way={way}
+              player={player}
+              height={WAY}
+              choose={(at) => show({ kind: "message", at })}
+            />
+          )
+          : own
+          ? (
+            <section class="explains" aria-labelledby="explains">
+              <h2 id="explains">{own.title}</h2>
+              <own.Picture run={run} view={view} actions={actions} />
+            </section>
+          )
+          : requests.length > 0 && (
+            <section class="explains" aria-labelledby="explains">
+              <h2 id="explains">The requests that show it</h2>
+              <Requests {...{ run, requests, show }} />
+            </section>
+          )}
+        <Clock
+          shape={shape}
+          player={player}
+          step={(time, direction) => step(moments, time, direction)}
+        />
+        <div class="terms">
+          <span>{unbroken(termsOf(run))}</span>
+          <span>
+            {told?.subject && way && (
+              <button
+                type="button"
+                class="dial"
+                aria-pressed={subject !== undefined}
+                onClick={() =>
+                  follow(subject === undefined ? way.value : undefined)}
+              >
+                {subject === undefined ? `Only ${way.value}` : "All values"}
+              </button>
+            )}
+            <a class="dial" href="#messages" onClick={jump}>Every message</a>
+            <a class="dial" href="#more" onClick={jump}>More about this run</a>
+          </span>
+        </div>
+      </section>
+    </div>
+  );
+}
+
+/** The picture that explains a run, where no value goes from node to node. */
+export function explanationOf(run: RunDocument): WorkloadPicture | undefined {
+  const hasWays = run.nodes.length > 0 && ValuesNow.of(run) !== undefined;
+  return !hasWays && Object.hasOwn(pictures, run.workload)
+    ? pictures[run.workload]
+    : undefined;
+}
+
+/** The address has the place in the run, so the page does not use it. */
+function jump(event: MouseEvent): void {
+  event.preventDefault();
+  const { currentTarget } = event;
+  if (currentTarget instanceof HTMLAnchorElement) {
+    scrollToPart(currentTarget.hash.slice(1));
+  }
+}
+
+function scrollToPart(id: string): void {
+  const part = document.getElementById(id);
+  part?.scrollIntoView({ block: "start" });
+  part?.focus({ preventScroll: true });
+}
+
+const deed = (target: Target): string =>
+  target.kind === "node"
+    ? `every message of ${target.node}`
+    : target.kind === "link"
+    ? `what ${target.link.join(" and ")} said`
+    : "what it says";
+
+/** What came of it, and what it cost. */
+function Verdict({ run }: { readonly run: RunDocument }) {
+  const [cost] = factsOf(run);
+  const tokens = tokensOf(run);
+  return (
+    <div class="say">
+      <p role="status">{verdictOf(run)}</p>
+      {run.forgiven && <p class="caveat">{whyForgiven(run)}</p>}
+      {cost && (
+        <p>
+          {unbroken(cost.text)}
+          <Limits of={cost.beside} />
+        </p>
+      )}
+      {tokens && <p>{tokens}</p>}
+    </div>
+  );
+}
+
+function Limits({ of }: { readonly of: readonly Limit[] }) {
+  return of.filter(({ text }) => text !== "").map(({ text, isMissed }) => (
+    <span key={text} class={isMissed ? "wrong" : undefined}>
+      {`; ${unbroken(text)}`}
+    </span>
+  ));
+}
+
+/** What else it took, and what others reached. */
+function Facts({ run }: { readonly run: RunDocument }) {
+  const [, ...others] = factsOf(run);
+  return (
+    <ul class="facts">
+      {others.map(({ text, beside }) => (
+        <li key={text}>
+          {unbroken(text)}
+          <Limits of={beside} />
+        </li>
+      ))}
+      {bestOf(run).map((text) => <li key={text}>{unbroken(text)}</li>)}
+    </ul>
+  );
+}
+
+function Told(
+  { run, player, actions, story, isFinding, isInLab, about, choose }: {
+    readonly run: RunDocument;
+    readonly player: Player;
+    readonly actions: Actions;
+    readonly story: Story;
+    readonly isFinding: boolean;
+    readonly isInLab: boolean;
+    /** The value that it is about, if there is one. */
+    readonly about: unknown;
+    readonly choose: (value: string | number) => void;
+  },
+) {
+  const { steps, cause, remarks = [], meaning, exactly, besides = [] } = story;
+  const others = useMemo(
+    () => isFinding ? lostValues(run).filter((it) => it !== about) : [],
+    [run, about, isFinding],
+  );
+  const shown = useMemo(() => seenSteps(run, steps), [run, steps]);
+  const [isWhole, showAll] = useState(false);
+  useEffect(() => showAll(false), [story]);
+  const few = isWhole ? others : others.slice(0, MOST_OTHERS);
+  return (
+    <>
+      {!isFinding && (
+        <h2 class="slowest">
+          <Said text={story.headline} />
+        </h2>
+      )}
+      <Steps
+        steps={shown}
+        player={player}
+        choose={({ message, operation }) => {
+          if (message !== undefined) {
+            actions.select({ kind: "message", at: message });
+          } else if (operation !== undefined) {
+            actions.select({ kind: "operation", at: operation });
+          }
+        }}
+      />
+      {cause && <Why {...{ cause, isInLab }} />}
+      {remarks.map((it, i) => (
+        <p key={i} class="cause">
+          <Said text={it} />
+        </p>
+      ))}
+      {meaning && (
+        <p class="meaning grey">
+          <Said text={meaning} />
+        </p>
+      )}
+      {others.length > 0 && (
+        <p class="others">
+          <span class="grey">{others.length} more got lost:</span>
+          {few.map((value) => (
+            <TokenButton
+              key={value}
+              value={value}
+              isLost
+              choose={() => choose(value)}
+            />
+          ))}
+          {few.length < others.length && (
+            <button
+              type="button"
+              class="link"
+              onClick={() => showAll(true)}
+            >
+              all of them
+            </button>
+          )}
+        </p>
+      )}
+      {exactly !== "" && (
+        <details class="exactly">
+          <summary>Exactly</summary>
+          {[exactly, ...besides].map((text) => (
+            <p key={text}>
+              <Linked text={text} run={run} actions={actions} />
+            </p>
+          ))}
+        </details>
+      )}
+    </>
+  );
+}
+
+/** When a finding is seen best. */
+export const openingOf = (run: RunDocument, finding = 0): number =>
+  momentOf(run, storyAbout(run, run.findings[finding]) ?? slowestStory(run));
+
+/** When what a story is about got lost, or began. */
+function momentOf(run: RunDocument, story: Story | undefined): number {
+  const steps = seenSteps(run, story?.steps ?? []);
+  const telling = steps.find(({ message }) => message !== undefined) ??
+    steps[0];
+  return telling?.at ?? 0;
+}
+
+/** More values than this are shown when asked for. */
+const MOST_OTHERS = 24;
+
+/** How far a message is when one sees best that it is lost. */
+const SEEN = 0.62;
+
+/** Each at a moment at which the ring shows what it says. */
+function seenSteps(
+  run: RunDocument,
+  steps: readonly StoryStep[],
+): readonly StoryStep[] {
+  if (run.messages === undefined) return steps;
+  const { sent, ended } = run.messages;
+  const { flight } = Recorded.of(run);
+  return steps.map((step): StoryStep => {
+    const { message } = step;
+    if (message === undefined) return step;
+    // One that is lost at once is seen on its way, too.
+    const took = Math.max(flight, ended[message] - sent[message] || 0);
+    return { ...step, at: sent[message] + SEEN * took };
+  }).toSorted((a, b) => a.at - b.at);
+}
+
+function Pager({ at, count, go }: {
+  readonly at: number;
+  readonly count: number;
+  readonly go: (at: number) => void;
+}): ComponentChildren {
+  return (
+    <div class="pager">
+      <button
+        type="button"
+        aria-label="Previous finding"
+        onClick={() => go((at + count - 1) % count)}
+      >
+        ‹
+      </button>
+      <span role="status">Finding {at + 1} of {count}</span>
+      <button
+        type="button"
+        aria-label="Next finding"
+        onClick={() => go((at + 1) % count)}
+      >
+        ›
+      </button>
+    </div>
+  );
+}

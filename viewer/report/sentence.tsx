@@ -1,0 +1,49 @@
+/**
+ * A sentence whose values are tokens, as on a wire.
+ *
+ * @module
+ */
+import { stringifyJson } from "../../checkers/util/json.ts";
+import { type Sentence } from "../../checkers/findings/story.ts";
+import { unbroken } from "../ui/number_format.ts";
+
+const textOf = (value: unknown): string =>
+  typeof value === "string" ? value : stringifyJson(value);
+
+export function Said({ text }: { readonly text: Sentence }) {
+  return text.map((part, i) =>
+    typeof part === "string"
+      ? <Words key={i} text={part} />
+      : <span key={i} class="token">{textOf(part.value)}</span>
+  );
+}
+
+/** What stands between backticks is code. */
+function Words({ text }: { readonly text: string }) {
+  return text.split("`").map((part, i) =>
+    i % 2 === 0 ? bound(part) : <code key={i}>{part}</code>
+  );
+}
+
+/** A value that can be clicked: its way is shown then. */
+export function TokenButton({ value, isLost = false, choose }: {
+  readonly value: unknown;
+  readonly isLost?: boolean;
+  readonly choose: () => void;
+}) {
+  return (
+    <button
+      type="button"
+      class={isLost ? "token lost" : "token"}
+      aria-label={`The way of ${textOf(value)}`}
+      onClick={choose}
+    >
+      {textOf(value)}
+    </button>
+  );
+}
+
+/** Names of nodes, and numbers with their units, are not torn apart. */
+const bound = (text: string): string =>
+  unbroken(text)
+    .replaceAll(/\b(and) (n\d+)\b/g, "$1\u00a0$2");

@@ -1,0 +1,498 @@
+/**
+ * Draws a cluster at a moment: who talks, and who knows what.
+ *
+ * @module
+ */
+import {
+  between,
+  endsOfLink,
+  type Layout,
+  type Point,
+  pointOf,
+  within,
+} from "./layout.ts";
+import {
+  type LinkNow,
+  type MessageNow,
+  type Moment,
+  type NodeNow,
+  type Rim,
+  type Target,
+} from "./moment.ts";
+import { linkKey } from "./state.ts";
+import { type Colours } from "../ui/colors.ts";
+import { FONT, write } from "../ui/pen.ts";
+import { type Pen, stamp } from "./stamp.ts";
+
+export interface RingPicture {
+  readonly moment: Moment;
+  readonly layout: Layout;
+  readonly colours: Colours;
+  /** What is below the pointer, and what a click does to it. */
+  readonly over?: { readonly target: Target; readonly says: string };
+  /** A node that asks to be clicked, in words. */
+  readonly invite?: { readonly node: string; readonly says: string };
+}
+
+export function drawRing(pen: Pen, picture: RingPicture): void {
+  const { moment, layout } = picture;
+  const cuts = new Set(
+    moment.links.filter(({ cut }) => cut)
+      .map(({ between: [a, b] }) => linkKey(a, b)),
+  );
+  drawWires(pen, picture);
+  const isCut = ({ from, to, lost }: MessageNow) =>
+    lost !== undefined && cuts.has(linkKey(from, to));
+  const places = moment.messages.flatMap((message) => {
+    const at = pointOf(layout, message, isCut(message));
+    return at === undefined ? [] : [{ message, at }];
+  });
+  drawTrails(
+    pen,
+    picture,
+    places.filter(({ message: it }) => it.token && it.lost === undefined),
+  );
+  for (const name of moment.services ?? []) drawService(pen, picture, name);
+  for (const node of moment.nodes) drawNode(pen, picture, node);
+  for (const node of moment.nodes) drawBadge(pen, picture, node);
+  // Tokens last: they are what it is about.
+  for (const isToken of [false, true]) {
+    for (const { message, at } of places) {
+      if ((message.token !== undefined) !== isToken) continue;
+      drawMessage(pen, picture, message, at);
+    }
+  }
+  drawInvitation(pen, picture);
+  drawHint(pen, picture);
+}
+
+/** Adds a line to what is drawn next. */
+function trace(pen: Pen, [a, b]: readonly [Point, Point]): void {
+  pen.moveTo(a.x, a.y);
+  pen.lineTo(b.x, b.y);
+}
+
+function line(
+  pen: Pen,
+  ends: readonly [Point, Point],
+  colour: string,
+  width: number,
+  dash: readonly number[] = [],
+): void {
+  pen.beginPath();
+  trace(pen, ends);
+  pen.strokeStyle = colour;
+  pen.lineWidth = width;
+  pen.setLineDash([...dash]);
+  pen.stroke();
+  pen.setLineDash([]);
+}
+
+function circle(
+  pen: Pen,
+  { x, y }: Point,
+  radius: number,
+  colour: string,
+  width: number,
+  dash: readonly number[] = [],
+): void {
+  pen.beginPath();
+  pen.arc(x, y, radius, 0, 2 * Math.PI);
+  pen.strokeStyle = colour;
+  pen.lineWidth = width;
+  pen.setLineDash([...dash]);
+  pen.stroke();
+  pen.setLineDash([]);
+}
+
+/** All links: those that only lie there are one line, which is drawn once. */
+function drawWires(pen: Pen, picture: RingPicture): void {
+  const { moment: { links }, layout, colours, over } = picture;
+  const marked: [LinkNow, boolean][] = [];
+  pen.beginPath();
+  for (const link of links) {
+    const isOver = over?.target.kind === "link" &&
+      linkKey(...over.target.link) === linkKey(...link.between);
+    const ends = endsOfLink(layout, link);
+    if (ends === undefined) continue;
+    if (isOver || link.cut !== undefined) marked.push([link, isOver]);
+    else trace(pen, ends);
+  }
+  pen.strokeStyle = colours.wire;
+  pen.lineWidth = 1;
+  pen.stroke();
+  for (const it of marked) drawMarked(pen, picture, ...it);
+}
+
+/** A link that is cut, or below the pointer. */
+function drawMarked(
+  pen: Pen,
+  { layout, colours }: RingPicture,
+  link: LinkNow,
+  isOver: boolean,
+): void {
+  const { cut, isAside } = link;
+  const ends = endsOfLink(layout, link);
+  if (ends === undefined) return;
+  const [a, b] = ends;
+  if (cut === undefined) return line(pen, ends, colours.ink, 3);
+  const colour = cut === "hand" ? colours.hand : colours.soft;
+  const middle = { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
+  const long = Math.hypot(b.x - a.x, b.y - a.y) || 1;
+  const [ux, uy] = [(b.x - a.x) / long, (b.y - a.y) / long];
+  const along = (far: number, aside = 0): Point => ({
+    x: middle.x + far * ux - aside * uy,
+    y: middle.y + far * uy + aside * ux,
+  });
+  pen.globalAlpha = isAside ? 0.45 : 1;
+  for (const [side, edge] of [[-1, a], [1, b]] as const) {
+    line(pen, [edge, along(side * 9)], colour, isOver ? 2.5 : 1.25, [2, 5]);
+    line(pen, [along(side * 4, -9), along(side * 4, 9)], colour, 2.5);
+  }
+  pen.globalAlpha = 1;
+}
+
+/** A message, and where it is. */
+interface Placed {
+  readonly message: MessageNow;
+  readonly at: Point;
+}
+
+/** So a still picture, too, says where they go. */
+function drawTrails(
+  pen: Pen,
+  { layout, colours }: RingPicture,
+  placed: readonly Placed[],
+): void {
+  const trails = placed.flatMap(({ message, at }) => {
+    const share = Math.max(0, message.share - 0.34);
+    const tail = pointOf(layout, { ...message, share });
+    const long = tail && Math.hypot(at.x - tail.x, at.y - tail.y);
+    return long && long >= 1
+      ? [{ tail, at, long, isQuestion: message.isQuestion === true }]
+      : [];
+  });
+  for (const asked of [true, false]) {
+    pen.beginPath();
+    for (const { tail, at, long, isQuestion } of trails) {
+      if (isQuestion !== asked) continue;
+      const half = layout.size / 2 / long;
+      const [dx, dy] = [(at.x - tail.x) * half, (at.y - tail.y) * half];
+      pen.moveTo(tail.x, tail.y);
+      pen.lineTo(at.x - dy, at.y + dx);
+      pen.lineTo(at.x + dy, at.y - dx);
+    }
+    pen.fillStyle = asked ? colours.wire : colours.news;
+    pen.fill();
+  }
+  pen.beginPath();
+  for (const { tail, at } of trails) trace(pen, [tail, at]);
+  pen.strokeStyle = colours.ink;
+  pen.lineWidth = 1.5;
+  pen.stroke();
+}
+
+function drawService(
+  pen: Pen,
+  { layout, colours }: RingPicture,
+  name: string,
+): void {
+  const spot = layout.spots.get(name);
+  if (spot === undefined) return;
+  const { x, y } = spot;
+  const size = Math.max(11, layout.radius * 0.36);
+  pen.font = `600 ${size}px ${FONT}`;
+  const [wide, high] = [pen.measureText(name).width + size * 1.6, size * 2.2];
+  pen.beginPath();
+  pen.roundRect(x - wide / 2, y - high / 2, wide, high, 5);
+  pen.fillStyle = colours.stage;
+  pen.fill();
+  pen.strokeStyle = colours.ink;
+  pen.lineWidth = 1.5;
+  pen.stroke();
+  write(pen, name, spot, { size, weight: 600, colour: colours.ink });
+}
+
+function drawNode(
+  pen: Pen,
+  { layout, colours, over }: RingPicture,
+  { name, is, byHand, rim }: NodeNow,
+): void {
+  const spot = layout.spots.get(name);
+  if (spot === undefined) return;
+  const { radius, rim: outside, thick } = layout;
+  const isOver = over?.target.kind === "node" && over.target.node === name;
+  const y = outside + thick + 4;
+  stamp(pen, colours, spot, {
+    key: JSON.stringify(["node", name, is, byHand, isOver, y, radius]),
+    // A long name goes past its circle.
+    reach: () => ({ x: Math.max(y, name.length * radius), y }),
+    draw: (pen) =>
+      drawCircle(pen, layout, colours, { name, is, byHand }, isOver),
+  });
+  if (is !== "up" || rim === undefined) return;
+  const shown = typeof rim === "number" ? Math.ceil(rim * FINE) / FINE : rim;
+  stamp(pen, colours, spot, {
+    key: JSON.stringify(["rim", shown, outside, thick]),
+    reach: () => ({ x: y, y }),
+    draw: (pen) => drawRim(pen, layout, colours, shown),
+  });
+}
+
+/** At the outer edge of its node, out of the way of messages. */
+function drawBadge(
+  pen: Pen,
+  { layout, colours }: RingPicture,
+  { name, is, badge }: NodeNow,
+): void {
+  const { spots, radius, size } = layout;
+  const spot = spots.get(name);
+  if (spot === undefined || badge === undefined || is !== "up") return;
+  const side = Math.sin(spot.angle) < -0.1 ? -1 : 1;
+  const [x, y] = [spot.x, spot.y + side * radius];
+  drawToken(pen, colours, badge.token, { x, y }, size, "news");
+  write(pen, badge.says, { x, y: y + side * (size + 7) }, {
+    size: Math.min(13, size),
+    weight: 400,
+    colour: colours.soft,
+    behind: colours.stage,
+  });
+}
+
+/** A rim grows in so many steps, which nodes share. */
+const FINE = 120;
+
+/** Where what is stamped is drawn. */
+const MIDDLE: Point = { x: 0, y: 0 };
+
+/** A node without its rim, around the middle. */
+function drawCircle(
+  pen: Pen,
+  layout: Layout,
+  colours: Colours,
+  { name, is, byHand }: Omit<NodeNow, "rim">,
+  isOver: boolean,
+): void {
+  const { radius, thick } = layout;
+  const words = { size: Math.max(9, radius * 0.56), weight: 650 };
+  // In a small circle only the number fits.
+  const label = radius < 13 ? name.replace(/^n(?=\d)/, "") : name;
+  pen.beginPath();
+  pen.arc(0, 0, radius, 0, 2 * Math.PI);
+  if (is !== "up") {
+    const colour = byHand ? colours.hand : colours.soft;
+    pen.fillStyle = colours.stage;
+    pen.fill();
+    circle(
+      pen,
+      MIDDLE,
+      radius,
+      colour,
+      isOver ? 3 : 2,
+      is === "down" ? [3, 4] : [],
+    );
+    write(pen, label, MIDDLE, { ...words, colour });
+    // One that stands still has two bars, as on a player.
+    if (is === "paused") {
+      for (const side of [-1, 1]) {
+        const x = side * radius * 0.14;
+        const y = radius * 0.5;
+        line(
+          pen,
+          [{ x, y }, { x, y: y + radius * 0.26 }],
+          colour,
+          Math.max(2, radius * 0.1),
+        );
+      }
+    }
+    return;
+  }
+  pen.fillStyle = colours.ink;
+  pen.fill();
+  write(pen, label, MIDDLE, { ...words, colour: colours.stage });
+  if (isOver) circle(pen, MIDDLE, layout.rim + thick + 2, colours.ink, 2);
+}
+
+/** Somebody who knows so much lacks only what is on its way. */
+const NEARLY_ALL = 0.97;
+
+/** Clockwise from the top. */
+const TOP = -Math.PI / 2;
+
+/** What a node knows: a gap is what it has not got, a red line what it missed. */
+function drawRim(
+  pen: Pen,
+  { rim: radius, thick }: Layout,
+  colours: Colours,
+  rim: Rim,
+): void {
+  const arc = (from: number, to: number, colour: string, width: number) => {
+    pen.beginPath();
+    pen.arc(0, 0, radius, from, to);
+    pen.strokeStyle = colour;
+    pen.lineWidth = width;
+    pen.stroke();
+  };
+  /** Yellow alone is too pale on a light stage. */
+  const edged = (from: number, to: number) => {
+    arc(from, to, colours["on-news"], thick + 2);
+    arc(from, to, colours.news, thick);
+  };
+  if (typeof rim === "number") {
+    circle(pen, MIDDLE, radius, colours.wire, 1);
+    if (rim <= 0) return;
+    const end = TOP + 2 * Math.PI * rim;
+    if (rim > NEARLY_ALL) arc(TOP, end, colours.good, thick);
+    else edged(TOP, end);
+    return;
+  }
+  if (rim.length === 1) {
+    const [slot] = rim;
+    if (slot === "has" || slot === "all") edged(0, 2 * Math.PI);
+    else if (slot === "lacks") {
+      circle(pen, MIDDLE, radius, colours.bad, 2, [3, 4]);
+    } else circle(pen, MIDDLE, radius, colours.wire, 1.5);
+    return;
+  }
+  const turn = 2 * Math.PI / rim.length;
+  const gap = turn * 0.17;
+  for (const [i, slot] of rim.entries()) {
+    const from = TOP + i * turn + gap / 2;
+    const to = from + turn - gap;
+    if (slot === "has") edged(from, to);
+    else if (slot === "all") arc(from, to, colours.good, thick);
+    else if (slot === "lacks") arc(from, to, colours.bad, 3);
+  }
+}
+
+function drawMessage(
+  pen: Pen,
+  { layout: { size }, colours }: RingPicture,
+  { token, isQuestion, lost }: MessageNow,
+  at: Point,
+): void {
+  pen.globalAlpha = lost === undefined ? 1 : Math.min(1, 2.2 - 2.2 * lost);
+  if (token !== undefined) {
+    const is = isQuestion ? "question" : "news";
+    drawToken(pen, colours, token, at, size, lost === undefined ? is : "lost");
+  } else if (lost === undefined) {
+    pen.beginPath();
+    pen.arc(at.x, at.y, 3, 0, 2 * Math.PI);
+    pen.fillStyle = colours.soft;
+    pen.fill();
+  } else {
+    for (const side of [-1, 1]) {
+      line(
+        pen,
+        [
+          { x: at.x - 4, y: at.y - 4 * side },
+          { x: at.x + 4, y: at.y + 4 * side },
+        ],
+        colours.bad,
+        2,
+      );
+    }
+  }
+  pen.globalAlpha = 1;
+}
+
+/** How a value looks: it travels, is asked for, or was lost. */
+type TokenIs = "news" | "question" | "lost";
+
+/** A value. Lost: struck through, in red. */
+function drawToken(
+  pen: Pen,
+  colours: Colours,
+  text: string,
+  at: Point,
+  size: number,
+  is: TokenIs,
+): void {
+  const sizeOf = (pen: Pen) => {
+    pen.font = `700 ${size}px ${FONT}`;
+    const wide = pen.measureText(text).width + size * 0.9;
+    return { wide: Math.max(size * 1.95, wide), high: size * 1.5 };
+  };
+  stamp(pen, colours, at, {
+    key: JSON.stringify(["value", text, size, is]),
+    reach(pen) {
+      const { wide, high } = sizeOf(pen);
+      return { x: wide / 2 + 2, y: high / 2 + 4 };
+    },
+    draw(pen) {
+      const { wide, high } = sizeOf(pen);
+      const [left, top] = [-wide / 2, -high / 2];
+      const [fill, ink] = {
+        news: [colours.news, colours["on-news"]],
+        question: [colours.page, colours.ink],
+        lost: [colours.stage, colours.bad],
+      }[is];
+      pen.beginPath();
+      pen.roundRect(left, top, wide, high, high / 2);
+      pen.fillStyle = fill;
+      pen.fill();
+      pen.strokeStyle = ink;
+      pen.lineWidth = is === "lost" ? 2 : 1.25;
+      pen.stroke();
+      write(pen, text, MIDDLE, { size, weight: 700, colour: ink });
+      if (is !== "lost") return;
+      line(
+        pen,
+        [{ x: left + 1, y: high / 2 + 2 }, { x: -left - 1, y: top - 2 }],
+        ink,
+        2,
+      );
+    },
+  });
+}
+
+function drawInvitation(
+  pen: Pen,
+  { layout, colours, over, invite }: RingPicture,
+): void {
+  const spot = invite && layout.spots.get(invite.node);
+  if (invite === undefined || spot === undefined || over) return;
+  circle(pen, spot, layout.rim + layout.thick + 7, colours.hand, 2);
+  const y = Math.max(11, spot.y - layout.rim - 32);
+  write(pen, invite.says, { x: spot.x, y }, {
+    ...{ size: 15, weight: 650, colour: colours.hand, behind: colours.stage },
+  });
+}
+
+/** What a click does, beside what is below the pointer. */
+function drawHint(pen: Pen, { moment, layout, colours, over }: RingPicture) {
+  if (over === undefined || over.says === "") return;
+  const at = placeOf(over.target, moment, layout);
+  if (at === undefined) return;
+  pen.font = `600 13px ${FONT}`;
+  const wide = pen.measureText(over.says).width + 18;
+  const x = within(at.x, wide / 2, layout.width - wide / 2);
+  const y = within(at.y, 13, layout.height - 13);
+  pen.beginPath();
+  pen.roundRect(x - wide / 2, y - 13, wide, 26, 5);
+  pen.fillStyle = colours.hand;
+  pen.fill();
+  write(pen, over.says, { x, y }, {
+    ...{ size: 13, weight: 600, colour: colours.page },
+  });
+}
+
+function placeOf(
+  target: Target,
+  { messages }: Moment,
+  layout: Layout,
+): Point | undefined {
+  if (target.kind === "message") {
+    const message = messages.find(({ id }) => id === target.message);
+    const at = message && pointOf(layout, message);
+    return at && { x: at.x, y: at.y - 28 };
+  }
+  if (target.kind === "node") {
+    const spot = layout.spots.get(target.node);
+    if (spot === undefined) return undefined;
+    const side = Math.sin(spot.angle) > 0.3 ? 1 : -1;
+    return { x: spot.x, y: spot.y + side * (layout.rim + 24) };
+  }
+  const [a, b] = target.link.map((it) => layout.spots.get(it));
+  return a && b && between(layout, a, b, 0.5);
+}

@@ -1,0 +1,227 @@
+/**
+ * A run that is over, moment by moment.
+ *
+ * @module
+ */
+import { type RunDocument } from "../run/document.ts";
+import { isClient } from "../run/recording.ts";
+import { Spans } from "../diagram/operations/spans.ts";
+import { badgesOf } from "./badges.ts";
+import { type Flight, flightOf, Flights } from "./flights.ts";
+import {
+  type Badge,
+  type LinkNow,
+  type MessageNow,
+  type Moment,
+  MOST_WHOLE,
+  type NodeNow,
+} from "./moment.ts";
+import { linkKey, States } from "./state.ts";
+import { broughtBy, shortOf } from "./token_text.ts";
+import { ValuesNow } from "./values_now.ts";
+
+/** Without messages between nodes, and without latency, in ms. */
+const [NO_FLIGHT, LEAST_FLIGHT] = [20, 1];
+
+/** A client is near: what it says takes this share of a message's time. */
+const NEAR = 0.35;
+/** Who talks to a single node has a place, as a service has. */
+const CLIENTS = "clients";
+/** Around a single node there is nothing else to see, in ms. */
+const ALONE = 100;
+
+/** So long, in messages' times, one sees where one got lost. */
+const LINGER = 0.9;
+
+export class Recorded {
+  static readonly #known = new WeakMap<RunDocument, Recorded>();
+
+  /** Of the same run always the same. */
+  static of(run: RunDocument): Recorded {
+    return Recorded.#known.getOrInsertComputed(run, () => new Recorded(run));
+  }
+
+  /** How long a message is seen under way, in ms of the run. */
+  readonly flight: number;
+  /** The share of that for what clients say and hear. */
+  readonly #near: number;
+  readonly #links: readonly (readonly [string, string])[];
+  /** What clients say and hear, when it is seen. */
+  readonly #clients?: { readonly all: Int32Array; readonly spans: Spans };
+  readonly #tokens = new Map<number, string | undefined>();
+  #badgeOf?: ReturnType<typeof badgesOf>;
+
+  private constructor(readonly run: RunDocument) {
+    const { nodes, messages } = run;
+    const usual = flightOf(messages);
+    const isAlone = nodes.length === 1;
+    this.#near = isAlone ? 1 : NEAR;
+    this.flight = isAlone
+      // Of many requests no more than two are seen at once.
+      ? Math.max(
+        LEAST_FLIGHT,
+        Math.min(ALONE, 2 * run.duration / (run.operations.length || 1)),
+      )
+      : usual > 0
+      ? Math.max(LEAST_FLIGHT, usual)
+      : NO_FLIGHT;
+    this.#links = nodes.length > MOST_WHOLE
+      ? []
+      : nodes.flatMap((a, i) => nodes.slice(i + 1).map((b) => [a, b] as const));
+    if (messages === undefined) return;
+    const { names, from, to, sent } = messages;
+    const isOutside = names.map(isClient);
+    const all = Int32Array.from(sent.keys()).filter((i) =>
+      isOutside[from[i]] || isOutside[to[i]]
+    );
+    const starts = Float64Array.from(all, (i) => this.#seenFrom(i));
+    const order = [...all.keys()].sort((a, b) => starts[a] - starts[b]);
+    this.#clients = {
+      all: Int32Array.from(order, (i) => all[i]),
+      spans: new Spans(
+        Float64Array.from(order, (i) => starts[i]),
+        Float64Array.from(order, (i) => starts[i] + this.#near * this.flight),
+      ),
+    };
+  }
+
+  /**
+   * A request is seen before it arrives, an answer after it was sent. Around a
+   * single node one sees them as they come, one after the other.
+   */
+  #seenFrom(i: number): number {
+    const { names, to, sent, ended } = this.run.messages ?? NOTHING;
+    const isAnswer = isClient(names[to[i]]);
+    if (this.run.nodes.length === 1) {
+      return sent[i] + (isAnswer ? this.flight : 0);
+    }
+    if (isAnswer) return sent[i];
+    return (Number.isNaN(ended[i]) ? sent[i] : ended[i]) -
+      this.#near * this.flight;
+  }
+
+  /** @param subject the only value of interest, if there is one */
+  at(time: number, subject?: unknown): Moment {
+    const { run, flight } = this;
+    const state = States.of(run).at(time);
+    const values = ValuesNow.of(run);
+    const follow = subject === undefined ? -1 : values?.rowOf(subject) ?? -1;
+    const flights = run.messages === undefined
+      ? []
+      : Flights.of(run.messages).at(time, LINGER * flight);
+    const isDown = run.nodes.map((it) => state.nodes.get(it)?.is === "down");
+    const rims = values?.rims(time, isDown, follow);
+    const nodes = run.nodes.map((name, i): NodeNow => {
+      const { is = "up", byHand = false } = state.nodes.get(name) ?? {};
+      return {
+        name,
+        is,
+        byHand,
+        rim: rims?.[i],
+        badge: this.#badgeAt(name, time),
+      };
+    });
+    const messages = [
+      ...flights.flatMap((it) => this.#between(it, values, follow) ?? []),
+      ...this.#ofClients(time, values, follow),
+    ];
+    const source = follow < 0
+      ? undefined
+      : run.operations[values?.spread.values[follow].operation ?? -1]?.node;
+    const links = (this.#links.length > 0 ? this.#links : used(messages)).map(
+      (between): LinkNow => {
+        const cut = state.cuts.get(linkKey(...between));
+        return {
+          between,
+          cut: cut && (cut.byHand ? "hand" : "luck"),
+          isAside: source !== undefined && !between.includes(source),
+        };
+      },
+    );
+    const isAlone = run.nodes.length === 1;
+    const services = isAlone ? [...run.services, CLIENTS] : run.services;
+    return { nodes, services, links, messages };
+  }
+
+  #badgeAt(node: string, time: number): Badge | undefined {
+    const { length } = this.run.nodes;
+    if (length > MOST_WHOLE) return undefined;
+    this.#badgeOf ??= badgesOf(this.run);
+    // A single node is seen to get a request later than it does.
+    return this.#badgeOf(node, length === 1 ? time - this.flight : time);
+  }
+
+  #between(
+    { message, share, isLost, lost }: Flight,
+    values: ValuesNow | undefined,
+    follow: number,
+  ): MessageNow | undefined {
+    const { names, from, to } = this.run.messages ?? NOTHING;
+    const [sender, receiver] = [names[from[message]], names[to[message]]];
+    if (isClient(sender) || isClient(receiver)) return undefined;
+    return {
+      ...{ id: message, from: sender, to: receiver, share },
+      token: this.#tokenOf(message, values, follow),
+      ...isLost ? { lost } : {},
+    };
+  }
+
+  #ofClients(
+    time: number,
+    values: ValuesNow | undefined,
+    follow: number,
+  ): MessageNow[] {
+    const { names, from, to } = this.run.messages ?? NOTHING;
+    const found: MessageNow[] = [];
+    this.#clients?.spans.visit({ start: time, end: time }, (at) => {
+      const message = this.#clients?.all[at] ?? -1;
+      const token = this.#tokenOf(message, values, follow);
+      if (token === undefined) return;
+      found.push({
+        ...{ id: message, token },
+        from: this.#placeOf(names[from[message]]),
+        to: this.#placeOf(names[to[message]]),
+        share: (time - this.#seenFrom(message)) / (this.#near * this.flight),
+      });
+    });
+    return found;
+  }
+
+  #placeOf(name: string): string {
+    return this.run.nodes.length === 1 && isClient(name) ? CLIENTS : name;
+  }
+
+  #tokenOf(
+    message: number,
+    values: ValuesNow | undefined,
+    follow: number,
+  ): string | undefined {
+    if (values === undefined || values.spread.words === undefined) {
+      return this.#tokens.getOrInsertComputed(
+        message,
+        () => shortOf(broughtBy(this.run.messages?.bodies[message] ?? "")),
+      );
+    }
+    const text = (row: number) => shortOf(values.spread.values[row].value);
+    if (follow >= 0) {
+      return values.says(message, follow) ? text(follow) : undefined;
+    }
+    const news = values.newsOf(message);
+    return news.length > 1
+      ? `+${news.length}`
+      : news.length === 1
+      ? text(news[0])
+      : undefined;
+  }
+}
+
+const NOTHING = { names: [], from: [], to: [], sent: [], ended: [] };
+
+/** The links on which something is under way. */
+function used(messages: readonly MessageNow[]): (readonly [string, string])[] {
+  const links = new Map(
+    messages.filter(({ from, to }) => !isClient(from) && !isClient(to))
+      .map(({ from, to }) => [linkKey(from, to), [from, to] as const]),
+  );
+  return [...links.values()];
+}

@@ -1,0 +1,65 @@
+/** Words and patterns on a canvas. @module */
+import { type Point } from "../ring/layout.ts";
+import { type Pen } from "../ring/stamp.ts";
+
+/** As the page has it. */
+export const FONT =
+  'system-ui, "Segoe UI", Roboto, "Helvetica Neue", sans-serif';
+
+export interface Type {
+  readonly size: number;
+  readonly colour: string;
+  readonly weight?: number;
+  readonly align?: CanvasTextAlign;
+  /** What covers lines behind the words. */
+  readonly behind?: string;
+}
+
+/** Writes words around, or beside, a place. */
+export function write(
+  pen: Pen,
+  text: string,
+  { x, y }: Point,
+  { size, colour, weight = 400, align = "center", behind }: Type,
+): void {
+  pen.font = `${weight} ${size}px ${FONT}`;
+  pen.textAlign = align;
+  pen.textBaseline = "middle";
+  if (behind !== undefined) {
+    pen.lineWidth = 5;
+    pen.lineJoin = "round";
+    pen.strokeStyle = behind;
+    pen.strokeText(text, x, y + 0.5);
+  }
+  pen.fillStyle = colour;
+  pen.fillText(text, x, y + 0.5);
+}
+
+/** One for each colour: it is asked for with each frame. */
+const tiles = new Map<string, OffscreenCanvas>();
+
+/** How trouble looks that came by luck. */
+export function hatch(
+  pen: Pen,
+  colour: string,
+): CanvasPattern | string {
+  const tile = tiles.getOrInsertComputed(colour, () => hatched(colour));
+  const pattern = pen.createPattern(tile, "repeat");
+  pattern?.setTransform(new DOMMatrix().scale(0.5));
+  return pattern ?? colour;
+}
+
+function hatched(colour: string): OffscreenCanvas {
+  const tile = new OffscreenCanvas(12, 12);
+  const pen = tile.getContext("2d");
+  if (pen === null) return tile;
+  pen.strokeStyle = colour;
+  pen.lineWidth = 2.4;
+  for (const x of [-12, 0, 12]) {
+    pen.beginPath();
+    pen.moveTo(x - 2, 14);
+    pen.lineTo(x + 14, -2);
+    pen.stroke();
+  }
+  return tile;
+}

@@ -1,0 +1,83 @@
+/**
+ * The requests of a finding as bars, a lane for each client: the picture of
+ * models that have none of their own.
+ *
+ * @module
+ */
+import { askerOf, deedsOf, inColumns } from "./requests.ts";
+import { moment } from "../ui/scale.ts";
+import { type Operation, type RunDocument } from "../run/document.ts";
+import { type Actions } from "../report/actions.ts";
+import { Said } from "../report/sentence.tsx";
+
+/** More than these are counted, not shown. */
+const [MOST_REQUESTS, MOST_PARTS] = [8, 12];
+
+const outcomes: Readonly<Record<Operation["type"], string>> = {
+  ok: "",
+  fail: ", failed",
+  info: ", outcome unknown",
+  open: ", never answered",
+};
+
+export function Requests({ run, requests, show }: {
+  readonly run: RunDocument;
+  /** Their positions, the most telling first. */
+  readonly requests: readonly number[];
+  readonly show: Actions["show"];
+}) {
+  const placed = inColumns(run, requests.slice(0, MOST_REQUESTS));
+  const lanes = Map.groupBy(
+    placed,
+    (it) => askerOf(run, run.operations[it.operation]),
+  );
+  const columns = Math.max(...placed.map(({ to }) => to + 1));
+  return (
+    <>
+      <p class="small grey">
+        {placed.length} of{" "}
+        {run.operations.length}, in the order of time. Lengths are not times.
+      </p>
+      <ul class="requests" style={{ "--columns": columns }}>
+        {[...lanes].map(([client, own]) => (
+          <li key={client}>
+            <b>{client}</b>
+            {own.map(({ operation: at, from, to }) => (
+              <button
+                key={at}
+                type="button"
+                class={run.operations[at].type === "ok" ? undefined : "unsure"}
+                style={{ gridColumn: `${from + 2} / ${to + 3}` }}
+                onClick={() => show({ kind: "operation", at })}
+              >
+                <Words operation={run.operations[at]} />
+              </button>
+            ))}
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}
+
+function Words({ operation }: { readonly operation: Operation }) {
+  const { start, end = start, index, completed = index, type } = operation;
+  const parts = deedsOf(operation);
+  return (
+    <>
+      {parts.slice(0, MOST_PARTS).map((part, i) => (
+        <span key={i}>
+          <Said text={part} />
+        </span>
+      ))}
+      {parts.length > MOST_PARTS && (
+        <span>and {parts.length - MOST_PARTS} more</span>
+      )}
+      <small class="small grey">
+        <Said
+          text={[`${moment(end)}, op\u00a0${completed}${outcomes[type]}`]}
+        />
+      </small>
+    </>
+  );
+}
