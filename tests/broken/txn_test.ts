@@ -4,13 +4,13 @@ import { checkListAppend } from "../../checkers/txn/list/list_append.ts";
 import { checkRwRegister } from "../../checkers/txn/register/rw_register.ts";
 import { parseTestOptions } from "../../workbench/cli/options.ts";
 import { simulate } from "../../workbench/run/run.ts";
+import { brokenNodesOf, type Workload } from "./txn_cases.ts";
 import * as nodes from "./txn_nodes.ts";
 
 const workloads = {
   "txn-list-append": checkListAppend,
   "txn-rw-register": checkRwRegister,
 } as const;
-type Workload = keyof typeof workloads;
 
 function run(program: Program, workload: Workload, flags: string) {
   return simulate(
@@ -23,115 +23,9 @@ function run(program: Program, workload: Workload, flags: string) {
   );
 }
 
-interface Twin {
-  readonly node: () => Program;
-  readonly anomaly: string;
-  /** A weak model that the anomaly rules out. */
-  readonly breaks: string;
-  /** A strong one that the node satisfies all the same. */
-  readonly keeps?: string;
-  readonly flags?: string;
-}
-
-const twins: Readonly<Record<Workload, readonly Twin[]>> = {
-  "txn-list-append": [
-    { node: nodes.torn, anomaly: "G0", breaks: "read-uncommitted" },
-    { node: nodes.isolated, anomaly: "G0", breaks: "read-uncommitted" },
-    { node: nodes.torn, anomaly: "G1b", breaks: "read-committed" },
-    { node: nodes.torn, anomaly: "G1c", breaks: "read-committed" },
-    {
-      node: nodes.dirtyReads,
-      anomaly: "dirty-update",
-      breaks: "read-committed",
-    },
-    {
-      node: nodes.eagerRetries,
-      anomaly: "duplicate-elements",
-      breaks: "read-uncommitted",
-    },
-    {
-      node: nodes.lostUpdates,
-      anomaly: "incompatible-order",
-      breaks: "read-committed",
-    },
-    {
-      node: nodes.lostUpdates,
-      anomaly: "lost-update",
-      breaks: "cursor-stability",
-    },
-  ],
-  "txn-rw-register": [
-    {
-      node: nodes.torn,
-      anomaly: "G0",
-      breaks: "read-uncommitted",
-      // Only a write after a read of the same key shows an order of writes.
-      flags: "--time-limit 3 --max-txn-length 8",
-    },
-    { node: nodes.torn, anomaly: "G1b", breaks: "read-committed" },
-    { node: nodes.torn, anomaly: "G1c", breaks: "read-committed" },
-    {
-      node: nodes.lostUpdates,
-      anomaly: "lost-update",
-      breaks: "cursor-stability",
-      keeps: "causal-cerone",
-    },
-  ],
-};
-
-const both: readonly Twin[] = [
-  {
-    node: nodes.dirtyReads,
-    anomaly: "G1a",
-    breaks: "read-committed",
-    keeps: "read-uncommitted",
-  },
-  {
-    node: nodes.forgetful,
-    anomaly: "internal",
-    breaks: "read-atomic",
-    keeps: "read-committed",
-  },
-  {
-    node: nodes.fractured,
-    anomaly: "G-single-item",
-    breaks: "consistent-view",
-    flags: "--time-limit 20 --key-count 4",
-    keeps: "read-committed",
-  },
-  {
-    node: nodes.longForks,
-    anomaly: "G-nonadjacent-item",
-    breaks: "snapshot-isolation",
-    keeps: "causal-cerone",
-  },
-  {
-    node: nodes.writeSkew,
-    anomaly: "G2-item",
-    breaks: "serializable",
-    keeps: "strong-snapshot-isolation",
-    flags: "--time-limit 3 --key-count 3",
-  },
-  {
-    node: nodes.jumpingReplicas,
-    anomaly: "G-single-item-process",
-    breaks: "strong-session-serializable",
-    keeps: "serializable",
-  },
-  {
-    node: nodes.laggingReplicas,
-    anomaly: "G-single-item-realtime",
-    breaks: "strict-serializable",
-    keeps: "strong-session-serializable",
-  },
-];
-
 for (const workload of ["txn-list-append", "txn-rw-register"] as const) {
   for (
-    const { node, anomaly, breaks, keeps, flags } of [
-      ...both,
-      ...twins[workload],
-    ]
+    const { node, anomaly, breaks, keeps, flags } of brokenNodesOf(workload)
   ) {
     Deno.test(`${workload}: a node with ${node.name} is caught: ${anomaly}`, async () => {
       const result = await run(
