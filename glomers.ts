@@ -7,6 +7,6 @@
 import { runWorkbench } from "./workbench/cli/commands.ts";
 
 await runWorkbench(async (args, signal) => {
-  const { labCommand } = await import("./playground/server/lab.ts");
+  const { labCommand } = await import("./lab/server/lab.ts");
   return await labCommand(args, signal);
 });

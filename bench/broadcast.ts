@@ -9,7 +9,10 @@ import { type Program } from "../lib/maelstrom.ts";
 // Each value goes to all, once: no protocol has less latency.
 import direct from "../tests/nodes/forgetful.ts";
 import { median } from "../checkers/result.ts";
-import { involvesClient, type Journal } from "../workbench/cluster/journal.ts";
+import {
+  involvesClient,
+  type Journal,
+} from "../workbench/cluster/network/journal.ts";
 import { parseTestOptions } from "../workbench/cli/options.ts";
 import { type TestResult } from "../workbench/store/test_result.ts";
 import { runTest, simulate } from "../workbench/run/run.ts";

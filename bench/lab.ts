@@ -6,14 +6,14 @@
  */
 import { type Browser, type Page } from "playwright-core";
 import broadcast from "../broadcast.ts";
-import { type Job, type Outcome } from "../playground/run/protocol.ts";
+import { type Job, type Outcome } from "../lab/run/protocol.ts";
 import { CHROMIUM, launch, skipped } from "../tests/support/chromium.ts";
 import { Site } from "../tests/support/site.ts";
 import { median } from "../checkers/result.ts";
 import { parseRun } from "../workbench/run/run_flags.ts";
 import { LiveDocument } from "../workbench/store/live_document.ts";
 import { simulate } from "../workbench/run/run.ts";
-import { catalog } from "../playground/site/playground_page.ts";
+import { catalog } from "../lab/site/lab_page.ts";
 import { answer, openPage } from "./page.ts";
 import { atLeast, atMost, noTarget, type Row } from "./row.ts";
 

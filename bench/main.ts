@@ -11,7 +11,7 @@ import { runCommand } from "../workbench/cli/command.ts";
 import { usage } from "../workbench/run/arguments.ts";
 import { UsageError } from "../checkers/util/flags.ts";
 import { commands, parseBenchOptions } from "../workbench/cli/options.ts";
-import { RunError } from "../workbench/cluster/node_host.ts";
+import { RunError } from "../workbench/cluster/nodes/node_host.ts";
 import { linesOf } from "../checkers/util/lines.ts";
 import { type Row } from "./row.ts";
 import { sources } from "./sources.ts";

@@ -10,8 +10,8 @@ import { type Program } from "../lib/maelstrom.ts";
 import {
   buildProgram,
   type BuiltProgram,
-} from "../workbench/cli/build_program.ts";
-import { RunError } from "../workbench/cluster/node_host.ts";
+} from "../workbench/cli/build/build_program.ts";
+import { RunError } from "../workbench/cluster/nodes/node_host.ts";
 import { simulate } from "../workbench/run/run.ts";
 import { parseRun } from "../workbench/run/run_flags.ts";
 import { challenges } from "../workbench/workloads/challenges.ts";

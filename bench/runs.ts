@@ -3,7 +3,10 @@
  *
  * @module
  */
-import { involvesClient, type Journal } from "../workbench/cluster/journal.ts";
+import {
+  involvesClient,
+  type Journal,
+} from "../workbench/cluster/network/journal.ts";
 import { type TestResult } from "../workbench/store/test_result.ts";
 
 /** @throws {Error} the run was not valid */

@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { fileURLToPath } from "node:url";
 import ts from "typescript";
-import { RunError } from "../workbench/cluster/node_host.ts";
+import { RunError } from "../workbench/cluster/nodes/node_host.ts";
 import { writeBundle } from "../workbench/store/bundler.ts";
 
 const root = fileURLToPath(new URL("../", import.meta.url));

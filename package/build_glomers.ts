@@ -14,7 +14,7 @@ import {
 } from "node:fs";
 import { fileURLToPath } from "node:url";
 import ts from "typescript";
-import { RunError } from "../workbench/cluster/node_host.ts";
+import { RunError } from "../workbench/cluster/nodes/node_host.ts";
 import { bundle } from "../workbench/store/bundle.ts";
 
 const root = fileURLToPath(new URL("../", import.meta.url));

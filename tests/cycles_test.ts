@@ -30,7 +30,8 @@ const levels = {
     "workbench/",
     "workbench/cli/",
   ],
-  "the lab": ["playground/"],
+  "the lab": ["lab/"],
+  "tools for maintainers": ["tools/"],
   "all commands": ["glomers.ts"],
 };
 const parts = Object.values(levels).flat();
@@ -96,10 +97,10 @@ Deno.test("modules: none imports what is above it", () => {
 });
 
 Deno.test("modules: an import that runs upwards is told in a sentence", () => {
-  const lab = new Map([["viewer/a.ts", ["lib/node.ts", "playground/b.ts"]]]);
+  const lab = new Map([["viewer/a.ts", ["lib/node.ts", "lab/b.ts"]]]);
   assert.deepEqual(upwards(lab), [
-    "viewer/a.ts imports playground/b.ts, which is above it: move what both " +
-    "need down, or let playground/b.ts hand it over.",
+    "viewer/a.ts imports lab/b.ts, which is above it: move what both " +
+    "need down, or let lab/b.ts hand it over.",
   ]);
   const door = new Map([["lib/node.ts", ["lib/maelstrom.ts"]]]);
   assert.equal(upwards(door).length, 1);

@@ -31,7 +31,7 @@ import {
   parse as parseChallenges,
   table,
 } from "../workbench/cli/run_challenges.ts";
-import { createServices } from "../workbench/cluster/services.ts";
+import { createServices } from "../workbench/cluster/network/services.ts";
 import { Random } from "../workbench/cluster/clock/random.ts";
 import { codeOf } from "./support/page_code.ts";
 import { check, readHistory } from "../checkers/mod.ts";
@@ -39,7 +39,7 @@ import { challenges } from "../workbench/workloads/challenges.ts";
 import { SeedsHere } from "./support/seeds.ts";
 import { shortHash } from "../workbench/search/verdict.ts";
 import { replay, runTest, simulate } from "../workbench/run/run.ts";
-import { mutants } from "../workbench/search/mutants/list.ts";
+import { mutants } from "../tools/mutants/list.ts";
 
 const root = new URL("../", import.meta.url);
 const read = (page: string) => Deno.readTextFileSync(new URL(page, root));

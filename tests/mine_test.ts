@@ -14,12 +14,12 @@ Deno.test("this fails", () => { throw new Error("it was run") })
 
 /** What settings name: most of it stands for itself in an empty file each. */
 const copied = [
-  ...["deno.json", "deno.lock", "workbench/cli/lint_programs.ts"],
-  ...["viewer/deno.json", "playground/deno.json"],
+  ...["deno.json", "deno.lock", "tools/lint_programs.ts"],
+  ...["viewer/deno.json", "lab/deno.json"],
 ];
 const folders = [
-  ...["lib", "checkers", "workbench", "viewer", "playground", "package"],
-  ...["lessons", "beyond", "bench", "docs"],
+  ...["lib", "checkers", "workbench", "viewer", "lab", "package"],
+  ...["lessons", "beyond", "bench", "tools", "docs"],
 ];
 const files = {
   "echo.ts": "export {};\n",

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type RegisterOp } from "../lib/maelstrom.ts";
 import txn from "../txn.ts";
-import { faultCycles } from "../workbench/cluster/nemesis.ts";
+import { faultCycles } from "../workbench/cluster/nemeses/by_name.ts";
 import { type Victim } from "../workbench/cluster/nemeses/nemesis.ts";
 import { parseTestOptions } from "../workbench/cli/options.ts";
 import { Random } from "../workbench/cluster/clock/random.ts";

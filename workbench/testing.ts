@@ -20,17 +20,17 @@ import {
   Journal,
   type JournalSink,
   type Packet,
-} from "./cluster/journal.ts";
-import { Network, type NetworkOptions } from "./cluster/network.ts";
-import { createServices } from "./cluster/services.ts";
-import { type KillKind } from "./cluster/kill_kind.ts";
-import { type DiskOptions } from "./cluster/simulated_disk.ts";
-import { SimulatedNode } from "./cluster/simulated_node.ts";
+} from "./cluster/network/journal.ts";
+import { Network, type NetworkOptions } from "./cluster/network/network.ts";
+import { createServices } from "./cluster/network/services.ts";
+import { type KillKind } from "./cluster/nemeses/kill_kind.ts";
+import { type DiskOptions } from "./cluster/disk/simulated_disk.ts";
+import { SimulatedNode } from "./cluster/nodes/simulated_node.ts";
 import { Invariants } from "./cluster/invariants/invariants.ts";
 import { parseNumbers, stringifyJson } from "../checkers/util/json.ts";
 
-export type { NetworkOptions } from "./cluster/network.ts";
-export type { DiskOptions } from "./cluster/simulated_disk.ts";
+export type { NetworkOptions } from "./cluster/network/network.ts";
+export type { DiskOptions } from "./cluster/disk/simulated_disk.ts";
 export type {
   Drop,
   Journal,
@@ -40,7 +40,7 @@ export type {
   NetStats,
   Packet,
   Transfer,
-} from "./cluster/journal.ts";
+} from "./cluster/network/journal.ts";
 
 /**
  * The size, the network and the disks of a cluster. By default the network is

@@ -5,7 +5,7 @@ import { commandsOfWorkbench as names } from "../../workbench/cli/options.ts";
 import { closest } from "../../checkers/util/closest.ts";
 import { wantsHelp } from "../../workbench/run/arguments.ts";
 import { callAs, calledAs } from "../../workbench/run/called_as.ts";
-import { guardOutput } from "../../workbench/cli/standard_streams.ts";
+import { guardOutput } from "../../workbench/cli/terminal/standard_streams.ts";
 
 guardOutput();
 callAs(process.env.npm_command === "exec" ? "npx glomers" : "glomers");

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import listAppend from "../../beyond/list_append.ts";
 import { parseRun } from "../../workbench/run/run_flags.ts";
 import { simulate } from "../../workbench/run/run.ts";
-import { answered, claims, runOf } from "../../workbench/cli/ladder.ts";
+import { answered, claims, runOf } from "../../tools/ladder.ts";
 import { kindsOf } from "../../workbench/store/test_result.ts";
 import { triedOf } from "../support/tries.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { toEdn } from "../../workbench/store/edn.ts";
-import { Packet } from "../../workbench/cluster/journal.ts";
+import { Packet } from "../../workbench/cluster/network/journal.ts";
 import { compare, max, successor } from "../../checkers/util/integers.ts";
 import {
   canonicalJson,

@@ -41,7 +41,7 @@ Deno.test("lines: a file's end in a newline alone, or in CRLF; JSON's texts may 
 
 Deno.test("lines: nobody has a way of their own, which would end at U+2028", () => {
   const root = new URL("../../", import.meta.url);
-  const files = ["lib", "workbench", "bench", "viewer", "playground"].flatMap(
+  const files = ["lib", "workbench", "bench", "viewer", "lab", "tools"].flatMap(
     (folder) =>
       readdirSync(new URL(folder, root), { recursive: true, encoding: "utf8" })
         .map((name) => `${folder}/${name}`),

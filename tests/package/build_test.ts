@@ -208,7 +208,7 @@ Deno.test("package: what Node.js 20 lacks is brought along", () => {
   const kebab = (name: string) =>
     name.replace(".", "/").replaceAll(/\B[A-Z]/g, "-$&").toLowerCase();
   const used = new Set<string>();
-  const parts = ["lib/", "checkers/", "viewer/", "workbench/", "playground/"];
+  const parts = ["lib/", "checkers/", "viewer/", "workbench/", "lab/"];
   for (const name of parts.flatMap(modulesBelow)) {
     const code = Deno.readTextFileSync(name).replaceAll(/^ *\*.*$/gm, "");
     const methods = [

@@ -33,8 +33,8 @@ const codeIn = (text: string): string =>
 
 for (
   const [entry, path] of [
-    ["app", "playground/page/app.tsx"],
-    ["worker", "playground/worker/worker.ts"],
+    ["app", "lab/page/app.tsx"],
+    ["worker", "lab/worker/worker.ts"],
   ] as const
 ) {
   Deno.test(`playground: ${path} imports nothing that only Deno or Node has, nor does what it imports`, () => {

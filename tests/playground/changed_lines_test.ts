@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { changedLines } from "../../playground/run/changed_lines.ts";
+import { changedLines } from "../../lab/run/changed_lines.ts";
 
 const cases: readonly (readonly [
   what: string,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { menuOf } from "../../playground/run/deeds.ts";
+import { menuOf } from "../../lab/run/fault_actions.ts";
 import { told } from "../viewer/stage/told.ts";
 
 Deno.test("deeds: a link's menu has the message that is on it", () => {

@@ -1,10 +1,10 @@
 /** Many seeds, and the way from a failing one to a smaller one. */
 import assert from "node:assert/strict";
-import { Hunter, type Runs } from "../../playground/run/hunter.ts";
-import { planFor, planOf, runOf, withStep } from "../../playground/run/plan.ts";
-import { type ProgramSource } from "../../playground/run/protocol.ts";
-import { kindsOf } from "../../playground/run/search.ts";
-import { changeOf, sizeInWords } from "../../playground/run/shrinking.ts";
+import { Hunter, type Runs } from "../../lab/run/failure_search.ts";
+import { planFor, planOf, runOf, withStep } from "../../lab/run/plan.ts";
+import { type ProgramSource } from "../../lab/run/protocol.ts";
+import { kindsOf } from "../../lab/run/search.ts";
+import { changeOf, sizeInWords } from "../../lab/run/shrinking.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { inOrder } from "../../workbench/search/seeds.ts";
 import {

@@ -1,17 +1,14 @@
 /** Lessons as the playground has them. */
 import assert from "node:assert/strict";
 import { lessons } from "../../lessons/lessons.ts";
-import {
-  momentTold,
-  partedAtTrials,
-} from "../../playground/run/lesson_text.ts";
+import { momentTold, partedAtTrials } from "../../lab/run/lesson_text.ts";
 import {
   lessonHtml,
   withCode,
   withMoments,
-} from "../../playground/site/lesson_html.ts";
-import { catalog } from "../../playground/site/playground_page.ts";
-import { glossaryIn, withGlossary } from "../../playground/site/glossary.ts";
+} from "../../lab/site/lesson_html.ts";
+import { catalog } from "../../lab/site/lab_page.ts";
+import { glossaryIn, withGlossary } from "../../lab/site/glossary.ts";
 
 Deno.test("lesson: moments are links into the run that was spoken of last, but not in code", () => {
   assert.equal(

@@ -1,7 +1,7 @@
 /** The cluster that a newcomer sees first. */
 import assert from "node:assert/strict";
-import { LiveCluster } from "../../playground/run/live_cluster.ts";
-import { wordsFor } from "../../playground/run/live_words.ts";
+import { LiveCluster } from "../../lab/run/live_cluster.ts";
+import { wordsFor } from "../../lab/run/live_caption.ts";
 
 const rims = (live: LiveCluster) =>
   live.moment().nodes.map(({ rim }) => Array.isArray(rim) ? rim : []);

@@ -1,8 +1,8 @@
 /** A program that was changed in the page, saved where it is run from. */
 import assert from "node:assert/strict";
 import { dirname, join } from "pathe";
-import { moved } from "../../playground/run/relocate_imports.ts";
-import { catalog } from "../../playground/site/playground_page.ts";
+import { moved } from "../../lab/run/relocate_imports.ts";
+import { catalog } from "../../lab/site/lab_page.ts";
 
 /** What a module imports, as paths from the project's folder. */
 const importsOf = (text: string, path: string) =>

@@ -8,8 +8,8 @@ import {
   placeIn,
   planOfOwn,
   planToMend,
-} from "../../playground/run/place.ts";
-import { programOf } from "../../playground/run/plan.ts";
+} from "../../lab/run/routes.ts";
+import { programOf } from "../../lab/run/plan.ts";
 import { lessons } from "../../lessons/lessons.ts";
 
 const planIn = async (hash: string) => {

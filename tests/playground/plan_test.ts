@@ -10,7 +10,7 @@ import {
   runOf,
   turned,
   withStep,
-} from "../../playground/run/plan.ts";
+} from "../../lab/run/plan.ts";
 import { commandFor } from "../../workbench/run/run_flags.ts";
 import { UsageError } from "../../checkers/util/flags.ts";
 

@@ -1,12 +1,8 @@
 /** When a run is seen first, and when a hand does something to it. */
 import assert from "node:assert/strict";
-import { justAfter, opensAt } from "../../playground/run/playback.ts";
-import {
-  findStep,
-  momentOfLesson,
-  planOfClaim,
-} from "../../playground/run/place.ts";
-import { catalog } from "../../playground/site/playground_page.ts";
+import { justAfter, opensAt } from "../../lab/run/playback.ts";
+import { findStep, momentOfLesson, planOfClaim } from "../../lab/run/routes.ts";
+import { catalog } from "../../lab/site/lab_page.ts";
 import { type Fault } from "../../viewer/run/document.ts";
 import { operationOf, runOf } from "../viewer/scene/runs.ts";
 import { simulated } from "../viewer/simulated.ts";

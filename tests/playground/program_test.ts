@@ -9,9 +9,9 @@ import {
   loadProgram,
   placeIn,
   ProgramError,
-} from "../../playground/worker/program.ts";
+} from "../../lab/worker/program.ts";
 import { parseTestOptions } from "../../workbench/cli/options.ts";
-import { journalLine } from "../../workbench/cluster/journal.ts";
+import { journalLine } from "../../workbench/cluster/network/journal.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import { triedOf } from "../support/tries.ts";
 

@@ -4,8 +4,8 @@ import {
   headlineOf,
   troubleMissing,
   troubleOf,
-} from "../../playground/run/run_words.ts";
-import { planOf } from "../../playground/run/plan.ts";
+} from "../../lab/run/run_summary.ts";
+import { planOf } from "../../lab/run/plan.ts";
 import { runOf } from "../viewer/scene/runs.ts";
 import { told } from "../viewer/stage/told.ts";
 

@@ -1,6 +1,6 @@
 /** The list of all runs, as a person looks through it. */
 import assert from "node:assert/strict";
-import { type Handler, labOf } from "../../playground/server/server.ts";
+import { type Handler, labOf } from "../../lab/server/server.ts";
 import { paleWords } from "../support/contrast.ts";
 import { show, testPage } from "../support/pages.ts";
 import { maelstroms, OURS, ours, withStore } from "../support/stores.ts";

@@ -1,13 +1,13 @@
 /** Whoever takes another program is judged by what it is for. */
 import assert from "node:assert/strict";
 import { resolve } from "pathe";
-import { catalog } from "../../playground/site/playground_page.ts";
-import { planOf } from "../../playground/run/plan.ts";
+import { catalog } from "../../lab/site/lab_page.ts";
+import { planOf } from "../../lab/run/plan.ts";
 import {
   withChallenge,
   withFaults,
   withProgram,
-} from "../../playground/run/suited.ts";
+} from "../../lab/run/program_defaults.ts";
 import { challenges } from "../../workbench/workloads/challenges.ts";
 
 const { programs } = catalog();

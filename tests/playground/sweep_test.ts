@@ -1,12 +1,7 @@
 /** Many runs along one dial. */
 import assert from "node:assert/strict";
-import { planOf } from "../../playground/run/plan.ts";
-import {
-  dials,
-  dialsFor,
-  sweep,
-  valuesIn,
-} from "../../playground/run/sweep.ts";
+import { planOf } from "../../lab/run/plan.ts";
+import { dials, dialsFor, sweep, valuesIn } from "../../lab/run/sweep.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { brokenOff, type Verdict } from "../../workbench/search/verdict.ts";
 

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { addressOf, planOf } from "../../playground/run/plan.ts";
-import { labOf } from "../../playground/server/server.ts";
+import { addressOf, planOf } from "../../lab/run/plan.ts";
+import { labOf } from "../../lab/server/server.ts";
 import { show, testPage } from "../support/pages.ts";
 import { seeSaid } from "../support/playground.ts";
 

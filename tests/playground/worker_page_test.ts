@@ -5,7 +5,7 @@ import {
   type Failure,
   type Outcome,
   type ProgramSource,
-} from "../../playground/run/protocol.ts";
+} from "../../lab/run/protocol.ts";
 import { parseRun } from "../../workbench/run/run_flags.ts";
 import { perform, testRun } from "../support/playground.ts";
 

@@ -7,7 +7,7 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { planIn, runOf } from "../../playground/run/plan.ts";
+import { planIn, runOf } from "../../lab/run/plan.ts";
 import { surfaceOf } from "../support/surface.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));

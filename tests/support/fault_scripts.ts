@@ -1,6 +1,6 @@
 /** Scripts of faults, as a hand might write them. */
 import fc from "fast-check";
-import { type FaultStep } from "../../workbench/cluster/fault_script.ts";
+import { type FaultStep } from "../../workbench/cluster/nemeses/fault_script.ts";
 
 /**
  * Steps for a cluster: also such that find nothing to do, and in any order.

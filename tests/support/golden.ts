@@ -33,7 +33,7 @@
  * | kill, start, pause, resume n0 n1    | nodes                                |
  */
 import { type Program } from "../../lib/maelstrom.ts";
-import { type Packet } from "../../workbench/cluster/journal.ts";
+import { type Packet } from "../../workbench/cluster/network/journal.ts";
 import { parseNumbers, stringifyJson } from "../../checkers/util/json.ts";
 import { TestCluster } from "../../workbench/testing.ts";
 

@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { type Page } from "playwright-core";
-import { type Answer, type Job } from "../../playground/run/protocol.ts";
+import { type Answer, type Job } from "../../lab/run/protocol.ts";
 import { type Opened, type PageSettings } from "./chromium.ts";
 import { show, testPage, type TestSettings } from "./pages.ts";
 import { Site } from "./site.ts";

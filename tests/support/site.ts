@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { playgroundFiles } from "../../playground/site/playground_page.ts";
+import { playgroundFiles } from "../../lab/site/lab_page.ts";
 
 const types: Readonly<Record<string, string>> = {
   ...{ html: "text/html", js: "text/javascript", css: "text/css" },

@@ -4,12 +4,15 @@
  *
  * @module
  */
-import { RunError } from "../cluster/node_host.ts";
+import { RunError } from "../cluster/nodes/node_host.ts";
 import { calledAs } from "../run/called_as.ts";
 import { complaint, wantsHelp } from "../run/arguments.ts";
 import { UsageError } from "../../checkers/util/flags.ts";
-import { listenForInterruption, uninterrupted } from "./interruption.ts";
-import { guardOutput } from "./standard_streams.ts";
+import {
+  listenForInterruption,
+  uninterrupted,
+} from "./terminal/interruption.ts";
+import { guardOutput } from "./terminal/standard_streams.ts";
 import { warn } from "../cluster/terminal.ts";
 
 /**

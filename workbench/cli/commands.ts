@@ -35,10 +35,10 @@ import {
   usageOfWorkloads,
 } from "./options.ts";
 import { loadOwnWorkload } from "./own_workload.ts";
-import { closing, nextStep, spanOf } from "./summary.ts";
-import { prepareOutput, tellSummary } from "./output.ts";
+import { closing, nextStep, spanOf } from "./terminal/summary.ts";
+import { prepareOutput, tellSummary } from "./terminal/output.ts";
 import { Pages } from "./draw_reports.ts";
-import { showProgress } from "./run_progress.ts";
+import { showProgress } from "./terminal/run_progress.ts";
 import { merge } from "./merge.ts";
 import { simulateCommand } from "./simulate.ts";
 import { kindsOf, notesOf, type TestResult } from "../store/test_result.ts";

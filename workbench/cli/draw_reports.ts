@@ -8,8 +8,8 @@ import { relative } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
 import { REPORT } from "../store/run_folder.ts";
 import { warn } from "../cluster/terminal.ts";
-import { endingAtOnce } from "./interruption.ts";
-import { StatusLine } from "./status_line.ts";
+import { endingAtOnce } from "./terminal/interruption.ts";
+import { StatusLine } from "./terminal/status_line.ts";
 
 /** A run that is to be drawn. */
 interface Wanted {

@@ -5,7 +5,7 @@
  */
 import { statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { howToBuild } from "../cluster/executable.ts";
+import { howToBuild } from "../cluster/nodes/executable.ts";
 import { UsageError } from "../../checkers/util/flags.ts";
 
 /** Whether there is a file that can be looked at. */

@@ -8,9 +8,9 @@ import { join } from "node:path";
 import { counted } from "../../checkers/findings/words.ts";
 import { messageOf } from "../../lib/errors.ts";
 import { UsageError } from "../../checkers/util/flags.ts";
-import { differenceBetween } from "../search/compare_shards.ts";
-import { relocateReplay } from "../search/relocate_replay.ts";
-import { Tally, type TallyFile } from "../search/tally.ts";
+import { differenceBetween } from "../search/shards/compare_shards.ts";
+import { relocateReplay } from "../search/shards/relocate_replay.ts";
+import { Tally, type TallyFile } from "../search/shards/tally.ts";
 import { say } from "../cluster/terminal.ts";
 
 /**

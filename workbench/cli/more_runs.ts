@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { quoted } from "../../checkers/util/flags.ts";
-import { isCompiled } from "../cluster/executable.ts";
+import { isCompiled } from "../cluster/nodes/executable.ts";
 import { calledAs } from "../run/called_as.ts";
 import { pathArgument } from "../run/path_argument.ts";
 import {

@@ -10,9 +10,9 @@ import process from "node:process";
 import { formats } from "../../checkers/formats/read.ts";
 import { Mapping } from "../../checkers/normalize/mapping.ts";
 import { type RunOptions, type SimulatedRun } from "../cluster/run_options.ts";
-import { schedulers, shareOf } from "../search/share.ts";
-import { type Shard } from "../search/tally.ts";
-import { outputFlags, type OutputOptions } from "./output.ts";
+import { schedulers, shareOf } from "../search/shards/auto_shard.ts";
+import { type Shard } from "../search/shards/tally.ts";
+import { outputFlags, type OutputOptions } from "./terminal/output.ts";
 import {
   Arguments,
   type Command,

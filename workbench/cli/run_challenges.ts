@@ -39,8 +39,12 @@ import {
 import { runTest } from "../run/run.ts";
 import { aligned } from "../store/table.ts";
 import { divert, printTrusted, say } from "../cluster/terminal.ts";
-import { writeTrusted } from "./standard_streams.ts";
-import { type OutputOptions, prepareOutput, tellSummary } from "./output.ts";
+import { writeTrusted } from "./terminal/standard_streams.ts";
+import {
+  type OutputOptions,
+  prepareOutput,
+  tellSummary,
+} from "./terminal/output.ts";
 
 const ROOT = resolve(import.meta.dirname ?? ".", "../..");
 

@@ -8,7 +8,7 @@ import { shortest } from "../run/run_flags.ts";
 import {
   formatFaultScript,
   type ScriptOfFaults,
-} from "../cluster/fault_script.ts";
+} from "../cluster/nemeses/fault_script.ts";
 import { type SimulatedRun } from "../cluster/run_options.ts";
 import { describeWithHash } from "../search/describe.ts";
 import { type SeedRunner } from "../search/seeds.ts";

@@ -12,13 +12,13 @@ import {
   type ReportOptions,
   type SimulateOptions,
 } from "./options.ts";
-import { buildProgram } from "./build_program.ts";
+import { buildProgram } from "./build/build_program.ts";
 import { loadOwnWorkload } from "./own_workload.ts";
 import { commandFor } from "../run/run_flags.ts";
 import { loadWorkload } from "../workloads/load.ts";
-import { prepareOutput, tellSummary } from "./output.ts";
-import { Progress } from "./progress.ts";
-import { originOf } from "../search/origin.ts";
+import { prepareOutput, tellSummary } from "./terminal/output.ts";
+import { Progress } from "./terminal/progress.ts";
+import { originOf } from "../search/shards/origin.ts";
 import { SeedPool, type SeedPoolOptions } from "../search/seed_pool.ts";
 import { type SeedRunner } from "../search/seeds.ts";
 import {
@@ -28,7 +28,7 @@ import {
 } from "../search/describe.ts";
 import { type SeedJob, shortHash } from "../search/verdict.ts";
 import { shrink } from "./shrink.ts";
-import { type Shard, sizeOf, Tally } from "../search/tally.ts";
+import { type Shard, sizeOf, Tally } from "../search/shards/tally.ts";
 import { type SimulatedRun } from "../cluster/run_options.ts";
 import { Store } from "../store/store.ts";
 import { type TestResult } from "../store/test_result.ts";

@@ -5,24 +5,24 @@
  */
 import { type Body, RpcError } from "../../lib/maelstrom.ts";
 import { errorTitle } from "../../checkers/run/failures.ts";
-import { type NodeStep } from "./fault_script.ts";
-import { type KillKind } from "./kill_kind.ts";
+import { type NodeStep } from "./nemeses/fault_script.ts";
+import { type KillKind } from "./nemeses/kill_kind.ts";
 import {
   type Disturbance,
   type Grudge,
   type GrudgeKind,
   Network,
-} from "./network.ts";
-import { type NodeHost, RunError } from "./node_host.ts";
+} from "./network/network.ts";
+import { type NodeHost, RunError } from "./nodes/node_host.ts";
 import { type Victim } from "./nemeses/nemesis.ts";
 import {
   type MalformedReply,
   RpcClient,
   type RpcResult,
-} from "./rpc_client.ts";
+} from "./network/rpc_client.ts";
 import { type Scheduler } from "./clock/scheduler.ts";
-import { type UnexpectedReplies } from "./unexpected_replies.ts";
-import { type Service } from "./services.ts";
+import { type UnexpectedReplies } from "./network/unexpected_replies.ts";
+import { type Service } from "./network/services.ts";
 
 /** How long a node has to answer `init`, in ms. */
 const INIT_TIMEOUT = 10_000;

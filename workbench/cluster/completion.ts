@@ -4,7 +4,7 @@
  * @module
  */
 import { ErrorCode, RpcError } from "../../lib/maelstrom.ts";
-import { type RpcResult } from "./rpc_client.ts";
+import { type RpcResult } from "./network/rpc_client.ts";
 
 /** How an operation ended. */
 export interface Completion {

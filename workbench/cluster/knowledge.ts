@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { type Packet } from "./journal.ts";
-import { type NodeHost } from "./node_host.ts";
+import { type Packet } from "./network/journal.ts";
+import { type NodeHost } from "./nodes/node_host.ts";
 import { type Random } from "./clock/random.ts";
 
 /**

@@ -5,7 +5,7 @@
  */
 import { statSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { RunError } from "./node_host.ts";
+import { RunError } from "./nodes/node_host.ts";
 import { type Wanted } from "./own_file.ts";
 
 // Those of the machine, which programs under simulation can't have.

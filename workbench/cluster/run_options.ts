@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type ScriptOfFaults } from "./fault_script.ts";
+import { type ScriptOfFaults } from "./nemeses/fault_script.ts";
 
 /** All that determines a run, but for the program that its nodes run. */
 export interface RunOptions {

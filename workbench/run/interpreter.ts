@@ -8,7 +8,7 @@
  * @module
  */
 import { type History, NEMESIS, type Op } from "../../checkers/history.ts";
-import { type KillKind } from "../cluster/kill_kind.ts";
+import { type KillKind } from "../cluster/nemeses/kill_kind.ts";
 import { type Ending } from "../cluster/nemeses/nemesis.ts";
 import { type Random } from "../cluster/clock/random.ts";
 import { type Scheduler, type Timer } from "../cluster/clock/scheduler.ts";

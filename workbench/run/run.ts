@@ -6,22 +6,22 @@
  */
 import { messageOf } from "../../lib/errors.ts";
 import { type Program } from "../../lib/maelstrom.ts";
-import { conduct } from "./conduct.ts";
-import { judge } from "./judge.ts";
+import { conduct } from "./lifecycle.ts";
+import { judge } from "./verdict.ts";
 import { type History } from "../../checkers/history.ts";
-import { type JournalSink } from "../cluster/journal.ts";
-import { nemeses } from "../cluster/nemesis.ts";
+import { type JournalSink } from "../cluster/network/journal.ts";
+import { nemeses } from "../cluster/nemeses/by_name.ts";
 import { type Choices } from "../cluster/choices.ts";
-import { checkedLatency, latencies } from "../cluster/latency.ts";
+import { checkedLatency, latencies } from "../cluster/latencies/by_name.ts";
 import { loadOwnModule } from "../cluster/own_module.ts";
 import {
   DATA_FOLDER,
   nodeArguments,
   type RunOptions,
 } from "../cluster/run_options.ts";
-import { UnusableError } from "../cluster/node_host.ts";
-import { LogBudget } from "../cluster/log_limit.ts";
-import { ProcessNode } from "../cluster/process_node.ts";
+import { UnusableError } from "../cluster/nodes/node_host.ts";
+import { LogBudget } from "../cluster/nodes/log_limit.ts";
+import { ProcessNode } from "../cluster/nodes/process_node.ts";
 import { RealScheduler } from "../cluster/clock/scheduler.ts";
 import {
   simulateLoaded,
@@ -30,7 +30,7 @@ import {
 } from "./simulation.ts";
 import { Store } from "../store/store.ts";
 import { type TestResult } from "../store/test_result.ts";
-import { Watchdog } from "../cluster/watchdog.ts";
+import { Watchdog } from "../cluster/nodes/watchdog.ts";
 import { type Workload } from "../workloads/workload.ts";
 import { loadWorkload } from "../workloads/load.ts";
 

@@ -13,10 +13,10 @@ import {
   type FaultStep,
   parseFaultScript,
   type ScriptOfFaults,
-} from "../cluster/fault_script.ts";
-import { latencies } from "../cluster/latency.ts";
-import { faults } from "../cluster/nemesis.ts";
-import { createServices } from "../cluster/services.ts";
+} from "../cluster/nemeses/fault_script.ts";
+import { latencies } from "../cluster/latencies/by_name.ts";
+import { faults } from "../cluster/nemeses/by_name.ts";
+import { createServices } from "../cluster/network/services.ts";
 import { isOwnFile } from "../cluster/own_file.ts";
 import { type RunOptions, type SimulatedRun } from "../cluster/run_options.ts";
 import { knownWorkload } from "../workloads/by_name.ts";

@@ -5,16 +5,16 @@
  * @module
  */
 import { type Program } from "../../lib/maelstrom.ts";
-import { jumpsOf } from "../cluster/fault_script.ts";
+import { jumpsOf } from "../cluster/nemeses/fault_script.ts";
 import { type History } from "../../checkers/history.ts";
-import { type Journal, type JournalSink } from "../cluster/journal.ts";
+import { type Journal, type JournalSink } from "../cluster/network/journal.ts";
 import { Random } from "../cluster/clock/random.ts";
 import { VirtualScheduler } from "../cluster/clock/scheduler.ts";
-import { ModuleNode } from "../cluster/module_node.ts";
-import { SimulatedNode } from "../cluster/simulated_node.ts";
-import { conduct, type Extent, type Outcome } from "./conduct.ts";
+import { ModuleNode } from "../cluster/wasi/module_node.ts";
+import { SimulatedNode } from "../cluster/nodes/simulated_node.ts";
+import { conduct, type Extent, type Outcome } from "./lifecycle.ts";
 import { Invariants } from "../cluster/invariants/invariants.ts";
-import { judge } from "./judge.ts";
+import { judge } from "./verdict.ts";
 import {
   boundOf,
   nodeArguments,
@@ -23,8 +23,8 @@ import {
 import { type TestResult } from "../store/test_result.ts";
 import { type Workload } from "../workloads/workload.ts";
 import { print } from "../cluster/terminal.ts";
-import { limitedLog, LogBudget } from "../cluster/log_limit.ts";
-import { MemoryBudget } from "../cluster/memory_limit.ts";
+import { limitedLog, LogBudget } from "../cluster/nodes/log_limit.ts";
+import { MemoryBudget } from "../cluster/wasi/memory_limit.ts";
 
 /** What a run under virtual time came to, and all that happened in it. */
 export interface Simulation

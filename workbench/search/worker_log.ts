@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { LogLines } from "../cluster/log_lines.ts";
+import { LogLines } from "../cluster/nodes/log_lines.ts";
 import { print } from "../cluster/terminal.ts";
 
 /** Characters that are kept to explain a crash. */

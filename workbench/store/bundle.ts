@@ -15,7 +15,7 @@ import {
 } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { messageOf } from "../../lib/errors.ts";
-import { RunError } from "../cluster/node_host.ts";
+import { RunError } from "../cluster/nodes/node_host.ts";
 import { writeBundle } from "./bundler.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -24,13 +24,13 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
 const entries = {
   report: { file: "viewer/report/report.tsx", folders: ["viewer", "checkers"] },
   runs: {
-    file: "playground/page/runs.tsx",
-    folders: ["playground", "viewer", "checkers"],
+    file: "lab/page/runs/runs.tsx",
+    folders: ["lab", "viewer", "checkers"],
   },
   app: {
-    file: "playground/page/app.tsx",
+    file: "lab/page/app.tsx",
     folders: [
-      "playground",
+      "lab",
       "viewer",
       "workbench",
       "checkers",
@@ -38,10 +38,10 @@ const entries = {
       "lessons",
     ],
   },
-  editor: { file: "playground/page/text_editor.ts", folders: ["playground"] },
+  editor: { file: "lab/page/editor/text_editor.ts", folders: ["lab"] },
   worker: {
-    file: "playground/worker/worker.ts",
-    folders: ["playground", "viewer", "workbench", "checkers", "lib"],
+    file: "lab/worker/worker.ts",
+    folders: ["lab", "viewer", "workbench", "checkers", "lib"],
   },
 } as const;
 

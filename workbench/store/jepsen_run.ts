@@ -13,7 +13,7 @@ import { compose, type FoundAnomaly } from "../../viewer/run/compose.ts";
 import { type RunDocument, type Setting } from "../../viewer/run/document.ts";
 import { latenciesOf } from "../../checkers/run/latencies.ts";
 import { type Validity } from "../../checkers/result.ts";
-import { RunError } from "../cluster/node_host.ts";
+import { RunError } from "../cluster/nodes/node_host.ts";
 import { type History } from "../../checkers/history.ts";
 import { readJepsenHistory } from "./jepsen_history.ts";
 import {

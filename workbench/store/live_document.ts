@@ -13,7 +13,7 @@ import { tellEarlyRetries } from "../../viewer/causes/early_retries.ts";
 import { slowestStory } from "../../viewer/causes/slowest.ts";
 import { plain as inWords, type Story } from "../../checkers/findings/story.ts";
 import { combine } from "../../checkers/result.ts";
-import { type JournalEvent } from "../cluster/journal.ts";
+import { type JournalEvent } from "../cluster/network/journal.ts";
 import { parseNumbers, stringifyJson } from "../../checkers/util/json.ts";
 import { type History, type Op } from "../../checkers/history.ts";
 import { type RunOptions } from "../cluster/run_options.ts";

@@ -13,7 +13,7 @@ import { quantiles } from "../../checkers/result.ts";
 import { linesOf } from "../../checkers/util/lines.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
 import { type EdnMap, mapOf, numberOf, validityOf } from "./read_edn.ts";
-import { signalGroup, Watchdog } from "../cluster/watchdog.ts";
+import { signalGroup, Watchdog } from "../cluster/nodes/watchdog.ts";
 
 /** How much of what Maelstrom says is shown if it ends without results. */
 const TAIL_LINES = 15;

@@ -19,7 +19,7 @@ import { abridge } from "../../checkers/findings/abridge.ts";
 import { combine, written } from "../../checkers/result.ts";
 import { toEdn } from "./edn.ts";
 import { type History } from "../../checkers/history.ts";
-import { journalLine, type JournalSink } from "../cluster/journal.ts";
+import { journalLine, type JournalSink } from "../cluster/network/journal.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
 import { FORMAT } from "./stored_formats.ts";
 import { holdRun } from "./run_folder.ts";

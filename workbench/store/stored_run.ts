@@ -9,7 +9,7 @@ import { messageOf } from "../../lib/errors.ts";
 import { compose } from "../../viewer/run/compose.ts";
 import { type Fate, type RunDocument } from "../../viewer/run/document.ts";
 import { type NetworkEvent, Recording } from "../../viewer/run/recording.ts";
-import { RunError } from "../cluster/node_host.ts";
+import { RunError } from "../cluster/nodes/node_host.ts";
 import { abridge } from "../../checkers/findings/abridge.ts";
 import { type Anomaly, type Evidence } from "../../checkers/result.ts";
 import { type Story } from "../../checkers/findings/story.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type NetStats } from "../cluster/journal.ts";
+import { type NetStats } from "../cluster/network/journal.ts";
 import {
   anomalyTypes,
   type CheckResult,

@@ -12,7 +12,7 @@ import {
   type Journal,
   type Loss,
   type Packet,
-} from "../cluster/journal.ts";
+} from "../cluster/network/journal.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
 
 /** Longer traces are cut. */

@@ -7,7 +7,7 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { plain } from "../../checkers/findings/story.ts";
 import { messageOf } from "../../lib/errors.ts";
-import { RunError } from "../cluster/node_host.ts";
+import { RunError } from "../cluster/nodes/node_host.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
 import { verdictOf, wordsOf } from "../../viewer/causes/verdict.ts";
 import { pack } from "../../viewer/run/pack.ts";

@@ -3,7 +3,7 @@ import { combine } from "../../checkers/result.ts";
 import { checkSetSessions } from "../../checkers/sets/sessions.ts";
 import { checkSetFull } from "../../checkers/sets/set_full.ts";
 import { oneOf } from "../../checkers/util/flags.ts";
-import { topologies } from "../cluster/topology.ts";
+import { topologies } from "../cluster/network/topology.ts";
 import { elements, setFlags } from "./parts/elements.ts";
 import { readOrChange } from "./parts/read_or_change.ts";
 import { failure, mix, once, workload } from "./workload.ts";

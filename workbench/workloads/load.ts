@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { RunError } from "../cluster/node_host.ts";
+import { RunError } from "../cluster/nodes/node_host.ts";
 import { objectsWith, type Wanted } from "../cluster/own_file.ts";
 import { loadOwnModule } from "../cluster/own_module.ts";
 import { addWorkload, knownWorkload } from "./by_name.ts";

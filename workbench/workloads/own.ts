@@ -69,7 +69,7 @@ export {
   pairs,
   who,
 } from "../../checkers/history.ts";
-export { type RpcResult } from "../cluster/rpc_client.ts";
+export { type RpcResult } from "../cluster/network/rpc_client.ts";
 export {
   type ClientContext,
   type Completion,

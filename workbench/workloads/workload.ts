@@ -11,7 +11,7 @@ import { type Flags, type Values } from "../../checkers/util/flags.ts";
 import { type Knowledge } from "../cluster/knowledge.ts";
 import { type Random } from "../cluster/clock/random.ts";
 import { type Completion, failure } from "../cluster/completion.ts";
-import { type RpcResult } from "../cluster/rpc_client.ts";
+import { type RpcResult } from "../cluster/network/rpc_client.ts";
 
 export { type Completion, failure } from "../cluster/completion.ts";
 

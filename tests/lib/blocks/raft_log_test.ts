@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { type Disk, integer } from "../../../lib/maelstrom.ts";
 import { RaftLog } from "../../../lib/blocks/raft_log.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { SimulatedDisk } from "../../../workbench/cluster/simulated_disk.ts";
+import { SimulatedDisk } from "../../../workbench/cluster/disk/simulated_disk.ts";
 
 const perfect = {
   ...{ diskLatency: 1, diskSize: Infinity, pCorrupt: 0, wipe: false },

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { linesOf } from "../../../checkers/util/lines.ts";
-import { makePages } from "../../../playground/server/lab.ts";
+import { makePages } from "../../../lab/server/lab.ts";
 import { ours, withStore } from "../../support/stores.ts";
 
 const main = fileURLToPath(

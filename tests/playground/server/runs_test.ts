@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { Runs } from "../../../playground/server/runs.ts";
+import { Runs } from "../../../lab/server/runs.ts";
 import { holdRun } from "../../../workbench/store/run_folder.ts";
 import { type ListedRun } from "../../../viewer/run/listing.ts";
-import { kindOf, shown } from "../../../playground/run/runs_filter.ts";
+import { kindOf, shown } from "../../../lab/run/runs_filter.ts";
 import {
   MAELSTROMS,
   maelstroms,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { type Handler, labOf } from "../../../playground/server/server.ts";
+import { type Handler, labOf } from "../../../lab/server/server.ts";
 import { holdRun } from "../../../workbench/store/run_folder.ts";
 import {
   MAELSTROMS,

@@ -1,8 +1,5 @@
 import assert from "node:assert/strict";
-import {
-  programsIn,
-  ReadFiles,
-} from "../../../playground/site/program_files.ts";
+import { programsIn, ReadFiles } from "../../../lab/site/program_files.ts";
 import { withStore } from "../../support/stores.ts";
 
 Deno.test("program files: packages, hidden folders and folders of data are left out", () =>

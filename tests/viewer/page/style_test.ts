@@ -67,7 +67,7 @@ Deno.test("style: sizes of type stand in one place, too", () => {
 });
 
 Deno.test("style: what the lab's sheet says of a class everywhere is of no class of the report's", () => {
-  const classes = read("playground/page/lab.css").matchAll(
+  const classes = read("lab/page/lab.css").matchAll(
     /^\.([\w-]+)(?: \{|,)/gm,
   )
     .map(([, name]) => name);

@@ -5,7 +5,7 @@ import tellAll from "../../../lessons/broadcast/1_tell_all.ts";
 import untilHeard from "../../../lessons/broadcast/2_until_heard.ts";
 import { type Program } from "../../../lib/maelstrom.ts";
 import { verdictOf, whatHolds } from "../../../viewer/causes/verdict.ts";
-import { type FaultStep } from "../../../workbench/cluster/fault_script.ts";
+import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
 import { simulated } from "../simulated.ts";
 
 const load = "-w broadcast --node-count 5 --rate 10 --latency 20 " +

@@ -1,7 +1,7 @@
 /** What becomes of a folder or a file that has to be built. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { buildProgram } from "../../../workbench/cli/build_program.ts";
+import { buildProgram } from "../../../workbench/cli/build/build_program.ts";
 
 /** A folder with these files, while a test uses it. */
 async function withFiles(

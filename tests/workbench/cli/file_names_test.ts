@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { quoted } from "../../../checkers/util/flags.ts";
-import { buildProgram } from "../../../workbench/cli/build_program.ts";
+import { buildProgram } from "../../../workbench/cli/build/build_program.ts";
 import { calledAs } from "../../../workbench/run/called_as.ts";
 import { commandFor, parseRun } from "../../../workbench/run/run_flags.ts";
 import { SeedPool } from "../../../workbench/search/seed_pool.ts";

@@ -1,6 +1,6 @@
 /** Where many seeds are spent on a row of docs/data/limits.md. */
 import assert from "node:assert/strict";
-import { holding } from "../../../workbench/cli/limits.ts";
+import { holding } from "../../../tools/limits.ts";
 
 /** Which cells hold, and which were tried for it. */
 async function row(clean: readonly boolean[], provable: readonly boolean[]) {

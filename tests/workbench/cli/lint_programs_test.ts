@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import plugin from "../../../workbench/cli/lint_programs.ts";
+import plugin from "../../../tools/lint_programs.ts";
 
 const at = (path: string) =>
   fileURLToPath(new URL(`../../../${path}`, import.meta.url));

@@ -7,9 +7,12 @@ import { fileURLToPath } from "node:url";
 import { quoted } from "../../../checkers/util/flags.ts";
 import { merge } from "../../../workbench/cli/merge.ts";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
-import { differenceBetween } from "../../../workbench/search/compare_shards.ts";
-import { digestOf, originOf } from "../../../workbench/search/origin.ts";
-import { Tally, type TallyFile } from "../../../workbench/search/tally.ts";
+import { differenceBetween } from "../../../workbench/search/shards/compare_shards.ts";
+import { digestOf, originOf } from "../../../workbench/search/shards/origin.ts";
+import {
+  Tally,
+  type TallyFile,
+} from "../../../workbench/search/shards/tally.ts";
 import { folderWith } from "../../support/files.ts";
 import { printed } from "../../support/seeds.ts";
 

@@ -8,8 +8,8 @@ import {
 } from "../../../workbench/cli/options.ts";
 import { merge } from "../../../workbench/cli/merge.ts";
 import { simulateCommand } from "../../../workbench/cli/simulate.ts";
-import { soak, type SoakOptions } from "../../../workbench/cli/soak.ts";
-import { type Subject } from "../../../workbench/search/subjects.ts";
+import { soak, type SoakOptions } from "../../../tools/soak.ts";
+import { type Subject } from "../../../tools/subjects.ts";
 import * as seeds from "../../support/seeds.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));

@@ -4,11 +4,11 @@ import {
   entriesOf,
   hunt,
   updated,
-} from "../../../workbench/cli/mutants.ts";
-import { checkerBugs } from "../../../workbench/search/mutants/checkers.ts";
-import { allMutants, mutants } from "../../../workbench/search/mutants/list.ts";
-import { mutate } from "../../../workbench/search/mutants/planting.ts";
-import { huntWithTests } from "../../../workbench/search/mutants/test_hunt.ts";
+} from "../../../tools/mutants.ts";
+import { checkerBugs } from "../../../tools/mutants/checkers.ts";
+import { allMutants, mutants } from "../../../tools/mutants/list.ts";
+import { mutate } from "../../../tools/mutants/planting.ts";
+import { huntWithTests } from "../../../tools/mutants/run_tests.ts";
 
 const root = new URL("../../../", import.meta.url);
 

@@ -3,15 +3,15 @@ import { fileURLToPath } from "node:url";
 import { ErrorCode } from "../../../lib/maelstrom.ts";
 import { type Op } from "../../../checkers/history.ts";
 import { figuresOfRun } from "../../../workbench/search/run_figures.ts";
-import { scenarios } from "../../../workbench/cli/scenarios.ts";
+import { scenarios } from "../../../tools/scenarios.ts";
 import {
   type Grid,
   runOf,
   settingsOf,
   whole,
-} from "../../../workbench/search/scenarios/grid.ts";
-import { scripts } from "../../../workbench/search/scenarios/scripts.ts";
-import { type Subject } from "../../../workbench/search/subjects.ts";
+} from "../../../tools/scenarios/grid.ts";
+import { scripts } from "../../../tools/scenarios/scripts.ts";
+import { type Subject } from "../../../tools/subjects.ts";
 import { SeedsHere } from "../../support/seeds.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));

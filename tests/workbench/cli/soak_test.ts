@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { parseSimulateOptions } from "../../../workbench/cli/options.ts";
-import { soak } from "../../../workbench/cli/soak.ts";
-import { type Subject } from "../../../workbench/search/subjects.ts";
+import { soak } from "../../../tools/soak.ts";
+import { type Subject } from "../../../tools/subjects.ts";
 import { printed, SeedsHere } from "../../support/seeds.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));

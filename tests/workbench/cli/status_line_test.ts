@@ -1,7 +1,7 @@
 /** What a terminal shows while seeds run, drawn by a small terminal of our own. */
 import assert from "node:assert/strict";
-import { Progress } from "../../../workbench/cli/progress.ts";
-import { StatusLine } from "../../../workbench/cli/status_line.ts";
+import { Progress } from "../../../workbench/cli/terminal/progress.ts";
+import { StatusLine } from "../../../workbench/cli/terminal/status_line.ts";
 
 /** A terminal that knows CR, LF, erasing to the end of a line, and wrapping. */
 class Screen {

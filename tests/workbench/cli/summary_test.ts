@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { nextStep } from "../../../workbench/cli/summary.ts";
+import { nextStep } from "../../../workbench/cli/terminal/summary.ts";
 
 Deno.test("summary: each verdict is followed by a flag that its command has", () => {
   assert.match(nextStep(true, true), /--seeds 1000/);

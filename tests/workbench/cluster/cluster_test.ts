@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { Cluster } from "../../../workbench/cluster/cluster.ts";
-import { Journal } from "../../../workbench/cluster/journal.ts";
+import { Journal } from "../../../workbench/cluster/network/journal.ts";
 import {
   Network,
   type NetworkOptions,
-} from "../../../workbench/cluster/network.ts";
-import { type NodeHost } from "../../../workbench/cluster/node_host.ts";
+} from "../../../workbench/cluster/network/network.ts";
+import { type NodeHost } from "../../../workbench/cluster/nodes/node_host.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { VirtualScheduler } from "../../../workbench/cluster/clock/scheduler.ts";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import {
   faultOfFirstLine,
   howToBuild,
-} from "../../../workbench/cluster/executable.ts";
+} from "../../../workbench/cluster/nodes/executable.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { runTest } from "../../../workbench/run/run.ts";
 

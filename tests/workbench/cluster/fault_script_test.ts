@@ -4,7 +4,7 @@ import {
   type FaultStep,
   formatFaultScript,
   parseFaultScript,
-} from "../../../workbench/cluster/fault_script.ts";
+} from "../../../workbench/cluster/nemeses/fault_script.ts";
 import { scriptsFor } from "../../support/fault_scripts.ts";
 
 const nodes = ["n0", "n1", "n2"];

@@ -1,7 +1,7 @@
 /** Only Go's waiting for signals is taken out of a module, whatever the file is. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { withoutGoSignals } from "../../../workbench/cluster/go_signals.ts";
+import { withoutGoSignals } from "../../../workbench/cluster/wasi/go_signals.ts";
 import { trials } from "../../support/tries.ts";
 
 const number = (n: number): number[] =>

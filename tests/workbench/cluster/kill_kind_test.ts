@@ -5,7 +5,7 @@ import {
   FaultScriptError,
   formatFaultScript,
   parseFaultScript,
-} from "../../../workbench/cluster/fault_script.ts";
+} from "../../../workbench/cluster/nemeses/fault_script.ts";
 import { type RunOptions } from "../../../workbench/cluster/run_options.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { parseRun, wordsFor } from "../../../workbench/run/run_flags.ts";

@@ -7,7 +7,7 @@ import {
   type Node,
   type Program,
 } from "../../../lib/maelstrom.ts";
-import { Packet } from "../../../workbench/cluster/journal.ts";
+import { Packet } from "../../../workbench/cluster/network/journal.ts";
 import { Knowledge } from "../../../workbench/cluster/knowledge.ts";
 import { UsageError } from "../../../checkers/util/flags.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";

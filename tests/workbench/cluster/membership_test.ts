@@ -13,7 +13,7 @@ import {
   type FaultOperation,
 } from "../../../workbench/cluster/nemeses/nemesis.ts";
 import { type History, NEMESIS } from "../../../checkers/history.ts";
-import { type RpcResult } from "../../../workbench/cluster/rpc_client.ts";
+import { type RpcResult } from "../../../workbench/cluster/network/rpc_client.ts";
 import { runTest, simulate } from "../../../workbench/run/run.ts";
 import { SeedPool } from "../../../workbench/search/seed_pool.ts";
 import { Shrinker } from "../../../workbench/search/shrinker.ts";

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { parseSimulateOptions } from "../../../workbench/cli/options.ts";
 import { simulateCommand } from "../../../workbench/cli/simulate.ts";
 import { type Habit, wasmNode } from "../../nodes/wasm_node.ts";
-import { buildProgram } from "../../../workbench/cli/build_program.ts";
+import { buildProgram } from "../../../workbench/cli/build/build_program.ts";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
 import { simulate as simulateRun } from "../../../workbench/run/run.ts";
 import { onPath } from "../../support/on_path.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { Journal } from "../../../workbench/cluster/journal.ts";
+import { Journal } from "../../../workbench/cluster/network/journal.ts";
 import {
   Network,
   type NetworkOptions,
-} from "../../../workbench/cluster/network.ts";
+} from "../../../workbench/cluster/network/network.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { VirtualScheduler } from "../../../workbench/cluster/clock/scheduler.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { parseEnvelope } from "../../../workbench/cluster/node_output.ts";
+import { parseEnvelope } from "../../../workbench/cluster/nodes/node_output.ts";
 
 Deno.test("first errors: what is no message is told for what it probably is", () => {
   const right = '{"src": "n0", "dest": "c1", "body": {"type": "x"}}';

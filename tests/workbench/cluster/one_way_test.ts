@@ -8,7 +8,7 @@ import {
 } from "../../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { type Grudge } from "../../../workbench/cluster/network.ts";
+import { type Grudge } from "../../../workbench/cluster/network/network.ts";
 import { oneWay } from "../../../workbench/cluster/nemeses/one_way.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { tries } from "../../support/tries.ts";

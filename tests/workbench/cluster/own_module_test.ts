@@ -1,9 +1,12 @@
 /** Modules of the user's own: what is wrong with one is told. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { RunError } from "../../../workbench/cluster/node_host.ts";
-import { latencies } from "../../../workbench/cluster/latency.ts";
-import { faultCycles, nemeses } from "../../../workbench/cluster/nemesis.ts";
+import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
+import { latencies } from "../../../workbench/cluster/latencies/by_name.ts";
+import {
+  faultCycles,
+  nemeses,
+} from "../../../workbench/cluster/nemeses/by_name.ts";
 import { type Victim } from "../../../workbench/cluster/nemeses/nemesis.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { type Wanted } from "../../../workbench/cluster/own_file.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import broadcast from "../../../broadcast.ts";
 import { commandFor, parseRun } from "../../../workbench/run/run_flags.ts";
 import { faultPeriods } from "../../../checkers/run/faults.ts";
-import { Journal } from "../../../workbench/cluster/journal.ts";
+import { Journal } from "../../../workbench/cluster/network/journal.ts";
 import { trace } from "../../../workbench/store/trace.ts";
 import { NEMESIS } from "../../../checkers/history.ts";
 import { SeedPool } from "../../../workbench/search/seed_pool.ts";

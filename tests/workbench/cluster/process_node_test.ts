@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { type Body } from "../../../lib/maelstrom.ts";
-import { Packet } from "../../../workbench/cluster/journal.ts";
-import { ProcessNode } from "../../../workbench/cluster/process_node.ts";
+import { Packet } from "../../../workbench/cluster/network/journal.ts";
+import { ProcessNode } from "../../../workbench/cluster/nodes/process_node.ts";
 import { StoredFile } from "../../../workbench/store/store.ts";
-import { Watchdog } from "../../../workbench/cluster/watchdog.ts";
+import { Watchdog } from "../../../workbench/cluster/nodes/watchdog.ts";
 import { until } from "../../support/processes.ts";
 
 const lines = fileURLToPath(new URL("../../nodes/lines.sh", import.meta.url));

@@ -15,12 +15,15 @@ import { VirtualScheduler } from "../../../workbench/cluster/clock/scheduler.ts"
 import {
   checkNodes,
   type FaultStep,
-} from "../../../workbench/cluster/fault_script.ts";
-import { Journal, journalLine } from "../../../workbench/cluster/journal.ts";
+} from "../../../workbench/cluster/nemeses/fault_script.ts";
+import {
+  Journal,
+  journalLine,
+} from "../../../workbench/cluster/network/journal.ts";
 import {
   Network,
   type NetworkOptions,
-} from "../../../workbench/cluster/network.ts";
+} from "../../../workbench/cluster/network/network.ts";
 import { NEMESIS } from "../../../checkers/history.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { type Event, history } from "../../support/history.ts";

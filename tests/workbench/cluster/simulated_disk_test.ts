@@ -7,7 +7,7 @@ import {
   workloads,
 } from "../../../lib/maelstrom.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { SimulatedDisk } from "../../../workbench/cluster/simulated_disk.ts";
+import { SimulatedDisk } from "../../../workbench/cluster/disk/simulated_disk.ts";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { TestCluster } from "../../../workbench/testing.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { SimulatedFile } from "../../../workbench/cluster/simulated_file.ts";
+import { SimulatedFile } from "../../../workbench/cluster/disk/simulated_file.ts";
 
 /** What can be done to a file, byte by byte. */
 const deed = fc.oneof(

@@ -1,9 +1,12 @@
 /** WASI's calls for files, called as a module does: with places in its memory. */
 import assert from "node:assert/strict";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { SimulatedFolders } from "../../../workbench/cluster/simulated_folders.ts";
-import { errno, ModuleMemory } from "../../../workbench/cluster/wasi_abi.ts";
-import { WasiFiles } from "../../../workbench/cluster/wasi_files.ts";
+import { SimulatedFolders } from "../../../workbench/cluster/disk/simulated_folders.ts";
+import {
+  errno,
+  ModuleMemory,
+} from "../../../workbench/cluster/wasi/wasi_abi.ts";
+import { WasiFiles } from "../../../workbench/cluster/wasi/wasi_files.ts";
 
 const ROOT = 3;
 const [CREATE, FOLDER, NEW, EMPTY] = [1, 2, 4, 8];

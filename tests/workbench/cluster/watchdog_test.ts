@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { triedOf } from "../../support/tries.ts";
-import { Watchdog } from "../../../workbench/cluster/watchdog.ts";
+import { Watchdog } from "../../../workbench/cluster/nodes/watchdog.ts";
 import { childrenOf, isAlive, lineIn, until } from "../../support/processes.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
@@ -131,8 +131,8 @@ const endless = {
     `test -w echo --bin ${root}echo.ts --time-limit 3600`,
     `simulate -w echo --program ${root}echo.ts --seeds 1000000`,
   ],
-  "workbench/cli/soak.ts": ["--seeds 1000000"],
-  "workbench/cli/mutants.ts": ["--seeds 1000000"],
+  "tools/soak.ts": ["--seeds 1000000"],
+  "tools/mutants.ts": ["--seeds 1000000"],
 };
 const codes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 

@@ -1,6 +1,6 @@
 /** What is said of a seed whose time is up. */
 import assert from "node:assert/strict";
-import { whyLate } from "../../../workbench/search/reach.ts";
+import { whyLate } from "../../../workbench/search/seed_progress.ts";
 
 Deno.test("reach: a loop, a storm, a long run and a long check are told apart", () => {
   const reach = { time: 1500, messages: 900, ofClients: 30, isOver: false };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { shareOf } from "../../../workbench/search/share.ts";
+import { shareOf } from "../../../workbench/search/shards/auto_shard.ts";
 
 const shardFor = (variables: Readonly<Record<string, string>>) =>
   shareOf((name) => variables[name]);

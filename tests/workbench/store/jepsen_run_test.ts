@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readStoredRun } from "../../../workbench/store/stored_run.ts";
-import { RunError } from "../../../workbench/cluster/node_host.ts";
+import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
 import {
   MAELSTROMS,
   maelstroms,

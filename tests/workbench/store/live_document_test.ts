@@ -5,7 +5,7 @@ import { type Program } from "../../../lib/maelstrom.ts";
 import txn from "../../../txn.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { DROPPED_BY_HAND } from "../../../viewer/run/document.ts";
-import { type FaultStep } from "../../../workbench/cluster/fault_script.ts";
+import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
 import { LiveDocument } from "../../../workbench/store/live_document.ts";
 import { readStoredRun } from "../../../workbench/store/stored_run.ts";
 import { replay } from "../../../workbench/run/run.ts";

@@ -1,7 +1,7 @@
 /** A run as a person reads it. */
 import assert from "node:assert/strict";
 import { NEMESIS } from "../../../checkers/history.ts";
-import { Journal, Packet } from "../../../workbench/cluster/journal.ts";
+import { Journal, Packet } from "../../../workbench/cluster/network/journal.ts";
 import { trace } from "../../../workbench/store/trace.ts";
 import { type Event, history } from "../../support/history.ts";
 

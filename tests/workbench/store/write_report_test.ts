@@ -4,7 +4,7 @@ import { join } from "node:path";
 import echo from "../../../echo.ts";
 import { ARRIVED } from "../../../viewer/run/document.ts";
 import { bundle } from "../../../workbench/store/bundle.ts";
-import { RunError } from "../../../workbench/cluster/node_host.ts";
+import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
 import { readStoredRun } from "../../../workbench/store/stored_run.ts";
 import { writeReport } from "../../../workbench/store/write_report.ts";
 import forgetful from "../../nodes/forgetful.ts";

@@ -20,10 +20,14 @@ import {
 } from "../../../checkers/result.ts";
 import { list } from "../../../checkers/util/flags.ts";
 import { Pages } from "../draw_reports.ts";
-import { prepareOutput, type Summary, tellSummary } from "../output.ts";
-import { closing, spanOf } from "../summary.ts";
-import { StatusLine } from "../status_line.ts";
-import { RunError } from "../../cluster/node_host.ts";
+import {
+  prepareOutput,
+  type Summary,
+  tellSummary,
+} from "../terminal/output.ts";
+import { closing, spanOf } from "../terminal/summary.ts";
+import { StatusLine } from "../terminal/status_line.ts";
+import { RunError } from "../../cluster/nodes/node_host.ts";
 import { type History } from "../../../checkers/history.ts";
 import { Store } from "../../store/store.ts";
 import {

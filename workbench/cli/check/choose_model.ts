@@ -11,12 +11,12 @@ import { judges } from "../../../checkers/models/by_name.ts";
 import { asFlags } from "../../../checkers/normalize/mapping.ts";
 import { eventsOf } from "../../../checkers/normalize/read_history.ts";
 import { namesOf } from "../../../checkers/normalize/rules/function_names.ts";
-import { RunError } from "../../cluster/node_host.ts";
+import { RunError } from "../../cluster/nodes/node_host.ts";
 import { isOwnFile } from "../../cluster/own_file.ts";
 import { loadWorkload } from "../../workloads/load.ts";
 import { workloadNamed } from "./options.ts";
 import { namingFile, type Source } from "./source.ts";
-import { judgeNamed } from "./workload_judges.ts";
+import { judgeNamed } from "./workload_models.ts";
 
 /** The number of functions that a refusal lists. */
 const MAX_LISTED = 8;

@@ -18,7 +18,7 @@ import {
 import { workloadSpecs } from "../../workloads/mod.ts";
 import { judges, knownModel } from "../../../checkers/models/by_name.ts";
 import { loadedModel, loadOwnModel } from "./own_model.ts";
-import { judgeNamed, judgeOfWorkload, modelNames } from "./workload_judges.ts";
+import { judgeNamed, judgeOfWorkload, modelNames } from "./workload_models.ts";
 
 /** What `check` is asked. */
 export interface CheckOptions {

@@ -8,7 +8,7 @@ import { createReadStream, existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { messageOf } from "../../../lib/errors.ts";
-import { RunError } from "../../cluster/node_host.ts";
+import { RunError } from "../../cluster/nodes/node_host.ts";
 import { HistoryError, readRecords } from "../../../checkers/formats/read.ts";
 import { eventsOf } from "../../../checkers/normalize/read_history.ts";
 import {

@@ -9,7 +9,7 @@
 import { ErrorCode, isCode, RpcError } from "../../../lib/maelstrom.ts";
 import { errorTitle } from "../../../checkers/run/failures.ts";
 import { type Random } from "../clock/random.ts";
-import { type RpcResult } from "../rpc_client.ts";
+import { type RpcResult } from "../network/rpc_client.ts";
 import { failure } from "../completion.ts";
 import {
   type Ending,

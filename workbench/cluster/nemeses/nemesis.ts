@@ -4,9 +4,13 @@
  * @module
  */
 import { type Body } from "../../../lib/maelstrom.ts";
-import { type RpcResult } from "../rpc_client.ts";
-import { type Disturbance, type Grudge, type GrudgeKind } from "../network.ts";
-import { type KillKind } from "../kill_kind.ts";
+import { type RpcResult } from "../network/rpc_client.ts";
+import {
+  type Disturbance,
+  type Grudge,
+  type GrudgeKind,
+} from "../network/network.ts";
+import { type KillKind } from "./kill_kind.ts";
 import { type Random } from "../clock/random.ts";
 
 /** What faults are injected into. */

@@ -1,5 +1,5 @@
 import { type Random } from "../clock/random.ts";
-import { type Grudge } from "../network.ts";
+import { type Grudge } from "../network/network.ts";
 import { type Nemesis } from "./nemesis.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { type Grudge } from "../network.ts";
+import { type Grudge } from "../network/network.ts";
 import { type Nemesis } from "./nemesis.ts";
 import { majority, minorityThird } from "./some_nodes.ts";
 

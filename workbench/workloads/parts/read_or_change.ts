@@ -5,7 +5,7 @@ import {
   type RequestShape,
   type WorkloadClient,
 } from "../workload.ts";
-import { type RpcResult } from "../../cluster/rpc_client.ts";
+import { type RpcResult } from "../../cluster/network/rpc_client.ts";
 
 /** What is asked of a node. */
 interface Requests<R> {

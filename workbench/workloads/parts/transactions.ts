@@ -19,7 +19,7 @@ import { say, type Story } from "../../../checkers/findings/story.ts";
 import { stepOf } from "../../../checkers/findings/storytelling.ts";
 import { show } from "../../../checkers/findings/words.ts";
 import { sameJson, stringifyJson } from "../../../checkers/util/json.ts";
-import { MalformedReply } from "../../cluster/rpc_client.ts";
+import { MalformedReply } from "../../cluster/network/rpc_client.ts";
 import {
   failure,
   type Generator,

@@ -9,7 +9,7 @@ import { Desk } from "../../../support/desk.ts";
 import { keep } from "../../../support/reports.ts";
 import { UsageError } from "../../../../checkers/util/flags.ts";
 import { checkCommand } from "../../../../workbench/cli/check/check.ts";
-import { RunError } from "../../../../workbench/cluster/node_host.ts";
+import { RunError } from "../../../../workbench/cluster/nodes/node_host.ts";
 
 /** A register that is written, and then read as something. */
 const register = (read: number) => [

@@ -6,7 +6,7 @@ import { type Event, history, op } from "../../../support/history.ts";
 import { codeOf, outputOf } from "../../../support/page_code.ts";
 import { Desk } from "../../../support/desk.ts";
 import { checkCommand } from "../../../../workbench/cli/check/check.ts";
-import { RunError } from "../../../../workbench/cluster/node_host.ts";
+import { RunError } from "../../../../workbench/cluster/nodes/node_host.ts";
 
 const PAGE = "docs/extending.md";
 

@@ -1,0 +1,313 @@
+/**
+ * The lab's page: a screen for each place that an address can name.
+ *
+ * @module
+ */
+import "../global.ts";
+import "../../viewer/older_engines.ts";
+import { render } from "preact";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { type Key, Keys } from "../../viewer/report/keys.tsx";
+import { Report } from "../../viewer/report/viewer.tsx";
+import { type Catalog } from "../run/catalog.ts";
+import {
+  claimShown,
+  findStep,
+  type Place,
+  placeIn,
+  planOfClaim,
+  planOfOwn,
+  planToMend,
+} from "../run/routes.ts";
+import {
+  isSamePlan,
+  type Plan,
+  programOf,
+  turned,
+  type View,
+} from "../run/plan.ts";
+import { Cluster } from "./cluster/cluster.tsx";
+import { Command } from "./cluster/command.tsx";
+import { Compare } from "./compare/compare.tsx";
+import { Controls, nextSeed } from "./cluster/controls.tsx";
+import { Frame, type Screen } from "./frame.tsx";
+import { Hunt } from "./hunt/hunt.tsx";
+import { Contents, LessonWords } from "./lesson/lesson.tsx";
+import { ProgramWords } from "./editor/program.tsx";
+import { claimOf, useProgress } from "./lesson/progress.ts";
+import { Start } from "./start.tsx";
+import { type Lab, useLab } from "./use_lab.ts";
+
+function App({ catalog }: { readonly catalog: Catalog }) {
+  const lab = useLab(catalog);
+  const { place, trouble, progress } = lab;
+  const [hasKeys, showKeys] = useState(false);
+  useEffect(() => {
+    const press = (event: KeyboardEvent) => {
+      const [target] = event.composedPath();
+      const isWriting = target instanceof HTMLElement &&
+        (target.isContentEditable || target.matches("input, select, textarea"));
+      if (event.key === "?" && !isWriting) showKeys(true);
+    };
+    addEventListener("keydown", press);
+    return () => removeEventListener("keydown", press);
+  }, []);
+  return (
+    <div class="lab">
+      <Frame now={screenOf(place)} showKeys={() => showKeys(true)}>
+        <span class="progress" role="status">
+          {progress !== undefined && progress > 0 &&
+            `Running … ${progress.toFixed(1)} s`}
+        </span>
+      </Frame>
+      {trouble !== "" && <p class="trouble" role="alert">{trouble}</p>}
+      {place?.screen === "start"
+        ? <Start />
+        : place?.screen === "lessons"
+        ? <Lessons />
+        : place?.screen === "plan" && place.plan.view === "hunt"
+        ? <Hunting {...{ lab }} plan={place.plan} />
+        : place?.screen === "plan" && (
+          <Planned {...{ lab, catalog }} plan={place.plan} />
+        )}
+      {hasKeys && <Keys more={hands} close={() => showKeys(false)} />}
+    </div>
+  );
+}
+
+/** What keys do to a cluster that can be broken. */
+const hands: readonly Key[] = [
+  ["Reach in", ["tab", "⏎"], "goes to a node or a link, and kills or cuts it"],
+  ["", ["m"], "what else can be done to it"],
+];
+
+function screenOf(place: Place | undefined): Screen {
+  if (place?.screen !== "plan") return place?.screen ?? "start";
+  const { view, lesson } = place.plan;
+  return view === "hunt"
+    ? "hunt"
+    : lesson === undefined
+    ? "program"
+    : "lessons";
+}
+
+const Lessons = () => <Contents progress={useProgress()} />;
+
+interface PlannedProps {
+  readonly lab: Lab;
+  readonly catalog: Catalog;
+  readonly plan: Plan;
+}
+
+/** Words or a program, and beside them the cluster that runs it. */
+function Planned({ lab, catalog, plan }: PlannedProps) {
+  const { shown, player, change } = lab;
+  const [isSetting, set] = useState(false);
+  const run = shown?.outcome?.document;
+  const isLesson = plan.lesson !== undefined;
+  // On a phone the page scrolls; a lesson finds its own place again.
+  const isAside = isSetting || plan.view !== "play";
+  useEffect(() => {
+    if (isAside) scrollTo(0, 0);
+  }, [isAside, plan.view]);
+  const isOld = lab.progress !== undefined ||
+    shown !== undefined && !isSamePlan(shown.plan, plan);
+  const look = (view: View) =>
+    lab.visit({ screen: "plan", plan: { ...plan, view } });
+  if (plan.view === "story" && shown?.plan.run !== plan.run) {
+    // Not the story of the run before.
+    return <main class="screen" aria-busy />;
+  }
+  if (plan.view === "story" && run && shown) {
+    return (
+      <div class="explained">
+        <p class="back">
+          <button type="button" class="link" onClick={() => look("play")}>
+            Back to the {isLesson ? "lesson" : "program"}
+          </button>
+        </p>
+        <Report key={shown.series} run={run} host={{ player }} />
+      </div>
+    );
+  }
+  if (plan.view === "compare" && run && shown) {
+    return (
+      <>
+        <Compare
+          {...{ player, now: { plan: shown.plan, run } }}
+          sourceOf={lab.sourceOf}
+          openSettings={() => set(true)}
+          back={() => look("play")}
+        />
+        {isSetting && (
+          <dialog class="told" open>
+            <Settings {...{ lab, plan }} close={() => set(false)} />
+          </dialog>
+        )}
+      </>
+    );
+  }
+  return (
+    <main
+      class={`screen ${isLesson ? "" : "program"}`}
+      aria-busy={lab.progress !== undefined}
+    >
+      {isSetting
+        ? (
+          <Settings
+            {...{ lab, plan }}
+            close={() => set(false)}
+            compare={() => {
+              set(false);
+              look("compare");
+            }}
+          />
+        )
+        : isLesson
+        ? <LessonSide {...{ lab, catalog, plan }} />
+        : (
+          <ProgramWords
+            programs={lab.programs}
+            {...{ plan, change }}
+            failure={shown?.failure}
+            thrown={shown?.outcome?.thrown}
+            isRunning={lab.progress !== undefined}
+            log={shown?.outcome?.log ?? []}
+            run={lab.again}
+            takeFile={lab.takeFile}
+          />
+        )}
+      {run && shown
+        ? (
+          <Cluster
+            {...{ plan: shown.plan, run, player, isOld }}
+            failure={shown.failure?.message}
+            act={lab.act}
+            explain={() => look("story")}
+            takeBack={(step) =>
+              change((plan) => ({
+                ...plan,
+                steps: plan.steps.filter((it) => it !== step),
+              }))}
+            openSettings={() => set(true)}
+            nextSeed={() =>
+              change(({ run, ...plan }) => ({
+                ...plan,
+                run: { ...run, seed: nextSeed(run.seed) },
+              }))}
+          />
+        )
+        : (
+          <section class="cluster" aria-busy={shown === undefined}>
+            {shown?.failure && (
+              <p class="trouble" role="alert">{shown.failure.message}</p>
+            )}
+          </section>
+        )}
+    </main>
+  );
+}
+
+function Hunting({ lab, plan }: Pick<PlannedProps, "lab" | "plan">) {
+  const { hunter, sourceOf, programs, openFound } = lab;
+  const [isSetting, set] = useState(false);
+  const source = useMemo(() => sourceOf(plan), [
+    ...[plan.run.program, plan.edits, programs, sourceOf],
+  ]);
+  if (isSetting) {
+    return (
+      <Settings
+        {...{ lab, plan }}
+        close={() => set(false)}
+      />
+    );
+  }
+  return (
+    <Hunt
+      {...{ hunter, plan, source }}
+      open={openFound}
+      change={lab.change}
+      openSettings={() => set(true)}
+    />
+  );
+}
+
+/** In the place of the words, so that the cluster stays in sight. */
+function Settings({ lab, plan, close, compare }: {
+  readonly lab: Lab;
+  readonly plan: Plan;
+  readonly close: () => void;
+  readonly compare?: () => void;
+}) {
+  const { shown } = lab;
+  return (
+    <section class="told settings" aria-label="All settings">
+      <div class="first">
+        <h1>Settings</h1>
+        <button type="button" class="do" onClick={close}>Done</button>
+      </div>
+      <Controls
+        run={plan.run}
+        text={lab.sourceOf(plan).files[programOf(plan.run)] ?? ""}
+        change={(some) =>
+          lab.change((plan) => ({ ...plan, run: { ...plan.run, ...some } }))}
+        replace={(run) => lab.change((plan) => ({ ...plan, run, steps: [] }))}
+      />
+      {compare && (
+        <p>
+          <button type="button" class="link" onClick={compare}>
+            Compare with another setting
+          </button>
+        </p>
+      )}
+      {shown && plan.view !== "hunt" && (
+        <Command plan={shown.plan} source={lab.sourceOf(shown.plan)} />
+      )}
+    </section>
+  );
+}
+
+function LessonSide({ lab, catalog, plan }: PlannedProps) {
+  const progress = useProgress();
+  const { lesson = "" } = plan;
+  const found = findStep(lesson);
+  const shown = claimShown(plan);
+  const { outcome, plan: last } = lab.shown ?? {};
+  const isThere = outcome !== undefined && last !== undefined &&
+    isSamePlan(last, plan);
+  useEffect(() => {
+    if (isThere && shown >= 0) progress.add(claimOf(lesson, shown));
+  }, [isThere, lesson, shown]);
+  if (found === undefined) return null;
+  return (
+    <LessonWords
+      {...{ catalog, found, shown, progress }}
+      open={async (address) => lab.visit(await placeIn(`#lesson/${address}`))}
+      show={(claim, at) => {
+        const to = planOfClaim(found, claim);
+        if (at !== undefined && isSamePlan(to, plan)) lab.player.show(at);
+        else lab.visitAt(to, at);
+      }}
+      read={() =>
+        lab.visit({
+          screen: "plan",
+          plan: planToMend(
+            found,
+            plan,
+            isThere && outcome.document?.valid === false,
+          ),
+        })}
+      turn={(flags) => lab.change((plan) => turned(plan, flags))}
+      write={() => lab.visit({ screen: "plan", plan: planOfOwn(found.lesson) })}
+    />
+  );
+}
+
+const page = document.getElementById("page");
+const catalog: Catalog = JSON.parse(
+  document.getElementById("catalog")?.textContent ?? "",
+);
+if (page !== null) {
+  page.replaceChildren();
+  render(<App catalog={catalog} />, page);
+}

@@ -1,0 +1,229 @@
+/**
+ * A run's cluster: what came of it, who talks at the playhead's moment, and time
+ * below. A hand that reaches in makes another run of it.
+ *
+ * @module
+ */
+import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
+import { Clock } from "../../../viewer/playback/controls.tsx";
+import { type Player } from "../../../viewer/playback/player.ts";
+import { Ring } from "../../../viewer/ring/ring.tsx";
+import { unbroken } from "../../../viewer/ui/number_format.ts";
+import { type RunDocument } from "../../../viewer/run/document.ts";
+import { type Target } from "../../../viewer/ring/moment.ts";
+import { momentsOf, step } from "../../../viewer/playback/moments.ts";
+import { Recorded } from "../../../viewer/ring/recorded.ts";
+import { shapeOf } from "../../../viewer/playback/shape.ts";
+import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
+import {
+  factsOf,
+  tokensOf,
+  whyForgiven,
+} from "../../../viewer/causes/verdict.ts";
+import {
+  type Deed,
+  menuOf,
+  type Offer,
+  offersOf,
+  told,
+} from "../../run/fault_actions.ts";
+import { type Plan } from "../../run/plan.ts";
+import {
+  distanceOf,
+  headlineOf,
+  loadOf,
+  spanOf,
+  troubleMissing,
+  troubleOf,
+} from "../../run/run_summary.ts";
+import { Menu } from "./menu.tsx";
+
+interface Props {
+  readonly plan: Plan;
+  readonly run: RunDocument;
+  readonly player: Player;
+  /** Whether what is shown is the run before, and another is under way. */
+  readonly isOld?: boolean;
+  /** Why the plan can't be run: what is shown is the run before. */
+  readonly failure?: string;
+  /** Absent: one may only look. */
+  readonly act?: (deed: Deed) => void;
+  readonly takeBack?: (step: FaultStep) => void;
+  readonly openSettings: () => void;
+  /** The same with other luck. */
+  readonly nextSeed: () => void;
+  /** Shows how it happened, and every message. */
+  readonly explain?: () => void;
+}
+
+export function Cluster(props: Props) {
+  const {
+    plan,
+    run,
+    player,
+    act,
+    takeBack,
+    openSettings,
+    nextSeed,
+    explain,
+    failure,
+    isOld = false,
+  } = props;
+  const [offered, offer] = useState<
+    {
+      readonly offers: readonly Offer[];
+      readonly x: number;
+      readonly y: number;
+    }
+  >();
+  const recorded = Recorded.of(run);
+  const tokens = useMemo(() => tokensOf(run), [run]);
+  const shape = useMemo(() => shapeOf(run), [run]);
+  // A program that does not run is not as good as the one before it.
+  const mood = failure === undefined ? shape.mood : undefined;
+  const moments = useMemo(() => momentsOf(run), [run]);
+  const now = useCallback(() => recorded.at(player.time), [recorded, player]);
+  const watch = useCallback(
+    (changed: () => void) => player.watch(changed),
+    [player],
+  );
+  const deed = useCallback(
+    (target: Target) => act && offersOf(run, player.time, target)[0]?.says,
+    [run, player, act],
+  );
+  useEffect(() => offer(undefined), [run]);
+  const steps = useCallback(
+    (time: number, direction: -1 | 1) => step(moments, time, direction),
+    [moments],
+  );
+  return (
+    <section
+      class={`cluster ${isOld ? "old" : mood ?? ""}`}
+      aria-label="The cluster"
+    >
+      <div class="say" aria-busy={isOld}>
+        {failure === undefined
+          ? <Verdict {...{ plan, run, explain }} />
+          : <p class="failure" role="alert">{failure}</p>}
+        {plan.steps.length > 0 && (
+          <ul class="by-hand" aria-label="What you did">
+            {plan.steps.map((it) => (
+              <li key={JSON.stringify(it)}>
+                You {told(it)} at{" "}
+                <button
+                  type="button"
+                  onClick={() => player.show(it.at)}
+                >
+                  {(it.at / 1000).toFixed(2)} s
+                </button>
+                . {takeBack && (
+                  <button
+                    type="button"
+                    class="link"
+                    onClick={() => takeBack(it)}
+                  >
+                    Take back
+                  </button>
+                )}
+              </li>
+            ))}
+          </ul>
+        )}
+      </div>
+      <Ring
+        {...{ now, watch, deed }}
+        label={`${run.nodes.length} nodes, and what they tell each other.`}
+        act={(target) => {
+          const [first] = offersOf(run, player.time, target);
+          if (first) {
+            act?.(first.deed);
+          }
+        }}
+        menu={(target, at) =>
+          offer({ offers: menuOf(run, player.time, target), ...at })}
+        mood={mood}
+      />
+      {offered && act && (
+        <Menu
+          {...offered}
+          choose={(deed) => {
+            offer(undefined);
+            if (deed) act(deed);
+          }}
+        />
+      )}
+      <Clock shape={shape} player={player} step={steps} />
+      <p class="terms">
+        <span>
+          {loadOf(plan.run)},{" "}
+          <button type="button" class="dial" onClick={openSettings}>
+            {distanceOf(plan.run)}
+          </button>,{" "}
+          <button type="button" class="dial" onClick={openSettings}>
+            {troubleOf(plan.run)}
+          </button>
+        </span>
+        <span>
+          Seed{" "}
+          <button
+            type="button"
+            class="dial seed"
+            title="The same seed gives the same chances again. Click for another."
+            onClick={nextSeed}
+          >
+            {plan.run.seed}
+          </button>{" "}
+          <span class="means">repeats this run</span>
+          {explain && (
+            <button type="button" class="dial" onClick={explain}>
+              What happened
+            </button>
+          )}
+          <button type="button" class="dial" onClick={openSettings}>
+            All settings
+          </button>
+        </span>
+        {tokens && <span>{tokens}</span>}
+      </p>
+    </section>
+  );
+}
+
+/** What came of it, and what it cost; where it fails, the way to why. */
+function Verdict({ plan, run, explain }: {
+  readonly plan: Plan;
+  readonly run: RunDocument;
+  readonly explain?: () => void;
+}) {
+  const words = useMemo(() => headlineOf(run), [run]);
+  const missing = troubleMissing(plan.run, run);
+  return (
+    <>
+      <p role="status">
+        <small>{spanOf(run)}</small>
+        {run.findings.length > 0 && explain
+          ? (
+            <button type="button" title="See how it happened" onClick={explain}>
+              {words}
+            </button>
+          )
+          : words}
+      </p>
+      {run.forgiven && <p class="caveat">{whyForgiven(run)}</p>}
+      {missing && <p class="caveat">{missing}</p>}
+      {factsOf(run).slice(0, run.valid === true && !run.forgiven ? 2 : 1).map((
+        { text, beside },
+      ) => (
+        <p
+          key={text}
+          class={beside.some(({ isMissed }) => isMissed) ? "costly" : undefined}
+        >
+          {unbroken(text)}
+          {beside.map((it) => (
+            <span key={it.text}>{`; ${unbroken(it.text)}`}</span>
+          ))}
+        </p>
+      ))}
+    </>
+  );
+}

@@ -1,0 +1,227 @@
+/**
+ * Two runs side by side, and many along one setting.
+ *
+ * @module
+ */
+import { basename } from "pathe";
+import {
+  useCallback,
+  useEffect,
+  useMemo,
+  useRef,
+  useState,
+} from "preact/hooks";
+import { messageOf } from "../../../lib/errors.ts";
+import { Clock } from "../../../viewer/playback/controls.tsx";
+import { type Player } from "../../../viewer/playback/player.ts";
+import { Ring } from "../../../viewer/ring/ring.tsx";
+import { type RunDocument } from "../../../viewer/run/document.ts";
+import { momentsOf, step } from "../../../viewer/playback/moments.ts";
+import { Recorded } from "../../../viewer/ring/recorded.ts";
+import { shapeOf } from "../../../viewer/playback/shape.ts";
+import { factsOf, verdictOf } from "../../../viewer/causes/verdict.ts";
+import { isSamePlan, type Plan, programOf, runOf } from "../../run/plan.ts";
+import { type ProgramSource } from "../../run/protocol.ts";
+import {
+  distanceOf,
+  loadOf,
+  spanOf,
+  troubleMissing,
+  troubleOf,
+} from "../../run/run_summary.ts";
+import { type Dial, dialsFor, type Point, sweep } from "../../run/sweep.ts";
+import { Frontier } from "./frontier.tsx";
+import { JobCancelled, Runner } from "../worker.ts";
+import { WorkerPool } from "../hunt/worker_pool.ts";
+
+interface Side {
+  readonly plan: Plan;
+  readonly run: RunDocument;
+}
+
+interface Props {
+  /** What is at the right: it changes with the settings. */
+  readonly now: Side;
+  readonly player: Player;
+  readonly sourceOf: (plan: Plan) => ProgramSource;
+  readonly openSettings: () => void;
+  readonly back: () => void;
+}
+
+export function Compare(props: Props) {
+  const { now, player, sourceOf, openSettings, back } = props;
+  const [kept, keep] = useState(now);
+  const { seed } = now.plan.run;
+  // Both have the same luck, whatever else differs.
+  useEffect(() => {
+    if (kept.plan.run.seed === seed) return;
+    const plan = { ...kept.plan, run: { ...kept.plan.run, seed } };
+    const runner = new Runner();
+    runner.run({
+      ...{ run: runOf(plan), source: sourceOf(plan), want: "document" },
+    }).then(
+      ({ document }) => document && keep({ plan, run: document }),
+      (error) => {
+        if (!(error instanceof JobCancelled)) throw error;
+      },
+    );
+    return () => runner.close();
+  }, [kept, seed, sourceOf]);
+  const longer = kept.run.duration > now.run.duration ? kept.run : now.run;
+  const shape = useMemo(() => shapeOf(longer), [longer]);
+  const moments = useMemo(() => momentsOf(longer), [longer]);
+  const isSame = isSamePlan(kept.plan, now.plan);
+  return (
+    <main class="compare">
+      <div class="head-line">
+        <h1>
+          {isSame ? "Change something, and see both" : "Before and after"}
+        </h1>
+        <button type="button" class="do" onClick={openSettings}>
+          Change a setting
+        </button>
+        {!isSame && (
+          <button
+            type="button"
+            class="link"
+            onClick={() => keep(now)}
+          >
+            Go on from the right one
+          </button>
+        )}
+        <button type="button" class="link" onClick={back}>Done</button>
+      </div>
+      <div class="sides">
+        {[kept, now].map((side, i) => (
+          <Half key={i} {...side} player={player} isNow={i === 1} />
+        ))}
+      </div>
+      <section class="cluster one-clock" aria-label="Time">
+        <Clock
+          {...{ shape, player }}
+          step={(time, direction) => step(moments, time, direction)}
+        />
+      </section>
+      <Sweep plan={now.plan} sourceOf={sourceOf} />
+    </main>
+  );
+}
+
+/** One of two clusters on the same clock. */
+function Half({ plan, run, player, isNow }: Side & {
+  readonly player: Player;
+  readonly isNow: boolean;
+}) {
+  const now = useCallback(() => Recorded.of(run).at(player.time), [
+    run,
+    player,
+  ]);
+  const watch = useCallback(
+    (changed: () => void) => player.watch(changed),
+    [player],
+  );
+  const mood = moodOf(run);
+  const missing = troubleMissing(plan.run, run);
+  return (
+    <section
+      class={`cluster ${mood ?? ""}`}
+      aria-label={isNow ? "After" : "Before"}
+    >
+      <div class="say">
+        <p>
+          <small>{spanOf(run)}</small>
+          {verdictOf(run)}
+        </p>
+        {missing && <p class="missing">{missing}</p>}
+        {factsOf(run).map(({ text }) => <p key={text}>{text}</p>)}
+      </div>
+      <Ring {...{ now, watch, mood }} label={`${verdictOf(run)}.`} />
+      <p class="terms">
+        {basename(programOf(plan.run))}: {loadOf(plan.run)},{" "}
+        {distanceOf(plan.run)}, {troubleOf(plan.run)}
+      </p>
+    </section>
+  );
+}
+
+const moodOf = ({ valid }: RunDocument) =>
+  valid === true ? "good" : valid === false ? "bad" : undefined;
+
+function Sweep({ plan, sourceOf }: {
+  readonly plan: Plan;
+  readonly sourceOf: Props["sourceOf"];
+}) {
+  const { files, main } = sourceOf(plan);
+  const dials = dialsFor(files[main] ?? "");
+  const [dial, setDial] = useState<Dial>(dials[0]);
+  const [values, setValues] = useState(dials[0].values);
+  const [points, setPoints] = useState<readonly Point[]>([]);
+  const [state, setState] = useState("");
+  const pool = useRef<WorkerPool>();
+  useEffect(() => () => pool.current?.close(), []);
+  const run = useCallback(async () => {
+    pool.current?.close();
+    const source = sourceOf(plan);
+    const workers = pool.current = new WorkerPool(source);
+    const found: Point[] = [];
+    setPoints([]);
+    setState("Running …");
+    try {
+      for await (
+        const point of sweep(
+          runOf(plan),
+          dial,
+          values,
+          (run) => workers.measure({ run }, source),
+        )
+      ) {
+        found.push(point);
+        if (pool.current === workers) setPoints([...found]);
+      }
+      setState("");
+    } catch (error) {
+      if (error instanceof JobCancelled) return;
+      setState(messageOf(error));
+    } finally {
+      workers.close();
+    }
+  }, [plan, dial, values, sourceOf]);
+  return (
+    <section class="sweep" aria-label="Along one setting">
+      <h2>Along one setting</h2>
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          run();
+        }}
+      >
+        <select
+          aria-label="Setting"
+          value={dial.name}
+          onChange={({ currentTarget: { value } }) => {
+            const chosen = dials.find(({ name }) => name === value);
+            if (chosen === undefined) return;
+            setDial(chosen);
+            setValues(chosen.values);
+            setPoints([]);
+          }}
+        >
+          {dials.map(({ name }) => (
+            <option key={name} value={name}>{name}</option>
+          ))}
+        </select>
+        <input
+          type="text"
+          aria-label="Its values"
+          value={values}
+          onInput={({ currentTarget: { value } }) => setValues(value)}
+        />
+        <button type="submit" class="do">Run them all</button>
+        <span role="status">{state}</span>
+      </form>
+      {points.length > 0 && (
+        <Frontier points={points} run={runOf(plan)} dial={dial.name} />
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,174 @@
+/**
+ * The program that the nodes run: read, changed, and judged as one types.
+ *
+ * @module
+ */
+import { basename, relative } from "pathe";
+import { useMemo } from "preact/hooks";
+import { counted } from "../../../checkers/findings/words.ts";
+import { type Catalog } from "../../run/catalog.ts";
+import { findStep } from "../../run/routes.ts";
+import { type Plan, programOf, unedited } from "../../run/plan.ts";
+import { type Failure, type LogLine } from "../../run/protocol.ts";
+import { withProgram } from "../../run/program_defaults.ts";
+import { Crib } from "./cheat_sheet.tsx";
+import { KEYS } from "./editor_keys.ts";
+import { Editor } from "./editor.tsx";
+import { isModuleFile, ModuleButton, ModuleWords } from "./module_file.tsx";
+import { type EditorProps } from "./text_editor.ts";
+
+/** What to change first in programs that newcomers are shown. */
+const hints: Readonly<Record<string, string>> = {
+  "lessons/broadcast/2_until_heard.ts":
+    "Try it: write `if` for `while`, so that nodes tell each value once.",
+};
+
+interface Props {
+  readonly programs: Catalog["programs"];
+  readonly plan: Plan;
+  readonly change: (how: (plan: Plan) => Plan) => void;
+  /** Why it can't be run: that is said above the cluster, too. */
+  readonly failure: Failure | undefined;
+  /** What it threw while it ran. */
+  readonly thrown: Failure | undefined;
+  readonly isRunning: boolean;
+  /** What the nodes said to their developer. */
+  readonly log: readonly LogLine[];
+  readonly run: () => void;
+  readonly takeFile: (file: File) => void;
+}
+
+export function ProgramWords(props: Props) {
+  const { programs, plan, change, isRunning, log, run, takeFile } = props;
+  const { thrown, failure = thrown } = props;
+  const path = programOf(plan.run);
+  const original = programs[path] ?? "";
+  const text = plan.edits[path] ?? original;
+  const mark = useMemo(() => markOf(failure, path), [failure, path]);
+  const write = (text: string) =>
+    change((plan) =>
+      text === original
+        ? unedited(plan)
+        : { ...plan, edits: { ...plan.edits, [path]: text } }
+    );
+  const isChanged = text !== original;
+  return (
+    <section class="told editing" aria-label="Program">
+      <div class="file first">
+        <select
+          aria-label="Program"
+          value={path}
+          onChange={({ currentTarget: { value } }) =>
+            change((plan) => ({
+              ...plan,
+              run: withProgram(plan.run, {
+                path: value,
+                text: plan.edits[value] ?? programs[value],
+              }),
+            }))}
+        >
+          {Object.keys(programs).map((it) => (
+            <option key={it} value={it}>{nameOf(it)}</option>
+          ))}
+          {isModuleFile(path) && <option value={path}>{path}</option>}
+        </select>
+        <span class="small soft" role="status">{isRunning && "runs …"}</span>
+        {isChanged && (
+          <button
+            type="button"
+            class="link"
+            onClick={() => write(original)}
+          >
+            Undo my changes
+          </button>
+        )}
+      </div>
+      {isModuleFile(path)
+        ? (
+          <ModuleWords
+            run={plan.run}
+            change={(run) => change((plan) => ({ ...plan, run }))}
+          />
+        )
+        : (
+          <>
+            <Editor
+              {...{ name: path, text, original, mark, run }}
+              change={write}
+            />
+            {thrown && failure === thrown && (
+              <p class="thrown rest" role="alert">{placed(thrown, path)}</p>
+            )}
+            <Log lines={log} />
+            <Crib />
+          </>
+        )}
+      <p class="below rest">
+        <LessonLink path={path} />
+        {!isModuleFile(path) &&
+          ["Runs again when you stop typing. ", inWords(hints[path] ?? KEYS)]}
+        {" "}
+        Your node is in Go, Rust or C? <ModuleButton take={takeFile} />
+      </p>
+    </section>
+  );
+}
+
+/** In a tab of its own, so that the learner's changes stay where they are. */
+function LessonLink({ path }: { readonly path: string }) {
+  const [, step] = /^lessons\/(.+)\.ts$/.exec(path) ?? [];
+  if (step === undefined || findStep(step) === undefined) return null;
+  return (
+    <>
+      <a class="link" href={`#lesson/${step}`} target="_blank">
+        Read its lesson
+      </a>.{" "}
+    </>
+  );
+}
+
+function Log({ lines }: { readonly lines: readonly LogLine[] }) {
+  if (lines.length === 0) return null;
+  return (
+    <details class="log rest">
+      <summary>
+        {counted(lines.length, "line")} that nodes logged
+      </summary>
+      <pre>
+        {lines.map(({ node, time, text }) =>
+          `${(time / 1000).toFixed(3)} s  ${node}: ${text}\n`
+        )}
+      </pre>
+    </details>
+  );
+}
+
+/** Lessons' programs by their lesson; the project's own by their names. */
+function nameOf(path: string): string {
+  const [, lesson] = /^lessons\/(\w+)\//.exec(path) ?? [];
+  return lesson === undefined
+    ? relative("", path)
+    : `${lesson}: ${basename(path)}`;
+}
+
+/** What stands between backquotes is code. */
+const inWords = (text: string) =>
+  text.split("`").map((part, i) =>
+    i % 2 === 0 ? part : <code key={i}>{part}</code>
+  );
+
+/** An error with its line, which may be out of sight. */
+function placed({ message, file, line }: Failure, path: string): string {
+  if (line === undefined) return message;
+  return `${file === path ? "Line" : `${file}, line`} ${line}: ${message}`;
+}
+
+/** Where the text has what can't be run, or threw. */
+function markOf(
+  failure: Failure | undefined,
+  path: string,
+): EditorProps["mark"] {
+  if (failure?.line === undefined || failure.file !== path) return undefined;
+  const { line, column, message } = failure;
+  return { line, column, message };
+}

@@ -1,0 +1,74 @@
+/**
+ * What stands above each screen: where one is, and where else one can go.
+ *
+ * @module
+ */
+import { type ComponentChildren } from "preact";
+import { isInLab } from "./current_programs.ts";
+
+export type Screen = "start" | "lessons" | "program" | "hunt" | "runs";
+
+/** Each screen's address; the list of runs is a page of its own. */
+const places: readonly (readonly [Screen, string, string])[] = [
+  ["lessons", "#lesson", "Lessons"],
+  ["program", "#program", "Program"],
+  ["hunt", "#hunt", "Hunt"],
+];
+
+export function Frame({ now, lab = "", showKeys, children }: {
+  readonly now: Screen;
+  /** Where the lab is, from here. */
+  readonly lab?: string;
+  /** Absent where there are none. */
+  readonly showKeys?: () => void;
+  /** What the cluster does while one waits. */
+  readonly children?: ComponentChildren;
+}) {
+  return (
+    <header class="frame">
+      <a class="name" href={`${lab}#`} aria-label="Gossip Glomers, start">
+        <Mark />
+        <span>Gossip Glomers</span>
+      </a>
+      <nav aria-label="Main">
+        {places.map(([screen, address, title]) => (
+          <a
+            key={screen}
+            href={lab + address}
+            aria-current={screen === now ? "page" : undefined}
+          >
+            {title}
+          </a>
+        ))}
+        {isInLab && (
+          <a href="/" aria-current={now === "runs" ? "page" : undefined}>
+            Runs
+          </a>
+        )}
+      </nav>
+      {children}
+      {showKeys && (
+        <button type="button" class="keys-for" onClick={showKeys}>
+          Keys: ?
+        </button>
+      )}
+    </header>
+  );
+}
+
+/** Five nodes, and one of them has news. */
+const Mark = () => (
+  <svg viewBox="-12 -12 24 24" width="24" height="24" aria-hidden="true">
+    <path
+      d="M0-8.5 5 6.9-8.1-2.6H8.1L-5 6.9z"
+      {...{ fill: "none", stroke: "currentColor", opacity: 0.55 }}
+    />
+    {[[0, -8.5], [8.1, -2.6], [5, 6.9], [-5, 6.9]].map(([x, y]) => (
+      <circle key={x} cx={x} cy={y} r="3" fill="currentColor" />
+    ))}
+    <circle
+      {...{ cx: -8.1, cy: -2.6, r: 3 }}
+      {...{ fill: "var(--news)", stroke: "currentColor" }}
+    />
+  </svg>
+);

@@ -1,0 +1,82 @@
+/**
+ * A run that a hunt has found, small: what came of it, and its cluster.
+ *
+ * @module
+ */
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { Why } from "../../../viewer/report/cause.tsx";
+import { Player } from "../../../viewer/playback/player.ts";
+import { Ring } from "../../../viewer/ring/ring.tsx";
+import { Said } from "../../../viewer/report/sentence.tsx";
+import { type RunDocument } from "../../../viewer/run/document.ts";
+import { Recorded } from "../../../viewer/ring/recorded.ts";
+import { storiesOf } from "../../../viewer/causes/stories.ts";
+import { whatHolds } from "../../../viewer/causes/verdict.ts";
+import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
+import { opensAt } from "../../run/playback.ts";
+import { type ProgramSource } from "../../run/protocol.ts";
+import { play } from "../cluster/play.ts";
+import { JobCancelled, JobFailed, Runner } from "../worker.ts";
+
+/** Does a run once more, to be seen; undefined until it is there. */
+export function useRun(
+  run: SimulatedRun,
+  source: ProgramSource,
+): RunDocument | undefined {
+  const [done, setDone] = useState<
+    { readonly key: string; readonly document?: RunDocument }
+  >();
+  const key = JSON.stringify(run);
+  const runner = useMemo(() => new Runner(), []);
+  useEffect(() => () => runner.close(), [runner]);
+  useEffect(() => {
+    runner.run({ run, source, want: "document" }).then(
+      ({ document }) => setDone({ key, document }),
+      (error) => {
+        // The hunt has told what is wrong with it.
+        if (error instanceof JobCancelled || error instanceof JobFailed) return;
+        throw error;
+      },
+    );
+  }, [key, source, runner]);
+  return done?.key === key ? done.document : undefined;
+}
+
+export function FoundRun({ document }: { readonly document: RunDocument }) {
+  const player = useMemo(() => new Player(), []);
+  const [story] = storiesOf(document);
+  const subject = story?.subject?.value;
+  useEffect(() => {
+    play(player, document, opensAt(document));
+    return () => player.pause();
+  }, [player, document]);
+  const now = useMemo(
+    () => () => Recorded.of(document).at(player.time, subject),
+    [document, player, subject],
+  );
+  const watch = useMemo(
+    () => (changed: () => void) => player.watch(changed),
+    [player],
+  );
+  return (
+    <Ring {...{ now, watch }} label="The cluster of this run, as it happens." />
+  );
+}
+
+/** What came of a run, in a sentence, and why. */
+export function Outcome({ document }: { readonly document: RunDocument }) {
+  const [story] = storiesOf(document);
+  if (story === undefined) {
+    return document.forgiven
+      ? <p>{whatHolds(document)}.</p>
+      : <p>Everything was as it should be.</p>;
+  }
+  return (
+    <>
+      <p class="headline">
+        <Said text={story.headline} />
+      </p>
+      {story.cause && <Why cause={story.cause} isInLab />}
+    </>
+  );
+}

@@ -1,0 +1,401 @@
+/**
+ * The same program many times, each time with other luck: what came of each, and
+ * a failure made smaller.
+ *
+ * @module
+ */
+import { basename } from "pathe";
+import { type ComponentChildren } from "preact";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
+import { told } from "../../run/fault_actions.ts";
+import { type Hunter } from "../../run/failure_search.ts";
+import { firstPlan } from "../../run/routes.ts";
+import {
+  isSamePlan,
+  type Plan,
+  planFor,
+  programOf,
+  runOf,
+  unedited,
+} from "../../run/plan.ts";
+import { type ProgramSource } from "../../run/protocol.ts";
+import { troubleOf } from "../../run/run_summary.ts";
+import { isSame, kindsOf, Search, wordOf } from "../../run/search.ts";
+import { FoundRun, Outcome, useRun } from "./found_run.tsx";
+import { Smaller } from "./shrinking.tsx";
+import { Squares } from "./seed_grid.tsx";
+import { useHunter } from "./use_failure_search.ts";
+
+/** So many runs at most: each is a square. */
+const MOST = 10_000;
+/** So many, unless one asks for more. */
+const COUNT = 200;
+/** Of each kind of failure so many runs are named. */
+const NAMED = 8;
+
+export interface HuntProps {
+  readonly hunter: Hunter;
+  /** What is in the lab now. */
+  readonly plan: Plan;
+  readonly source: ProgramSource;
+  /**
+   * Shows a run in the lab.
+   *
+   * @param from only if that is what is there still
+   */
+  readonly open: (run: SimulatedRun, from?: Plan) => void;
+  readonly change: (how: (plan: Plan) => Plan) => void;
+  readonly openSettings: () => void;
+}
+
+export function Hunt(props: HuntProps) {
+  const { hunter, plan, source, open } = props;
+  useHunter(hunter);
+  const { search, shrinking } = hunter;
+  const run = baseOf(plan, hunter);
+  // A newcomer sees at once what a hunt is.
+  useEffect(() => {
+    if (hunter.search !== undefined) return;
+    if (!isSamePlan(plan, firstPlan("hunt"))) return;
+    hunter.hunt(source, { run, count: COUNT, stopsAtFirst: false });
+  }, []);
+  /** Before the first hunt, what it will fill. */
+  const waiting = useMemo(
+    () => new Search({ run, count: COUNT, stopsAtFirst: false }),
+    [],
+  );
+  const at = hunter.chosen ?? search?.failures[0];
+  const isLooking = shrinking !== undefined &&
+    (!shrinking.isOver || at === search?.placeOf(shrinking.from));
+  return (
+    <main class="screen hunt">
+      <HuntWords {...props} run={run} />
+      <section class="cluster" aria-label="What came of each run">
+        <Squares
+          {...{ hunter, search: search ?? waiting }}
+          open={(at) => hunter.choose(at)}
+        />
+        {search && (
+          <div class="opened">
+            {at !== undefined && search.verdicts[at] && (
+              <Opened {...props} search={search} at={at}>
+                {isLooking && (
+                  <Smaller {...{ hunter, plan, open, shrinking }} />
+                )}
+                <Kinds
+                  search={search}
+                  open={(at) =>
+                    hunter.choose(at)}
+                />
+              </Opened>
+            )}
+          </div>
+        )}
+      </section>
+    </main>
+  );
+}
+
+function HuntWords(
+  { hunter, plan, source, run, change, openSettings }: HuntProps & {
+    readonly run: SimulatedRun;
+  },
+) {
+  const { search } = hunter;
+  const [count, setCount] = useState(`${search?.count ?? COUNT}`);
+  const [stopsAtFirst, setStopsAtFirst] = useState(false);
+  const isOver = search?.isOver ?? true;
+  const path = programOf(plan.run);
+  const steps = run.scriptOfFaults?.steps ?? [];
+  return (
+    <form
+      class="told"
+      onSubmit={(event) => {
+        event.preventDefault();
+        const seed = search && isSame(search.run, run) &&
+            hunter.source === source
+          ? nextLuck(run.seed)
+          : run.seed;
+        const luck = { ...run, seed };
+        hunter.hunt(source, { run: luck, count: Number(count), stopsAtFirst });
+      }}
+    >
+      <div class="first">
+        <h1>Some bugs need bad luck</h1>
+        {search && <Count search={search} />}
+      </div>
+      <div class="rest">
+        <p>
+          The same program, {count}{" "}
+          times. Only the luck differs: when requests come, and which messages
+          get lost.
+        </p>
+        <dl class="asked">
+          <dt>Program</dt>
+          <dd>
+            {basename(path)}
+            {Object.hasOwn(plan.edits, path) && (
+              <>
+                <span class="by-hand">, changed by you.</span>{" "}
+                <button
+                  type="button"
+                  class="link"
+                  onClick={() => change(unedited)}
+                >
+                  Undo my changes
+                </button>
+              </>
+            )}
+          </dd>
+          <dt>Trouble</dt>
+          <dd>
+            <button type="button" class="dial" onClick={openSettings}>
+              {troubleOf(run)}
+            </button>
+          </dd>
+          {steps.length > 0 && (
+            <>
+              <dt>In every run</dt>
+              <dd>
+                <ul class="by-hand" aria-label="What you did">
+                  {steps.map((it, i) => (
+                    <li key={i}>
+                      You {told(it)} at {(it.at / 1000).toFixed(2)} s.
+                    </li>
+                  ))}
+                </ul>
+                <button
+                  type="button"
+                  class="link"
+                  onClick={() =>
+                    change((plan) => ({
+                      ...planFor(plan, run),
+                      steps: [],
+                      view: "hunt",
+                    }))}
+                >
+                  Take all back
+                </button>
+              </dd>
+            </>
+          )}
+          <dt>
+            <label for="hunt-count">Runs</label>
+          </dt>
+          <dd>
+            <input
+              id="hunt-count"
+              type="number"
+              {...{ required: true, min: 1, max: MOST, step: 1, value: count }}
+              onInput={({ currentTarget: { value } }) => setCount(value)}
+            />
+          </dd>
+        </dl>
+        <label class="stop">
+          <input
+            type="checkbox"
+            checked={stopsAtFirst}
+            onChange={({ currentTarget: { checked } }) =>
+              setStopsAtFirst(checked)}
+          />{" "}
+          Stop at the first that fails
+        </label>
+        <Changes {...{ hunter, run, source }} />
+        <p class="acts">
+          <button type="submit" class="do">
+            {search === undefined ? "Hunt" : "Hunt again, with new luck"}
+          </button>
+          {!isOver && (
+            <button
+              type="button"
+              class="link"
+              onClick={() => hunter.stop()}
+            >
+              Stop
+            </button>
+          )}
+        </p>
+      </div>
+    </form>
+  );
+}
+
+/** `a` becomes `a 2`, and that `a 3`: each has its own runs 1, 2, 3 … */
+function nextLuck(seed: string): string {
+  const [, base = seed, n = "1"] = /^(.*) (\d+)$/.exec(seed) ?? [];
+  return `${base} ${Number(n) + 1}`;
+}
+
+function Count({ search }: { readonly search: Search }) {
+  const { valid, invalid, unknown, count, done, isOver, trouble } = search;
+  const quarter = Math.floor(4 * done / count);
+  const loses = [...search.kinds.keys()].every((it) =>
+    it === "lost" || it === "missing"
+  );
+  // What is read aloud must not change with each run.
+  const spoken = useMemo(
+    () =>
+      isOver
+        ? `The hunt is over: ${valid} runs hold, ${invalid} fail.`
+        : `${quarter * 25} % done`,
+    [search, isOver, quarter],
+  );
+  return (
+    <>
+      <div class="tally">
+        <p>
+          <span class="big">{valid}</span>
+          <br />
+          {valid === 1 ? "run holds" : "runs hold"}
+        </p>
+        <p class={invalid > 0 ? "bad" : "soft"}>
+          <span class="big">{invalid}</span>
+          <br />
+          {invalid === 1 ? "run " : "runs "}
+          {loses
+            ? invalid === 1 ? "loses a number" : "lose a number"
+            : invalid === 1
+            ? "fails"
+            : "fail"}
+        </p>
+        {unknown > 0 && (
+          <p class="soft">
+            <span class="big">{unknown}</span>
+            <br />
+            unknown
+          </p>
+        )}
+      </div>
+      <p class="unseen" role="status">{spoken}</p>
+      {trouble !== "" && <p class="trouble" role="alert">{trouble}</p>}
+    </>
+  );
+}
+
+/** The run that one looks at, in words. */
+function Opened(
+  props: HuntProps & {
+    readonly search: Search;
+    readonly at: number;
+    readonly children: ComponentChildren;
+  },
+) {
+  const { hunter, search, at, open, source, children } = props;
+  const run = search.seedOf(at);
+  const document = useRun(run, hunter.source ?? source);
+  const verdict = search.verdicts[at];
+  const fails = verdict !== undefined && verdict.valid !== true;
+  return (
+    <>
+      <div class="told">
+        <section aria-label="The run that is open">
+          <h2>
+            Run {at + 1} {fails ? "fails" : "holds"}
+          </h2>
+          <div class="outcome">
+            {document
+              ? <Outcome document={document} />
+              : <p>{verdict && (verdict.explanation[0] ?? wordOf(verdict))}</p>}
+          </div>
+          <p>
+            <button type="button" class="do" onClick={() => open(run)}>
+              {fails ? "See how it happened" : "Open it"}
+            </button>
+          </p>
+          {fails && (
+            <p class="soft">
+              <button
+                type="button"
+                class="link"
+                onClick={() => hunter.shrink(hunter.source ?? source, run)}
+              >
+                Make it smaller
+              </button>{" "}
+              until only the bug is left
+            </p>
+          )}
+        </section>
+        {children}
+      </div>
+      {document ? <FoundRun document={document} /> : <div aria-busy />}
+    </>
+  );
+}
+
+/** The run whose seeds are hunted: of one that a hunt has found, that hunt's. */
+function baseOf(plan: Plan, { search, shrinking }: Hunter): SimulatedRun {
+  const run: SimulatedRun = { ...runOf(plan), journalHash: undefined };
+  if (search === undefined) return run;
+  const isFound = search.placeOf(run) !== undefined ||
+    shrinking?.found.some((it) => isSame(it.run, run));
+  return isFound ? search.run : run;
+}
+
+/** What is not any more as it was when the hunt began. */
+function Changes({ hunter, run, source }: {
+  readonly hunter: Hunter;
+  readonly run: SimulatedRun;
+  readonly source: ProgramSource;
+}) {
+  const { search } = hunter;
+  if (search === undefined) return null;
+  const changed = [
+    ...(hunter.source === source ? [] : ["the program"]),
+    ...(isSame(search.run, run) ? [] : ["the settings"]),
+  ];
+  if (changed.length === 0) return null;
+  return (
+    <p class="grey">
+      Since this hunt {changed.join(" and ")}{" "}
+      {changed.length > 1 || changed[0] === "the settings" ? "have" : "has"}
+      {" "}
+      changed: hunt again to see what comes of that.
+    </p>
+  );
+}
+
+/** Failures by what was found, the most frequent first. */
+function Kinds({ search, open }: {
+  readonly search: Search;
+  readonly open: (at: number) => void;
+}) {
+  const kinds = kindsOf(search);
+  if (kinds.length === 0) return null;
+  return (
+    <details>
+      <summary>By what was found</summary>
+      <table class="kinds">
+        <thead>
+          <tr>
+            <th class="number">runs</th>
+            <th>found</th>
+            <th>the first</th>
+          </tr>
+        </thead>
+        <tbody>
+          {kinds.map(([kind, places]) => (
+            <tr key={kind}>
+              <td class="number">{places.length}</td>
+              <td>{kind}</td>
+              <td>
+                {places.slice(0, NAMED).map((at) => (
+                  <button
+                    key={at}
+                    type="button"
+                    class="link"
+                    aria-label={`See run ${at + 1}`}
+                    onClick={() => open(at)}
+                  >
+                    {at + 1}
+                  </button>
+                ))}
+                {places.length > NAMED && <span class="soft">…</span>}
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </details>
+  );
+}

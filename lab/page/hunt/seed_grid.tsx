@@ -1,0 +1,287 @@
+/**
+ * A square for each seed: so many that they are drawn, but for the one that a
+ * keyboard is at.
+ *
+ * @module
+ */
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { blank, useSize } from "../../../viewer/ui/canvas.ts";
+import { type Colours, useColours } from "../../../viewer/ui/colors.ts";
+import { type Validity } from "../../../checkers/result.ts";
+import { type Hunter } from "../../run/failure_search.ts";
+import { type Search, wordOf } from "../../run/search.ts";
+
+/** The least side of a square with the gap to the next, in CSS pixels. */
+const LEAST = 6;
+/** So many in a row, if they are few; and on a phone. */
+const [ROW, NARROW_ROW] = [25, 14];
+/** All squares are to be seen at once: they take so much, in CSS pixels. */
+const HEIGHT = 340;
+
+/** How a square looks. */
+type Look = Validity | "running" | "waiting";
+
+const lookOf = ({ verdicts, running }: Search, at: number): Look =>
+  verdicts[at]?.valid ?? (running.has(at) ? "running" : "waiting");
+
+export function Squares({ hunter, search, open }: {
+  readonly hunter: Hunter;
+  readonly search: Search;
+  readonly open: (at: number) => void;
+}) {
+  const ref = useRef<HTMLDivElement>(null);
+  const canvas = useRef<HTMLCanvasElement>(null);
+  const { width } = useSize(ref);
+  const colours = useColours();
+  const [hovered, hover] = useState<number>();
+  const { count } = search;
+  const side = Math.max(
+    LEAST,
+    Math.min(
+      width / (width < 500 ? NARROW_ROW : ROW),
+      Math.floor(Math.sqrt(width * HEIGHT / count)),
+    ),
+  );
+  const gap = Math.max(1, side / 10);
+  const columns = Math.max(1, Math.floor(width / side + 1e-6));
+  const rows = Math.ceil(count / columns);
+  const height = rows * side;
+  // Whenever there is news: of that it is told by being rendered.
+  useEffect(() => {
+    const context = blank(canvas.current, width, height);
+    if (context === undefined) return;
+    for (let at = 0; at < count; at++) {
+      const x = (at % columns) * side;
+      const y = Math.floor(at / columns) * side;
+      drawSquare(context, x, y, side - gap, lookOf(search, at), colours);
+    }
+  });
+  const { chosen } = hunter;
+  const at = Math.min(chosen ?? 0, count - 1);
+  const row = Math.floor(at / columns);
+  // Each place is an element of its own, so that it is read aloud.
+  const cell = useRef<HTMLButtonElement>(null);
+  const hasMoved = useRef(false);
+  // Whoever comes back from a run is where that was, as soon as it is there.
+  useLayoutEffect(() => {
+    if (chosen !== undefined) focusIfLost(cell.current);
+  }, [width > 0]);
+  useLayoutEffect(() => {
+    if (hasMoved.current) cell.current?.focus();
+    hasMoved.current = false;
+  }, [at]);
+  const keys: Readonly<Record<string, () => number | undefined>> = {
+    ArrowLeft: () => at - 1,
+    ArrowRight: () => at + 1,
+    ArrowUp: () => at - columns,
+    ArrowDown: () => at + columns,
+    Home: () => 0,
+    End: () => count - 1,
+    n: () => search.failures.find((it) => it > at),
+    p: () => search.failures.findLast((it) => it < at),
+  };
+  const press = (event: KeyboardEvent) => {
+    const { altKey, ctrlKey, metaKey, key } = event;
+    if (altKey || ctrlKey || metaKey || !Object.hasOwn(keys, key)) return;
+    event.preventDefault();
+    const to = keys[key]();
+    if (to === undefined || to < 0 || to >= count) return;
+    hasMoved.current = to !== at;
+    hunter.choose(to);
+  };
+  const under = ({ offsetX, offsetY }: MouseEvent): number | undefined => {
+    const column = Math.floor(offsetX / side);
+    const it = Math.floor(offsetY / side) * columns + column;
+    return column >= 0 && column < columns && it >= 0 && it < count
+      ? it
+      : undefined;
+  };
+  const show = (it: number) => {
+    hunter.choose(it);
+    open(it);
+  };
+  const told = hovered ?? chosen;
+  return (
+    <div class="seeds">
+      <div
+        ref={ref}
+        class="squares"
+        role="grid"
+        aria-label="Runs"
+        aria-describedby="squares-keys"
+        aria-rowcount={rows}
+        aria-colcount={columns}
+        style={{ height: `${height}px` }}
+        onKeyDown={press}
+      >
+        <canvas
+          ref={canvas}
+          role="presentation"
+          onClick={(event) => {
+            const it = under(event);
+            if (it !== undefined) show(it);
+          }}
+          onMouseMove={(event) => hover(under(event))}
+          onMouseLeave={() => hover(undefined)}
+        />
+        {width > 0 && (
+          <div role="row" aria-rowindex={row + 1}>
+            <div role="gridcell" aria-colindex={at % columns + 1}>
+              <button
+                key={at}
+                ref={cell}
+                type="button"
+                class={chosen === undefined ? "square" : "square chosen"}
+                aria-label={`Run ${at + 1}: ${wordsOf(search, at)}`}
+                style={{
+                  left: `${(at % columns) * side}px`,
+                  top: `${row * side}px`,
+                  width: `${side - gap}px`,
+                  height: `${side - gap}px`,
+                }}
+                onFocus={() => chosen ?? hunter.choose(at)}
+                onClick={() => show(at)}
+              />
+            </div>
+          </div>
+        )}
+      </div>
+      <p class="under">
+        {told === undefined
+          ? (
+            <span class="soft">
+              Each square is a run. Point at it: what came of it.
+            </span>
+          )
+          : <Told search={search} at={told} />}
+      </p>
+      <div class="legend">
+        {legend.map(([look, words]) => (
+          <span key={look}>
+            <Swatch look={look} colours={colours} /> {words}
+          </span>
+        ))}
+        <span id="squares-keys">
+          Arrows move, <kbd>n</kbd> <kbd>p</kbd> next and previous failure
+        </span>
+      </div>
+    </div>
+  );
+}
+
+/** Focuses an element unless another one has the focus. */
+function focusIfLost(element: HTMLElement | null): void {
+  if (document.activeElement === document.body) element?.focus();
+}
+
+const legend: readonly (readonly [Look, words: string])[] = [
+  [true, "holds"],
+  [false, "fails"],
+  ["unknown", "unknown"],
+  ["running", "running"],
+  ["waiting", "not run yet"],
+];
+
+/** What came of a seed, in a few words. */
+function wordsOf(search: Search, at: number): string {
+  const verdict = search.verdicts[at];
+  if (verdict !== undefined) return wordOf(verdict);
+  return search.running.has(at) ? "running" : "not run yet";
+}
+
+/** The same in a line. */
+function Told({ search, at }: {
+  readonly search: Search;
+  readonly at: number;
+}) {
+  const verdict = search.verdicts[at];
+  const isWrong = verdict !== undefined && verdict.valid !== true;
+  return (
+    <>
+      {search.seedOf(at).seed}:{" "}
+      <b class={isWrong ? "wrong" : undefined}>{wordsOf(search, at)}</b>
+      {isWrong && ` · ${verdict.explanation[0] ?? ""}`}
+    </>
+  );
+}
+
+function Swatch({ look, colours }: {
+  readonly look: Look;
+  readonly colours: Colours;
+}) {
+  const ref = useRef<HTMLCanvasElement>(null);
+  useEffect(() => {
+    const context = blank(ref.current, SWATCH, SWATCH);
+    if (context) drawSquare(context, 0, 0, SWATCH, look, colours);
+  }, [look, colours]);
+  return <canvas ref={ref} class="swatch" aria-hidden="true" />;
+}
+
+const SWATCH = 13;
+
+/** From this side on a square has room for dots. */
+const ROOMY = 16;
+
+/**
+ * Told apart by their forms, too: what holds has a dot for each node, or is small
+ * and quiet; what fails is full and crossed out; unknown has a dash.
+ */
+function drawSquare(
+  context: CanvasRenderingContext2D,
+  left: number,
+  top: number,
+  side: number,
+  look: Look,
+  { page, wire, soft, good, bad, amber, stage }: Colours,
+): void {
+  const box = (colour: string) => {
+    context.beginPath();
+    context.roundRect(left, top, side, side, side / 7);
+    context.fillStyle = colour;
+    context.fill();
+  };
+  const middle = { x: left + side / 2, y: top + side / 2 };
+  const dot = (x: number, y: number, radius: number, colour: string) => {
+    context.beginPath();
+    context.arc(x, y, radius, 0, 2 * Math.PI);
+    context.fillStyle = colour;
+    context.fill();
+  };
+  if (look === true) {
+    if (side >= ROOMY) box(page);
+    if (side < ROOMY) return dot(middle.x, middle.y, side / 4, good);
+    for (let i = 0; i < NODES; i++) {
+      const angle = 2 * Math.PI * (i / NODES - 1 / 4);
+      const [x, y] = [Math.cos(angle), Math.sin(angle)].map((it) =>
+        it * side * 0.26
+      );
+      dot(middle.x + x, middle.y + y, side / 12, good);
+    }
+    return;
+  }
+  if (look === "waiting" || look === "running") {
+    dot(
+      ...[middle.x, middle.y, side / (look === "running" ? 5 : 12)] as const,
+      look === "running" ? soft : wire,
+    );
+    return;
+  }
+  box(look === false ? bad : amber);
+  context.lineWidth = side < 9 ? 1 : side / 12;
+  context.strokeStyle = stage;
+  context.beginPath();
+  const [near, far] = [side * 0.32, side * 0.68];
+  if (look === false) {
+    context.moveTo(left + near, top + near);
+    context.lineTo(left + far, top + far);
+    context.moveTo(left + far, top + near);
+    context.lineTo(left + near, top + far);
+  } else {
+    context.moveTo(left + near, middle.y);
+    context.lineTo(left + far, middle.y);
+  }
+  context.stroke();
+}
+
+/** As many dots as the first cluster has nodes: they stand for any. */
+const NODES = 5;

@@ -1,0 +1,130 @@
+/**
+ * A run that fails on its way to a smaller one that fails, too.
+ *
+ * @module
+ */
+import { useEffect, useRef } from "preact/hooks";
+import { type Hunter } from "../../run/failure_search.ts";
+import { type Plan, planFor } from "../../run/plan.ts";
+import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
+import {
+  changeOf,
+  madeSmaller,
+  type Shrinking,
+  sizeInWords,
+  sizeOf,
+} from "../../run/shrinking.ts";
+import { CommandLine } from "../cluster/command.tsx";
+
+export function Smaller({ hunter, plan, open, shrinking }: {
+  readonly hunter: Hunter;
+  readonly plan: Plan;
+  readonly open: (run: SimulatedRun) => void;
+  readonly shrinking: Shrinking;
+}) {
+  const { found, runs, isOver, hash, trouble } = shrinking;
+  const smallest = found.at(-1);
+  return (
+    <section class="smaller" aria-label="Smaller and smaller">
+      <h2>{isOver ? "Made smaller" : "Making it smaller …"}</h2>
+      {trouble && <p role="status">{trouble}</p>}
+      {smallest && (
+        <p role="status">
+          {found.length === 1
+            ? `${
+              isOver ? "Nothing smaller fails" : "So far nothing smaller fails"
+            }: ${sizeInWords(smallest)}.`
+            : `${madeSmaller(found[0], smallest)}.`} {runs} runs were tried.
+        </p>
+      )}
+      <p class="acts">
+        {smallest && isOver && (
+          <button
+            type="button"
+            class="do"
+            onClick={() => open(smallest.run)}
+          >
+            See the smallest
+          </button>
+        )}
+        {!isOver && (
+          <button
+            type="button"
+            class="link"
+            onClick={() => hunter.stopShrinking()}
+          >
+            Stop
+          </button>
+        )}
+      </p>
+      {found.length > 1 && (
+        <details>
+          <summary>Step by step</summary>
+          <Steps found={found} />
+        </details>
+      )}
+      {smallest && isOver && (
+        <CommandLine plan={planFor(plan, smallest.run)} hash={hash} />
+      )}
+    </section>
+  );
+}
+
+function Steps({ found }: { readonly found: Shrinking["found"] }) {
+  const sizes = found.map(sizeOf);
+  const hasSteps = sizes.some(({ steps }) => steps > 0);
+  const columns = [
+    ["nodes", "nodes"],
+    ["time", "time, s"],
+    ["operations", "requests"],
+    ["faults", "faults"],
+    ...(hasSteps ? [["steps", "by hand"] as const] : []),
+  ] as const;
+  const scroller = useRef<HTMLDivElement>(null);
+  // The newest is what is looked at.
+  useEffect(() => {
+    const { current } = scroller;
+    if (current) current.scrollTop = current.scrollHeight;
+  }, [found.length]);
+  return (
+    <div
+      ref={scroller}
+      class="sizes"
+      tabIndex={0}
+      role="group"
+      aria-label="Steps"
+    >
+      <table>
+        <thead>
+          <tr>
+            {columns.map(([key, words]) => (
+              <th key={key} class="number">{words}</th>
+            ))}
+            <th />
+          </tr>
+        </thead>
+        <tbody>
+          {sizes.map((size, i) => (
+            <tr key={i}>
+              {columns.map(([key]) => (
+                <td
+                  key={key}
+                  class={sizes[i - 1]?.[key] === size[key]
+                    ? "number grey"
+                    : "number"}
+                >
+                  {size[key]}
+                </td>
+              ))}
+              <td class="grey">
+                {i === 0
+                  ? "as it failed"
+                  : changeOf(found[i - 1].run, found[i].run)}
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}

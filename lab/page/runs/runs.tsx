@@ -1,0 +1,269 @@
+/**
+ * The lab's list: all runs of a store, newest first.
+ *
+ * @module
+ */
+import { render } from "preact";
+import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
+import { counted } from "../../../checkers/findings/words.ts";
+import { type ListedRun, type Listing } from "../../../viewer/run/listing.ts";
+import { changesOf } from "../../../viewer/ui/changes.ts";
+import { Said } from "../../../viewer/report/sentence.tsx";
+import { whatHolds } from "../../../viewer/causes/verdict.ts";
+import { kindOf, type Search, shown } from "../../run/runs_filter.ts";
+import { troubleIn } from "../../run/run_summary.ts";
+import { Frame } from "../frame.tsx";
+import { Shape } from "./run_shape.tsx";
+
+/** How often the server is asked whether there is more, in ms. */
+const INTERVAL = 2000;
+/** Rows that are shown at first, and that are added. */
+const ROWS = 200;
+
+const token = document.querySelector<HTMLMetaElement>('meta[name="token"]')
+  ?.content ?? "";
+
+function Runs() {
+  const [listing, setListing] = useState<Listing>();
+  const [trouble, setTrouble] = useState("");
+  const [search, setSearch] = useState<Search>({
+    ...{ text: "", kind: "all", workload: "all" },
+  });
+  const [most, setMost] = useState(ROWS);
+  const [doomed, doom] = useState<string>();
+  const [turn, next] = useState(0);
+  const reload = useCallback(() => next((it) => it + 1), []);
+
+  useEffect(() => {
+    const changed = changesOf<Listing>("/runs");
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    let isOver = false;
+    const ask = async () => {
+      let wait = INTERVAL;
+      try {
+        if (!document.hidden) {
+          const listing = await changed();
+          if (isOver) return;
+          if (listing !== undefined) setListing(listing);
+          if (listing?.runs.some(({ state }) => state === "unread")) wait = 0;
+          setTrouble("");
+        }
+      } catch {
+        setTrouble(
+          "The lab does not answer any more: it may have been ended. " +
+            "The list is as it was.",
+        );
+      }
+      if (!isOver) timer = setTimeout(ask, wait);
+    };
+    const wake = () => {
+      if (document.hidden) return;
+      clearTimeout(timer);
+      ask();
+    };
+    document.addEventListener("visibilitychange", wake);
+    ask();
+    return () => {
+      isOver = true;
+      clearTimeout(timer);
+      document.removeEventListener("visibilitychange", wake);
+    };
+  }, [turn]);
+
+  const remove = async (id: string) => {
+    doom(undefined);
+    try {
+      const response = await fetch("/delete", {
+        method: "POST",
+        headers: { "X-Token": token },
+        body: id,
+      });
+      setTrouble(response.ok ? "" : await response.text());
+    } catch {
+      setTrouble("The lab does not answer: nothing was deleted.");
+    }
+    reload();
+  };
+
+  const runs = useMemo(() => listing?.runs ?? [], [listing]);
+  const found = useMemo(() => shown(runs, search), [runs, search]);
+  if (listing === undefined) {
+    return <p class="loading">{trouble || "Reading the runs …"}</p>;
+  }
+  const failed = runs.filter((it) => kindOf(it) === "invalid").length;
+  const onlyFailed = search.kind === "invalid";
+  const days = Map.groupBy(found.slice(0, most), dayOf);
+  return (
+    <div class="lab">
+      <Frame now="runs" lab="/playground/" />
+      <main class="contents runs">
+        <div class="head-line">
+          <h1>Your runs</h1>
+          <p class="soft" aria-live="polite">
+            {counted(found.length, "run")},{" "}
+            <button
+              type="button"
+              class="dial"
+              aria-pressed={onlyFailed}
+              onClick={() =>
+                setSearch({
+                  ...search,
+                  kind: onlyFailed ? "all" : "invalid",
+                })}
+            >
+              {onlyFailed ? "show all" : `${failed} failed`}
+            </button>
+          </p>
+          <input
+            type="search"
+            aria-label="Find"
+            placeholder="Find a challenge, a fault, a word"
+            value={search.text}
+            onInput={(event) =>
+              setSearch({ ...search, text: event.currentTarget.value })}
+          />
+        </div>
+        {trouble !== "" && <p class="trouble" role="alert">{trouble}</p>}
+        {found.length === 0 && <Nothing isEmpty={runs.length === 0} />}
+        {[...days].map(([day, runs]) => (
+          <section key={day} aria-label={day}>
+            <h2>{day}</h2>
+            <ul>
+              {runs.map((run) => (
+                <Row
+                  key={run.id}
+                  run={run}
+                  isDoomed={doomed === run.id}
+                  doom={doom}
+                  remove={remove}
+                />
+              ))}
+            </ul>
+          </section>
+        ))}
+        {found.length > most && (
+          <button
+            type="button"
+            class="link more"
+            onClick={() => setMost(most + ROWS)}
+          >
+            Show {Math.min(ROWS, found.length - most)} more of{" "}
+            {found.length - most}
+          </button>
+        )}
+      </main>
+    </div>
+  );
+}
+
+const DAY = 24 * 3600 * 1000;
+
+function dayOf({ date }: ListedRun): string {
+  if (date === undefined) return "Some day";
+  const at = new Date(date);
+  const ago = new Date().setHours(0, 0, 0, 0) - at.getTime();
+  if (ago <= 0) return "Today";
+  return ago <= DAY
+    ? "Yesterday"
+    : at.toLocaleDateString("en", { dateStyle: "long" });
+}
+
+function Nothing({ isEmpty }: { readonly isEmpty: boolean }) {
+  return (
+    <div class="broken">
+      <h2>{isEmpty ? "There are no runs yet." : "No run is like that."}</h2>
+      <p>
+        {isEmpty
+          ? (
+            <>
+              <code>./run.sh 3c</code> makes one, and it appears here by itself.
+            </>
+          )
+          : "Change the filter."}
+      </p>
+    </div>
+  );
+}
+
+function Row({ run, isDoomed, doom, remove }: {
+  readonly run: ListedRun;
+  readonly isDoomed: boolean;
+  readonly doom: (id: string | undefined) => void;
+  readonly remove: (id: string) => void;
+}) {
+  const { id, workload, nodes, date, program, nemesis, seed, state } = run;
+  const address = id.split("/").map(encodeURIComponent).join("/");
+  const words = <Outcome run={run} />;
+  const trouble = nemesis ? troubleIn(nemesis.split(", ")) : "";
+  const about = [
+    program ?? workload,
+    // A history alone has none.
+    ...nodes ? [counted(nodes, "node")] : [],
+    ...trouble === "" ? [] : [trouble],
+    ...run.mishaps ?? [],
+    ...run.author === "jepsen" ? ["by Jepsen"] : [],
+    ...seed === undefined ? [] : [`seed ${seed}`],
+  ];
+  return (
+    <li class={kindOf(run)}>
+      <Shape run={run} />
+      <p>
+        {state === "judged"
+          ? <a href={`/runs/${address}/report.html`}>{words}</a>
+          : words}
+        <small>{about.join(", ")}</small>
+      </p>
+      <small class="cost">
+        {run.msgsPerOp !== undefined &&
+          `${run.msgsPerOp.toFixed(1)} messages a request`}
+      </small>
+      <time dateTime={date}>
+        {date && new Date(date).toLocaleTimeString("en", {
+          ...{ hour: "2-digit", minute: "2-digit", hour12: false },
+        })}
+      </time>
+      <span class="delete">
+        {isDoomed
+          ? (
+            <>
+              <button type="button" class="link" onClick={() => remove(id)}>
+                Delete for good
+              </button>{" "}
+              <button
+                type="button"
+                class="link"
+                ref={(it) => it?.focus()}
+                onClick={() => doom(undefined)}
+              >
+                Keep
+              </button>
+            </>
+          )
+          : (
+            <button
+              type="button"
+              class="link"
+              aria-label={`Delete ${workload}, ${date ?? id}`}
+              onClick={() => doom(id)}
+            >
+              Delete
+            </button>
+          )}
+      </span>
+    </li>
+  );
+}
+
+/** What came of a run, in a sentence. */
+function Outcome({ run }: { readonly run: ListedRun }) {
+  const { state, valid, headline, told } = run;
+  if (state === "unread") return "…";
+  if (valid === true) return whatHolds(run);
+  return headline ? <Said text={headline} /> : told ?? "Nobody can tell";
+}
+
+const page = document.getElementById("page");
+if (page !== null) {
+  page.replaceChildren();
+  render(<Runs />, page);
+}

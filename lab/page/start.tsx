@@ -1,0 +1,174 @@
+/**
+ * What a newcomer sees: a cluster that lives, and asks to be broken.
+ *
+ * @module
+ */
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { say, token } from "../../checkers/findings/story.ts";
+import { Clock } from "../../viewer/playback/controls.tsx";
+import { Player } from "../../viewer/playback/player.ts";
+import { Ring } from "../../viewer/ring/ring.tsx";
+import { Said } from "../../viewer/report/sentence.tsx";
+import { type Target } from "../../viewer/ring/moment.ts";
+import { LiveCluster } from "../run/live_cluster.ts";
+import { wordsFor } from "../run/live_caption.ts";
+import { hasMouse } from "./has_mouse.ts";
+
+/** Virtual ms for each ms: a message takes about a second. */
+const SPEED = 0.5;
+/** What has happened before anybody looks, in virtual ms. */
+const BEFORE = 12_000;
+/** One step, where nothing moves by itself. */
+const STEP = 300;
+/** So often words are written anew, in ms. */
+const OFTEN = 150;
+
+export function Start() {
+  const [live, setLive] = useState<LiveCluster>();
+  useEffect(() => {
+    let isOver = false;
+    const made = new LiveCluster();
+    made.pass(BEFORE).then(() => isOver || setLive(made));
+    return () => void (isOver = true);
+  }, []);
+  return live === undefined
+    ? <main class="screen start" aria-busy />
+    : <Alive live={live} />;
+}
+
+function Alive({ live }: { readonly live: LiveCluster }) {
+  const [, draw] = useState(0);
+  const [isTouched, touch] = useState(false);
+  const player = useMemo(() => {
+    const player = new Player();
+    let isBusy = false;
+    player.load({
+      duration: Infinity,
+      after(_, passed) {
+        if (!isBusy) {
+          isBusy = true;
+          live.pass(passed * SPEED).then(() => isBusy = false);
+        }
+        return live.now;
+      },
+    }, live.now);
+    return player;
+  }, [live]);
+  useEffect(() => {
+    if (!matchMedia("(prefers-reduced-motion: reduce)").matches) player.play();
+    const timer = setInterval(() => draw((n) => n + 1), OFTEN);
+    return () => {
+      clearInterval(timer);
+      player.pause();
+    };
+  }, [player]);
+  const act = useMemo(() => (target: Target) => {
+    touch(true);
+    if (target.kind === "node") live.toggleNode(target.node);
+    else if (target.kind === "link") live.toggleLink(target.link);
+    else live.lose(target.message);
+    player.seek(live.now);
+  }, [live, player]);
+  const deed = useMemo(() => (target: Target) => deedOf(live, target), [live]);
+  const now = useMemo(() => () => live.moment(), [live]);
+  const step = useMemo(() => (time: number, direction: -1 | 1) => {
+    if (direction < 0) return time;
+    live.pass(STEP).then(() => player.seek(live.now));
+    return time;
+  }, [live, player]);
+  const click = hasMouse() ? "Click" : "Tap";
+  const { title, next, button, mood } = wordsFor(live, click);
+  const { latest } = live;
+  // What was offered once stays: the question does, too.
+  const wasBad = useRef(false);
+  wasBad.current ||= mood === "bad";
+  return (
+    <main class="screen start">
+      <section class="told">
+        <div class="first" aria-live="polite">
+          <h1>{title}</h1>
+          <p class="next">
+            {next}
+            {button === "compare" && (
+              <button
+                type="button"
+                class="do"
+                onClick={() => live.compares = true}
+              >
+                Let them compare notes
+              </button>
+            )}
+            {button === "learn" && (
+              <a class="do" href="#lesson/broadcast">Build it yourself</a>
+            )}
+          </p>
+          {wasBad.current && (
+            <p class="why">
+              <a href="#lesson/broadcast&claim=2">
+                Why do they get lost? Lesson 3
+              </a>
+            </p>
+          )}
+        </div>
+        <p class="just rest">
+          {latest && (
+            <Said
+              text={say`${latest.node} just heard ${
+                token(latest.value)
+              } and tells the others.`}
+            />
+          )}
+        </p>
+        <ul class="ways rest">
+          <li>
+            <a class="do" href="#lesson/echo">Start here: lesson 1</a>
+          </li>
+          <li>
+            <a href="#program">
+              <b>Write your own node</b>
+              <span>Change a line, see at once what breaks</span>
+            </a>
+          </li>
+          <li>
+            <a href="#hunt">
+              <b>Hunt for a bug</b>
+              <span>One run in a hundred goes wrong. Which?</span>
+            </a>
+          </li>
+        </ul>
+      </section>
+      <section class={`cluster ${mood ?? ""}`} aria-label="The cluster">
+        <Ring
+          now={now}
+          watch={player.watch.bind(player)}
+          label={`Five nodes, and what they tell each other. ${title}.`}
+          deed={deed}
+          act={act}
+          invite={isTouched
+            ? undefined
+            : { node: "n1", says: `${click.toLowerCase()} me` }}
+          mood={mood}
+        />
+        <Clock shape={live.shape()} player={player} step={step} />
+        <p class="terms">
+          The ring around a node is what it knows.{" "}
+          <span class="part all">Green: everyone has it.</span>{" "}
+          <span class="part has">Yellow: not everyone has it yet.</span>{" "}
+          <span class="part lacks">A red line: missed.</span>
+        </p>
+      </section>
+    </main>
+  );
+}
+
+/** What a click does. */
+function deedOf(live: LiveCluster, target: Target): string {
+  if (target.kind === "message") return "lose it";
+  if (target.kind === "node") {
+    const isDown = live.down.includes(target.node);
+    return `${isDown ? "bring back" : "kill"} ${target.node}`;
+  }
+  const [a, b] = target.link;
+  const isCut = live.cuts.some((it) => it.includes(a) && it.includes(b));
+  return `${isCut ? "mend" : "cut"} ${a} – ${b}`;
+}

@@ -1,0 +1,112 @@
+/**
+ * The command `lab`: shows all runs in a browser.
+ *
+ * @module
+ */
+import { existsSync, statSync } from "node:fs";
+import { resolve } from "node:path";
+import { messageOf } from "../../lib/errors.ts";
+import { calledAs } from "../../workbench/run/called_as.ts";
+import { UsageError } from "../../checkers/util/flags.ts";
+import { parseLabOptions } from "../../workbench/cli/options.ts";
+import { RunError } from "../../workbench/cluster/nodes/node_host.ts";
+import { bundle, isBundled } from "../../workbench/store/bundle.ts";
+import { authorOf } from "../../workbench/store/run_folder.ts";
+import { listen, type Listening } from "./listen.ts";
+import { type Handler, labOf } from "./server.ts";
+
+/** What there is to look at. */
+const pages = ["runs", "app", "editor", "worker"] as const;
+
+/**
+ * Serves until the signal comes.
+ *
+ * @throws {UsageError} there is no such store
+ * @throws {RunError} the port is taken
+ */
+export async function labCommand(
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<number> {
+  const { folder, port, noOpen } = parseLabOptions(args);
+  const store = resolve(folder ?? "store");
+  if (folder !== undefined) checkStore(folder);
+  makePages(console.error);
+  signal.throwIfAborted(); // stderr may have been closed
+  let handler: Handler | undefined;
+  const server = await listenOn(port, signal, (request) => {
+    handler ??= labOf(store, server.port);
+    return handler(request);
+  });
+  const address = `http://127.0.0.1:${server.port}/`;
+  console.log(
+    `The lab: ${address}playground/\nAll runs: ${address}\nCtrl-C ends it.`,
+  );
+  if (!noOpen) open(`${address}playground/`);
+  await server.finished;
+  return 0;
+}
+
+/** Makes what the first to look would wait for, and says so if that takes long. */
+export function makePages(
+  tell: (line: string) => void,
+  maker = { isBundled, bundle },
+): void {
+  if (!pages.every(maker.isBundled)) {
+    tell("Making the lab's pages, once: that takes some seconds …");
+  }
+  for (const page of pages) maker.bundle(page);
+}
+
+/** @throws {RunError} the port is taken, or not ours to take */
+async function listenOn(
+  port: number,
+  signal: AbortSignal,
+  handle: Handler,
+): Promise<Listening> {
+  try {
+    return await listen(port, signal, handle);
+  } catch (error) {
+    const isTaken = error instanceof Error && "code" in error &&
+      error.code === "EADDRINUSE";
+    const why = isTaken
+      ? "somebody listens there already, maybe another lab"
+      : messageOf(error);
+    throw new RunError(
+      `Port ${port} can't be used: ${why}. ${calledAs("lab")} --port N takes ` +
+        "another one, --port 0 any that is free.",
+    );
+  }
+}
+
+/** @throws {UsageError} */
+function checkStore(folder: string): void {
+  if (!existsSync(folder) || !statSync(folder).isDirectory()) {
+    throw new UsageError(`there is no folder ${folder}`);
+  }
+  if (authorOf(folder) !== undefined) {
+    throw new UsageError(
+      `${folder} is one run; the lab wants the folder of all, such as store. ` +
+        `${calledAs("workbench report")} ${folder} draws this one`,
+    );
+  }
+}
+
+const openers: Readonly<Partial<Record<string, readonly string[]>>> = {
+  darwin: ["open"],
+  linux: ["xdg-open"],
+  windows: ["cmd", "/c", "start"],
+};
+
+/** In the user's browser, if there is one; the address was printed anyway. */
+function open(address: string): void {
+  const [command, ...args] = openers[Deno.build.os] ?? ["xdg-open"];
+  try {
+    new Deno.Command(command, {
+      args: [...args, address],
+      ...{ stdin: "null", stdout: "null", stderr: "null" } as const,
+    }).spawn().unref();
+  } catch {
+    // No browser, or none that can be opened from here.
+  }
+}

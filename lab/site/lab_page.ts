@@ -1,0 +1,133 @@
+/**
+ * The playground as a page: its code, its worker's, and all texts that it has to
+ * offer are in it.
+ *
+ * @module
+ */
+import { readdirSync, readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { type Catalog } from "../run/catalog.ts";
+import { calledAs } from "../../workbench/run/called_as.ts";
+import { bundle, inert } from "../../workbench/store/bundle.ts";
+import { glossaryIn, withGlossary } from "./glossary.ts";
+import { lessonHtml } from "./lesson_html.ts";
+import { programsIn, ReadFiles } from "./program_files.ts";
+
+const root = fileURLToPath(new URL("../../", import.meta.url));
+
+/**
+ * What the page may do, and its workers with it: run what is in it, and ask
+ * nobody, or the lab for programs and for nothing else. It runs programs of
+ * strangers, and whatever they get around, they don't get around the browser.
+ */
+export const playgroundPolicy = (host: PlaygroundHost): string =>
+  [
+    "default-src 'none'",
+    "script-src 'self' blob: 'wasm-unsafe-eval'",
+    "worker-src blob:",
+    "style-src 'self'",
+    // What a browser's own editing leaves behind, where somebody types.
+    "style-src-attr 'unsafe-inline'",
+    "img-src data:",
+    `connect-src ${host === "files" ? "'none'" : host.programs}`,
+    ...["base-uri 'none'", "form-action 'none'"],
+  ].join("; ");
+
+/** The files of the playground, by their names; they lie in one folder. */
+export const playgroundFiles = (
+  host: PlaygroundHost,
+): Readonly<Record<string, string>> => ({
+  "index.html": playgroundPage(host),
+  "app.js": bundle("app"),
+  "editor.js": bundle("editor"),
+  "app.css": playgroundStyle(),
+});
+
+/** Who serves it: files alone, or the lab, which knows of more programs. */
+export type PlaygroundHost = "files" | {
+  /** Where these are: a whole address, as policies have no others. */
+  readonly programs: string;
+};
+
+export function playgroundPage(host: PlaygroundHost): string {
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="${playgroundPolicy(host)}">
+<meta name="host" content="${host === "files" ? host : "lab"}">
+<meta name="simulate" content="${
+    host === "files"
+      ? "./run.sh workbench simulate"
+      : calledAs("workbench simulate")
+  }">
+<link rel="icon" href="data:,">
+<link rel="stylesheet" href="app.css">
+<title>Gossip Glomers: the lab</title>
+</head>
+<body>
+<div id="page"><p class="loading">Loading the lab …</p></div>
+<noscript>The lab runs clusters in this page, with JavaScript.</noscript>
+<script type="text/plain" id="worker">${inert(bundle("worker"))}</script>
+<script type="application/json" id="catalog">${
+    JSON.stringify(catalog()).replaceAll("<", "\\u003c")
+  }</script>
+<script type="module" src="app.js"></script>
+</body>
+</html>
+`;
+}
+
+const styles = [
+  "viewer/report/style.css",
+  "viewer/report/stage.css",
+  "lab/page/lab.css",
+];
+
+export const playgroundStyle = (): string =>
+  styles.map((path) => readFileSync(`${root}${path}`, "utf8")).join("\n");
+
+/** The scripts, and the programs and pages of the lessons. */
+export function catalog(): Catalog {
+  const pages = filesIn("lessons").filter((path) => /\/\d\w*\.md$/.test(path));
+  const glossary = glossaryIn(files.read(`${root}docs/glossary.md`));
+  return {
+    programs: read(programs()),
+    pages: Object.fromEntries(
+      Object.entries(read(pages)).map(([path, text]) => [
+        path,
+        withGlossary(lessonHtml(text), glossary),
+      ]),
+    ),
+  };
+}
+
+/** The scripts, and the programs of the lessons. */
+const programs = (): string[] => [
+  ...readdirSync(root).filter((name) =>
+    name.endsWith(".ts") && name !== "glomers.ts"
+  ),
+  ...filesIn("lessons").filter((path) =>
+    /\/(?:\d\w*|your_own)\.ts$/.test(path)
+  ),
+];
+
+const files = new ReadFiles();
+
+/** All programs of {@linkcode catalog}, and the user's own, as they are now. */
+export const programsNow = (): Catalog["programs"] =>
+  read([
+    ...programs(),
+    ...programsIn(`${root}mine`).map((path) => path.slice(root.length)),
+  ]);
+
+const filesIn = (folder: string): string[] =>
+  readdirSync(root + folder, { recursive: true, withFileTypes: true })
+    .filter((it) => it.isFile())
+    .map((it) => `${it.parentPath}/${it.name}`.slice(root.length));
+
+const read = (paths: readonly string[]): Record<string, string> =>
+  Object.fromEntries(
+    paths.toSorted().map((path) => [path, files.read(root + path)]),
+  );

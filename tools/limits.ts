@@ -1,0 +1,355 @@
+/**
+ * `deno task limits`: turns one dial at a time, loss, latency, clocks, load,
+ * size, until a script's promise ends, and writes docs/data/limits.md.
+ *
+ * A few seeds show where about that is, many where it still holds: a row costs as
+ * much as its last cell that holds, not as all of them.
+ *
+ * @module
+ */
+import { runCommand } from "../workbench/cli/command.ts";
+import { usage } from "../workbench/run/arguments.ts";
+import { commands, parseLimitsOptions } from "../workbench/cli/options.ts";
+import { commandOnPage, parseRun } from "../workbench/run/run_flags.ts";
+import { type SimulatedRun } from "../workbench/cluster/run_options.ts";
+import { SeedPool } from "../workbench/search/seed_pool.ts";
+import { type SeedJob } from "../workbench/search/verdict.ts";
+import { named, programsOf, type Subject } from "./subjects.ts";
+
+/** A script with a promise, on a cluster and under a load of usual size. */
+interface Promised extends Subject {
+  readonly nodes: number;
+  /** Operations a second. */
+  readonly rate: number;
+  /** What more a run can't hold: each read tells all values. @default none */
+  readonly maxRate?: number;
+  /** Under which the promise is given. */
+  readonly faults: readonly string[];
+}
+
+const all = ["partition", "pause", "kill"];
+
+const subjects: readonly Promised[] = [
+  {
+    name: "unique_ids.ts",
+    flags: "-w unique-ids --program unique_ids.ts",
+    nodes: 3,
+    rate: 100,
+    faults: all,
+  },
+  {
+    name: "broadcast.ts",
+    flags: "-w broadcast --program broadcast.ts --forgive-victims",
+    nodes: 5,
+    rate: 30,
+    maxRate: 1000,
+    faults: all,
+  },
+  {
+    name: "broadcast.ts --durable",
+    flags: "-w broadcast --program broadcast.ts",
+    nodes: 5,
+    rate: 30,
+    maxRate: 1000,
+    faults: all,
+    nodeArguments: ["--durable"],
+  },
+  {
+    name: "counter.ts",
+    flags: "-w pn-counter --program counter.ts --concurrency 4n",
+    nodes: 3,
+    rate: 50,
+    faults: all,
+  },
+  {
+    name: "kafka.ts",
+    flags: "-w kafka --program kafka.ts --concurrency 2n --check-convergence",
+    nodes: 3,
+    rate: 100,
+    faults: all,
+  },
+  {
+    name: "txn.ts",
+    flags: "-w txn-rw-register --program txn.ts --concurrency 2n " +
+      "--check-convergence --consistency-models " +
+      "causal-cerone,strong-session-read-committed",
+    nodes: 3,
+    rate: 100,
+    faults: ["partition", "pause"],
+  },
+];
+
+/** What is made worse, from what the soak covers to what nobody can bear. */
+interface Dial {
+  readonly name: string;
+  /** What the values are, for a person. */
+  readonly unit: string;
+  readonly values: readonly number[];
+  flags(value: number): string;
+}
+
+const SLOW = "--latency 20 --latency-dist exponential";
+
+const dials: readonly Dial[] = [
+  {
+    name: "Loss",
+    unit: "share of messages lost",
+    values: [0.05, 0.1, 0.2, 0.3, 0.5],
+    flags: (p) => `${SLOW} --p-loss ${p}`,
+  },
+  {
+    name: "Latency",
+    unit: "mean ms between nodes, exponential",
+    values: [50, 100, 200, 500, 1000, 2000],
+    flags: (ms) => `--latency ${ms} --latency-dist exponential`,
+  },
+  {
+    name: "Clocks",
+    unit: "ms by which a node's clock may jump",
+    values: [1000, 5000, 10_000, 20_000],
+    flags: (ms) => `${SLOW} --clock-skew ${ms}`,
+  },
+  {
+    name: "Load",
+    unit: "operations per second, over the whole cluster",
+    values: [200, 1000, 5000],
+    flags: (n) => `${SLOW} --rate ${n}`,
+  },
+  {
+    name: "Size",
+    unit: "nodes",
+    values: [10, 25, 60],
+    flags: (n) => `${SLOW} --node-count ${n}`,
+  },
+];
+
+/** Between two faults, and the load's length, in s. */
+const COMMON = "--nemesis-interval 4 --time-limit 20";
+
+/** Seeds under one setting. */
+interface Cell {
+  readonly subject: Promised;
+  readonly withFaults: boolean;
+  readonly dial: Dial;
+  readonly value: number;
+}
+
+/**
+ * So many seeds without a failure, and a promise is said to hold: had one in a
+ * hundred failed, 19 of 20 such tries would have shown it.
+ */
+const PROOF = 300;
+/** Failures after which a cell is given up. */
+const ENOUGH = 5;
+
+interface Count {
+  valid: number;
+  unknown: number;
+  seeds: number;
+  /** The command that replays the first seed that failed, and why. */
+  example?: { readonly command: string; readonly kinds: readonly string[] };
+}
+
+function runOf(cell: Cell): SimulatedRun {
+  const { subject, withFaults, dial, value } = cell;
+  const { flags, nodes, rate, faults, nodeArguments = [] } = subject;
+  return parseRun([
+    ...[flags, COMMON].join(" ").split(" "),
+    // What the dial sets comes last, and so counts.
+    ...["--node-count", `${nodes}`, "--rate", `${rate}`],
+    ...dial.flags(value).split(" "),
+    ...(withFaults ? ["--nemesis", faults.join(",")] : []),
+    ...(nodeArguments.length > 0 ? ["--", ...nodeArguments] : []),
+  ]);
+}
+
+/** By how much a run takes longer than one of usual load and size. */
+const costOf = ({ dial, value }: Cell): number =>
+  dial.name === "Load" ? value / 100 : dial.name === "Size" ? value / 10 : 1;
+
+/** More would take hours. */
+const MAX_COST = 2;
+
+/** None failed, and hardly any showed too little to tell. */
+const isClean = ({ valid, unknown, seeds }: Count): boolean =>
+  valid + unknown === seeds && unknown <= seeds / 20;
+
+/**
+ * How many cells of a row hold, from the easiest on: those up to the last that
+ * can be proven before the first that is known to fail.
+ *
+ * @param clean whether the first seeds of each cell were, the easiest first
+ * @param prove whether many more seeds of a cell are clean, too
+ */
+export async function holding(
+  clean: readonly boolean[],
+  prove: (index: number) => Promise<boolean>,
+): Promise<number> {
+  const firstFailure = clean.indexOf(false);
+  let count = firstFailure < 0 ? clean.length : firstFailure;
+  while (count > 0 && !await prove(count - 1)) count--;
+  return count;
+}
+
+/** What a cell says that is not known to hold. */
+function show({ valid, unknown, seeds }: Count): string {
+  const failed = seeds - valid - unknown;
+  const text = `${failed} of ${seeds}`;
+  const open = unknown > 0 ? `, ${unknown}?` : "";
+  return (failed > 0 ? `**${text}**` : text) + open;
+}
+
+function markdown(
+  cells: readonly Cell[],
+  counts: ReadonlyMap<Cell, Count>,
+  held: ReadonlySet<Cell>,
+  base: string,
+): string {
+  const tables = dials.map((dial) => {
+    const here = cells.filter((cell) => cell.dial === dial);
+    if (here.length === 0) return "";
+    const rows = subjects.flatMap((subject) =>
+      [false, true].map((withFaults) => {
+        const row = here.filter((cell) =>
+          cell.subject === subject && cell.withFaults === withFaults
+        );
+        if (row.length === 0) return "";
+        const faults = withFaults ? subject.faults.join(", ") : "none";
+        const texts = dial.values.map((value) => {
+          const cell = row.find((cell) => cell.value === value);
+          const count = cell && counts.get(cell);
+          if (cell === undefined || count === undefined) return "-";
+          return held.has(cell) ? "holds" : show(count);
+        });
+        return `| \`${subject.name}\` | ${faults} | ${texts.join(" | ")} |`;
+      })
+    ).filter((row) => row !== "");
+    const names = dial.values.map((value) => value.toLocaleString("en"));
+    return [
+      `## ${dial.name}: ${dial.unit}`,
+      "",
+      `| script | faults | ${names.join(" | ")} |`,
+      `| --- | --- |${names.map(() => " --: |").join("")}`,
+      ...rows,
+      "",
+    ].join("\n");
+  });
+  const failures = cells.flatMap((cell) => {
+    const example = counts.get(cell)?.example;
+    if (example === undefined) return [];
+    const { subject, dial, value } = cell;
+    const where = `${subject.name}, ${dial.name.toLowerCase()} ${value}`;
+    return [`# ${where}: ${example.kinds.join(", ")}\n${example.command}`];
+  });
+  return `# Where the promises end
+
+Up to which loss, latency, clock jumps, load and size the scripts keep their
+[promises](../solutions.md#what-they-promise). [Results](../results.md#where-promises-end)
+has this in short. Written by \`deno task limits\`, seed base \`${base}\`.
+
+The runs are under virtual time: 20 s of load, faults every 4 s if the column
+"faults" names some, and exponential latencies with a mean of 20 ms. Each table
+changes one of these:
+
+- holds: of ${PROOF} seeds in this cell, or in one further right, none failed. Had
+  one in a hundred failed, 19 of 20 such tries would have shown it.
+- **3 of 20**: three of 20 seeds broke the promise.
+- 0 of 3: none did, and that is too few to say more, because such a run takes long.
+- 0 of 20, 2?: in two runs too little happened to tell.
+- A dash: not run, because such a run is too large.
+
+${tables.join("\n")}
+## How they end
+
+One failed seed of each cell that has some: what was found, and the command that
+repeats it.
+
+\`\`\`sh
+${failures.join("\n") || "# none"}
+\`\`\`
+`;
+}
+
+async function limits(
+  { seeds, seed: base, only }: ReturnType<typeof parseLimitsOptions>,
+  chosen: readonly Promised[],
+  pool: SeedPool,
+): Promise<void> {
+  const rows = dials.flatMap((dial) =>
+    chosen.flatMap((subject) =>
+      [false, true].map((withFaults) =>
+        dial.values.filter((value) =>
+          dial.name !== "Load" || value <= (subject.maxRate ?? Infinity)
+        ).map((value): Cell => ({ subject, withFaults, dial, value }))
+      )
+    )
+  );
+  const cells = rows.flat();
+  const counts = new Map<Cell, Count>();
+  const held = new Set<Cell>();
+
+  /** Runs a cell's next seeds, up to so many in all, unless enough fail. */
+  async function run(cell: Cell, upTo: number): Promise<Count> {
+    const count = counts.getOrInsertComputed(
+      cell,
+      () => ({ valid: 0, unknown: 0, seeds: 0 }),
+    );
+    const options = runOf(cell);
+    const start = `${base}/${cells.indexOf(cell)}`;
+    function* jobs(): Generator<SeedJob> {
+      for (let i = count.seeds + 1; i <= upTo; i++) {
+        if (count.seeds - count.valid - count.unknown >= ENOUGH) return;
+        yield { run: { ...options, seed: `${start}/${i}` } };
+      }
+    }
+    for await (const [{ run }, { valid, kinds }] of pool.all(jobs())) {
+      count.seeds++;
+      if (valid === true) count.valid++;
+      else if (valid === "unknown") count.unknown++;
+      else count.example ??= { command: commandOnPage(run), kinds };
+    }
+    return count;
+  }
+
+  for (const [i, row] of rows.entries()) {
+    const clean: boolean[] = [];
+    for (const cell of row) {
+      const few = Math.max(1, Math.round(seeds / costOf(cell)));
+      clean.push(isClean(await run(cell, few)));
+    }
+    const count = await holding(
+      clean,
+      async (index) =>
+        costOf(row[index]) <= MAX_COST && isClean(await run(row[index], PROOF)),
+    );
+    for (const cell of row.slice(0, count)) held.add(cell);
+    const [{ subject, withFaults, dial }] = row;
+    console.error(
+      `${i + 1}/${rows.length} ${dial.name}, ${subject.name}${
+        withFaults ? ", faults" : ""
+      }: ${count > 0 ? `holds up to ${row[count - 1].value}` : "fails"}`,
+    );
+  }
+  const text = markdown(cells, counts, held, base);
+  if (only !== undefined) return console.log(text);
+  const path = new URL("../docs/data/limits.md", import.meta.url);
+  Deno.writeTextFileSync(path, text);
+  await new Deno.Command(Deno.execPath(), {
+    args: ["fmt", "--quiet", path.pathname],
+  }).output();
+  console.log("written to docs/data/limits.md");
+}
+
+if (import.meta.main) {
+  await runCommand("limits", () => usage(commands.limits), async (signal) => {
+    const options = parseLimitsOptions(Deno.args);
+    const chosen = named(options.only ?? "", subjects);
+    await using pool = new SeedPool({
+      programs: programsOf(chosen),
+      timeout: 300,
+      signal,
+    });
+    await limits(options, chosen, pool);
+    return 0;
+  });
+}

@@ -1,0 +1,97 @@
+/**
+ * `deno task scenarios`: runs the scripts under many latencies, sizes and
+ * faults, and writes docs/data/scenarios.md with its pictures.
+ *
+ * @module
+ */
+import { fileURLToPath } from "node:url";
+import { runCommand } from "../workbench/cli/command.ts";
+import { usage } from "../workbench/run/arguments.ts";
+import { commands, parseScenariosOptions } from "../workbench/cli/options.ts";
+import { Progress } from "../workbench/cli/terminal/progress.ts";
+import { measure, settingsOf, whole } from "./scenarios/grid.ts";
+import { type About, pageOf } from "./scenarios/page.ts";
+import { drawFaults, drawLatency, drawSize } from "./scenarios/pictures.ts";
+import { scripts } from "./scenarios/scripts.ts";
+import { SeedPool } from "../workbench/search/seed_pool.ts";
+import { type Seeds } from "../workbench/search/seeds.ts";
+import { named, programsOf, type Subject } from "./subjects.ts";
+
+/** What scenarios came to. */
+export interface Scenarios {
+  /** The page, in Markdown. */
+  readonly page: string;
+  /** SVG, by the names of files. */
+  readonly pictures: Readonly<Record<string, string>>;
+}
+
+/**
+ * Runs the scripts under all settings of a grid.
+ *
+ * @param ended told of each run
+ */
+export async function scenarios(
+  chosen: readonly Subject[],
+  about: About,
+  pool: Seeds,
+  ended?: (failed: boolean) => void,
+): Promise<Scenarios> {
+  const { grid } = about;
+  const rows = await measure(chosen, about, pool, ended);
+  const drawn = [...rows].map(([{ name }, measured]) =>
+    [name, measured] as const
+  );
+  return {
+    page: pageOf(rows, about),
+    pictures: {
+      "latency.svg": drawLatency(drawn, grid),
+      "size.svg": drawSize(drawn, grid),
+      "faults.svg": drawFaults(drawn, grid),
+    },
+  };
+}
+
+const docs = new URL("../docs/", import.meta.url);
+const path = fileURLToPath(new URL("data/scenarios.md", docs));
+
+async function write({ page, pictures }: Scenarios): Promise<void> {
+  const folder = new URL("pictures/scenarios/", docs);
+  Deno.mkdirSync(folder, { recursive: true });
+  for (const [name, svg] of Object.entries(pictures)) {
+    Deno.writeTextFileSync(new URL(name, folder), svg);
+  }
+  Deno.writeTextFileSync(path, page);
+  await new Deno.Command(Deno.execPath(), { args: ["fmt", "--quiet", path] })
+    .output();
+}
+
+if (import.meta.main) {
+  const help = () => usage(commands.scenarios);
+  await runCommand("scenarios", help, async (signal) => {
+    const { only, seeds, seed: base } = parseScenariosOptions(Deno.args);
+    const chosen = named(only ?? "", scripts);
+    await using pool = new SeedPool({
+      programs: programsOf(chosen),
+      timeout: 300,
+      signal,
+    });
+    const about = { grid: whole, seeds, base };
+    const runs = chosen.length * settingsOf(whole).length * seeds;
+    const progress = new Progress(runs);
+    const result = await scenarios(
+      chosen,
+      about,
+      pool,
+      (failed) => progress.ended(failed),
+    );
+    progress.stop();
+    if (only !== undefined) console.log(result.page);
+    else {
+      await write(result);
+      console.log(
+        "written to docs/data/scenarios.md and docs/pictures/scenarios/",
+      );
+    }
+    return 0;
+  });
+}

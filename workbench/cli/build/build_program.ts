@@ -1,0 +1,296 @@
+/**
+ * Makes a WebAssembly module of a program's source, by the toolchain that its
+ * author has.
+ *
+ * @module
+ */
+import { spawnSync } from "node:child_process";
+import {
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, dirname, extname, join, relative } from "node:path";
+import process from "node:process";
+import { quoted } from "../../../checkers/util/flags.ts";
+import { isCompiled } from "../../cluster/nodes/executable.ts";
+import { RunError } from "../../cluster/nodes/node_host.ts";
+import { warn } from "../../cluster/terminal.ts";
+import { calledAs } from "../../run/called_as.ts";
+import { pathArgument } from "../../run/path_argument.ts";
+import { goSourceArguments } from "./go_overlay.ts";
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Where a compiler runs: the folder, too, may choose its version. */
+interface Place {
+  readonly cwd: string;
+  readonly env: Environment;
+}
+
+/** How a language's compiler is called. */
+interface Toolchain {
+  /** Names of single files that it builds. */
+  readonly file?: RegExp;
+  /** Names of files that make the folder around them a program. */
+  readonly inFolder?: RegExp;
+  /**
+   * Returns the command that builds a program.
+   *
+   * @param source a file name, or "." for the working directory
+   * @param output the module to write, in a temporary folder
+   */
+  command(source: string, output: string, place: Place): readonly string[];
+  readonly variables?: Readonly<Record<string, string>>;
+  /** What to install if it is missing, or too old. */
+  readonly needed: string;
+  /** What it says then, unlike of a mistake in the program. */
+  readonly lacking: RegExp;
+  /** What to do, where its own advice would mislead. */
+  advice?(stderr: string, folder: string): string | undefined;
+  /** The modules it has made, by what it printed, if it chooses their place. */
+  modules?(stdout: string): readonly string[];
+  /** Folders with a program, in this one or below it. */
+  programs?(folder: string, env: Environment): readonly string[];
+}
+
+const rust = {
+  needed: "Rust with its target for WASI (rustup target add wasm32-wasip1; " +
+    "Debian: apt install libstd-rust-dev-wasm32)",
+  lacking:
+    /target may not be installed|target specification|linker .* not found|rustup default/,
+};
+
+/** Older compilers know the same target by another name. */
+function rustTarget(place: Place): string {
+  const { stdout } = spawnSync("rustc", ["--print", "target-list"], {
+    ...place,
+    encoding: "utf8",
+  });
+  const known = stdout?.split("\n") ?? [];
+  const names = ["wasm32-wasip1", "wasm32-wasi"];
+  return names.find((it) => known.includes(it)) ?? names[0];
+}
+
+/** Names the crate if rustc cannot derive a valid name from the file name. */
+function crateNameArguments(source: string): string[] {
+  return /^\w[\w-]*\.rs$/.test(source) ? [] : ["--crate-name", "node"];
+}
+
+/**
+ * Moves Cargo's output to the temporary folder if the crate's path would break
+ * the build. The linker treats `%` as a placeholder, and Cargo joins output
+ * folders with `:`.
+ */
+function targetFolderArguments(crate: string, output: string): string[] {
+  if (!/[%:]/.test(crate)) return [];
+  return ["--target-dir", join(dirname(output), "target")];
+}
+
+const toolchains: readonly Toolchain[] = [
+  {
+    file: /\.go$/,
+    inFolder: /^go\.mod$|\.go$/,
+    command: (source, output, { cwd }) => [
+      "go",
+      "build",
+      "-o",
+      output,
+      ...goSourceArguments(source, cwd, join(dirname(output), "overlay.json")),
+    ],
+    variables: { GOOS: "wasip1", GOARCH: "wasm" },
+    needed: "Go 1.21 or later (https://go.dev/dl), and packages that know " +
+      "WASI: newer versions do, or older ones with GOFLAGS=-tags=appengine",
+    // The last: a mistake in a package that was fetched, by its version.
+    lacking:
+      /unsupported GOOS|requires go|build constraints exclude|undefined: (syscall|unix)\.|@v\d\S*\.go:\d/,
+    advice: (stderr, folder) =>
+      /go\.mod file not found|cannot find main module/.test(stderr)
+        ? "There is no go.mod in its folder or above. Make one: " +
+          `${quoted(["cd", folder])} && go mod init node && go mod tidy`
+        : undefined,
+    programs: (folder, env) =>
+      spawnSync(
+        "go",
+        ["list", "-f", '{{if eq .Name "main"}}{{.Dir}}{{end}}', "./..."],
+        { cwd: folder, env, encoding: "utf8" },
+      ).stdout.split("\n").filter(Boolean),
+  },
+  {
+    inFolder: /^Cargo\.toml$/,
+    command: (_source, output, place) => [
+      "cargo",
+      "build",
+      "--release",
+      "--target",
+      rustTarget(place),
+      "--message-format",
+      "json-render-diagnostics",
+      ...targetFolderArguments(place.cwd, output),
+    ],
+    ...rust,
+    modules: (stdout) =>
+      stdout.split("\n").filter(Boolean).flatMap((line): string[] => {
+        const { target, filenames = [] } = JSON.parse(line);
+        return target?.kind.includes("bin")
+          ? filenames.filter((name: string) => name.endsWith(".wasm"))
+          : [];
+      }),
+  },
+  {
+    file: /\.rs$/,
+    command: (source, output, place) => [
+      "rustc",
+      "--edition",
+      "2021",
+      "--target",
+      rustTarget(place),
+      ...crateNameArguments(source),
+      "-O",
+      "-o",
+      output,
+      pathArgument(source),
+    ],
+    ...rust,
+  },
+  {
+    file: /\.c$/,
+    command: (source, output) => [
+      "clang",
+      "--target=wasm32-wasi",
+      "-O2",
+      "-o",
+      output,
+      pathArgument(source),
+    ],
+    needed: "clang with wasi-libc (Debian: apt install clang lld wasi-libc " +
+      "libclang-rt-dev-wasm32)",
+    lacking:
+      /'(std\w+|string|unistd|bits\/.*)\.h' file not found|crt1|libclang_rt|library -lc\b|unable to execute|No available targets/,
+  },
+];
+
+const WANTED =
+  "--program wants a program in TypeScript, a folder with one in " +
+  "Go or Rust, a .go, .rs or .c file, or a .wasm module";
+
+/** @throws {RunError} it is a file that runs as a process only */
+function refuseProcess(path: string): void {
+  if (/\.(wasm|[cm]?[jt]sx?)$/.test(path)) return;
+  const what = isCompiled(path)
+    ? "is compiled for a machine"
+    : extname(path) === ""
+    ? undefined
+    : "is in another language";
+  if (what === undefined) return;
+  throw new RunError(
+    `${path} ${what}, and can't be simulated: ${WANTED}. ` +
+      `To run it as a process, use ${calledAs("workbench test")} --bin.`,
+  );
+}
+
+/** A module that was built, until the command has ended. */
+export interface BuiltProgram extends Disposable {
+  readonly path: string;
+}
+
+/**
+ * Builds a program, if it is source that has to be; the command is shown.
+ *
+ * @param path absolute: a file, or a folder of Go's or Cargo's
+ * @param env the compilers' variables, with the PATH that they are found on
+ * @throws {RunError} it isn't there, or can't be built, and what to do
+ */
+export function buildProgram(
+  path: string,
+  env: Environment = process.env,
+): BuiltProgram {
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found === undefined) {
+    throw new RunError(`--program: there is no file ${path}`);
+  }
+  if (["go.mod", "Cargo.toml"].includes(basename(path))) {
+    return buildProgram(dirname(path), env);
+  }
+  const isFolder = found.isDirectory();
+  const files = isFolder ? readdirSync(path) : [];
+  const toolchain = toolchains.find(({ file, inFolder }) =>
+    isFolder ? files.some((it) => inFolder?.test(it)) : file?.test(path)
+  );
+  if (toolchain === undefined) {
+    if (isFolder) {
+      throw new RunError(
+        `${path} is a folder without Go files or a Cargo.toml: ${WANTED}`,
+      );
+    }
+    refuseProcess(path);
+    return { path, [Symbol.dispose]() {} };
+  }
+  const folder = mkdtempSync(join(tmpdir(), "glomers-"));
+  try {
+    const output = join(folder, "node.wasm");
+    return {
+      path: build(toolchain, path, isFolder, output, env),
+      [Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }),
+    };
+  } catch (error) {
+    rmSync(folder, { recursive: true, force: true });
+    throw error;
+  }
+}
+
+/** @returns where the module is */
+function build(
+  toolchain: Toolchain,
+  path: string,
+  isFolder: boolean,
+  output: string,
+  env: Environment,
+): string {
+  const { variables = {}, needed, lacking, modules, programs } = toolchain;
+  const source = isFolder ? "." : basename(path);
+  const cwd = isFolder ? path : dirname(path);
+  const [program, ...args] = toolchain.command(source, output, { cwd, env });
+  const set = Object.entries(variables).map(([name, to]) => `${name}=${to} `);
+  warn(`Building: ${set.join("")}${quoted([program, ...args])}`);
+  const { status, stdout, stderr, error } = spawnSync(program, args, {
+    cwd,
+    env: { ...env, ...variables },
+    encoding: "utf8",
+    maxBuffer: Infinity,
+  });
+  if (error !== undefined) {
+    throw new RunError(
+      `To simulate ${path} takes ${needed}. ${program} can't be started.`,
+    );
+  }
+  const built = modules?.(stdout) ?? [output].filter(isModule);
+  if (status === 0 && built.length === 1) return built[0];
+  const advice = toolchain.advice?.(stderr, cwd);
+  if (advice !== undefined) {
+    throw new RunError(`${path} can't be built. ${advice}`);
+  }
+  const inside = isFolder ? programs?.(path, env) ?? [] : [];
+  const others = [...built, ...inside];
+  if (others.length > 0 && !others.includes(realpathSync(path))) {
+    throw new RunError(
+      `${path} is not one program. Name one of these: ` +
+        others.map((other) => quoted([pathArgument(relative("", other))])).join(
+          ", ",
+        ),
+    );
+  }
+  throw new RunError(
+    `${path} can't be built for WASI. ${program} says:\n${stderr.trim()}` +
+      (lacking.test(stderr) ? `\nIt takes ${needed}.` : ""),
+  );
+}
+
+/** Whether there is one: of a Go package without a main comes an archive. */
+const isModule = (path: string): boolean =>
+  existsSync(path) && readFileSync(path).subarray(0, 4).toString() === "\0asm";

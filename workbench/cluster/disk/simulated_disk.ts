@@ -1,0 +1,174 @@
+/**
+ * The disk of a simulated TypeScript node. It models latency, limited space,
+ * bit rot, and a page cache that survives a process crash but not a power
+ * failure.
+ *
+ * @module
+ */
+import { type Disk, DiskError } from "../../../lib/maelstrom.ts";
+import { type Random } from "../clock/random.ts";
+import { type KillKind } from "../nemeses/kill_kind.ts";
+import { rot, SimulatedFile, sizeOf } from "./simulated_file.ts";
+
+/** What the disks of a run are like. */
+export interface DiskOptions {
+  /** How long a sync takes, in ms: half to one and a half of it. */
+  readonly diskLatency: number;
+  /** How many bytes a node's files have at most. */
+  readonly diskSize: number;
+  /** The probability that a kill flips a bit in what was synced. */
+  readonly pCorrupt: number;
+  /** Whether a kill loses all files. */
+  readonly wipe: boolean;
+}
+
+/** What a disk sees of time. */
+export interface DiskClock {
+  /** Calls back in so many ms, unless the node is killed first. */
+  after(ms: number, callback: () => void): void;
+}
+
+class File extends SimulatedFile {
+  /** The content of a replacement that is in progress. */
+  successor: Uint8Array | undefined;
+  /** Whether the file will only exist once that replacement has finished. */
+  isPlaceholder = false;
+  /**
+   * Set if a process crashed after it renamed this file into place and before
+   * it synced the folder. A power failure may bring back the previous file, or
+   * remove the name if there was none.
+   */
+  unsyncedRename: { readonly previous: File | undefined } | undefined;
+
+  append(bytes: Uint8Array): void {
+    this.write(this.length, bytes);
+  }
+
+  replace(bytes: Uint8Array): void {
+    this.resize(0);
+    this.append(bytes);
+    this.sync();
+    this.successor = undefined;
+    this.isPlaceholder = false;
+    this.unsyncedRename = undefined;
+  }
+}
+
+/** The files of one node, which outlive it. */
+export class SimulatedDisk {
+  readonly #files = new Map<string, File>();
+
+  constructor(
+    private readonly random: Random,
+    private readonly options: DiskOptions,
+  ) {}
+
+  /** The disk as one life of the node sees it. */
+  open(clock: DiskClock): Disk {
+    const files = this.#files;
+    const fileOf = (name: string) =>
+      files.getOrInsertComputed(name, () => new File());
+    const pass = (then: () => void) =>
+      new Promise<void>((resolve) => {
+        const ms = this.options.diskLatency * (0.5 + this.random.float());
+        clock.after(ms, () => {
+          then();
+          resolve();
+        });
+      });
+    return {
+      read: (name) => Promise.resolve(files.get(name)?.bytes.slice()),
+      append: (name, bytes) => {
+        const room = Math.max(0, this.options.diskSize - this.#size);
+        fileOf(name).append(bytes.subarray(0, room));
+        if (bytes.length > room) throw full(name, "written");
+      },
+      sync: (name) => {
+        const file = fileOf(name);
+        const { steps } = file;
+        return pass(() => {
+          file.sync(steps);
+          file.unsyncedRename = undefined;
+        });
+      },
+      replace: async (name, bytes) => {
+        // Both are there until the new one has taken the old one's place.
+        if (this.#size + bytes.length > this.options.diskSize) {
+          throw full(name, "replaced");
+        }
+        const isNew = !files.has(name);
+        const file = fileOf(name);
+        file.isPlaceholder = isNew;
+        file.successor = bytes.slice();
+        await pass(() => file.replace(bytes));
+      },
+    };
+  }
+
+  get #size(): number {
+    return sizeOf(this.#files.values());
+  }
+
+  /** Abandons the replacements in progress, because the node has exited. */
+  close(): void {
+    for (const [name, file] of this.#files) {
+      file.successor = undefined;
+      if (file.isPlaceholder) this.#files.delete(name);
+    }
+  }
+
+  /** Applies the effects of a kill to the files. */
+  crash(kind: KillKind = "power-failure"): void {
+    const { random, options: { wipe, pCorrupt } } = this;
+    if (wipe) this.#files.clear();
+    for (const [name, file] of this.#files) {
+      const survivor = kind === "crash"
+        ? this.#afterProcessCrash(file)
+        : this.#afterPowerFailure(file);
+      if (survivor === undefined) this.#files.delete(name);
+      else this.#files.set(name, survivor);
+    }
+    if (this.#size > 0 && random.chance(pCorrupt)) {
+      rot([...this.#files.values()], random);
+    }
+  }
+
+  /**
+   * Returns the file that has this file's name after a process crash, if any.
+   * The crash interrupts a replacement before or after its rename.
+   */
+  #afterProcessCrash(file: File): File | undefined {
+    const { successor } = file;
+    if (successor === undefined) return file;
+    file.successor = undefined;
+    const previous = file.isPlaceholder ? undefined : file;
+    if (this.random.chance(1 / 2)) return previous;
+    const renamed = new File();
+    renamed.replace(successor);
+    renamed.unsyncedRename = { previous };
+    return renamed;
+  }
+
+  /** Returns the file that has this file's name after a power failure, if any. */
+  #afterPowerFailure(file: File): File | undefined {
+    const { random } = this;
+    const { length, unsynced, successor, unsyncedRename } = file;
+    if (successor !== undefined && random.chance(1 / 2)) {
+      file.replace(successor);
+      return file;
+    }
+    if (unsyncedRename !== undefined && random.chance(1 / 2)) {
+      const { previous } = unsyncedRename;
+      return previous && this.#afterPowerFailure(previous);
+    }
+    // A file that was never synced may have no directory entry.
+    if (successor !== undefined && length <= unsynced) return undefined;
+    file.tear(random);
+    file.successor = undefined;
+    file.unsyncedRename = undefined;
+    return file;
+  }
+}
+
+const full = (file: string, what: string) =>
+  new DiskError(`${file} can't be ${what}: no space is left on the disk`);

@@ -1,0 +1,144 @@
+/**
+ * A simulated disk as other languages see it: files in folders, with names that
+ * change.
+ *
+ * @module
+ */
+import { type Random } from "../clock/random.ts";
+import { type KillKind } from "../nemeses/kill_kind.ts";
+import { type DiskOptions } from "./simulated_disk.ts";
+import { rot, SimulatedFile, sizeOf } from "./simulated_file.ts";
+
+/** Names change so often before the older half of it is on the disk. */
+const MAX_UNSYNCED = 1000;
+
+export class Folder {
+  readonly entries: Map<string, Entry> = new Map();
+}
+
+export type Entry = Folder | SimulatedFile;
+
+/** What a name stands for from now on; undefined: nothing. */
+export interface Naming {
+  readonly folder: Folder;
+  readonly name: string;
+  readonly entry: Entry | undefined;
+}
+
+/** The files of one node, which outlive it. */
+export class SimulatedFolders {
+  readonly root: Folder = new Folder();
+  /** What names stood for before each change that was not synced. */
+  #changes: (readonly Naming[])[] = [];
+  /** When files were last written, by their node's clock, in ns since 1970. */
+  readonly modified: WeakMap<Entry, bigint> = new WeakMap();
+  readonly #ids = new WeakMap<Entry, number>();
+  #lastId = 0;
+  /** Whether a crash has flipped a bit. */
+  isRotten = false;
+
+  /** @param folders that are there from the beginning, in the root */
+  constructor(
+    private readonly random: Random,
+    private readonly options: DiskOptions,
+    private readonly folders: readonly string[],
+  ) {
+    this.#format();
+  }
+
+  #format(): void {
+    this.root.entries.clear();
+    for (const name of this.folders) {
+      this.root.entries.set(name, new Folder());
+    }
+  }
+
+  /** Changes names, all at once. */
+  name(...names: readonly Naming[]): void {
+    const before = names.map(({ folder, name }) => ({
+      ...{ folder, name },
+      entry: folder.entries.get(name),
+    }));
+    if (this.#changes.push(before) > MAX_UNSYNCED) {
+      this.#changes.splice(0, MAX_UNSYNCED / 2);
+    }
+    names.forEach(assign);
+  }
+
+  /** A file keeps its number whatever its name. */
+  idOf(entry: Entry): number {
+    return this.#ids.getOrInsertComputed(entry, () => ++this.#lastId);
+  }
+
+  /** How many of so many bytes there is room for. */
+  roomFor(bytes: number): number {
+    const { diskSize } = this.options;
+    return diskSize === Infinity
+      ? bytes
+      : Math.max(0, Math.min(bytes, diskSize - sizeOf(filesIn(this.root))));
+  }
+
+  /** How long the next sync takes, in ms. */
+  latency(): number {
+    const { diskLatency } = this.options;
+    return diskLatency === 0 ? 0 : diskLatency * (0.5 + this.random.float());
+  }
+
+  /**
+   * Makes a file last, or what is in a folder, and its name. Names change on the
+   * disk in their order, as they do in a file system with a journal.
+   */
+  sync(entry: Entry): void {
+    if (entry instanceof SimulatedFile) entry.sync();
+    const last = this.#changes.findLastIndex((names) =>
+      names.some(({ folder, name, entry: before }) =>
+        folder === entry || before === entry ||
+        folder.entries.get(name) === entry
+      )
+    );
+    this.#changes.splice(0, last + 1);
+  }
+
+  /**
+   * Applies the effects of a kill to the files. After a process crash, unsynced
+   * writes and directory changes remain visible and remain unsynced.
+   */
+  crash(kind: KillKind = "power-failure"): void {
+    const { random, options: { wipe, pCorrupt } } = this;
+    if (wipe) {
+      this.#format();
+      this.#changes = [];
+      this.isRotten = false;
+    } else if (kind === "power-failure") {
+      this.#dropPageCache();
+    }
+    const files = [...filesIn(this.root)];
+    if (sizeOf(files) > 0 && random.chance(pCorrupt)) {
+      rot(files, random);
+      this.isRotten = true;
+    }
+  }
+
+  /** Keeps a random prefix of the unsynced changes to names and to each file. */
+  #dropPageCache(): void {
+    const { random } = this;
+    const kept = random.integer(this.#changes.length + 1);
+    for (const names of this.#changes.slice(kept).reverse()) {
+      names.forEach(assign);
+    }
+    this.#changes = [];
+    for (const file of filesIn(this.root)) file.tear(random);
+  }
+}
+
+function assign({ folder, name, entry }: Naming): void {
+  if (entry === undefined) folder.entries.delete(name);
+  else folder.entries.set(name, entry);
+}
+
+function* filesIn(folder: Folder): Generator<SimulatedFile> {
+  for (const entry of folder.entries.values()) {
+    if (entry instanceof Folder) yield* filesIn(entry);
+    else yield entry;
+  }
+}

@@ -1,0 +1,112 @@
+/**
+ * How an executable is started, and why it does not run as its author thinks.
+ *
+ * @module
+ */
+import { closeSync, openSync, readSync, statSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+import process from "node:process";
+import { fileURLToPath } from "node:url";
+import { quoted } from "../../../checkers/util/flags.ts";
+
+/**
+ * The words that start a program. One written for Deno runs in Node.js where
+ * there is no Deno.
+ */
+export function startOf(path: string): readonly [string, ...string[]] {
+  const isForDeno = /\.[cm]?[jt]s$/.test(path) &&
+    /^(?!#!)|^#!.*\bdeno\b/.test(readHead(path));
+  if (process.versions.deno !== undefined || !isForDeno || hasDeno()) {
+    return [path];
+  }
+  const runner = new URL("./run_program.js", import.meta.url);
+  return [process.execPath, fileURLToPath(runner), path];
+}
+
+const hasDeno = (): boolean =>
+  (process.env.PATH ?? "").split(delimiter).some((folder) =>
+    statSync(join(folder, "deno"), { throwIfNoEntry: false })?.isFile()
+  );
+
+/** More than any first line needs: the kernel itself reads 256 bytes. */
+const HEAD = 256;
+
+/**
+ * What is wrong with the line that names a script's interpreter, and what to
+ * do; undefined if it is right, or no script.
+ */
+export function faultOfFirstLine(path: string): string | undefined {
+  const head = readHead(path);
+  const [line] = head.split("\n", 1);
+  if (head.startsWith("#!")) {
+    if (!line.endsWith("\r")) return undefined;
+    return `The first line of ${path} ends with a carriage return, as lines ` +
+      `do on Windows, so the interpreter's name does too: save the file with ` +
+      `Unix line ends (sed -i 's/\\r$//' ${path})`;
+  }
+  if (head.startsWith("\uFEFF")) {
+    return `${path} begins with a byte order mark (U+FEFF), which hides its ` +
+      `first line: save the file without one`;
+  }
+  if (head === "" || isCompiled(path)) return undefined;
+  return `${path} has no first line that names its interpreter, so the shell ` +
+    `ran it: begin it with a line such as #!/usr/bin/env python3`;
+}
+
+/** How source of languages that are compiled becomes the program OUT. */
+const builds:
+  readonly (readonly [ending: RegExp, name: string, how: string])[] = [
+    [/\.go$/, "Go", "go build -o OUT SOURCE"],
+    [/\.rs$/, "Rust", "cargo build --release"],
+    [/\.c$/, "C", "cc -o OUT SOURCE"],
+    [/\.(cc|cpp|cxx)$/, "C++", "c++ -o OUT SOURCE"],
+    [/\.(h|hpp)$/, "C or C++", "your build tool"],
+    [/\.(java|kt|scala)$/, "the JVM", "your build tool"],
+    [/\.zig$/, "Zig", "zig build-exe"],
+    [/\.hs$/, "Haskell", "ghc -o OUT SOURCE"],
+    [/\.cs$/, "C#", "dotnet publish"],
+  ];
+
+/**
+ * What to do with a file that has to be compiled; undefined if it needs not be.
+ * One whose first line is for a shell, as in `//usr/bin/env go run "$0"`, runs.
+ */
+export function howToBuild(path: string): string | undefined {
+  const found = builds.find(([ending]) => ending.test(path));
+  if (found === undefined || /^(#!|\/+usr\/bin\/)|\0/.test(readHead(path))) {
+    return undefined;
+  }
+  const [, name, command] = found;
+  const folder = dirname(path);
+  // All files of a Go module belong together.
+  const isModule = name === "Go" &&
+    statSync(join(folder, "go.mod"), { throwIfNoEntry: false }) !== undefined;
+  const words = isModule
+    ? ["go", "build", "-C", folder, "-o", "my_node", "."]
+    : command.split(" ").map((word) =>
+      word === "OUT" ? join(folder, "my_node") : word === "SOURCE" ? path : word
+    );
+  const how = quoted(words);
+  return `${path} is source for ${name}, which can't be started as it is. ` +
+    `Build it first (${how}), and give --bin what comes of that`;
+}
+
+/** Compiled programs have zero bytes near their beginning; texts have none. */
+export const isCompiled = (path: string): boolean =>
+  readHead(path).includes("\0");
+
+function readHead(path: string): string {
+  const bytes = new Uint8Array(HEAD);
+  try {
+    const file = openSync(path, "r");
+    try {
+      const length = readSync(file, bytes);
+      const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+      return decoder.decode(bytes.subarray(0, length));
+    } finally {
+      closeSync(file);
+    }
+  } catch {
+    return ""; // what can't be read is told elsewhere
+  }
+}

@@ -1,0 +1,28 @@
+/**
+ * Splits a log into lines, in bounded memory.
+ *
+ * @module
+ */
+import { Lines } from "../../../checkers/util/lines.ts";
+
+/** Length at which an unterminated line is passed on, in characters. */
+const MAX_PENDING = 1 << 20;
+
+export class LogLines {
+  #lines = new Lines();
+
+  /** Returns the lines that these bytes complete, without their newlines. */
+  add(bytes: Uint8Array): string[] {
+    const lines = this.#lines.add(bytes);
+    return this.#lines.restLength > MAX_PENDING
+      ? [...lines, ...this.flush()]
+      : lines;
+  }
+
+  /** Removes and returns the unterminated line, if there is one. */
+  flush(): string[] {
+    const { rest } = this.#lines;
+    this.#lines = new Lines();
+    return rest === "" ? [] : [rest];
+  }
+}

@@ -1,0 +1,184 @@
+/**
+ * A node that is a program inside this process, under the run's clock.
+ *
+ * @module
+ */
+import { Node, type Program, type Runtime } from "../../../lib/maelstrom.ts";
+import { type Packet } from "../network/journal.ts";
+import { type KillKind } from "../nemeses/kill_kind.ts";
+import { type NodeEvents, type NodeHost } from "./node_host.ts";
+import { type Random } from "../clock/random.ts";
+import { type DiskOptions, SimulatedDisk } from "../disk/simulated_disk.ts";
+import {
+  type Clock,
+  clockOf,
+  type ClockOptions,
+} from "../clock/skewed_clock.ts";
+import { type Observer } from "../invariants/invariants.ts";
+import { type VirtualScheduler } from "../clock/scheduler.ts";
+
+export interface SimulatedOptions extends ClockOptions {
+  readonly program: Program;
+  readonly args: readonly string[];
+  readonly random: Random;
+  readonly log: (text: string) => void;
+  /** What its disk is like. @default at once, endless, and it does not rot */
+  readonly disk?: Partial<DiskOptions>;
+  /** Who looks at the state that the program reveals. @default nobody */
+  readonly observer?: Observer;
+}
+
+const perfectDisk: DiskOptions = {
+  diskLatency: 0,
+  diskSize: Infinity,
+  pCorrupt: 0,
+  wipe: false,
+};
+
+/** The shortest time that a timer takes, unless it is set for none, in ms. */
+const MIN_DELAY = 0.001;
+
+/** The library's: its class is no part of what programs import. */
+const isUsageError = (error: unknown): boolean =>
+  error instanceof Error && error.name === "UsageError";
+
+export class SimulatedNode implements NodeHost {
+  readonly evidence = "";
+  #node: Node | undefined;
+  #incarnation = 0;
+  /** What waits for the end of a pause; undefined if there is none. */
+  #frozen: (() => void)[] | undefined;
+  /** The machine's clock, which a restart does not reset. */
+  readonly #clock: Clock | undefined;
+  readonly #disk: SimulatedDisk;
+
+  constructor(
+    private readonly scheduler: VirtualScheduler,
+    private readonly options: SimulatedOptions,
+    private readonly events: NodeEvents,
+  ) {
+    const { random, disk } = options;
+    this.#disk = new SimulatedDisk(random.fork("disk"), {
+      ...perfectDisk,
+      ...disk,
+    });
+    this.#clock = clockOf(random, options);
+  }
+
+  start(): void {
+    const { program } = this.options;
+    this.#node = new Node(this.#runtime(++this.#incarnation));
+    try {
+      this.#node.start(program);
+    } catch (error) {
+      const { message: text, cause } = error instanceof Error
+        ? error
+        : new Error(`${error}`);
+      const { failed, refused = failed } = this.events;
+      // A program or a command line that the library refuses is no finding.
+      const tell = isUsageError(cause) ? refused : failed;
+      tell(`The program ${text}`);
+    }
+  }
+
+  /** The world of one incarnation: after its death nothing gets out of it. */
+  #runtime(incarnation: number): Runtime {
+    const { scheduler } = this;
+    const clock = this.#clock;
+    const { args, log } = this.options;
+    const random = this.options.random.fork(`${incarnation}`);
+    const isAlive = () => this.#incarnation === incarnation && !!this.#node;
+    const after = (ms: number, callback: () => void) =>
+      scheduler.after(ms, () => {
+        if (isAlive()) this.#unlessFrozen(() => isAlive() && callback());
+      });
+    return {
+      args,
+      now: () => clock?.at(scheduler.now()) ?? scheduler.now(),
+      random: () => random.float(),
+      setTimer: (callback, ms) => {
+        const delay = clock?.delay(ms, scheduler.now()) ?? ms;
+        // Or the rest of a wait that a clock's rounding leaves would last for ever.
+        return after(ms > 0 ? Math.max(delay, MIN_DELAY) : delay, callback);
+      },
+      send: (src, dest, text) => {
+        if (!isAlive()) return;
+        try {
+          this.events.sent(src, dest, undefined, text);
+        } catch (error) {
+          this.events.failed(
+            `Node ${src} sent a message that can't be delivered: ${error}\n  ${text}`,
+          );
+        }
+      },
+      log,
+      reveal: (kind, state) => {
+        if (isAlive()) this.options.observer?.revealed(kind, state);
+      },
+      openDisk: () => this.#disk.open({ after }),
+      stop: (why) => {
+        if (!isAlive()) return;
+        this.#die();
+        this.#disk.close();
+        log(why);
+        const { stopped = this.events.failed } = this.events;
+        stopped(why);
+      },
+    };
+  }
+
+  #unlessFrozen(action: () => void): void {
+    if (this.#frozen) this.#frozen.push(action);
+    else this.#act(action);
+  }
+
+  #act(action: () => void): void {
+    action();
+    this.options.observer?.acted();
+  }
+
+  deliver(packet: Packet): void {
+    const node = this.#node;
+    if (node === undefined) return;
+    this.#unlessFrozen(() => {
+      if (this.#node !== node) return;
+      node.receive({
+        src: packet.src,
+        dest: packet.dest,
+        body: packet.copyBody(),
+      });
+    });
+  }
+
+  kill(kind?: KillKind): void {
+    this.#die();
+    this.#disk.crash(kind);
+  }
+
+  #die(): void {
+    if (this.#node) this.options.observer?.killed();
+    this.#end();
+  }
+
+  #end(): void {
+    this.#node = undefined;
+    this.#frozen = undefined;
+  }
+
+  pause(): void {
+    this.#frozen ??= [];
+  }
+
+  resume(): void {
+    const actions = this.#frozen ?? [];
+    this.#frozen = undefined;
+    for (const action of actions) this.#act(action);
+  }
+
+  /** The run is over: no fault of this node, whose last state may be looked at. */
+  stop(): Promise<void> {
+    this.#end();
+    this.#disk.crash();
+    return Promise.resolve();
+  }
+}

@@ -1,0 +1,237 @@
+/**
+ * A node that is a WebAssembly module of any language, under the run's clock.
+ *
+ * @module
+ */
+import { type Packet } from "../network/journal.ts";
+import { type KillKind } from "../nemeses/kill_kind.ts";
+import { type NodeEvents, type NodeHost } from "../nodes/node_host.ts";
+import { NodeStdout, shorten } from "../nodes/node_stdout.ts";
+import {
+  type Clock,
+  clockOf,
+  type ClockOptions,
+} from "../clock/skewed_clock.ts";
+import { type Random } from "../clock/random.ts";
+import { type VirtualScheduler } from "../clock/scheduler.ts";
+import { DATA_FOLDER } from "../run_options.ts";
+import { type DiskOptions } from "../disk/simulated_disk.ts";
+import { SimulatedFolders } from "../disk/simulated_folders.ts";
+import { Spinning, Wasi } from "./wasi.ts";
+import { type LogBudget } from "../nodes/log_limit.ts";
+import { LogLines } from "../nodes/log_lines.ts";
+import {
+  MEMORY_LIMIT,
+  type MemoryBudget,
+  MemoryLimitError,
+} from "./memory_limit.ts";
+
+export interface ModuleOptions extends ClockOptions {
+  readonly module: WebAssembly.Module;
+  readonly args: readonly string[];
+  readonly random: Random;
+  readonly log: (text: string) => void;
+  /** The budgets that it shares with the other nodes of the run. */
+  readonly logBudget: LogBudget;
+  readonly memoryBudget: MemoryBudget;
+  /** What its disk is like. @default it has none */
+  readonly disk?: DiskOptions;
+}
+
+/** Folders that are there when a node first starts. */
+const FOLDERS = [DATA_FOLDER, "tmp"];
+
+/** Lines of stderr that are shown when the node fails. */
+const TAIL = 12;
+
+const SPINS = "calls sched_yield without end, and never waits for input or " +
+  "time. In Go, signal.Notify does that: leave it out, or give simulate a " +
+  "module that was built without -ldflags=-s";
+
+/** How Go, Rust, C and the engine report a refused allocation. */
+const OUT_OF_MEMORY = /out of memory|memory allocation of \d+ bytes failed/i;
+
+export class ModuleNode implements NodeHost {
+  #wasi: Wasi | undefined;
+  #output: NodeStdout | undefined;
+  #starts = 0;
+  /** What waits for the end of a pause; undefined if there is none. */
+  #frozen: (() => void)[] | undefined;
+  #tail: string[] = [];
+  /** The machine's clock, which a restart does not reset. */
+  readonly #clock: Clock | undefined;
+  /**
+   * No two machines show the same date to the microsecond, and programs rely on
+   * it: they seed their random numbers with it.
+   */
+  readonly #ahead: number;
+  readonly #disk: SimulatedFolders | undefined;
+
+  constructor(
+    private readonly id: string,
+    private readonly scheduler: VirtualScheduler,
+    private readonly options: ModuleOptions,
+    private readonly events: NodeEvents,
+  ) {
+    const { random, disk } = options;
+    this.#clock = clockOf(random, options);
+    this.#ahead = random.fork("date").float();
+    this.#disk = disk &&
+      new SimulatedFolders(random.fork("disk"), disk, FOLDERS);
+  }
+
+  start(): void {
+    const { id, scheduler } = this;
+    const { args, random, module, logBudget, memoryBudget } = this.options;
+    const chance = random.fork(`${++this.#starts}`);
+    const clock = this.#clock;
+    const isAlive = () => this.#wasi === wasi;
+    const output = new NodeStdout(
+      id,
+      (...message) => {
+        if (isAlive()) this.events.sent(...message);
+      },
+      (what, line) => {
+        if (isAlive()) this.#fail(what, line);
+      },
+      () => scheduler.now(),
+    );
+    const stderr = new LogLines();
+    const log = (lines: readonly string[]): void => {
+      for (const line of lines) this.#logged(line);
+    };
+    const abort = (finding: string): void => {
+      log(stderr.flush());
+      this.#abort(finding);
+    };
+    const wasi = new Wasi({
+      args: ["node", ...args],
+      ahead: this.#ahead,
+      disk: this.#disk,
+      time: () => scheduler.now(),
+      clock: () => clock?.at(scheduler.now()) ?? scheduler.now(),
+      timing: chance.fork("timing"),
+      randomByte: () => chance.integer(256),
+      after: (ms, callback) =>
+        scheduler.after(ms, () => {
+          if (isAlive()) this.#unlessFrozen(() => isAlive() && callback());
+        }),
+      print: (fd, bytes) => {
+        if (fd === 1) output.add(bytes);
+        else if (logBudget.admit(id, bytes.length, abort)) {
+          log(stderr.add(bytes));
+        } else wasi.kill(); // The run is ending, and this node may never wait.
+      },
+      checkMemory: (bytes) => memoryBudget.update(id, bytes),
+    });
+    this.#wasi = wasi;
+    this.#output = output;
+    this.#tail = [];
+    wasi.run(module).then((code) => {
+      if (!isAlive()) return;
+      log(stderr.flush());
+      output.end();
+      this.#ended(wasi, `ended by itself with exit status ${code}`);
+    }, (error) => {
+      if (!isAlive()) return;
+      log(stderr.flush());
+      const { failed, refused = failed } = this.events;
+      // What is no program can't be run, whatever the seed.
+      if (error instanceof TypeError) refused(`The program: ${error.message}`);
+      else if (error instanceof Spinning) this.#fail(SPINS);
+      else if (error instanceof MemoryLimitError) this.#abort(error.message);
+      else this.#ended(wasi, `crashed: ${error}`);
+    });
+  }
+
+  /** Reports the end of the module, which is allowed if its disk has failed. */
+  #ended(wasi: Wasi, how: string): void {
+    this.#wasi = undefined;
+    this.options.memoryBudget.release(this.id);
+    const { stopped } = this.events;
+    const what = wasi.isDiskFull
+      ? "full"
+      : this.#disk?.isRotten
+      ? "damaged"
+      : undefined;
+    if (what === undefined || stopped === undefined) {
+      const isOutOfMemory = [how, ...this.#tail]
+        .some((text) => OUT_OF_MEMORY.test(text));
+      return isOutOfMemory
+        ? this.#abort(`Node ${this.id} ${how}. ${MEMORY_LIMIT}`)
+        : this.#fail(how);
+    }
+    const last = this.#tail.at(-1);
+    const words = last === undefined ? "" : `, and said: ${shorten(last)}`;
+    stopped(`${this.id} ${how} while its disk was ${what}${words}`);
+  }
+
+  #logged(line: string): void {
+    // A crash begins with what is wrong, and ends with where it was called from.
+    const isCrash = /^(?:panic|fatal error):/.test(this.#tail[0] ?? "");
+    if (/^(?:panic|fatal error):/.test(line)) this.#tail = [line];
+    else if (line !== "" && !(isCrash && this.#tail.length === TAIL)) {
+      this.#tail = [...this.#tail, line].slice(-TAIL);
+    }
+    this.options.log(line);
+  }
+
+  #fail(what: string, line?: string): void {
+    this.#abort(
+      `Node ${this.id} ${what}.` +
+        (line === undefined ? "" : `\n  The line: ${shorten(line)}`),
+    );
+  }
+
+  /** Fails the run with a finding, and ends the module. */
+  #abort(finding: string): void {
+    this.events.failed(finding + this.evidence);
+    this.#wasi?.kill();
+  }
+
+  get unheard(): string | undefined {
+    return this.#wasi && this.#output?.unheard;
+  }
+
+  get evidence(): string {
+    const tail = this.#tail.map((text) => `    ${shorten(text)}`).join("\n");
+    return tail === "" ? "" : `\n  The end of its stderr:\n${tail}`;
+  }
+
+  deliver(packet: Packet): void {
+    const wasi = this.#wasi;
+    if (wasi === undefined) return;
+    this.#unlessFrozen(() => {
+      if (this.#wasi === wasi) wasi.input(`${packet.line}\n`);
+    });
+  }
+
+  #unlessFrozen(action: () => void): void {
+    if (this.#frozen) this.#frozen.push(action);
+    else action();
+  }
+
+  kill(kind?: KillKind): void {
+    const wasi = this.#wasi;
+    this.#wasi = undefined;
+    this.#frozen = undefined;
+    wasi?.kill();
+    this.options.memoryBudget.release(this.id);
+    this.#disk?.crash(kind);
+  }
+
+  pause(): void {
+    this.#frozen ??= [];
+  }
+
+  resume(): void {
+    const actions = this.#frozen ?? [];
+    this.#frozen = undefined;
+    for (const action of actions) action();
+  }
+
+  stop(): Promise<void> {
+    this.kill();
+    return Promise.resolve();
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * Decides whether two result files are shards of the same search.
+ *
+ * @module
+ */
+import { relative } from "node:path";
+import { camel } from "../../../checkers/util/flags.ts";
+import { maelstroms, ours, simulated } from "../../run/run_flags.ts";
+import { type Origin } from "./origin.ts";
+import { type TallyFile } from "./tally.ts";
+
+/** The values of flags that did not exist yet when a result file was written. */
+const DEFAULTS: readonly (readonly [setting: string, value: unknown])[] = Object
+  .entries({ ...maelstroms, ...ours, ...simulated })
+  .map(([name, flag]) => [camel(name), flag.default]);
+
+/** Describes a difference between two shards' searches, if there is one. */
+export function differenceBetween(
+  a: TallyFile,
+  b: TallyFile,
+): string | undefined {
+  if (a.origin === undefined || b.origin === undefined) {
+    return differentSetting(settingsOf(a), settingsOf(b));
+  }
+  return differentSetting(settingsOf(a, a.origin), settingsOf(b, b.origin)) ??
+    differentInput(a.origin, b.origin);
+}
+
+/**
+ * Returns each setting of a search as JSON. If an origin is given, placeholders
+ * replace the paths of its inputs, which {@linkcode differentInput} compares.
+ */
+function settingsOf(
+  { search, shard }: TallyFile,
+  origin?: Origin,
+): Map<string, string> {
+  const { run, ...others } = search;
+  const settings = new Map<string, unknown>([
+    ...DEFAULTS,
+    ...Object.entries(others),
+    ...Object.entries(run ?? {}),
+    ["shards", shard.count],
+  ]);
+  if (origin !== undefined) settings.delete("program");
+  const hidePaths = (_key: string, value: unknown): unknown => {
+    const index = origin?.inputs.findIndex(({ path }) => path === value) ?? -1;
+    return index < 0 ? value : `file ${index + 1}`;
+  };
+  return new Map(
+    [...settings].map(([name, value]) => [
+      name,
+      JSON.stringify(value, hidePaths),
+    ]),
+  );
+}
+
+function differentSetting(
+  a: ReadonlyMap<string, string>,
+  b: ReadonlyMap<string, string>,
+): string | undefined {
+  const name = [...a.keys(), ...b.keys()]
+    .find((key) => a.get(key) !== b.get(key));
+  if (name === undefined) return undefined;
+  return `"${name}" is ${a.get(name) ?? "not set"} in the first and ` +
+    `${b.get(name) ?? "not set"} in the second`;
+}
+
+/**
+ * Two inputs match if they have the same contents and the same path, either
+ * absolute or relative to the shard's folder. Equal contents are not enough,
+ * because the two files may import different neighbors.
+ */
+function differentInput(a: Origin, b: Origin): string | undefined {
+  if (a.inputs.length !== b.inputs.length) return "they read different files";
+  for (const [index, first] of a.inputs.entries()) {
+    const second = b.inputs[index];
+    const firstName = relative(a.folder, first.path) || ".";
+    const secondName = relative(b.folder, second.path) || ".";
+    if (first.path !== second.path && firstName !== secondName) {
+      return `the first used ${firstName} and the second used ${secondName}`;
+    }
+    if (first.digest !== second.digest) {
+      return `the contents of ${firstName} differ`;
+    }
+  }
+  return undefined;
+}

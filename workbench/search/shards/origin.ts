@@ -1,0 +1,109 @@
+/**
+ * Records where a shard ran and which of the user's files it read, so that
+ * `merge` can compare shards from different folders and machines.
+ *
+ * @module
+ */
+import { createHash } from "node:crypto";
+import {
+  type Dirent,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+} from "node:fs";
+import { isAbsolute, join } from "node:path";
+import process from "node:process";
+import { type SimulatedRun } from "../../cluster/run_options.ts";
+
+/** A file or folder that a flag names. */
+export interface Input {
+  /** The absolute path on the shard's machine. */
+  readonly path: string;
+  /** The result of {@linkcode digestOf} when the shard started. */
+  readonly digest?: string;
+}
+
+export interface Origin {
+  /** The shard's working directory. */
+  readonly folder: string;
+  /** The run's inputs, starting with the program. Empty for a soak. */
+  readonly inputs: readonly Input[];
+}
+
+/** The files that make up a program in Go or Rust. */
+const SOURCE_FILE = /\.(go|rs)$|^(go\.mod|Cargo\.toml)$/;
+
+/** Folders that hold tool output, which differs between machines. */
+const GENERATED_FOLDER = /^(\..*|node_modules|target)$/;
+
+/** Describes the working directory and the files that a run names. */
+export function originOf(run?: SimulatedRun): Origin {
+  const paths = run === undefined ? [] : inputPaths(run);
+  return {
+    folder: process.cwd(),
+    inputs: paths.map((path) => ({ path, digest: digestOf(path) })),
+  };
+}
+
+/** Flags resolve the files that they name, so other values are not absolute. */
+function inputPaths(run: SimulatedRun): string[] {
+  return stringsIn([
+    run.program,
+    run.workload,
+    run.latencyDist,
+    run.nemesis,
+    run.scriptOfFaults?.file,
+    run.own,
+  ]).filter((text) => isAbsolute(text) && existsSync(text));
+}
+
+function stringsIn(value: unknown): string[] {
+  if (typeof value === "string") return [value];
+  if (typeof value !== "object" || value === null) return [];
+  return Object.values(value).flatMap(stringsIn);
+}
+
+/**
+ * Hashes a file, or the sources of a Go or Rust program in a folder. Returns
+ * undefined for anything else, and for a `.wasm` module, because compilers embed
+ * the build folder in a module.
+ */
+export function digestOf(path: string): string | undefined {
+  const stats = statSync(path);
+  if (stats.isFile()) {
+    return path.endsWith(".wasm") ? undefined : sha256(readFileSync(path));
+  }
+  const isProgram = stats.isDirectory() &&
+    entriesOf(path).some(({ name }) => SOURCE_FILE.test(name));
+  if (!isProgram) return undefined;
+  const sources = sourcesIn(path).sort()
+    .map((source) => [source, sha256(readFileSync(join(path, source)))]);
+  return sha256(JSON.stringify(sources));
+}
+
+/** Lists the source files below a folder, by relative path. */
+function sourcesIn(folder: string): string[] {
+  return entriesOf(folder).flatMap((entry) => {
+    const { name } = entry;
+    if (entry.isFile()) return SOURCE_FILE.test(name) ? [name] : [];
+    if (!entry.isDirectory() || GENERATED_FOLDER.test(name)) return [];
+    return sourcesIn(join(folder, name)).map((source) => `${name}/${source}`);
+  });
+}
+
+/** Treats an unreadable folder as empty, because no compiler can use it. */
+function entriesOf(folder: string): Dirent[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true });
+  } catch (error) {
+    const isDenied = error instanceof Error && "code" in error &&
+      error.code === "EACCES";
+    if (isDenied) return [];
+    throw error;
+  }
+}
+
+function sha256(data: string | Uint8Array): string {
+  return createHash("sha256").update(data).digest("hex");
+}
