@@ -59,16 +59,38 @@ const settings = [
 
 /** Values of --max-wait for the picture, in ms: all steps at its lower end. */
 const dial = [
-  ...[0, 115, 165, 180, 200, 300, 400, 500, 600, 800],
-  ...[1000, 1200, 1300, 1400],
+  0,
+  115,
+  165,
+  180,
+  200,
+  300,
+  400,
+  500,
+  600,
+  800,
+  1000,
+  1200,
+  1300,
+  1400,
 ];
 
 /** 3d's flags, but the number of nodes. */
 function options(seed: string, flags: readonly string[]) {
   const bin = new URL("../broadcast.ts", import.meta.url).pathname;
   return parseTestOptions([
-    ...["-w", "broadcast", "--bin", bin, "--seed", seed],
-    ...["--rate", "100", "--latency", "100", "--time-limit", "20"],
+    "-w",
+    "broadcast",
+    "--bin",
+    bin,
+    "--seed",
+    seed,
+    "--rate",
+    "100",
+    "--latency",
+    "100",
+    "--time-limit",
+    "20",
     ...flags,
   ]);
 }
@@ -225,8 +247,12 @@ async function* scale(): AsyncGenerator<Row> {
   let smallest: Load | undefined;
   for (const nodes of [25, 100, 400, 1600]) {
     const flags = [
-      ...["--node-count", `${nodes}`, "--time-limit", `${seconds}`],
-      ...["--delivery", "independent"], // true latencies
+      "--node-count",
+      `${nodes}`,
+      "--time-limit",
+      `${seconds}`,
+      "--delivery",
+      "independent", // true latencies
     ];
     const result = await simulate(options("bench", flags), broadcast, {
       keepJournal: true,

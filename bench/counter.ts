@@ -14,7 +14,14 @@ const SEEDS = 21;
 
 function run(seed: string, flags: string) {
   const options = parseTestOptions([
-    ...["--bin", "-", "--seed", seed, "--rate", "100", "--time-limit", "20"],
+    "--bin",
+    "-",
+    "--seed",
+    seed,
+    "--rate",
+    "100",
+    "--time-limit",
+    "20",
     ...flags.split(" "),
   ]);
   return simulate(options, counter, { keepJournal: true });

@@ -86,7 +86,8 @@ export function plotFrontier(swept: readonly Labelled[]): string {
     },
     {
       names: ["median stable latency", "maximal stable latency"],
-      ...{ min: 50, max: 2000 },
+      min: 50,
+      max: 2000,
     },
     { min: 0.1, max: 30 },
     [

@@ -40,8 +40,16 @@ async function secondsOf<T>(work: () => T | Promise<T>) {
 
 const pageOf = ({ history, notes }: ReadHistory) =>
   compose({
-    ...{ workload: "counter", valid: true, explanation: [], anomalies: [] },
-    ...{ notes, figures: [], settings: [], nodes: [], history, end: 0 },
+    workload: "counter",
+    valid: true,
+    explanation: [],
+    anomalies: [],
+    notes,
+    figures: [],
+    settings: [],
+    nodes: [],
+    history,
+    end: 0,
   });
 
 export async function* rows(): AsyncGenerator<Row> {

@@ -19,7 +19,12 @@ const SEEDS = 11;
 function options(seed: string, flags: string) {
   const bin = new URL("../kafka.ts", import.meta.url).pathname;
   return parseTestOptions([
-    ...["-w", "kafka", "--bin", bin, "--seed", seed],
+    "-w",
+    "kafka",
+    "--bin",
+    bin,
+    "--seed",
+    seed,
     ...flags.split(" "),
   ]);
 }

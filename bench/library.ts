@@ -295,9 +295,21 @@ export async function* rows(): AsyncGenerator<Row> {
     const count = atOnce === 1 ? reads / 5 : reads;
     const { latencies } = valid(
       await runTest(parseTestOptions([
-        ...["-w", "echo", "--bin", path("nodes/rpc_load.ts")],
-        ...["--node-count", "1", "--rate", "2", "--time-limit", "4"],
-        ...["--", "--reads", `${count}`, "--at-once", `${atOnce}`],
+        "-w",
+        "echo",
+        "--bin",
+        path("nodes/rpc_load.ts"),
+        "--node-count",
+        "1",
+        "--rate",
+        "2",
+        "--time-limit",
+        "4",
+        "--",
+        "--reads",
+        `${count}`,
+        "--at-once",
+        `${atOnce}`,
       ])),
     );
     yield noTarget({

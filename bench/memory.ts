@@ -32,8 +32,13 @@ const runs: Readonly<Record<string, { script: string; flags: string }>> = {
 function measure(name: string, keepsJournal: boolean): number {
   const { stdout } = new Deno.Command(Deno.execPath(), {
     args: [
-      ...["run", "-A", "--frozen", "--v8-flags=--expose-gc"],
-      ...[fileURLToPath(import.meta.url), name, `${keepsJournal}`],
+      "run",
+      "-A",
+      "--frozen",
+      "--v8-flags=--expose-gc",
+      fileURLToPath(import.meta.url),
+      name,
+      `${keepsJournal}`,
     ],
     stderr: "inherit",
   }).outputSync();
@@ -64,8 +69,15 @@ if (import.meta.main) {
     `../${script}`
   );
   const options = parseTestOptions([
-    ...["--bin", "-", "--seed", "bench", ...flags.split(" ")],
-    ...["--rate", "1000", "--time-limit", `${SECONDS}`],
+    "--bin",
+    "-",
+    "--seed",
+    "bench",
+    ...flags.split(" "),
+    "--rate",
+    "1000",
+    "--time-limit",
+    `${SECONDS}`,
   ]);
   const inUse = () => {
     const gc: unknown = Reflect.get(globalThis, "gc");

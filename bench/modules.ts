@@ -91,8 +91,13 @@ export async function* rows(): AsyncGenerator<Row> {
 function leftBehind(path: string, flags: readonly string[]): number {
   const { success, stdout } = new Deno.Command(Deno.execPath(), {
     args: [
-      ...["run", "-A", "--frozen", "--v8-flags=--expose-gc"],
-      ...[fileURLToPath(import.meta.url), path, ...flags],
+      "run",
+      "-A",
+      "--frozen",
+      "--v8-flags=--expose-gc",
+      fileURLToPath(import.meta.url),
+      path,
+      ...flags,
     ],
     stderr: "inherit",
   }).outputSync();

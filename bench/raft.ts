@@ -53,11 +53,25 @@ function options(
   const clients = Math.ceil(rate * (6 * latency + 100) / 1000 / NODES) * NODES;
   const concurrency = `${Math.max(2 * NODES, clients)}`;
   return parseTestOptions([
-    ...["-w", "lin-kv", "--bin", new URL(file, import.meta.url).pathname],
-    ...["--disk", "--node-count", `${NODES}`, "--rate", `${rate}`],
-    ...["--latency", `${latency}`, "--delivery", delivery],
+    "-w",
+    "lin-kv",
+    "--bin",
+    new URL(file, import.meta.url).pathname,
+    "--disk",
+    "--node-count",
+    `${NODES}`,
+    "--rate",
+    `${rate}`,
+    "--latency",
+    `${latency}`,
+    "--delivery",
+    delivery,
     ...(flags.includes("--concurrency") ? [] : ["--concurrency", concurrency]),
-    ...["--time-limit", `${SECONDS}`, ...flags, "--", ...args],
+    "--time-limit",
+    `${SECONDS}`,
+    ...flags,
+    "--",
+    ...args,
   ]);
 }
 
@@ -202,7 +216,9 @@ async function* grid(): AsyncGenerator<Row> {
 const dial = [0, 1, 2, 5, 10, 20, 30, 50, 70, 100, 150, 200];
 
 const pointOf = (label: string, { msgsPerOp, write }: Measured): RaftPoint => ({
-  ...{ label, msgsPerOp, write: write.median },
+  label,
+  msgsPerOp,
+  write: write.median,
 });
 
 /** Sweeps the dial, and draws docs/data/raft_frontier.svg. */
@@ -240,7 +256,9 @@ async function* frontier(): AsyncGenerator<Row> {
 /** Messages between servers that so many reads cost, asked of one node at once. */
 async function costOfReads(program: Program, count: number): Promise<number> {
   const cluster = new TestCluster(program, {
-    ...{ nodes: NODES, args: ["--data-dir", "data"], latency: 1 },
+    nodes: NODES,
+    args: ["--data-dir", "data"],
+    latency: 1,
     seed: "bench",
   });
   await cluster.ready();

@@ -41,7 +41,8 @@ export function plotRaftFrontier(both: readonly RaftPanel[]): string {
     })),
     {
       names: both.map(() => "a write's median latency"),
-      ...{ min: 20, max: 1000 },
+      min: 20,
+      max: 1000,
     },
     range,
     both.map(({ latency, swept, plain }) => [

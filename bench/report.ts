@@ -140,9 +140,18 @@ function cost(cwd: string, ...flags: readonly string[]) {
   const start = performance.now();
   const { code, stderr } = new Deno.Command(Deno.execPath(), {
     args: [
-      ...["run", "--quiet", "--frozen", "--allow-all"],
-      ...["--config", path("../deno.json"), path("../glomers.ts")],
-      ...["simulate", "--program", path("../broadcast.ts"), "--seed", "bench"],
+      "run",
+      "--quiet",
+      "--frozen",
+      "--allow-all",
+      "--config",
+      path("../deno.json"),
+      path("../glomers.ts"),
+      "simulate",
+      "--program",
+      path("../broadcast.ts"),
+      "--seed",
+      "bench",
       ...run3d(20).split(" "),
       ...flags,
     ],

@@ -36,7 +36,10 @@ export async function measure(
   flags: string,
 ): Promise<Measured> {
   const options = parseTestOptions([
-    ...["--bin", "-", "--seed", "bench"],
+    "--bin",
+    "-",
+    "--seed",
+    "bench",
     ...flags.split(" "),
   ]);
   let best: Measured = { ms: Infinity, realTime: 0, messages: 0 };

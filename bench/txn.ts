@@ -15,9 +15,20 @@ const area = "txn";
 function options(...flags: string[]) {
   const bin = new URL("../txn.ts", import.meta.url).pathname;
   return parseTestOptions([
-    ...["-w", "txn-rw-register", "--bin", bin, "--seed", "bench"],
-    ...["--consistency-models", "causal-cerone,strong-session-read-committed"],
-    ...["--availability", "total", "--concurrency", "2n", "--rate", "1000"],
+    "-w",
+    "txn-rw-register",
+    "--bin",
+    bin,
+    "--seed",
+    "bench",
+    "--consistency-models",
+    "causal-cerone,strong-session-read-committed",
+    "--availability",
+    "total",
+    "--concurrency",
+    "2n",
+    "--rate",
+    "1000",
     ...flags,
   ]);
 }

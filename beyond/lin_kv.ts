@@ -77,7 +77,9 @@ const addMember = message("add_member", { node_id: string }, {});
 const removeMember = message("remove_member", { node_id: string }, {});
 /** For the leader of this term: no other may take a late copy for new. */
 const change = message("change", {
-  ...{ id: string, isMember: boolean, term: natural },
+  id: string,
+  isMember: boolean,
+  term: natural,
 }, {});
 
 /** Answers clients with what their operations come to. */

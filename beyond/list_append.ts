@@ -152,10 +152,14 @@ const copyList = (value: unknown): unknown[] =>
 // ----------------------------------------------------------------- the ladder
 
 const models = [
-  ...["read-uncommitted", "read-committed", "monotonic-atomic-view"] as const,
-  ...["causal", "snapshot-isolation"] as const,
-  ...["serializable", "strict-serializable"] as const,
-];
+  "read-uncommitted",
+  "read-committed",
+  "monotonic-atomic-view",
+  "causal",
+  "snapshot-isolation",
+  "serializable",
+  "strict-serializable",
+] as const;
 
 export default function listAppend(node: Node): void {
   const model = node.choice("consistency", models, "strict-serializable");

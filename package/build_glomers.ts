@@ -54,8 +54,14 @@ function bundleCommands(): void {
     .map((name) => `package/entries/${name}`);
   const { success, stderr } = new Deno.Command(Deno.execPath(), {
     args: [
-      ...["bundle", "--quiet", "--platform", "deno", "--code-splitting"],
-      ...["--outdir", `${dist}/bin`, ...entries],
+      "bundle",
+      "--quiet",
+      "--platform",
+      "deno",
+      "--code-splitting",
+      "--outdir",
+      `${dist}/bin`,
+      ...entries,
     ],
     cwd: root,
     env: { NO_COLOR: "1" },

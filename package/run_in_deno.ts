@@ -73,14 +73,13 @@ function fetched(): string {
     mkdirSync(work, { recursive: true });
     writeFileSync(join(work, "package.json"), "{}");
     execFileSync("npm", [
-      ...[
-        "install",
-        "--no-save",
-        "--no-audit",
-        "--no-fund",
-        "--ignore-scripts",
-      ],
-      ...["--loglevel=error", `deno@${VERSION}`],
+      "install",
+      "--no-save",
+      "--no-audit",
+      "--no-fund",
+      "--ignore-scripts",
+      "--loglevel=error",
+      `deno@${VERSION}`,
     ], { cwd: work, stdio: ["ignore", "ignore", "inherit"], shell: isWindows });
     const packages = join(work, "node_modules", "@deno");
     const [name] = readdirSync(packages);

@@ -10,9 +10,20 @@ import { trials, triedOf } from "./support/tries.ts";
 /** Runs the workload on 25 nodes under virtual time. */
 function workload(seed: string, ...flags: string[]) {
   const options = parseTestOptions([
-    ...["-w", "broadcast", "--bin", "-", "--node-count", "25"],
-    ...["--time-limit", "10", "--rate", "100", "--latency", "100"],
-    ...["--seed", seed],
+    "-w",
+    "broadcast",
+    "--bin",
+    "-",
+    "--node-count",
+    "25",
+    "--time-limit",
+    "10",
+    "--rate",
+    "100",
+    "--latency",
+    "100",
+    "--seed",
+    seed,
     ...flags,
   ]);
   return simulate(options, broadcast, { keepJournal: true });
@@ -90,9 +101,21 @@ const oddText = fc.oneof(
   fc.json({ maxDepth: 2 }),
   fc.bigInt().map(String),
   fc.constantFrom(
-    ...["null", "-0", "1.0", "1e20", "1e400", "-1e999", "9007199254740993"],
-    ...['"\\ud800"', '{"__proto__":{"a":1}}', '{"toString":1,"length":-1}'],
-    ...['{"a":1,"b":2}', '{"b":2,"a":1}', "[[],{}]", nested(400), nested(600)],
+    "null",
+    "-0",
+    "1.0",
+    "1e20",
+    "1e400",
+    "-1e999",
+    "9007199254740993",
+    '"\\ud800"',
+    '{"__proto__":{"a":1}}',
+    '{"toString":1,"length":-1}',
+    '{"a":1,"b":2}',
+    '{"b":2,"a":1}',
+    "[[],{}]",
+    nested(400),
+    nested(600),
   ),
 );
 const oddInteger = fc.constantFrom("0", "1", "-1", "24", "9007199254740991");
@@ -120,9 +143,19 @@ const oddFields = {
 };
 const oddBody = fc.tuple(
   fc.constantFrom(
-    ...["broadcast", "broadcast", "topology", "read", "init"],
-    ...["submit", "batch", "probe", "digest", "offer", "repair"],
-    ...["transfer", "transfer_data"],
+    "broadcast",
+    "broadcast",
+    "topology",
+    "read",
+    "init",
+    "submit",
+    "batch",
+    "probe",
+    "digest",
+    "offer",
+    "repair",
+    "transfer",
+    "transfer_data",
   ),
   fc.record(oddFields, {
     requiredKeys: ["message", "tree", "number", "incarnation", "runs"],
@@ -414,7 +447,11 @@ Deno.test("broadcast: a longer --max-wait sends fewer messages", async () => {
   const messages = async (maxWait: number) => {
     const { net } = await workload(
       "dial",
-      ...["--time-limit", "3", "--", "--max-wait", `${maxWait}`],
+      "--time-limit",
+      "3",
+      "--",
+      "--max-wait",
+      `${maxWait}`,
     );
     return net.servers.msgCount;
   };
@@ -430,14 +467,25 @@ Deno.test("broadcast: a longer --max-wait sends fewer messages", async () => {
 const faults = {
   "partitions": ["--nemesis", "partition", "--nemesis-interval", "3"],
   "loss, duplication and reordering": [
-    ...["--p-loss", "0.1", "--p-duplicate", "0.1"],
-    ...["--latency-dist", "exponential"],
+    "--p-loss",
+    "0.1",
+    "--p-duplicate",
+    "0.1",
+    "--latency-dist",
+    "exponential",
   ],
   "pauses": ["--nemesis", "pause", "--nemesis-interval", "3"],
   "all of these": [
-    ...["--nemesis", "partition,pause", "--nemesis-interval", "3"],
-    ...["--p-loss", "0.1", "--p-duplicate", "0.1"],
-    ...["--latency-dist", "exponential"],
+    "--nemesis",
+    "partition,pause",
+    "--nemesis-interval",
+    "3",
+    "--p-loss",
+    "0.1",
+    "--p-duplicate",
+    "0.1",
+    "--latency-dist",
+    "exponential",
   ],
 };
 
@@ -445,11 +493,26 @@ Deno.test("broadcast: --durable loses nothing to kills either", async () => {
   for (const seed of triedOf(["a", "b", "c"])) {
     const { valid, explanation } = await workload(
       seed,
-      ...["--node-count", "5", "--time-limit", "20", "--rate", "50"],
-      ...["--nemesis", "kill,partition,pause", "--nemesis-interval", "3"],
-      ...["--p-loss", "0.05", "--p-duplicate", "0.05"],
-      ...["--latency", "50", "--latency-dist", "exponential"],
-      ...["--", "--durable"],
+      "--node-count",
+      "5",
+      "--time-limit",
+      "20",
+      "--rate",
+      "50",
+      "--nemesis",
+      "kill,partition,pause",
+      "--nemesis-interval",
+      "3",
+      "--p-loss",
+      "0.05",
+      "--p-duplicate",
+      "0.05",
+      "--latency",
+      "50",
+      "--latency-dist",
+      "exponential",
+      "--",
+      "--durable",
     );
     assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
   }
@@ -459,10 +522,22 @@ Deno.test("broadcast: --durable, restarted nodes are complete in 10 s", async ()
   for (const seed of triedOf(["a", "b", "c"])) {
     const { valid, explanation } = await workload(
       seed,
-      ...["--node-count", "3", "--time-limit", "40", "--rate", "50"],
-      ...["--nemesis", "kill", "--nemesis-interval", "5"],
-      ...["--p-loss", "0.1", "--latency", "20"],
-      ...["--", "--durable"],
+      "--node-count",
+      "3",
+      "--time-limit",
+      "40",
+      "--rate",
+      "50",
+      "--nemesis",
+      "kill",
+      "--nemesis-interval",
+      "5",
+      "--p-loss",
+      "0.1",
+      "--latency",
+      "20",
+      "--",
+      "--durable",
     );
     assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
   }
@@ -472,10 +547,24 @@ Deno.test("broadcast: --durable, a lost reply costs a restart a second", async (
   for (const seed of triedOf(["d/1", "d/2", "d/3"])) { // d/1 took longer than 10 s
     const { valid, explanation } = await workload(
       seed,
-      ...["--node-count", "5", "--time-limit", "20", "--rate", "30"],
-      ...["--nemesis", "kill", "--nemesis-interval", "4", "--p-loss", "0.05"],
-      ...["--latency", "500", "--latency-dist", "exponential"],
-      ...["--", "--durable"],
+      "--node-count",
+      "5",
+      "--time-limit",
+      "20",
+      "--rate",
+      "30",
+      "--nemesis",
+      "kill",
+      "--nemesis-interval",
+      "4",
+      "--p-loss",
+      "0.05",
+      "--latency",
+      "500",
+      "--latency-dist",
+      "exponential",
+      "--",
+      "--durable",
     );
     assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
   }
@@ -485,11 +574,27 @@ Deno.test("broadcast: patient nodes are equal in 10 s too", async () => {
   for (const seed of triedOf(["a", "b", "c", "d", "e", "f"])) {
     const { valid, explanation } = await workload(
       seed,
-      ...["--node-count", "9", "--time-limit", "20", "--rate", "30"],
-      ...["--nemesis", "partition,pause,kill", "--nemesis-interval", "4"],
-      ...["--p-loss", "0.05", "--p-duplicate", "0.05"],
-      ...["--latency", "20", "--latency-dist", "exponential"],
-      ...["--forgive-victims", "--", ...patient],
+      "--node-count",
+      "9",
+      "--time-limit",
+      "20",
+      "--rate",
+      "30",
+      "--nemesis",
+      "partition,pause,kill",
+      "--nemesis-interval",
+      "4",
+      "--p-loss",
+      "0.05",
+      "--p-duplicate",
+      "0.05",
+      "--latency",
+      "20",
+      "--latency-dist",
+      "exponential",
+      "--forgive-victims",
+      "--",
+      ...patient,
     );
     assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
   }

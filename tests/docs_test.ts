@@ -398,7 +398,10 @@ function withScripts(page: string, flags: readonly string[]): string[] {
 
 /** All pages, as paths from the root. */
 const pages = [
-  ...["README.md", "CONTRIBUTING.md", "CHANGELOG.md", "lessons/README.md"],
+  "README.md",
+  "CONTRIBUTING.md",
+  "CHANGELOG.md",
+  "lessons/README.md",
   ...["docs", "docs/data"].flatMap((folder) =>
     [...Deno.readDirSync(new URL(folder, root))]
       .filter(({ name }) => name.endsWith(".md"))
@@ -647,16 +650,29 @@ Deno.test("docs: every flag that a page names is one", () => {
     ),
     ...flagsOfWorkloads().keys(),
     ...Object.keys(ownFlags), // of models
-    ...["data-dir", "allow-read", "allow-write"], // of disks
+    "data-dir",
+    "allow-read",
+    "allow-write", // of disks
     // Scripts' own, and those of workloads on pages.
     ...[...code.matchAll(/\b(?:option|flag|choice)\("([a-z-]+)"/g)].map((
       [, it],
     ) => it),
     ...[...code.matchAll(/^ *"([a-z-]+)": number\(/gm)].map(([, it]) => it),
-    ...["full", "maelstrom"], // of run_challenges.ts
-    ...["filter", "dry-run", "global", "allow-all", "name", "config"], // of deno
-    ...["no-save", "array", "parsable", "wrap", "dependency"], // of npm and Slurm
-    ...["no-config", "output"], // of deno compile
+    "full",
+    "maelstrom", // of run_challenges.ts
+    "filter",
+    "dry-run",
+    "global",
+    "allow-all",
+    "name",
+    "config", // of deno
+    "no-save",
+    "array",
+    "parsable",
+    "wrap",
+    "dependency", // of npm and Slurm
+    "no-config",
+    "output", // of deno compile
   ]);
   for (const page of pages) {
     for (const [, name] of read(page).matchAll(/(?<![\w-])--([a-z][a-z-]+)/g)) {

@@ -9,8 +9,15 @@ import { tries } from "./support/tries.ts";
 
 function run(seed: number, flags: string) {
   const options = parseTestOptions([
-    ...["-w", "kafka", "--bin", "-", "--concurrency", "2n"],
-    ...["--seed", `${seed}`, ...flags.split(" ")],
+    "-w",
+    "kafka",
+    "--bin",
+    "-",
+    "--concurrency",
+    "2n",
+    "--seed",
+    `${seed}`,
+    ...flags.split(" "),
   ]);
   return simulate(options, kafka);
 }

@@ -14,12 +14,24 @@ Deno.test("this fails", () => { throw new Error("it was run") })
 
 /** What settings name: most of it stands for itself in an empty file each. */
 const copied = [
-  ...["deno.json", "deno.lock", "tools/lint_programs.ts"],
-  ...["viewer/deno.json", "lab/deno.json"],
+  "deno.json",
+  "deno.lock",
+  "tools/lint_programs.ts",
+  "viewer/deno.json",
+  "lab/deno.json",
 ];
 const folders = [
-  ...["lib", "checkers", "workbench", "viewer", "lab", "package"],
-  ...["lessons", "beyond", "bench", "tools", "docs"],
+  "lib",
+  "checkers",
+  "workbench",
+  "viewer",
+  "lab",
+  "package",
+  "lessons",
+  "beyond",
+  "bench",
+  "tools",
+  "docs",
 ];
 const files = {
   "echo.ts": "export {};\n",

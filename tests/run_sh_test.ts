@@ -131,7 +131,8 @@ Deno.test("run.sh: what it prints to be typed again begins as it was called", ()
     const flags = "-w broadcast --node-count 3 --rate 20 --time-limit 5 " +
       `--p-loss 0.1 --program ${program} --seeds 50`;
     const { code, out, err } = await runSh(machine, [
-      ...["workbench", "simulate"],
+      "workbench",
+      "simulate",
       ...flags.split(" "),
     ]);
     assert.equal(code, 1, out + err);

@@ -27,7 +27,11 @@ Deno.test({
       Deno.writeTextFileSync(`${folder}/main.ts`, program(`${folder}/told`));
       const child = new Deno.Command(Deno.execPath(), {
         args: [
-          ...["run", "--allow-all", "--no-check", "--config", config],
+          "run",
+          "--allow-all",
+          "--no-check",
+          "--config",
+          config,
           pathToFileURL(`${folder}/main.ts`).href,
         ],
         clearEnv: true,

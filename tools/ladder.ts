@@ -54,8 +54,10 @@ export const claims: readonly Claim[] = workloads.flatMap((workload) =>
     const kept = workload === "txn-list-append" ? ofLists[rung] ?? rung : rung;
     const place = models.findIndex(([model]) => model === kept);
     return {
-      ...{ workload, rung },
-      ...{ keeps: models[place][1], breaks: models[place + 1]?.[1] },
+      workload,
+      rung,
+      keeps: models[place][1],
+      breaks: models[place + 1]?.[1],
     };
   })
 );
@@ -74,8 +76,13 @@ export function runOf(claim: Claim, model: string, seed: string): SimulatedRun {
     ..."--latency 20 --latency-dist exponential".split(" "),
     ..."--p-loss 0.05 --p-duplicate 0.05 --clock-skew 1000".split(" "),
     ...`--nemesis ${faults} --nemesis-interval 4`.split(" "),
-    ...["--consistency-models", model, "--seed", seed],
-    ...["--", "--consistency", rung],
+    "--consistency-models",
+    model,
+    "--seed",
+    seed,
+    "--",
+    "--consistency",
+    rung,
   ]);
 }
 
@@ -97,9 +104,13 @@ async function costOf(
     ...`-w ${workload} --program beyond/list_append.ts`.split(" "),
     ...`--node-count 2 --concurrency ${clients}n --rate ${rate}`.split(" "),
     ...`--time-limit ${seconds} --latency ${latency} --seed ${seed}`.split(" "),
-    ...["--consistency-models", "read-uncommitted"],
-    ...["--delivery", "independent"], // a fast answer overtakes a slow message
-    ...["--", "--consistency", rung],
+    "--consistency-models",
+    "read-uncommitted",
+    "--delivery",
+    "independent", // a fast answer overtakes a slow message
+    "--",
+    "--consistency",
+    rung,
   ]);
   const { net, latencies, history } = await simulate(run, listAppend);
   const done = history.filter(({ type }) => type === "ok").length;
@@ -121,7 +132,9 @@ export async function answered(
   isWithoutLinKv: boolean,
 ): Promise<number> {
   const it = new TestCluster(listAppend, {
-    ...{ nodes: 3, latency: 10, args: ["--consistency", rung] },
+    nodes: 3,
+    latency: 10,
+    args: ["--consistency", rung],
   });
   await it.ready();
   await it.pass(1000);

@@ -156,7 +156,10 @@ function runOf(cell: Cell): SimulatedRun {
   return parseRun([
     ...[flags, COMMON].join(" ").split(" "),
     // What the dial sets comes last, and so counts.
-    ...["--node-count", `${nodes}`, "--rate", `${rate}`],
+    "--node-count",
+    `${nodes}`,
+    "--rate",
+    `${rate}`,
     ...dial.flags(value).split(" "),
     ...(withFaults ? ["--nemesis", faults.join(",")] : []),
     ...(nodeArguments.length > 0 ? ["--", ...nodeArguments] : []),

@@ -375,7 +375,10 @@ export async function soak(
   const start = performance.now();
   using progress = new Progress(size);
   const tally = new Tally({
-    ...{ command: "soak", base, seeds, keepGoing: true },
+    command: "soak",
+    base,
+    seeds,
+    keepGoing: true,
     rows: chosen.map(({ name }) => name),
     columns: mixes.map(({ name }) => name),
   }, share);

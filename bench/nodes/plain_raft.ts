@@ -29,7 +29,9 @@ export default function plainRaft(node: Node): void {
       if (Array.isArray(state)) values.byKey = new Map(state);
     },
   }, {
-    ...{ disk: node.disk(), batchInterval: 0, eager: true },
+    disk: node.disk(),
+    batchInterval: 0,
+    eager: true,
     electionTimeout: node.option("election-timeout", { default: 1000 }),
   });
 

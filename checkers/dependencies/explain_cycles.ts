@@ -137,7 +137,9 @@ function pictured(
 ): CycleStep {
   const { key, value, "value'": next } = detail;
   return {
-    ...{ operation, kind: type, why },
+    operation,
+    kind: type,
+    why,
     ...(key !== undefined && { key }),
     ...(value !== undefined && { value }),
     ...(next !== undefined && { next }),

@@ -103,7 +103,12 @@ function reasonsIn(steps: unknown): readonly Reason[] | undefined {
   return steps.map((
     { type, before, after, key, value, next, "value'": later, witness },
   ) => ({
-    ...{ type, before, after, key, value, witness },
+    type,
+    before,
+    after,
+    key,
+    value,
+    witness,
     next: next ?? later,
   }));
 }

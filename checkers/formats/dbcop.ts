@@ -117,12 +117,19 @@ function read(bytes: Uint8Array, transactions: Transactions): void {
 /** Session 0 writes 5 to key 1, and session 1 reads it. */
 function exampleOf(): Uint8Array {
   const transaction = (isWrite: number) => [
-    ...[...word(1), ...word(1)], // of one event
-    ...[isWrite, ...word(1), ...word(5), 1, 1],
+    ...word(1),
+    ...word(1), // of one event
+    isWrite,
+    ...word(1),
+    ...word(5),
+    1,
+    1,
   ];
   return Uint8Array.from([
     ...[0, 2, 1, 2, 2, 0, 0, 0].flatMap(word),
-    ...[...word(2), ...transaction(1), ...transaction(0)],
+    ...word(2),
+    ...transaction(1),
+    ...transaction(0),
   ]);
 }
 

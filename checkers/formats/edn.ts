@@ -378,13 +378,23 @@ const keywords: string[] = new Array(256).fill("");
 const ESCAPE = /\\(u[0-9a-fA-F]{4}|[0-7]{1,3}|.|$)/gs;
 
 const escapes = new Map<string, string>([
-  ...[["n", "\n"], ["t", "\t"], ["r", "\r"], ["b", "\b"], ["f", "\f"]] as const,
-  ...[['"', '"'], ["\\", "\\"], ["'", "'"]] as const,
+  ["n", "\n"],
+  ["t", "\t"],
+  ["r", "\r"],
+  ["b", "\b"],
+  ["f", "\f"],
+  ['"', '"'],
+  ["\\", "\\"],
+  ["'", "'"],
 ]);
 
 const characters = new Map<string, string>([
-  ...[["newline", "\n"], ["space", " "], ["tab", "\t"]] as const,
-  ...[["return", "\r"], ["backspace", "\b"], ["formfeed", "\f"]] as const,
+  ["newline", "\n"],
+  ["space", " "],
+  ["tab", "\t"],
+  ["return", "\r"],
+  ["backspace", "\b"],
+  ["formfeed", "\f"],
 ]);
 
 function isSpace(char: number): boolean {

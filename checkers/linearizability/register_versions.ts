@@ -42,7 +42,8 @@ export function checkVersions(history: History, isKeyed: boolean): CheckResult {
     let highest: Versioned | undefined;
     const add = (type: string, ops: readonly Op[], why: string) =>
       anomalies.add(type, () => ({
-        ...{ ops: ops.map(({ index }) => index), key: key ?? "register" },
+        ops: ops.map(({ index }) => index),
+        key: key ?? "register",
         explanation: `versions: ${at}${why}`,
       }));
     for (const op of ofKey) {

@@ -56,8 +56,11 @@ function recoveryOf(requests: readonly Pair[]): Recovery {
   const ends = requests.flatMap(({ complete }) => complete ?? [])
     .toSorted((a, b) => a.index - b.index);
   return {
-    ...{ node: asked.node ?? "the cluster", f: asked.f, asked },
-    ...{ served: ends.find(isServed), last: ends.at(-1) },
+    node: asked.node ?? "the cluster",
+    f: asked.f,
+    asked,
+    served: ends.find(isServed),
+    last: ends.at(-1),
   };
 }
 
@@ -158,14 +161,18 @@ export function checkRecovery(
     return stricter(
       result,
       {
-        ...{ type, count: who.length, explanation: [exactly] },
+        type,
+        count: who.length,
+        explanation: [exactly],
         operations: who.flatMap(({ served, last }) =>
           (served ?? last)?.index ?? []
         ),
       },
       "how soon nodes recover",
       [{
-        ...{ type, headline: say`${nodesOf(who)} ${headline}`, exactly },
+        type,
+        headline: say`${nodesOf(who)} ${headline}`,
+        exactly,
         steps: stepsOf(since, who[0]),
         meaning: meaningOf(type),
       }],
@@ -209,7 +216,9 @@ function stepsOf(
   { node, f, asked, served, last }: Recovery,
 ): StoryStep[] {
   const step = (op: Op, text: string): StoryStep => ({
-    ...{ at: op.time / 1e6, text: [text], operation: op.index },
+    at: op.time / 1e6,
+    text: [text],
+    operation: op.index,
   });
   const end = served ?? last;
   return [

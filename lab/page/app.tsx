@@ -66,9 +66,9 @@ function App({ catalog }: { readonly catalog: Catalog }) {
         : place?.screen === "lessons"
         ? <Lessons />
         : place?.screen === "plan" && place.plan.view === "hunt"
-        ? <Hunting {...{ lab }} plan={place.plan} />
+        ? <Hunting lab={lab} plan={place.plan} />
         : place?.screen === "plan" && (
-          <Planned {...{ lab, catalog }} plan={place.plan} />
+          <Planned lab={lab} catalog={catalog} plan={place.plan} />
         )}
       {hasKeys && <Keys more={hands} close={() => showKeys(false)} />}
     </div>
@@ -134,14 +134,15 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
     return (
       <>
         <Compare
-          {...{ player, now: { plan: shown.plan, run } }}
+          player={player}
+          now={{ plan: shown.plan, run }}
           sourceOf={lab.sourceOf}
           openSettings={() => set(true)}
           back={() => look("play")}
         />
         {isSetting && (
           <dialog class="told" open>
-            <Settings {...{ lab, plan }} close={() => set(false)} />
+            <Settings lab={lab} plan={plan} close={() => set(false)} />
           </dialog>
         )}
       </>
@@ -155,7 +156,8 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
       {isSetting
         ? (
           <Settings
-            {...{ lab, plan }}
+            lab={lab}
+            plan={plan}
             close={() => set(false)}
             compare={() => {
               set(false);
@@ -164,11 +166,12 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
           />
         )
         : isLesson
-        ? <LessonSide {...{ lab, catalog, plan }} />
+        ? <LessonSide lab={lab} catalog={catalog} plan={plan} />
         : (
           <ProgramWords
             programs={lab.programs}
-            {...{ plan, change }}
+            plan={plan}
+            change={change}
             failure={shown?.failure}
             thrown={shown?.outcome?.thrown}
             isRunning={lab.progress !== undefined}
@@ -180,7 +183,10 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
       {run && shown
         ? (
           <Cluster
-            {...{ plan: shown.plan, run, player, isOld }}
+            plan={shown.plan}
+            run={run}
+            player={player}
+            isOld={isOld}
             failure={shown.failure?.message}
             act={lab.act}
             explain={() => look("story")}
@@ -212,19 +218,25 @@ function Hunting({ lab, plan }: Pick<PlannedProps, "lab" | "plan">) {
   const { hunter, sourceOf, programs, openFound } = lab;
   const [isSetting, set] = useState(false);
   const source = useMemo(() => sourceOf(plan), [
-    ...[plan.run.program, plan.edits, programs, sourceOf],
+    plan.run.program,
+    plan.edits,
+    programs,
+    sourceOf,
   ]);
   if (isSetting) {
     return (
       <Settings
-        {...{ lab, plan }}
+        lab={lab}
+        plan={plan}
         close={() => set(false)}
       />
     );
   }
   return (
     <Hunt
-      {...{ hunter, plan, source }}
+      hunter={hunter}
+      plan={plan}
+      source={source}
       open={openFound}
       change={lab.change}
       openSettings={() => set(true)}
@@ -281,7 +293,10 @@ function LessonSide({ lab, catalog, plan }: PlannedProps) {
   if (found === undefined) return null;
   return (
     <LessonWords
-      {...{ catalog, found, shown, progress }}
+      catalog={catalog}
+      found={found}
+      shown={shown}
+      progress={progress}
       open={async (address) => lab.visit(await placeIn(`#lesson/${address}`))}
       show={(claim, at) => {
         const to = planOfClaim(found, claim);

@@ -61,14 +61,19 @@ const Mark = () => (
   <svg viewBox="-12 -12 24 24" width="24" height="24" aria-hidden="true">
     <path
       d="M0-8.5 5 6.9-8.1-2.6H8.1L-5 6.9z"
-      {...{ fill: "none", stroke: "currentColor", opacity: 0.55 }}
+      fill="none"
+      stroke="currentColor"
+      opacity={0.55}
     />
     {[[0, -8.5], [8.1, -2.6], [5, 6.9], [-5, 6.9]].map(([x, y]) => (
       <circle key={x} cx={x} cy={y} r="3" fill="currentColor" />
     ))}
     <circle
-      {...{ cx: -8.1, cy: -2.6, r: 3 }}
-      {...{ fill: "var(--news)", stroke: "currentColor" }}
+      cx={-8.1}
+      cy={-2.6}
+      r={3}
+      fill="var(--news)"
+      stroke="currentColor"
     />
   </svg>
 );

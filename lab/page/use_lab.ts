@@ -133,7 +133,9 @@ export function useLab(catalog: Catalog): Lab {
     const { plan: last, outcome: old, series = 0 } = before.current ?? {};
     try {
       const outcome = await runner.run({
-        ...{ run: runOf(plan), source: sourceOf(plan), want: "document" },
+        run: runOf(plan),
+        source: sourceOf(plan),
+        want: "document",
       }, { progressed: (time) => setProgress(time / 1000) });
       const { document } = outcome;
       // With a step more it is the same run up to that.
@@ -189,8 +191,18 @@ export function useLab(catalog: Catalog): Lab {
   }, [visit]);
   useDroppedFile(takeFile);
   return {
-    ...{ place, trouble, shown, progress, player, hunter, programs, moment },
-    ...{ change, visit, sourceOf, takeFile },
+    place,
+    trouble,
+    shown,
+    progress,
+    player,
+    hunter,
+    programs,
+    moment,
+    change,
+    visit,
+    sourceOf,
+    takeFile,
     visitAt: useCallback((to, time) => {
       next.current = time;
       visit({ screen: "plan", plan: to });

@@ -112,7 +112,11 @@ export class Hunter {
       if (this.#shrinks !== runs) return;
       const isOver = false;
       this.shrinking = {
-        ...{ from, found: [...found], runs: count, isOver, ...more },
+        from,
+        found: [...found],
+        runs: count,
+        isOver,
+        ...more,
       };
       this.#tell();
     };

@@ -279,7 +279,11 @@ export class LiveCluster {
     if (isClient(src) || isClient(dest)) return;
     if (type === "send") {
       this.#flights.set(id, {
-        ...{ id, from: src, to: dest, sent: time, values: valuesIn(body) },
+        id,
+        from: src,
+        to: dest,
+        sent: time,
+        values: valuesIn(body),
         isQuestion: body.type === "digest",
       });
       return;
@@ -362,7 +366,11 @@ export class LiveCluster {
       const { id, from, to, sent, lost, values, isQuestion } = it;
       const share = Math.min(1, ((lost ?? now) - sent) / LATENCY);
       return {
-        ...{ id, from, to, share, isQuestion },
+        id,
+        from,
+        to,
+        share,
+        isQuestion,
         token: isQuestion
           ? "?"
           : values.length === 1

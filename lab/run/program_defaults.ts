@@ -83,7 +83,10 @@ export function withChallenge(
   const path = programOf(run);
   const asked = parseRun([
     ...runArguments(challenge, "short"),
-    ...["--program", challenge.script, "--seed", run.seed],
+    "--program",
+    challenge.script,
+    "--seed",
+    run.seed,
   ]);
   const served = workloadOf({ path, text }) ?? asked.workload;
   return served === asked.workload

@@ -65,7 +65,9 @@ export const firstPlan = (view: View): Plan => ({
 });
 
 const views: Readonly<Record<string, View>> = {
-  ...{ program: "play", hunt: "hunt", compare: "compare" },
+  program: "play",
+  hunt: "hunt",
+  compare: "compare",
 };
 
 /**
@@ -127,7 +129,10 @@ export function planOfOwn({ own }: Lesson): Plan {
   if (challenge === undefined) throw new TypeError(`no ${own.challenge}`);
   const { run, ...plan } = planOf([
     ...runArguments(challenge, "short"),
-    ...["--program", own.program, "--seed", "mine"],
+    "--program",
+    own.program,
+    "--seed",
+    "mine",
   ]);
   return { ...plan, run: { ...run, latency: run.latency || APART } };
 }

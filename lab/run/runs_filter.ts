@@ -7,8 +7,12 @@ import { type ListedRun } from "../../viewer/run/listing.ts";
 
 /** What a run came to, in a word; most urgent first. */
 export const kinds = [
-  ...["invalid", "unknown", "damaged", "under way", "valid"] as const,
-];
+  "invalid",
+  "unknown",
+  "damaged",
+  "under way",
+  "valid",
+] as const;
 
 export type Kind = typeof kinds[number];
 

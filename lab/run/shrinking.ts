@@ -48,7 +48,9 @@ export function sizeOf({ run, verdict }: Failure): Size {
 export function sizeInWords(failure: Failure): string {
   const { nodes, time, operations, faults, steps } = sizeOf(failure);
   return [
-    ...[counted(nodes, "node"), `${time} s`, counted(operations, "request")],
+    counted(nodes, "node"),
+    `${time} s`,
+    counted(operations, "request"),
     counted(faults, "fault"),
     ...(steps > 0 ? [`${counted(steps, "step")} by hand`] : []),
   ].join(", ");

@@ -104,7 +104,9 @@ function open(address: string): void {
   try {
     new Deno.Command(command, {
       args: [...args, address],
-      ...{ stdin: "null", stdout: "null", stderr: "null" } as const,
+      stdin: "null",
+      stdout: "null",
+      stderr: "null",
     }).spawn().unref();
   } catch {
     // No browser, or none that can be opened from here.

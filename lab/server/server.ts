@@ -34,16 +34,25 @@ export type Handler = (request: Request) => Promise<Response>;
 
 /** What a page of ours may do. */
 const OUR_POLICY = [
-  ...["default-src 'none'", "script-src 'self'", "style-src 'self'"],
-  ...["connect-src 'self'", "img-src data:", "base-uri 'none'"],
-  ...["form-action 'none'", "frame-ancestors 'none'"],
+  "default-src 'none'",
+  "script-src 'self'",
+  "style-src 'self'",
+  "connect-src 'self'",
+  "img-src data:",
+  "base-uri 'none'",
+  "form-action 'none'",
+  "frame-ancestors 'none'",
 ].join("; ");
 
 /** What a report may do: draw. It is a stranger to this server. */
 const REPORT_POLICY = [
-  ...["sandbox allow-scripts", "default-src 'none'"],
-  ...["script-src 'unsafe-inline'", "style-src 'unsafe-inline'"],
-  ...["img-src data:", "base-uri 'none'", "form-action 'none'"],
+  "sandbox allow-scripts",
+  "default-src 'none'",
+  "script-src 'unsafe-inline'",
+  "style-src 'unsafe-inline'",
+  "img-src data:",
+  "base-uri 'none'",
+  "form-action 'none'",
   "frame-ancestors 'none'",
 ].join("; ");
 

@@ -30,7 +30,8 @@ export const playgroundPolicy = (host: PlaygroundHost): string =>
     "style-src-attr 'unsafe-inline'",
     "img-src data:",
     `connect-src ${host === "files" ? "'none'" : host.programs}`,
-    ...["base-uri 'none'", "form-action 'none'"],
+    "base-uri 'none'",
+    "form-action 'none'",
   ].join("; ");
 
 /** The files of the playground, by their names; they lie in one folder. */

@@ -311,7 +311,9 @@ function refuseFlaw(code: string, file: string, complaint: string): void {
   const { message, line, column } = flaw;
   const text = /^Unexpected token/.test(message) ? complaint : message;
   throw new ProgramError(`${file}, line ${line}: ${text}.`, {
-    ...{ file, line, column },
+    file,
+    line,
+    column,
   });
 }
 

@@ -322,7 +322,9 @@ export class Raft<C, R> {
     this.#log = new RaftLog(machine.command);
     this.#append = append(machine.command);
     this.#trip = new RoundTrip({
-      ...{ initial: electionTimeout / ELECTION, min: 20, granularity: 10 },
+      initial: electionTimeout / ELECTION,
+      min: 20,
+      granularity: 10,
       max: 5 * electionTimeout,
     });
     const ifOpen =
@@ -653,8 +655,14 @@ export class Raft<C, R> {
 
   #addFollower(id: string, next: number, silence = 0): void {
     this.#followers.set(id, {
-      ...{ next, match: 0, matchedIn: 0, round: 0, silence, rest: 0 },
-      ...{ isProbed: false, isAwaited: false },
+      next,
+      match: 0,
+      matchedIn: 0,
+      round: 0,
+      silence,
+      rest: 0,
+      isProbed: false,
+      isAwaited: false,
     });
   }
 

@@ -50,7 +50,9 @@ const snapshots = watched(
 /** A server that has voted is killed as soon as it has said so, and asked again. */
 const askedTwice: Judge = async ({ program }) => {
   const cluster = new TestCluster((node) => program(node), {
-    ...{ nodes: 3, latency: 10, disk: { diskLatency: 20 } },
+    nodes: 3,
+    latency: 10,
+    disk: { diskLatency: 20 },
     args: ["--data-dir", "data"],
     log: () => {},
   });
@@ -85,7 +87,8 @@ const remove = (id: string): string =>
 /** A leader whose own term has nothing committed is asked to remove a server. */
 const changedEarly: Judge = async ({ program }) => {
   const cluster = new TestCluster((node) => program(node), {
-    ...{ nodes: 3, latency: 10 },
+    nodes: 3,
+    latency: 10,
     args: ["--data-dir", "data"],
     log: () => {},
   });
@@ -112,7 +115,9 @@ async function led(
   nodes: number,
 ): Promise<{ cluster: TestCluster; leader: string; others: string[] }> {
   const cluster = new TestCluster((node) => program(node), {
-    ...{ nodes, latency: 10, seed: "led" },
+    nodes,
+    latency: 10,
+    seed: "led",
     args: ["--data-dir", "data", "--snapshot-every", "1"],
     log: () => {},
   });

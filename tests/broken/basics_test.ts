@@ -15,8 +15,14 @@ const SEEDS = 5;
 async function explanation(program: Program, flags: string, seed: number) {
   const result = await simulate(
     parseTestOptions([
-      ...["--bin", "-", "--seed", `broken ${seed}`, "--node-count", "3"],
-      ...["--time-limit", "10"],
+      "--bin",
+      "-",
+      "--seed",
+      `broken ${seed}`,
+      "--node-count",
+      "3",
+      "--time-limit",
+      "10",
       ...flags.split(" "),
     ]),
     program,

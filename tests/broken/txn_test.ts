@@ -15,8 +15,16 @@ const workloads = {
 function run(program: Program, workload: Workload, flags: string) {
   return simulate(
     parseTestOptions([
-      ...["-w", workload, "--bin", "-", "--seed", "test"],
-      ...["--node-count", "3", "--concurrency", "4n"],
+      "-w",
+      workload,
+      "--bin",
+      "-",
+      "--seed",
+      "test",
+      "--node-count",
+      "3",
+      "--concurrency",
+      "4n",
       ...flags.split(" "),
     ]),
     program,

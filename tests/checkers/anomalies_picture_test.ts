@@ -22,7 +22,12 @@ function historyIn(panel: string): Op[] {
         [what, key, what === "r" ? null : value] as const
       );
       const event = (type: OpType, time: number, value: unknown) => ({
-        ...{ index: 0, process: Number(y), f: "txn", type, time, value },
+        index: 0,
+        process: Number(y),
+        f: "txn",
+        type,
+        time,
+        value,
       });
       const end = kind === "aborted" ? "fail" : "ok";
       return [

@@ -87,8 +87,13 @@ function ended(
   ...ops: readonly Ended[]
 ): History {
   return ops.map(([type, value, marks], index): Op => ({
-    ...{ index, time: index, process: index, f: "txn" },
-    ...{ type, value, ...marks },
+    index,
+    time: index,
+    process: index,
+    f: "txn",
+    type,
+    value,
+    ...marks,
   }));
 }
 
@@ -151,10 +156,26 @@ Deno.test("convergence: one answer alone says nothing", () => {
 
 function run(program: (node: Node) => void, ...flags: string[]) {
   const options = parseTestOptions([
-    ...["-w", "txn-rw-register", "--bin", "-", "--seed", "converge"],
-    ...["--node-count", "3", "--rate", "50", "--time-limit", "5"],
-    ...["--consistency-models", "read-committed", "--nemesis", "partition"],
-    ...["--nemesis-interval", "1", "--p-loss", "0.1"],
+    "-w",
+    "txn-rw-register",
+    "--bin",
+    "-",
+    "--seed",
+    "converge",
+    "--node-count",
+    "3",
+    "--rate",
+    "50",
+    "--time-limit",
+    "5",
+    "--consistency-models",
+    "read-committed",
+    "--nemesis",
+    "partition",
+    "--nemesis-interval",
+    "1",
+    "--p-loss",
+    "0.1",
     ...flags,
   ]);
   return simulate(options, program);

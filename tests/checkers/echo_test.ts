@@ -14,7 +14,10 @@ Deno.test("echo: what a hand took from a client need not be answered", () => {
     node: "n0",
   });
   const drop = (src: string, dest: string): Event => ({
-    ...{ process: "nemesis", type: "info", f: "drop", byHand: true },
+    process: "nemesis",
+    type: "info",
+    f: "drop",
+    byHand: true,
     value: { message: 7, src, dest },
   });
   const good = op(1, "echo", "b", { type: "echo_ok", echo: "b" });

@@ -62,15 +62,21 @@ const wrong: Readonly<Record<string, CheckResult>> = {
 
 Deno.test("evidence: the longest order of a register's operations, and what fits nowhere", () => {
   assert.deepEqual(first(wrong.register, "linearization"), {
-    ...{ kind: "linearization", key: 5 },
-    ...{ order: [0, 4], omitted: 0, stuck: [6] },
+    kind: "linearization",
+    key: 5,
+    order: [0, 4],
+    omitted: 0,
+    stuck: [6],
   });
 });
 
 Deno.test("evidence: the read that found nothing fits nowhere after what was written", () => {
   assert.deepEqual(first(wrong["forgotten register"], "linearization"), {
-    ...{ kind: "linearization", key: 5 },
-    ...{ order: [0], omitted: 0, stuck: [2] },
+    kind: "linearization",
+    key: 5,
+    order: [0],
+    omitted: 0,
+    stuck: [2],
   });
 });
 

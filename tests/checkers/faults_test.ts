@@ -8,8 +8,13 @@ import { NEMESIS, type Op } from "../../checkers/history.ts";
 
 let index = 0;
 const fault = (f: string, fault?: number): Op => ({
-  ...{ index: index++, time: index * 1e9, type: "info" },
-  ...{ process: NEMESIS, f, value: null, fault },
+  index: index++,
+  time: index * 1e9,
+  type: "info",
+  process: NEMESIS,
+  f,
+  value: null,
+  fault,
 });
 
 Deno.test("faults: a run tells how many there were of each kind, one's own by their name", () => {
@@ -31,7 +36,10 @@ Deno.test("faults: a run tells how many there were of each kind, one's own by th
       fault("stop-one-way", 6),
     ]),
     [
-      ...["2 partitions", "1 kill", "1 x slow-disk", "2 pauses"],
+      "2 partitions",
+      "1 kill",
+      "1 x slow-disk",
+      "2 pauses",
       "1 one-way partition",
     ],
   );

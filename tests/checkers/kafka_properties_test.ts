@@ -20,7 +20,14 @@ const step = fc.record({
   /** Offsets are given out with gaps. */
   gap: fc.constantFrom(1, 1, 2, 2 ** 40),
   end: fc.constantFrom<Op["type"]>(
-    ...["ok", "ok", "ok", "ok", "ok", "ok", "fail", "info"] as const,
+    "ok",
+    "ok",
+    "ok",
+    "ok",
+    "ok",
+    "ok",
+    "fail",
+    "info",
   ),
   /** Whether an operation of unknown fate happens. */
   happens: fc.boolean(),

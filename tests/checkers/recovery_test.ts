@@ -14,7 +14,11 @@ type Step = Partial<Op> & { readonly at: number };
 /** An event that says when it was, in s. */
 const history = (...steps: readonly Step[]): History =>
   steps.map(({ at, ...op }, index) => ({
-    ...{ index, time: at * 1e9, type: "info", process: NEMESIS, f: "kill" },
+    index,
+    time: at * 1e9,
+    type: "info",
+    process: NEMESIS,
+    f: "kill",
     ...op,
   }));
 
@@ -77,7 +81,8 @@ Deno.test("recovery: without faults the first request counts, and a node that en
 Deno.test("recovery: the story names the nodes, the note says when the last fault ended", () => {
   const steps = [
     ...asked(0, "send"),
-    ...[kill, start],
+    kill,
+    start,
     ...asked(3, "send", no),
     ...asked(13, "send", no),
   ];
@@ -114,9 +119,21 @@ function stuck(): Program {
 const run = (program: Program, flags: string) =>
   simulate(
     parseRun([
-      ...["--program", "-", "-w", "unique-ids", "--node-count", "3"],
-      ...["--rate", "20", "--nemesis", "kill", "--nemesis-interval", "1"],
-      ...["--seed", "recovery", ...flags.split(" ")],
+      "--program",
+      "-",
+      "-w",
+      "unique-ids",
+      "--node-count",
+      "3",
+      "--rate",
+      "20",
+      "--nemesis",
+      "kill",
+      "--nemesis-interval",
+      "1",
+      "--seed",
+      "recovery",
+      ...flags.split(" "),
     ]),
     program,
   );

@@ -55,7 +55,10 @@ Deno.test("sessions: end when their node is killed, not another one", () => {
 Deno.test("sessions: a reply that a hand delayed across a kill is of an earlier life", () => {
   const at = { node: "n0" };
   const delay = (dest: string): Event => ({
-    ...{ process: "nemesis", type: "info", f: "delay", byHand: true },
+    process: "nemesis",
+    type: "info",
+    f: "delay",
+    byHand: true,
     value: { message: 7, src: "n0", dest, by: 900 },
   });
   const events = (...between: Event[]) => {
@@ -162,8 +165,18 @@ for (const [workload, eventual, strong] of cases) {
   const run = (program: Program, ...flags: string[]) =>
     simulate(
       parseTestOptions([
-        ...["-w", workload, "--bin", "-", "--seed", "sessions"],
-        ...["--node-count", "3", "--rate", "50", "--time-limit", "5"],
+        "-w",
+        workload,
+        "--bin",
+        "-",
+        "--seed",
+        "sessions",
+        "--node-count",
+        "3",
+        "--rate",
+        "50",
+        "--time-limit",
+        "5",
         ...flags,
       ]),
       program,

@@ -169,7 +169,8 @@ Deno.test("set: a lost value's story names a user's own faults by their numbers"
 
 Deno.test("set-full: an add that is answered by how many were added is of what was asked", () => {
   const events = history(
-    ...[...op(0, "add", 7, 1), ...op(0, "add", 8, 1)],
+    ...op(0, "add", 7, 1),
+    ...op(0, "add", 8, 1),
     ...op(1, "read", null, [7]),
   );
   const { valid, explanation } = checkSetFull(events, { add: "add" });

@@ -42,10 +42,16 @@ const linesIn = (...events: readonly Event[]) => ({
 const models = (...consistencyModels: string[]) => ({ consistencyModels });
 
 const begin = (process: number, f: string, value: unknown): Event => ({
-  ...{ process, type: "invoke", f, value },
+  process,
+  type: "invoke",
+  f,
+  value,
 });
 const end = (process: number, f: string, value: unknown): Event => ({
-  ...{ process, type: "ok", f, value },
+  process,
+  type: "ok",
+  f,
+  value,
 });
 
 Deno.test("stories: a message that was acknowledged is lost, one that may not have gone in is not", () => {

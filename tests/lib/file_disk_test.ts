@@ -18,7 +18,10 @@ class Life {
     this.#child = new Deno.Command("sh", {
       args: ["-c", `ulimit -f ${limit}; trap '' XFSZ; exec "$@"`, "sh"]
         .concat(script, args),
-      ...{ cwd, stdin: "piped", stdout: "piped", stderr: "piped" },
+      cwd,
+      stdin: "piped",
+      stdout: "piped",
+      stderr: "piped",
     }).spawn();
     this.#writer = this.#child.stdin.getWriter();
     this.#reader = this.#child.stdout.getReader();

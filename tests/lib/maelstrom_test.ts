@@ -190,11 +190,15 @@ Deno.test("lib: what could not be written as it was read is refused", async () =
     body.code ?? JSON.stringify(body.echo),
   ]);
   assert.deepEqual(answers, [
-    ...[[2, 12], [3, 12], [4, 12], [5, 12]],
+    [2, 12],
+    [3, 12],
+    [4, 12],
+    [5, 12],
     [7, 13],
     [8, deep(500)],
     [9, '{"__proto__":{"x":"\\u0000"},"a":2}'],
-    ...[[10, 12], [11, 12]],
+    [10, 12],
+    [11, 12],
   ]);
   assert.match(err, /skipped a line that is nested too deep/);
 });
@@ -270,9 +274,22 @@ Deno.test("lib: an error of another copy of the library is an error of the proto
     for (let seed = 0; seed < 3; seed++) {
       const { valid, explanation } = await simulate(
         parseTestOptions([
-          ...["-w", "g-counter", "--bin", "-", "--seed", `${seed}`],
-          ...["--rate", "20", "--time-limit", "10", "--p-loss", "0.1"],
-          ...["--nemesis", "kill", "--nemesis-interval", "2"],
+          "-w",
+          "g-counter",
+          "--bin",
+          "-",
+          "--seed",
+          `${seed}`,
+          "--rate",
+          "20",
+          "--time-limit",
+          "10",
+          "--p-loss",
+          "0.1",
+          "--nemesis",
+          "kill",
+          "--nemesis-interval",
+          "2",
         ]),
         counter,
       );
@@ -349,7 +366,10 @@ Deno.test({
   async fn() {
     const child = new Deno.Command(Deno.execPath(), {
       args: [
-        ...["run", "--no-config", "--cached-only", "--allow-ffi"],
+        "run",
+        "--no-config",
+        "--cached-only",
+        "--allow-ffi",
         path("../nodes/nonblocking.ts"),
       ],
       stdin: "piped",
@@ -575,7 +595,10 @@ for (
   Deno.test(`lib: ${script} ${line} ends with a sentence`, async () => {
     const { code, stderr } = await new Deno.Command(Deno.execPath(), {
       args: [
-        ...["run", "--no-config", "--cached-only", path(`../../${script}`)],
+        "run",
+        "--no-config",
+        "--cached-only",
+        path(`../../${script}`),
         ...line.split(" ").filter(Boolean),
       ],
       stdin: "null",

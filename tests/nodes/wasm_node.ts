@@ -250,14 +250,22 @@ export function wasmNode(habit: Habit): Uint8Array<ArrayBuffer> {
   /** How many parameters and results functions have. */
   const types = [[4, 1], [2, 1], [1, 1], [2, 0], [1, 0], [0, 0], [0, 1]];
   return new Uint8Array([
-    ...[0, 0x61, 0x73, 0x6d, 1, 0, 0, 0],
+    0,
+    0x61,
+    0x73,
+    0x6d,
+    1,
+    0,
+    0,
+    0,
     ...section(1, ...types.map(type)),
     ...section(
       2,
       ...wasi.map((it, i) => [
         ...name("wasi_snapshot_preview1"),
         ...name(it),
-        ...[0, i === RANDOM ? 1 : i === YIELD ? 6 : 0],
+        0,
+        i === RANDOM ? 1 : i === YIELD ? 6 : 0,
       ]),
     ),
     ...section(3, [2], [3], [4], [5]),

@@ -37,7 +37,9 @@ function registerHistory(last: number): History {
   const two = { process: 1, f: "write", value: 2 };
   const read = { process: 2, f: "read", value: last };
   return [one, one, two, two, read, read].map((op, index) => ({
-    ...{ ...op, index, time: index * 1e6 },
+    ...op,
+    index,
+    time: index * 1e6,
     type: index % 2 === 0 ? "invoke" : "ok",
   }));
 }
@@ -45,8 +47,11 @@ function registerHistory(last: number): History {
 /** Two transactions read the same, and each writes another key. */
 const skewed: History = ["invoke", "ok"].flatMap((type, i) =>
   [0, 1].map((process) => ({
-    ...{ process, index: 2 * i + process, time: (2 * i + process) * 1e6 },
-    ...{ type: type === "ok" ? type : "invoke", f: "txn" },
+    process,
+    index: 2 * i + process,
+    time: (2 * i + process) * 1e6,
+    type: type === "ok" ? type : "invoke",
+    f: "txn",
     value: [["r", 0, null], ["r", 1, null], ["w", process, 1]],
   }))
 );
@@ -233,7 +238,8 @@ Deno.test("package: what Node.js 20 lacks is brought along", () => {
 /** A server of the package, the trial, its files, and a page. */
 function serve(folder: string, html: string): Deno.HttpServer<Deno.NetAddr> {
   const types: Readonly<Record<string, string>> = {
-    ...{ html: "text/html", js: "text/javascript" },
+    html: "text/html",
+    js: "text/javascript",
   };
   return Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen: () => {} },

@@ -99,7 +99,10 @@ const documentation = () => read ??= readDocumentation();
 Deno.test("publishing: a dry run succeeds, and takes no tests and no scripts along", async () => {
   // `deno task check` checks the types.
   const { success, text } = await deno(
-    ...["publish", "--dry-run", "--allow-dirty", "--no-check"],
+    "publish",
+    "--dry-run",
+    "--allow-dirty",
+    "--no-check",
   );
   assert.ok(success, text);
   const files = [...text.matchAll(/^ +(file:\S+) \(/gm)]
@@ -222,8 +225,14 @@ Deno.test("examples: each compiles, is formatted, and does what it says", async 
     );
     await Deno.writeTextFile(all, imports.join("\n"));
     const { success, text } = await deno(
-      ...["test", "--quiet", "--allow-all", "--cached-only", "--frozen"],
-      ...["--config", path("deno.json"), all],
+      "test",
+      "--quiet",
+      "--allow-all",
+      "--cached-only",
+      "--frozen",
+      "--config",
+      path("deno.json"),
+      all,
       ...TRIES_ALL ? [] : ["--no-check"],
     );
     assert.ok(success, text);

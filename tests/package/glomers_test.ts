@@ -129,7 +129,8 @@ const packedOnce = () =>
     const folder = await Deno.makeTempDir();
     const { stdout } = await new Deno.Command("npm", {
       args: ["pack", "--ignore-scripts", "--silent"].concat(
-        ...["--pack-destination", folder],
+        "--pack-destination",
+        folder,
       ),
       cwd: root,
     }).output();

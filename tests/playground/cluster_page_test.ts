@@ -64,8 +64,10 @@ testRun(
         await button(page, "kill n2").focus();
         await page.keyboard.press("m");
         assert.deepEqual(await menu.getByRole("menuitem").allInnerTexts(), [
-          ...["kill n2", "pause n2"],
-          ...["set its clock 1 s forward", "set its clock 1 s back"],
+          "kill n2",
+          "pause n2",
+          "set its clock 1 s forward",
+          "set its clock 1 s back",
         ]);
         await page.keyboard.press("ArrowDown");
         await page.keyboard.press("Enter");

@@ -21,7 +21,10 @@ const source: ProgramSource = { main: "broadcast.ts", files: {} };
 
 const valid: Verdict = {
   ...brokenOff(""),
-  ...{ valid: true, kinds: [], explanation: [], messages: 1 },
+  valid: true,
+  kinds: [],
+  explanation: [],
+  messages: 1,
 };
 const invalid = (...kinds: string[]): Verdict => ({
   ...brokenOff("so"),

@@ -52,7 +52,9 @@ async function seeSameJournals(page: Page): Promise<void> {
 }
 
 const file = (name: string, bytes: Uint8Array) => ({
-  ...{ name, mimeType: "application/wasm", buffer: Buffer.from(bytes) },
+  name,
+  mimeType: "application/wasm",
+  buffer: Buffer.from(bytes),
 });
 
 /** Drops a file onto the page. */

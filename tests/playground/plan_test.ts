@@ -59,7 +59,10 @@ Deno.test("plan: an address leads to the same plan", () =>
       fc.option(fc.constant("broadcast/1_tell_all"), { nil: undefined }),
       async (settings, edits, steps, view, lesson) => {
         const made: Plan = {
-          ...{ run: { ...plan.run, ...settings }, edits, view, lesson },
+          run: { ...plan.run, ...settings },
+          edits,
+          view,
+          lesson,
           steps: steps.reduce(withStep, plan).steps,
         };
         const address = await addressOf(made);

@@ -28,7 +28,9 @@ Deno.test("run words: the headline is what went wrong first, or how many numbers
       valid: false,
       findings: [{ ...finding, text: "x" }],
       stories: [{
-        ...{ type: "wrong", steps: [], exactly: "x" },
+        type: "wrong",
+        steps: [],
+        exactly: "x",
         headline: [
           '"Please echo 30" never came back: timeout: no reply from n0 to ask',
         ],

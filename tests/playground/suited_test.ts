@@ -17,8 +17,12 @@ const { run } = planOf(
 
 Deno.test("suited: each program that is chosen has its own workload, and no other's arguments", () => {
   const folders: Readonly<Record<string, string>> = {
-    ...{ echo: "echo", unique_ids: "unique-ids", broadcast: "broadcast" },
-    ...{ counter: "g-counter", kafka: "kafka", txn: "txn-rw-register" },
+    echo: "echo",
+    unique_ids: "unique-ids",
+    broadcast: "broadcast",
+    counter: "g-counter",
+    kafka: "kafka",
+    txn: "txn-rw-register",
   };
   for (const [path, text] of Object.entries(programs)) {
     const name = /^lessons\/(\w+)\//.exec(path)?.[1] ?? path.slice(0, -3);

@@ -175,7 +175,9 @@ test("an error at the top level is told with its place", async (page) => {
   assert.partialDeepStrictEqual(failure, {
     message: "Date.now() is the machine's, not the simulation's: " +
       "use node.now()",
-    ...{ file: "mine/y.ts", line: 2, column: 6 },
+    file: "mine/y.ts",
+    line: 2,
+    column: 6,
   });
 });
 

@@ -117,8 +117,13 @@ Deno.test("released: what the first release's docs tell of a node works", async 
   assert.equal((await ask("n2", { type: "read" })).value, 5);
   const { in_reply_to: _, ...told } = await ask("n0", { type: "told" });
   assert.deepEqual(told, {
-    ...{ type: "told_ok", wait: -7.5, isLoud: true, again: -7.5 },
-    ...{ late: "late", adds: 2, none: "none" },
+    type: "told_ok",
+    wait: -7.5,
+    isLoud: true,
+    again: -7.5,
+    late: "late",
+    adds: 2,
+    none: "none",
   });
 });
 
@@ -139,7 +144,10 @@ Deno.test("released: who runs a node's promise jobs is told of them", async () =
   const due: (() => void)[] = [];
   let told = 0;
   const node = new Node({
-    ...{ args: [], now: () => 0, random: () => 0, log: assert.fail },
+    args: [],
+    now: () => 0,
+    random: () => 0,
+    log: assert.fail,
     send: () => {},
     setTimer: (callback) => {
       due.push(callback);

@@ -31,7 +31,9 @@ class Processes implements AsyncDisposable {
       const child = new Deno.Command(`${root}${script}`, {
         args: ["--data-dir", "data"],
         cwd: folder,
-        ...{ stdin: "piped", stdout: "piped", stderr: "inherit" },
+        stdin: "piped",
+        stdout: "piped",
+        stderr: "inherit",
       }).spawn();
       return [id, child];
     }));

@@ -15,7 +15,8 @@ export const skipped = (what: string) =>
 
 export const FLAGS: readonly string[] = [
   // As root, as in a container, Chromium has no sandbox.
-  ...["--no-sandbox", "--disable-dev-shm-usage"],
+  "--no-sandbox",
+  "--disable-dev-shm-usage",
   // All pages are ours: none needs a process to itself, nor one in reserve.
   "--disable-site-isolation-trials",
 ];

@@ -55,9 +55,16 @@ export class Installed implements AsyncDisposable {
       Deno.writeTextFile(`${folder}/${name}`, text);
     await write("package.json", '{"private":true,"type":"module"}');
     await run(
-      ...[folder, "npm", "install", "--offline", "--ignore-scripts"] as const,
-      ...["--no-audit", "--no-fund", "--install-links=false"],
-      ...[`./${packed.filename}`, ...packagesFor(manifest)],
+      folder,
+      "npm",
+      "install",
+      "--offline",
+      "--ignore-scripts",
+      "--no-audit",
+      "--no-fund",
+      "--install-links=false",
+      `./${packed.filename}`,
+      ...packagesFor(manifest),
     );
     return new Installed(folder, packed);
   }

@@ -14,8 +14,16 @@ export const runOf = (
 ): Promise<Simulation> =>
   simulate(
     parseRun([
-      ...["-w", "lin-kv", "--program", "x", "--disk", "--concurrency", "2n"],
-      ...["--seed", seed, ...flags.split(" ")],
+      "-w",
+      "lin-kv",
+      "--program",
+      "x",
+      "--disk",
+      "--concurrency",
+      "2n",
+      "--seed",
+      seed,
+      ...flags.split(" "),
     ]),
     (node) => program(node),
   );

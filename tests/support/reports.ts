@@ -21,7 +21,10 @@ export interface Kept extends Disposable {
 export async function keep(program: Program, flags: string): Promise<Kept> {
   const folder = Deno.makeTempDirSync();
   const options = parseRun([
-    ...["--program", "-", "--seed", "report"],
+    "--program",
+    "-",
+    "--seed",
+    "report",
     ...flags.split(" "),
   ]);
   return {

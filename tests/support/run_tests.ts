@@ -61,9 +61,16 @@ async function run(args: readonly string[]): Promise<number> {
       : write(folder, flags.length < args.length);
     const child = new Deno.Command(Deno.execPath(), {
       args: [
-        ...["test", "--config", fileURLToPath(new URL("deno.json", root))],
-        ...["--no-check", "--frozen", "--allow-all", "--parallel", "--quiet"],
-        ...[...flags, ...files],
+        "test",
+        "--config",
+        fileURLToPath(new URL("deno.json", root)),
+        "--no-check",
+        "--frozen",
+        "--allow-all",
+        "--parallel",
+        "--quiet",
+        ...flags,
+        ...files,
       ],
       env: {
         DENO_JOBS: Deno.env.get("DENO_JOBS") ?? `${THREADS}`,

@@ -30,19 +30,28 @@ const WATCH = `{
 
 /** What Playwright sets as well when it starts a browser itself. */
 const AS_PLAYWRIGHT = [
-  ...["--headless", "--hide-scrollbars", "--force-color-profile=srgb"],
+  "--headless",
+  "--hide-scrollbars",
+  "--force-color-profile=srgb",
   // It asks nobody for anything, and offers nothing.
-  ...["--disable-background-networking", "--disable-component-update"],
-  ...["--disable-sync", "--disable-default-apps", "--disable-extensions"],
-  ...["--disable-field-trial-config", "--disable-breakpad", "--no-first-run"],
+  "--disable-background-networking",
+  "--disable-component-update",
+  "--disable-sync",
+  "--disable-default-apps",
+  "--disable-extensions",
+  "--disable-field-trial-config",
+  "--disable-breakpad",
+  "--no-first-run",
   "--disable-features=OptimizationHints,MediaRouter,PreconnectToSearch," +
   "NetworkTimeServiceQuerying,PaintHolding,HttpsUpgrades",
-  ...["--password-store=basic", "--metrics-recording-only"],
+  "--password-store=basic",
+  "--metrics-recording-only",
   // A page that is behind others works as fast, and as often as it likes.
   "--disable-background-timer-throttling",
   "--disable-backgrounding-occluded-windows",
   "--disable-renderer-backgrounding",
-  ...["--disable-hang-monitor", "--disable-ipc-flooding-protection"],
+  "--disable-hang-monitor",
+  "--disable-ipc-flooding-protection",
   // There is a mouse.
   "--blink-settings=primaryHoverType=2,availableHoverTypes=2," +
   "primaryPointerType=4,availablePointerTypes=4",
@@ -51,9 +60,16 @@ const AS_PLAYWRIGHT = [
 async function start(folder: string): Promise<void> {
   const { success } = await new Deno.Command("sh", {
     args: [
-      ...["-c", WATCH, `${Deno.pid}`, folder, `${CHROMIUM}`],
-      ...[...FLAGS, ...AS_PLAYWRIGHT, `--user-data-dir=${folder}`],
-      ...["--remote-debugging-port=0", "--no-startup-window"],
+      "-c",
+      WATCH,
+      `${Deno.pid}`,
+      folder,
+      `${CHROMIUM}`,
+      ...FLAGS,
+      ...AS_PLAYWRIGHT,
+      `--user-data-dir=${folder}`,
+      "--remote-debugging-port=0",
+      "--no-startup-window",
     ],
   }).output();
   if (!success) throw new Error("no shell starts the browser");

@@ -6,7 +6,9 @@
 import { playgroundFiles } from "../../lab/site/lab_page.ts";
 
 const types: Readonly<Record<string, string>> = {
-  ...{ html: "text/html", js: "text/javascript", css: "text/css" },
+  html: "text/html",
+  js: "text/javascript",
+  css: "text/css",
 };
 
 let files: Map<string, string> | undefined;

@@ -14,7 +14,11 @@ interface Took {
 }
 
 const entities: Readonly<Record<string, string>> = {
-  ...{ quot: '"', apos: "'", lt: "<", gt: ">", amp: "&" },
+  quot: '"',
+  apos: "'",
+  lt: "<",
+  gt: ">",
+  amp: "&",
 };
 
 const unescape = (text: string): string =>

@@ -22,8 +22,12 @@ const checks = [
   ),
   ...["registers.jsonl", "skewed_registers.jsonl"].flatMap((name) =>
     [
-      ...["read-committed", "read-atomic", "causal-cerone"],
-      ...["snapshot-isolation", "serializable", "strict-serializable"],
+      "read-committed",
+      "read-atomic",
+      "causal-cerone",
+      "snapshot-isolation",
+      "serializable",
+      "strict-serializable",
     ].map((model) => [name, "rw-register", { consistencyModels: [model] }])
   ),
   ["register.jsonl", register],

@@ -140,13 +140,19 @@ function drawPanels(drawn: Drawn, panels: Panels): string {
         const { left, top } = place(i);
         return [
           word({
-            ...{ text: name, x: left, y: top - 12, bold: true },
+            text: name,
+            x: left,
+            y: top - 12,
+            bold: true,
             fontSize: size.name,
           }),
           ...(i + COLUMNS >= drawn.length
             ? [word({
-              ...{ text: x.name, x: left + PANEL.width, color: ink.quiet },
-              ...{ y: top + PANEL.height + 32, align: "right" },
+              text: x.name,
+              x: left + PANEL.width,
+              color: ink.quiet,
+              y: top + PANEL.height + 32,
+              align: "right",
             })]
             : []),
         ];
@@ -271,19 +277,25 @@ export function drawLatency(drawn: Drawn, grid: Grid): string {
     lines: [
       {
         name: "median",
-        ...{ color: colors.main, type: "solid", width: 2 },
+        color: colors.main,
+        type: "solid",
+        width: 2,
         values: (it) =>
           latencies.map((at) => it.get({ latency: at })?.latency?.median),
       },
       {
         name: "99th percentile",
-        ...{ color: colors.main, type: "dotted", width: 1.5 },
+        color: colors.main,
+        type: "dotted",
+        width: 1.5,
         values: (it) =>
           latencies.map((at) => it.get({ latency: at })?.latency?.p99),
       },
       {
         name: "the same, exponential latencies",
-        ...{ color: colors.other, type: "dotted", width: 1.5 },
+        color: colors.other,
+        type: "dotted",
+        width: 1.5,
         values: (it) =>
           latencies.map((at) =>
             it.get({ latency: at, spread: "exponential" })?.latency?.p99
@@ -291,7 +303,9 @@ export function drawLatency(drawn: Drawn, grid: Grid): string {
       },
       {
         name: "half of the values are on all nodes",
-        ...{ color: "#2da44e", type: "solid", width: 1.5 },
+        color: "#2da44e",
+        type: "solid",
+        width: 1.5,
         values: (it) =>
           latencies.map((at) => it.get({ latency: at })?.stable?.median),
       },
@@ -318,12 +332,16 @@ export function drawSize(drawn: Drawn, grid: Grid): string {
     lines: [
       {
         name: "no faults",
-        ...{ color: colors.main, type: "solid", width: 2 },
+        color: colors.main,
+        type: "solid",
+        width: 2,
         values: (it) => sizes.map((nodes) => it.get({ nodes })?.messages),
       },
       {
         name: "all faults",
-        ...{ color: colors.other, type: "dotted", width: 1.5 },
+        color: colors.other,
+        type: "dotted",
+        width: 1.5,
         values: (it) =>
           sizes.map((nodes) => it.get({ nodes, fault: "all" })?.messages),
       },
@@ -387,27 +405,39 @@ export function drawFaults(drawn: Drawn, grid: Grid): string {
   return render(top + drawn.length * ROW + 26, {
     graphic: [
       word({
-        ...{ text: "What is answered under faults", x: 26, y: 30, bold: true },
+        text: "What is answered under faults",
+        x: 26,
+        y: 30,
+        bold: true,
         fontSize: size.title,
       }),
       word({
         text:
           "share of operations that are answered, in %, rounded down; 5 nodes",
-        ...{ x: 26, y: 58, color: ink.quiet },
+        x: 26,
+        y: 58,
+        color: ink.quiet,
       }),
       word({
         text: "▢ framed: checks failed",
-        ...{ x: 470, y: 58, color: colors.wrong },
+        x: 470,
+        y: 58,
+        color: colors.wrong,
       }),
       ...faults.flatMap((fault, n) => [
         word({
-          ...{ text: fault, x: left(n, 0), y: 88, bold: true },
+          text: fault,
+          x: left(n, 0),
+          y: 88,
+          bold: true,
           fontSize: size.name,
         }),
         ...faultLatencies.map((latency, m) =>
           word({
             text: latency.toLocaleString("en"),
-            ...{ x: left(n, m) + (width - 2) / 2, y: 108, align: "center" },
+            x: left(n, m) + (width - 2) / 2,
+            y: 108,
+            align: "center",
             color: ink.quiet,
           })
         ),
@@ -415,7 +445,9 @@ export function drawFaults(drawn: Drawn, grid: Grid): string {
       word({ text: "latency, ms", x: 26, y: 108, color: ink.quiet }),
       ...drawn.flatMap(([name, measured], row) => [
         word({
-          ...{ text: name, x: 26, y: top + row * ROW + ROW / 2 - 1 },
+          text: name,
+          x: 26,
+          y: top + row * ROW + ROW / 2 - 1,
           fontSize: size.name,
         }),
         ...faults.flatMap((fault) =>

@@ -22,7 +22,10 @@ export function storyAbout(
   if (story !== undefined || value === undefined) return story;
   const subject = token(value);
   return tellLostValues(run)({
-    ...{ type: "lost", subject, steps: [], exactly: finding?.text ?? "" },
+    type: "lost",
+    subject,
+    steps: [],
+    exactly: finding?.text ?? "",
     headline: say`${subject} got lost`,
   });
 }

@@ -54,7 +54,9 @@ export function storeRequests(messages: Messages): readonly StoreRequest[] {
     if (request === undefined) continue;
     const { body } = request;
     done.push({
-      ...{ store: sender, node: receiver, type: kind },
+      store: sender,
+      node: receiver,
+      type: kind,
       key: JSON.stringify(body.key),
       ...kind === "cas" && { from: body.from },
       value: kind === "read"
@@ -62,7 +64,8 @@ export function storeRequests(messages: Messages): readonly StoreRequest[] {
         : kind === "cas"
         ? body.to
         : body.value,
-      ...{ at: sent[i], asked: request.asked },
+      at: sent[i],
+      asked: request.asked,
       isHeard: fate[i] === ARRIVED,
     });
   }

@@ -22,7 +22,12 @@ export function draw(
   const { width, height, left, top } = frame;
   const words: Words[] = [];
   const picture: Picture = {
-    ...{ canvas, scene, frame, looks, words, colours: looks.colours },
+    canvas,
+    scene,
+    frame,
+    looks,
+    words,
+    colours: looks.colours,
     place: projection(scene.lanes, frame),
   };
   canvas.font = FONT;

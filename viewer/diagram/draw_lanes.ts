@@ -50,7 +50,9 @@ export function drawNames(picture: Picture): void {
   const { canvas, scene: { lanes }, frame, place, colours } = picture;
   canvas.textAlign = "right";
   const names = lanes.all.map(({ kind, name }, i) => ({
-    ...{ kind, name, y: place.ys[i] },
+    kind,
+    name,
+    y: place.ys[i],
   })).filter(({ y }) => y > frame.top && y < frame.height + NAME_HEIGHT);
   // Nodes' names come first, others' where they leave room.
   const taken = names.filter(({ kind }) => kind !== "client")

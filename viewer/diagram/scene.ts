@@ -102,7 +102,9 @@ export function hit(
   if (index !== undefined) {
     let [best, distance] = [-1, NEAR];
     const { lit, dimmed } = index.inSight(frame.view, {
-      ...{ light: light?.messages, shown, most: MAX_LINES },
+      light: light?.messages,
+      shown,
+      most: MAX_LINES,
     });
     const look = (messages: readonly number[]) => {
       for (const i of messages) {

@@ -38,7 +38,9 @@ export function momentsOf({ messages, ...run }: RunDocument): Float64Array {
 
 const none = new Float64Array();
 const nothing: Pick<Messages, "sent" | "ended" | "duplicates"> = {
-  ...{ sent: none, ended: none, duplicates: [] },
+  sent: none,
+  ended: none,
+  duplicates: [],
 };
 
 /** The next or last moment from a time on. */

@@ -201,6 +201,8 @@ function drawNow(
   pen.roundRect(left, 0, wide, 2 * WORDS, 4);
   pen.fill();
   write(pen, says, { x: left + wide / 2, y: WORDS }, {
-    ...{ size: 12, weight: 650, colour: colours.page },
+    size: 12,
+    weight: 650,
+    colour: colours.page,
   });
 }

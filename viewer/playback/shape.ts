@@ -61,7 +61,9 @@ export function shapeOf(run: RunDocument): Shape {
     ...count(run),
     mood: valid === true ? "good" : valid === false ? "bad" : undefined,
     trouble: faults.map(({ start, end = duration, byHand = false }) => ({
-      ...{ start, end, byHand },
+      start,
+      end,
+      byHand,
     })),
     start: 0,
     end: duration,

@@ -55,7 +55,9 @@ export function missedWrites({ operations }: RunDocument): Step[] {
     for (const { f, key, value } of micros) {
       if (f === "r") continue;
       const { writes, by, latest } = keys.getOrInsertComputed(key, () => ({
-        ...{ writes: [], by: new Map(), latest: [] },
+        writes: [],
+        by: new Map(),
+        latest: [],
       }));
       const write = { start, end, value: canonicalJson(value) };
       writes.push(write);

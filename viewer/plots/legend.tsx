@@ -21,7 +21,10 @@ export function LineSwatch({ colour, width, dash }: LineStyle) {
   return (
     <svg width="28" height="12" aria-hidden="true">
       <line
-        {...{ x1: 0, y1: 6, x2: 28, y2: 6 }}
+        x1={0}
+        y1={6}
+        x2={28}
+        y2={6}
         stroke={`var(--${colour})`}
         stroke-width={width}
         stroke-dasharray={dash.join(" ")}

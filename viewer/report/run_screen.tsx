@@ -120,7 +120,11 @@ export function RunScreen(props: RunScreenProps) {
         </h1>
         {told && (
           <Told
-            {...{ run, player, actions, story: told, choose }}
+            run={run}
+            player={player}
+            actions={actions}
+            story={told}
+            choose={choose}
             isInLab={props.isInLab}
             isFinding={story !== undefined}
             about={told.subject?.value ?? run.findings[at]?.subject}
@@ -140,7 +144,10 @@ export function RunScreen(props: RunScreenProps) {
         <Verdict run={run} />
         {run.nodes.length > 0 && (
           <Ring
-            {...{ now, watch, act, deed }}
+            now={now}
+            watch={watch}
+            act={act}
+            deed={deed}
             label={`${run.nodes.length} nodes, and what they say to each other. The story beside it says the same.`}
             mood={shape.mood}
           />
@@ -164,7 +171,7 @@ export function RunScreen(props: RunScreenProps) {
           : requests.length > 0 && (
             <section class="explains" aria-labelledby="explains">
               <h2 id="explains">The requests that show it</h2>
-              <Requests {...{ run, requests, show }} />
+              <Requests run={run} requests={requests} show={show} />
             </section>
           )}
         <Clock
@@ -308,7 +315,7 @@ function Told(
           }
         }}
       />
-      {cause && <Why {...{ cause, isInLab }} />}
+      {cause && <Why cause={cause} isInLab={isInLab} />}
       {remarks.map((it, i) => (
         <p key={i} class="cause">
           <Said text={it} />

@@ -284,7 +284,10 @@ export function Report({ run, host }: {
     <>
       <main>
         <RunScreen
-          {...{ run, player, actions, filter: setFilter }}
+          run={run}
+          player={player}
+          actions={actions}
+          filter={setFilter}
           isInLab={host !== undefined}
           at={finding}
           go={find}

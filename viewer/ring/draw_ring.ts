@@ -455,7 +455,10 @@ function drawInvitation(
   circle(pen, spot, layout.rim + layout.thick + 7, colours.hand, 2);
   const y = Math.max(11, spot.y - layout.rim - 32);
   write(pen, invite.says, { x: spot.x, y }, {
-    ...{ size: 15, weight: 650, colour: colours.hand, behind: colours.stage },
+    size: 15,
+    weight: 650,
+    colour: colours.hand,
+    behind: colours.stage,
   });
 }
 
@@ -473,7 +476,9 @@ function drawHint(pen: Pen, { moment, layout, colours, over }: RingPicture) {
   pen.fillStyle = colours.hand;
   pen.fill();
   write(pen, over.says, { x, y }, {
-    ...{ size: 13, weight: 600, colour: colours.page },
+    size: 13,
+    weight: 600,
+    colour: colours.page,
   });
 }
 

@@ -101,7 +101,10 @@ export function layoutOf(
     });
   }
   return {
-    ...{ width, height, spots, radius },
+    width,
+    height,
+    spots,
+    radius,
     rim: radius + Math.max(isCrowd ? 5 : 7, radius * 0.26),
     thick: Math.max(isCrowd ? 4 : 5, radius * 0.19),
     size: isCrowd ? 11 : Math.max(10.5, few * 0.43),

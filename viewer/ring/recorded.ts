@@ -160,7 +160,10 @@ export class Recorded {
     const [sender, receiver] = [names[from[message]], names[to[message]]];
     if (isClient(sender) || isClient(receiver)) return undefined;
     return {
-      ...{ id: message, from: sender, to: receiver, share },
+      id: message,
+      from: sender,
+      to: receiver,
+      share,
       token: this.#tokenOf(message, values, follow),
       ...isLost ? { lost } : {},
     };
@@ -178,7 +181,8 @@ export class Recorded {
       const token = this.#tokenOf(message, values, follow);
       if (token === undefined) return;
       found.push({
-        ...{ id: message, token },
+        id: message,
+        token,
         from: this.#placeOf(names[from[message]]),
         to: this.#placeOf(names[to[message]]),
         share: (time - this.#seenFrom(message)) / (this.#near * this.flight),

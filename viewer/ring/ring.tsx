@@ -44,7 +44,9 @@ export function Ring(props: RingProps) {
   const { nodes, services, links } = now();
   const names = [...nodes.map(({ name }) => name), "", ...services ?? []];
   const layout = useMemo(() => layoutOf({ nodes, services }, width, height), [
-    ...[names.join(" "), width, height],
+    names.join(" "),
+    width,
+    height,
   ]);
   const pointed = useRef<Target>();
   const paint = useRef(() => {});

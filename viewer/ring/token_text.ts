@@ -6,7 +6,14 @@
 
 /** Where messages of the workloads, and of services, have what they bring. */
 const PLACES: readonly string[] = [
-  ...["message", "element", "delta", "msg", "value", "to", "id", "echo"],
+  "message",
+  "element",
+  "delta",
+  "msg",
+  "value",
+  "to",
+  "id",
+  "echo",
 ];
 
 /** Longer words are known by their ends. */

@@ -150,7 +150,12 @@ function operationsOf(history: History): Mutable<Unassigned>[] {
     if (type === "invoke") {
       const { index, node, f, value, final } = op;
       const begun: Mutable<Unassigned> = {
-        ...{ index, process, node, f, value: brief(value), final },
+        index,
+        process,
+        node,
+        f,
+        value: brief(value),
+        final,
         type: "open",
         start: time / 1e6,
       };

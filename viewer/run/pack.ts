@@ -165,7 +165,10 @@ export const micros = (ms: number): number => Math.round(ms * 1000);
 const headOf = (
   { count, names, types, sent, duplicates, sampling }: Messages,
 ): PackedMessages => ({
-  ...{ count, names, types, sampling },
+  count,
+  names,
+  types,
+  sampling,
   duplicates: duplicates.map(({ message, at }) =>
     [message, micros(at) - micros(sent[message])] as const
   ),
@@ -209,7 +212,16 @@ function readMessages(
   const [same, lengths] = [large(), large()];
   let bodies: readonly string[] | undefined;
   return {
-    ...{ count, names, types, from, to, type, sent, ended, fate, sampling },
+    count,
+    names,
+    types,
+    from,
+    to,
+    type,
+    sent,
+    ended,
+    fate,
+    sampling,
     duplicates: duplicates.map(([message, took]) => ({
       message,
       at: sent[message] + took / 1000,

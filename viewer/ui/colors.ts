@@ -6,10 +6,24 @@ import { onThemeChange } from "./theme.ts";
 
 /** As the style sheet names them. */
 const NAMES = [
-  ...["page", "stage", "ink", "soft", "wire", "line", "news"] as const,
-  ...["on-news", "link", "good", "bad", "hand", "hand-wash"] as const,
-  ...["amber", "hatch", "luck", "luck-wash"] as const,
-];
+  "page",
+  "stage",
+  "ink",
+  "soft",
+  "wire",
+  "line",
+  "news",
+  "on-news",
+  "link",
+  "good",
+  "bad",
+  "hand",
+  "hand-wash",
+  "amber",
+  "hatch",
+  "luck",
+  "luck-wash",
+] as const;
 
 export type Colours = Readonly<Record<typeof NAMES[number], string>>;
 

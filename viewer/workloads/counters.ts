@@ -68,7 +68,14 @@ export function readsOfSums(run: RunDocument): SumRead[] {
         sum <= asked.up;
       const isFinal = operation.final === true;
       reads.push({
-        ...{ operation: at, node, start, end, sum, lowest, highest, off },
+        operation: at,
+        node,
+        start,
+        end,
+        sum,
+        lowest,
+        highest,
+        off,
         isFinal,
         verdict: !isExplained || (isFinal && !isAcceptable(sum))
           ? "wrong"

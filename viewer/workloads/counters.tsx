@@ -33,7 +33,8 @@ export function Counters({ run, view, actions }: TabProps) {
   const finals = reads.filter(({ isFinal }) => isFinal);
   const ofSums = rangeOf(seen.flatMap(({ sum, lowest, highest }) => [
     ...sum === undefined ? [] : [sum],
-    ...[lowest, highest],
+    lowest,
+    highest,
   ]));
   const ofOffs = rangeOf([0, ...seen.map(({ off }) => off)]);
 

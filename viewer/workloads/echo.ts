@@ -32,7 +32,10 @@ export function echoesOf(run: RunDocument): Echo[] {
       "echo" in result;
     const isRight = hasEcho && sameJson(result.echo, value);
     return [{
-      ...{ operation: at, node, start, sent: value },
+      operation: at,
+      node,
+      start,
+      sent: value,
       took: type === "ok" && end !== undefined ? end - start : undefined,
       received: hasEcho ? result.echo : result ?? undefined,
       verdict: type === "open"
@@ -54,7 +57,11 @@ const wasDown = ({ faults, duration }: RunDocument, operation: Operation) =>
   );
 
 const ranks: Readonly<Record<Echo["verdict"], number>> = {
-  ...{ wrong: 0, silent: 1, open: 2, excused: 2, right: 3 },
+  wrong: 0,
+  silent: 1,
+  open: 2,
+  excused: 2,
+  right: 3,
 };
 
 export const wrongFirst = (echoes: readonly Echo[]): Echo[] =>

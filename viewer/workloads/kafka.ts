@@ -97,7 +97,8 @@ function parts(
     }
     if (name !== "poll" || !isObject(key)) return [];
     return Object.entries(key).map(([key, pairs]) => ({
-      ...{ f: "poll", key },
+      f: "poll",
+      key,
       pairs: Array.isArray(pairs)
         ? pairs.flatMap((it) => {
           const pair = pairOf(it);
@@ -201,9 +202,14 @@ class Draft {
       const gap = Math.max(0, Number(offset) - before - 1);
       before = Number(offset);
       return drafts.map(({ known, polls, wrong }, i): LogRow => ({
-        ...{ offset, message: known.message, sent: known.at, polls },
-        ...{ commits: at(this.#commits, offset), told: at(this.told, offset) },
-        ...{ wrong: [...wrong], gap: i === 0 ? gap : 0 },
+        offset,
+        message: known.message,
+        sent: known.at,
+        polls,
+        commits: at(this.#commits, offset),
+        told: at(this.told, offset),
+        wrong: [...wrong],
+        gap: i === 0 ? gap : 0,
       }));
     });
     const wrong = rows.filter(({ wrong }) => wrong.length > 0).length;

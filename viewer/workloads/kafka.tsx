@@ -93,7 +93,10 @@ function Log({ log, run, actions }: {
             <Row
               key={i}
               hasWrong={wrong > 0}
-              {...{ row, span, run, actions }}
+              row={row}
+              span={span}
+              run={run}
+              actions={actions}
             />
           ))}
         </tbody>
@@ -235,7 +238,7 @@ function Row({ row, span, run, actions, hasWrong }: {
           )}
         </td>
         <td class="moments">
-          <Strip {...{ row, span, run, actions }} />
+          <Strip row={row} span={span} run={run} actions={actions} />
         </td>
       </tr>
     </>

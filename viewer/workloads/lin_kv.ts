@@ -170,13 +170,21 @@ export function registerPicture(
       ? "failed"
       : "other";
     return {
-      ...{ operation: at, row: clients.indexOf(operation.client), kind, place },
-      ...{ from: from.get(at) ?? 0, to: to.get(at) ?? steps },
-      ...{ isOpen: !to.has(at), text: tell(operation, key !== undefined) },
+      operation: at,
+      row: clients.indexOf(operation.client),
+      kind,
+      place,
+      from: from.get(at) ?? 0,
+      to: to.get(at) ?? steps,
+      isOpen: !to.has(at),
+      text: tell(operation, key !== undefined),
     };
   });
   return {
-    ...{ clients, bars, steps, times: events.map(({ time }) => time) },
+    clients,
+    bars,
+    steps,
+    times: events.map(({ time }) => time),
     path: bars.filter(({ place }) => place !== undefined)
       .sort((a, b) => (a.place?.number ?? 0) - (b.place?.number ?? 0)),
     misfit: bars.filter(({ kind }) => kind === "stuck")

@@ -110,10 +110,10 @@ function One({ register, run, actions }: {
           lengths are not times.
         </p>
       </div>
-      <Bars {...{ picture, run, actions }} />
+      <Bars picture={picture} run={run} actions={actions} />
       <details>
         <summary>The same as a table</summary>
-        <Rows {...{ picture, run, actions }} />
+        <Rows picture={picture} run={run} actions={actions} />
       </details>
     </section>
   );
@@ -205,7 +205,11 @@ function Bars({ picture, run, actions }: {
         {bars.map((bar) => (
           <BarOf
             key={bar.operation}
-            {...{ bar, x, y, actions, misfit }}
+            bar={bar}
+            x={x}
+            y={y}
+            actions={actions}
+            misfit={misfit}
           />
         ))}
         {points.map(({ number, x, y }) => (

@@ -98,10 +98,14 @@ function report(
   ];
   const name = basename(dirname(storePath)) || "run";
   tellSummary(options, `${name}: ${wordOf(valid)}`, {
-    ...{ valid, kinds: kindsOf(result), findings: result.explanation },
+    valid,
+    kinds: kindsOf(result),
+    findings: result.explanation,
     stories: result.stories?.map(plainStory),
     notes: notesOf(result),
-    ...{ seed: result.seed, operations, faults: faultCounts },
+    seed: result.seed,
+    operations,
+    faults: faultCounts,
     messagesPerOperation: net.servers.msgsPerOp,
     latency: { median: latencies["0.5"], max: latencies["1"] },
     results: storePath || undefined,

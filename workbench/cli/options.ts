@@ -479,7 +479,14 @@ const challenges: Command = {
 
 /** What follows `workbench`, or `glomers`. */
 export const commandsOfWorkbench: readonly string[] = [
-  ...["test", "simulate", "check", "report", "lab", "merge", "doc", "clean"],
+  "test",
+  "simulate",
+  "check",
+  "report",
+  "lab",
+  "merge",
+  "doc",
+  "clean",
 ];
 
 /** All commands, by what people call them. */

@@ -61,18 +61,18 @@ const COMMANDS = ["beyond", ...commandsOfWorkbench];
 
 /** What run.sh itself takes, each on its own or as the first word. */
 const COMMANDS_OF_RUN_SH = [
-  ...[
-    "beyond",
-    "test",
-    "workbench",
-    "soak",
-    "mutants",
-    "limits",
-    "scenarios",
-    "bench",
-    "compile",
-  ],
-  ...["lab", "deno", "help"],
+  "beyond",
+  "test",
+  "workbench",
+  "soak",
+  "mutants",
+  "limits",
+  "scenarios",
+  "bench",
+  "compile",
+  "lab",
+  "deno",
+  "help",
 ];
 
 /** What the project's own people run, beside what its users do. */
@@ -601,7 +601,8 @@ async function main(signal: AbortSignal): Promise<number> {
           passed || valid === "unknown" ? valid : false
         ),
       ),
-      ...{ passed: lines.length - failed.length, failed: failed.length },
+      passed: lines.length - failed.length,
+      failed: failed.length,
       findings: failed.map((it) => it.explanation[0] ?? it.verdict),
       challenges: lines.map(summaryOf),
     },

@@ -243,7 +243,13 @@ export async function conduct(
   }
   const history = interpreter?.history ?? [];
   return {
-    ...{ history, journal, spec, knowledge, error, unexpected, unheard },
+    history,
+    journal,
+    spec,
+    knowledge,
+    error,
+    unexpected,
+    unheard,
     inVain: [...hand.notes, ...cycles.flatMap(({ notes }) => notes ?? [])],
     stops,
     ...extent,

@@ -492,7 +492,9 @@ const flags = {
 /** A run under virtual time, from its words. @throws {UsageError} */
 export function parseRun(words: readonly string[]): SimulatedRun {
   const command = {
-    ...{ name: "workbench simulate", synopsis: "", flags },
+    name: "workbench simulate",
+    synopsis: "",
+    flags,
     takesNodeArguments: true,
   };
   return simulatedRun(new Arguments(words, withWorkload(command, words)));

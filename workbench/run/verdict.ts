@@ -87,7 +87,8 @@ export function judge(
         ? outcome.inVain
         : withoutFaults(options, faultCounts),
       ...valid === true ? tellMildPartitions(history, options) : [],
-      ...[...told(outcome.stops), ...notes],
+      ...told(outcome.stops),
+      ...notes,
     ],
     storePath,
   };
@@ -111,7 +112,9 @@ function withoutFaults(
 function resultOf({ kind, at, text }: Broken): CheckResult {
   const told = `At ${(at / 1000).toFixed(3)} s: ${text}`;
   return stricter({ valid: true }, {
-    ...{ type: `invariant-${kind}`, count: 1, explanation: [told] },
+    type: `invariant-${kind}`,
+    count: 1,
+    explanation: [told],
   }, "the state of the nodes");
 }
 

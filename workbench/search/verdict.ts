@@ -61,7 +61,11 @@ export interface Unusable {
 export function verdictOf(run: Simulation): Verdict {
   const { valid, asMaelstrom, explanation, operations, net } = run;
   return {
-    ...{ valid, asMaelstrom, kinds: kindsOf(run), explanation, operations },
+    valid,
+    asMaelstrom,
+    kinds: kindsOf(run),
+    explanation,
+    operations,
     messages: net.all.msgCount,
     mainOperations: run.mainOperations,
     faults: run.faults,
@@ -74,7 +78,10 @@ export const brokenOff = (why: string): Verdict => ({
   valid: false,
   kinds: ["error"],
   explanation: [`The run broke off: ${why}`],
-  ...{ operations: 0, messages: 0, mainOperations: 0, faults: 0 },
+  operations: 0,
+  messages: 0,
+  mainOperations: 0,
+  faults: 0,
 });
 
 /** Enough to tell two runs apart, and short enough for a command line. */

@@ -110,7 +110,8 @@ function make(
   mkdirSync(kept, { recursive: true });
   // Who else wants it at the same time, in this process or another, waits.
   using lock = Deno.openSync(`${kept}/${entry}.lock`, {
-    ...{ create: true, write: true },
+    create: true,
+    write: true,
   });
   lock.lockSync(true);
   if (existsSync(path)) return;

@@ -18,8 +18,16 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
 export function writeBundle(entry: string, output: string): string | undefined {
   const { success, stderr } = new Deno.Command(Deno.execPath(), {
     args: [
-      ...["bundle", "--quiet", "--platform", "browser", "--minify"],
-      ...["--sourcemap", "external", "--output", output, entry],
+      "bundle",
+      "--quiet",
+      "--platform",
+      "browser",
+      "--minify",
+      "--sourcemap",
+      "external",
+      "--output",
+      output,
+      entry,
     ],
     // Deno looks for deno.json there, which says what preact is.
     cwd: root,

@@ -62,17 +62,25 @@ export class LiveDocument {
   ): RunDocument {
     const { stats, availability, workload } = result;
     const { anomalies = [], evidence, stories } = combine(
-      ...[workload, availability, stats],
+      workload,
+      availability,
+      stats,
     );
     const recording = this.#recording;
     return compose({
-      ...{ workload: options.workload, valid: result.valid },
-      ...{ explanation: result.explanation, anomalies },
-      ...{ evidence, stories, notes: result.notes, command },
+      workload: options.workload,
+      valid: result.valid,
+      explanation: result.explanation,
+      anomalies,
+      evidence,
+      stories,
+      notes: result.notes,
+      command,
       forgiven: forgivenIn(workload.details),
       figures: figuresOf(measured(result), options),
       settings: settingsOf(options),
-      ...{ nodes: options.nodeIds, concurrency: options.concurrency },
+      nodes: options.nodeIds,
+      concurrency: options.concurrency,
       history: history.map((op) => parseOp(stringifyJson(op))),
       messages: recording.isEmpty ? undefined : recording.messages(),
       end: recording.end,
@@ -99,7 +107,9 @@ function networkEvent(event: JournalEvent): NetworkEvent {
   return {
     time: Math.round(event.time * 1e6) / 1e6,
     ...type === "drop" ? { type, fate: event.why } : { type },
-    ...{ id, src, dest },
+    id,
+    src,
+    dest,
     text: type === "send" ? packet.text : "",
   };
 }

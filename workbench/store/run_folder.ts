@@ -92,8 +92,12 @@ const marks: readonly (readonly [Author, ReadonlySet<string>])[] = [
   [
     "jepsen",
     new Set([
-      ...["results.edn", "history.edn", "history.txt", "jepsen.log"],
-      ...["test.jepsen", "test.fressian"],
+      "results.edn",
+      "history.edn",
+      "history.txt",
+      "jepsen.log",
+      "test.jepsen",
+      "test.fressian",
     ]),
   ],
 ];

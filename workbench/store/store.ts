@@ -142,7 +142,9 @@ export class Store {
     const { forms } = combine(stats, availability, workload);
     // Maelstrom's results have no room for what shows an anomaly.
     const { anomalies, evidence, stories } = combine(
-      ...[workload, availability, stats],
+      workload,
+      availability,
+      stats,
     );
     const more = { ...whole, anomalies, evidence, stories };
     this.#write("results.edn", [toEdn(whole, forms), "\n"]);

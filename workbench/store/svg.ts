@@ -12,7 +12,8 @@ export function svgOf(
   option: EChartsCoreOption,
 ): string {
   const chart: ECharts = echarts.init(null, null, {
-    ...{ renderer: "svg", ssr: true },
+    renderer: "svg",
+    ssr: true,
     ...size,
   });
   chart.setOption({ animation: false, backgroundColor: "#fff", ...option });

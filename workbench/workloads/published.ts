@@ -33,26 +33,39 @@ const madtrick = {
 
 export const published = {
   star: {
-    ...{ ...teivah, challenge: "3d" },
-    ...{ msgsPerOp: 23.38, median: 181, max: 207 },
+    ...teivah,
+    challenge: "3d",
+    msgsPerOp: 23.38,
+    median: 181,
+    max: 207,
     note: "a root that passes each value on to all, with retries",
   },
   direct: {
-    ...{ ...dstdfx, challenge: "3d" },
-    ...{ msgsPerOp: 14.73, median: 78, max: 102 },
+    ...dstdfx,
+    challenge: "3d",
+    msgsPerOp: 14.73,
+    median: 78,
+    max: 102,
     note: "whoever accepts a value sends it to all, and so does a backup",
   },
   batches: {
-    ...{ ...teivah, challenge: "3e" },
-    ...{ msgsPerOp: 1.92, median: 764, max: 1087 },
+    ...teivah,
+    challenge: "3e",
+    msgsPerOp: 1.92,
+    median: 764,
+    max: 1087,
     note: "the same star, with batches every 500 ms",
   },
   log: {
-    ...{ ...dstdfx, challenge: "5c", msgsPerOp: 5.25 },
+    ...dstdfx,
+    challenge: "5c",
+    msgsPerOp: 5.25,
     note: "a log is one key, extended by compare-and-set",
   },
   transactions: {
-    ...{ ...madtrick, challenge: "6c", msgsPerOp: 1 },
+    ...madtrick,
+    challenge: "6c",
+    msgsPerOp: 1,
     note: "read committed; not published, but measured on that code",
   },
 } as const satisfies Record<string, Published>;

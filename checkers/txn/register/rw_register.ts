@@ -176,7 +176,8 @@ class RwRegister {
     return told === undefined ? result : {
       ...result,
       stories: [{
-        ...{ ...first, ...told },
+        ...first,
+        ...told,
         meaning: forbidden(meaningOf("stale", "") ?? [], modelsOf(options)),
       }, ...others],
     };

@@ -103,7 +103,7 @@ export function Cluster(props: Props) {
     >
       <div class="say" aria-busy={isOld}>
         {failure === undefined
-          ? <Verdict {...{ plan, run, explain }} />
+          ? <Verdict plan={plan} run={run} explain={explain} />
           : <p class="failure" role="alert">{failure}</p>}
         {plan.steps.length > 0 && (
           <ul class="by-hand" aria-label="What you did">
@@ -131,7 +131,9 @@ export function Cluster(props: Props) {
         )}
       </div>
       <Ring
-        {...{ now, watch, deed }}
+        now={now}
+        watch={watch}
+        deed={deed}
         label={`${run.nodes.length} nodes, and what they tell each other.`}
         act={(target) => {
           const [first] = offersOf(run, player.time, target);

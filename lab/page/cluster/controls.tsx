@@ -72,19 +72,30 @@ export function Controls({ run, text, change, replace }: Props) {
         <Dial
           name="node-count"
           label="Nodes"
-          {...{ value: run.nodeIds.length, min: 1, max: 25, step: 1 }}
+          value={run.nodeIds.length}
+          min={1}
+          max={25}
+          step={1}
           turn={(count) => change(withNodes(run, count))}
         />
         <Dial
           name="rate"
           label="Requests a second"
-          {...{ value: run.rate, min: 0, max: 200, step: 1, most: 5000 }}
+          value={run.rate}
+          min={0}
+          max={200}
+          step={1}
+          most={5000}
           turn={(rate) => change({ rate })}
         />
         <Dial
           name="time-limit"
           label="For so many seconds"
-          {...{ value: run.timeLimit, min: 1, max: 60, step: 1, most: 600 }}
+          value={run.timeLimit}
+          min={1}
+          max={60}
+          step={1}
+          most={600}
           turn={(timeLimit) => change({ timeLimit })}
         />
       </Group>
@@ -92,7 +103,11 @@ export function Controls({ run, text, change, replace }: Props) {
         <Dial
           name="latency"
           label="A message takes, ms"
-          {...{ value: run.latency, min: 0, max: 500, step: 1, most: 10_000 }}
+          value={run.latency}
+          min={0}
+          max={500}
+          step={1}
+          most={10_000}
           turn={(latency) => change({ latency })}
         />
         <Choice
@@ -105,14 +120,20 @@ export function Controls({ run, text, change, replace }: Props) {
         <Dial
           name="p-loss"
           label="Gets lost, %"
-          {...{ value: percent(run.pLoss), min: 0, max: 50, step: 1 }}
+          value={percent(run.pLoss)}
+          min={0}
+          max={50}
+          step={1}
           most={100}
           turn={(p) => change({ pLoss: p / 100 })}
         />
         <Dial
           name="p-duplicate"
           label="Arrives twice, %"
-          {...{ value: percent(run.pDuplicate), min: 0, max: 50, step: 1 }}
+          value={percent(run.pDuplicate)}
+          min={0}
+          max={50}
+          step={1}
           most={100}
           turn={(p) => change({ pDuplicate: p / 100 })}
         />
@@ -140,14 +161,20 @@ export function Controls({ run, text, change, replace }: Props) {
         <Dial
           name="nemesis-interval"
           label="About every so many seconds"
-          {...{ value: run.nemesisInterval, min: 0.25, max: 30, step: 0.25 }}
+          value={run.nemesisInterval}
+          min={0.25}
+          max={30}
+          step={0.25}
           most={600}
           turn={(nemesisInterval) => change({ nemesisInterval })}
         />
         <Dial
           name="clock-skew"
           label="Clocks are wrong by, ms"
-          {...{ value: run.clockSkew, min: 0, max: 2000, step: 50 }}
+          value={run.clockSkew}
+          min={0}
+          max={2000}
+          step={50}
           most={1e6}
           turn={(clockSkew) => change({ clockSkew })}
         />
@@ -168,7 +195,8 @@ export function Controls({ run, text, change, replace }: Props) {
         {flags.map(([name, flag]) => (
           <Own
             key={name}
-            {...{ name, flag }}
+            name={name}
+            flag={flag}
             value={own[camel(name)]}
             set={(value) => change({ own: { ...own, [camel(name)]: value } })}
           />
@@ -268,14 +296,17 @@ function Dial({ name, label, value, min, max, most = max, step, turn }: {
         <input
           type="range"
           aria-label={label}
-          {...{ min, max, step }}
+          min={min}
+          max={max}
+          step={step}
           value={Math.min(value, max)}
           onInput={({ currentTarget: { value } }) => set(value)}
         />
         <Field
           id={name}
           type="number"
-          {...{ min, max: most }}
+          min={min}
+          max={most}
           step="any"
           value={value}
           take={({ value }) => set(value)}

@@ -58,7 +58,9 @@ export function Compare(props: Props) {
     const plan = { ...kept.plan, run: { ...kept.plan.run, seed } };
     const runner = new Runner();
     runner.run({
-      ...{ run: runOf(plan), source: sourceOf(plan), want: "document" },
+      run: runOf(plan),
+      source: sourceOf(plan),
+      want: "document",
     }).then(
       ({ document }) => document && keep({ plan, run: document }),
       (error) => {
@@ -98,7 +100,8 @@ export function Compare(props: Props) {
       </div>
       <section class="cluster one-clock" aria-label="Time">
         <Clock
-          {...{ shape, player }}
+          shape={shape}
+          player={player}
           step={(time, direction) => step(moments, time, direction)}
         />
       </section>
@@ -135,7 +138,7 @@ function Half({ plan, run, player, isNow }: Side & {
         {missing && <p class="missing">{missing}</p>}
         {factsOf(run).map(({ text }) => <p key={text}>{text}</p>)}
       </div>
-      <Ring {...{ now, watch, mood }} label={`${verdictOf(run)}.`} />
+      <Ring now={now} watch={watch} mood={mood} label={`${verdictOf(run)}.`} />
       <p class="terms">
         {basename(programOf(plan.run))}: {loadOf(plan.run)},{" "}
         {distanceOf(plan.run)}, {troubleOf(plan.run)}

@@ -93,7 +93,11 @@ export function ProgramWords(props: Props) {
         : (
           <>
             <Editor
-              {...{ name: path, text, original, mark, run }}
+              name={path}
+              text={text}
+              original={original}
+              mark={mark}
+              run={run}
               change={write}
             />
             {thrown && failure === thrown && (

@@ -59,7 +59,11 @@ export function FoundRun({ document }: { readonly document: RunDocument }) {
     [player],
   );
   return (
-    <Ring {...{ now, watch }} label="The cluster of this run, as it happens." />
+    <Ring
+      now={now}
+      watch={watch}
+      label="The cluster of this run, as it happens."
+    />
   );
 }
 

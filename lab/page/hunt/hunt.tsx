@@ -73,7 +73,8 @@ export function Hunt(props: HuntProps) {
       <HuntWords {...props} run={run} />
       <section class="cluster" aria-label="What came of each run">
         <Squares
-          {...{ hunter, search: search ?? waiting }}
+          hunter={hunter}
+          search={search ?? waiting}
           open={(at) => hunter.choose(at)}
         />
         {search && (
@@ -81,7 +82,12 @@ export function Hunt(props: HuntProps) {
             {at !== undefined && search.verdicts[at] && (
               <Opened {...props} search={search} at={at}>
                 {isLooking && (
-                  <Smaller {...{ hunter, plan, open, shrinking }} />
+                  <Smaller
+                    hunter={hunter}
+                    plan={plan}
+                    open={open}
+                    shrinking={shrinking}
+                  />
                 )}
                 <Kinds
                   search={search}
@@ -187,7 +193,11 @@ function HuntWords(
             <input
               id="hunt-count"
               type="number"
-              {...{ required: true, min: 1, max: MOST, step: 1, value: count }}
+              required
+              min={1}
+              max={MOST}
+              step={1}
+              value={count}
               onInput={({ currentTarget: { value } }) => setCount(value)}
             />
           </dd>
@@ -201,7 +211,7 @@ function HuntWords(
           />{" "}
           Stop at the first that fails
         </label>
-        <Changes {...{ hunter, run, source }} />
+        <Changes hunter={hunter} run={run} source={source} />
         <p class="acts">
           <button type="submit" class="do">
             {search === undefined ? "Hunt" : "Hunt again, with new luck"}

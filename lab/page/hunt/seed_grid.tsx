@@ -261,7 +261,9 @@ function drawSquare(
   }
   if (look === "waiting" || look === "running") {
     dot(
-      ...[middle.x, middle.y, side / (look === "running" ? 5 : 12)] as const,
+      middle.x,
+      middle.y,
+      side / (look === "running" ? 5 : 12),
       look === "running" ? soft : wire,
     );
     return;

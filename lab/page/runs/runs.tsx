@@ -27,7 +27,9 @@ function Runs() {
   const [listing, setListing] = useState<Listing>();
   const [trouble, setTrouble] = useState("");
   const [search, setSearch] = useState<Search>({
-    ...{ text: "", kind: "all", workload: "all" },
+    text: "",
+    kind: "all",
+    workload: "all",
   });
   const [most, setMost] = useState(ROWS);
   const [doomed, doom] = useState<string>();
@@ -219,7 +221,9 @@ function Row({ run, isDoomed, doom, remove }: {
       </small>
       <time dateTime={date}>
         {date && new Date(date).toLocaleTimeString("en", {
-          ...{ hour: "2-digit", minute: "2-digit", hour12: false },
+          hour: "2-digit",
+          minute: "2-digit",
+          hour12: false,
         })}
       </time>
       <span class="delete">

@@ -81,7 +81,11 @@ function print(value: unknown): string {
 }
 
 const escapes: Readonly<Record<string, string>> = {
-  ...{ '"': '\\"', "\\": "\\\\", "\n": "\\n", "\r": "\\r", "\t": "\\t" },
+  '"': '\\"',
+  "\\": "\\\\",
+  "\n": "\\n",
+  "\r": "\\r",
+  "\t": "\\t",
 };
 
 const printString = (text: string) =>

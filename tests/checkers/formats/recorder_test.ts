@@ -138,11 +138,19 @@ Deno.test("docs: the schema lets pass what is read, and refuses what is not", as
     { ...event, process: "nemesis", type: "info", error: [1], time: null },
   ];
   const wrong = [
-    ...[3, null, [event], {}, { ...event, type: "done" }],
-    ...[{ ...event, process: -1 }, { ...event, process: 1.5 }],
-    ...[{ ...event, process: "" }, { ...event, f: "" }, { ...event, f: 1 }],
-    ...[{ ...event, time: "now" }, { ...event, index: 0.5 }],
-    ...[{ type: "ok", process: 0 }],
+    3,
+    null,
+    [event],
+    {},
+    { ...event, type: "done" },
+    { ...event, process: -1 },
+    { ...event, process: 1.5 },
+    { ...event, process: "" },
+    { ...event, f: "" },
+    { ...event, f: 1 },
+    { ...event, time: "now" },
+    { ...event, index: 0.5 },
+    { type: "ok", process: 0 },
   ];
   for (const it of right) {
     assert.equal(fits(schema, it), true, JSON.stringify(it));

@@ -77,8 +77,12 @@ Deno.test("library: a search that is given up says unknown, not valid", () => {
   const limits = { configurations: 1, bytes: 1000 };
   const many = read.concat(
     Array.from({ length: 10 }, (_, i): Op => ({
-      ...{ index: 4 + i, time: 4 + i, process: 10 + i },
-      ...{ type: "invoke", f: "write", value: 100 + i },
+      index: 4 + i,
+      time: 4 + i,
+      process: 10 + i,
+      type: "invoke",
+      f: "write",
+      value: 100 + i,
     })),
   );
   assert.notEqual(check(many, register, { limits }).valid, true);

@@ -235,8 +235,10 @@ Deno.test("registers: keys are keys where reads tell at both ends what they read
   const told = (value: unknown) => op(1, "read", value, value);
   for (const keyed of [beside, at]) {
     const right = [
-      ...[...keyed("apples", write(5)), ...keyed("pears", write(3))],
-      ...[...keyed("apples", told(5)), ...keyed("pears", told(3))],
+      ...keyed("apples", write(5)),
+      ...keyed("pears", write(3)),
+      ...keyed("apples", told(5)),
+      ...keyed("pears", told(3)),
     ];
     assert.equal(judged(right).valid, true);
     assert.equal(judged(right, {}, "kv").valid, true);

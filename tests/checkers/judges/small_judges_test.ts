@@ -35,8 +35,17 @@ function verdict(
 
 Deno.test("models: elle-cli's and jepsen.tests' names are known", () => {
   const names = [
-    ...["bank", "long-fork", "counter", "set", "set-full", "comments"],
-    ...["sequential", "causal", "causal-reverse", "adya", "total-queue"],
+    "bank",
+    "long-fork",
+    "counter",
+    "set",
+    "set-full",
+    "comments",
+    "sequential",
+    "causal",
+    "causal-reverse",
+    "adya",
+    "total-queue",
   ];
   for (const name of names) modelNamed(name);
 });

@@ -231,7 +231,10 @@ Deno.test("histories: times of two kinds are refused", async () => {
 /** A write that takes a time unit. */
 const write = (process: unknown, value: number, begin: number, unit = 1e9) =>
   ["invoke", "ok"].map((type, i) => ({
-    ...{ type, process, f: "write", value },
+    type,
+    process,
+    f: "write",
+    value,
     time: (begin + i) * unit,
   }));
 

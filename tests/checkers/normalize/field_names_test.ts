@@ -33,8 +33,10 @@ for (const [type, process, f, ...value] of named) {
     assert.deepEqual(
       history.map(({ type, process, f, value }) => [type, process, f, value]),
       [
-        ...[["invoke", 0, "write", 1], ["ok", 0, "write", 1]],
-        ...[["invoke", 1, "read", null], ["ok", 1, "read", 2]],
+        ["invoke", 0, "write", 1],
+        ["ok", 0, "write", 1],
+        ["invoke", 1, "read", null],
+        ["ok", 1, "read", 2],
       ],
     );
     assert.match(notes.join("\n"), /" is read as the /);

@@ -163,7 +163,11 @@ Deno.test("intervals: a function without a name is asked for one", async () => {
 
 Deno.test("intervals: at the same time, an operation begins before another client's ends", async () => {
   const op = (client: number, value: number, call: number, end: number) => ({
-    ...{ client, f: "write", value, call, return: end },
+    client,
+    f: "write",
+    value,
+    call,
+    return: end,
   });
   assert.deepEqual(
     await eventsOf([

@@ -25,7 +25,11 @@ const examples: Readonly<Record<string, [string, ...unknown[]]>> = {
     1: r x 1
     2: r x 1, w x 2
     2: r x 2`,
-    ...[true, true, true, true, true],
+    true,
+    true,
+    true,
+    true,
+    true,
   ],
   "two sessions that each miss what they wrote": [
     `
@@ -33,7 +37,11 @@ const examples: Readonly<Record<string, [string, ...unknown[]]>> = {
     1: r x 2
     2: w x 2
     2: r x 1`,
-    ...[false, true, "unknown", "unknown", false],
+    false,
+    true,
+    "unknown",
+    "unknown",
+    false,
   ],
   "two sessions that see writes in different orders": [
     `
@@ -43,14 +51,22 @@ const examples: Readonly<Record<string, [string, ...unknown[]]>> = {
     3: r x 2
     4: r x 2
     4: r x 1`,
-    ...[true, false, "unknown", "unknown", false],
+    true,
+    false,
+    "unknown",
+    "unknown",
+    false,
   ],
   "a session that reads its own writes backwards": [
     `
     1: w x 1
     1: w x 2
     1: r x 1`,
-    ...[true, true, "unknown", "unknown", false],
+    true,
+    true,
+    "unknown",
+    "unknown",
+    false,
   ],
   "a session that sees another's writes backwards": [
     `
@@ -58,14 +74,22 @@ const examples: Readonly<Record<string, [string, ...unknown[]]>> = {
     1: w x 2
     2: r x 2
     2: r x 1`,
-    ...[true, true, "unknown", "unknown", false],
+    true,
+    true,
+    "unknown",
+    "unknown",
+    false,
   ],
   "an effect without its cause": [
     `
     1: w x 1
     2: r x 1, w y 1
     3: r y 1, r x _`,
-    ...[true, true, "unknown", "unknown", "unknown"],
+    true,
+    true,
+    "unknown",
+    "unknown",
+    "unknown",
   ],
 };
 

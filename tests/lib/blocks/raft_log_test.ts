@@ -7,7 +7,10 @@ import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { SimulatedDisk } from "../../../workbench/cluster/disk/simulated_disk.ts";
 
 const perfect = {
-  ...{ diskLatency: 1, diskSize: Infinity, pCorrupt: 0, wipe: false },
+  diskLatency: 1,
+  diskSize: Infinity,
+  pCorrupt: 0,
+  wipe: false,
 };
 /** Whose time passes at once. */
 const clock = {

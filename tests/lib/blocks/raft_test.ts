@@ -22,7 +22,9 @@ class Stores {
         node,
         (raft) => node.onInit(() => void this.rafts.set(node.id, raft)),
       ), {
-      ...{ latency: 5, args: ["--data-dir", "data"], log: () => {} },
+      latency: 5,
+      args: ["--data-dir", "data"],
+      log: () => {},
       ...options,
     });
   }
@@ -80,7 +82,9 @@ class Stores {
 
 Deno.test("raft: a round of an earlier life confirms no read, though its answer has this term", async () => {
   const cluster = new TestCluster((node) => linKv(node), {
-    ...{ nodes: 3, latency: 10, seed: "golden" },
+    nodes: 3,
+    latency: 10,
+    seed: "golden",
     args: ["--data-dir", "data"],
   });
   // Only n1 can be elected: the others' requests for votes are lost.

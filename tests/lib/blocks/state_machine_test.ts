@@ -26,8 +26,12 @@ function program(node: Node): void {
 
 Deno.test("state machine: each command has its own result, once, on every node, whoever is killed or cut off", async () => {
   const lab = new TestCluster(program, {
-    ...{ nodes: 3, latency: 10, latencyDist: "exponential" },
-    ...{ pLoss: 0.05, pDuplicate: 0.05, seed: "words" },
+    nodes: 3,
+    latency: 10,
+    latencyDist: "exponential",
+    pLoss: 0.05,
+    pDuplicate: 0.05,
+    seed: "words",
   });
   await lab.ready();
   const said: [string, ReturnType<typeof lab.request>][] = [];

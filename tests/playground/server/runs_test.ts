@@ -28,11 +28,23 @@ Deno.test("runs: all are listed, newest first, whoever wrote them", async () => 
   assert.deepEqual(runs.map(({ id }) => id), [NEWER, OURS, MAELSTROMS]);
   const [, own, theirs] = runs;
   assert.deepEqual({ ...own }, {
-    ...{ id: OURS, workload: "echo", date: "2026-11-25T03:00:00.000Z" },
-    ...{ author: "workbench", state: "judged", valid: true, nodes: 1 },
-    ...{ nemesis: "", seed: "abc", msgsPerOp: 0.5, median: 1.25, max: 3 },
-    ...{ program: "my_echo.ts", headline: undefined, told: undefined },
-    ...{ forgiven: undefined, mishaps: [] },
+    id: OURS,
+    workload: "echo",
+    date: "2026-11-25T03:00:00.000Z",
+    author: "workbench",
+    state: "judged",
+    valid: true,
+    nodes: 1,
+    nemesis: "",
+    seed: "abc",
+    msgsPerOp: 0.5,
+    median: 1.25,
+    max: 3,
+    program: "my_echo.ts",
+    headline: undefined,
+    told: undefined,
+    forgiven: undefined,
+    mishaps: [],
   });
   assert.equal(theirs.author, "jepsen");
   assert.equal(theirs.valid, false);

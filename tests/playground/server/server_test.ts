@@ -223,7 +223,9 @@ Deno.test("lab: a run that is under way is not deleted", async () => {
     using _hold = holdRun(`${store}/${id}`);
     const token = tokenIn(await (await ask("/")).text());
     const answer = await ask("/delete", {
-      ...{ method: "POST", body: id, headers: { "X-Token": token } },
+      method: "POST",
+      body: id,
+      headers: { "X-Token": token },
     });
     assert.equal(answer.status, 409);
     assert.match(await answer.text(), /still running/);

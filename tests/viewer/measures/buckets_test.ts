@@ -22,7 +22,12 @@ Deno.test("buckets: a run of no length has one", () => {
 Deno.test("buckets: what is before and after belongs to the outer ones", () => {
   const buckets = { width: 10, count: 3, end: 35 };
   assert.deepEqual([-5, 0, 10, 29, 34, 99].map((it) => bucketAt(buckets, it)), [
-    ...[0, 0, 1, 2, 2, 2],
+    0,
+    0,
+    1,
+    2,
+    2,
+    2,
   ]);
   assert.deepEqual(middlesOf(buckets), [5, 15, 27.5]);
 });

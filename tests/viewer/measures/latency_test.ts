@@ -12,7 +12,12 @@ const operation = (
   start: number,
   end?: number,
 ): Operation => ({
-  ...{ index: 0, process: 0, client: 0, f, type, start },
+  index: 0,
+  process: 0,
+  client: 0,
+  f,
+  type,
+  start,
   ...end === undefined ? {} : { end },
 });
 
@@ -37,10 +42,15 @@ Deno.test("latency: quantiles are Jepsen's, and where nothing began there are no
     (_, i) => operation("read", "ok", i / 10, i / 10 + i + 1),
   );
   const columns = quantilesOverTime(operations, {
-    ...{ width: 10, count: 2, end: 20 },
+    width: 10,
+    count: 2,
+    end: 20,
   });
   assert.deepEqual(columns.map(([first]) => Math.round(first ?? NaN)), [
-    ...[51, 96, 100, 100],
+    51,
+    96,
+    100,
+    100,
   ]);
   assert.deepEqual(columns.map(([, second]) => second), Array(4).fill(null));
 });

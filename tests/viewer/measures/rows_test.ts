@@ -7,8 +7,14 @@ const ms = 1e6;
 
 /** Four operations: ok, failed, unknown, and one that never ended. */
 const run = compose({
-  ...{ workload: "broadcast", valid: false, anomalies: [], notes: [] },
-  ...{ figures: [], settings: [], end: 100, nodes: ["n2", "n10"] },
+  workload: "broadcast",
+  valid: false,
+  anomalies: [],
+  notes: [],
+  figures: [],
+  settings: [],
+  end: 100,
+  nodes: ["n2", "n10"],
   explanation: ["op 2 is wrong"],
   history: ([
     [0, 0, "invoke", "read", "n10"],

@@ -49,14 +49,26 @@ Deno.test("load: what is lost is sent and not received, what arrives twice is re
     ["n2", "c1", "read_ok"],
   );
   const run = compose({
-    ...{ workload: "broadcast", valid: true, explanation: [], anomalies: [] },
-    ...{ notes: [], figures: [], settings: [], history: [], end: 2000 },
-    ...{ nodes: ["n1", "n2", "n3"], messages },
+    workload: "broadcast",
+    valid: true,
+    explanation: [],
+    anomalies: [],
+    notes: [],
+    figures: [],
+    settings: [],
+    history: [],
+    end: 2000,
+    nodes: ["n1", "n2", "n3"],
+    messages,
   });
   const loads = loadsOf(run, messages);
   assert.deepEqual(
     loads.map(({ name, sent, received, withClients, perSecond }) => [
-      ...[name, sent, received, withClients, perSecond],
+      name,
+      sent,
+      received,
+      withClients,
+      perSecond,
     ]),
     [
       ["n2", 1, 2, 2, 2.5],
@@ -67,6 +79,9 @@ Deno.test("load: what is lost is sent and not received, what arrives twice is re
   );
   assert.equal(loads.reduce((sum, { share }) => sum + share, 0), 1);
   assert.deepEqual(loads.map(({ isService }) => isService), [
-    ...[false, false, true, false],
+    false,
+    false,
+    true,
+    false,
   ]);
 });

@@ -9,8 +9,10 @@ testPage(
   async () => {
     using desk = new Desk();
     const events = history(
-      ...[...op(0, "add", 1), ...op(1, "add", 2)],
-      ...[...op(2, "read", null, [1, 2]), ...op(2, "read", null, [1])],
+      ...op(0, "add", 1),
+      ...op(1, "add", 2),
+      ...op(2, "read", null, [1, 2]),
+      ...op(2, "read", null, [1]),
     );
     desk.write("history.jsonl", ...events.map((it) => JSON.stringify(it)));
     const { out } = await desk.check("history.jsonl", "--model", "set-full");

@@ -14,8 +14,16 @@ const made = (...events: readonly Event[]) => {
   const all = history(...events);
   const { explanation = [], anomalies = [], evidence } = checkKafka(all);
   return logsOf(compose({
-    ...{ workload: "kafka", valid: false, explanation, anomalies, evidence },
-    ...{ notes: [], figures: [], settings: [], history: all, end: 0 },
+    workload: "kafka",
+    valid: false,
+    explanation,
+    anomalies,
+    evidence,
+    notes: [],
+    figures: [],
+    settings: [],
+    history: all,
+    end: 0,
     nodes: ["n0"],
   }));
 };
@@ -85,7 +93,12 @@ Deno.test("logs: rows stand by offset, with who sent them, who polled them, and 
   );
   assert.deepEqual(
     rows.map(({ offset, message, sent, polls, commits, gap }) => ({
-      ...{ offset, message, sent, polls, commits, gap },
+      offset,
+      message,
+      sent,
+      polls,
+      commits,
+      gap,
     })),
     [
       { offset: 2, message: 10, sent: 1, polls: [2], commits: [], gap: 2 },

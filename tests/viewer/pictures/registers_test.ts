@@ -90,8 +90,15 @@ Deno.test("registers: what is written by an operation of unknown fate has no end
 Deno.test("registers: values without keys are one object, a pair among them or not", () => {
   const drawn = (...events: Event[][]) => {
     const run = compose({
-      ...{ workload: "mutex", valid: true, explanation: [], anomalies: [] },
-      ...{ notes: [], figures: [], settings: [], nodes: [], end: 0 },
+      workload: "mutex",
+      valid: true,
+      explanation: [],
+      anomalies: [],
+      notes: [],
+      figures: [],
+      settings: [],
+      nodes: [],
+      end: 0,
       history: history(...events.flat()),
     });
     return registersOf(run).map((register) => ({

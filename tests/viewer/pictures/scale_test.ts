@@ -9,7 +9,11 @@ Deno.test("scale: ticks are round numbers within the ends", () => {
 
 Deno.test("scale: durations are read with their unit", () => {
   assert.deepEqual([0, 0.42, 12.4, 1234, 12_340].map(duration), [
-    ...["0 ms", "0.4 ms", "12 ms", "1.23 s", "12.3 s"],
+    "0 ms",
+    "0.4 ms",
+    "12 ms",
+    "1.23 s",
+    "12.3 s",
   ]);
 });
 

@@ -70,13 +70,30 @@ function made(
   ][]
 ): RunDocument {
   return {
-    ...{ format: 1, workload: "pn-counter", valid: true, duration: 100 },
-    ...{ findings: [], stories: [], notes: [], settings: [], figures: [] },
+    format: 1,
+    workload: "pn-counter",
+    valid: true,
+    duration: 100,
+    findings: [],
+    stories: [],
+    notes: [],
+    settings: [],
+    figures: [],
     evidence: [],
-    ...{ nodes: ["n0"], services: [], clients: [], faults: [] },
+    nodes: ["n0"],
+    services: [],
+    clients: [],
+    faults: [],
     operations: operations.map(([f, value, start, end, type = "ok"]) => ({
-      ...{ index: start, completed: end, process: 0, client: 0, node: "n0" },
-      ...{ f, start, end, type: type === "final" ? "ok" : type },
+      index: start,
+      completed: end,
+      process: 0,
+      client: 0,
+      node: "n0",
+      f,
+      start,
+      end,
+      type: type === "final" ? "ok" : type,
       final: type === "final",
       ...f === "read" ? { result: value } : { value },
     })),
@@ -85,7 +102,10 @@ function made(
 
 const judged = (run: RunDocument) =>
   readsOfSums(run).map(({ sum, lowest, highest, verdict }) => [
-    ...[sum, lowest, highest, verdict],
+    sum,
+    lowest,
+    highest,
+    verdict,
   ]);
 
 Deno.test("sums: adds that overlap a read may be in it, and both signs widen what is possible", () => {

@@ -23,8 +23,17 @@ function told(
   const result = check(history, { consistencyModels: [model] });
   const { explanation = [], anomalies = [], evidence } = result;
   const run = compose({
-    ...{ workload, valid: false, explanation, anomalies, evidence },
-    ...{ notes: [], figures: [], settings: [], history, nodes: [], end: 0 },
+    workload,
+    valid: false,
+    explanation,
+    anomalies,
+    evidence,
+    notes: [],
+    figures: [],
+    settings: [],
+    history,
+    nodes: [],
+    end: 0,
   });
   return storiesOf(run).map(({ anomaly, transactions, edges }) => ({
     anomaly,
@@ -60,7 +69,8 @@ Deno.test("transactions: a cycle of writes", () => {
     "read-uncommitted",
   );
   assert.deepEqual(story, {
-    ...{ anomaly: "G0", edges: ["ww", "ww"] },
+    anomaly: "G0",
+    edges: ["ww", "ww"],
     atIssue: [
       ['append "x": 1', 'append "y": 1'],
       ['append "x": 2', 'append "y": 2'],
@@ -70,7 +80,8 @@ Deno.test("transactions: a cycle of writes", () => {
 
 Deno.test("transactions: what an aborted one wrote and who read it, in the order of time", () => {
   assert.deepEqual(registers("fail: w x 1\nr y _, r x 1", "read-committed"), [{
-    ...{ anomaly: "G1a", edges: [] },
+    anomaly: "G1a",
+    edges: [],
     atIssue: [['write "x": 1'], ['read "x": 1']],
   }]);
 });
@@ -93,7 +104,8 @@ Deno.test("transactions: where a value is missed, the read that misses it is at 
     "read-atomic",
   );
   assert.deepEqual(story, {
-    ...{ anomaly: "fractured-read", edges: [] },
+    anomaly: "fractured-read",
+    edges: [],
     atIssue: [['append "y": 1'], ['read "y": nothing']],
   });
 });
@@ -144,7 +156,8 @@ Deno.test("transactions: of a long list the ends are shown, and what is at issue
 
 Deno.test("transactions: what is at issue is never left out", () => {
   const micros = Array.from({ length: 9 }, (_, i) => ({
-    ...{ text: `${i}`, isAtIssue: i === 8 },
+    text: `${i}`,
+    isAtIssue: i === 8,
   }));
   const { shown, omitted } = shortened(micros, 3);
   assert.deepEqual(shown.map(({ text }) => text), ["0", "1", "8"]);

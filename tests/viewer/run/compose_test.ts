@@ -11,16 +11,29 @@ function history(
   ...events: (readonly [number, number | "nemesis", OpType, string, unknown?])[]
 ): Op[] {
   return events.map(([time, process, type, f, value], index) => ({
-    ...{ index, time: time * ms, process, type, f, value },
+    index,
+    time: time * ms,
+    process,
+    type,
+    f,
+    value,
     ...typeof process === "number" ? { node: `n${process % 2}` } : {},
   }));
 }
 
 const made = (some: Partial<RunRemains>) =>
   compose({
-    ...{ workload: "broadcast", valid: false, explanation: [], anomalies: [] },
-    ...{ notes: [], figures: [], settings: [], history: [], end: 0 },
-    ...{ nodes: ["n0", "n1"], ...some },
+    workload: "broadcast",
+    valid: false,
+    explanation: [],
+    anomalies: [],
+    notes: [],
+    figures: [],
+    settings: [],
+    history: [],
+    end: 0,
+    nodes: ["n0", "n1"],
+    ...some,
   });
 
 Deno.test("compose: a finding leads to the operations that it names, and to its value", () => {
@@ -43,8 +56,10 @@ Deno.test("compose: a finding leads to the operations that it names, and to its 
     operations: [0, 1],
     subject: 7,
   }, {
-    ...{ type: undefined, text: "other" },
-    ...{ operations: [], subject: undefined },
+    type: undefined,
+    text: "other",
+    operations: [],
+    subject: undefined,
   }]);
 });
 
@@ -67,7 +82,10 @@ Deno.test("compose: evidence has operations by their positions", () => {
     evidence: [
       { kind: "linearization", key: 1, order: [1], omitted: 0, stuck: [0] },
       {
-        ...{ kind: "operations", anomaly: "G1a", why: "", key: 1 },
+        kind: "operations",
+        anomaly: "G1a",
+        why: "",
+        key: 1,
         operations: [3, 2],
       },
     ],
@@ -185,8 +203,13 @@ Deno.test("compose: who is no member is a band over its lane", () => {
       [0, "nemesis", "info", "remove-member", request("n1")],
       [9, "nemesis", "info", "remove-member", request("n0")],
     ).toSpliced(2, 0, {
-      ...{ index: 9, time: 5 * ms, process: "nemesis", type: "info" },
-      ...{ f: "remove-member", value: request("n1"), ended: "ok" },
+      index: 9,
+      time: 5 * ms,
+      process: "nemesis",
+      type: "info",
+      f: "remove-member",
+      value: request("n1"),
+      ended: "ok",
     }),
   });
   assert.deepEqual(run.faults.map(({ kind, nodes }) => [kind, nodes]), [
@@ -222,8 +245,12 @@ Deno.test("compose: where answers are too long together some are left out, never
 
 Deno.test("compose: what a hand did is marked, each with its own end, and a point has no length", () => {
   const step = (at: number, f: string, value: unknown) => ({
-    ...{ time: at * ms, process: "nemesis" as const, type: "info" as const },
-    ...{ f, value, byHand: true },
+    time: at * ms,
+    process: "nemesis" as const,
+    type: "info" as const,
+    f,
+    value,
+    byHand: true,
   });
   const { faults } = made({
     end: 90,
@@ -240,7 +267,12 @@ Deno.test("compose: what a hand did is marked, each with its own end, and a poin
   });
   assert.deepEqual(
     faults.map(({ kind, byHand, start, end, nodes, label }) => [
-      ...[kind, byHand, start, end, nodes.join(), label],
+      kind,
+      byHand,
+      start,
+      end,
+      nodes.join(),
+      label,
     ]),
     [
       ["kill", true, 1, 4, "n0", "n0"],
@@ -248,7 +280,11 @@ Deno.test("compose: what a hand did is marked, each with its own end, and a poin
       ["partition", true, 3, 8, "n0,n1", "n0 | n1"],
       ["other", true, 5, 5, "n0", "message 7 from n0 to c3 was lost"],
       [
-        ...["other", true, 6, 6, "n1,n0"],
+        "other",
+        true,
+        6,
+        6,
+        "n1,n0",
         "message 8 from n1 to n0 was delayed by 30 ms",
       ],
       ["other", true, 7, 7, "n1", "the clock of n1 was set back by 20 ms"],

@@ -20,7 +20,11 @@ function record(
     const [src, dest] = way.split(" ");
     const isDrop = what !== "send" && what !== "recv";
     recording.add({
-      ...{ time, id, src, dest, text },
+      time,
+      id,
+      src,
+      dest,
+      text,
       ...isDrop ? { type: "drop", fate: what } : { type: what },
     });
   }
@@ -128,9 +132,17 @@ Deno.test("pack: what is unpacked is what was packed, to the microsecond", async
     [100.001, "send", 1, "n1 c1", '{"type":"é"}'],
   ).messages();
   const run = compose({
-    ...{ workload: "echo", valid: "unknown", explanation: [], anomalies: [] },
-    ...{ notes: ["a", "b"], figures: [], settings: [], history: [] },
-    ...{ nodes: ["n0", "n1"], messages, end: 200 },
+    workload: "echo",
+    valid: "unknown",
+    explanation: [],
+    anomalies: [],
+    notes: ["a", "b"],
+    figures: [],
+    settings: [],
+    history: [],
+    nodes: ["n0", "n1"],
+    messages,
+    end: 200,
   });
   const packed = await pack(run);
   assert.match(packed, /^[A-Za-z0-9+/=]*$/);
@@ -146,8 +158,16 @@ Deno.test("pack: what is unpacked is what was packed, to the microsecond", async
 
 Deno.test("unpack: what is cut off is an error", async () => {
   const run = compose({
-    ...{ workload: "echo", valid: true, explanation: [], anomalies: [] },
-    ...{ notes: [], figures: [], settings: [], history: [], nodes: [], end: 0 },
+    workload: "echo",
+    valid: true,
+    explanation: [],
+    anomalies: [],
+    notes: [],
+    figures: [],
+    settings: [],
+    history: [],
+    nodes: [],
+    end: 0,
   });
   const packed = await pack(run);
   await assert.rejects(unpack(packed.slice(0, 40)));
@@ -171,8 +191,16 @@ Deno.test("pack: answers and bodies that grow take little, and come back whole",
   }
   const messages = recording.messages();
   const run = compose({
-    ...{ workload: "broadcast", valid: true, explanation: [], anomalies: [] },
-    ...{ notes: [], figures: [], settings: [], history, nodes: [], end: 0 },
+    workload: "broadcast",
+    valid: true,
+    explanation: [],
+    anomalies: [],
+    notes: [],
+    figures: [],
+    settings: [],
+    history,
+    nodes: [],
+    end: 0,
     messages,
   });
   const packed = await pack(run);

@@ -78,7 +78,9 @@ Deno.test("bands: what a hand did says so", () => {
       faultOf({ ...byHand, kind: "kill", nodes: ["n1"] }),
       faultOf({ ...byHand, kind: "pause", nodes: ["n1"] }),
       faultOf({
-        ...{ ...byHand, f: "cut", nodes: ["n0", "n1"] },
+        ...byHand,
+        f: "cut",
+        nodes: ["n0", "n1"],
         unheard: { n0: ["n1"], n1: ["n0"] },
       }),
       faultOf({ ...byHand, kind: "other", f: "drop", label: "message 7" }),

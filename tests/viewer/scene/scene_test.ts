@@ -137,7 +137,9 @@ Deno.test("late: what is far slower than others, or reaches a client that has gi
 Deno.test("late: where delays are random, the slowest hundredth alone", () => {
   const { late } = sceneOf(runOf({
     rows: Array.from({ length: 1000 }, (_, i) => ({
-      ...{ from: "n0", to: "n1", sent: i },
+      from: "n0",
+      to: "n1",
+      sent: i,
       ended: i - 20 * Math.log(1 - (i * 619 % 1000) / 1000),
     })),
   }));
@@ -163,7 +165,10 @@ Deno.test("hints: over a node in a partition they say whom it does not hear", ()
 Deno.test("index: of a crowd a share is drawn, the same wherever one looks, and all are counted", () => {
   const count = 20_000;
   const messages = messagesOf(Array.from({ length: count }, (_, i) => ({
-    ...{ from: "n0", to: "n1", sent: i / 20, ended: i / 20 + 5 },
+    from: "n0",
+    to: "n1",
+    sent: i / 20,
+    ended: i / 20 + 5,
   })));
   const { index } = sceneOf(runOf({ messages }));
   assert.ok(index);
@@ -185,7 +190,10 @@ Deno.test("index: of a crowd a share is drawn, the same wherever one looks, and 
 Deno.test("index: what was sent long before, and arrives in sight, is found", () => {
   const { index } = sceneOf(runOf({
     rows: Array.from({ length: 2000 }, (_, i) => ({
-      ...{ from: "n0", to: "n1", sent: i / 10, ended: i === 3 ? 900 : i },
+      from: "n0",
+      to: "n1",
+      sent: i / 10,
+      ended: i === 3 ? 900 : i,
     })),
   }));
   const { lit } = index?.inSight({ start: 899, end: 901 }, { most: 9999 }) ??

@@ -44,7 +44,10 @@ Deno.test("view: times are round, and have as many digits as they need", () => {
 Deno.test("index: the first that is not below, and the first above", () => {
   const values = Float64Array.from([1, 2, 2, 2, 5]);
   assert.deepEqual([0, 2, 3, 6].map((it) => lowerBound(values, it)), [
-    ...[0, 1, 4, 5],
+    0,
+    1,
+    4,
+    5,
   ]);
   assert.equal(lowerBound(values, 2, true), 4);
 });

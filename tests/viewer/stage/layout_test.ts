@@ -62,12 +62,14 @@ Deno.test("layout: what is clicked is what is nearest: a node, a message, a link
   assert.deepEqual(click(at("n3")), { kind: "node", node: "n3" });
   for (const message of moment.messages) {
     assert.deepEqual(click(pointOf(layout, message) ?? at("")), {
-      ...{ kind: "message", message: message.id },
+      kind: "message",
+      message: message.id,
     });
   }
   const [a, b] = [at("n0"), at("n2")];
   assert.deepEqual(click({ x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 }), {
-    ...{ kind: "link", link: ["n0", "n2"] },
+    kind: "link",
+    link: ["n0", "n2"],
   });
   assert.equal(click({ x: 5, y: 5 }), undefined);
 });

@@ -45,7 +45,8 @@ Deno.test("recorded: whoever follows another value sees dots", () => {
 Deno.test("recorded: among many nodes only links are drawn that carry something", () => {
   const nodes = Array.from({ length: 12 }, (_, i) => `n${i}`);
   const run = runOf({
-    ...{ nodes, workload: "kafka" },
+    nodes,
+    workload: "kafka",
     rows: [{ from: "n1", to: "n2", sent: 0, ended: 10 }],
   });
   const links = (time: number) =>

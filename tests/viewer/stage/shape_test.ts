@@ -13,7 +13,10 @@ const at = ({ steps }: Shape, time: number) =>
 Deno.test("shape: a value that somebody lacks for good stays in sight to the end", () => {
   const shape = shapeOf(told());
   assert.deepEqual([0, 110, 200, 5000].map((time) => at(shape, time)), [
-    ...[0, 0, 1, 1],
+    0,
+    0,
+    1,
+    1,
   ]);
   assert.equal(shape.mood, "bad");
 });
@@ -37,16 +40,25 @@ Deno.test("shape: what only travels is no lack", () => {
 Deno.test("shape: of ids it counts those that were given twice, of counters what a sum lacks", () => {
   const given = [1, 2, 1].map((result, i) =>
     operationOf({
-      ...{ f: "generate", node: "n0", index: 2 * i, completed: 2 * i + 1 },
-      ...{ start: 100 * i, end: 100 * i + 10, result },
+      f: "generate",
+      node: "n0",
+      index: 2 * i,
+      completed: 2 * i + 1,
+      start: 100 * i,
+      end: 100 * i + 10,
+      result,
     })
   );
   const ids = shapeOf(runOf({ workload: "unique-ids", operations: given }));
   assert.deepEqual([150, 250].map((time) => at(ids, time)), [0, 1]);
   const sums = [["add", 5], ["read", 2], ["read", 5]].map(([f, it], i) =>
     operationOf({
-      ...{ f: `${f}`, node: "n0", index: 2 * i, completed: 2 * i + 1 },
-      ...{ start: 100 * i, end: 100 * i + 10 },
+      f: `${f}`,
+      node: "n0",
+      index: 2 * i,
+      completed: 2 * i + 1,
+      start: 100 * i,
+      end: 100 * i + 10,
       ...f === "add" ? { value: it } : { result: it },
     })
   );

@@ -40,7 +40,10 @@ Deno.test("state: a node is paused unless it is down, and one knows who did it",
 Deno.test("state: a link is cut if one end does not hear the other; a hand's is known", () => {
   const partition = { start: 0, end: 50, unheard: { n0: ["n1"] } };
   const byHand = {
-    ...{ start: 10, end: 60, f: "cut", byHand: true as const },
+    start: 10,
+    end: 60,
+    f: "cut",
+    byHand: true as const,
     unheard: { n0: ["n1"], n1: ["n0"] },
   };
   const cut = (time: number) =>

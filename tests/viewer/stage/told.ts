@@ -15,13 +15,22 @@ export const told = (rest: Partial<RunDocument> = {}): RunDocument =>
     duration: 5000,
     operations: [
       operationOf({
-        ...{ index: 0, completed: 1, f: "broadcast", value: 7, node: "n0" },
-        ...{ start: 100, end: 100 },
+        index: 0,
+        completed: 1,
+        f: "broadcast",
+        value: 7,
+        node: "n0",
+        start: 100,
+        end: 100,
       }),
       ...["n0", "n1", "n2"].map((node, i) =>
         operationOf({
-          ...{ index: 2 + 2 * i, completed: 3 + 2 * i, node, final: true },
-          ...{ start: 4990 + i, end: 4990 + i },
+          index: 2 + 2 * i,
+          completed: 3 + 2 * i,
+          node,
+          final: true,
+          start: 4990 + i,
+          end: 4990 + i,
           result: node === "n2" ? [] : [7],
         })
       ),
@@ -33,7 +42,11 @@ export const told = (rest: Partial<RunDocument> = {}): RunDocument =>
       { from: "c0", to: "n0", sent: 100, ended: 100, body: value },
       { from: "n0", to: "n1", sent: 100, ended: 120, body: value },
       {
-        ...{ from: "n0", to: "n2", sent: 100, ended: 120, body: value },
+        from: "n0",
+        to: "n2",
+        sent: 100,
+        ended: 120,
+        body: value,
         fate: "cut off",
       },
     ],

@@ -10,9 +10,14 @@ const after = (...results: unknown[]) =>
   runOf({
     operations: results.map((result, i) =>
       operationOf({
-        ...{ f: "txn", value: result, result, node: "n0" },
-        ...{ index: 2 * i, completed: 2 * i + 1 },
-        ...{ start: 100 * i, end: 100 * i + 10 },
+        f: "txn",
+        value: result,
+        result,
+        node: "n0",
+        index: 2 * i,
+        completed: 2 * i + 1,
+        start: 100 * i,
+        end: 100 * i + 10,
       })
     ),
   });

@@ -53,7 +53,9 @@ Deno.test("way: who is killed twice has forgotten a value since the first time",
   const way = wayOf({ ...run, operations: forgot }, 7);
   const n1 = way?.lanes.find(({ nodes: [name] }) => name === "n1");
   assert.deepEqual(n1, {
-    ...{ nodes: ["n1"], lacks: true, known: [{ start: 120, end: 300 }] },
+    nodes: ["n1"],
+    lacks: true,
+    known: [{ start: 120, end: 300 }],
   });
 });
 

@@ -32,7 +32,9 @@ Deno.test("verdict: lost values are counted, and what was asked of the cluster i
 Deno.test("verdict: figures stand beside what is asked for, and what others reached", () => {
   const figures = [
     {
-      ...{ name: "messages between servers", value: 31, unit: "msgs/op" },
+      name: "messages between servers",
+      value: 31,
+      unit: "msgs/op",
       beside: [{ challenge: "3d", asked: 30, best: 14.73 }],
     },
     { name: "median latency", value: 0, unit: "ms", beside: [] },
@@ -71,7 +73,10 @@ Deno.test("verdict: how late numbers were is said of reads, which is all that is
     const figures = [["median", half], ["longest", all]] as const;
     const [fact] = factsOf({
       figures: figures.map(([name, value]) => ({
-        ...{ name: `${name} until stable`, value, unit: "ms", beside: [] },
+        name: `${name} until stable`,
+        value,
+        unit: "ms",
+        beside: [],
       })),
     });
     return fact.text;

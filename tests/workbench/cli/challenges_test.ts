@@ -103,7 +103,9 @@ Deno.test("challenges: of a run that is invalid, only the cause is told", () => 
 const frugal = {
   valid: true,
   explanation: [],
-  ...{ msgsPerOp: 0.5, median: 815, max: 1572 },
+  msgsPerOp: 0.5,
+  median: 815,
+  max: 1572,
 };
 
 Deno.test("challenges: 3d and 3e are judged by their own bounds, from one run", () => {

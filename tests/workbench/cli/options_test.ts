@@ -98,7 +98,8 @@ Deno.test("options: as in Maelstrom, any workload takes the flags of the others,
   });
   assert.deepEqual(own("kafka", flags), {
     ...own("kafka"),
-    ...{ keyCount: 5, maxWritesPerKey: 7 },
+    keyCount: 5,
+    maxWritesPerKey: 7,
   });
   assert.deepEqual(flagsWithoutEffect(["-w", "kafka", ...flags.split(" ")]), [
     "--topology has no effect: it is for broadcast, not for kafka.",
@@ -314,7 +315,12 @@ for (
 ) {
   Deno.test(`options: a run is data, and a command tells all of it: ${flags || "defaults"}`, () => {
     const run = parseRun([
-      ...["-w", "echo", "--program", "echo.ts", "--seed", "a seed"],
+      "-w",
+      "echo",
+      "--program",
+      "echo.ts",
+      "--seed",
+      "a seed",
       ...flags.split(" ").filter(Boolean),
     ].map((it) => it === "'y" ? "y z" : it));
     const again = parseRun(argumentsIn(commandFor(run)));

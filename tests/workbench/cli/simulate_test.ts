@@ -17,7 +17,11 @@ const FAILING = `-w broadcast --program ${root}tests/nodes/forgetful.ts ` +
 async function inProcesses(args: string) {
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: [
-      ...["run", "-A", "--frozen", "glomers.ts", "simulate"],
+      "run",
+      "-A",
+      "--frozen",
+      "glomers.ts",
+      "simulate",
       ...args.split(" "),
     ],
     cwd: root,
@@ -449,12 +453,29 @@ Deno.test("simulate: one seed, two processes, one journal", async (t) => {
   ) => {
     const [own, rest] = flags.split(" -- ");
     const run = parseRun([
-      ...["--program", `${root}${program}`, "--seed", seed],
+      "--program",
+      `${root}${program}`,
+      "--seed",
+      seed,
       ...own.split(" "),
-      ...["--node-count", "3", "--time-limit", "4", "--clock-skew", "500"],
-      ...["--nemesis", "partition,kill,pause", "--nemesis-interval", "1"],
-      ...["--p-loss", "0.05", "--p-duplicate", "0.05"],
-      ...["--latency", "10", "--latency-dist", "exponential"],
+      "--node-count",
+      "3",
+      "--time-limit",
+      "4",
+      "--clock-skew",
+      "500",
+      "--nemesis",
+      "partition,kill,pause",
+      "--nemesis-interval",
+      "1",
+      "--p-loss",
+      "0.05",
+      "--p-duplicate",
+      "0.05",
+      "--latency",
+      "10",
+      "--latency-dist",
+      "exponential",
       ...(rest === undefined ? [] : ["--", rest]),
     ]);
     const { hash, messages } = await pool.run({ run, want: "hash" });

@@ -16,7 +16,14 @@ const section = (
 /** Functions with a name and some padding. Each returns 1, and is exported by its place. */
 const moduleOf = (functions: readonly [string, number][]) =>
   new Uint8Array([
-    ...[0, 0x61, 0x73, 0x6d, 1, 0, 0, 0],
+    0,
+    0x61,
+    0x73,
+    0x6d,
+    1,
+    0,
+    0,
+    0,
     ...section(1, [[0x60, 0, 1, 0x7f]]), // types
     ...section(2, [[...text("host"), ...text("f"), 0, 0]]), // imports
     ...section(3, functions.map(() => [0])),

@@ -194,7 +194,11 @@ function byHand(nodes: number, answer: Answer, seed = "by hand") {
   const timers: (() => void)[] = [];
   const cycle = membership({
     nodeIds,
-    ...{ partition() {}, kill() {}, start() {}, pause() {}, resume() {} },
+    partition() {},
+    kill() {},
+    start() {},
+    pause() {},
+    resume() {},
     disturb: () => () => {},
     after: (_, callback) => timers.push(callback),
     ask(_, { type, node_id }, done) {
@@ -208,7 +212,10 @@ function byHand(nodes: number, answer: Answer, seed = "by hand") {
   const apply = (operation: FaultOperation | undefined) =>
     operation?.apply((_, __, ending) => endings.push(ending?.ended ?? "asked"));
   return {
-    ...{ cycle, asked, endings, waiting },
+    cycle,
+    asked,
+    endings,
+    waiting,
     begin: () => apply(cycle.begin()),
     end: () => apply(cycle.end()),
     /** Lets all timers go off that wait now. */

@@ -25,8 +25,13 @@ function firstOf(seed: string): Grudge[] {
       assert.equal(kind, "one-way");
       done.push(grudge);
     },
-    ...{ kill: nothing, start: nothing, pause: nothing, resume: nothing },
-    ...{ disturb: () => nothing, ask: nothing, after: nothing },
+    kill: nothing,
+    start: nothing,
+    pause: nothing,
+    resume: nothing,
+    disturb: () => nothing,
+    ask: nothing,
+    after: nothing,
   }, new Random(seed));
   cycle.begin()?.apply(nothing);
   cycle.end()?.apply(nothing);

@@ -110,8 +110,14 @@ Deno.test("own module: a nemesis that makes no fault with an end is refused", ()
     await loadChoice(nemeses, path);
     const nobody: Victim = {
       nodeIds: [],
-      ...{ partition() {}, kill() {}, start() {}, pause() {}, resume() {} },
-      ...{ disturb: () => () => {}, ask() {}, after() {} },
+      partition() {},
+      kill() {},
+      start() {},
+      pause() {},
+      resume() {},
+      disturb: () => () => {},
+      ask() {},
+      after() {},
     };
     assert.throws(
       () => faultCycles([path], nobody, new Random("")),

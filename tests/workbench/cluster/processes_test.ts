@@ -13,7 +13,12 @@ function run(
 ): Promise<TestResult> {
   return runTest(
     parseTestOptions([
-      ...["-w", "echo", "--node-count", "1", "--time-limit", "1"],
+      "-w",
+      "echo",
+      "--node-count",
+      "1",
+      "--time-limit",
+      "1",
       ...args,
     ]),
     signal,
@@ -121,16 +126,19 @@ Deno.test("processes: nothing that a node started survives an interrupted run", 
 Deno.test("processes: Ctrl-C ends a run with 130, undecided, in one sentence", async () => {
   const workbench = new Deno.Command(Deno.execPath(), {
     args: [
-      ...["run", "--allow-all", here("../../../glomers.ts"), "test"],
-      ...[
-        "-w",
-        "kafka",
-        "--bin",
-        here("../../../kafka.ts"),
-        "--node-count",
-        "1",
-      ],
-      ...["--rate", "50", "--log-net-send"],
+      "run",
+      "--allow-all",
+      here("../../../glomers.ts"),
+      "test",
+      "-w",
+      "kafka",
+      "--bin",
+      here("../../../kafka.ts"),
+      "--node-count",
+      "1",
+      "--rate",
+      "50",
+      "--log-net-send",
     ],
     cwd: Deno.makeTempDirSync(),
     stdout: "piped",

@@ -67,7 +67,8 @@ function network(options: Partial<NetworkOptions> = {}) {
   ) =>
     scheduler.at(time, () =>
       net.touch({
-        ...{ message, act },
+        message,
+        act,
         done: ({ id }) => told.push(`${scheduler.now()} did ${id}`),
         inVain: (why) => told.push(`${scheduler.now()} ${message}: ${why}`),
       }));
@@ -436,7 +437,10 @@ Deno.test("hand: faults are told beside the operations that they befell", async 
 
 Deno.test("hand: who is killed while paused is paused no more, and a hand's start ends a nemesis' kill of that node alone", () => {
   const step = (f: string, value: unknown, byHand?: true): Event => ({
-    ...{ process: NEMESIS, type: "info", f, value },
+    process: NEMESIS,
+    type: "info",
+    f,
+    value,
     ...byHand && { byHand },
   });
   const periods = faultPeriods(history(

@@ -14,7 +14,10 @@ import { TestCluster } from "../../../workbench/testing.ts";
 import durableSet from "../../nodes/durable_set.ts";
 
 const perfect = {
-  ...{ diskLatency: 1, diskSize: Infinity, pCorrupt: 0, wipe: false },
+  diskLatency: 1,
+  diskSize: Infinity,
+  pCorrupt: 0,
+  wipe: false,
 };
 /** Whose time passes at once. */
 const clock = {
@@ -132,17 +135,15 @@ class Steps {
 }
 
 const deed = fc.constantFrom(
-  ...[
-    "append",
-    "append",
-    "sync",
-    "sync",
-    "step",
-    "step",
-    "step",
-    "rewrite",
-    "kill",
-  ],
+  "append",
+  "append",
+  "sync",
+  "sync",
+  "step",
+  "step",
+  "step",
+  "rewrite",
+  "kill",
 );
 
 Deno.test("simulated disk: whenever a node dies, a log has what was synced, in order, and nothing else, or says so", async () => {
@@ -166,7 +167,10 @@ Deno.test("simulated disk: whenever a node dies, a log has what was synced, in o
         const start = () => {
           const steps = new Steps();
           const log = new DiskLog(disk.open(steps), {
-            ...{ file: "log", owner: "n0", version: 1, record: integer },
+            file: "log",
+            owner: "n0",
+            version: 1,
+            record: integer,
           });
           const life = { steps, log, isAlive: true, isOpen: false, error: "" };
           log.open().then((found) => {

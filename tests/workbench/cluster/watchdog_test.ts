@@ -22,8 +22,13 @@ async function withCommand(
       start: (file, args) =>
         new Deno.Command(Deno.execPath(), {
           args: [
-            ...["run", "--quiet", "--frozen", "--allow-all"],
-            ...["--config", `${root}deno.json`, `${root}${file}`],
+            "run",
+            "--quiet",
+            "--frozen",
+            "--allow-all",
+            "--config",
+            `${root}deno.json`,
+            `${root}${file}`,
             ...args,
           ],
           cwd: folder,

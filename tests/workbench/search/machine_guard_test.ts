@@ -347,7 +347,11 @@ Deno.test("machine guard: many seeds end with the sentence, once, and exit code 
     const flags = `-w echo --program ${file} --time-limit 2 --seeds 20`;
     const { code, stderr } = await new Deno.Command(Deno.execPath(), {
       args: [
-        ...["run", "-A", "--frozen", "glomers.ts", "simulate"],
+        "run",
+        "-A",
+        "--frozen",
+        "glomers.ts",
+        "simulate",
         ...flags.split(" "),
       ],
       cwd: root,

@@ -25,7 +25,11 @@ Deno.test("trace: columns stay where they are, and only faults in force end", ()
   message("n0", "n2", 2, []);
   message("n0", "c1", 10_313, [10_313]);
   const fault = (f: string, ms: number, value: unknown = null): Event => ({
-    ...{ process: NEMESIS, type: "info", f, value, time: ms * 1e6 },
+    process: NEMESIS,
+    type: "info",
+    f,
+    value,
+    time: ms * 1e6,
   });
   const faults = history(
     fault("pause", 0.5, ["n1"]),
@@ -65,7 +69,11 @@ Deno.test("trace: what a hand did stands there once, and says so", () => {
   journal.add(1, "send", packet);
   journal.drop(1, packet, "dropped by hand");
   const step = (f: string, value: unknown): Event => ({
-    ...{ process: NEMESIS, type: "info", f, value, byHand: true },
+    process: NEMESIS,
+    type: "info",
+    f,
+    value,
+    byHand: true,
   });
   assert.equal(
     `\n${

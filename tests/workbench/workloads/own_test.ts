@@ -167,7 +167,12 @@ Deno.test("own workload: a checker can tell of the faults around an operation", 
     type: OpType,
     process: number | typeof NEMESIS,
   ) => ({
-    ...{ index, type, process, time: index * 1e9, node: "n0", f: "read" },
+    index,
+    type,
+    process,
+    time: index * 1e9,
+    node: "n0",
+    f: "read",
   });
   const history: History = [
     op(0, "invoke", 0),

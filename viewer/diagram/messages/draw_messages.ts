@@ -25,7 +25,9 @@ export function drawMessages(picture: Picture): void {
   if (index === undefined) return;
   const { light, shown, selection } = looks;
   const { lit, dimmed, isCrowded } = index.inSight(frame.view, {
-    ...{ light: light?.messages, shown, most: MAX_LINES },
+    light: light?.messages,
+    shown,
+    most: MAX_LINES,
   });
   if (isCrowded) drawDensity(picture);
   // In a crowd nobody tells dashes.

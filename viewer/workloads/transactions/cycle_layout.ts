@@ -128,7 +128,10 @@ function arrow(from: Box, to: Box): Arrow {
   const label = { x: (start.x + end.x) / 2, y: (start.y + end.y) / 2 };
   const isLevel = Math.abs(a.y - b.y) < 20;
   return {
-    ...{ x1: start.x, y1: start.y, x2: end.x, y2: end.y },
+    x1: start.x,
+    y1: start.y,
+    x2: end.x,
+    y2: end.y,
     label: { ...label, side: isLevel ? "above" : "over" },
   };
 }

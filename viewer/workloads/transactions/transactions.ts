@@ -77,7 +77,8 @@ function cycle(
     const before = steps.at(i - 1);
     const asked = [first(steps[i]), ...before ? [second(before)] : []];
     return {
-      ...{ operation, name: `T${i + 1}` },
+      operation,
+      name: `T${i + 1}`,
       micros: microsOf(
         operations[operation],
         (micro) => asked.some((asks) => asks(micro)),
@@ -86,7 +87,10 @@ function cycle(
     };
   });
   const edges = steps.map(({ kind, why }, from) => ({
-    ...{ from, to: (from + 1) % steps.length, kind, why },
+    from,
+    to: (from + 1) % steps.length,
+    kind,
+    why,
   }));
   return { anomaly, transactions, edges };
 }

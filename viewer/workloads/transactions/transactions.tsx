@@ -36,8 +36,8 @@ export function TransactionsPicture({ run, actions }: TabProps) {
       />
       <section aria-label={story.anomaly}>
         {story.edges.length > 0
-          ? <Cycle {...{ story, run, actions }} />
-          : <InTime {...{ story, run, actions }} />}
+          ? <Cycle story={story} run={run} actions={actions} />
+          : <InTime story={story} run={run} actions={actions} />}
       </section>
     </div>
   );
@@ -120,7 +120,7 @@ function Cycle({ story, run, actions }: StoryProps) {
       </div>
       <div class="ring" ref={room}>
         {gapX < LEAST_GAP
-          ? <Chain {...{ story, run, actions }} />
+          ? <Chain story={story} run={run} actions={actions} />
           : (
             <div style={{ width: ring.width, height: ring.height }}>
               <svg width={ring.width} height={ring.height} aria-hidden="true">
@@ -141,7 +141,10 @@ function Cycle({ story, run, actions }: StoryProps) {
                   <line
                     key={i}
                     class={edges[i].kind}
-                    {...{ x1, y1, x2, y2 }}
+                    x1={x1}
+                    y1={y1}
+                    x2={x2}
+                    y2={y2}
                     marker-end="url(#head)"
                   />
                 ))}
@@ -155,7 +158,8 @@ function Cycle({ story, run, actions }: StoryProps) {
                   <Box
                     transaction={transactions[i]}
                     most={LINES}
-                    {...{ run, actions }}
+                    run={run}
+                    actions={actions}
                   />
                 </div>
               ))}
@@ -207,7 +211,12 @@ function Chain({ story, run, actions }: StoryProps) {
     <ol class="in-time">
       {transactions.map((transaction, i) => (
         <li key={i}>
-          <Box transaction={transaction} most={LINES} {...{ run, actions }} />
+          <Box
+            transaction={transaction}
+            most={LINES}
+            run={run}
+            actions={actions}
+          />
           <p class="small">
             before {transactions[edges[i].to].name}: <b>{edges[i].kind}</b>{" "}
             {edges[i].why}
@@ -233,7 +242,12 @@ function InTime({ story, run, actions }: StoryProps) {
       <ol class="in-time">
         {transactions.map((transaction) => (
           <li key={transaction.operation}>
-            <Box transaction={transaction} most={60} {...{ run, actions }} />
+            <Box
+              transaction={transaction}
+              most={60}
+              run={run}
+              actions={actions}
+            />
           </li>
         ))}
       </ol>

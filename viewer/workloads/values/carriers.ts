@@ -71,7 +71,11 @@ export function arrivalsOf(
   for (let pass = 1;; pass++) {
     const carriers = new Map(followed.map((row) => [row, []]));
     const { arrivals, words, confirmed, denied } = walk(
-      ...[messages, shown, said, misleading, carriers] as const,
+      messages,
+      shown,
+      said,
+      misleading,
+      carriers,
     );
     let hasMore = false;
     for (const [place, count] of denied) {

@@ -86,7 +86,12 @@ export function wayOf(run: RunDocument, subject: unknown): Way | undefined {
     return isBetween && isThen ? [{ start, end }] : [];
   });
   return {
-    ...{ value, lanes, source, start, tellings, walls },
+    value,
+    lanes,
+    source,
+    start,
+    tellings,
+    walls,
     pieces: piecesOf(
       [
         start,
@@ -151,7 +156,10 @@ function tellingsOf(
     const node = run.nodes.indexOf(receiver);
     if (node < 0 || isClient(sender) || had[node] < sent[message]) continue;
     found.push({
-      ...{ message, from: sender, to: receiver, sent: sent[message] },
+      message,
+      from: sender,
+      to: receiver,
+      sent: sent[message],
       ended: fate[message] === ARRIVED
         ? ended[message]
         : sent[message] + LOST_AT * flight,

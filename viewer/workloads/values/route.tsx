@@ -71,7 +71,9 @@ export function WayOfValue({ way, player, height, choose }: {
     if (!isLost) return { telling, x1, y1, x2, y2 };
     // Several are lost in one place: their crosses stand side by side.
     return {
-      ...{ telling, x1, y1 },
+      telling,
+      x1,
+      y1,
       x2: Math.max(x2, x1 + 24) + BESIDE * beside++,
       y2: hasWall ? wall + 8 : (y1 + y2) / 2,
     };

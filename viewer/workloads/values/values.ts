@@ -119,14 +119,22 @@ function spread(run: RunDocument): Spread {
     const isMissed = known !== undefined && lastAbsent !== undefined &&
       lastAbsent.start > known;
     return {
-      ...{ value, operation, start, known, fate, staleFor, had, onlyRead },
+      value,
+      operation,
+      start,
+      known,
+      fate,
+      staleFor,
+      had,
+      onlyRead,
       missedBy: isMissed ? run.operations.indexOf(lastAbsent) : undefined,
       lackedBy: nodes.flatMap((_, i) => draft.lacked[i] === 1 ? [i] : []),
       sentIn: found?.carriers.get(row),
     };
   });
   return {
-    ...{ values, hasArrivals: arrivals !== undefined },
+    values,
+    hasArrivals: arrivals !== undefined,
     words: found?.words,
   };
 }
@@ -154,9 +162,14 @@ function observe(run: RunDocument): Draft[] {
     if (f === "broadcast" || f === "add") {
       if (typeof value !== "number" && typeof value !== "string") continue;
       const draft = drafts.getOrInsertComputed(value, () => ({
-        ...{ value, operation: at, start, node: nodes.indexOf(node) },
-        ...{ isRefused: false, isMissing: false },
-        ...{ seenFrom: empty(), seenAt: empty() },
+        value,
+        operation: at,
+        start,
+        node: nodes.indexOf(node),
+        isRefused: false,
+        isMissing: false,
+        seenFrom: empty(),
+        seenAt: empty(),
         lacked: new Uint8Array(nodes.length),
       }));
       if (!isEnd) continue;
@@ -239,7 +252,12 @@ export function slowest({ had, start }: SpreadValue): number {
 
 /** How bad each fate is. */
 const ranks: Readonly<Record<SpreadValue["fate"], number>> = {
-  ...{ lost: 0, missing: 1, stale: 2, stable: 2, unread: 3, refused: 4 },
+  lost: 0,
+  missing: 1,
+  stale: 2,
+  stable: 2,
+  unread: 3,
+  refused: 4,
 };
 
 /** Lost ones first, then missing ones, then those that took longest. */

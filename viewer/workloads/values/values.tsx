@@ -136,7 +136,9 @@ export function Values({ run, view, actions }: TabProps) {
         {shown.map((value) => (
           <Row
             key={value.operation}
-            {...{ value, run, axis }}
+            value={value}
+            run={run}
+            axis={axis}
             isTraced={value === traced}
             trace={() => {
               setTraced(value);
@@ -156,8 +158,11 @@ export function Values({ run, view, actions }: TabProps) {
       </p>
       <Behind
         columns={[
-          ...["value", "sent", ...hasNodes ? ["to"] : []],
-          ...["what became of it", ...run.nodes],
+          "value",
+          "sent",
+          ...hasNodes ? ["to"] : [],
+          "what became of it",
+          ...run.nodes,
         ]}
         count={ordered.length}
         row={(i) => {

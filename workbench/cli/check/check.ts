@@ -87,13 +87,18 @@ function summaryOf(
 ): Summary {
   const { valid, checked, explanation, notes, operations } = verdict;
   return {
-    ...{ valid, kinds: valid === true ? [] : anomalyTypes(checked) },
-    ...{ findings: explanation, notes },
+    valid,
+    kinds: valid === true ? [] : anomalyTypes(checked),
+    findings: explanation,
+    notes,
     stories: checked.stories?.map(plainStory),
     history: source.name,
     format: formatOf(source),
-    ...{ model: judge.name, options: own, operations },
-    ...{ results: kept?.folder, report: kept?.page },
+    model: judge.name,
+    options: own,
+    operations,
+    results: kept?.folder,
+    report: kept?.page,
   };
 }
 

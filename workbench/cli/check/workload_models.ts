@@ -47,7 +47,10 @@ function judgeOf(workload: Workload): Judge {
   const { name, checked, flags = {} } = workload;
   const specFor = (own: Readonly<Record<string, unknown>>) =>
     workload.create({
-      ...{ own, nodeIds: [], concurrency: 1, latency: 0 },
+      own,
+      nodeIds: [],
+      concurrency: 1,
+      latency: 0,
       random: new Random("check"),
     });
   return {

@@ -56,7 +56,8 @@ export class SimulatedFolders {
   /** Changes names, all at once. */
   name(...names: readonly Naming[]): void {
     const before = names.map(({ folder, name }) => ({
-      ...{ folder, name },
+      folder,
+      name,
       entry: folder.entries.get(name),
     }));
     if (this.#changes.push(before) > MAX_UNSYNCED) {

@@ -73,8 +73,12 @@ export class KafkaInvariant implements Invariant<RevealedKafka> {
 
   revealed(id: string, state: RevealedKafka): void {
     this.#copies.set(id, {
-      ...{ state, before: this.#before.get(id), position: 0, isReady: false },
-      ...{ logs: [], offsets: [] },
+      state,
+      before: this.#before.get(id),
+      position: 0,
+      isReady: false,
+      logs: [],
+      offsets: [],
     });
   }
 

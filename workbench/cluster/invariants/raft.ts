@@ -67,8 +67,15 @@ export class RaftInvariant implements Invariant<RaftState> {
     }
     const { log: { safe }, members } = raft;
     this.#servers.set(id, {
-      ...{ raft, from: 0, terms: [], newest: undefined, committed: 0 },
-      ...{ members, changed: 0, leads: 0, safe },
+      raft,
+      from: 0,
+      terms: [],
+      newest: undefined,
+      committed: 0,
+      members,
+      changed: 0,
+      leads: 0,
+      safe,
     });
   }
 

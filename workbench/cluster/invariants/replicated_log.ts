@@ -53,8 +53,12 @@ export class ReplicatedLogInvariant implements Invariant<RevealedLog> {
       () => ({ length: 0, segments: new Map() }),
     );
     this.#copies.getOrInsertComputed(id, () => []).push({
-      ...{ state, known, owed: known.length },
-      ...{ length: 0, isReady: false, seen: new Map() },
+      state,
+      known,
+      owed: known.length,
+      length: 0,
+      isReady: false,
+      seen: new Map(),
     });
   }
 

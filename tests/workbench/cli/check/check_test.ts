@@ -74,7 +74,10 @@ Deno.test("check: says what is wrong, writes a report, and ends with 1; valid is
     /^<!doctype html>/,
   );
   const weaker = await desk.check(
-    ...["bad.jsonl", "--consistency-models", "serializable", "--no-report"],
+    "bad.jsonl",
+    "--consistency-models",
+    "serializable",
+    "--no-report",
   );
   assert.equal(weaker.code, 0, weaker.out + weaker.err);
 });
@@ -86,7 +89,11 @@ Deno.test("check: of many files it says a line each and a tally, and the worst i
     .write("two.jsonl", ...register(1), register(1)[1])
     .write("which.jsonl", '{"process":0,"type":"invoke","f":"add","value":1}');
   const { code, out } = await desk.check(
-    ...["which.jsonl", "good.jsonl", "cut.jsonl", "two.jsonl", "none.jsonl"],
+    "which.jsonl",
+    "good.jsonl",
+    "cut.jsonl",
+    "two.jsonl",
+    "none.jsonl",
   );
   assert.equal(code, 2, out);
   assert.match(out, /^valid +good\.jsonl {2}rw-register, 2 operations$/m);
@@ -127,8 +134,11 @@ Deno.test("check: what can't be judged is a sentence and exit code 2, never a st
     [[good, "-w", "echo", "--model", "kafka"], /give one/],
     [
       [
-        ...[add, "--model", "set-full"],
-        ...["--consistency-models", "serializable"],
+        add,
+        "--model",
+        "set-full",
+        "--consistency-models",
+        "serializable",
       ],
       /there is no flag --consistency-models|--consistency-models is for/,
     ],

@@ -86,9 +86,12 @@ Deno.test("check: a file that is no model, and a model that throws, are told of"
 Deno.test("check: its help has all models and their flags", async () => {
   const { stdout } = await new Deno.Command(Deno.execPath(), {
     args: [
-      ...["run", "--allow-all", "--quiet"],
+      "run",
+      "--allow-all",
+      "--quiet",
       fileURLToPath(new URL("../../../../glomers.ts", import.meta.url)),
-      ...["check", "--help"],
+      "check",
+      "--help",
     ],
   }).output();
   const help = new TextDecoder().decode(stdout);

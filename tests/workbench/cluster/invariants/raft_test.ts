@@ -197,7 +197,11 @@ const write = (number: number, value: number) => ({
 });
 const acknowledged = (...values: number[]): Op[] =>
   values.map((value, index) => ({
-    ...{ index, time: index, process: 0, type: "ok", f: "write" },
+    index,
+    time: index,
+    process: 0,
+    type: "ok",
+    f: "write",
     value: [7, value],
   }));
 

@@ -6,7 +6,9 @@ import { txnGenerator } from "../../../../workbench/workloads/parts/transactions
 const options = {
   own: {
     consistencyModels: [],
-    ...{ keyCount: 10, maxWritesPerKey: 16, maxTxnLength: 4 },
+    keyCount: 10,
+    maxWritesPerKey: 16,
+    maxTxnLength: 4,
     checkConvergence: false,
   },
   nodeIds: ["n0"],
