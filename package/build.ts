@@ -15,6 +15,7 @@ import { fileURLToPath } from "node:url";
 import ts from "typescript";
 import { RunError } from "../workbench/cluster/nodes/node_host.ts";
 import { writeBundle } from "../workbench/store/bundler.ts";
+import { readVersion } from "./version.ts";
 
 const root = fileURLToPath(new URL("../", import.meta.url));
 
@@ -76,13 +77,12 @@ function compile(folder: string): void {
 }
 
 interface Config {
-  readonly version: string;
   readonly license: string;
   readonly imports: Readonly<Record<string, string>>;
 }
 
 function manifest() {
-  const { version, license, imports }: Config = JSON.parse(
+  const { license, imports }: Config = JSON.parse(
     readFileSync(`${root}deno.json`, "utf8"),
   );
   const dependencies = Object.fromEntries(
@@ -96,7 +96,7 @@ function manifest() {
   );
   return {
     name: "gossip-glomers-checkers",
-    version,
+    version: readVersion(),
     description: "Checkers of histories: linearizability, transactional " +
       "consistency, counters, sets, queues, as Knossos and Elle do",
     keywords: ["jepsen", "linearizability", "serializability", "isolation"],

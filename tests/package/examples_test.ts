@@ -5,6 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
+import { readVersion } from "../../package/version.ts";
 import { codeOf } from "../support/page_code.ts";
 import { TRIES_ALL } from "../support/tries.ts";
 
@@ -102,6 +103,7 @@ Deno.test("publishing: a dry run succeeds, and takes no tests and no scripts alo
     "publish",
     "--dry-run",
     "--allow-dirty",
+    `--set-version=${readVersion()}`,
     "--no-check",
   );
   assert.ok(success, text);

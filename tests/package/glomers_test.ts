@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { buildGlomers } from "../../package/build_glomers.ts";
+import { readVersion } from "../../package/version.ts";
 import { HAS_NPM } from "../support/npm.ts";
 import { TRIES_ALL } from "../support/tries.ts";
 
@@ -141,10 +142,10 @@ async function installed(): Promise<Somewhere> {
   const there = new Somewhere();
   await Deno.copyFile(
     await packedOnce(),
-    `${there.folder}/glomers-0.1.0.tgz`,
+    `${there.folder}/glomers-${readVersion()}.tgz`,
   );
   const { code, err } = await there.run(
-    "npm install --no-save --no-audit --no-fund ./glomers-0.1.0.tgz",
+    "npm install --no-save --no-audit --no-fund ./glomers-*.tgz",
   );
   assert.equal(code, 0, err);
   return there;

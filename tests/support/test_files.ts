@@ -118,6 +118,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/package/build_test.ts": () => import("../../tests/package/build_test.ts"),
   "tests/package/examples_test.ts": () => import("../../tests/package/examples_test.ts"),
   "tests/package/glomers_test.ts": () => import("../../tests/package/glomers_test.ts"),
+  "tests/package/version_test.ts": () => import("../../tests/package/version_test.ts"),
   "tests/playground/app_page_test.ts": () => import("../../tests/playground/app_page_test.ts"),
   "tests/playground/browser_only_test.ts": () => import("../../tests/playground/browser_only_test.ts"),
   "tests/playground/changed_lines_test.ts": () => import("../../tests/playground/changed_lines_test.ts"),
