@@ -17,6 +17,7 @@ const copied = [
   "deno.json",
   "deno.lock",
   "tools/lint_programs.ts",
+  "tools/lint_style.ts",
   "viewer/deno.json",
   "lab/deno.json",
 ];

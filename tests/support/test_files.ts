@@ -156,6 +156,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/shared_browser_test.ts": () => import("../../tests/shared_browser_test.ts"),
   "tests/slowest_test.ts": () => import("../../tests/slowest_test.ts"),
   "tests/snapshot_test.ts": () => import("../../tests/snapshot_test.ts"),
+  "tests/tools/lint_style_test.ts": () => import("../../tests/tools/lint_style_test.ts"),
   "tests/txn_catch_up_test.ts": () => import("../../tests/txn_catch_up_test.ts"),
   "tests/txn_test.ts": () => import("../../tests/txn_test.ts"),
   "tests/unique_ids_test.ts": () => import("../../tests/unique_ids_test.ts"),
