@@ -9,10 +9,7 @@ import {
   tellMaelstroms,
   wordOf,
 } from "../../checkers/result.ts";
-import {
-  plainStory,
-  tellFindings,
-} from "../../checkers/findings/story_text.ts";
+import { tellFindings } from "../../checkers/findings/story_text.ts";
 import { clean } from "./clean.ts";
 import { runCommand } from "./command.ts";
 import { doc, updatePages } from "./doc.ts";
@@ -40,6 +37,7 @@ import { prepareOutput, tellSummary } from "./terminal/output.ts";
 import { Pages } from "./draw_reports.ts";
 import { showProgress } from "./terminal/run_progress.ts";
 import { merge } from "./merge.ts";
+import { summarizeRun } from "./run_summary.ts";
 import { simulateCommand } from "./simulate.ts";
 import { kindsOf, notesOf, type TestResult } from "../store/test_result.ts";
 import { runTest } from "../run/run.ts";
@@ -97,20 +95,8 @@ function report(
     ...(result.asMaelstrom ? [tellMaelstroms(result.asMaelstrom)] : []),
   ];
   const name = basename(dirname(storePath)) || "run";
-  tellSummary(options, `${name}: ${wordOf(valid)}`, {
-    valid,
-    kinds: kindsOf(result),
-    findings: result.explanation,
-    stories: result.stories?.map(plainStory),
-    notes: notesOf(result),
-    seed: result.seed,
-    operations,
-    faults: faultCounts,
-    messagesPerOperation: net.servers.msgsPerOp,
-    latency: { median: latencies["0.5"], max: latencies["1"] },
-    results: storePath || undefined,
-    report: page,
-  }, lines.join("\n"));
+  const summary = summarizeRun(result, page);
+  tellSummary(options, `${name}: ${wordOf(valid)}`, summary, lines.join("\n"));
 }
 
 /** Runs a test; on a terminal one sees how far it has come. */

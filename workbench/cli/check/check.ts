@@ -80,8 +80,8 @@ async function checkOne(
 
 const titleOf = ({ source, judge }: Checked) => `${source.name}: ${judge.name}`;
 
-/** The same for programs. */
-function summaryOf(
+/** Returns the object that `--json` prints for one history. */
+export function summaryOf(
   { source, judge, own, verdict }: Checked,
   kept: Kept | undefined,
 ): Summary {
@@ -161,7 +161,10 @@ interface Checked {
  * @throws {RunError} it can't be read
  * @throws {RunError} it is not told which model it is of
  */
-async function check(name: string, options: CheckOptions): Promise<Checked> {
+export async function check(
+  name: string,
+  options: CheckOptions,
+): Promise<Checked> {
   const source = await readSource(name, options);
   const { recording, run } = source;
   const notes: string[] = [];

@@ -1,0 +1,26 @@
+/**
+ * The object that `--json` prints for a single run.
+ *
+ * @module
+ */
+import { plainStory } from "../../checkers/findings/story_text.ts";
+import { kindsOf, notesOf, type TestResult } from "../store/test_result.ts";
+import { type Summary } from "./terminal/output.ts";
+
+/** Summarizes a run whose report, if it has one, is at `reportPath`. */
+export function summarizeRun(result: TestResult, reportPath?: string): Summary {
+  return {
+    valid: result.valid,
+    kinds: kindsOf(result),
+    findings: result.explanation,
+    stories: result.stories?.map(plainStory),
+    notes: notesOf(result),
+    seed: result.seed,
+    operations: result.operations,
+    faults: result.faultCounts,
+    messagesPerOperation: result.net.servers.msgsPerOp,
+    latency: { median: result.latencies["0.5"], max: result.latencies["1"] },
+    results: result.storePath || undefined,
+    report: reportPath,
+  };
+}
