@@ -515,6 +515,7 @@ function checkCommand(page: string, line: readonly string[]): void {
   if (command === "bench") {
     return args.forEach((area) => read(`bench/${area}.ts`));
   }
+  if (command === "coverage") return args.forEach(read);
   if (command === "compile" || Object.hasOwn(tasks, command)) {
     return assert.deepEqual(args, []);
   }
@@ -662,6 +663,8 @@ Deno.test("docs: every flag that a page names is one", () => {
     "maelstrom", // of run_challenges.ts
     "filter",
     "dry-run",
+    "set-version",
+    "version",
     "global",
     "allow-all",
     "name",
