@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { median } from "../checkers/result.ts";
 import kafka from "../kafka.ts";
 import { parseTestOptions } from "../workbench/cli/options.ts";
 import { type TestResult } from "../workbench/store/test_result.ts";
@@ -96,7 +97,7 @@ async function* throughput(): AsyncGenerator<Row> {
     yield noTarget({
       ...row,
       figure: `${rate} op/s asked: median of a send`,
-      value: sends[Math.floor(sends.length / 2)],
+      value: median(sends),
       unit: "ms",
     });
     yield noTarget({

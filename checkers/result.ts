@@ -282,9 +282,9 @@ export function quantiles(values: readonly number[]): Quantiles | undefined {
   );
 }
 
-/** The middle one of some numbers, of which there is at least one. */
+/** Returns the median (the upper one for an even count), or NaN for no values. */
 export const median = (values: readonly number[]): number =>
-  quantile(values.toSorted((a, b) => a - b), 0.5);
+  values.length === 0 ? NaN : quantile(values.toSorted((a, b) => a - b), 0.5);
 
 const quantile = (sorted: readonly number[], q: number): number =>
   sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * q))];

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { truncate } from "../util/truncate.ts";
 import { abridgeData, abridgeString } from "./abridge.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type Op, who } from "../history.ts";
@@ -34,10 +35,12 @@ export function brief(
   return { index, process, ...(node && { node }), type, value };
 }
 
-/** At most about 200 characters of a text. */
+const MAX_VALUE_LENGTH = 200;
+
+/** Truncates the text of a value for a message. A missing text is "nothing". */
 export function shorten(text: string | undefined): string {
   if (text === undefined) return "nothing";
-  return text.length > 200 ? `${text.slice(0, 200)}…` : text;
+  return truncate(text, MAX_VALUE_LENGTH);
 }
 
 /** Lists longer than this are shown by their first and last elements. */

@@ -6,9 +6,9 @@
  *
  * @module
  */
+import { isObject } from "../../lib/shapes.ts";
 import {
   HistoryError,
-  isFields,
   MAX_LENGTH,
   show,
   type TextFormat,
@@ -53,11 +53,11 @@ export const dbcopJson: TextFormat = {
 
 /** @throws {HistoryError} it holds no sessions */
 function read(value: unknown, transactions: Transactions): void {
-  const sessions = isFields(value) ? value.data : value;
+  const sessions = isObject(value) ? value.data : value;
   for (const [session, all] of listIn(sessions, '"data"').entries()) {
     for (const [i, it] of listIn(all, `session ${session}`).entries()) {
       const where = `transaction ${i} of session ${session}`;
-      if (!isFields(it) || typeof it.committed !== "boolean") {
+      if (!isObject(it) || typeof it.committed !== "boolean") {
         throw new HistoryError(
           `${where} does not say whether it was "committed"`,
         );
@@ -91,10 +91,10 @@ function stepIn(event: unknown, where: string): Step {
 }
 
 function partsOf(event: unknown): readonly unknown[] {
-  if (!isFields(event)) return [];
+  if (!isObject(event)) return [];
   const { Read, Write } = event;
-  const [f, fields] = isFields(Write) ? ["w", Write] : ["r", Read];
-  return isFields(fields) ? [f, fields.variable, fields.version ?? null] : [];
+  const [f, fields] = isObject(Write) ? ["w", Write] : ["r", Read];
+  return isObject(fields) ? [f, fields.variable, fields.version ?? null] : [];
 }
 
 const isInteger = (value: unknown): value is number | bigint =>

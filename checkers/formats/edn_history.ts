@@ -7,12 +7,12 @@
  *
  * @module
  */
+import { isObject } from "../../lib/shapes.ts";
 import { EdnEndError, EdnError, EdnReader } from "./edn.ts";
 import {
   type Emit,
   type Fields,
   HistoryError,
-  isFields,
   MAX_LENGTH,
   quoted,
   type Reader,
@@ -134,7 +134,7 @@ export class EdnEvents implements Reader {
   }
 
   #eventIn(event: unknown, begin: number): Fields {
-    if (isFields(event)) {
+    if (isObject(event)) {
       if (!("final?" in event)) return event;
       const { "final?": isFinal, ...fields } = event;
       return isFinal === true ? { ...fields, final: true } : fields;

@@ -51,10 +51,6 @@ export interface Fields {
   readonly [extra: string]: unknown;
 }
 
-export function isFields(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /** Takes an event, and the line that it stands on. */
 export type Emit = (fields: Fields, line: number) => void;
 

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { type Fields, isFields } from "../formats/format.ts";
+import { isObject } from "../../lib/shapes.ts";
+import { type Fields } from "../formats/format.ts";
 import { floatText } from "../util/json.ts";
 
 export function isNothing(value: unknown): value is null | undefined {
@@ -12,7 +13,7 @@ export function isNothing(value: unknown): value is null | undefined {
 
 /** Checks for an object with fields. A float such as 2.0 is not one. */
 export function isRecord(value: unknown): value is Fields {
-  return isFields(value) && floatText(value) === undefined;
+  return isObject(value) && floatText(value) === undefined;
 }
 
 export function isScalar(value: unknown): boolean {

@@ -2,6 +2,7 @@ import { ErrorCode, errorName } from "../../lib/errors.ts";
 import { seconds } from "../findings/words.ts";
 import { type History, NEMESIS, type Op, pairs } from "../history.ts";
 import { stringifyJson } from "../util/json.ts";
+import { truncate } from "../util/truncate.ts";
 
 /** The protocol's code in an operation's error, if a node or client gave one. */
 export function codeOf({ error }: Op): number | undefined {
@@ -43,7 +44,9 @@ function kindOf(op: Op): string {
 export function errorWords(op: Op): string {
   const text = Array.isArray(op.error) ? `${op.error[1] ?? ""}` : "";
   const kind = kindOf(op);
-  return text === "" ? kind : `${kind}: ${shorten(text.split("\n", 1)[0])}`;
+  return text === ""
+    ? kind
+    : `${kind}: ${truncate(text.split("\n", 1)[0], MAX_TEXT)}`;
 }
 
 /** Kinds of failure that are listed; the rest are counted. */
@@ -100,16 +103,12 @@ function describe(invoke: Op, end: Op): string {
   const { f, value, node } = invoke;
   const what = value === undefined || value === null
     ? f
-    : `${f} ${shorten(stringifyJson(value))}`;
+    : `${f} ${truncate(stringifyJson(value), MAX_TEXT)}`;
   const where = node === undefined ? "" : ` at ${node}`;
   const text = Array.isArray(end.error) && end.error[1]
-    ? `: ${shorten(`${end.error[1]}`.split("\n", 1)[0])}`
+    ? `: ${truncate(`${end.error[1]}`.split("\n", 1)[0], MAX_TEXT)}`
     : "";
   return `${what}${where}, ${seconds(invoke)}${text}`;
 }
 
 const MAX_TEXT = 160;
-
-function shorten(text: string): string {
-  return text.length <= MAX_TEXT ? text : `${text.slice(0, MAX_TEXT)}…`;
-}

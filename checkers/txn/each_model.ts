@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { isObject } from "../../lib/shapes.ts";
 import { canonical, weakerThan } from "../dependencies/consistency_models.ts";
 import { asMaelstrom, type CheckResult, combine, worst } from "../result.ts";
 import { type History } from "../history.ts";
@@ -106,12 +107,9 @@ function joined(a: Details, b: Details): Details {
     const known = a[key];
     if (Array.isArray(known) && Array.isArray(more)) {
       all[key] = [...new Set([...known, ...more])];
-    } else if (isRecord(known) && isRecord(more)) {
+    } else if (isObject(known) && isObject(more)) {
       all[key] = { ...more, ...known };
     }
   }
   return all;
 }
-
-const isRecord = (value: unknown): value is Details =>
-  typeof value === "object" && value !== null && !Array.isArray(value);

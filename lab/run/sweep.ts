@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Validity } from "../../checkers/result.ts";
+import { median, type Validity } from "../../checkers/result.ts";
 import { type Measured } from "../../workbench/store/figures.ts";
 import { numbered } from "../../workbench/run/run_flags.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
@@ -116,7 +116,7 @@ export async function* sweep(
   for (const { value, runs } of all) {
     const outcomes = await Promise.all(runs);
     const of = (read: (measured: Measured) => number | undefined) =>
-      middle(
+      median(
         outcomes.flatMap(({ measured }) =>
           measured === undefined ? [] : read(measured) ?? []
         ),
@@ -133,6 +133,3 @@ export async function* sweep(
     };
   }
 }
-
-const middle = (values: readonly number[]): number =>
-  values.toSorted((a, b) => a - b)[values.length >> 1] ?? NaN;

@@ -83,6 +83,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/txn/visibility_test.ts": () => import("../../tests/checkers/txn/visibility_test.ts"),
   "tests/checkers/txn/weak_test.ts": () => import("../../tests/checkers/txn/weak_test.ts"),
   "tests/checkers/unique_ids_test.ts": () => import("../../tests/checkers/unique_ids_test.ts"),
+  "tests/checkers/util/truncate_test.ts": () => import("../../tests/checkers/util/truncate_test.ts"),
   "tests/counter_test.ts": () => import("../../tests/counter_test.ts"),
   "tests/cycles_test.ts": () => import("../../tests/cycles_test.ts"),
   "tests/docs_test.ts": () => import("../../tests/docs_test.ts"),

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { median } from "../../checkers/result.ts";
 import {
   commandFor,
   commandOnPage,
@@ -147,16 +148,13 @@ export interface Figures {
 const mean = (values: readonly number[]) =>
   values.reduce((sum, it) => sum + it, 0) / values.length;
 
-const middle = (values: readonly number[]) =>
-  values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)];
-
 function together(
   times: readonly (Times | undefined)[],
 ): Times | undefined {
   const all = times.filter((it) => it !== undefined);
   if (all.length === 0) return undefined;
   return {
-    median: middle(all.map(({ median }) => median)),
+    median: median(all.map((latency) => latency.median)),
     p99: Math.max(...all.map(({ p99 }) => p99)),
     max: Math.max(...all.map(({ max }) => max)),
   };

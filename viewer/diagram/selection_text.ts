@@ -1,15 +1,16 @@
 /** What can be chosen, in a few words. @module */
 import { plain } from "../../checkers/findings/story.ts";
+import { truncate } from "../../checkers/util/truncate.ts";
 import { deedsOf } from "../workloads/requests.ts";
 import { ARRIVED, fates, type Operation, tellFate } from "../run/document.ts";
 import { cutOffAt } from "./bands.ts";
 import { type Scene, type Selection } from "./scene.ts";
 
-export const shortened = (text: string, most = 60) =>
-  text.length > most ? `${text.slice(0, most)}…` : text;
+/** The maximum length of a label in the diagram. */
+export const MAX_LABEL_LENGTH = 60;
 
 export const titleOf = (operation: Operation): string =>
-  shortened(deedsOf(operation).map(plain).join(", "));
+  truncate(deedsOf(operation).map(plain).join(", "), MAX_LABEL_LENGTH);
 
 /** In one line, for a label beside the pointer. */
 export function nameOf(scene: Scene, selection: Selection): string {

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { median } from "../../checkers/result.ts";
 import {
   ARRIVED,
   CUT_OFF,
@@ -48,7 +49,7 @@ export function flightOf(messages: Messages | undefined): number {
       flights.push(ended[i] - sent[i]);
     }
   }
-  return flights.toSorted((a, b) => a - b)[flights.length >> 1] ?? 0;
+  return flights.length === 0 ? 0 : median(flights);
 }
 
 export class Flights {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { truncateWithLength } from "../../checkers/util/truncate.ts";
 import {
   ARRIVED,
   type Fate,
@@ -76,7 +77,7 @@ export class Recording {
       const isInner = !isClient(src) && !isClient(dest);
       if (isInner && !this.#isInShare(id)) return;
       const most = this.#characters < MAX_BODIES ? MAX_TEXT : MAX_LATE_BODY;
-      const body = shortened(text, most);
+      const body = truncateWithLength(text, most);
       this.#characters += body.length;
       this.#rows.set(id, {
         from: this.#names.index(src),
@@ -167,11 +168,9 @@ export const isClient = (id: string) => /^c\d+$/.test(id);
 /** Spreads consecutive numbers (Knuth's multiplicative hashing). */
 const hash = (id: number) => Math.imul(id, 2654435761) >>> 16;
 
-/** A text, or its beginning and how long it is. */
-export const shortened = (text: string, most = MAX_TEXT) =>
-  text.length <= most
-    ? text
-    : `${text.slice(0, most)}… (${text.length} characters)`;
+/** Truncates a text that is stored in a report. */
+export const shortened = (text: string): string =>
+  truncateWithLength(text, MAX_TEXT);
 
 /** A body's type, without parsing all of it if that can be helped. */
 function typeOf(text: string): string {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { truncate } from "../../checkers/util/truncate.ts";
 import { fates, tellFate } from "../run/document.ts";
 import { lowerBound } from "../diagram/operations/spans.ts";
 import { type TabProps } from "../report/actions.ts";
@@ -54,7 +55,7 @@ export function MessageTable(
                     {!Number.isNaN(took) && `, after ${duration(took)}`}
                   </td>
                   <td>
-                    <code>{shortened(bodies[at])}</code>
+                    <code>{truncate(bodies[at], MOST_CHARACTERS)}</code>
                   </td>
                 </tr>
               );
@@ -65,6 +66,3 @@ export function MessageTable(
     </Paged>
   );
 }
-
-const shortened = (text: string) =>
-  text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS)}…` : text;

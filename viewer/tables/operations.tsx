@@ -4,6 +4,7 @@
  * @module
  */
 import { useMemo, useState } from "preact/hooks";
+import { truncate } from "../../checkers/util/truncate.ts";
 import {
   namedIn,
   type OperationColumn,
@@ -125,7 +126,5 @@ function asked(
     .filter((it) => it !== undefined && it !== null)
     .map((it) => JSON.stringify(it));
   const text = [...new Set(parts)].join(" → ");
-  return text.length > MOST_CHARACTERS
-    ? `${text.slice(0, MOST_CHARACTERS)}…`
-    : text;
+  return truncate(text, MOST_CHARACTERS);
 }

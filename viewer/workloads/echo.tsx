@@ -5,10 +5,13 @@
  */
 import { useMemo, useState } from "preact/hooks";
 import { counted } from "../../checkers/findings/words.ts";
+import { truncate } from "../../checkers/util/truncate.ts";
 import { type Echo, echoesOf, wrongFirst } from "./echo.ts";
 import { duration, moment } from "../ui/scale.ts";
 import { type TabProps } from "../report/actions.ts";
 import { Go, Pages } from "./parts/operation_link.tsx";
+
+const MAX_PAYLOAD_LENGTH = 80;
 
 const SIZE = 40;
 
@@ -68,7 +71,7 @@ export function Echoes({ run, actions }: TabProps) {
               </td>
               <td>{it.node}</td>
               <td>
-                <code>{shortened(it.sent)}</code>
+                <code>{formatPayload(it.sent)}</code>
               </td>
               <td class={isBad(it) ? "wrong" : ""}>{reply(it)}</td>
               <td>
@@ -101,7 +104,7 @@ function reply({ verdict, received }: Echo) {
     case "wrong":
       return (
         <>
-          ✗ <code>{shortened(received)}</code>
+          ✗ <code>{formatPayload(received)}</code>
         </>
       );
     case "silent":
@@ -113,7 +116,6 @@ function reply({ verdict, received }: Echo) {
   }
 }
 
-function shortened(value: unknown): string {
-  const text = JSON.stringify(value) ?? "nothing";
-  return text.length <= 80 ? text : `${text.slice(0, 80)}…`;
+function formatPayload(value: unknown): string {
+  return truncate(JSON.stringify(value) ?? "nothing", MAX_PAYLOAD_LENGTH);
 }

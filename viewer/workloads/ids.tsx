@@ -4,6 +4,7 @@
  * @module
  */
 import { useCallback, useMemo, useState } from "preact/hooks";
+import { truncate } from "../../checkers/util/truncate.ts";
 import { type DuplicateId, type GivenIds, idsOf } from "./ids.ts";
 import { moment } from "../ui/scale.ts";
 import { whole } from "../diagram/view.ts";
@@ -11,6 +12,8 @@ import { type TabProps } from "../report/actions.ts";
 import { Behind } from "./parts/data_table.tsx";
 import { Go, Pages } from "./parts/operation_link.tsx";
 import { dot, type Field, Plot } from "./parts/plot.tsx";
+
+const MAX_ID_LENGTH = 48;
 
 /** More duplicates are not joined by lines, which would hide each other. */
 const MAX_JOINED = 40;
@@ -110,7 +113,7 @@ export function Ids({ run, actions }: TabProps) {
         Columns: ids that each node gave out in that time.{" "}
         {ids.examples.map(({ node, id }) => (
           <span key={node}>
-            {node} began with <code>{short(id)}</code>.{" "}
+            {node} began with <code>{formatId(id)}</code>.{" "}
           </span>
         ))}
       </p>
@@ -141,7 +144,7 @@ export function Ids({ run, actions }: TabProps) {
             <Go key="at" to={at} actions={actions}>{moment(ids.times[i])}</Go>,
             run.operations[at].node,
             <code key="id">
-              {short(JSON.stringify(run.operations[at].result))}
+              {formatId(JSON.stringify(run.operations[at].result))}
             </code>,
           ];
         }}
@@ -158,7 +161,7 @@ function Sentence({ it, run, actions }: {
   const shown = it.operations.slice(0, 4);
   return (
     <>
-      <code class="wrong">{short(it.id)}</code> {it.operations.length} times:
+      <code class="wrong">{formatId(it.id)}</code> {it.operations.length} times:
       {" "}
       {shown.map((at, i) => (
         <span key={at}>
@@ -192,4 +195,4 @@ function columnsOf(
   return columns;
 }
 
-const short = (id = "") => id.length <= 48 ? id : `${id.slice(0, 48)}…`;
+const formatId = (id = ""): string => truncate(id, MAX_ID_LENGTH);

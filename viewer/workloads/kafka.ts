@@ -5,6 +5,7 @@
  * @module
  */
 import { type Evidence } from "../../checkers/result.ts";
+import { isObject } from "../../lib/shapes.ts";
 import { type RunDocument } from "../run/document.ts";
 
 /** An offset; long ones are texts. */
@@ -66,9 +67,6 @@ export function logsOf(run: RunDocument): KeyLog[] {
 
 const byName = (a: string, b: string) =>
   a.localeCompare(b, "en", { numeric: true });
-
-const isObject = (it: unknown): it is Readonly<Record<string, unknown>> =>
-  typeof it === "object" && it !== null && !Array.isArray(it);
 
 const isOffset = (it: unknown): it is Offset =>
   typeof it === "number" || typeof it === "string";

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { truncateWithLength } from "../../checkers/util/truncate.ts";
 
 /** Length at which a line is truncated, in characters. Replay commands fit. */
 const MAX_LINE = 4000;
@@ -31,14 +32,9 @@ const escaped = (character: string): string =>
 export const harmless = (text: string): string =>
   text.replaceAll(CONTROL, escaped).replaceAll(WORKFLOW_COMMAND, escaped);
 
-const truncatedLine = (line: string): string =>
-  line.length <= MAX_LINE
-    ? line
-    : `${line.slice(0, MAX_LINE)}… (${line.length} characters)`;
-
 /** Truncates every overlong line of a text. */
 export const truncated = (text: string): string =>
-  text.split("\n").map(truncatedLine).join("\n");
+  text.split("\n").map((line) => truncateWithLength(line, MAX_LINE)).join("\n");
 
 export type Stream = "stdout" | "stderr";
 

@@ -6,6 +6,7 @@
  */
 import { relative, resolve } from "pathe";
 import { parseArgs } from "@pkgjs/parseargs";
+import { truncate } from "../../checkers/util/truncate.ts";
 import { freshSeed, Random } from "../cluster/clock/random.ts";
 import {
   checkNodes,
@@ -45,6 +46,9 @@ import {
   toggle,
   UsageError,
 } from "../../checkers/util/flags.ts";
+
+/** The maximum length of a node ID that an error message quotes. */
+const MAX_QUOTED_ID = 40;
 
 const names = oneOf(Object.keys(workloadSpecs), {
   short: "w",
@@ -583,7 +587,7 @@ function checkNames(ids: readonly string[]): void {
       ? `its log is a file of that name, so it has ${MAX_NAME} bytes at most`
       : undefined;
     if (why === undefined) continue;
-    const shown = JSON.stringify(id.length > 40 ? `${id.slice(0, 40)}…` : id);
+    const shown = JSON.stringify(truncate(id, MAX_QUOTED_ID));
     throw new UsageError(`a node can't be called ${shown}: ${why}`);
   }
   const services = createServices(new Random(""));

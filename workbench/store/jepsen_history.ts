@@ -12,6 +12,7 @@ import { EdnEvents } from "../../checkers/formats/edn_history.ts";
 import { type Fields, HistoryError } from "../../checkers/formats/format.ts";
 import { columnsIn, loggedIn } from "../../checkers/formats/jepsen_log.ts";
 import { createReadStream, existsSync } from "node:fs";
+import { isObject } from "../../lib/shapes.ts";
 import { eachLineIn } from "./file_lines.ts";
 import {
   type History,
@@ -274,6 +275,6 @@ function fault({ f, value, ...event }: Event): Event {
     return { ...event, f: "stop-partition", value };
   }
   const isByNode = ["kill", "pause", "start", "resume"].includes(f) &&
-    typeof value === "object" && value !== null && !Array.isArray(value);
+    isObject(value);
   return { ...event, f, value: isByNode ? Object.keys(value) : value };
 }

@@ -8,12 +8,15 @@
 import { parseEdn } from "../../checkers/formats/edn.ts";
 import { readFile, realpath, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { truncate } from "../../checkers/util/truncate.ts";
 import { type Summary } from "../workloads/challenges.ts";
 import { quantiles } from "../../checkers/result.ts";
 import { linesOf } from "../../checkers/util/lines.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
 import { type EdnMap, mapOf, numberOf, validityOf } from "./read_edn.ts";
 import { signalGroup, Watchdog } from "../cluster/nodes/watchdog.ts";
+
+const MAX_DETAIL_LENGTH = 200;
 
 /** How much of what Maelstrom says is shown if it ends without results. */
 const TAIL_LINES = 15;
@@ -157,15 +160,13 @@ export function complaints(results: EdnMap, path = ""): Complaint[] {
 export function tell({ path, results }: Complaint): string {
   const details = Object.entries(results)
     .filter(([key, value]) => key !== "valid?" && !isEmpty(value))
-    .map(([key, value]) => `\n  ${key}: ${shorten(stringifyJson(value))}`);
+    .map(([key, value]) =>
+      `\n  ${key}: ${truncate(stringifyJson(value), MAX_DETAIL_LENGTH)}`
+    );
   const verdict = validityOf(results["valid?"]) === false
     ? "invalid"
     : "unknown";
   return `Maelstrom's ${path} checker says ${verdict}:${details.join("")}`;
-}
-
-function shorten(text: string): string {
-  return text.length <= 200 ? text : `${text.slice(0, 200)}…`;
 }
 
 function isEmpty(value: unknown): boolean {

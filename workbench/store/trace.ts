@@ -6,6 +6,7 @@
  */
 import { faultPeriods } from "../../checkers/run/faults.ts";
 import { type History } from "../../checkers/history.ts";
+import { truncate } from "../../checkers/util/truncate.ts";
 import { tellFate } from "../../viewer/run/document.ts";
 import {
   involvesClient,
@@ -81,7 +82,7 @@ function messages(journal: Journal, start: number): Line[] {
       ? ""
       : `-> ${arrived.map(seconds).join(" and ")}`;
     const way = `${packet.src} -> ${packet.dest}`;
-    lines.push({ time, arrival, way, text: short(packet.text) });
+    lines.push({ time, arrival, way, text: truncate(packet.text, MAX_BODY) });
   }
   return lines;
 }
@@ -114,6 +115,3 @@ function describeFault({ f, value, kind, byHand }: History[number]): string {
 }
 
 const seconds = (ms: number) => (ms / 1000).toFixed(3);
-
-const short = (text: string) =>
-  text.length > MAX_BODY ? `${text.slice(0, MAX_BODY)}…` : text;

@@ -4,14 +4,15 @@
  * @module
  */
 import { messageOf } from "../../../lib/errors.ts";
+import { isObject } from "../../../lib/shapes.ts";
 import { NestingError, parseShallow } from "../../util/json.ts";
 import { endOfString, refuseDuplicateKeys } from "./duplicate_keys.ts";
-import { type Fields, HistoryError, isFields, quoted } from "../format.ts";
+import { type Fields, HistoryError, quoted } from "../format.ts";
 
 /** @throws {HistoryError} if the text is not an unambiguous JSON object */
 export function eventIn(text: string, line: number): Fields {
   const value = valueIn(text, line);
-  if (!isFields(value)) {
+  if (!isObject(value)) {
     throw new HistoryError(
       `${quoted(text)} is not a record. A record is an object such as ` +
         '{"type":"invoke","process":0,"f":"read","value":null}',

@@ -4,11 +4,12 @@
  *
  * @module
  */
+import { isObject } from "../../../lib/shapes.ts";
 import { isOpType } from "../../history.ts";
 import { MAX_DEPTH, NestingError } from "../../util/json.ts";
 import { endOfString } from "./duplicate_keys.ts";
 import { fold, hasStartField } from "../field_names.ts";
-import { type Fields, HistoryError, isFields, show } from "../format.ts";
+import { type Fields, HistoryError, show } from "../format.ts";
 import { JsonObjects } from "./json_objects.ts";
 import { parseLeniently } from "./json_text.ts";
 
@@ -139,7 +140,7 @@ function arrayOfRecordsIn(
   name = "",
 ): string | undefined {
   if (typeof value !== "object" || value === null) return undefined;
-  if (Array.isArray(value) && isFields(value[0])) {
+  if (Array.isArray(value) && isObject(value[0])) {
     const shared = fields.filter((field) => Object.hasOwn(value[0], field));
     if (isEvent(value[0]) || shared.length > fields.length / 2) return name;
   }
@@ -156,7 +157,7 @@ function arrayOfRecordsIn(
 
 /** Checks whether a value is certainly an event or a whole operation. */
 export function isEvent(value: unknown): boolean {
-  return isFields(value) && (isOpType(value.type) || hasStartField(value) ||
+  return isObject(value) && (isOpType(value.type) || hasStartField(value) ||
     Object.values(value).some((it) =>
       typeof it === "string" && /^:?invoke$/i.test(it)
     ));
@@ -175,7 +176,7 @@ function firstObjectIn(text: string, begin: number): Fields | undefined {
 function tryParse(text: string): Fields | undefined {
   try {
     const value = parseLeniently(text);
-    return isFields(value) ? value : undefined;
+    return isObject(value) ? value : undefined;
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;
     throw error;

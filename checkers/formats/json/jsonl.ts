@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { isObject } from "../../../lib/shapes.ts";
 import { parseShallow } from "../../util/json.ts";
 import { ByLine } from "../by_line.ts";
 import { refuseDuplicateKeys } from "./duplicate_keys.ts";
@@ -15,7 +16,6 @@ import {
   type Emit,
   type Fields,
   HistoryError,
-  isFields,
   type Reader,
   type TextFormat,
 } from "../format.ts";
@@ -93,7 +93,7 @@ const WHOLE = /^\s*\{.*\}\s*$/s;
 function plainEventIn(text: string): Fields | undefined {
   try {
     const value = parseShallow(text);
-    return isFields(value) ? value : undefined;
+    return isObject(value) ? value : undefined;
   } catch (error) {
     if (error instanceof SyntaxError) return undefined; // told when it is read
     throw error;

@@ -1,4 +1,5 @@
 /** Draws messages as lines, or, where there are too many, their density. @module */
+import { truncate } from "../../../checkers/util/truncate.ts";
 import {
   ARRIVED,
   CUT_OFF,
@@ -8,7 +9,7 @@ import {
 } from "../../run/document.ts";
 import { type Line, lineOf } from "./lines.ts";
 import { MAX_LINES } from "../scene.ts";
-import { shortened } from "../selection_text.ts";
+import { MAX_LABEL_LENGTH } from "../selection_text.ts";
 import { isInSight, type Picture } from "../draw_context.ts";
 
 /** A late one is known by long dashes, a second arrival by short ones. */
@@ -169,7 +170,7 @@ function nameMessages(picture: Picture, messages: readonly number[]): void {
     const { selection } = looks;
     const isChosen = selection?.kind === "message" && selection.at === i;
     words.push({
-      text: hasBodies ? shortened(bodies[i]) : types[type[i]],
+      text: hasBodies ? truncate(bodies[i], MAX_LABEL_LENGTH) : types[type[i]],
       weight: isChosen ? 9 : 3,
       colour: looks.light ? colours.link : colours.ink,
       width: hasBodies ? 360 : 160,

@@ -9,8 +9,12 @@
  *
  * @module
  */
+import { truncate } from "../../../checkers/util/truncate.ts";
 import { messageOf } from "../../../lib/errors.ts";
 import { isKillKind, type KillKind } from "./kill_kind.ts";
+
+/** The maximum length of a value that an error message quotes. */
+const MAX_VALUE_LENGTH = 60;
 
 interface Step {
   /** Virtual ms since the run began. */
@@ -214,8 +218,7 @@ const isPair = (it: unknown): it is [string, string] =>
   Array.isArray(it) && it.length === 2 && it.every(isName);
 
 function shown(value: unknown): string {
-  const text = JSON.stringify(value);
-  return text.length > 60 ? `${text.slice(0, 60)}…` : text;
+  return truncate(JSON.stringify(value), MAX_VALUE_LENGTH);
 }
 
 /** A script's text, from which the same steps are read. */

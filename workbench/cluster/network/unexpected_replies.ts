@@ -4,7 +4,10 @@
  *
  * @module
  */
+import { truncate } from "../../../checkers/util/truncate.ts";
 import { type Packet } from "./journal.ts";
+
+const MAX_EXAMPLE_LENGTH = 400;
 
 /** What is odd about a reply. */
 export type Oddity = "unaddressed" | "misshapen" | "unasked" | "twice" | "late";
@@ -51,12 +54,10 @@ export class UnexpectedReplies {
       const [what, todo] = meanings[oddity];
       const times = count === 1 ? "" : ` (${count} times)`;
       return [
-        `${what}${times}: ${todo}.\n  For example: ${shorten(example.line)}`,
+        `${what}${times}: ${todo}.\n  For example: ${
+          truncate(example.line, MAX_EXAMPLE_LENGTH)
+        }`,
       ];
     });
   }
-}
-
-function shorten(text: string): string {
-  return text.length <= 400 ? text : `${text.slice(0, 400)}…`;
 }

@@ -4,6 +4,7 @@
  * @module
  */
 import { NestingError, parseShallow } from "../../../checkers/util/json.ts";
+import { isObject } from "../../../lib/shapes.ts";
 
 /** What Maelstrom takes for a message, too: these fields and no others. */
 export interface Envelope {
@@ -33,10 +34,6 @@ export function parseEnvelope(line: string): Envelope {
     `not a message: expected {src: string, dest: string, body: any} and ` +
       `nothing else, but ${difference(value)}`,
   );
-}
-
-export function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function isEnvelope(value: unknown): value is Envelope {

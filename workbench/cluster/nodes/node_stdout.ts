@@ -4,12 +4,17 @@
  *
  * @module
  */
+import { truncate } from "../../../checkers/util/truncate.ts";
 import { messageOf } from "../../../lib/errors.ts";
 import { type Body } from "../../../lib/maelstrom.ts";
 import { stringifyJson } from "../../../checkers/util/json.ts";
 import { Lines } from "../../../checkers/util/lines.ts";
+import { isObject } from "../../../lib/shapes.ts";
 import { type NodeEvents } from "./node_host.ts";
-import { type Envelope, isObject, parseEnvelope } from "./node_output.ts";
+import { type Envelope, parseEnvelope } from "./node_output.ts";
+
+/** The maximum length of a node's output line that a message quotes. */
+export const MAX_QUOTED_LINE = 400;
 
 /** A line longer than this is no message: 64 MiB. */
 const MAX_LINE = 64 << 20;
@@ -102,16 +107,15 @@ export class NodeStdout {
     if (text !== "") {
       return `Node ${this.id} has printed ${text.length} characters that no ` +
         `newline ends, so they are no message yet: print each message with a ` +
-        `newline, then flush.\n  Its last line: ${shorten(text)}`;
+        `newline, then flush.\n  Its last line: ${
+          truncate(text, MAX_QUOTED_LINE)
+        }`;
     }
     if (this.hasPrinted) return undefined;
     return `Node ${this.id} has printed nothing to stdout. If it does print, ` +
       `its output waits in a buffer: flush stdout after each message`;
   }
 }
-
-export const shorten = (text: string): string =>
-  text.length > 400 ? `${text.slice(0, 400)}…` : text;
 
 /** To clients and services, a body without a type says nothing. */
 const asBody = (body: unknown): Body =>

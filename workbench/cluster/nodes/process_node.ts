@@ -5,6 +5,7 @@
  */
 import { existsSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { truncate } from "../../../checkers/util/truncate.ts";
 import { messageOf } from "../../../lib/errors.ts";
 import { quoted } from "../../../checkers/util/flags.ts";
 import { faultOfFirstLine, startOf } from "./executable.ts";
@@ -15,7 +16,7 @@ import {
   RunError,
   UnusableError,
 } from "./node_host.ts";
-import { NodeStdout, shorten } from "./node_stdout.ts";
+import { MAX_QUOTED_LINE, NodeStdout } from "./node_stdout.ts";
 import { signalGroup, type Watchdog } from "./watchdog.ts";
 import { type LogBudget } from "./log_limit.ts";
 import { print } from "../terminal.ts";
@@ -210,7 +211,8 @@ export class ProcessNode implements NodeHost {
   #fail(what: string, line?: string): void {
     this.events.failed(
       `Node ${this.id} ${what}.` +
-        (line ? `\n  The line: ${shorten(line)}` : "") + this.evidence,
+        (line ? `\n  The line: ${truncate(line, MAX_QUOTED_LINE)}` : "") +
+        this.evidence,
     );
   }
 
@@ -221,7 +223,9 @@ export class ProcessNode implements NodeHost {
   }
 
   get evidence(): string {
-    const tail = this.#tail.map((text) => `    ${shorten(text)}`).join("\n");
+    const tail = this.#tail.map((text) =>
+      `    ${truncate(text, MAX_QUOTED_LINE)}`
+    ).join("\n");
     const { unheard } = this;
     const fault = faultOfFirstLine(this.options.bin);
     return (fault ? `\n  ${fault}.` : "") +

@@ -3,10 +3,11 @@
  *
  * @module
  */
+import { truncate } from "../../../checkers/util/truncate.ts";
 import { type Packet } from "../network/journal.ts";
 import { type KillKind } from "../nemeses/kill_kind.ts";
 import { type NodeEvents, type NodeHost } from "../nodes/node_host.ts";
-import { NodeStdout, shorten } from "../nodes/node_stdout.ts";
+import { MAX_QUOTED_LINE, NodeStdout } from "../nodes/node_stdout.ts";
 import {
   type Clock,
   clockOf,
@@ -162,7 +163,9 @@ export class ModuleNode implements NodeHost {
         : this.#fail(how);
     }
     const last = this.#tail.at(-1);
-    const words = last === undefined ? "" : `, and said: ${shorten(last)}`;
+    const words = last === undefined
+      ? ""
+      : `, and said: ${truncate(last, MAX_QUOTED_LINE)}`;
     stopped(`${this.id} ${how} while its disk was ${what}${words}`);
   }
 
@@ -179,7 +182,9 @@ export class ModuleNode implements NodeHost {
   #fail(what: string, line?: string): void {
     this.#abort(
       `Node ${this.id} ${what}.` +
-        (line === undefined ? "" : `\n  The line: ${shorten(line)}`),
+        (line === undefined
+          ? ""
+          : `\n  The line: ${truncate(line, MAX_QUOTED_LINE)}`),
     );
   }
 
@@ -194,7 +199,9 @@ export class ModuleNode implements NodeHost {
   }
 
   get evidence(): string {
-    const tail = this.#tail.map((text) => `    ${shorten(text)}`).join("\n");
+    const tail = this.#tail.map((text) =>
+      `    ${truncate(text, MAX_QUOTED_LINE)}`
+    ).join("\n");
     return tail === "" ? "" : `\n  The end of its stderr:\n${tail}`;
   }
 

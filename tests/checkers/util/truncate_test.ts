@@ -1,0 +1,15 @@
+import assert from "node:assert/strict";
+import {
+  truncate,
+  truncateWithLength,
+} from "../../../checkers/util/truncate.ts";
+
+Deno.test("truncate: a text that fits is unchanged", () => {
+  assert.equal(truncate("abc", 3), "abc");
+  assert.equal(truncateWithLength("abc", 3), "abc");
+});
+
+Deno.test("truncate: a longer text ends in an ellipsis", () => {
+  assert.equal(truncate("abcd", 3), "abc…");
+  assert.equal(truncateWithLength("abcd", 3), "abc… (4 characters)");
+});
