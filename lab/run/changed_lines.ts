@@ -1,44 +1,23 @@
 /**
- * Which lines of a text are not those of another.
+ * Finds the lines of a program that the user has added or changed.
  *
  * @module
  */
+import { diffArrays } from "diff";
 
-/** @returns lines of `now`, from 1: all but a longest run of those of `before` */
+/** Returns the numbers, from 1, of the lines that a diff adds to `before`. */
 export function changedLines(
   before: readonly string[],
   now: readonly string[],
 ): number[] {
-  const most = Math.min(before.length, now.length);
-  let start = 0;
-  while (start < most && before[start] === now[start]) start++;
-  let end = 0;
-  while (end < most - start && before.at(-1 - end) === now.at(-1 - end)) end++;
-  const old = before.slice(start, before.length - end);
-  const own = now.slice(start, now.length - end);
-  // common[i][j]: how many lines old from i and own from j have in common.
-  const common = Array.from(
-    { length: old.length + 1 },
-    () => new Uint32Array(own.length + 1),
-  );
-  for (let i = old.length - 1; i >= 0; i--) {
-    for (let j = own.length - 1; j >= 0; j--) {
-      common[i][j] = old[i] === own[j]
-        ? common[i + 1][j + 1] + 1
-        : Math.max(common[i + 1][j], common[i][j + 1]);
-    }
-  }
   const changed: number[] = [];
-  for (let i = 0, j = 0; j < own.length;) {
-    if (i < old.length && old[i] === own[j]) {
-      i++;
-      j++;
-    } else if (i < old.length && common[i + 1][j] >= common[i][j + 1]) {
-      i++;
-    } else {
-      j++;
-      changed.push(start + j);
+  let linesSeen = 0;
+  for (const { added, removed, count } of diffArrays([...before], [...now])) {
+    if (removed) continue;
+    if (added) {
+      for (let i = 1; i <= count; i++) changed.push(linesSeen + i);
     }
+    linesSeen += count;
   }
   return changed;
 }

@@ -3,10 +3,11 @@
  *
  * @module
  */
+import { timeTicks } from "../ui/ticks.ts";
 import { type Frame, projection, xOf } from "./frame.ts";
 import { fitted, Labels } from "./labels.ts";
 import { BANDS_TOP, type Scene } from "./scene.ts";
-import { seconds, ticks } from "./view.ts";
+import { seconds } from "./view.ts";
 import { drawBands, drawFaults } from "./draw_faults.ts";
 import { drawMessages } from "./messages/draw_messages.ts";
 import { drawOperations } from "./operations/draw_operations.ts";
@@ -55,7 +56,7 @@ export function draw(
 
 function drawTimes({ canvas, frame, colours }: Picture): void {
   const { width, height, left, top, view } = frame;
-  const { times, step } = ticks(view, width - left);
+  const { times, step } = timeTicks(view, width - left);
   canvas.fillStyle = colours.soft;
   canvas.textAlign = "center";
   for (const time of times) {

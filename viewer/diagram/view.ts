@@ -60,26 +60,6 @@ export function around(times: readonly number[], duration: number): View {
   );
 }
 
-/** Round times between which there are at least 90 pixels. */
-export function ticks(
-  { start, end }: View,
-  width: number,
-): { times: number[]; step: number } {
-  const wanted = (end - start) / Math.max(1, width / 90);
-  const power = 10 ** Math.floor(Math.log10(wanted));
-  const step = [1, 2, 5, 10].map((n) => n * power)
-    .find((it) => it >= wanted) ?? 10 * power;
-  const first = Math.ceil(start / step);
-  const count = Math.floor(end / step) - first + 1;
-  return {
-    times: Array.from(
-      { length: Math.max(0, count) },
-      (_, i) => (first + i) * step,
-    ),
-    step,
-  };
-}
-
 /** In s, with as many digits as neighbours need to differ. */
 export function seconds(ms: number, step = 1): string {
   const digits = Math.max(0, Math.ceil(-Math.log10(step / 1000) - 1e-9));

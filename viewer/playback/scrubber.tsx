@@ -4,7 +4,8 @@
  * @module
  */
 import { useEffect, useMemo, useRef } from "preact/hooks";
-import { moment, ticks } from "../ui/scale.ts";
+import { moment } from "../ui/scale.ts";
+import { ticks } from "../ui/ticks.ts";
 import { scaleOf, type Shape } from "./shape.ts";
 import { blank, useSize } from "../ui/canvas.ts";
 import { type Colours, useColours } from "../ui/colors.ts";

@@ -6,11 +6,12 @@
  */
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import uPlot from "uplot";
-import { seconds, ticks, type View, whole, zoom } from "../diagram/view.ts";
+import { seconds, type View, whole, zoom } from "../diagram/view.ts";
 import { MARGIN } from "../ui/canvas.ts";
 import { type Colours, coloursOf } from "../ui/colors.ts";
 import { type TabProps } from "../report/actions.ts";
 import { onThemeChange } from "../ui/theme.ts";
+import { timeTicks } from "../ui/ticks.ts";
 import { drawFaults, stripsHeight } from "./faults.ts";
 import { type LineStyle, type PointStyle } from "./marks.ts";
 
@@ -142,9 +143,9 @@ function optionsOf(
       ...axis,
       grid: { show: false },
       size: 26,
-      splits: (plot) => ticks({ start, end }, plot.width - MARGIN).times,
+      splits: (plot) => timeTicks({ start, end }, plot.width - MARGIN).times,
       values: (plot, times) => {
-        const { step } = ticks({ start, end }, plot.width - MARGIN);
+        const { step } = timeTicks({ start, end }, plot.width - MARGIN);
         return times.map((time) => seconds(time, step));
       },
     }, {

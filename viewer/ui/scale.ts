@@ -1,24 +1,8 @@
 /**
- * Axes: round numbers along a stretch, and times in words.
+ * Formats durations and times, and maps ages onto a logarithmic axis.
  *
  * @module
  */
-
-/** Round numbers within a stretch, ends included. */
-export function ticks(from: number, to: number, wanted: number): number[] {
-  const length = to - from;
-  if (!(length > 0) || wanted < 1) return [];
-  const rough = length / wanted;
-  const power = 10 ** Math.floor(Math.log10(rough));
-  const step = [1, 2, 5, 10].map((it) => it * power)
-    .find((it) => it >= rough * 0.999) ?? rough;
-  const first = Math.ceil(from / step - 1e-9);
-  const last = Math.floor(to / step + 1e-9);
-  return Array.from(
-    { length: last - first + 1 },
-    (_, i) => Number(((first + i) * step).toPrecision(12)),
-  );
-}
 
 /** Such as `0.4 ms`, `12 ms`, `1.25 s`. */
 export function duration(ms: number): string {

@@ -6,8 +6,9 @@
  */
 import { useMemo, useState } from "preact/hooks";
 import { counted } from "../../checkers/findings/words.ts";
+import { ticks } from "../ui/ticks.ts";
 import { type KeyLog, type LogRow, logsOf } from "./kafka.ts";
-import { duration, moment, ticks } from "../ui/scale.ts";
+import { duration, moment } from "../ui/scale.ts";
 import { type RunDocument } from "../run/document.ts";
 import { type Actions, type TabProps } from "../report/actions.ts";
 import { Chooser, Pager } from "./parts/chooser.tsx";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { ticks } from "../../../viewer/ui/scale.ts";
+import { ticks } from "../../../viewer/ui/ticks.ts";
 import {
   challengesOf,
   targetsOf,

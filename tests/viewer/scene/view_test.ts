@@ -4,10 +4,10 @@ import {
   around,
   pan,
   seconds,
-  ticks,
   whole,
   zoom,
 } from "../../../viewer/diagram/view.ts";
+import { timeTicks } from "../../../viewer/ui/ticks.ts";
 
 Deno.test("view: what one points at stays where it is, and nobody leaves the run", () => {
   const view = { start: 100, end: 200 };
@@ -22,7 +22,7 @@ Deno.test("view: what one points at stays where it is, and nobody leaves the run
 Deno.test("view: a run of no length can be looked at", () => {
   const { start, end } = whole(0);
   assert.ok(end > start);
-  assert.ok(ticks({ start, end }, 800).times.length > 0);
+  assert.ok(timeTicks({ start, end }, 800).times.length > 0);
 });
 
 Deno.test("view: a moment is shown with what is around it", () => {
@@ -31,7 +31,7 @@ Deno.test("view: a moment is shown with what is around it", () => {
 });
 
 Deno.test("view: times are round, and have as many digits as they need", () => {
-  const { times, step } = ticks({ start: 1234, end: 1280 }, 900);
+  const { times, step } = timeTicks({ start: 1234, end: 1280 }, 900);
   assert.equal(step, 5);
   assert.deepEqual(times.slice(0, 2), [1235, 1240]);
   assert.deepEqual(times.slice(0, 2).map((it) => seconds(it, step)), [

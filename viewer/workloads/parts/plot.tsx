@@ -5,10 +5,10 @@
  * @module
  */
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { ticks } from "../../ui/scale.ts";
 import { type View } from "../../diagram/view.ts";
 import { blank, useSize } from "../../ui/canvas.ts";
 import { type Colours, useColours } from "../../ui/colors.ts";
+import { ticks } from "../../ui/ticks.ts";
 
 /** Left of the picture stand the numbers, below it the times. */
 const [LEFT, TOP, BOTTOM] = [64, 8, 22];

@@ -5,7 +5,8 @@
  */
 import { useMemo, useState } from "preact/hooks";
 import { quantiles } from "../../../checkers/result.ts";
-import { ageScale, duration, moment, ticks } from "../../ui/scale.ts";
+import { ageScale, duration, moment } from "../../ui/scale.ts";
+import { ticks } from "../../ui/ticks.ts";
 import {
   mostTelling,
   slowest,

@@ -1,0 +1,48 @@
+/**
+ * Tick marks for the axes of all charts and timelines.
+ *
+ * @module
+ */
+// @ts-types="@types/d3-array"
+import { ticks as roundValues, tickStep } from "d3-array";
+
+/** The largest ratio by which d3 rounds a step down: from √10 to 2. */
+const MAX_ROUNDING = 1.6;
+
+/** The share of the minimum step that still counts, despite rounding errors. */
+const TOLERANCE = 0.999;
+
+/** The minimum distance between two labels of a time axis, in CSS pixels. */
+const TIME_LABEL_WIDTH = 90;
+
+/**
+ * Returns the count to request from d3. It picks the nearest round step, which
+ * may be smaller than requested, and labels would then overlap.
+ */
+function countFor(from: number, to: number, maxIntervals: number): number {
+  const minStep = (to - from) / maxIntervals;
+  const isTooDense = tickStep(from, to, maxIntervals) < minStep * TOLERANCE;
+  return isTooDense ? maxIntervals / MAX_ROUNDING : maxIntervals;
+}
+
+/** Returns round numbers that divide a range into at most `maxIntervals` steps. */
+export function ticks(
+  from: number,
+  to: number,
+  maxIntervals: number,
+): number[] {
+  if (!(to > from) || maxIntervals < 1) return [];
+  return roundValues(from, to, countFor(from, to, maxIntervals));
+}
+
+/** Returns the ticks of a time axis that is `width` pixels wide, and their step. */
+export function timeTicks(
+  { start, end }: { readonly start: number; readonly end: number },
+  width: number,
+): { times: number[]; step: number } {
+  const maxIntervals = Math.max(1, width / TIME_LABEL_WIDTH);
+  return {
+    times: ticks(start, end, maxIntervals),
+    step: tickStep(start, end, countFor(start, end, maxIntervals)),
+  };
+}
