@@ -7,8 +7,12 @@
 import { type Browser, type Page } from "playwright-core";
 import broadcast from "../broadcast.ts";
 import { type Job, type Outcome } from "../lab/run/protocol.ts";
-import { CHROMIUM, launch, skipped } from "../tests/support/chromium.ts";
-import { Site } from "../tests/support/site.ts";
+import {
+  CHROMIUM,
+  launch,
+  skipped,
+} from "../tests/support/browser/chromium.ts";
+import { Site } from "../tests/support/browser/site.ts";
 import { median } from "../checkers/result.ts";
 import { parseRun } from "../workbench/run/run_flags.ts";
 import { LiveDocument } from "../workbench/store/live_document.ts";

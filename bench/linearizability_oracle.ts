@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { comparisons } from "../tests/support/linearizations.ts";
+import { comparisons } from "../tests/support/oracles/linearizations.ts";
 import { atMost, type Row } from "./row.ts";
 
 const COUNT = 100_000;

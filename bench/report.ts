@@ -8,8 +8,12 @@ import { fileURLToPath } from "node:url";
 import { type Browser, type Page } from "playwright-core";
 import { median } from "../checkers/result.ts";
 import { readStoredRun } from "../workbench/store/stored_run.ts";
-import { CHROMIUM, launch, skipped } from "../tests/support/chromium.ts";
-import { keep } from "../tests/support/reports.ts";
+import {
+  CHROMIUM,
+  launch,
+  skipped,
+} from "../tests/support/browser/chromium.ts";
+import { keep } from "../tests/support/browser/reports.ts";
 import echo from "../echo.ts";
 import flood from "./nodes/flood.ts";
 import { answer, openPage } from "./page.ts";

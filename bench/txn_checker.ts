@@ -6,7 +6,10 @@
  * @module
  */
 import process from "node:process";
-import { type Isolation, runDatabase } from "../tests/support/txn_database.ts";
+import {
+  type Isolation,
+  runDatabase,
+} from "../tests/support/oracles/txn_database.ts";
 import { checkListAppend } from "../checkers/txn/list/list_append.ts";
 import { checkRwRegister } from "../checkers/txn/register/rw_register.ts";
 import { atMost, noTarget, type Row } from "./row.ts";

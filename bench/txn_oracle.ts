@@ -7,8 +7,11 @@
  *
  * @module
  */
-import { compare } from "../tests/support/txn_comparison.ts";
-import { type OracleModel, oracleModels } from "../tests/support/txn_oracle.ts";
+import { compare } from "../tests/support/oracles/txn_comparison.ts";
+import {
+  type OracleModel,
+  oracleModels,
+} from "../tests/support/oracles/txn_oracle.ts";
 import { atMost, type Row } from "./row.ts";
 
 const area = "txn_oracle";

@@ -5,9 +5,14 @@
  */
 import { type Locator, type Page } from "playwright-core";
 import { type Program } from "../lib/maelstrom.ts";
-import { CHROMIUM, launch, open, skipped } from "../tests/support/chromium.ts";
-import { keep } from "../tests/support/reports.ts";
-import { Site } from "../tests/support/site.ts";
+import {
+  CHROMIUM,
+  launch,
+  open,
+  skipped,
+} from "../tests/support/browser/chromium.ts";
+import { keep } from "../tests/support/browser/reports.ts";
+import { Site } from "../tests/support/browser/site.ts";
 import listAppend from "../beyond/list_append.ts";
 import broadcast from "../broadcast.ts";
 import forgetful from "../tests/nodes/forgetful.ts";

@@ -9,10 +9,10 @@ import { type History } from "../../checkers/history.ts";
 import { toEdn } from "../../workbench/store/edn.ts";
 import { modulesBelow } from "../support/modules.ts";
 import { HAS_NPM, Installed } from "../support/npm.ts";
-import { show, testPage } from "../support/pages.ts";
+import { show, testPage } from "../support/browser/pages.ts";
 import { trial } from "../support/trial.js";
 import { TRIES_ALL } from "../support/tries.ts";
-import { runDatabase } from "../support/txn_database.ts";
+import { runDatabase } from "../support/oracles/txn_database.ts";
 
 const root = new URL("../../", import.meta.url);
 

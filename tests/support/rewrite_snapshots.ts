@@ -6,7 +6,7 @@
  */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { findTestFiles } from "./list_tests.ts";
+import { findTestFiles } from "./runner/list_tests.ts";
 import { importsOf } from "./modules.ts";
 import { REWRITE_FLAG } from "./snapshot.ts";
 

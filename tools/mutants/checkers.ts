@@ -14,7 +14,7 @@ const linearizabilityBugs: readonly CheckerBug[] = [
     file: "checkers/linearizability/models/register.ts",
     from: "return it.from === state ? it.to : undefined;",
     to: "return it.to;",
-    test: `${TESTS}/judges/objects_test.ts`,
+    test: `${TESTS}/models/objects_test.ts`,
   },
   {
     name: "check-timeout-has-ended",
@@ -30,7 +30,7 @@ const linearizabilityBugs: readonly CheckerBug[] = [
     file: "checkers/linearizability/models/mutex.ts",
     from: "fence <= last",
     to: "fence < last",
-    test: `${TESTS}/judges/objects_test.ts`,
+    test: `${TESTS}/models/objects_test.ts`,
   },
   {
     name: "check-null-read-skipped",
@@ -38,7 +38,7 @@ const linearizabilityBugs: readonly CheckerBug[] = [
     file: "checkers/linearizability/models/multi_register.ts",
     from: 'f === "read" && type !== "ok"',
     to: 'f === "read" && (type !== "ok" || value === null)',
-    test: `${TESTS}/judges/initial_values_test.ts`,
+    test: `${TESTS}/models/initial_values_test.ts`,
   },
   {
     name: "check-start-assumed",
@@ -46,7 +46,7 @@ const linearizabilityBugs: readonly CheckerBug[] = [
     file: "checkers/models/initial_values.ts",
     from: "if (result.valid !== true) return result;",
     to: 'if (result.valid !== "unknown") return result;',
-    test: `${TESTS}/judges/initial_values_test.ts`,
+    test: `${TESTS}/models/initial_values_test.ts`,
   },
 ];
 
@@ -84,7 +84,7 @@ const kafkaBugs: readonly CheckerBug[] = [
     file: "checkers/kafka/order.ts",
     from: "if (delta !== 1) report(",
     to: "if (delta !== 1 && delta !== 2) report(",
-    test: `${TESTS}/kafka_test.ts`,
+    test: `${TESTS}/kafka/check_test.ts`,
   },
   {
     name: "check-failed-send-lost",
@@ -92,7 +92,7 @@ const kafkaBugs: readonly CheckerBug[] = [
     file: "checkers/kafka/contents.ts",
     from: "if (!logs.mustHaveHappened(calls[writer[m]])) continue;",
     to: "if (calls[writer[m]] === undefined) continue;",
-    test: `${TESTS}/kafka_test.ts`,
+    test: `${TESTS}/kafka/check_test.ts`,
   },
   {
     name: "check-commit-goes-back",
@@ -100,7 +100,7 @@ const kafkaBugs: readonly CheckerBug[] = [
     file: "checkers/kafka/commits.ts",
     from: "if (due && due[1] > offset) {",
     to: "if (due && due[1] > Infinity) {",
-    test: `${TESTS}/kafka_test.ts`,
+    test: `${TESTS}/kafka/check_test.ts`,
   },
 ];
 
@@ -111,7 +111,7 @@ const setBugs: readonly CheckerBug[] = [
     file: "checkers/sets/set.ts",
     from: "reads.at(-1)",
     to: "reads.at(0)",
-    test: `${TESTS}/set_test.ts`,
+    test: `${TESTS}/sets/set_test.ts`,
   },
   {
     name: "check-set-failed-add",
@@ -119,7 +119,7 @@ const setBugs: readonly CheckerBug[] = [
     file: "checkers/sets/set_elements.ts",
     from: 'if (complete?.type !== "fail") it.begin ??= invoke;',
     to: "it.begin ??= invoke;",
-    test: `${TESTS}/set_test.ts`,
+    test: `${TESTS}/sets/set_test.ts`,
   },
   {
     name: "check-unread-key",
@@ -127,7 +127,7 @@ const setBugs: readonly CheckerBug[] = [
     file: "checkers/models/each_key.ts",
     from: '({ type }) => type === "ok"',
     to: '({ f, type }) => f === "read" && type === "ok"',
-    test: `${TESTS}/judges/unjudged_test.ts`,
+    test: `${TESTS}/models/unjudged_test.ts`,
   },
 ];
 
@@ -138,7 +138,7 @@ const counterBugs: readonly CheckerBug[] = [
     file: "checkers/counters/linearizable_counter.ts",
     from: "read.least = initial + certain.positive;",
     to: "read.least = initial;",
-    test: `${TESTS}/linearizable_counter_test.ts`,
+    test: `${TESTS}/counters/linearizable_counter_test.ts`,
   },
   {
     name: "check-counter-goes-back",
@@ -146,7 +146,7 @@ const counterBugs: readonly CheckerBug[] = [
     file: "checkers/counters/linearizable_counter.ts",
     from: "findReturns(reads, sign, anomalies);",
     to: "findReturns([], sign, anomalies);",
-    test: `${TESTS}/linearizable_counter_test.ts`,
+    test: `${TESTS}/counters/linearizable_counter_test.ts`,
   },
   {
     name: "check-counter-timeout-counts",
@@ -154,7 +154,7 @@ const counterBugs: readonly CheckerBug[] = [
     file: "checkers/counters/counter.ts",
     from: 'isAcknowledged: complete?.type === "ok",',
     to: "isAcknowledged: true,",
-    test: `${TESTS}/counter_test.ts`,
+    test: `${TESTS}/counters/counter_test.ts`,
   },
 ];
 
@@ -182,7 +182,7 @@ const queueBugs: readonly CheckerBug[] = [
     file: "checkers/queues/queue.ts",
     from: "missing.length > mayBeTaken;",
     to: "missing.length > mayBeTaken + 1;",
-    test: `${TESTS}/queue_test.ts`,
+    test: `${TESTS}/queues/queue_test.ts`,
   },
 ];
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { checkSetFull } from "../../../checkers/sets/set_full.ts";
 import { formats } from "../../../checkers/formats/read.ts";
 import { type Op } from "../../../checkers/history.ts";
-import { Desk } from "../../support/desk.ts";
+import { Desk } from "../../support/check_command.ts";
 import { codeOf, outputOf } from "../../support/page_code.ts";
 import { faultOf, jsonLines, readText } from "../../support/histories.ts";
 

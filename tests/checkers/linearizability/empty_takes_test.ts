@@ -11,7 +11,7 @@ import { type ElementOperation } from "../../../checkers/linearizability/models/
 import { check } from "../../../checkers/mod.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { type Event, history, op } from "../../support/history.ts";
-import { randomIntervals } from "../../support/intervals.ts";
+import { randomIntervals } from "../../support/oracles/intervals.ts";
 
 for (
   const [model, put, take] of [

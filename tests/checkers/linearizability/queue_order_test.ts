@@ -7,7 +7,7 @@ import {
 import { queueOrder } from "../../../checkers/linearizability/models/queue_order.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { history, op } from "../../support/history.ts";
-import { hasOrder, randomIntervals } from "../../support/intervals.ts";
+import { hasOrder, randomIntervals } from "../../support/oracles/intervals.ts";
 
 Deno.test("linearizability: queues are decided without a search as by trying every order", () => {
   const random = new Random("queue order");

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { comparisons } from "../../support/linearizations.ts";
+import { comparisons } from "../../support/oracles/linearizations.ts";
 
 /** So many histories of each model; bench/linearizability_oracle.ts has more. */
 const HISTORIES = 400;

@@ -6,8 +6,11 @@ import { type History, type Op } from "../../../checkers/history.ts";
 import {
   isSerializable,
   isSnapshotIsolated,
-} from "../../support/serial_orders.ts";
-import { type Isolation, runDatabase } from "../../support/txn_database.ts";
+} from "../../support/oracles/serial_orders.ts";
+import {
+  type Isolation,
+  runDatabase,
+} from "../../support/oracles/txn_database.ts";
 import { trials, tries } from "../../support/tries.ts";
 
 /** Each model, and whether a history is possible under it. */

@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
 import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
-import { type Isolation, runDatabase } from "../../support/txn_database.ts";
+import {
+  type Isolation,
+  runDatabase,
+} from "../../support/oracles/txn_database.ts";
 import { tries } from "../../support/tries.ts";
 
 const checkers = { w: checkRwRegister, append: checkListAppend } as const;

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { transactionHistory } from "../../support/history.ts";
-import { isSnapshotIsolated } from "../../support/serial_orders.ts";
-import { compare } from "../../support/txn_comparison.ts";
-import { randomTransactions } from "../../support/txn_histories.ts";
+import { isSnapshotIsolated } from "../../support/oracles/serial_orders.ts";
+import { compare } from "../../support/oracles/txn_comparison.ts";
+import { randomTransactions } from "../../support/oracles/txn_histories.ts";
 import {
   isAllowed,
   type OracleModel,
   oracleModels,
-} from "../../support/txn_oracle.ts";
+} from "../../support/oracles/txn_oracle.ts";
 import { triedOf } from "../../support/tries.ts";
 
 const seeds = Array.from({ length: 250 }, (_, i) => `oracle/${i}`);

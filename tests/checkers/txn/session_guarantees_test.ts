@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { type History, pairs } from "../../../checkers/history.ts";
 import { transactionHistory } from "../../support/history.ts";
-import { randomTransactions } from "../../support/txn_histories.ts";
+import { randomTransactions } from "../../support/oracles/txn_histories.ts";
 import { trials, tries } from "../../support/tries.ts";
 
 const check = (model: string, history: History) =>

@@ -19,7 +19,7 @@ import {
   parse,
   table,
 } from "../../../workbench/cli/run_challenges.ts";
-import { hasAllPermissions } from "../../support/without_permissions.ts";
+import { hasAllPermissions } from "../../support/runner/without_permissions.ts";
 
 const [echo] = select(["1"]);
 const [efficient] = select(["3d", "3e"]);

@@ -1,7 +1,7 @@
 /** Others' texts, as commands print them. */
 import assert from "node:assert/strict";
 import { harmless } from "../../../workbench/cluster/terminal.ts";
-import { Desk } from "../../support/desk.ts";
+import { Desk } from "../../support/check_command.ts";
 
 Deno.test("terminal: what a terminal would obey is shown as text; lines stay lines", () => {
   assert.equal(

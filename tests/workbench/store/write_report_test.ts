@@ -8,7 +8,7 @@ import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
 import { readStoredRun } from "../../../workbench/store/stored_run.ts";
 import { writeReport } from "../../../workbench/store/write_report.ts";
 import forgetful from "../../nodes/forgetful.ts";
-import { keep } from "../../support/reports.ts";
+import { keep } from "../../support/browser/reports.ts";
 
 const ROOT = new URL("../../../", import.meta.url);
 const FLAGS = "-w broadcast --node-count 2 --time-limit 2";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { ROLES } from "../../../../checkers/formats/field_names.ts";
 import { OUTCOME_WORDS } from "../../../../checkers/normalize/outcome_words.ts";
-import { Desk } from "../../../support/desk.ts";
+import { Desk } from "../../../support/check_command.ts";
 
 const page = Deno.readTextFileSync(
   new URL("../../../../docs/input.md", import.meta.url),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Desk } from "../../../support/desk.ts";
+import { Desk } from "../../../support/check_command.ts";
 import { transactionHistory } from "../../../support/history.ts";
 
 Deno.test("check: transactions that are valid only against real time say so", async () => {

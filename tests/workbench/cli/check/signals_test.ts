@@ -1,6 +1,6 @@
 /** What ends the command `check` before its verdict. */
 import assert from "node:assert/strict";
-import { Desk } from "../../../support/desk.ts";
+import { Desk } from "../../../support/check_command.ts";
 import { history, op } from "../../../support/history.ts";
 import { stringifyJson } from "../../../../checkers/util/json.ts";
 

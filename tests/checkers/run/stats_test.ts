@@ -1,0 +1,50 @@
+import assert from "node:assert/strict";
+import { checkStats } from "../../../checkers/run/stats.ts";
+import { plain } from "../../../checkers/findings/story.ts";
+import { written } from "../../../checkers/result.ts";
+import { stringifyJson } from "../../../checkers/util/json.ts";
+import { toEdn } from "../../../workbench/store/edn.ts";
+import { history, op } from "../../support/history.ts";
+
+Deno.test("stats: unknown if some kind of operation never succeeded", () => {
+  const events = history(
+    ...op(0, "send", 1),
+    ...op(0, "crash", null, null, "info"),
+  );
+  const { valid, asMaelstrom, explanation } = checkStats(events);
+  assert.equal(valid, "unknown");
+  assert.equal(asMaelstrom?.valid, false);
+  assert.match(
+    `${explanation}`,
+    /not one crash succeeded: .*; Maelstrom calls that invalid/,
+  );
+  assert.equal(checkStats(events, { neverOk: ["crash"] }).valid, true);
+});
+
+Deno.test("stats: silence is told apart from refusals", () => {
+  const headlineOf = (code: number) => {
+    const [invoke, end] = op(0, "echo", 1, 1, "info");
+    const { stories } = checkStats(
+      history(invoke, { ...end, error: [code, ""] }),
+    );
+    return plain(stories?.[0].headline ?? []);
+  };
+  assert.equal(headlineOf(0), "No request was answered");
+  assert.equal(headlineOf(13), "No request succeeded");
+});
+
+Deno.test("stats: unknown if nothing happened, which Maelstrom calls valid", () => {
+  const { valid, asMaelstrom } = checkStats(history());
+  assert.equal(valid, "unknown");
+  assert.equal(asMaelstrom?.valid, true);
+});
+
+Deno.test("stats: operations may be called as what every object has", () => {
+  const names = ["constructor", "__proto__", "toString"];
+  const result = checkStats(history(...names.flatMap((f) => op(0, f, 1))));
+  assert.equal(result.valid, true);
+  const counts = { count: 1, okCount: 1, failCount: 0, infoCount: 0 };
+  const byF = Object.fromEntries(names.map((f) => [f, counts]));
+  assert.deepEqual(JSON.parse(stringifyJson(written(result).byF)), byF);
+  assert.match(toEdn(written(result)), /"__proto__" \{:count 1/);
+});

@@ -1,0 +1,10 @@
+import assert from "node:assert/strict";
+import { quickTests } from "../support/runner/quick.ts";
+
+Deno.test("quick: tests that start processes are left out, also if others do it for them", () => {
+  const quick = quickTests();
+  assert.ok(quick.includes("tests/txn_test.ts"));
+  assert.ok(!quick.includes("tests/run_sh_test.ts"), "it runs commands");
+  const npms = "tests/package/build_test.ts";
+  assert.ok(!quick.includes(npms), "support/npm.ts runs npm");
+});

@@ -1,0 +1,61 @@
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { CHROMIUM } from "../support/browser/chromium.ts";
+import { isAlive, lineIn, read, until } from "../support/processes.ts";
+
+const module =
+  new URL("../support/browser/shared_browser.ts", import.meta.url).href;
+const config = fileURLToPath(new URL("../../deno.json", import.meta.url));
+
+/** Connects twice, and tells the browser's processes and folder. */
+const program = (told: string) => `
+  import { connect } from ${JSON.stringify(module)};
+  const browsers = [await connect(), await connect()];
+  const session = await browsers[0].newBrowserCDPSession();
+  const { processInfo } = await session.send("SystemInfo.getProcessInfo");
+  const ids = processInfo.map(({ id }) => id);
+  Deno.writeTextFileSync(${JSON.stringify(told)},
+    JSON.stringify([ids, Deno.env.get("TEST_BROWSER")]) + "\\n");
+  setInterval(() => {}, 1000);`;
+
+Deno.test({
+  name: "shared browser: it ends with its process, also when that is killed",
+  ignore: CHROMIUM === undefined,
+  async fn() {
+    const folder = Deno.makeTempDirSync();
+    try {
+      Deno.writeTextFileSync(`${folder}/main.ts`, program(`${folder}/told`));
+      const child = new Deno.Command(Deno.execPath(), {
+        args: [
+          "run",
+          "--allow-all",
+          "--no-check",
+          "--config",
+          config,
+          pathToFileURL(`${folder}/main.ts`).href,
+        ],
+        clearEnv: true,
+        env: withoutBrowser(),
+      }).spawn();
+      const [ids, profile] = JSON.parse(await lineIn(`${folder}/told`));
+      assert.ok(ids.length > 0 && ids.every(isAlive));
+      assert.notEqual(read(`${profile}/DevToolsActivePort`), "");
+      child.kill("SIGKILL");
+      await child.status;
+      await until(
+        "no process of the browser is left",
+        () => !ids.some(isAlive),
+      );
+      await until("its folder is gone", () => !existsSync(profile));
+    } finally {
+      Deno.removeSync(folder, { recursive: true });
+    }
+  },
+});
+
+/** The environment, but for the browser that other tests share. */
+function withoutBrowser(): Record<string, string> {
+  const { TEST_BROWSER: _, ...others } = Deno.env.toObject();
+  return others;
+}

@@ -1,0 +1,145 @@
+/** Programs in WebAssembly, in the lab's page. */
+import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import { createHash } from "node:crypto";
+import { type Page } from "playwright-core";
+import { type Answer, type Job } from "../../../lab/run/protocol.ts";
+import { journalLine } from "../../../workbench/cluster/network/journal.ts";
+import { parseRun } from "../../../workbench/run/run_flags.ts";
+import { simulate } from "../../../workbench/run/run.ts";
+import { wasmNode } from "../../nodes/wasm_node.ts";
+import { performAll, seeSaid, testRun } from "../../support/browser/lab.ts";
+import { TRIES_ALL } from "../../support/tries.ts";
+
+const NAME = "node.wasm";
+const ids = "-w unique-ids --node-count 3 --rate 30 --time-limit 5 " +
+  "--nemesis kill,pause,partition --nemesis-interval 1 --clock-skew 50";
+
+const jobOf = (flags: string): Job => ({
+  run: parseRun([...flags.split(" "), "--program", NAME]),
+  source: { main: NAME, files: {} },
+  want: "hash",
+});
+
+const failureOf = (answer: Answer): string =>
+  answer.kind === "failed" ? answer.failure.message : JSON.stringify(answer);
+
+/** The same journals in Deno. */
+async function hashHere({ run }: Job, module: WebAssembly.Module) {
+  const sha = createHash("sha256");
+  const { valid, explanation } = await simulate(run, module, {
+    onMessage: (event) => sha.update(journalLine(event)),
+  });
+  assert.equal(valid, true, explanation.join("\n"));
+  return sha.digest("hex");
+}
+
+async function seeSameJournals(page: Page): Promise<void> {
+  const bytes = wasmNode("id");
+  const module = await WebAssembly.compile(bytes);
+  const jobs = Array.from(
+    { length: TRIES_ALL ? 100 : 4 },
+    (_, i) => jobOf(`${ids} --seed module/${i}`),
+  );
+  const answers = await performAll(page, jobs, { modules: { [NAME]: bytes } });
+  const hashes = answers.map((it) =>
+    it.kind === "done" ? it.outcome.verdict.hash : failureOf(it)
+  );
+  assert.equal(new Set(hashes).size, jobs.length);
+  for (const [i, job] of jobs.entries()) {
+    assert.equal(hashes[i], await hashHere(job, module), job.run.seed);
+  }
+}
+
+const file = (name: string, bytes: Uint8Array) => ({
+  name,
+  mimeType: "application/wasm",
+  buffer: Buffer.from(bytes),
+});
+
+/** Drops a file onto the page. */
+const drop = (page: Page, name: string, bytes: Uint8Array) =>
+  page.evaluate(`{
+    const dataTransfer = new DataTransfer();
+    const bytes = new Uint8Array(${JSON.stringify([...bytes])});
+    dataTransfer.items.add(new File([bytes], ${JSON.stringify(name)}));
+    document.querySelector("main").dispatchEvent(new DragEvent(
+      "drop", { dataTransfer, bubbles: true, cancelable: true }));
+  }`);
+
+const program = (page: Page) => page.getByRole("combobox", { name: "Program" });
+
+testRun(
+  "module: a .wasm file is a program in the lab",
+  "-w echo --node-count 2 --time-limit 2 --seed module --program echo.ts",
+  async (page, t) => {
+    await t.step(
+      "one that is chosen runs, once it is known for what",
+      async () => {
+        const chooser = page.waitForEvent("filechooser");
+        await page.getByRole("button", { name: "Open a .wasm file" }).click();
+        await (await chooser).setFiles(file(NAME, wasmNode("id")));
+        await seeSaid(page, /No request (was answered|succeeded)/);
+        assert.equal(await program(page).inputValue(), NAME);
+        await page.getByLabel("Test it as").selectOption("unique-ids");
+        await seeSaid(page, "It holds");
+      },
+    );
+
+    await t.step("its nodes can be killed by hand, and hunted", async () => {
+      await page.getByRole("button", { name: "kill n1" }).press("Enter");
+      await page.getByText("You killed n1").waitFor();
+      await page.getByRole("link", { name: "Hunt" }).click();
+      await page.getByRole("spinbutton", { name: "Runs" }).fill("10");
+      await page.getByRole("button", { name: /^Hunt/ }).click();
+      await page.getByText("10 runs hold, 0 fail").waitFor({
+        state: "attached",
+      });
+    });
+
+    await t.step("one that is dropped in its place runs at once", async () => {
+      await page.getByRole("link", { name: "Program" }).click();
+      await drop(page, NAME, wasmNode("crash"));
+      await seeSaid(page, "Node n0 crashed");
+    });
+
+    await t.step("what is no program is told in words", async () => {
+      const alert = page.getByRole("alert");
+      const empty = new Uint8Array([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0]);
+      for (
+        const [name, bytes, said] of [
+          ["node.go", empty, /node\.go is not a \.wasm file/],
+          ["text.wasm", new Uint8Array(9), /text\.wasm is not a module/],
+          ["empty.wasm", empty, /no program for WASI: it exports no _start/],
+        ] as const
+      ) {
+        await drop(page, name, bytes);
+        await alert.filter({ hasText: said }).waitFor();
+      }
+    });
+
+    await t.step(
+      "whoever gets its address is told to get the file",
+      async () => {
+        await page.reload();
+        await page.getByRole("alert").filter({
+          hasText: /^empty\.wasm is not in/,
+        })
+          .waitFor();
+      },
+    );
+
+    await t.step(
+      "a seed gives the same journal as on the command line",
+      () => seeSameJournals(page),
+    );
+
+    await t.step("a browser that can't run it is told which can", async () => {
+      const [answer] = await performAll(page, [jobOf(ids)], {
+        modules: { [NAME]: wasmNode("id") },
+        before: "delete WebAssembly.promising;",
+      });
+      assert.match(failureOf(answer), /Firefox from 153/);
+    });
+  },
+);

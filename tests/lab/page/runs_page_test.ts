@@ -1,0 +1,43 @@
+/** The list of all runs, as a person looks through it. */
+import assert from "node:assert/strict";
+import { type Handler, labOf } from "../../../lab/server/server.ts";
+import { paleWords } from "../../support/browser/contrast.ts";
+import { show, testPage } from "../../support/browser/pages.ts";
+import { maelstroms, OURS, ours, withStore } from "../../support/stores.ts";
+
+testPage(
+  "runs: each says what came of it, and which program ran; one is found, and deleted",
+  () =>
+    withStore({ ...ours(), ...maelstroms() }, async (store) => {
+      let lab: Handler | undefined;
+      const server: Deno.HttpServer<Deno.NetAddr> = Deno.serve(
+        { hostname: "127.0.0.1", port: 0, onListen: () => {} },
+        (request) => (lab ??= labOf(store, server.addr.port))(request),
+      );
+      try {
+        await using shown = await show(
+          new URL(`http://127.0.0.1:${server.addr.port}/`),
+        );
+        const { page, complaints } = shown;
+        const rows = page.getByRole("listitem");
+        const own = rows.filter({ hasText: "my_echo.ts, 1 node" });
+        await own.getByText("Every answer is right").waitFor();
+        assert.equal(await rows.count(), 2);
+        assert.deepEqual(await paleWords(page), []);
+        await page.getByRole("button", { name: "1 failed" }).click();
+        await own.waitFor({ state: "detached" });
+        await page.getByRole("button", { name: "show all" }).click();
+        await page.getByRole("searchbox", { name: "Find" }).fill("my_echo");
+        await rows.filter({ hasNotText: "my_echo" }).waitFor({
+          state: "detached",
+        });
+        await own.getByRole("button", { name: /^Delete/ }).press("Enter");
+        await own.getByRole("button", { name: "Delete for good" }).click();
+        await page.getByText("No run is like that").waitFor();
+        assert.throws(() => Deno.statSync(`${store}/${OURS}`));
+        assert.deepEqual(complaints, []);
+      } finally {
+        await server.shutdown();
+      }
+    }),
+);

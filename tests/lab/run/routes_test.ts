@@ -1,0 +1,75 @@
+/** Where the lab's addresses lead, those that were given away before, too. */
+import assert from "node:assert/strict";
+import {
+  addressOfPlace,
+  findStep,
+  firstPlan,
+  type Place,
+  placeIn,
+  planOfOwn,
+  planToMend,
+} from "../../../lab/run/routes.ts";
+import { programOf } from "../../../lab/run/plan.ts";
+import { lessons } from "../../../lessons/lessons.ts";
+
+const planIn = async (hash: string) => {
+  const place = await placeIn(hash);
+  assert.ok(place.screen === "plan", hash);
+  return place.plan;
+};
+
+Deno.test("place: released addresses lead where they led", async () => {
+  assert.deepEqual(await placeIn("#lesson"), { screen: "lessons" });
+  const words = "-w+echo+--program+echo.ts+--node-count+1+--seed+x";
+  for (const view of ["play", "hunt", "compare"]) {
+    const plan = await planIn(`#${view}/${words}`);
+    assert.deepEqual([plan.view, programOf(plan.run)], [view, "echo.ts"]);
+  }
+  const open = "lesson=broadcast/2_until_heard";
+  assert.equal(
+    (await planIn(`#play/${words}&${open}`)).lesson,
+    "broadcast/2_until_heard",
+  );
+  assert.equal(
+    (await planIn("#lesson/broadcast")).lesson,
+    "broadcast/1_tell_all",
+  );
+  await assert.rejects(placeIn("#lesson/none/x"), /there is no lesson none\/x/);
+});
+
+Deno.test("place: a lesson's address is short, and has the trial", async () => {
+  for (
+    const hash of ["#lesson/echo/1_no_answer", "#lesson/txn/5_deltas&claim=2"]
+  ) {
+    const place: Place = { screen: "plan", plan: await planIn(hash) };
+    assert.equal(await addressOfPlace(place), hash);
+  }
+});
+
+Deno.test("place: a view keeps what one was about, and begins with something to see", async () => {
+  assert.deepEqual(await placeIn(""), { screen: "start" });
+  assert.deepEqual(await planIn("#hunt"), firstPlan("hunt"));
+  const before = await planIn("#lesson/txn");
+  const after = await placeIn("#program", before);
+  assert.deepEqual(after, {
+    screen: "plan",
+    plan: { ...before, view: "play", lesson: undefined },
+  });
+});
+
+Deno.test("place: each lesson ends with a program to go on with", () => {
+  for (const lesson of lessons) {
+    assert.equal(programOf(planOfOwn(lesson).run), lesson.own.program);
+  }
+});
+
+Deno.test("place: a lesson's program is opened with trouble that it does not stand", async () => {
+  const found = findStep("broadcast/1_tell_all");
+  assert.ok(found);
+  const [works, fails, alsoFails] = await Promise.all(
+    [1, 2, 3].map((n) => planIn(`#lesson/broadcast/1_tell_all&claim=${n}`)),
+  );
+  const own = (plan: typeof works) => ({ ...plan, lesson: undefined });
+  assert.deepEqual(planToMend(found, works, false), own(fails));
+  assert.deepEqual(planToMend(found, alsoFails, true), own(alsoFails));
+});

@@ -1,0 +1,69 @@
+/** What the lab says of a run, in a line. */
+import assert from "node:assert/strict";
+import {
+  headlineOf,
+  troubleMissing,
+  troubleOf,
+} from "../../../lab/run/run_summary.ts";
+import { planOf } from "../../../lab/run/plan.ts";
+import { runOf } from "../../viewer/diagram/runs.ts";
+import { told } from "../../viewer/lost_value_run.ts";
+
+Deno.test("run words: the headline is what went wrong first, or how many numbers got lost", () => {
+  const finding = { type: "wrong", operations: [] };
+  assert.equal(
+    headlineOf(runOf({
+      workload: "echo",
+      valid: false,
+      findings: [
+        { ...finding, text: "n0 never answers: 24 times" },
+        { ...finding, text: "something else" },
+      ],
+    })),
+    "n0 never answers",
+  );
+  assert.equal(
+    headlineOf(runOf({
+      workload: "echo",
+      valid: false,
+      findings: [{ ...finding, text: "x" }],
+      stories: [{
+        type: "wrong",
+        steps: [],
+        exactly: "x",
+        headline: [
+          '"Please echo 30" never came back: timeout: no reply from n0 to ask',
+        ],
+      }],
+    })),
+    '"Please echo 30" never came back',
+  );
+  assert.equal(headlineOf(told()), "1 number got lost");
+  assert.equal(headlineOf(runOf({})), "It holds");
+});
+
+Deno.test("run words: a setting does not speak as if it were the verdict", () => {
+  const trouble = (flags: string) =>
+    troubleOf(planOf(`-w echo --program echo.ts ${flags}`.split(" ")).run);
+  assert.equal(trouble("--node-count 1"), "no trouble");
+  assert.equal(trouble("--nemesis kill"), "nodes are killed");
+});
+
+Deno.test("run words: trouble that was asked for and never came is said", () => {
+  const { run } = planOf(
+    "-w echo --program echo.ts --nemesis partition,kill".split(" "),
+  );
+  const fault = { kind: "other", start: 1, nodes: [], label: "" } as const;
+  const saying = (...all: string[]) =>
+    troubleMissing(run, {
+      valid: true,
+      faults: all.map((f) => ({ ...fault, f })),
+    });
+  assert.equal(
+    saying(),
+    "No link was cut and no node was killed in this run",
+  );
+  assert.equal(saying("kill"), "No link was cut in this run");
+  assert.equal(saying("kill", "start-partition"), undefined);
+  assert.equal(troubleMissing(run, { valid: false, faults: [] }), undefined);
+});

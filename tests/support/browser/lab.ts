@@ -1,0 +1,182 @@
+/**
+ * The playground, in the browser that tests share.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { type Page } from "playwright-core";
+import { type Answer, type Job } from "../../../lab/run/protocol.ts";
+import { type Opened, type PageSettings } from "./chromium.ts";
+import { show, testPage, type TestSettings } from "./pages.ts";
+import { Site } from "./site.ts";
+
+const root = fileURLToPath(new URL("../../../", import.meta.url));
+
+let site: Site | undefined;
+
+Deno.test.afterAll(async () => await site?.[Symbol.asyncDispose]());
+
+/**
+ * Opens a run in the playground, and waits until it can be played.
+ *
+ * @param flags of `simulate`
+ */
+export async function play(
+  flags: string,
+  settings?: PageSettings,
+): Promise<Opened> {
+  const shown = await show((site ??= new Site()).addressOf(flags), settings);
+  await timeOf(shown.page).waitFor();
+  return shown;
+}
+
+/** A test that looks at a run in the playground, which never complains. */
+export function testRun(
+  name: string,
+  flags: string,
+  look: (page: Page, t: Deno.TestContext) => Promise<void>,
+  settings?: PageSettings & TestSettings,
+): void {
+  testPage(name, async (t) => {
+    await using shown = await play(flags, settings);
+    await look(shown.page, t);
+    assert.deepEqual(shown.complaints, []);
+  }, settings);
+}
+
+/**
+ * JavaScript for `before`: all workers of a page do something before their own.
+ *
+ * @param code may call `rest(ms)`, which holds up its worker, but no processor
+ */
+export const inWorkers = (code: string): string => `
+  const { Blob } = globalThis;
+  globalThis.Blob = class extends Blob {
+    constructor([code, ...others], options) {
+      const isWorker = typeof code === "string" && code.length > 100_000;
+      super([isWorker ? ${
+  JSON.stringify(`{${REST} ${code}}
+`)
+} + code : code,
+        ...others], options);
+    }
+  };`;
+
+/** Defines `rest` before there is a guard, which keeps programs from waiting. */
+const REST = `
+  const { wait } = Atomics;
+  const { buffer } = new WebAssembly.Memory(
+    { initial: 1, maximum: 1, shared: true },
+  );
+  globalThis.rest = (ms) => wait(new Int32Array(buffer), 0, 0, ms);`;
+
+/** Where a program is written. */
+export const editor = (page: Page) =>
+  page.getByRole("textbox", { name: "The program's text" });
+
+/** Writes another program, which runs a moment later. */
+export async function write(page: Page, text: string): Promise<void> {
+  await editor(page).click();
+  await page.keyboard.press("ControlOrMeta+a");
+  await page.keyboard.insertText(text);
+}
+
+/** Where the playhead is: a slider. */
+export const timeOf = (page: Page) =>
+  page.getByRole("slider", { name: "Time" });
+
+/** Moves the playhead to a place on its strip, from 0 to 1. */
+export async function seek(page: Page, share: number): Promise<void> {
+  const { width = 0 } = await timeOf(page).boundingBox() ?? {};
+  await timeOf(page).click({ position: { x: width * share, y: 30 } });
+}
+
+/** Where the playhead is, in whole ms. */
+export const timeNow = async (page: Page): Promise<number> =>
+  Number(await timeOf(page).getAttribute("aria-valuenow"));
+
+/** Waits until it is said above the cluster what came of a run. */
+export const seeSaid = (page: Page, words: string | RegExp) =>
+  page.locator(".say").getByText(words).first().waitFor();
+
+/** Opens the settings, which stand where the words were. */
+export async function openSettings(page: Page): Promise<void> {
+  await page.getByRole("button", { name: "All settings" }).click();
+  await page.getByRole("region", { name: "All settings" }).waitFor();
+}
+
+/** Waits until something is so. */
+export async function until(
+  isSo: () => Promise<boolean>,
+  what: string,
+): Promise<void> {
+  for (let i = 0; i < 800; i++) {
+    if (await isSo()) return;
+    await new Promise((resolve) => setTimeout(resolve, 25));
+  }
+  throw new Error(`it never came to this: ${what}`);
+}
+
+/** What the page says to type, to have the same run. */
+export const command = (page: Page) =>
+  page.getByRole("region", { name: "The command that repeats this run" });
+
+/** Runs a command of the page's in a folder, as a person would in a shell. */
+export async function repeat(words: string, cwd: string) {
+  const [, args] = /^\.\/run\.sh workbench (.*)$/.exec(words) ?? [];
+  assert.ok(args, words);
+  const { code, stdout, stderr } = await new Deno.Command("bash", {
+    args: [
+      "-c",
+      `"${Deno.execPath()}" run --quiet --allow-all --config "${root}deno.json" ` +
+      `"${root}glomers.ts" ${
+        args.replaceAll("--program ", `--program ${root}`)
+      } --no-report`,
+    ],
+    cwd,
+  }).output();
+  const decode = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
+  return { code, out: decode(stdout) + decode(stderr) };
+}
+
+/** Has a worker of the page do a job, and waits for what it says last. */
+export const perform = async (page: Page, job: Job): Promise<Answer> =>
+  (await performAll(page, [job]))[0];
+
+interface WorkerSettings {
+  /** Programs in WebAssembly, by their files' names. */
+  readonly modules?: Readonly<Record<string, Uint8Array<ArrayBuffer>>>;
+  /** JavaScript that runs before the worker's own. */
+  readonly before?: string;
+}
+
+/** The same for several jobs, one after the other, in one worker. */
+export const performAll = (
+  page: Page,
+  jobs: readonly Job[],
+  { modules = {}, before = "" }: WorkerSettings = {},
+): Promise<Answer[]> =>
+  page.evaluate<Answer[]>(`(async () => {
+    const compiled = {};
+    for (const [name, bytes] of ${
+    JSON.stringify(Object.entries(modules).map(([name, it]) => [name, [...it]]))
+  }) compiled[name] = await WebAssembly.compile(new Uint8Array(bytes));
+    const code = ${JSON.stringify(before)} +
+      document.getElementById("worker").textContent;
+    const blob = new Blob([code], { type: "text/javascript" });
+    const worker = new Worker(URL.createObjectURL(blob), { type: "module" });
+    const answers = [];
+    for (const job of ${JSON.stringify(jobs)}) {
+      answers.push(await new Promise((resolve, reject) => {
+        worker.onerror = (event) => reject(new Error(event.message));
+        worker.onmessage = ({ data }) => {
+          if (data.kind === "done" || data.kind === "failed") resolve(data);
+        };
+        job.source.compiled = compiled;
+        worker.postMessage({ id: 1, job });
+      }));
+    }
+    worker.terminate();
+    return answers;
+  })()`);

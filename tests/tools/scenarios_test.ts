@@ -1,0 +1,91 @@
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { ErrorCode } from "../../lib/maelstrom.ts";
+import { type Op } from "../../checkers/history.ts";
+import { figuresOfRun } from "../../workbench/search/run_figures.ts";
+import { scenarios } from "../../tools/scenarios.ts";
+import {
+  type Grid,
+  runOf,
+  settingsOf,
+  whole,
+} from "../../tools/scenarios/grid.ts";
+import { scripts } from "../../tools/scenarios/scripts.ts";
+import { type Subject } from "../../tools/subjects.ts";
+import { SeedsHere } from "../support/seeds.ts";
+
+const root = fileURLToPath(new URL("../../", import.meta.url));
+
+const tiny: Grid = {
+  latencies: [1, 100],
+  spreads: ["constant", "exponential"],
+  sizes: [1, 5],
+  faults: ["none", "kill"],
+  faultLatencies: [100],
+  faultSizes: [],
+};
+
+async function run() {
+  const script: Subject = {
+    name: "forgetful",
+    flags: `-w broadcast --program ${root}tests/nodes/forgetful.ts`,
+  };
+  const about = { grid: tiny, seeds: 1, base: "test" };
+  return await scenarios([script], about, new SeedsHere());
+}
+
+Deno.test("scenarios: a small grid becomes a page and pictures", async () => {
+  const { page, pictures } = await run();
+  assert.match(page, /1 scripts under\s+6 settings, 1 seeds\s+each/);
+  assert.match(page, /\| `forgetful` +\| constant +\|/);
+  assert.deepEqual(Object.keys(pictures).toSorted(), [
+    "faults.svg",
+    "latency.svg",
+    "size.svg",
+  ]);
+  for (const svg of Object.values(pictures)) {
+    assert.match(svg, /^<svg [^]*forgetful[^]*<\/svg>\n$/);
+    assert.doesNotMatch(svg, /NaN|undefined/);
+  }
+  assert.match(
+    page,
+    /# forgetful, kill, 100 ms, 5 nodes: .*lost.*\n.*simulate/,
+  );
+});
+
+Deno.test("scenarios: each script has a name of its own, and can be run", () => {
+  assert.equal(new Set(scripts.map(({ name }) => name)).size, scripts.length);
+  for (const script of scripts) {
+    for (const setting of settingsOf(whole)) runOf(script, setting);
+  }
+});
+
+Deno.test("scenarios: what the data refuses is an answer, a timeout is none, and a crash asks nobody", () => {
+  const ops: [type: Op["type"], error?: unknown][] = [
+    ["ok"],
+    ["fail", [ErrorCode.preconditionFailed, "5 is not 3"]],
+    ["fail", [ErrorCode.temporarilyUnavailable, "no leader"]],
+    ["info", [ErrorCode.timeout, "no reply"]],
+    ["info"],
+  ];
+  const history = ops.flatMap(([type, error], i): Op[] => {
+    const op = { index: 2 * i, process: i, time: 0, f: "cas", value: null };
+    return [
+      { ...op, type: "invoke" },
+      { ...op, index: 2 * i + 1, type, error },
+    ];
+  });
+  const net = { sendCount: 0, recvCount: 0, msgCount: 0, msgsPerOp: 3 };
+  const { ok, answered, messages, latency } = figuresOfRun({
+    history,
+    net: { all: net, clients: net, servers: net },
+    latencies: {},
+    workload: { valid: true },
+  });
+  assert.deepEqual([ok, answered, messages, latency], [
+    1 / 5,
+    2 / 4,
+    3,
+    undefined,
+  ]);
+});

@@ -1,0 +1,65 @@
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { parseSimulateOptions } from "../../workbench/cli/options.ts";
+import { soak } from "../../tools/soak.ts";
+import { type Subject } from "../../tools/subjects.ts";
+import { printed, SeedsHere } from "../support/seeds.ts";
+
+const root = fileURLToPath(new URL("../../", import.meta.url));
+
+/** What a soak says, and its exit code. */
+const output = (subject: Subject, seeds: number) =>
+  printed(() =>
+    soak({ seeds, base: "test", subjects: [subject] }, new SeedsHere())
+  );
+
+Deno.test("soak: scripts that keep their promises pass", async () => {
+  const { code, text } = await output({
+    name: "ids",
+    flags: `-w unique-ids --program ${root}unique_ids.ts --node-count 3`,
+  }, 16);
+  assert.equal(code, 0, text);
+  assert.match(text, /seed base test: 16 seeds/);
+  assert.match(text, /16 passed, 0 failed/);
+  assert.match(text, /ids +2 +2 +2 +2 +2 +2 +- +2 +2/);
+});
+
+Deno.test("soak: a script that does not is named, with the replay", async () => {
+  const { code, text } = await output({
+    name: "forgetful",
+    flags:
+      `-w broadcast --program ${root}tests/nodes/forgetful.ts --node-count 3`,
+    except: ["kill", "pause"],
+  }, 7);
+  assert.equal(code, 1, text);
+  assert.match(text, /forgetful .*1\/1 FAIL/);
+  assert.match(text, /\nforgetful, network:\ninvalid: lost/);
+  assert.match(text, /FAIL: one of 3 failed; -: not run\)/);
+  const [, replay] = /replay it: +deno task workbench simulate (.*)/
+    .exec(text) ?? assert.fail(text);
+  const { seed, journalHash } = parseSimulateOptions(replay.split(" "));
+  assert.match(seed, /^test\/\d$/);
+  assert.match(`${journalHash}`, /^[0-9a-f]{16}$/);
+});
+
+Deno.test("soak: a script that never recovers fails only if it promises to", async () => {
+  const tired = {
+    name: "tired",
+    flags: `-w unique-ids --program ${root}tests/nodes/tired.ts --node-count 3`,
+    mixes: ["partition"],
+  };
+  const { text, code } = await output({ ...tired, recoversWithin: 2 }, 1);
+  assert.equal(code, 1, text);
+  assert.match(text, /\ninvalid: stuck/);
+  assert.match(text, / --recovers-within 2 /);
+  assert.equal((await output(tired, 1)).code, 0);
+});
+
+Deno.test("soak: a fault of which nothing is promised is left out", async () => {
+  const { text } = await output({
+    name: "ids",
+    flags: `-w unique-ids --program ${root}unique_ids.ts --node-count 3`,
+    except: ["kill"],
+  }, 7);
+  assert.match(text, /ids +1 +1 +1 +1 +1 +- +- +1 +1/);
+});

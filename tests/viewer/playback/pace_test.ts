@@ -1,0 +1,21 @@
+import assert from "node:assert/strict";
+import { Pace } from "../../../viewer/playback/pace.ts";
+import { told } from "../lost_value_run.ts";
+
+Deno.test("pace: a message takes about a second, quiet time runs at half speed, and what is folded is passed over", () => {
+  const pace = new Pace(told(), { start: 600, end: 4900 });
+  const watched = (from: number, to: number) => {
+    let [time, ms] = [from, 0];
+    while (time < to) {
+      const next = pace.after(time, 16);
+      assert.ok(next > time, `it stands still at ${time}`);
+      [time, ms] = [next, ms + 16];
+    }
+    return ms;
+  };
+  const message = watched(100, 120);
+  assert.ok(800 < message && message < 1400, `${message}`);
+  const quiet = watched(200, 300);
+  assert.ok(180 < quiet && quiet < 260, `${quiet}`);
+  assert.ok(watched(600, 4900) < 20);
+});

@@ -1,0 +1,66 @@
+/** Reports of histories that were only checked: the picture tells the story. */
+import assert from "node:assert/strict";
+import { Desk } from "../../support/check_command.ts";
+import { history, op } from "../../support/history.ts";
+import { show, testPage } from "../../support/browser/pages.ts";
+
+const both = (x: unknown, y: unknown) => [["r", 0, x], ["r", 1, y]];
+
+const cases = [{
+  model: "long-fork",
+  events: history(
+    ...op(0, "write", [["w", 0, 1]]),
+    ...op(0, "write", [["w", 1, 1]]),
+    ...op(7, "read", both(null, null), both(1, null)),
+    ...op(9, "read", both(null, null), both(null, 1)),
+  ),
+  seen: ["process 7", "read key 0: 1", "read key 0: empty"],
+}, {
+  model: "register",
+  events: history(
+    ...op(0, "write", 1),
+    ...op(0, "write", 2),
+    ...op(7, "read", null, 1),
+  ),
+  seen: ["process 7", "✗ fits nowhere"],
+}, {
+  model: "list-append",
+  events: history(
+    ...op(0, "txn", [["append", 1, 1]]),
+    ...op(7, "txn", [["r", 1, null]], [["r", 1, []]]),
+    ...op(0, "txn", [["r", 1, null]], [["r", 1, [1]]]),
+  ),
+  seen: ["process 7", "before T1 began"],
+}];
+
+for (const { model, events, seen } of cases) {
+  testPage(
+    `history, ${model}: what the story tells is drawn whole, above the fold`,
+    async () => {
+      using desk = new Desk();
+      desk.write("history.jsonl", ...events.map((it) => JSON.stringify(it)));
+      const { out } = await desk.check("history.jsonl", "--model", model);
+      const [, path] = /^report +(\S+)$/m.exec(out) ?? [];
+      const viewport = { width: 1280, height: 720 };
+      await using shown = await show(`${desk.path}/${path}`, { viewport });
+      const picture = shown.page.locator(
+        ".explains :is(.requests, .ring, .bars > svg)",
+      );
+      for (const words of seen) {
+        const isWhole = await picture.getByText(words).first().evaluate(
+          (it, fold) => {
+            const { right, bottom } = it.getBoundingClientRect();
+            const frame = it.closest(".requests, .ring, svg")
+              .getBoundingClientRect();
+            return right <= frame.right &&
+              bottom <= Math.min(frame.bottom, fold);
+          },
+          viewport.height,
+        );
+        assert.ok(isWhole, words);
+      }
+      assert.deepEqual(shown.complaints, []);
+    },
+    { isForCi: true },
+  );
+}

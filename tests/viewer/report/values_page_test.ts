@@ -1,0 +1,31 @@
+/** The picture of values, of a history that was only checked: no node is known. */
+import assert from "node:assert/strict";
+import { Desk } from "../../support/check_command.ts";
+import { history, op } from "../../support/history.ts";
+import { show, testPage } from "../../support/browser/pages.ts";
+
+testPage(
+  "values: without nodes it says what became of each value, and nothing of where it was",
+  async () => {
+    using desk = new Desk();
+    const events = history(
+      ...op(0, "add", 1),
+      ...op(1, "add", 2),
+      ...op(2, "read", null, [1, 2]),
+      ...op(2, "read", null, [1]),
+    );
+    desk.write("history.jsonl", ...events.map((it) => JSON.stringify(it)));
+    const { out } = await desk.check("history.jsonl", "--model", "set-full");
+    const [, path] = /^report +(\S+)$/m.exec(out) ?? [];
+    assert.ok(path, out);
+    await using shown = await show(`${desk.path}/${path}`);
+    const { page, complaints } = shown;
+    const values = page.getByRole("region", { name: "The cluster" })
+      .getByRole("group", { name: "Values and their way" });
+    await values.getByText("in all reads since").waitFor();
+    const text = await values.innerText();
+    assert.match(text, /lost/);
+    assert.doesNotMatch(text, /NaN|\?|nodes/);
+    assert.deepEqual(complaints, []);
+  },
+);

@@ -1,0 +1,192 @@
+/** What becomes of a folder or a file that has to be built. */
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { buildProgram } from "../../../../workbench/cli/build/build_program.ts";
+
+/** A folder with these files, while a test uses it. */
+async function withFiles(
+  files: Readonly<Record<string, string>>,
+  use: (folder: string) => void,
+): Promise<void> {
+  const folder = await Deno.realPath(await Deno.makeTempDir());
+
+  try {
+    for (const [name, text] of Object.entries(files)) {
+      const file = join(folder, name);
+      await Deno.mkdir(join(file, ".."), { recursive: true });
+      await Deno.writeTextFile(file, text, { mode: 0o755 });
+    }
+    use(folder);
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+}
+
+/** With the folder's own compilers. PATH stays as it is: all threads share it. */
+const buildIn = (folder: string, name = "") =>
+  buildProgram(join(folder, name), { PATH: join(folder, "bin") });
+
+/** Stands for a compiler: it says what it was called with, and then does this. */
+const compiler = (script: string) =>
+  `#!/bin/sh\necho "$0 $* in $PWD" >&2\n${script}\n`;
+const MODULE = "printf '\\000asm\\001\\000\\000\\000' >";
+const REFUSES = compiler("exit 1");
+
+Deno.test("build: a folder of a Go module needs no go.mod of its own", () =>
+  withFiles({
+    "go.mod": "module x\n",
+    "cmd/node/main.go": "package main\n",
+    "bin/go": compiler(`${MODULE} "$3"`),
+  }, (folder) => {
+    using built = buildIn(folder, "cmd/node");
+    assert.equal(Deno.readFileSync(built.path).length, 8);
+  }));
+
+Deno.test("build: of a Go module with several programs, these are named", () =>
+  withFiles({
+    "go.mod": "module x\n",
+    "lib.go": "package x\n",
+    "bin/go": compiler(
+      `[ $1 = build ] && echo '!<arch>' >"$3" || ` +
+        `{ echo $PWD/cmd/kafka; echo $PWD/cmd/txn; }`,
+    ),
+  }, (folder) => {
+    assert.throws(
+      () => buildIn(folder),
+      /is not one program\. Name one of these: \S*cmd\/kafka, \S*cmd\/txn$/,
+    );
+  }));
+
+/** What Cargo prints of an artifact, as far as it matters here. */
+const artifact = (kind: string, file: string) =>
+  `{"reason":"compiler-artifact","target":{"kind":["${kind}"]},` +
+  `"filenames":["${file}"]}`;
+
+Deno.test("build: a folder with a Cargo.toml gives the module of its program", () =>
+  withFiles({
+    "node/Cargo.toml": "",
+    "bin/cargo": compiler(
+      `echo '${artifact("lib", "/lib.rlib")}'\n` +
+        `echo '${artifact("bin", "/node.wasm")}'\n` +
+        `echo '{"reason":"build-finished","success":true}'`,
+    ),
+  }, (folder) => {
+    using built = buildIn(folder, "node");
+    assert.equal(built.path, "/node.wasm");
+  }));
+
+Deno.test("build: of a crate with several programs, their modules are named", () =>
+  withFiles({
+    "Cargo.toml": "",
+    "bin/cargo": compiler(
+      `echo '${artifact("bin", "/a.wasm")}'\n` +
+        `echo '${artifact("bin", "/b.wasm")}'`,
+    ),
+  }, (folder) => {
+    assert.throws(() => buildIn(folder), /Name one.*a\.wasm, \S*b\.wasm$/);
+  }));
+
+for (
+  const [file, name, said, needed] of [
+    ["main.go", "go", "unsupported GOOS/GOARCH pair", /It takes Go 1\.21/],
+    [
+      "main.rs",
+      "rustc",
+      "target may not be installed",
+      /It takes Rust with .*rustup target add/,
+    ],
+    [
+      "main.c",
+      "clang",
+      "'stdio.h' file not found",
+      /It takes clang with wasi-libc/,
+    ],
+  ] as const
+) {
+  Deno.test(`build: what ${name} says is shown, and what it takes`, () =>
+    withFiles({
+      [file]: "",
+      [`bin/${name}`]: compiler(`echo "${said}" >&2; exit 1`),
+    }, (folder) => {
+      const refused = (error: Error) => {
+        assert.match(error.message, /can't be built for WASI/);
+        assert.match(error.message, new RegExp(`${name} .*${file} in `));
+        assert.match(error.message, needed);
+        return true;
+      };
+      assert.throws(() => buildIn(folder, file), refused);
+    }));
+
+  Deno.test(`build: a mistake in ${file} is not blamed on the toolchain`, () =>
+    withFiles({ [file]: "", [`bin/${name}`]: REFUSES }, (folder) => {
+      assert.throws(() => buildIn(folder, file), /says:\n.*$/);
+    }));
+}
+
+Deno.test("build: Rust is of 2021, for the target that the compiler knows", () =>
+  withFiles({
+    "main.rs": "",
+    "Cargo.toml": "",
+    "bin/cargo": REFUSES,
+    "bin/rustc": compiler("[ $1 = --print ] && echo wasm32-wasi"),
+  }, (folder) => {
+    assert.throws(
+      () => buildIn(folder, "main.rs"),
+      /--edition 2021 --target wasm32-wasi /,
+    );
+    assert.throws(() => buildIn(folder), /cargo .*--target wasm32-wasi /);
+  }));
+
+Deno.test("build: go.mod and Cargo.toml stand for their folders", () =>
+  withFiles({
+    "a/go.mod": "",
+    "b/Cargo.toml": "",
+    "bin/go": REFUSES,
+    "bin/cargo": REFUSES,
+  }, (folder) => {
+    assert.throws(() => buildIn(folder, "a/go.mod"), /go build .*\/a$/);
+    assert.throws(() => buildIn(folder, "b/Cargo.toml"), /cargo build .*\/b$/);
+  }));
+
+Deno.test("build: a binary, Python and Ruby are sent to --bin", () =>
+  withFiles({ node: "\x7fELF\0", "a.py": "", "a.rb": "" }, (folder) => {
+    for (const file of ["node", "a.py", "a.rb"]) {
+      assert.throws(() => buildIn(folder, file), /can't be simulated.*--bin/);
+    }
+  }));
+
+Deno.test("build: of a file that isn't there, no compiler is asked", () => {
+  for (const file of ["node.go", "node.rs", "node.c", "node.wasm", "node/"]) {
+    assert.throws(
+      () => buildProgram(join("/no/such", file)),
+      /^RunError: --program: there is no file \/no\/such\/node/,
+    );
+  }
+});
+
+Deno.test("build: a folder without a program is told what would do", () =>
+  withFiles({ "readme.txt": "" }, (folder) => {
+    assert.throws(
+      () => buildIn(folder),
+      /a folder without Go files or a Cargo\.toml: --program wants/,
+    );
+  }));
+
+Deno.test("build: Go files without a go.mod are told where to make one", async () => {
+  for (
+    const said of [
+      "go: go.mod file not found in current directory or any parent directory",
+      "go: cannot find main module, but found .git/config in /above",
+    ]
+  ) {
+    await withFiles({
+      "mine/main.go": "package main\n",
+      "bin/go": compiler(`echo "${said}" >&2; exit 1`),
+    }, (folder) => {
+      assert.throws(
+        () => buildIn(folder, "mine"),
+        /: cd \S+\/mine && go mod init node && go mod tidy$/,
+      );
+    });
+  }
+});

@@ -1,0 +1,81 @@
+/** The limits on what the nodes of a run may log, and on their memory. */
+import assert from "node:assert/strict";
+import { type Program } from "../../../../lib/maelstrom.ts";
+import echo from "../../../../echo.ts";
+import { simulate } from "../../../../workbench/run/run.ts";
+import { parseRun } from "../../../../workbench/run/run_flags.ts";
+import { type Habit, wasmNode } from "../../../nodes/wasm_node.ts";
+
+const MIB = 1 << 20;
+
+/** Simulates the echo workload, and counts the characters that were logged. */
+async function run(program: Program | Habit, flags: string) {
+  let logged = 0;
+  const { valid, explanation, history } = await simulate(
+    parseRun(`-w echo --program x --seed limits ${flags}`.split(" ")),
+    typeof program === "string"
+      ? new WebAssembly.Module(wasmNode(program))
+      : program,
+    { log: (_id, text) => logged += text.length },
+  );
+  return { valid, finding: explanation.join("\n"), history, logged };
+}
+
+Deno.test("log limit: it ends a program that logs in an endless loop", async () => {
+  const line = "x".repeat(MIB);
+  const { valid, finding, logged } = await run((node) => {
+    node.serve("echo", {
+      echo: () => {
+        for (;;) node.log(line);
+      },
+    });
+  }, "--node-count 3 --time-limit 1");
+  assert.equal(valid, false);
+  assert.match(finding, /log limit.* 256 MiB/);
+  assert.ok(logged < 270 * MIB, `${logged} characters`);
+});
+
+Deno.test("log limit: it grows with the length of a run", async () => {
+  const line = "x".repeat(2 * MIB);
+  const { valid, finding, logged } = await run((node) => {
+    echo(node);
+    node.every(1000, () => node.log(line));
+  }, "--node-count 3 --rate 1 --time-limit 100");
+  assert.equal(valid, true, finding);
+  assert.ok(logged > 500 * MIB, `${logged} characters`);
+});
+
+Deno.test("log limit: it ends a module that logs without newlines", async () => {
+  const { valid, finding, logged } = await run(
+    "log",
+    "--node-count 3 --time-limit 1",
+  );
+  assert.equal(valid, false);
+  assert.match(finding, /log limit.* 256 MiB/);
+  assert.ok(logged > 250 * MIB && logged < 280 * MIB, `${logged} characters`);
+  assert.ok(finding.length < 10_000, `${finding.length} characters`);
+});
+
+Deno.test("memory limit: it applies to all modules together, repeatably", async () => {
+  const flags = "--node-count 3 --rate 20 --time-limit 2";
+  const first = await run("hoard", flags);
+  assert.equal(first.valid, false);
+  assert.match(first.finding, /memory limit.* 2048 MiB/);
+  assert.deepEqual(await run("hoard", flags), first);
+});
+
+Deno.test("memory limit: a killed module releases its memory", async () => {
+  const { valid, finding, history } = await run(
+    "hoard",
+    "--node-count 2 --rate 20 --time-limit 20 --nemesis kill " +
+      "--nemesis-interval 1",
+  );
+  assert.equal(valid, true, finding);
+  assert.ok(history.filter(({ f }) => f === "kill").length > 3);
+});
+
+Deno.test("memory limit: it is the finding if a module crashes above it", async () => {
+  const { valid, finding } = await run("leak", "--node-count 1 --time-limit 1");
+  assert.equal(valid, false);
+  assert.match(finding, /memory limit.* 2048 MiB/);
+});

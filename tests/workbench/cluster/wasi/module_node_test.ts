@@ -1,0 +1,289 @@
+/** Nodes that are WebAssembly modules under virtual time, those in Go among them. */
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { parseSimulateOptions } from "../../../../workbench/cli/options.ts";
+import { simulateCommand } from "../../../../workbench/cli/simulate.ts";
+import { type Habit, wasmNode } from "../../../nodes/wasm_node.ts";
+import { buildProgram } from "../../../../workbench/cli/build/build_program.ts";
+import { parseRun } from "../../../../workbench/run/run_flags.ts";
+import { simulate as simulateRun } from "../../../../workbench/run/run.ts";
+import { onPath } from "../../../support/on_path.ts";
+import { printed, SeedsHere } from "../../../support/seeds.ts";
+import { TRIES_ALL } from "../../../support/tries.ts";
+
+/** Runs seeds of a small node, each with the hash of its journal. */
+async function withModule(
+  habit: Habit,
+  use: (
+    run: (flags: string) => ReturnType<SeedsHere["run"]>,
+    file: string,
+  ) => Promise<void>,
+): Promise<void> {
+  const file = await Deno.makeTempFile({ suffix: ".wasm" });
+  await using seeds = new SeedsHere();
+  try {
+    await Deno.writeFile(file, wasmNode(habit));
+    await use((flags) => {
+      const run = parseSimulateOptions(
+        `--program ${file} ${flags}`.split(" "),
+      );
+      return seeds.run({ run, want: "hash" });
+    }, file);
+  } finally {
+    await Deno.remove(file);
+  }
+}
+
+Deno.test(
+  "module: a seed repeats, whether nodes are killed while they read or wait",
+  () =>
+    withModule("id", async (run) => {
+      const hashes = new Set<string | undefined>();
+      const count = TRIES_ALL ? 100 : 5;
+      for (let seed = 0; seed < count; seed++) {
+        const flags = "-w unique-ids --node-count 3 --rate 30 --time-limit 5 " +
+          "--nemesis kill,pause,partition --nemesis-interval 1 " +
+          `--clock-skew 50 --seed module/${seed}`;
+        const { valid, hash, explanation } = await run(flags);
+        assert.equal(valid, true, explanation.join("\n"));
+        assert.equal((await run(flags)).hash, hash);
+        hashes.add(hash);
+      }
+      assert.equal(hashes.size, count);
+    }),
+);
+
+for (
+  const [habit, what] of [
+    ["flood", /a flood\.\n.*"type":"more"/],
+    ["half", /printed \d+ characters that no newline ends.*\n.*"echo_ok"/],
+    ["yield", /n0 calls sched_yield without end.*signal\.Notify/],
+    ["crash", /Node n0 crashed: RuntimeError: unreachable/],
+  ] as const
+) {
+  Deno.test(`module: a node that does this is told what is wrong: ${habit}`, () =>
+    withModule(habit, async (run) => {
+      const { valid, explanation } = await run(
+        "-w echo --node-count 1 --time-limit 1 --seed one",
+      );
+      assert.equal(valid, false);
+      assert.match(explanation.join("\n"), what);
+    }));
+}
+
+Deno.test("module: a node that never waits costs its seed, not the search", () =>
+  withModule("spin", async (_, file) => {
+    const { code, text } = await simulate(
+      "-w echo --node-count 1 --time-limit 1 --seeds 1 --seed-timeout 1",
+      file,
+    );
+    assert.equal(code, 1, text);
+    assert.match(text, /did not end within 1 s[^]*a node loops/);
+    assert.doesNotMatch(text, /--shrink|1 seeds/);
+  }));
+
+Deno.test("module: the seed decides how long nodes have run when the load begins", async () => {
+  const module = new WebAssembly.Module(wasmNode("echo"));
+  const tenths = new Set<number>();
+  for (let seed = 0; seed < 10; seed++) {
+    const flags = `-w echo --program x --time-limit 0.1 --seed ${seed}`;
+    const { history } = await simulateRun(parseRun(flags.split(" ")), module);
+    tenths.add(Math.floor(history[0].time / 1e8));
+  }
+  assert.ok(tenths.size > 3 && Math.max(...tenths) <= 10, [...tenths].join());
+});
+
+const nodeOf = (name: string) =>
+  fileURLToPath(new URL(`../../../nodes/${name}`, import.meta.url));
+const program = nodeOf("go_node");
+const withDisk = nodeOf("go_disk");
+
+const simulate = (flags: string, node = program) =>
+  printed(() =>
+    simulateCommand(
+      `--program ${node} ${flags}`.split(" "),
+      new AbortController().signal,
+      ({ explanation }) => console.log(explanation.join("\n")),
+    )
+  );
+
+/** Many machines have clang, and few its library for WASI. */
+const buildsC = onPath("clang") !== undefined &&
+  spawnSync("clang", "--target=wasm32-wasi -x c -o /dev/null -".split(" "), {
+      input: "int main(void) {}",
+    }).status === 0;
+
+Deno.test({
+  name: "module: a node in C repeats what was lost, and forgets at a kill",
+  ignore: !buildsC,
+}, async () => {
+  const run = (faults: string) =>
+    simulate(
+      "-w broadcast --node-count 5 --rate 10 --time-limit 10 --seed c " +
+        `--seeds 5 --p-loss 0.1 --nemesis-interval 2 --nemesis ${faults}`,
+      nodeOf("../../bench/nodes/eager_broadcast.c"),
+    );
+  assert.match((await run("partition,pause")).text, /5\/5 seeds, 0 failed/);
+  assert.match((await run("kill")).text, /forgot/);
+});
+
+function testGo(name: string, fn: () => Promise<void>): void {
+  // Go builds its own library the first time, which takes half a minute.
+  const ignore = !onPath("go") || !TRIES_ALL;
+  Deno.test({ name: `module: ${name}`, ignore, fn });
+}
+
+testGo(
+  "goroutines, tickers, signals, log files and seeds from the date work, under all faults",
+  async () => {
+    const { code, text } = await simulate(
+      "-w unique-ids --node-count 3 --time-limit 10 --seeds 20 --seed a " +
+        "--nemesis partition,kill,pause --nemesis-interval 2",
+    );
+    assert.equal(code, 0, text);
+    assert.match(text, /20\/20 seeds, 0 failed/);
+  },
+);
+
+/** Runs a node in Go that stands nowhere yet. */
+async function simulateText(code: string, flags: string) {
+  const file = await Deno.makeTempFile({ suffix: ".go" });
+  try {
+    await Deno.writeTextFile(file, code);
+    return await simulate(flags, file);
+  } finally {
+    await Deno.remove(file);
+  }
+}
+
+const inDocs = async (page: string) => {
+  const url = new URL(`../../../../docs/${page}`, import.meta.url);
+  const [, code] = /```go\n([^]*?)```/.exec(await Deno.readTextFile(url)) ?? [];
+  return code;
+};
+
+testGo("the docs' node in Go bears partitions and loss", async () => {
+  const { code, text } = await simulateText(
+    await inDocs("protocol.md"),
+    "-w broadcast --node-count 5 --nemesis partition --p-loss 0.1 " +
+      "--nemesis-interval 2 --time-limit 10 --seeds 10",
+  );
+  assert.equal(code, 0, text);
+  assert.match(text, /10\/10 seeds, 0 failed/);
+});
+
+testGo("the docs' hasty node forgets values that it never sent", async () => {
+  const node = await inDocs("protocol.md");
+  const careful = (await inDocs("go_rust_c.md")).trim().split("\n")
+    .map((line) => `\t\t${line}`).join("\n");
+  assert.ok(node.includes(careful));
+  const { code, text } = await simulateText(
+    node.replace(careful, "unsent[src] = nil"),
+    "-w broadcast --node-count 3 --rate 20 --latency 50 --time-limit 5 " +
+      "--seeds 1 --seed go",
+  );
+  assert.equal(code, 1, text);
+  assert.match(text, /Nobody ever sent it/);
+});
+
+testGo("a seed gives the same journal in each process", async () => {
+  const run = "-w unique-ids --node-count 3 --time-limit 3 --nemesis kill " +
+    "--clock-skew 50 ";
+  for (const seed of ["a", "b", "c"]) {
+    const { text } = await simulate(
+      `${run}--seed ${seed} --journal-hash 0000000000000000`,
+    );
+    assert.match(text, /This run went otherwise[^]*module of other source/);
+    const again = await simulate(`${run}--seed ${seed} --seeds 1`);
+    assert.equal(again.code, 0, again.text);
+  }
+});
+
+testGo("a panic is told with its reason", async () => {
+  const { code, text } = await simulate(
+    "-w echo --node-count 1 --time-limit 2 --seeds 1 -- panic",
+  );
+  assert.equal(code, 1, text);
+  assert.match(text, /exit status 2[^]*assignment to entry in nil map/);
+  assert.match(text, /add --shrink .*, before the "--"/);
+});
+
+testGo("goroutines that race with a ticker do so in some seeds", async () => {
+  const { code, text } = await simulate(
+    "-w g-set --node-count 1 --rate 100 --time-limit 20 --seed a --seeds 20",
+    nodeOf("go_race"),
+  );
+  assert.equal(code, 1, text);
+  assert.match(text, /is lost/);
+  assert.doesNotMatch(text, /deterministic/); // it was run again
+});
+
+testGo(
+  "a node's date jumps with --clock-skew, and its sleep does not",
+  async () => {
+    using built = buildProgram(nodeOf("go_clock"));
+    const module = new WebAssembly.Module(Deno.readFileSync(built.path));
+    const logged: string[] = [];
+    const options = parseRun(
+      ("-w echo --program x --node-count 1 --rate 1 --time-limit 60 --seed 1 " +
+        "--clock-skew 1000").split(" "),
+    );
+    await simulateRun(options, module, { log: (_, text) => logged.push(text) });
+    const steps = logged.map((it) => it.split(" ").map(Number));
+    assert.ok(steps.length > 500, `${steps.length} steps`);
+    assert.ok(steps.some(([date]) => date < -100), "the date never went back");
+    assert.ok(
+      steps.some(([date]) => date > 300),
+      "the date never jumped ahead",
+    );
+    for (const [, slept] of steps) assert.ok(slept >= 100 && slept < 103);
+  },
+);
+
+for (
+  const [how, flags, isValid] of [
+    ["syncs its file", "--disk-latency 0", true],
+    ["syncs its file on a slow disk", "--disk-latency 30", true],
+    ["never syncs", "-- -how hasty", false],
+    ["never syncs, under process crashes", "--p-crash 1 -- -how hasty", true],
+    ["renames, and syncs the folder", "-- -how rename", true],
+    ["renames, and does not", "-- -how careless", false],
+  ] as const
+) {
+  testGo(`the disk of a node that ${how}`, async () => {
+    const { code, text } = await simulate(
+      "-w g-set --node-count 1 --rate 20 --time-limit 10 --nemesis kill " +
+        `--nemesis-interval 2 --disk --seed a --seeds 10 ${flags}`,
+      withDisk,
+    );
+    assert.equal(code, isValid ? 0 : 1, text);
+    assert.match(text, isValid ? /10\/10 seeds, 0 failed/ : /is lost/);
+  });
+}
+
+testGo(
+  "a node may end when its disk is full or damaged, and the run says so",
+  async () => {
+    using built = buildProgram(withDisk);
+    const module = new WebAssembly.Module(Deno.readFileSync(built.path));
+    const run = async (flags: string) => {
+      const options = parseRun(
+        ("-w g-set --program x --node-count 1 --rate 20 --time-limit 10 " +
+          `--nemesis kill --nemesis-interval 2 --disk --seed 5 ${flags}`)
+          .split(" "),
+      );
+      const { valid, notes } = await simulateRun(options, module);
+      assert.equal(valid, true);
+      return notes.join("\n");
+    };
+    assert.match(
+      await run("--p-corrupt 1"),
+      /n0 ended by itself with exit status 1 while its disk was damaged, and said: .*invalid/,
+    );
+    assert.match(
+      await run("--disk-size 60"),
+      /n0 ended by itself with exit status 1 while its disk was full, and said: .*No space left/,
+    );
+  },
+);
