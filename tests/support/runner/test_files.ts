@@ -84,6 +84,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/workloads/echo_test.ts": () => import("../../../tests/checkers/workloads/echo_test.ts"),
   "tests/checkers/workloads/jepsen_tests_test.ts": () => import("../../../tests/checkers/workloads/jepsen_tests_test.ts"),
   "tests/checkers/workloads/unique_ids_test.ts": () => import("../../../tests/checkers/workloads/unique_ids_test.ts"),
+  "tests/corpus/corpus_test.ts": () => import("../../../tests/corpus/corpus_test.ts"),
   "tests/counter_test.ts": () => import("../../../tests/counter_test.ts"),
   "tests/cycles_test.ts": () => import("../../../tests/cycles_test.ts"),
   "tests/docs_test.ts": () => import("../../../tests/docs_test.ts"),

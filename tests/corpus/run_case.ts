@@ -1,0 +1,78 @@
+/**
+ * A corpus case that simulates a node program.
+ *
+ * @module
+ */
+import { type History } from "../../checkers/mod.ts";
+import { type Program } from "../../lib/maelstrom.ts";
+import { type RunDocument } from "../../viewer/run/document.ts";
+import { summarizeRun } from "../../workbench/cli/run_summary.ts";
+import { type Journal } from "../../workbench/cluster/network/journal.ts";
+import { type RunOptions } from "../../workbench/cluster/run_options.ts";
+import { simulate } from "../../workbench/run/run.ts";
+import { parseRun } from "../../workbench/run/run_flags.ts";
+import { LiveDocument } from "../../workbench/store/live_document.ts";
+import { type TestResult } from "../../workbench/store/test_result.ts";
+
+export interface RunCase {
+  readonly kind: "run";
+  readonly name: string;
+  /** Simulates the run with the case's own seed, or with another one. */
+  run(seed?: string): Promise<CompletedRun>;
+}
+
+export interface CompletedRun {
+  readonly options: RunOptions;
+  /** The result as the terminal gets it, including stories and their causes. */
+  readonly result: TestResult;
+  readonly history: History;
+  /** The journal, with all messages in `events`. */
+  readonly journal: Journal;
+  /** The report's data. */
+  readonly document: RunDocument;
+  /** The object that `--json` prints. */
+  readonly json: Readonly<Record<string, unknown>>;
+}
+
+/**
+ * Defines a case.
+ *
+ * @param flags the flags of `simulate`, including `--seed` but not `--program`
+ * @param load returns a program that shares no state with earlier runs
+ */
+export function runCase(
+  name: string,
+  flags: string,
+  load: () => Program | Promise<Program>,
+): RunCase {
+  return {
+    kind: "run",
+    name,
+    async run(seed) {
+      const parsed = parseRun(["--program", "-", ...flags.trim().split(/ +/)]);
+      const options = { ...parsed, seed: seed ?? parsed.seed };
+      return await complete(options, await load());
+    },
+  };
+}
+
+async function complete(
+  options: RunOptions,
+  program: Program,
+): Promise<CompletedRun> {
+  const live = new LiveDocument();
+  const simulation = await simulate(options, program, {
+    keepJournal: true,
+    onMessage: live.onMessage,
+  });
+  const { history, journal } = simulation;
+  const result = { ...simulation, ...live.tell(options, simulation, history) };
+  return {
+    options,
+    result,
+    history,
+    journal,
+    document: live.finish(options, simulation),
+    json: summarizeRun({ ...result, storePath: "store" }, "report.html"),
+  };
+}
