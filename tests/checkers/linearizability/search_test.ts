@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { comparisons } from "../../support/oracles/linearizations.ts";
 
-/** So many histories of each model; bench/linearizability_oracle.ts has more. */
+/** So many histories of each model; bench/checkers/linearizability_oracle.ts has more. */
 const HISTORIES = 400;
 
 for (const [name, compare] of comparisons) {

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { comparisons } from "../tests/support/oracles/linearizations.ts";
-import { atMost, type Row } from "./row.ts";
+import { comparisons } from "../../tests/support/oracles/linearizations.ts";
+import { atMost, type Row } from "../row.ts";
 
 const COUNT = 100_000;
 

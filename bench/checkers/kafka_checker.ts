@@ -5,9 +5,9 @@
  * @module
  */
 import { cpuUsage, memoryUsage } from "node:process";
-import { checkKafka } from "../checkers/kafka/check.ts";
-import { type History, type Op } from "../checkers/history.ts";
-import { atMost, noTarget, type Row } from "./row.ts";
+import { checkKafka } from "../../checkers/kafka/check.ts";
+import { type History, type Op } from "../../checkers/history.ts";
+import { atMost, noTarget, type Row } from "../row.ts";
 
 const area = "kafka_checker";
 const MESSAGES = 1_000_000;

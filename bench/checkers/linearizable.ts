@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { linearize } from "../checkers/linearizability/search/linearize.ts";
-import { type Interval } from "../checkers/linearizability/model.ts";
+import { linearize } from "../../checkers/linearizability/search/linearize.ts";
+import { type Interval } from "../../checkers/linearizability/model.ts";
 import {
   casRegister,
   NOTHING,
   type RegisterOperation,
-} from "../checkers/linearizability/models/register.ts";
-import { Random } from "../workbench/cluster/clock/random.ts";
-import { atMost, type Row } from "./row.ts";
+} from "../../checkers/linearizability/models/register.ts";
+import { Random } from "../../workbench/cluster/clock/random.ts";
+import { atMost, type Row } from "../row.ts";
 
 /** What a history of a register is made of. */
 interface Shape {

@@ -9,10 +9,10 @@ import process from "node:process";
 import {
   type Isolation,
   runDatabase,
-} from "../tests/support/oracles/txn_database.ts";
-import { checkListAppend } from "../checkers/txn/list/list_append.ts";
-import { checkRwRegister } from "../checkers/txn/register/rw_register.ts";
-import { atMost, noTarget, type Row } from "./row.ts";
+} from "../../tests/support/oracles/txn_database.ts";
+import { checkListAppend } from "../../checkers/txn/list/list_append.ts";
+import { checkRwRegister } from "../../checkers/txn/register/rw_register.ts";
+import { atMost, noTarget, type Row } from "../row.ts";
 
 const area = "txn_checker";
 

@@ -2,17 +2,17 @@
  * The checkers of transactions against the oracle: of 100,000 random small
  * histories of each kind, how many each model's check gets wrong.
  *
- * `deno run --allow-all bench/txn_oracle.ts append read-committed 1000` does the
+ * `deno run --allow-all bench/checkers/txn_oracle.ts append read-committed 1000` does the
  * same for one model, and names the seeds.
  *
  * @module
  */
-import { compare } from "../tests/support/oracles/txn_comparison.ts";
+import { compare } from "../../tests/support/oracles/txn_comparison.ts";
 import {
   type OracleModel,
   oracleModels,
-} from "../tests/support/oracles/txn_oracle.ts";
-import { atMost, type Row } from "./row.ts";
+} from "../../tests/support/oracles/txn_oracle.ts";
+import { atMost, type Row } from "../row.ts";
 
 const area = "txn_oracle";
 const COUNT = 100_000;

@@ -5,9 +5,9 @@
  * @module
  */
 import process from "node:process";
-import { compose } from "../viewer/run/compose.ts";
-import { type ReadHistory, readHistory } from "../checkers/mod.ts";
-import { atMost, type Row } from "./row.ts";
+import { compose } from "../../viewer/run/compose.ts";
+import { type ReadHistory, readHistory } from "../../checkers/mod.ts";
+import { atMost, type Row } from "../row.ts";
 
 const area = "histories";
 const OPERATIONS = 100_000;
