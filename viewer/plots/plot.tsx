@@ -1,17 +1,14 @@
 /**
- * A plot over the whole run, exactly below the small map of it: uPlot, in the
- * page's own clothes.
+ * A plot of series over the whole run, aligned with the overview above it.
  *
  * @module
  */
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import uPlot from "uplot";
-import { seconds, type View, whole, zoom } from "../diagram/view.ts";
-import { MARGIN } from "../ui/canvas.ts";
-import { type Colours, coloursOf } from "../ui/colors.ts";
+import { useEffect, useRef } from "preact/hooks";
+import type uPlot from "uplot";
+import { type View, whole, zoom } from "../diagram/view.ts";
+import { type Colours } from "../ui/colors.ts";
 import { type TabProps } from "../report/actions.ts";
-import { onThemeChange } from "../ui/theme.ts";
-import { timeTicks } from "../ui/ticks.ts";
+import { type Chart, timeAxis, useChart, valueAxis } from "./chart.ts";
 import { drawFaults, stripsHeight } from "./faults.ts";
 import { type LineStyle, type PointStyle } from "./marks.ts";
 
@@ -42,47 +39,15 @@ export interface PlotProps extends TabProps {
   ): boolean;
 }
 
-/** What fits on a page of paper. */
-const PRINT_WIDTH = 680;
-const FONT = "12px system-ui, sans-serif";
-
 export function Plot(props: PlotProps) {
   const { run, view, times, columns, label, height } = props;
   const ref = useRef<HTMLDivElement>(null);
   const latest = useRef(props);
   latest.current = props;
-  const [plot, setPlot] = useState<uPlot>();
-
-  useLayoutEffect(() => {
-    const element = ref.current;
-    if (element === null) return;
-    let made: uPlot | undefined;
-    const make = () => {
-      made?.destroy();
-      const isPrint = matchMedia("print").matches;
-      const width = isPrint
-        ? Math.min(PRINT_WIDTH, element.clientWidth)
-        : element.clientWidth;
-      made = new uPlot(
-        optionsOf(latest, width, coloursOf(document.body)),
-        [[...times], ...columns.map(({ values }) => [...values])],
-        element,
-      );
-      setPlot(made);
-    };
-    make();
-    const observer = new ResizeObserver(() => {
-      const width = element.clientWidth;
-      if (made && made.width !== width) made.setSize({ width, height });
-    });
-    observer.observe(element);
-    const stop = onThemeChange(make);
-    return () => {
-      observer.disconnect();
-      stop();
-      made?.destroy();
-    };
-  }, [run, times, columns, height]);
+  const plot = useChart(ref, (colours) => ({
+    options: optionsOf(latest, colours),
+    data: [[...times], ...columns.map(({ values }) => [...values])],
+  }), [run, times, columns, height]);
 
   useEffect(() => plot && pointing(plot, latest), [plot]);
 
@@ -109,22 +74,10 @@ export function Plot(props: PlotProps) {
 
 type Latest = { readonly current: PlotProps };
 
-function optionsOf(
-  latest: Latest,
-  width: number,
-  colours: Colours,
-): uPlot.Options {
+function optionsOf(latest: Latest, colours: Colours): Chart["options"] {
   const { run, columns, height, isLog, text } = latest.current;
   const { start, end } = whole(run.duration);
-  const axis: uPlot.Axis = {
-    font: FONT,
-    stroke: colours.soft,
-    grid: { stroke: colours.line, width: 1 },
-    ticks: { show: false },
-    gap: 8,
-  };
   return {
-    width,
     height,
     padding: [stripsHeight(run.faults) + 6, 0, 0, 0],
     legend: { show: false },
@@ -139,18 +92,8 @@ function optionsOf(
         ? { distr: 3, range: (_, low, high) => decades(low, high) }
         : { range: (_, __, high) => [0, Math.max(1, (high ?? 0) * 1.08)] },
     },
-    axes: [{
-      ...axis,
-      grid: { show: false },
-      size: 26,
-      splits: (plot) => timeTicks({ start, end }, plot.width - MARGIN).times,
-      values: (plot, times) => {
-        const { step } = timeTicks({ start, end }, plot.width - MARGIN);
-        return times.map((time) => seconds(time, step));
-      },
-    }, {
-      ...axis,
-      size: MARGIN,
+    axes: [timeAxis({ start, end }, colours), {
+      ...valueAxis(colours),
       ...isLog
         ? {
           splits: (_: uPlot, __: number, low: number, high: number) =>

@@ -189,6 +189,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/viewer/plots/latency_test.ts": () => import("../../../tests/viewer/plots/latency_test.ts"),
   "tests/viewer/plots/traffic_test.ts": () => import("../../../tests/viewer/plots/traffic_test.ts"),
   "tests/viewer/report/bad_input_page_test.ts": () => import("../../../tests/viewer/report/bad_input_page_test.ts"),
+  "tests/viewer/report/chart_page_test.ts": () => import("../../../tests/viewer/report/chart_page_test.ts"),
   "tests/viewer/report/history_page_test.ts": () => import("../../../tests/viewer/report/history_page_test.ts"),
   "tests/viewer/report/report_page_test.ts": () => import("../../../tests/viewer/report/report_page_test.ts"),
   "tests/viewer/report/style_test.ts": () => import("../../../tests/viewer/report/style_test.ts"),

@@ -1,19 +1,31 @@
 /**
- * A canvas with time to the right and something upwards, its axes, and what is
- * clicked.
+ * A chart over a time range, whose marks the caller paints on a canvas.
  *
  * @module
  */
-import { useLayoutEffect, useRef } from "preact/hooks";
+import { useRef } from "preact/hooks";
+import type uPlot from "uplot";
 import { type View } from "../../diagram/view.ts";
-import { blank, useSize } from "../../ui/canvas.ts";
-import { type Colours, useColours } from "../../ui/colors.ts";
+import {
+  type Chart,
+  FONT,
+  timeAxis,
+  useChart,
+  valueAxis,
+} from "../../plots/chart.ts";
+import { type Colours } from "../../ui/colors.ts";
 import { ticks } from "../../ui/ticks.ts";
 
-/** Left of the picture stand the numbers, below it the times. */
-const [LEFT, TOP, BOTTOM] = [64, 8, 22];
+/** The space above and to the right of the plotting area, in CSS pixels. */
+const PADDING = 8;
 
-/** Where things are, in CSS pixels, and how they look. */
+/** The distance that marks may extend below the plotting area, in CSS pixels. */
+const OVERHANG = 4;
+
+/** The minimum distance between two grid lines, in CSS pixels. */
+const GRID_SPACING = 36;
+
+/** The canvas and its coordinates, in CSS pixels. */
 export interface Field {
   readonly context: CanvasRenderingContext2D;
   readonly colours: Colours;
@@ -23,81 +35,116 @@ export interface Field {
   y(value: number): number;
 }
 
-export function Plot({ height, view, low, high, labels, label, paint, pick }: {
+interface PlotProps {
   readonly height: number;
   readonly view: View;
-  /** Values at the bottom and at the top. */
+  /** The values at the bottom and at the top. */
   readonly low: number;
   readonly high: number;
-  /** Names of the values 0, 1, 2 ...; otherwise they are numbers. */
+  /** Labels for the values 0, 1, 2 and so on. The default is their numbers. */
   readonly labels?: readonly string[];
-  /** What it shows, for who can't see it. */
+  /** A description for screen readers. */
   readonly label: string;
   paint(field: Field): void;
+  /** Handles a click at a position on the canvas. */
   pick?(x: number, y: number, field: Pick<Field, "x" | "y">): void;
-}) {
-  const ref = useRef<HTMLCanvasElement>(null);
-  const { width } = useSize(ref);
-  const colours = useColours();
-  const [right, bottom] = [width - 8, height - BOTTOM];
-  const x = (time: number) =>
-    LEFT + (time - view.start) / (view.end - view.start) * (right - LEFT);
-  const y = (value: number) =>
-    bottom - (value - low) / (high - low) * (bottom - TOP);
+}
 
-  useLayoutEffect(() => {
-    const context = blank(ref.current, width, height);
-    if (context === undefined) return;
-    context.font = "12px system-ui, sans-serif";
-    context.lineWidth = 1;
-    const line = (x1: number, y1: number, x2: number, y2: number) => {
-      context.beginPath();
-      context.moveTo(x1, y1);
-      context.lineTo(x2, y2);
-      context.stroke();
-    };
-    context.strokeStyle = colours.line;
-    context.fillStyle = colours.soft;
-    context.textBaseline = "middle";
-    context.textAlign = "right";
-    const values = labels?.map((_, i) => i) ??
-      ticks(low, high, (bottom - TOP) / 36).filter(Number.isInteger);
-    for (const value of values) {
-      const at = Math.round(y(value)) + 0.5;
-      line(LEFT, at, right, at);
-      const name = labels?.[value] ?? value.toLocaleString("en");
-      context.fillText(name, LEFT - 8, at);
-    }
-    context.textBaseline = "alphabetic";
-    context.textAlign = "center";
-    const times = ticks(view.start, view.end, (right - LEFT) / 110);
-    times.forEach((time, i) => {
-      const unit = i === times.length - 1 ? " s" : "";
-      const text = `${Number((time / 1000).toFixed(6))}${unit}`;
-      context.fillText(text, x(time), height - 6);
-      line(x(time), bottom, x(time), bottom + 4);
-    });
-    context.save();
-    context.beginPath();
-    context.rect(LEFT, 0, right - LEFT, height - BOTTOM + 4);
-    context.clip();
-    paint({ context, colours, left: LEFT, right, x, y });
-    context.restore();
-  }, [width, height, view, low, high, labels, paint, colours]);
-
+export function Plot(props: PlotProps) {
+  const { height, view, low, high, labels, label, paint, pick } = props;
+  const ref = useRef<HTMLDivElement>(null);
+  const plot = useChart(
+    ref,
+    (colours) => chartOf(props, colours),
+    [height, view.start, view.end, low, high, labels, paint],
+  );
+  const onClick = ({ clientX, clientY }: MouseEvent) => {
+    if (plot === undefined) return;
+    const { left, top } = plot.root.getBoundingClientRect();
+    pick?.(clientX - left, clientY - top, coordinatesOf(plot));
+  };
   return (
-    <canvas
+    <div
       ref={ref}
       class={pick === undefined ? "plot" : "plot picked"}
       style={{ height: `${height}px` }}
       role="img"
       aria-label={`${label} The same is in the table below.`}
-      onClick={(event) => pick?.(event.offsetX, event.offsetY, { x, y })}
+      onClick={onClick}
     />
   );
 }
 
-/** A dot that is filled, or only a ring. */
+function chartOf(props: PlotProps, colours: Colours): Chart {
+  const { height, view, low, high, labels, paint } = props;
+  const gridValues = (plot: uPlot): number[] => {
+    const pixels = plot.bbox.height / devicePixelRatio;
+    return labels?.map((_, i) => i) ??
+      ticks(low, high, pixels / GRID_SPACING).filter(Number.isInteger);
+  };
+  return {
+    // uPlot draws no axis for a scale without data, so give it the corners.
+    data: [[view.start, view.end], [low, high]],
+    options: {
+      height,
+      padding: [PADDING, PADDING, 0, 0],
+      legend: { show: false },
+      cursor: { show: false },
+      scales: {
+        x: { time: false, range: () => [view.start, view.end] },
+        y: { range: () => [low, high] },
+      },
+      axes: [timeAxis(view, colours), {
+        ...valueAxis(colours),
+        splits: gridValues,
+        values: (_, values) =>
+          values.map((value) => labels?.[value] ?? value.toLocaleString("en")),
+      }],
+      series: [{}, { paths: () => null, points: { show: false } }],
+      hooks: { draw: [(plot) => paintMarks(plot, colours, paint)] },
+    },
+  };
+}
+
+function coordinatesOf(plot: uPlot): Pick<Field, "x" | "y"> {
+  return {
+    x: (time) => plot.valToPos(time, "x", true) / devicePixelRatio,
+    y: (value) => plot.valToPos(value, "y", true) / devicePixelRatio,
+  };
+}
+
+/** Calls `paint` with a context that is clipped and scaled to CSS pixels. */
+function paintMarks(
+  plot: uPlot,
+  colours: Colours,
+  paint: PlotProps["paint"],
+): void {
+  const { ctx: context, bbox } = plot;
+  const left = bbox.left / devicePixelRatio;
+  const width = bbox.width / devicePixelRatio;
+  const bottom = (bbox.top + bbox.height) / devicePixelRatio;
+  context.save();
+  context.scale(devicePixelRatio, devicePixelRatio);
+  context.beginPath();
+  context.rect(left, 0, width, bottom + OVERHANG);
+  context.clip();
+  context.font = FONT;
+  context.lineWidth = 1;
+  context.textAlign = "center";
+  context.textBaseline = "alphabetic";
+  context.fillStyle = colours.soft;
+  context.strokeStyle = colours.line;
+  paint({
+    context,
+    colours,
+    left,
+    right: left + width,
+    ...coordinatesOf(plot),
+  });
+  context.restore();
+}
+
+/** Draws a filled circle or a ring. */
 export function dot(
   { context }: Pick<Field, "context">,
   x: number,

@@ -1,0 +1,39 @@
+/** The charts that a workload paints itself, opened in headless Chromium. */
+import assert from "node:assert/strict";
+import counter from "../../../counter.ts";
+import { seeReport, show, testPage } from "../../support/browser/pages.ts";
+import { keep } from "../../support/browser/reports.ts";
+
+const NARROW = { width: 1000, height: 900 };
+
+testPage(
+  "chart: it shrinks with the window, and a click selects a read",
+  async () => {
+    using run = await keep(
+      counter,
+      "-w g-counter --node-count 3 --rate 20 --time-limit 2",
+    );
+    await using shown = await show(await run.report());
+    const { page, complaints } = shown;
+    await seeReport(page, "g-counter");
+    const chart = page.getByRole("img", { name: /^Sums that were read/ })
+      .first();
+    await chart.locator("canvas").waitFor();
+
+    await page.setViewportSize(NARROW);
+    await page.waitForFunction(
+      "document.querySelector('.plot canvas').getBoundingClientRect().right <= innerWidth",
+    );
+
+    // The final reads have the latest time and the highest sum.
+    const area = chart.locator(".u-over");
+    const box = await area.boundingBox();
+    assert.ok(box);
+    await area.click({
+      position: { x: box.width * 0.99, y: box.height * 0.07 },
+    });
+    await page.getByRole("complementary", { name: "What is chosen" })
+      .getByText(/^read.*, by client/).waitFor();
+    assert.deepEqual(complaints, []);
+  },
+);
