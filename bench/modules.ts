@@ -4,7 +4,6 @@
  *
  * @module
  */
-import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type Program } from "../lib/maelstrom.ts";
 import {
@@ -40,7 +39,8 @@ function build(name: string): BuiltProgram | undefined {
   }
 }
 
-const moduleAt = (path: string) => new WebAssembly.Module(readFileSync(path));
+const moduleAt = (path: string) =>
+  new WebAssembly.Module(Deno.readFileSync(path));
 
 const flagsOf = (id: string): string => {
   const { flags, timeLimit } = challenges.find((it) => it.id === id) ??

@@ -3,7 +3,9 @@
  *
  * @module
  */
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { Cluster } from "../workbench/cluster/cluster.ts";
@@ -39,7 +41,7 @@ async function measure(pairs: number, balls: number): Promise<Rate> {
     delivery: "maelstrom",
     downQueue: 10,
   });
-  const logs = Deno.makeTempDirSync({ dir: tmpdir() });
+  const logs = mkdtempSync(join(tmpdir(), "network_"));
   const bin = fileURLToPath(new URL("nodes/juggler.ts", import.meta.url));
   const ids = Array.from({ length: 2 * pairs }, (_, i) => `n${i}`);
   let fail: (reason: Error) => void = () => {};
@@ -84,7 +86,7 @@ async function measure(pairs: number, balls: number): Promise<Rate> {
   } finally {
     await cluster.stop();
     scheduler.stop();
-    Deno.removeSync(logs, { recursive: true });
+    rmSync(logs, { recursive: true });
   }
 }
 

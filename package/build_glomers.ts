@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { spawnSync } from "node:child_process";
 import {
   chmodSync,
   existsSync,
@@ -12,6 +13,7 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
+import process from "node:process";
 import { fileURLToPath } from "node:url";
 import ts from "typescript";
 import { RunError } from "../workbench/cluster/nodes/node_host.ts";
@@ -52,25 +54,25 @@ function describeForJsr(): void {
 function bundleCommands(): void {
   const entries = readdirSync(`${root}package/entries`)
     .map((name) => `package/entries/${name}`);
-  const { success, stderr } = new Deno.Command(Deno.execPath(), {
-    args: [
-      "bundle",
-      "--quiet",
-      "--platform",
-      "deno",
-      "--code-splitting",
-      "--outdir",
-      `${dist}/bin`,
-      ...entries,
-    ],
+  const args = [
+    "bundle",
+    "--quiet",
+    "--platform",
+    "deno",
+    "--code-splitting",
+    "--outdir",
+    `${dist}/bin`,
+    ...entries,
+  ];
+  const { error, status, stderr } = spawnSync(process.execPath, args, {
     cwd: root,
-    env: { NO_COLOR: "1" },
-    stdin: "null",
-  }).outputSync();
-  if (success) return;
-  throw new RunError(
-    `The package can't be bundled: ${new TextDecoder().decode(stderr)}`,
-  );
+    env: { ...process.env, NO_COLOR: "1" },
+    stdio: ["ignore", "ignore", "pipe"],
+    encoding: "utf8",
+  });
+  if (error !== undefined) throw error;
+  if (status === 0) return;
+  throw new RunError(`The package can't be bundled: ${stderr}`);
 }
 
 /** The oldest Node.js has no `using`, no `Deno`, and lacks some methods. */

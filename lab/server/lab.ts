@@ -3,8 +3,10 @@
  *
  * @module
  */
+import { spawn } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
+import process from "node:process";
 import { messageOf } from "../../lib/errors.ts";
 import { calledAs } from "../../workbench/run/called_as.ts";
 import { UsageError } from "../../checkers/util/flags.ts";
@@ -95,20 +97,14 @@ function checkStore(folder: string): void {
 const openers: Readonly<Partial<Record<string, readonly string[]>>> = {
   darwin: ["open"],
   linux: ["xdg-open"],
-  windows: ["cmd", "/c", "start"],
+  win32: ["cmd", "/c", "start"],
 };
 
-/** In the user's browser, if there is one; the address was printed anyway. */
+/** Opens an address in the user's browser, if there is one. */
 function open(address: string): void {
-  const [command, ...args] = openers[Deno.build.os] ?? ["xdg-open"];
-  try {
-    new Deno.Command(command, {
-      args: [...args, address],
-      stdin: "null",
-      stdout: "null",
-      stderr: "null",
-    }).spawn().unref();
-  } catch {
-    // No browser, or none that can be opened from here.
-  }
+  const [command, ...args] = openers[process.platform] ?? ["xdg-open"];
+  const child = spawn(command, [...args, address], { stdio: "ignore" });
+  // The address has been printed, so the lab is usable without an opener.
+  child.on("error", () => {});
+  child.unref();
 }

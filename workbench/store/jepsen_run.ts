@@ -6,7 +6,14 @@
  * @module
  */
 import { parseEdn } from "../../checkers/formats/edn.ts";
-import { existsSync, readFileSync, realpathSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readFileSync,
+  readSync,
+  realpathSync,
+} from "node:fs";
 import { basename, dirname } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
 import { compose, type FoundAnomaly } from "../../viewer/run/compose.ts";
@@ -125,10 +132,14 @@ const nodesWithLogs = (folder: string) =>
 
 function beginOf(path: string): string {
   if (!existsSync(path)) return "";
-  using file = Deno.openSync(path);
-  const bytes = new Uint8Array(BEGIN);
-  const length = file.readSync(bytes) ?? 0;
-  return new TextDecoder().decode(bytes.subarray(0, length));
+  const file = openSync(path, "r");
+  try {
+    const bytes = new Uint8Array(BEGIN);
+    const length = readSync(file, bytes);
+    return new TextDecoder().decode(bytes.subarray(0, length));
+  } finally {
+    closeSync(file);
+  }
 }
 
 /** What results name of a history: its events, and what was lost. */

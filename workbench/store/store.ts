@@ -7,13 +7,17 @@
  * @module
  */
 import {
+  closeSync,
   mkdirSync,
+  openSync,
   readlinkSync,
   rmSync,
   symlinkSync,
   writeFileSync,
+  writeSync,
 } from "node:fs";
 import { relative, resolve } from "node:path";
+import process from "node:process";
 import { messageOf } from "../../lib/errors.ts";
 import { abridge } from "../../checkers/findings/abridge.ts";
 import { combine, written } from "../../checkers/result.ts";
@@ -80,7 +84,7 @@ export class Store {
   static make(workload: string): Store {
     const store = resolve("store");
     const time = new Date().toISOString().replaceAll(":", "");
-    const path = `${store}/${workload}/${time}-${Deno.pid}`;
+    const path = `${store}/${workload}/${time}-${process.pid}`;
     try {
       const isNew = mkdirSync(store, { recursive: true }) !== undefined;
       // Git leaves out what it lies in, whosesoever project that is.
@@ -192,7 +196,7 @@ export class Store {
 
 /** A file that is made when something is written to it. */
 export class StoredFile {
-  #file: Deno.FsFile | undefined;
+  #descriptor: number | undefined;
   #buffer = "";
   #isOver = false;
 
@@ -226,9 +230,9 @@ export class StoredFile {
     const { path } = this;
     if (this.#isOver || path === undefined) return;
     try {
-      this.#file ??= Deno.openSync(path, { append: true, create: true });
+      this.#descriptor ??= openSync(path, "a");
       while (bytes.length > 0) {
-        bytes = bytes.subarray(this.#file.writeSync(bytes));
+        bytes = bytes.subarray(writeSync(this.#descriptor, bytes));
       }
     } catch (error) {
       this.#isOver = true;
@@ -241,8 +245,8 @@ export class StoredFile {
     this.#write(encoder.encode(this.#buffer));
     this.#buffer = "";
     this.#isOver = true;
-    this.#file?.close();
-    this.#file = undefined;
+    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
+    this.#descriptor = undefined;
   }
 }
 

@@ -5,6 +5,7 @@
  * @module
  */
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import process from "node:process";
 import { plain } from "../../checkers/findings/story.ts";
 import { messageOf } from "../../lib/errors.ts";
 import { RunError } from "../cluster/nodes/node_host.ts";
@@ -47,7 +48,7 @@ export const drawn = async (
  */
 export function keepReport(folder: string, page: string): string {
   const path = `${folder}/${REPORT}`;
-  const unfinished = `${path}.${Deno.pid}`;
+  const unfinished = `${path}.${process.pid}`;
   try {
     writeFileSync(unfinished, page);
     renameSync(unfinished, path);

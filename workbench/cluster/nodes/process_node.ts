@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, realpathSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { truncate } from "../../../checkers/util/truncate.ts";
 import { messageOf } from "../../../lib/errors.ts";
@@ -105,7 +105,7 @@ export class ProcessNode implements NodeHost {
     let child: Deno.ChildProcess;
     try {
       // As Maelstrom does: a script behind a link finds what lies beside it.
-      const [command, ...first] = startOf(Deno.realPathSync(bin));
+      const [command, ...first] = startOf(realpathSync(bin));
       child = new Deno.Command(command, {
         args: [...first, ...args],
         cwd: folder,
@@ -271,7 +271,7 @@ export class ProcessNode implements NodeHost {
 function whyNot(bin: string, error: unknown): string {
   let isFile: boolean;
   try {
-    isFile = Deno.statSync(bin).isFile;
+    isFile = statSync(bin).isFile();
   } catch {
     return "there is no such file";
   }
