@@ -22,7 +22,7 @@ export const isOpType = (value: unknown): value is OpType =>
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { NEMESIS, type Op } from "@gossip-glomers/maelstrom/checkers";
+ * import { NEMESIS, type Op } from "glomers/checkers";
  *
  * const faults = (history: readonly Op[]) =>
  *   history.filter(({ process }) => process === NEMESIS);

@@ -6,7 +6,7 @@
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { check, readHistory } from "@gossip-glomers/maelstrom/checkers";
+ * import { check, readHistory } from "glomers/checkers";
  *
  * const file = new Blob([`
  * {:process 0, :type :invoke, :f :txn, :value [[:append :x 1]]}

@@ -43,7 +43,7 @@ export interface Disk {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { DiskError } from "@gossip-glomers/maelstrom";
+ * import { DiskError } from "glomers";
  *
  * const error = new DiskError("data/n1/log can't be written: no space left");
  * assert.equal(error.name, "DiskError");

@@ -14,7 +14,7 @@
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { ErrorCode, RpcError } from "@gossip-glomers/maelstrom";
+ * import { ErrorCode, RpcError } from "glomers";
  *
  * const error = new RpcError(ErrorCode.abort, "another writer was first");
  * assert.equal(error.code, 14);
@@ -52,7 +52,7 @@ const namesOfErrors = new Map<number, string>(
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { ErrorCode, errorName } from "@gossip-glomers/maelstrom";
+ * import { ErrorCode, errorName } from "glomers";
  *
  * assert.equal(errorName(ErrorCode.txnConflict), "txn-conflict");
  * assert.equal(errorName(1000), undefined); // a program's own
@@ -69,7 +69,7 @@ export function errorName(code: number): string | undefined {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { ErrorCode, RpcError } from "@gossip-glomers/maelstrom";
+ * import { ErrorCode, RpcError } from "glomers";
  *
  * const full = new RpcError(ErrorCode.temporarilyUnavailable, "queue is full");
  * assert.ok(full.definite); // it did not happen
@@ -108,7 +108,7 @@ export class RpcError extends Error {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { ErrorCode, isCode, RpcError } from "@gossip-glomers/maelstrom";
+ * import { ErrorCode, isCode, RpcError } from "glomers";
  *
  * const error: unknown = new RpcError(20, "no such key");
  * assert.ok(isCode(error, ErrorCode.keyDoesNotExist));

@@ -121,7 +121,7 @@ export function stringify(value: unknown, space?: number): string {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { canonicalJson } from "@gossip-glomers/maelstrom";
+ * import { canonicalJson } from "glomers";
  *
  * assert.equal(canonicalJson({ b: [1], a: 2n }), '{"a":2,"b":[1]}');
  * ```
@@ -145,7 +145,7 @@ export function canonicalJson(value: unknown): string {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { exactSum } from "@gossip-glomers/maelstrom";
+ * import { exactSum } from "glomers";
  *
  * assert.equal(exactSum([1, 2]), 3);
  * assert.equal(exactSum([Number.MAX_SAFE_INTEGER, 1]), 2n ** 53n);

@@ -58,8 +58,8 @@ const cas = message("cas", {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { KV } from "@gossip-glomers/maelstrom";
- * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+ * import { KV } from "glomers";
+ * import { TestCluster } from "glomers/testing";
  *
  * const cluster = new TestCluster((node) =>
  *   node.onInit(async () => {
@@ -113,8 +113,8 @@ export class KV {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { integer } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { integer } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) =>
    *   node.onInit(async () => {
@@ -154,8 +154,8 @@ export class KV {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { integer } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { integer } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) =>
    *   node.onInit(async () => {
@@ -208,8 +208,8 @@ export class KV {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { array, integer } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { array, integer } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) =>
    *   node.onInit(async () => {
@@ -234,8 +234,8 @@ export class KV {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { ErrorCode, isCode } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { ErrorCode, isCode } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) =>
    *   node.onInit(async () => {
@@ -270,8 +270,8 @@ export class KV {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { integer } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { integer } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) =>
    *   node.onInit(async () => {

@@ -10,7 +10,7 @@
  *
  * ```ts
  * #!/usr/bin/env -S deno run
- * import { type Node, run } from "@gossip-glomers/maelstrom";
+ * import { type Node, run } from "glomers";
  *
  * export default function echo(node: Node) {
  *   node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });

@@ -78,7 +78,7 @@ export interface RequestType<T extends string, B, R> extends MessageType<T, B> {
  *
  * @example
  * ```ts
- * import { integer, message, type Node } from "@gossip-glomers/maelstrom";
+ * import { integer, message, type Node } from "glomers";
  *
  * const news = message("news", { total: integer }); // has no reply
  * const ask = message("ask", {}, { total: integer });

@@ -71,7 +71,7 @@ const initRequest = object({ node_id: string, node_ids: array(string) });
  *
  * @example
  * ```ts
- * import { integer, message, type Node } from "@gossip-glomers/maelstrom";
+ * import { integer, message, type Node } from "glomers";
  *
  * const heartbeat = message("heartbeat", { beat: integer });
  *
@@ -117,7 +117,7 @@ export class Node implements RpcClient {
    *
    * @example
    * ```ts
-   * import { type Node } from "@gossip-glomers/maelstrom";
+   * import { type Node } from "glomers";
    *
    * export default function uniqueIds(node: Node): void {
    *   let count = 0;
@@ -199,7 +199,7 @@ export class Node implements RpcClient {
    *
    * @example
    * ```ts
-   * import { Node, type Program, type Runtime } from "@gossip-glomers/maelstrom";
+   * import { Node, type Program, type Runtime } from "glomers";
    *
    * export function host(program: Program, runtime: Runtime): Node {
    *   const node = new Node(runtime);
@@ -240,7 +240,7 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * const args = ["--wait", "50"];
    * const cluster = new TestCluster((node) => {
@@ -265,7 +265,7 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) => {
    *   assert.deepEqual(node.args, ["--color", "red"]);
@@ -289,7 +289,7 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * const args = ["--order", "causal"];
    * const cluster = new TestCluster((node) => {
@@ -313,7 +313,7 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) => {
    *   assert.equal(node.flag("durable"), true);
@@ -336,7 +336,7 @@ export class Node implements RpcClient {
    *
    * @example
    * ```ts
-   * import { type Node } from "@gossip-glomers/maelstrom";
+   * import { type Node } from "glomers";
    *
    * export default function program(node: Node): void {
    *   const disk = node.disk();
@@ -371,7 +371,7 @@ export class Node implements RpcClient {
    *
    * @example
    * ```ts
-   * import { type Node, workloads } from "@gossip-glomers/maelstrom";
+   * import { type Node, workloads } from "glomers";
    *
    * export default function program(node: Node): void {
    *   const seen = new Set<number>();
@@ -399,8 +399,8 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { workloads } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { workloads } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) =>
    *   node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) })
@@ -435,8 +435,8 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { integer, message } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { integer, message } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const double = message("double", { of: integer }, { result: integer });
    * const cluster = new TestCluster((node) =>
@@ -496,7 +496,7 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) => {
    *   assert.throws(() => node.id, /not known while the program sets up/);
@@ -519,8 +519,8 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { message } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { message } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const read = message("read", {}, {});
    * const cluster = new TestCluster((node) => {
@@ -561,7 +561,7 @@ export class Node implements RpcClient {
    *
    * @example
    * ```ts
-   * import { type Node, parseMessage } from "@gossip-glomers/maelstrom";
+   * import { type Node, parseMessage } from "glomers";
    *
    * export function receiveLine(node: Node, line: string): void {
    *   node.receive(parseMessage(line));
@@ -722,7 +722,7 @@ export class Node implements RpcClient {
    *
    * @example
    * ```ts
-   * import { type Node } from "@gossip-glomers/maelstrom";
+   * import { type Node } from "glomers";
    *
    * // Waits until all handlers and tasks have ended, 5 s at most.
    * export function finish(node: Node): Promise<void> {
@@ -747,8 +747,8 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { message } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { message } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const hello = message("hello", {});
    * const heard: string[] = [];
@@ -781,8 +781,8 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { message, string } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { message, string } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const name = message("name", {}, { id: string });
    * const cluster = new TestCluster((node) => {
@@ -890,8 +890,8 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { message } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { message } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const ping = message("ping", {}, {});
    * let answers = 0;
@@ -937,7 +937,7 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) =>
    *   node.onInit(async () => {
@@ -958,7 +958,7 @@ export class Node implements RpcClient {
    *
    * @example
    * ```ts
-   * import { type Node } from "@gossip-glomers/maelstrom";
+   * import { type Node } from "glomers";
    *
    * // From 0.5 to 1.5 times `ms`.
    * export const jittered = (node: Node, ms: number): number =>
@@ -974,7 +974,7 @@ export class Node implements RpcClient {
    *
    * @example
    * ```ts
-   * import { message, type Node } from "@gossip-glomers/maelstrom";
+   * import { message, type Node } from "glomers";
    *
    * const gossip = message("gossip", {});
    *
@@ -993,7 +993,7 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) => node.onInit(() => node.sleep(250)));
    * await cluster.ready();
@@ -1023,7 +1023,7 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) =>
    *   node.onInit(async () => {
@@ -1053,7 +1053,7 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * let isOver = false;
    * const cluster = new TestCluster((node) => {
@@ -1079,7 +1079,7 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * let ticks = 0;
    * const cluster = new TestCluster((node) => {
@@ -1122,7 +1122,7 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * const lines: string[] = [];
    * const log = (text: string) => void lines.push(text);
@@ -1141,7 +1141,7 @@ export class Node implements RpcClient {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) =>
    *   node.onInit(async () => {

@@ -26,7 +26,7 @@ export type Of<S> = S extends Shape<infer T> ? T : never;
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { json } from "@gossip-glomers/maelstrom";
+ * import { json } from "glomers";
  *
  * assert.ok(json.test({ a: [1, null, "x"] }));
  * assert.ok(!json.test(undefined) && !json.test(NaN));
@@ -56,7 +56,7 @@ function isWritable(value: unknown, depth: number): boolean {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { string } from "@gossip-glomers/maelstrom";
+ * import { string } from "glomers";
  *
  * assert.ok(string.test("\u{1F422}") && !string.test("\uD83D"));
  * ```
@@ -71,7 +71,7 @@ export const string: Shape<string> = {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { boolean } from "@gossip-glomers/maelstrom";
+ * import { boolean } from "glomers";
  *
  * assert.ok(boolean.test(false) && !boolean.test(0));
  * ```
@@ -86,7 +86,7 @@ export const boolean: Shape<boolean> = {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { integer } from "@gossip-glomers/maelstrom";
+ * import { integer } from "glomers";
  *
  * assert.ok(integer.test(-1) && !integer.test(2 ** 53) && !integer.test(0.5));
  * ```
@@ -101,7 +101,7 @@ export const integer: Shape<number> = {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { natural } from "@gossip-glomers/maelstrom";
+ * import { natural } from "glomers";
  *
  * assert.ok(natural.test(0) && !natural.test(-1) && !natural.test(2 ** 53));
  * ```
@@ -117,7 +117,7 @@ export const natural: Shape<number> = {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { bigInteger } from "@gossip-glomers/maelstrom";
+ * import { bigInteger } from "glomers";
  *
  * assert.ok(bigInteger.test(1) && bigInteger.test(2n ** 64n));
  * assert.ok(!bigInteger.test(2 ** 64)); // which integer is it?
@@ -135,7 +135,7 @@ export const bigInteger: Shape<number | bigint> = {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { either, literal } from "@gossip-glomers/maelstrom";
+ * import { either, literal } from "glomers";
  *
  * const level = either(literal("low"), literal("high"));
  * assert.ok(level.test("low") && !level.test("medium"));
@@ -154,7 +154,7 @@ export function literal<const T extends string | null>(value: T): Shape<T> {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { array, integer } from "@gossip-glomers/maelstrom";
+ * import { array, integer } from "glomers";
  *
  * const integers = array(integer);
  * assert.ok(integers.test([1, 2]) && !integers.test([1, "2"]));
@@ -174,7 +174,7 @@ export function array<T>(item: Shape<T>): Shape<T[]> {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { integer, list } from "@gossip-glomers/maelstrom";
+ * import { integer, list } from "glomers";
  *
  * const integers = list(integer);
  * assert.ok(integers.test([1]) && integers.test([]) && integers.test(null));
@@ -194,7 +194,7 @@ export function list<T>(item: Shape<T>): Shape<T[] | null> {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { integer, string, tuple } from "@gossip-glomers/maelstrom";
+ * import { integer, string, tuple } from "glomers";
  *
  * const entry = tuple<[string, number]>(string, integer);
  * assert.ok(entry.test(["a", 1]) && !entry.test(["a"]));
@@ -217,7 +217,7 @@ export function tuple<T extends unknown[]>(
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { either, integer, string } from "@gossip-glomers/maelstrom";
+ * import { either, integer, string } from "glomers";
  *
  * const id = either(string, integer);
  * assert.ok(id.test("a") && id.test(1) && !id.test(null));
@@ -237,7 +237,7 @@ export function either<A, B>(a: Shape<A>, b: Shape<B>): Shape<A | B> {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { integer, object, optional } from "@gossip-glomers/maelstrom";
+ * import { integer, object, optional } from "glomers";
  *
  * const options = object({ limit: optional(integer) });
  * assert.ok(options.test({}) && options.test({ limit: 1 }));
@@ -261,7 +261,7 @@ export function isObject(value: unknown): value is Record<string, unknown> {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { integer, record } from "@gossip-glomers/maelstrom";
+ * import { integer, record } from "glomers";
  *
  * const offsets = record(integer);
  * assert.ok(offsets.test({ a: 1, b: 2 }) && !offsets.test({ a: "1" }));
@@ -304,7 +304,7 @@ export type ObjectOf<F extends Fields> = Flat<
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { integer, object } from "@gossip-glomers/maelstrom";
+ * import { integer, object } from "glomers";
  *
  * const point = object({ x: integer, y: integer });
  * assert.ok(point.test({ x: 1, y: 2, colour: "red" }) && !point.test({ x: 1 }));

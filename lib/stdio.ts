@@ -22,7 +22,7 @@ import { integer, object, optional, string } from "./shapes.ts";
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { parseMessage } from "@gossip-glomers/maelstrom";
+ * import { parseMessage } from "glomers";
  *
  * const line = '{"src":"c1","dest":"n0","body":{"type":"echo","echo":1}}';
  * assert.equal(parseMessage(line).body.echo, 1);
@@ -194,7 +194,7 @@ const LAST_WORDS = 5000;
  *
  * @example
  * ```ts
- * import { type Node, run } from "@gossip-glomers/maelstrom";
+ * import { type Node, run } from "glomers";
  *
  * export default function echo(node: Node): void {
  *   node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });

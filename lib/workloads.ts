@@ -180,7 +180,7 @@ export type Workloads = {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { workloads } from "@gossip-glomers/maelstrom";
+ * import { workloads } from "glomers";
  *
  * const { send } = workloads.kafka;
  * const { body, answer } = send({ key: "k", msg: 1 });

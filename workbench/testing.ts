@@ -98,8 +98,8 @@ const MAX_AT_ONCE = 100_000;
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { type Node, workloads } from "@gossip-glomers/maelstrom";
- * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+ * import { type Node, workloads } from "glomers";
+ * import { TestCluster } from "glomers/testing";
  *
  * function program(node: Node): void {
  *   node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
@@ -243,7 +243,7 @@ export class TestCluster {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster(() => {});
    * await cluster.pass(100);
@@ -261,7 +261,7 @@ export class TestCluster {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * let isOver = false;
    * const cluster = new TestCluster((node) => {
@@ -283,7 +283,7 @@ export class TestCluster {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * let id = "";
    * const cluster = new TestCluster((node) =>
@@ -333,8 +333,8 @@ export class TestCluster {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { workloads } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { workloads } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const { echo } = workloads.echo;
    * const cluster = new TestCluster((node) =>
@@ -380,8 +380,8 @@ export class TestCluster {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { workloads } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { workloads } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const { echo } = workloads.echo;
    * const cluster = new TestCluster((node) =>
@@ -425,8 +425,8 @@ export class TestCluster {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { message } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { message } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const news = message("news", {});
    * const heard: string[] = [];
@@ -452,7 +452,7 @@ export class TestCluster {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * let starts = 0;
    * const cluster = new TestCluster(() => void starts++);
@@ -477,8 +477,8 @@ export class TestCluster {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { integer, message } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { integer, message } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const count = message("count", {}, { n: integer });
    * const cluster = new TestCluster((node) => {
@@ -503,7 +503,7 @@ export class TestCluster {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * const sizes: (number | undefined)[] = [];
    * const cluster = new TestCluster((node) => {
@@ -536,8 +536,8 @@ export class TestCluster {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { message } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { message } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const ping = message("ping", {}, {});
    * const cluster = new TestCluster((node) =>
@@ -559,8 +559,8 @@ export class TestCluster {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { message } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { message } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const ping = message("ping", {}, {});
    * const cluster = new TestCluster((node) =>
@@ -584,8 +584,8 @@ export class TestCluster {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { message } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { message } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const ping = message("ping", {}, {});
    * const cluster = new TestCluster(
@@ -614,8 +614,8 @@ export class TestCluster {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { message } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { message } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const ping = message("ping", {}, {});
    * const cluster = new TestCluster(

@@ -301,7 +301,7 @@ const implyingAnomalies = invert(impliedAnomalies);
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { consistencyModelNames } from "@gossip-glomers/maelstrom/checkers";
+ * import { consistencyModelNames } from "glomers/checkers";
  *
  * assert.ok(consistencyModelNames.includes("causal-cerone"));
  * assert.ok(consistencyModelNames.includes("snapshot-isolation"));

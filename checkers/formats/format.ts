@@ -12,7 +12,7 @@ import { stringifyJson } from "../util/json.ts";
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { HistoryError, readHistory } from "@gossip-glomers/maelstrom/checkers";
+ * import { HistoryError, readHistory } from "glomers/checkers";
  *
  * const file = new Blob(['{"type":"ok","process":0,"f":"read"}']);
  * await assert.rejects(

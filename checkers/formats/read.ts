@@ -69,7 +69,7 @@ const allFormats: readonly Format[] = [
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { formats, readHistory } from "@gossip-glomers/maelstrom/checkers";
+ * import { formats, readHistory } from "glomers/checkers";
  *
  * const { example } = formats.find(({ name }) => name === "edn") ?? {};
  * const { format } = await readHistory(new Blob([`${example}`]).stream());

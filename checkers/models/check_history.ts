@@ -68,7 +68,7 @@ export interface CheckOptions {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { check, readHistory } from "@gossip-glomers/maelstrom/checkers";
+ * import { check, readHistory } from "glomers/checkers";
  *
  * const file = new Blob([`
  * {"process":0,"type":"invoke","f":"txn","value":[["append","x",1]]}
@@ -134,7 +134,7 @@ export function check<State>(
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { inspect, readHistory } from "@gossip-glomers/maelstrom/checkers";
+ * import { inspect, readHistory } from "glomers/checkers";
  *
  * const file = new Blob(['{"client":0,"op":"put","val":1,"start":1,"end":2}']);
  * const read = await readHistory(file.stream());

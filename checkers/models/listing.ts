@@ -39,7 +39,7 @@ export interface ModelInfo {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { models } from "@gossip-glomers/maelstrom/checkers";
+ * import { models } from "glomers/checkers";
  *
  * const listAppend = models.find(({ name }) => name === "list-append");
  * assert.match(listAppend?.functions.txn ?? "", /append/);

@@ -57,7 +57,7 @@ const origins = new WeakMap<History, { recording: Recording; copy: History }>();
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { readHistory } from "@gossip-glomers/maelstrom/checkers";
+ * import { readHistory } from "glomers/checkers";
  *
  * const lines = `{"type":"invoke","process":0,"f":"read","value":null}
  * {"type":"ok","process":0,"f":"read","value":3}

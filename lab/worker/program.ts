@@ -27,9 +27,11 @@ export class ProgramError extends Error {
 const createObjectURL = URL.createObjectURL.bind(URL);
 const revokeObjectURL = URL.revokeObjectURL.bind(URL);
 
-/** What programs import the library as. */
+/** The path of the library in the project. */
 const LIBRARY = "lib/maelstrom.ts";
-const PACKAGE = "@gossip-glomers/maelstrom";
+
+/** The package names that programs may also import the library by. */
+const PACKAGES: readonly string[] = ["glomers", "@gossip-glomers/maelstrom"];
 
 /** Where modules find the library. */
 const KEY = "gossip-glomers.library";
@@ -186,7 +188,7 @@ class Modules {
     const file = importers.at(-1) ?? this.source.main;
     const isRelative = /^\.{1,2}\//.test(specifier);
     const path = isRelative ? join(dirname(file), specifier) : specifier;
-    if (path === LIBRARY || path === PACKAGE) return LIBRARY;
+    if (path === LIBRARY || PACKAGES.includes(path)) return LIBRARY;
     const refuse = (why: string): never => {
       throw new ProgramError(`${file} imports "${specifier}": ${why}`, {
         file,

@@ -71,7 +71,7 @@ export interface AntiEntropyOptions<T> {
  *   type Node,
  *   Sequences,
  *   versionVector,
- * } from "@gossip-glomers/maelstrom";
+ * } from "glomers";
  *
  * export default function replica(node: Node): void {
  *   const known = new Sequences<unknown>();
@@ -134,12 +134,7 @@ export class AntiEntropy<T> {
    *
    * @example
    * ```ts
-   * import {
-   *   type AntiEntropy,
-   *   message,
-   *   type Node,
-   *   versionVector,
-   * } from "@gossip-glomers/maelstrom";
+   * import { type AntiEntropy, message, type Node, versionVector } from "glomers";
    *
    * export function catchUp(node: Node, antiEntropy: AntiEntropy<string>): void {
    *   const heartbeat = message("heartbeat", { have: versionVector });
@@ -164,12 +159,7 @@ export class AntiEntropy<T> {
    *
    * @example
    * ```ts
-   * import {
-   *   type AntiEntropy,
-   *   message,
-   *   type Node,
-   *   versionVector,
-   * } from "@gossip-glomers/maelstrom";
+   * import { type AntiEntropy, message, type Node, versionVector } from "glomers";
    *
    * export function update(node: Node, antiEntropy: AntiEntropy<string>): void {
    *   const heartbeat = message("heartbeat", { have: versionVector });

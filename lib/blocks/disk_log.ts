@@ -83,8 +83,8 @@ const PREFIX = 18;
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { DiskLog, string } from "@gossip-glomers/maelstrom";
- * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+ * import { DiskLog, string } from "glomers";
+ * import { TestCluster } from "glomers/testing";
  *
  * const found: (readonly string[])[] = [];
  * const cluster = new TestCluster((node) => {
@@ -149,7 +149,7 @@ export class DiskLog<T> {
    *
    * @example
    * ```ts
-   * import { type DiskLog } from "@gossip-glomers/maelstrom";
+   * import { type DiskLog } from "glomers";
    *
    * // How often a node has started, this time included.
    * export async function countStarts(log: DiskLog<string>): Promise<number> {
@@ -199,7 +199,7 @@ export class DiskLog<T> {
    *
    * @example
    * ```ts
-   * import { type DiskLog, type Node, workloads } from "@gossip-glomers/maelstrom";
+   * import { type DiskLog, type Node, workloads } from "glomers";
    *
    * export const serve = (node: Node, log: DiskLog<unknown>) =>
    *   node.on(workloads["g-set"].add, async ({ element }) => {
@@ -233,7 +233,7 @@ export class DiskLog<T> {
    *
    * @example
    * ```ts
-   * import { type DiskLog } from "@gossip-glomers/maelstrom";
+   * import { type DiskLog } from "glomers";
    *
    * export async function write(log: DiskLog<number>): Promise<void> {
    *   log.append([1, 2]);
@@ -259,7 +259,7 @@ export class DiskLog<T> {
    *
    * @example
    * ```ts
-   * import { type DiskLog } from "@gossip-glomers/maelstrom";
+   * import { type DiskLog } from "glomers";
    *
    * // A log of numbers, of which only the sum matters.
    * export async function compact(log: DiskLog<number>, sum: number) {
@@ -294,7 +294,7 @@ export class DiskLog<T> {
    *
    * @example
    * ```ts
-   * import { type DiskLog } from "@gossip-glomers/maelstrom";
+   * import { type DiskLog } from "glomers";
    *
    * // Other nodes still have what this node may have lost.
    * export async function recover(

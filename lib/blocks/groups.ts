@@ -41,7 +41,7 @@ const MAX_WAITING = 100_000;
  *
  * @example
  * ```ts
- * import { groupCommit, type Node, run } from "@gossip-glomers/maelstrom";
+ * import { groupCommit, type Node, run } from "glomers";
  *
  * function log(node: Node): void {
  *   let written = 0;

@@ -21,7 +21,7 @@ import { integer, type Shape } from "../shapes.ts";
  *
  * @example
  * ```ts
- * import { HeapTrees, json, message, type Node } from "@gossip-glomers/maelstrom";
+ * import { HeapTrees, json, message, type Node } from "glomers";
  *
  * export default function flood(node: Node): void {
  *   const trees = new HeapTrees(node, 4);
@@ -73,8 +73,8 @@ export class HeapTrees {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { HeapTrees } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { HeapTrees } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) => {
    *   const trees = new HeapTrees(node, 2);
@@ -99,8 +99,8 @@ export class HeapTrees {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { HeapTrees } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { HeapTrees } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) => {
    *   const trees = new HeapTrees(node, 2);
@@ -129,8 +129,8 @@ export class HeapTrees {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { HeapTrees } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { HeapTrees } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) => {
    *   const trees = new HeapTrees(node, 2);

@@ -227,8 +227,8 @@ const MAX_ENTRIES = 1000;
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { integer, type Node, Raft } from "@gossip-glomers/maelstrom";
- * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+ * import { integer, type Node, Raft } from "glomers";
+ * import { TestCluster } from "glomers/testing";
  *
  * const sums = new Map<string, number>();
  * const program = (node: Node) => {
@@ -430,7 +430,7 @@ export class Raft<C, R> {
    *
    * @example
    * ```ts
-   * import { type Node, type Raft } from "@gossip-glomers/maelstrom";
+   * import { type Node, type Raft } from "glomers";
    *
    * export async function tell(node: Node, raft: Raft<string, void>) {
    *   node.log(`${await raft.elected()} leads`);
@@ -731,7 +731,7 @@ export class Raft<C, R> {
    *
    * @example
    * ```ts
-   * import { type Node, type Raft, workloads } from "@gossip-glomers/maelstrom";
+   * import { type Node, type Raft, workloads } from "glomers";
    *
    * export const serve = (node: Node, raft: Raft<number, void>) =>
    *   node.on(workloads["g-counter"].add, async ({ delta }) => {
@@ -757,7 +757,7 @@ export class Raft<C, R> {
    *
    * @example
    * ```ts
-   * import { type Node, type Raft, workloads } from "@gossip-glomers/maelstrom";
+   * import { type Node, type Raft, workloads } from "glomers";
    *
    * let sum = 0; // of what was applied
    *
@@ -787,7 +787,7 @@ export class Raft<C, R> {
    *
    * @example
    * ```ts
-   * import { type Raft } from "@gossip-glomers/maelstrom";
+   * import { type Raft } from "glomers";
    *
    * // Puts one server in another's place.
    * export async function replace(raft: Raft<unknown, unknown>) {

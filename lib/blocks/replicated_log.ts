@@ -57,12 +57,7 @@ const REORDERING = 100;
  *
  * @example
  * ```ts
- * import {
- *   integer,
- *   type Node,
- *   ReplicatedLog,
- *   run,
- * } from "@gossip-glomers/maelstrom";
+ * import { integer, type Node, ReplicatedLog, run } from "glomers";
  *
  * function counter(node: Node): void {
  *   let sum = 0;
@@ -162,8 +157,8 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { integer, ReplicatedLog } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { integer, ReplicatedLog } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) => {
    *   const log = new ReplicatedLog(node, "sums", {
@@ -211,8 +206,8 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    *
    * @example
    * ```ts
-   * import { integer, ReplicatedLog } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { integer, ReplicatedLog } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) => {
    *   const log = new ReplicatedLog(node, "sums", {
@@ -271,8 +266,8 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    *
    * @example
    * ```ts
-   * import { integer, ReplicatedLog } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { integer, ReplicatedLog } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) => {
    *   const log = new ReplicatedLog(node, "sums", {

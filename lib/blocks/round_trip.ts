@@ -32,7 +32,7 @@ export interface RoundTripOptions {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { RoundTrip } from "@gossip-glomers/maelstrom";
+ * import { RoundTrip } from "glomers";
  *
  * const trip = new RoundTrip();
  * assert.equal(trip.timeout, 1000);
@@ -91,7 +91,7 @@ export class RoundTrip {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { RoundTrip } from "@gossip-glomers/maelstrom";
+   * import { RoundTrip } from "glomers";
    *
    * const trip = new RoundTrip();
    * trip.answered(80);
@@ -120,7 +120,7 @@ export class RoundTrip {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { RoundTrip } from "@gossip-glomers/maelstrom";
+   * import { RoundTrip } from "glomers";
    *
    * const trip = new RoundTrip({ initial: 1000, max: 3000 });
    * trip.expired();

@@ -38,13 +38,7 @@ export interface Sending {
  *
  * @example
  * ```ts
- * import {
- *   integer,
- *   json,
- *   message,
- *   type Node,
- *   SelectiveRepeat,
- * } from "@gossip-glomers/maelstrom";
+ * import { integer, json, message, type Node, SelectiveRepeat } from "glomers";
  *
  * const item = message("item", { n: integer, value: json });
  * const got = message("got", { n: integer });
@@ -87,8 +81,8 @@ export class SelectiveRepeat<T> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { SelectiveRepeat } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { SelectiveRepeat } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const sent: number[] = [];
    * const cluster = new TestCluster((node) => {
@@ -126,8 +120,8 @@ export class SelectiveRepeat<T> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { SelectiveRepeat } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { SelectiveRepeat } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const sent: number[] = [];
    * const cluster = new TestCluster((node) => {

@@ -50,7 +50,7 @@ const number: Shape<number> = {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { integer, message, runsOf } from "@gossip-glomers/maelstrom";
+ * import { integer, message, runsOf } from "glomers";
  *
  * const repair = message("repair", { runs: runsOf(integer) });
  * assert.ok(repair.request.test({ runs: [["n0", 0, [7, 8]]] }));
@@ -66,7 +66,7 @@ export const runsOf = <T>(value: Shape<T>): Shape<Run<T>[]> =>
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { message, versionVector } from "@gossip-glomers/maelstrom";
+ * import { message, versionVector } from "glomers";
  *
  * const digest = message("digest", { have: versionVector });
  * assert.ok(digest.request.test({ have: { n0: [0, 3, 5, 6] } }));
@@ -121,7 +121,7 @@ const rangesIn = (vector: VersionVector, origin: string): Ranges =>
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { appendRun, type Run } from "@gossip-glomers/maelstrom";
+ * import { appendRun, type Run } from "glomers";
  *
  * const runs: Run<string>[] = [];
  * appendRun(runs, "n0", 0, ["a"]);
@@ -163,7 +163,7 @@ export interface MissingOptions {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { Sequences } from "@gossip-glomers/maelstrom";
+ * import { Sequences } from "glomers";
  *
  * const here = new Sequences<string>();
  * here.append("n0.k3", "a");
@@ -199,7 +199,7 @@ export class Sequences<T> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { Sequences } from "@gossip-glomers/maelstrom";
+   * import { Sequences } from "glomers";
    *
    * const log = new Sequences<string>();
    * assert.equal(log.append("n0", "a"), 0);
@@ -218,7 +218,7 @@ export class Sequences<T> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { Sequences } from "@gossip-glomers/maelstrom";
+   * import { Sequences } from "glomers";
    *
    * const log = new Sequences<string>();
    * log.add([["n0", 0, ["a"]]]);
@@ -246,7 +246,7 @@ export class Sequences<T> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { Sequences } from "@gossip-glomers/maelstrom";
+   * import { Sequences } from "glomers";
    *
    * const log = new Sequences<string>();
    * log.add([["n0", 0, ["a", "b", "c"]]]);
@@ -268,7 +268,7 @@ export class Sequences<T> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { Sequences } from "@gossip-glomers/maelstrom";
+   * import { Sequences } from "glomers";
    *
    * const log = new Sequences<string>();
    * log.add([["n0", 1, ["b"]]]);
@@ -288,7 +288,7 @@ export class Sequences<T> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { Sequences } from "@gossip-glomers/maelstrom";
+   * import { Sequences } from "glomers";
    *
    * const log = new Sequences<string>();
    * log.add([["n0", 0, ["a", "b"]], ["n0", 4, ["e"]]]);
@@ -307,7 +307,7 @@ export class Sequences<T> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { Sequences } from "@gossip-glomers/maelstrom";
+   * import { Sequences } from "glomers";
    *
    * const log = new Sequences<string>();
    * log.append("n0", "a");
@@ -325,7 +325,7 @@ export class Sequences<T> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { Sequences } from "@gossip-glomers/maelstrom";
+   * import { Sequences } from "glomers";
    *
    * const log = new Sequences<string>();
    * log.append("n0", "a");
@@ -347,7 +347,7 @@ export class Sequences<T> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { Sequences } from "@gossip-glomers/maelstrom";
+   * import { Sequences } from "glomers";
    *
    * const log = new Sequences<string>();
    * log.add([["n0", 0, ["a", "b", "c"]]]);

@@ -17,7 +17,7 @@ const retry = { retry: true };
  *
  * @example
  * ```ts
- * import { type Node, object, SlotLog, string } from "@gossip-glomers/maelstrom";
+ * import { type Node, object, SlotLog, string } from "glomers";
  *
  * const entry = object({ by: string, text: string });
  *
@@ -56,8 +56,8 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { SlotLog, string } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { SlotLog, string } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) =>
    *   node.onInit(async () => {
@@ -88,8 +88,8 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { SlotLog, string } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { SlotLog, string } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) =>
    *   node.onInit(async () => {
@@ -129,8 +129,8 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { SlotLog, string } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { SlotLog, string } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) =>
    *   node.onInit(async () => {

@@ -71,12 +71,7 @@ export interface StateMachineOptions<C, R> {
  *
  * @example
  * ```ts
- * import {
- *   integer,
- *   type Node,
- *   run,
- *   StateMachine,
- * } from "@gossip-glomers/maelstrom";
+ * import { integer, type Node, run, StateMachine } from "glomers";
  *
  * function counter(node: Node): void {
  *   let sum = 0;
@@ -106,8 +101,8 @@ export class StateMachine<C, R> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { integer, StateMachine } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { integer, StateMachine } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster((node) => {
    *   let sum = 0;

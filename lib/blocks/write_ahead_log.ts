@@ -42,7 +42,7 @@ export interface WriteAheadLogOptions<T> {
  *
  * @example
  * ```ts
- * import { json, type Node, run, WriteAheadLog } from "@gossip-glomers/maelstrom";
+ * import { json, type Node, run, WriteAheadLog } from "glomers";
  *
  * function notes(node: Node): void {
  *   const messages: unknown[] = [];
@@ -107,8 +107,8 @@ export class WriteAheadLog<T> {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { string, WriteAheadLog } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { string, WriteAheadLog } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const applied: string[] = [];
    * const cluster = new TestCluster((node) => {

@@ -200,6 +200,7 @@ Deno.test("program: it may have modules beside it, and the library by either nam
     main: "mine/x.ts",
     files: {
       "mine/x.ts": 'import { type Node } from "../lib/maelstrom.ts";\n' +
+        'import "glomers";\n' +
         'import { answer } from "./parts/answer.ts";\n' +
         "export default (node: Node): void => answer(node);",
       "mine/parts/answer.ts":

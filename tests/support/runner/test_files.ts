@@ -154,6 +154,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/package/build_test.ts": () => import("../../../tests/package/build_test.ts"),
   "tests/package/examples_test.ts": () => import("../../../tests/package/examples_test.ts"),
   "tests/package/glomers_test.ts": () => import("../../../tests/package/glomers_test.ts"),
+  "tests/package/names_test.ts": () => import("../../../tests/package/names_test.ts"),
   "tests/package/version_test.ts": () => import("../../../tests/package/version_test.ts"),
   "tests/released/import_paths_test.ts": () => import("../../../tests/released/import_paths_test.ts"),
   "tests/released/scripts_test.ts": () => import("../../../tests/released/scripts_test.ts"),

@@ -18,7 +18,7 @@ import {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+ * import { TestCluster } from "glomers/testing";
  *
  * const cluster = new TestCluster(() => {});
  * await cluster.ready();
@@ -147,7 +147,7 @@ export function journalLine(event: JournalEvent): string {
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+ * import { TestCluster } from "glomers/testing";
  *
  * const cluster = new TestCluster(() => {});
  * await cluster.ready();
@@ -197,8 +197,8 @@ export class Journal {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { message, string } from "@gossip-glomers/maelstrom";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { message, string } from "glomers";
+   * import { TestCluster } from "glomers/testing";
    *
    * const hello = message("hello", { to: string });
    * const cluster = new TestCluster((node) => {
@@ -235,7 +235,7 @@ export class Journal {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster(() => {});
    * await cluster.ready();
@@ -266,7 +266,7 @@ export class Journal {
    * @example
    * ```ts
    * import assert from "node:assert/strict";
-   * import { TestCluster } from "@gossip-glomers/maelstrom/testing";
+   * import { TestCluster } from "glomers/testing";
    *
    * const cluster = new TestCluster(() => {});
    * await cluster.ready();
