@@ -61,9 +61,11 @@ export interface Op {
 /** All events, in the order in which they happened. */
 export type History = readonly Op[];
 
-/** Whose operation it is, in words: `process 3 (node n0)`. */
+/** Names the client of an operation by its process number: `client 3 (n0)`. */
 export function who({ process, node }: Pick<Op, "process" | "node">): string {
-  return `process ${process}${node === undefined ? "" : ` (node ${node})`}`;
+  return process === NEMESIS
+    ? "the nemesis"
+    : `client ${process}${node === undefined ? "" : ` (${node})`}`;
 }
 
 /** An operation's two ends. `complete` is absent if the run ended before. */

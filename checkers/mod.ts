@@ -49,11 +49,12 @@ export {
   type Validity,
 } from "./result.ts";
 export {
-  type Cause,
-  plain,
-  type Sentence,
-  type Story,
-  type StoryStep,
-  type Token,
-} from "./findings/story.ts";
+  type Fact,
+  type HistoryFact,
+  type JournalFact,
+  type MessagePattern,
+} from "./findings/facts.ts";
+export { type Cause, type Finding, type Step } from "./findings/finding.ts";
+export { plain, type Sentence, type Token } from "./findings/sentence.ts";
+export { type Story, type StoryStep } from "./findings/stories.ts";
 export { type History, NEMESIS, type Op, type OpType } from "./history.ts";

@@ -9,7 +9,9 @@
  */
 
 import { bothNames } from "./findings/everyday_names.ts";
-import { type Story } from "./findings/story.ts";
+import { type Draft, type Finding } from "./findings/finding.ts";
+import { findingsOf } from "./findings/from_prose.ts";
+import { reported, type Story } from "./findings/stories.ts";
 
 /** `"unknown"`: neither proven right nor wrong, e.g. nothing was ever read. */
 export type Validity = boolean | "unknown";
@@ -119,7 +121,12 @@ export interface CheckResult {
   readonly details?: Readonly<Record<string, unknown>>;
   /** For pictures. */
   readonly evidence?: readonly Evidence[];
-  /** What is wrong, as a person would say it, most telling first. */
+  /**
+   * The problems that were found, most important first. A user's own checker
+   * may leave this out and set `explanation` instead.
+   */
+  readonly findings?: readonly Finding[];
+  /** The readable parts of the findings. */
   readonly stories?: readonly Story[];
   /**
    * How details are written where JSON says too little.
@@ -189,10 +196,9 @@ export function combine(...results: readonly CheckResult[]): CheckResult {
     ...merge("anomalies", () => all((it) => it.anomalies)),
     ...merge("details", details),
     ...merge("evidence", () => all((it) => it.evidence)),
-    ...merge("stories", () => all((it) => it.stories)),
     ...merge("forms", () => Object.assign({}, ...all((it) => [it.forms]))),
     ...merge("figures", () => Object.assign({}, ...all((it) => [it.figures]))),
-    ...merge("explanation", () => all((it) => it.explanation)),
+    ...(last.explanation ?? last.findings) && reported(all(findingsOf)),
     ...merge("notes", () => all((it) => it.notes)),
   };
 }
@@ -233,6 +239,27 @@ export function stricter(
   });
 }
 
+/**
+ * Adds a violation that Maelstrom's checker does not look for. Returns the result
+ * unchanged if there are no findings.
+ *
+ * @param ignores a noun phrase for the property that Maelstrom ignores
+ */
+export function withStricterFindings(
+  result: CheckResult,
+  anomaly: Anomaly,
+  ignores: string,
+  findings: readonly Draft[],
+): CheckResult {
+  if (findings.length === 0) return result;
+  return combine(result, {
+    valid: false,
+    asMaelstrom: { valid: true, ignores: [ignores] },
+    anomalies: [anomaly],
+    ...reported(findings),
+  });
+}
+
 /** What Maelstrom would say of a run with these results. */
 export function asMaelstrom(results: readonly CheckResult[]): MaelstromVerdict {
   return {
@@ -266,9 +293,10 @@ export function anomalyTypes({ valid, anomalies = [] }: CheckResult): string[] {
  */
 export function explainedTypes(result: CheckResult): string[] {
   const types = anomalyTypes(result);
+  const findings = findingsOf(result);
   const explained = types.flatMap((type) => {
-    const story = result.stories?.find((it) => it.type === type);
-    return story ? [bothNames(story.called ?? type, type)] : [];
+    const finding = findings.find((finding) => finding.type === type);
+    return finding ? [bothNames(finding.called ?? type, type)] : [];
   });
   return explained.length > 0 ? explained : types;
 }
@@ -289,13 +317,26 @@ export const median = (values: readonly number[]): number =>
 const quantile = (sorted: readonly number[], q: number): number =>
   sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * q))];
 
-/** The details in their place, without what is for the workbench alone. */
+/** Fields that Maelstrom's results have no place for. */
+const UNWRITTEN: ReadonlySet<string> = new Set<keyof CheckResult>([
+  "anomalies",
+  "evidence",
+  "findings",
+  "stories",
+  "forms",
+  "figures",
+]);
+
+/** Returns a result as it is stored, with its details at the top level. */
 export function written(result: CheckResult): Record<string, unknown> {
-  const { anomalies: _, evidence: __, stories: ___, ...others } = result;
-  const { forms: ____, figures: _____, ...rest } = others;
   return Object.fromEntries(
-    Object.entries<unknown>(rest).flatMap(([key, value]) =>
-      key === "details" ? Object.entries(result.details ?? {}) : [[key, value]]
-    ).filter(([, value]) => value !== undefined),
+    Object.entries<unknown>({ ...result })
+      .filter(([key]) => !UNWRITTEN.has(key))
+      .flatMap(([key, value]) =>
+        key === "details"
+          ? Object.entries(result.details ?? {})
+          : [[key, value]]
+      )
+      .filter(([, value]) => value !== undefined),
   );
 }

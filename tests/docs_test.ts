@@ -1,6 +1,6 @@
 /** What the pages say is true: their tables, and their code. */
 import assert from "node:assert/strict";
-import { tellFindings } from "../checkers/findings/story_text.ts";
+import { tellFindings } from "../checkers/findings/text.ts";
 import { ownFlags } from "../workbench/cli/check/options.ts";
 import {
   ErrorCode,

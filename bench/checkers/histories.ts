@@ -42,8 +42,7 @@ const pageOf = ({ history, notes }: ReadHistory) =>
   compose({
     workload: "counter",
     valid: true,
-    explanation: [],
-    anomalies: [],
+    findings: [],
     notes,
     figures: [],
     settings: [],

@@ -6,8 +6,8 @@ import {
 import { type Anomaly, type CheckResult, stricter } from "../result.ts";
 import { countLeading } from "../util/count_leading.ts";
 import { tellFailedAdds } from "./failed_adds.ts";
-import { say, type Sentence, token } from "../findings/story.ts";
-import { storiesOf, storyOf } from "../findings/storytelling.ts";
+import { say, type Sentence, token } from "../findings/sentence.ts";
+import { storiesOf, storyOf } from "../findings/build.ts";
 import { tell } from "../findings/words.ts";
 import { type History, type Op, pairs, who } from "../history.ts";
 import { compare, integerOf, isInteger } from "../util/integers.ts";

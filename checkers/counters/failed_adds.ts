@@ -5,8 +5,9 @@
  */
 import { type History, pairs } from "../history.ts";
 import { isInteger } from "../util/integers.ts";
-import { say, type Telling } from "../findings/story.ts";
-import { causeIn, stepsOf } from "../findings/storytelling.ts";
+import { type Description } from "../findings/finding.ts";
+import { say } from "../findings/sentence.ts";
+import { causeIn, stepsOf } from "../findings/build.ts";
 
 /** So many adds are told of. */
 const SHOWN = 3;
@@ -20,7 +21,7 @@ export function tellFailedAdds(
   history: History,
   { index, value }: { readonly index: number; readonly value?: unknown },
   isPossible: (sum: bigint) => boolean,
-): Telling {
+): Description {
   if (!isInteger(value)) return {};
   const failed = pairs(history).flatMap(({ invoke, complete }) =>
     invoke.f === "add" && complete?.type === "fail" && invoke.index < index &&

@@ -19,7 +19,7 @@ import { countLeading } from "../util/count_leading.ts";
 import { type CheckResult } from "../result.ts";
 import { compare, integerOf, isInteger } from "../util/integers.ts";
 import { tellFailedAdds } from "./failed_adds.ts";
-import { say, token } from "../findings/story.ts";
+import { say, token } from "../findings/sentence.ts";
 import { tell } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";

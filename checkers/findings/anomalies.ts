@@ -7,8 +7,9 @@
 import { type History } from "../history.ts";
 import { type Instance, operationsOf } from "./instance.ts";
 import { type Anomaly, type CheckResult, type Evidence } from "../result.ts";
-import { type Story } from "./story.ts";
-import { storyOf } from "./storytelling.ts";
+import { type Draft } from "./finding.ts";
+import { reported, type Story } from "./stories.ts";
+import { draftOf } from "./build.ts";
 
 export { type Instance } from "./instance.ts";
 
@@ -25,7 +26,11 @@ export function uncheckable(error: Error): CheckResult {
   return {
     valid: "unknown",
     details: { error: error.message },
-    explanation: [`The history can't be checked: ${error.message}.`],
+    ...reported([{
+      type: "uncheckable",
+      headline: ["The history cannot be checked"],
+      details: [`The history cannot be checked: ${error.message}.`],
+    }]),
   };
 }
 
@@ -80,11 +85,8 @@ export function verdictOf(
     ...(types.length > 0 && {
       anomalies: anomalies.found(types),
       evidence: anomalies.evidence(types),
-      stories: types.flatMap((type) => anomalies.stories(type, TOLD)),
     }),
-    explanation: types.flatMap((type) =>
-      anomalies.of(type).slice(0, TOLD).map(({ explanation }) => explanation)
-    ),
+    ...reported(types.flatMap((type) => anomalies.drafts(type, TOLD))),
   };
 }
 
@@ -93,7 +95,11 @@ export function nothingRead(what: string): CheckResult {
   return {
     valid: "unknown",
     asMaelstrom: { valid: true, ignores: ["that nothing was read"] },
-    explanation: [`${what}, so nothing is decided`],
+    ...reported([{
+      type: "nothing-read",
+      headline: [what],
+      details: [`${what}, so the history proves nothing.`],
+    }]),
   };
 }
 
@@ -147,15 +153,20 @@ export class Anomalies {
     return this.#shown.get(type) ?? [];
   }
 
-  /** The first few of a type, told as a person would. */
+  // Transitional: for checkers that do not report findings yet.
   stories(type: string, count: number): Story[] {
+    return [...reported(this.drafts(type, count)).stories ?? []];
+  }
+
+  /** Returns the findings for the first instances of a type. */
+  drafts(type: string, count: number): Draft[] {
     const instances = this.of(type);
     return instances.slice(0, count).map((instance) => {
       const others = instances.flatMap((it) =>
         it === instance || it.element === undefined ? [] : [it.element]
       );
       const whole = this.#whole.get(instance) ?? instance;
-      return storyOf(this.history, type, whole, others);
+      return draftOf(this.history, type, whole, others);
     });
   }
 

@@ -9,14 +9,8 @@ import { sameJson } from "../util/json.ts";
 import { type Instance } from "./instance.ts";
 import { operationAt } from "./operation_words.ts";
 import { actor, capital, nameOf } from "./words.ts";
-import {
-  and,
-  plain,
-  say,
-  type Sentence,
-  type Telling,
-  token,
-} from "./story.ts";
+import { type Description } from "./finding.ts";
+import { and, plain, say, type Sentence, token } from "./sentence.ts";
 
 /** Why one transaction comes before another; these are called `T1`, `T2`, ... */
 interface Reason {
@@ -47,7 +41,7 @@ export function tellCycle(
   history: History,
   instance: Instance,
   operations: readonly Pair[],
-): Telling | undefined {
+): Description | undefined {
   const reasons = reasonsIn(instance.steps);
   const members = instance.cycle ?? instance.txns;
   if (reasons === undefined || members === undefined) return undefined;
@@ -190,7 +184,7 @@ function verbOf(asked: unknown): string {
 }
 
 /** What two say of each other at a single key: it has a name of its own. */
-function atOneKey(reasons: readonly Reason[]): Telling | undefined {
+function atOneKey(reasons: readonly Reason[]): Description | undefined {
   const [first, second] = reasons;
   const isOne = reasons.length === 2 && first.key !== undefined &&
     sameJson(first.key, second.key ?? null);

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Evidence } from "../result.ts";
-import { type Telling } from "./story.ts";
+import { type Description } from "./finding.ts";
 
 /** An operation, by its index or as it is shown. */
 type Shown = number | { readonly index: number };
@@ -40,7 +40,7 @@ export interface Instance {
    * What its story says in another way than its operations would, and in no
    * results. Called only if the story is told.
    */
-  readonly tell?: () => Telling;
+  readonly tell?: () => Description;
   readonly [detail: string]: unknown;
 }
 

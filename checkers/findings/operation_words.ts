@@ -8,7 +8,7 @@ import { type History, type Op, type Pair } from "../history.ts";
 import { valueAtKey } from "../util/keyed.ts";
 import { countLeading } from "../util/count_leading.ts";
 import { sameJson } from "../util/json.ts";
-import { list, say, type Sentence } from "./story.ts";
+import { list, say, type Sentence } from "./sentence.ts";
 import {
   type Focus,
   isTransaction,

@@ -4,7 +4,7 @@
  * @module
  */
 import { sameJson } from "../util/json.ts";
-import { and, list, say, type Sentence } from "./story.ts";
+import { and, list, say, type Sentence } from "./sentence.ts";
 import { drawn, isNothing, nameOf } from "./words.ts";
 
 /** What a story is about: nothing else is said of long lists. */

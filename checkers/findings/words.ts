@@ -7,9 +7,9 @@ import { truncate } from "../util/truncate.ts";
 import { abridgeData, abridgeString } from "./abridge.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type Op, who } from "../history.ts";
-import { type Token, token } from "./story.ts";
+import { type Token, token } from "./sentence.ts";
 
-/** Which operation it is, and whose: `op 17 of process 3 (node n0)`. */
+/** Names an event and its client: `op 17 of client 3 (n0)`. */
 export function tell(op: Op): string {
   return `op ${op.index} of ${who(op)}`;
 }
@@ -59,12 +59,8 @@ export function show(value: unknown): string {
   return shorten(text(value));
 }
 
-/** Whose operation it is: `client 3 (n1)`, or as a file has it, `process 3`. */
-export function actor({ process, node }: Pick<Op, "process" | "node">): string {
-  return node === undefined
-    ? `process ${process}`
-    : `client ${process} (${node})`;
-}
+// Transitional: import `who` from history.ts instead.
+export const actor = who;
 
 export const capital = (text: string): string =>
   text.charAt(0).toUpperCase() + text.slice(1);

@@ -22,7 +22,8 @@ import { type Integer, isInteger } from "../util/integers.ts";
 import { type Anomalies, Status } from "../findings/anomalies.ts";
 import { countLeading } from "../util/count_leading.ts";
 import { assigns, type Call, type Logs, NONE } from "./logs.ts";
-import { say, type Telling } from "../findings/story.ts";
+import { type Description } from "../findings/finding.ts";
+import { say } from "../findings/sentence.ts";
 import { actor, capital, nameOf } from "../findings/words.ts";
 import { type Teller } from "./words.ts";
 
@@ -233,7 +234,7 @@ export function findCommitAnomalies(
 }
 
 /** Which offsets of a key were committed, and which were answered. */
-function tellOffsets(key: string, offsets: readonly Commit[]): Telling {
+function tellOffsets(key: string, offsets: readonly Commit[]): Description {
   const steps = offsets.map(({ call: { op }, offset }) => {
     const answer = offset === NONE ? "none" : offset;
     const deed = assigns(op.f)

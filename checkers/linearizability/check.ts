@@ -11,8 +11,8 @@ import { withFailedWriters } from "./failed_writers.ts";
 import { DEFAULT_LIMITS } from "./search/linearize.ts";
 import { type Call, type HistoryModel, type Model } from "./model.ts";
 import { decide, evidenceOf, type Finding, type Told } from "./parts.ts";
-import { type Story } from "../findings/story.ts";
-import { toldStory } from "../findings/storytelling.ts";
+import { type Story } from "../findings/stories.ts";
+import { toldStory } from "../findings/build.ts";
 import { type Limits } from "./search/search.ts";
 
 /** How a history is checked. */

@@ -7,16 +7,13 @@ import { canonicalJson, parseJson, stringifyJson } from "../util/json.ts";
 import { deedOf, tellOperation } from "../findings/operation_words.ts";
 import { type Focus } from "../findings/transaction_words.ts";
 import { actor, capital, nameOf } from "../findings/words.ts";
-import { causeIn, stepOf } from "../findings/storytelling.ts";
+import { causeIn, stepOf } from "../findings/build.ts";
 import {
   type Cause,
-  plain,
-  say,
-  type Sentence,
-  type StoryStep,
-  type Telling,
-  token,
-} from "../findings/story.ts";
+  type Description,
+  type Step,
+} from "../findings/finding.ts";
+import { plain, say, type Sentence, token } from "../findings/sentence.ts";
 import { contradictionIn } from "./contradiction.ts";
 import { type DeadEnd, deadEnds } from "./dead_ends.ts";
 import { type Interval, type Model, type Shortcut } from "./model.ts";
@@ -43,7 +40,7 @@ export function tellContradiction<State, Operation>(
     readonly order: readonly number[];
     readonly stuck: readonly number[];
   },
-): Telling {
+): Description {
   const { calls } = part;
   // What began later has no part in it.
   const end = Math.min(...stuck.map((id) => intervals[id].end ?? Infinity));
@@ -248,7 +245,7 @@ const past: Readonly<Record<string, string>> = {
 export function tellMisfits<Operation>(
   part: Part<Operation, unknown>,
   { why, stuck }: Shortcut,
-): Telling {
+): Description {
   const focus = focusOf(part);
   const calls = stuck.map((id) => part.calls[id]);
   return {
@@ -263,7 +260,7 @@ export function tellFailedWriters<Operation>(
   failed: readonly Placeable<Operation>[],
   readers: readonly Placeable<Operation>[],
   value: unknown,
-): Telling {
+): Description {
   const focus = focusOf(part);
   const cause = causeIn(failed);
   return {
@@ -282,7 +279,7 @@ export function tellForgotten<Operation>(
   part: Part<Operation, unknown>,
   writer: Placeable<Operation> | undefined,
   reader: Placeable<Operation>,
-): Telling {
+): Description {
   const focus = focusOf(part);
   const who = capital(actor(reader.invoke));
   const deed = `found nothing${at(part)}`;
@@ -299,7 +296,7 @@ export function tellForgotten<Operation>(
 export function tellUndecided<Operation>(
   part: Part<Operation, unknown>,
   stuck: readonly number[],
-): Telling {
+): Description {
   const { calls } = part;
   const open = calls.filter(({ complete }) => complete === undefined).length;
   return {
@@ -325,7 +322,7 @@ export function tellUndecided<Operation>(
 const tellCalls = (
   calls: readonly Placeable<unknown>[],
   focus: Focus,
-): StoryStep[] =>
+): Step[] =>
   calls.map((it) => stepOf(it, tellOperation(it, focus)))
     .sort((a, b) => a.at - b.at);
 

@@ -6,7 +6,7 @@
 import { parseJson, stringifyJson } from "../util/json.ts";
 import { type Op, who } from "../history.ts";
 import { type Evidence, type Validity } from "../result.ts";
-import { type Telling } from "../findings/story.ts";
+import { type Description } from "../findings/finding.ts";
 import { seconds } from "../findings/words.ts";
 import { FIRST, linearize } from "./search/linearize.ts";
 import {
@@ -30,7 +30,7 @@ export interface Finding {
   readonly stuck: readonly Op[];
   readonly explanation: string;
   /** The same as a person would say it; called only if it is told. */
-  readonly tell?: () => Telling;
+  readonly tell?: () => Description;
 }
 
 /** What is shown of a key. */

@@ -6,7 +6,7 @@
  */
 import { type History } from "../history.ts";
 import { type CheckResult } from "../result.ts";
-import { withoutType } from "../util/types_differ.ts";
+import { withoutType } from "../findings/types_differ.ts";
 import { failuresIn } from "./calls.ts";
 import { type HistoryModel } from "./model.ts";
 import { decide, type Finding, type Part, type Placeable } from "./parts.ts";

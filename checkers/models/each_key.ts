@@ -8,7 +8,7 @@ import { type History } from "../history.ts";
 import { stringifyJson } from "../util/json.ts";
 import { byKey, looksKeyed } from "../util/keyed.ts";
 import { type CheckResult, combine } from "../result.ts";
-import { say } from "../findings/story.ts";
+import { say } from "../findings/sentence.ts";
 import { nameOf } from "../findings/words.ts";
 import { type Judge } from "./definition.ts";
 

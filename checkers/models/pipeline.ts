@@ -11,7 +11,7 @@ import { asFlags, MappingError } from "../normalize/mapping.ts";
 import { normalize, type Normalized } from "../normalize/normalize.ts";
 import { interpret, type Recording } from "../normalize/records/interpret.ts";
 import { type CheckResult, combine } from "../result.ts";
-import { withTypes } from "../util/types_differ.ts";
+import { withTypes } from "../findings/types_differ.ts";
 import { counted } from "../findings/words.ts";
 import { type Judge, type ModelOptions } from "./definition.ts";
 import { unknownResult } from "./unknown_result.ts";

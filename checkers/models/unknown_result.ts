@@ -4,8 +4,8 @@
  * @module
  */
 import { type CheckResult } from "../result.ts";
-import { say } from "../findings/story.ts";
-import { toldStory } from "../findings/storytelling.ts";
+import { say } from "../findings/sentence.ts";
+import { toldStory } from "../findings/build.ts";
 
 /** Returns an Unknown verdict with one anomaly of the given type. */
 export function unknownResult(

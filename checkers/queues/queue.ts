@@ -9,8 +9,9 @@
  */
 import { Anomalies, nothingRead, verdictOf } from "../findings/anomalies.ts";
 import { type CheckResult } from "../result.ts";
-import { say, type Telling, token } from "../findings/story.ts";
-import { stepsOf } from "../findings/storytelling.ts";
+import { type Description } from "../findings/finding.ts";
+import { say, token } from "../findings/sentence.ts";
+import { stepsOf } from "../findings/build.ts";
 import { counted, tell } from "../findings/words.ts";
 import { canonicalJson, stringifyJson } from "../util/json.ts";
 import { type History, type Op, type Pair, pairs } from "../history.ts";
@@ -276,7 +277,7 @@ function tellLost(
   value: unknown,
   ops: readonly Op[],
   messages: readonly Message[],
-): Telling {
+): Description {
   const open = messages.find(({ begun, acknowledged, taken }) =>
     begun.length > 0 && acknowledged.length + taken.length === 0
   );

@@ -15,15 +15,9 @@ import {
   pairs,
 } from "../history.ts";
 import { type CheckResult, stricter } from "../result.ts";
-import {
-  and,
-  list,
-  plain,
-  say,
-  type Sentence,
-  type StoryStep,
-} from "../findings/story.ts";
-import { meaningOf } from "../findings/storytelling.ts";
+import { type Step } from "../findings/finding.ts";
+import { and, list, plain, say, type Sentence } from "../findings/sentence.ts";
+import { meaningOf } from "../findings/build.ts";
 import { capital, seconds } from "../findings/words.ts";
 
 /** Errors that say no for a reason: whoever gives one is at work. */
@@ -214,8 +208,8 @@ function tellLate(since: Op, late: readonly Recovery[]): Sentence {
 function stepsOf(
   since: Op,
   { node, f, asked, served, last }: Recovery,
-): StoryStep[] {
-  const step = (op: Op, text: string): StoryStep => ({
+): Step[] {
+  const step = (op: Op, text: string): Step => ({
     at: op.time / 1e6,
     text: [text],
     operation: op.index,

@@ -7,13 +7,9 @@ import { ErrorCode } from "../../lib/errors.ts";
 import { faultPeriods, meanwhile } from "./faults.ts";
 import { codeOf, errorWords, isTimeout } from "./failures.ts";
 import { type History, type Pair, pairs } from "../history.ts";
-import {
-  type Cause,
-  list,
-  say,
-  type Sentence,
-  type Story,
-} from "../findings/story.ts";
+import { type Cause } from "../findings/finding.ts";
+import { list, say, type Sentence } from "../findings/sentence.ts";
+import { type Story } from "../findings/stories.ts";
 
 /** The most frequent of the ways in which requests did not succeed. */
 interface Way {

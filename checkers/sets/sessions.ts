@@ -12,11 +12,11 @@
 import { type CheckResult, stricter } from "../result.ts";
 import { isKeptFromClient, victimsOf } from "../run/faults.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
-import { storiesOf } from "../findings/storytelling.ts";
+import { storiesOf } from "../findings/build.ts";
 import { actor, capital, tell } from "../findings/words.ts";
 import { isInteger } from "../util/integers.ts";
 import { parseJson, stringifyJson } from "../util/json.ts";
-import { say, type Sentence, token } from "../findings/story.ts";
+import { say, type Sentence, token } from "../findings/sentence.ts";
 
 /** How many findings are told. */
 const SHOWN = 3;

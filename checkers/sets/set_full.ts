@@ -19,8 +19,10 @@ import {
 import { addForks, addReversals, findReversals } from "./set_order.ts";
 import { seconds } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
-import { say, type Story, type StoryStep, token } from "../findings/story.ts";
-import { meaningOf, storiesOf } from "../findings/storytelling.ts";
+import { type Step } from "../findings/finding.ts";
+import { say, token } from "../findings/sentence.ts";
+import { type Story } from "../findings/stories.ts";
+import { meaningOf, storiesOf } from "../findings/build.ts";
 
 interface Element {
   readonly value: unknown;
@@ -434,8 +436,8 @@ function tellStory(
   const node = (op: Op) => op.node ?? `process ${op.process}`;
   const step = (
     op: Op | undefined,
-    tell: (op: Op) => StoryStep["text"],
-  ): StoryStep[] =>
+    tell: (op: Op) => Step["text"],
+  ): Step[] =>
     op ? [{ at: op.time / 1e6, text: tell(op), operation: op.index }] : [];
   return {
     type: "lost",

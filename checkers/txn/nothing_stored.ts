@@ -4,7 +4,7 @@
 import { type History, type Op, who } from "../history.ts";
 import { type CheckResult } from "../result.ts";
 import { stringifyJson } from "../util/json.ts";
-import { toldStory } from "../findings/storytelling.ts";
+import { toldStory } from "../findings/build.ts";
 import { named } from "./result.ts";
 
 /** So many reads that find nothing are no chance. */

@@ -20,7 +20,8 @@ import { addRealtimeOfKeys } from "../dependencies/order_of_keys.ts";
 import { type Doubts } from "../dependencies/explain_cycles.ts";
 import { type Anomaly, type CheckResult } from "../result.ts";
 import { capital } from "../findings/words.ts";
-import { say, type Sentence, type Story } from "../findings/story.ts";
+import { say, type Sentence } from "../findings/sentence.ts";
+import { type Story } from "../findings/stories.ts";
 import { type Transactions } from "./transactions.ts";
 
 /** What must hold, by the names of Elle's models. */

@@ -15,8 +15,9 @@ import {
 import { type CheckResult } from "../result.ts";
 import { integerOf, isInteger } from "../util/integers.ts";
 import { isTransfer } from "../findings/operation_words.ts";
-import { say, type Telling } from "../findings/story.ts";
-import { stepsOf } from "../findings/storytelling.ts";
+import { type Description } from "../findings/finding.ts";
+import { say } from "../findings/sentence.ts";
+import { stepsOf } from "../findings/build.ts";
 import { actor, capital, tell } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
@@ -335,7 +336,7 @@ function tellWrongTotal(
   right: Op | undefined,
   { op, total: found = 0n }: BankRead,
   total = 0n,
-): Telling {
+): Description {
   const difference = found > total ? found - total : total - found;
   const possible = pairs(history).filter(({ invoke, complete }) =>
     invoke.f === "transfer" && invoke.index < op.index &&

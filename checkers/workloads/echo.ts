@@ -2,8 +2,8 @@ import { wrongOperations } from "../findings/anomalies.ts";
 import { sameJson, stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
 import { type CheckResult } from "../result.ts";
-import { say, token } from "../findings/story.ts";
-import { storyOf } from "../findings/storytelling.ts";
+import { say, token } from "../findings/sentence.ts";
+import { storyOf } from "../findings/build.ts";
 import { errorWords } from "../run/failures.ts";
 import { faultPeriods, isDown, isKeptFromClient } from "../run/faults.ts";
 

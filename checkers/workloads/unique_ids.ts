@@ -2,8 +2,9 @@ import { type History, type Op } from "../history.ts";
 import { type CheckResult } from "../result.ts";
 import { nothingRead } from "../findings/anomalies.ts";
 import { isInteger } from "../util/integers.ts";
-import { say, type Telling, token } from "../findings/story.ts";
-import { storyOf } from "../findings/storytelling.ts";
+import { type Description } from "../findings/finding.ts";
+import { say, token } from "../findings/sentence.ts";
+import { storyOf } from "../findings/build.ts";
 import { tell } from "../findings/words.ts";
 import { canonicalJson } from "../util/json.ts";
 
@@ -60,7 +61,7 @@ export function checkUniqueIds(history: History): CheckResult {
 }
 
 /** @param count how many ids the story is about */
-function tellDuplicate([{ value }]: readonly Op[], count: number): Telling {
+function tellDuplicate([{ value }]: readonly Op[], count: number): Description {
   const isRounded = isInteger(value) && !Number.isSafeInteger(Number(value));
   return {
     headline: count === 1

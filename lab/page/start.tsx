@@ -4,7 +4,7 @@
  * @module
  */
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { say, token } from "../../checkers/findings/story.ts";
+import { say, token } from "../../checkers/findings/sentence.ts";
 import { Clock } from "../../viewer/playback/controls.tsx";
 import { Player } from "../../viewer/playback/player.ts";
 import { Ring } from "../../viewer/ring/ring.tsx";

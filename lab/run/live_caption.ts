@@ -4,7 +4,11 @@
  * @module
  */
 import { counted } from "../../checkers/findings/words.ts";
-import { list, plain, type Sentence } from "../../checkers/findings/story.ts";
+import {
+  list,
+  plain,
+  type Sentence,
+} from "../../checkers/findings/sentence.ts";
 import { type LiveCluster } from "./live_cluster.ts";
 
 export interface LiveWords {

@@ -3,22 +3,25 @@
  *
  * @module
  */
+import { operationPosition } from "../../viewer/run/references.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
 import { Recorded } from "../../viewer/ring/recorded.ts";
-import { storiesOf } from "../../viewer/causes/stories.ts";
 
 /**
- * Where a run is seen first: just before what its first story begins with; else
+ * Where a run is seen first: just before what its first finding begins with; else
  * in the first trouble; else when there is something to be seen.
  */
 export function opensAt(run: RunDocument): number {
-  const [story] = storiesOf(run);
+  const [finding] = run.findings;
   const { operations, faults } = run;
   const [fault] = faults;
-  if (story === undefined && fault !== undefined) return justAfter(fault.start);
-  const first = story?.steps[0];
+  if (finding === undefined && fault !== undefined) {
+    return justAfter(fault.start);
+  }
+  const first = finding?.steps[0];
   // A request is told when it ends; it is seen travelling when it begins.
-  const at = operations[first?.operation ?? -1]?.start ?? first?.at ??
+  const position = operationPosition(run, first?.operation);
+  const at = operations[position ?? -1]?.start ?? first?.at ??
     fault?.start ??
     operations[Math.floor(operations.length / 3)]?.start ?? 0;
   return Math.max(0, at - Recorded.of(run).flight / 2);

@@ -4,11 +4,10 @@
  * @module
  */
 import { counted } from "../../checkers/findings/words.ts";
-import { list, plain } from "../../checkers/findings/story.ts";
+import { list, plain } from "../../checkers/findings/sentence.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
 import { lostValues } from "../../viewer/causes/about.ts";
-import { storiesOf } from "../../viewer/causes/stories.ts";
-import { mishapsOf, verdictOf } from "../../viewer/causes/verdict.ts";
+import { mishapsOf, verdictOf } from "../../viewer/report/summary.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 
 /**
@@ -16,9 +15,11 @@ import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
  * wrong, since a count of things says nothing.
  */
 export function headlineOf(run: RunDocument): string {
-  const [story] = run.valid === false ? storiesOf(run) : [];
-  if (story === undefined || lostValues(run).length > 0) return verdictOf(run);
-  const words = plain(story.headline);
+  const [finding] = run.valid === false ? run.findings : [];
+  if (finding === undefined || lostValues(run).length > 0) {
+    return verdictOf(run);
+  }
+  const words = plain(finding.headline);
   // An error's own text is part of some.
   return words.split(" ").length > MOST_WORDS
     ? words.replace(/: .*/s, "")

@@ -8,9 +8,9 @@ import { lstat, readdir, readFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
 import { type ListedRun } from "../../viewer/run/listing.ts";
-import { mishapsOf } from "../../viewer/causes/verdict.ts";
+import { mishapsOf } from "../../viewer/report/summary.ts";
 import { forgivenIn } from "../../workbench/store/figures.ts";
-import { type Sentence } from "../../checkers/findings/story.ts";
+import { type Sentence } from "../../checkers/findings/sentence.ts";
 import { type Validity } from "../../checkers/result.ts";
 import {
   readJepsenResults,

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { reported } from "../../checkers/findings/stories.ts";
 import { sha256 } from "@noble/hashes/sha2";
 import { bytesToHex } from "@noble/hashes/utils";
 import * as library from "../../lib/maelstrom.ts";
@@ -104,7 +105,7 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
     const told = [...explanation, ...log.map(({ text }) => text)];
     simulation = {
       ...simulation,
-      explanation: [...explanation, ...guard.caught(told)],
+      ...reported([...simulation.findings, ...guard.caught(told)]),
     };
   }
   const took = clock() - begun;

@@ -11,6 +11,7 @@ import { isRecord, type Json, type Sections } from "./frozen.ts";
 /** The fields that contain only prose, at any depth. */
 const PROSE_FIELDS: ReadonlySet<string> = new Set([
   "explanation",
+  "findings",
   "ignores",
   "infoTxnCauses",
   "label",

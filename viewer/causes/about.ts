@@ -1,33 +1,29 @@
 /**
- * The story of what somebody asks about: a finding, or a value that got lost.
+ * Findings about individual lost values, including those that no checker lists.
  *
  * @module
  */
-import { say, type Story, token } from "../../checkers/findings/story.ts";
-import { type Finding, type RunDocument } from "../run/document.ts";
+import {
+  completeFindings,
+  type Finding,
+} from "../../checkers/findings/finding.ts";
+import { say, token } from "../../checkers/findings/sentence.ts";
+import { type RunDocument } from "../run/document.ts";
 import { ValuesNow } from "../ring/values_now.ts";
 import { tellLostValues } from "./lost_values.ts";
 
-/** @param value of interest instead of that which the finding is about */
-export function storyAbout(
+/** Returns the finding about one of the {@linkcode lostValues} of a run. */
+export function findingAbout(
   run: RunDocument,
-  finding: Finding | undefined,
-  value = finding?.subject,
-): Story | undefined {
-  const story = run.stories.find((it) =>
-    value === finding?.subject
-      ? finding?.text.endsWith(it.exactly)
-      : it.subject?.value === value
-  );
-  if (story !== undefined || value === undefined) return story;
+  value: string | number,
+): Finding {
+  const listed = run.findings.find(({ subject }) => subject?.value === value);
+  if (listed !== undefined) return listed;
   const subject = token(value);
-  return tellLostValues(run)({
-    type: "lost",
-    subject,
-    steps: [],
-    exactly: finding?.text ?? "",
-    headline: say`${subject} got lost`,
-  });
+  const [finding] = completeFindings([
+    { type: "lost", headline: say`${subject} was lost`, subject, details: [] },
+  ]);
+  return tellLostValues(run)(finding);
 }
 
 /** All values that somebody lacks in the end, though others have them. */

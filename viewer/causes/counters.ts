@@ -3,17 +3,14 @@
  *
  * @module
  */
-import {
-  type Cause,
-  say,
-  type Story,
-  token,
-} from "../../checkers/findings/story.ts";
+import { type Finding } from "../../checkers/findings/finding.ts";
+import { type Cause } from "../../checkers/findings/finding.ts";
+import { say, token } from "../../checkers/findings/sentence.ts";
 import { type Operation, type RunDocument } from "../run/document.ts";
 import { type StoreRequest, storeRequests } from "./store_requests.ts";
 
 /** Adds what the messages prove to the story of a wrong sum. */
-export function tellCounters(run: RunDocument): (story: Story) => Story {
+export function tellCounters(run: RunDocument): (story: Finding) => Finding {
   const { messages, operations } = run;
   if (messages === undefined) return (story) => story;
   const requests = storeRequests(messages);

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { type Cause, say } from "../../checkers/findings/story.ts";
+import { type Cause } from "../../checkers/findings/finding.ts";
+import { say } from "../../checkers/findings/sentence.ts";
 import {
   spreadOfValues,
   type SpreadValue,

@@ -3,18 +3,15 @@
  *
  * @module
  */
-import {
-  type Cause,
-  list,
-  say,
-  type Story,
-} from "../../checkers/findings/story.ts";
+import { type Finding } from "../../checkers/findings/finding.ts";
+import { type Cause } from "../../checkers/findings/finding.ts";
+import { list, say } from "../../checkers/findings/sentence.ts";
 import { type Operation, type RunDocument } from "../run/document.ts";
 import { answeredBy, requestsFor } from "./asked.ts";
 import { storeRequests } from "./store_requests.ts";
 
 /** Adds to the story of a log what happened to those who keep it. */
-export function tellLogs(run: RunDocument): (story: Story) => Story {
+export function tellLogs(run: RunDocument): (story: Finding) => Finding {
   // Where nodes use a store, nothing shows that the log is in their memory.
   const usesStore = run.messages !== undefined &&
     storeRequests(run.messages).length > 0;

@@ -3,15 +3,14 @@
  *
  * @module
  */
+import { type Finding } from "../../checkers/findings/finding.ts";
+import { type Cause, type Step } from "../../checkers/findings/finding.ts";
 import {
-  type Cause,
   list,
   say,
-  type Story,
-  type StoryStep,
   type Token,
   token,
-} from "../../checkers/findings/story.ts";
+} from "../../checkers/findings/sentence.ts";
 import {
   ARRIVED,
   CUT_OFF,
@@ -30,7 +29,7 @@ import { isSet } from "./setting.ts";
 import { named } from "./named.ts";
 
 /** Says of each lost value where it went, and why no further. */
-export function tellLostValues(run: RunDocument): (story: Story) => Story {
+export function tellLostValues(run: RunDocument): (story: Finding) => Finding {
   if (run.messages === undefined) return (story) => story;
   const messages = asHeard(run.messages, run.faults);
   const values = new Map(
@@ -99,7 +98,7 @@ class Way {
     }));
   }
 
-  retell(story: Story): Story {
+  retell(story: Finding): Finding {
     const value = story.subject ?? token(this.value.value);
     const lacks = this.#missed.map(({ node }) => node);
     const steps = [
@@ -126,7 +125,7 @@ class Way {
     };
   }
 
-  #given(value: Token): StoryStep {
+  #given(value: Token): Step {
     const { names, from, to } = this.messages;
     const { operation, start } = this.value;
     const source = this.#source;
@@ -150,7 +149,7 @@ class Way {
   }
 
   /** What was sent to those who lack it, by what became of it. */
-  #lost(): StoryStep[] {
+  #lost(): Step[] {
     const { names, from, ended, sent, fate } = this.messages;
     const first = this.#missed.flatMap(({ node, messages }) =>
       messages.slice(0, 1).map((message) => ({ node, message }))
@@ -159,7 +158,7 @@ class Way {
       first,
       ({ message }) => `${fate[message]} ${from[message]}`,
     );
-    return alike.values().map((all): StoryStep => {
+    return alike.values().map((all): Step => {
       const [{ message }] = all;
       const nodes = list(all.map(({ node }) => node));
       const sender = names[from[message]];
@@ -178,12 +177,12 @@ class Way {
   }
 
   /** Those who had it, and were killed. */
-  #forgotten(): StoryStep[] {
+  #forgotten(): Step[] {
     const kills = Map.groupBy(
       this.#missed.filter(({ kill }) => kill !== undefined),
       ({ kill }) => kill?.start ?? NaN,
     );
-    return kills.entries().map(([at, all]): StoryStep => ({
+    return kills.entries().map(([at, all]): Step => ({
       at,
       text: say`${list(all.map(({ node }) => node))} ${are(all)} killed, and ${
         all.length > 1 ? "forget" : "forgets"
@@ -192,7 +191,7 @@ class Way {
   }
 
   /** Who got it from others, as one step. */
-  #arrived(): StoryStep[] {
+  #arrived(): Step[] {
     const { nodes } = this.run;
     const others = this.#has.filter((node) => node !== this.#source);
     if (others.length === 0) return [];
@@ -206,7 +205,7 @@ class Way {
   }
 
   /** The end of what kept it from them, after which nobody sent it. */
-  #mended(value: Token): StoryStep[] {
+  #mended(value: Token): Step[] {
     const { sent, fate } = this.messages;
     const tried = this.#missed.flatMap(({ messages }) => messages);
     const last = Math.max(...tried.map((i) => sent[i]));
@@ -226,7 +225,7 @@ class Way {
   }
 
   /** The reads at the end that missed it. */
-  #asked(value: Token, lacks: readonly string[]): StoryStep[] {
+  #asked(value: Token, lacks: readonly string[]): Step[] {
     const { operations } = this.run;
     const at = operations.findLastIndex(({ f, node = "", type }) =>
       f === "read" && type === "ok" && lacks.includes(node)

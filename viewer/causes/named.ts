@@ -1,5 +1,5 @@
 /** Names of nodes, for people. @module */
-import { list, plain } from "../../checkers/findings/story.ts";
+import { list, plain } from "../../checkers/findings/sentence.ts";
 
 /** More names than this are a number. */
 const MOST = 5;

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { say, type Story, token } from "../../checkers/findings/story.ts";
+import { type Finding } from "../../checkers/findings/finding.ts";
+import { say, token } from "../../checkers/findings/sentence.ts";
 import { slowest, type SpreadValue } from "../workloads/values/values.ts";
 import { type RunDocument } from "../run/document.ts";
 import { ValuesNow } from "../ring/values_now.ts";
@@ -12,7 +13,7 @@ import { tellHops } from "./hops.ts";
 import { named } from "./named.ts";
 
 /** @returns undefined if no value went from node to node */
-export function slowestStory(run: RunDocument): Story | undefined {
+export function slowestStory(run: RunDocument): Finding | undefined {
   const values = ValuesNow.of(run)?.spread.values ?? [];
   // What only a read tells of may have been there for long.
   const told = values.filter(({ onlyRead, had, fate }) =>
@@ -64,6 +65,9 @@ export function slowestStory(run: RunDocument): Story | undefined {
         text: say`${late.node} has it, too: everyone does.`,
       }],
     ].toSorted((a, b) => a.at - b.at),
-    exactly: "",
+    id: "slowest",
+    operations: [],
+    messages: [],
+    details: [],
   };
 }

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { say, type Story } from "../../checkers/findings/story.ts";
+import { type Finding } from "../../checkers/findings/finding.ts";
+import { say } from "../../checkers/findings/sentence.ts";
 import {
   ARRIVED,
   type Messages,
@@ -14,7 +15,9 @@ import { requestsFor } from "./asked.ts";
 import { parseBody } from "./store_requests.ts";
 
 /** Adds to a story that one of its transactions was passed on twice. */
-export function tellTransactions(run: RunDocument): (story: Story) => Story {
+export function tellTransactions(
+  run: RunDocument,
+): (story: Finding) => Finding {
   return (story) => {
     if (story.cause !== undefined) return story;
     const repeats = story.steps

@@ -3,18 +3,15 @@
  *
  * @module
  */
-import {
-  type Cause,
-  list,
-  say,
-  type Story,
-} from "../../checkers/findings/story.ts";
+import { type Finding } from "../../checkers/findings/finding.ts";
+import { type Cause } from "../../checkers/findings/finding.ts";
+import { list, say } from "../../checkers/findings/sentence.ts";
 import { type Operation, type RunDocument } from "../run/document.ts";
 import { answeredBy } from "./asked.ts";
 import { isSet } from "./setting.ts";
 
 /** Adds to the story of an id why its nodes gave it twice. */
-export function tellIds(run: RunDocument): (story: Story) => Story {
+export function tellIds(run: RunDocument): (story: Finding) => Finding {
   return (story) => {
     const [first, second] = story.steps
       .flatMap(({ operation = -1 }) => run.operations[operation] ?? []);

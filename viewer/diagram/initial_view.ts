@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { operationPositions, subjectOf } from "../run/references.ts";
 import { requestsOf } from "../workloads/requests.ts";
 import { type RunDocument } from "../run/document.ts";
 import { type Scene, type Selection } from "./scene.ts";
@@ -21,8 +22,9 @@ const FEW = 300;
  * or the value that took longest, if all messages are too many to be told apart.
  */
 export function windowOf({ run, events }: Scene, finding: number): View {
-  const { operations = [], subject } = run.findings[finding] ?? {};
-  const [at] = operations;
+  const found = run.findings.at(finding);
+  const subject = subjectOf(found);
+  const [at] = operationPositions(run, found?.operations ?? []);
   if (at === undefined) {
     const steps = slowestStory(run)?.steps ?? [];
     return steps.length === 0 || (run.messages?.count ?? 0) < FEW
@@ -56,7 +58,10 @@ export function operationOf(
   run: RunDocument,
   finding: number,
 ): Selection | undefined {
-  const { operations = [] } = run.findings[finding] ?? {};
+  const operations = operationPositions(
+    run,
+    run.findings.at(finding)?.operations ?? [],
+  );
   const stuck = new Set(
     run.evidence.flatMap((it) => it.kind === "linearization" ? it.stuck : []),
   );

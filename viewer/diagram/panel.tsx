@@ -12,7 +12,7 @@ import { lostMessages } from "./messages/lost_messages.ts";
 import { Traffic } from "./messages/traffic.ts";
 import { nameOf } from "./selection_text.ts";
 import { type Actions } from "../report/actions.ts";
-import { askerOf } from "../workloads/requests.ts";
+import { clientName } from "../workloads/requests.ts";
 
 const seconds = (ms: number) => `${(ms / 1000).toFixed(4)} s`;
 
@@ -133,7 +133,7 @@ function OperationText({ run, at }: {
   const show = (it: unknown) => it === undefined ? "" : JSON.stringify(it);
   return (
     <section>
-      <h2>{f}, by {askerOf(run, run.operations[at])}{node && ` at ${node}`}</h2>
+      <h2>{f}, by {clientName(run.operations[at])}{node && ` at ${node}`}</h2>
       <dl>
         <dt>from</dt>
         <dd>{seconds(start)}</dd>

@@ -1,5 +1,5 @@
 /** What can be chosen, in a few words. @module */
-import { plain } from "../../checkers/findings/story.ts";
+import { plain } from "../../checkers/findings/sentence.ts";
 import { truncate } from "../../checkers/util/truncate.ts";
 import { deedsOf } from "../workloads/requests.ts";
 import { ARRIVED, fates, type Operation, tellFate } from "../run/document.ts";

@@ -195,7 +195,7 @@ function rawOf(
     operations.map((at) => ({ at, group, ...run.operations[at] }))
   ).toSorted((a, b) => a.start - b.start);
   const latencies = rows.map((row) => Math.max(SHORTEST, latencyOf(row)));
-  const wrong = namedIn(run.findings);
+  const wrong = namedIn(run);
   const columns = groups.map(({ f, type }, group): Column => {
     return {
       values: rows.map((row, i) => row.group === group ? latencies[i] : null),

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Cause } from "../../checkers/findings/story.ts";
+import { type Cause } from "../../checkers/findings/finding.ts";
 import { Said } from "./sentence.tsx";
 
 /** @param isInLab false: there are no lessons that a link could lead to */

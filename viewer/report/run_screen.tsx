@@ -3,9 +3,15 @@
  *
  * @module
  */
+import { type Finding } from "../../checkers/findings/finding.ts";
+import {
+  messagePosition,
+  operationPosition,
+  subjectOf,
+} from "../run/references.ts";
 import { type ComponentChildren } from "preact";
 import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
-import { type Story, type StoryStep } from "../../checkers/findings/story.ts";
+import { type Step } from "../../checkers/findings/finding.ts";
 import { type RunDocument } from "../run/document.ts";
 import { type Selection } from "../diagram/scene.ts";
 import { momentsOf, step } from "../playback/moments.ts";
@@ -14,7 +20,7 @@ import { Recorded } from "../ring/recorded.ts";
 import { shapeOf } from "../playback/shape.ts";
 import { ValuesNow } from "../ring/values_now.ts";
 import { wayOf } from "../workloads/values/route.ts";
-import { lostValues, storyAbout } from "../causes/about.ts";
+import { findingAbout, lostValues } from "../causes/about.ts";
 import { slowestStory } from "../causes/slowest.ts";
 import {
   bestOf,
@@ -25,7 +31,7 @@ import {
   verdictOf,
   whatHolds,
   whyForgiven,
-} from "../causes/verdict.ts";
+} from "./summary.ts";
 import { type Actions } from "./actions.ts";
 import { Why } from "./cause.tsx";
 import { pictures, type WorkloadPicture } from "../workloads/mod.tsx";
@@ -35,7 +41,7 @@ import { Ring } from "../ring/ring.tsx";
 import { Said, TokenButton } from "./sentence.tsx";
 import { Steps } from "./story.tsx";
 import { WayOfValue } from "../workloads/values/route.tsx";
-import { Linked } from "./linked.tsx";
+import { FindingDetails } from "./finding_details.tsx";
 import { whole } from "../diagram/view.ts";
 import { requestsOf } from "../workloads/requests.ts";
 import { Requests } from "../workloads/requests.tsx";
@@ -65,12 +71,12 @@ export function RunScreen(props: RunScreenProps) {
   const { run, player, actions, at, go, subject, follow } = props;
   const [about, setAbout] = useState<string | number>();
   useEffect(() => setAbout(undefined), [at]);
-  const story = useMemo(
-    () => storyAbout(run, run.findings[at], about),
+  const finding = useMemo(
+    () => about === undefined ? run.findings.at(at) : findingAbout(run, about),
     [run, at, about],
   );
   const slowest = useMemo(() => slowestStory(run), [run]);
-  const told = story ?? slowest;
+  const told = finding ?? slowest;
   const shape = useMemo(() => shapeOf(run), [run]);
   const value = subject ?? told?.subject?.value;
   const way = useMemo(() => wayOf(run, value), [run, value]);
@@ -103,31 +109,30 @@ export function RunScreen(props: RunScreenProps) {
     requests.length === 0;
   const view = useMemo(() => whole(run.duration), [run]);
   const choose = (value: string | number) => {
-    const told = run.stories.find(({ subject }) => subject?.value === value);
-    const found = run.findings.findIndex(({ text }) =>
-      told !== undefined && text.endsWith(told.exactly)
+    const found = run.findings.findIndex(({ subject }) =>
+      subject?.value === value
     );
     if (found >= 0) return go(found);
     setAbout(value);
     follow(value);
-    player.show(momentOf(run, storyAbout(run, undefined, value)));
+    player.show(momentOf(run, findingAbout(run, value)));
   };
   return (
     <div class={isBrief ? "run brief" : "run"}>
       <section class="told" aria-labelledby="headline">
         <h1 id="headline">
-          {story ? <Said text={story.headline} /> : whatHolds(run)}
+          {finding ? <Said text={finding.headline} /> : whatHolds(run)}
         </h1>
         {told && (
           <Told
             run={run}
             player={player}
             actions={actions}
-            story={told}
+            finding={told}
             choose={choose}
             isInLab={props.isInLab}
-            isFinding={story !== undefined}
-            about={told.subject?.value ?? run.findings[at]?.subject}
+            isFinding={finding !== undefined}
+            about={subjectOf(told)}
           />
         )}
         <Facts run={run} />
@@ -148,7 +153,7 @@ export function RunScreen(props: RunScreenProps) {
             watch={watch}
             act={act}
             deed={deed}
-            label={`${run.nodes.length} nodes, and what they say to each other. The story beside it says the same.`}
+            label={`${run.nodes.length} nodes, and what they say to each other. The finding beside it says the same.`}
             mood={shape.mood}
           />
         )}
@@ -276,11 +281,11 @@ function Facts({ run }: { readonly run: RunDocument }) {
 }
 
 function Told(
-  { run, player, actions, story, isFinding, isInLab, about, choose }: {
+  { run, player, actions, finding, isFinding, isInLab, about, choose }: {
     readonly run: RunDocument;
     readonly player: Player;
     readonly actions: Actions;
-    readonly story: Story;
+    readonly finding: Finding;
     readonly isFinding: boolean;
     readonly isInLab: boolean;
     /** The value that it is about, if there is one. */
@@ -288,26 +293,28 @@ function Told(
     readonly choose: (value: string | number) => void;
   },
 ) {
-  const { steps, cause, remarks = [], meaning, exactly, besides = [] } = story;
+  const { steps, cause, remarks = [], meaning, details } = finding;
   const others = useMemo(
     () => isFinding ? lostValues(run).filter((it) => it !== about) : [],
     [run, about, isFinding],
   );
   const shown = useMemo(() => seenSteps(run, steps), [run, steps]);
   const [isWhole, showAll] = useState(false);
-  useEffect(() => showAll(false), [story]);
+  useEffect(() => showAll(false), [finding]);
   const few = isWhole ? others : others.slice(0, MOST_OTHERS);
   return (
     <>
       {!isFinding && (
         <h2 class="slowest">
-          <Said text={story.headline} />
+          <Said text={finding.headline} />
         </h2>
       )}
       <Steps
         steps={shown}
         player={player}
-        choose={({ message, operation }) => {
+        choose={(step) => {
+          const message = messagePosition(run, step.message);
+          const operation = operationPosition(run, step.operation);
           if (message !== undefined) {
             actions.select({ kind: "message", at: message });
           } else if (operation !== undefined) {
@@ -348,14 +355,10 @@ function Told(
           )}
         </p>
       )}
-      {exactly !== "" && (
+      {details.length > 0 && (
         <details class="exactly">
-          <summary>Exactly</summary>
-          {[exactly, ...besides].map((text) => (
-            <p key={text}>
-              <Linked text={text} run={run} actions={actions} />
-            </p>
-          ))}
+          <summary>Details</summary>
+          <FindingDetails finding={finding} run={run} actions={actions} />
         </details>
       )}
     </>
@@ -364,11 +367,11 @@ function Told(
 
 /** When a finding is seen best. */
 export const openingOf = (run: RunDocument, finding = 0): number =>
-  momentOf(run, storyAbout(run, run.findings[finding]) ?? slowestStory(run));
+  momentOf(run, run.findings.at(finding) ?? slowestStory(run));
 
-/** When what a story is about got lost, or began. */
-function momentOf(run: RunDocument, story: Story | undefined): number {
-  const steps = seenSteps(run, story?.steps ?? []);
+/** When what a finding is about got lost, or began. */
+function momentOf(run: RunDocument, finding: Finding | undefined): number {
+  const steps = seenSteps(run, finding?.steps ?? []);
   const telling = steps.find(({ message }) => message !== undefined) ??
     steps[0];
   return telling?.at ?? 0;
@@ -383,13 +386,13 @@ const SEEN = 0.62;
 /** Each at a moment at which the ring shows what it says. */
 function seenSteps(
   run: RunDocument,
-  steps: readonly StoryStep[],
-): readonly StoryStep[] {
+  steps: readonly Step[],
+): readonly Step[] {
   if (run.messages === undefined) return steps;
   const { sent, ended } = run.messages;
   const { flight } = Recorded.of(run);
-  return steps.map((step): StoryStep => {
-    const { message } = step;
+  return steps.map((step): Step => {
+    const message = messagePosition(run, step.message);
     if (message === undefined) return step;
     // One that is lost at once is seen on its way, too.
     const took = Math.max(flight, ended[message] - sent[message] || 0);

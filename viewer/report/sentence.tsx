@@ -4,7 +4,7 @@
  * @module
  */
 import { stringifyJson } from "../../checkers/util/json.ts";
-import { type Sentence } from "../../checkers/findings/story.ts";
+import { type Sentence } from "../../checkers/findings/sentence.ts";
 import { unbroken } from "../ui/number_format.ts";
 
 const textOf = (value: unknown): string =>

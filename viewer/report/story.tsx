@@ -5,7 +5,8 @@
  * @module
  */
 import { useCallback, useRef } from "preact/hooks";
-import { plain, type StoryStep } from "../../checkers/findings/story.ts";
+import { type Step } from "../../checkers/findings/finding.ts";
+import { plain } from "../../checkers/findings/sentence.ts";
 import { moment } from "../ui/scale.ts";
 import { type Player } from "../playback/player.ts";
 import { usePlayhead } from "../playback/playhead_now.ts";
@@ -15,13 +16,13 @@ import { Said } from "./sentence.tsx";
 const ROUNDING = 0.01;
 
 export function Steps({ steps, player, choose }: {
-  readonly steps: readonly StoryStep[];
+  readonly steps: readonly Step[];
   readonly player: Player;
   /** Told which step was clicked. */
-  readonly choose?: (step: StoryStep) => void;
+  readonly choose?: (step: Step) => void;
 }) {
   /** Several may happen at once: this one was asked for. */
-  const asked = useRef<StoryStep>();
+  const asked = useRef<Step>();
   const at = useCallback(({ time }: Player) => {
     const isAsked = asked.current?.at === time;
     return isAsked && asked.current && steps.includes(asked.current)

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { subjectOf } from "../run/references.ts";
 import { Fragment } from "preact";
 import {
   useCallback,
@@ -59,7 +60,7 @@ export function Report({ run, host }: {
   const [hasKeys, showKeys] = useState(false);
   const [scroll, setScroll] = useState(0);
   const [traced, setTraced] = useState<string | number | undefined>();
-  const subject = traced ?? run.findings[finding]?.subject;
+  const subject = traced ?? subjectOf(run.findings[finding]);
   // The selection lights up nothing but its own cone.
   const chosen = lighting === "cone" ? selection : undefined;
   const light = useMemo(
@@ -67,7 +68,7 @@ export function Report({ run, host }: {
     [scene, chosen, lighting, subject],
   );
   const shown = useMemo(() => shownBy(filter, run), [filter, run]);
-  const wrong = useMemo(() => namedIn(run.findings), [run]);
+  const wrong = useMemo(() => namedIn(run), [run]);
   const actions = useMemo((): Actions => ({
     look: (view) => go({ view }),
     select: (selection) => go({ selection }),
@@ -355,7 +356,7 @@ const placeOfFinding = (scene: Scene, finding: number): Place => ({
   finding,
   view: windowOf(scene, finding),
   selection: operationOf(scene.run, finding),
-  lighting: scene.run.findings[finding]?.subject === undefined
+  lighting: subjectOf(scene.run.findings[finding]) === undefined
     ? "all"
     : "value",
 });

@@ -3,11 +3,12 @@
  *
  * @module
  */
+import { operationPosition } from "./references.ts";
+import { type Finding } from "../../checkers/findings/finding.ts";
 import {
   type Client,
   type Fault,
   type Figure,
-  type Finding,
   type Forgiven,
   type Messages,
   type Operation,
@@ -22,33 +23,21 @@ import {
   victimsOf,
 } from "../../checkers/run/faults.ts";
 import { type Evidence, type Validity } from "../../checkers/result.ts";
-import { type Sentence, type Story } from "../../checkers/findings/story.ts";
-import { besides } from "../../checkers/findings/story_text.ts";
 import { type History } from "../../checkers/history.ts";
 import { tellEarlyRetries } from "../causes/early_retries.ts";
-import { storiesOf } from "../causes/stories.ts";
+import { diagnose } from "../causes/diagnose.ts";
 import { isClient, shortened } from "./recording.ts";
 import { deafnessOf, sidesOf, type Unheard } from "./sides.ts";
-
-/** An anomaly, as a checker's result has it. */
-export interface FoundAnomaly {
-  readonly type?: string;
-  readonly explanation?: readonly string[];
-  /** Indices in the history. */
-  readonly operations?: readonly number[];
-}
 
 /** What a run left behind. */
 export interface RunRemains {
   readonly workload: string;
   readonly valid: Validity;
   readonly forgiven?: Forgiven;
-  readonly explanation: readonly string[];
-  readonly anomalies: readonly FoundAnomaly[];
+  /** The findings before their diagnosis. */
+  readonly findings: readonly Finding[];
   /** Operations by their indices in the history. */
   readonly evidence?: readonly Evidence[];
-  /** Theirs, too. */
-  readonly stories?: readonly Story[];
   readonly notes: readonly string[];
   readonly figures: readonly Figure[];
   readonly settings: readonly Setting[];
@@ -66,7 +55,7 @@ export interface RunRemains {
 }
 
 export function compose(remains: RunRemains): RunDocument {
-  const { history, messages, explanation, anomalies } = remains;
+  const { history, messages, findings } = remains;
   const operations = operationsOf(history);
   const omitted = omitAnswers(operations);
   const nodes = remains.nodes.length > 0
@@ -86,28 +75,16 @@ export function compose(remains: RunRemains): RunDocument {
       [...processes].map((process): [number, number] => [process, at])
     ),
   );
-  const operationAt = positionsOf(operations);
   const last = history.at(-1)?.time ?? 0;
-  const belonging = besides(remains.stories ?? []);
   const run: RunDocument = {
     format: 1,
     workload: remains.workload,
     valid: remains.valid,
     ...remains.forgiven && { forgiven: remains.forgiven },
-    findings: explanation.filter((text) => !belonging.has(text)).map((text) => {
-      const anomaly = anomalies.find((it) =>
-        it.explanation?.some((it) => text.endsWith(it))
-      );
-      const named = [...text.matchAll(/\bop (\d+)\b/g)].map(([, n]) => +n);
-      const shown = named.length > 0 ? named : anomaly?.operations ?? [];
-      const found = new Set(
-        shown.flatMap((index) => operationAt.get(index) ?? []),
-      );
-      return finding(text, anomaly?.type, [...found], operations);
-    }),
-    stories: (remains.stories ?? []).map((it) =>
-      retold(it, operationAt, remains.concurrency ?? Infinity)
-    ),
+    findings: findings.map((finding) => ({
+      ...finding,
+      details: finding.details.map((text) => shortened(text)),
+    })),
     notes: [
       ...remains.notes,
       ...messages === undefined
@@ -134,9 +111,9 @@ export function compose(remains: RunRemains): RunDocument {
     faults: faultsOf(history),
     messages,
     files: remains.files,
-    evidence: (remains.evidence ?? []).map((it) => positioned(it, operationAt)),
+    evidence: (remains.evidence ?? []).map((it) => positioned(it, operations)),
   };
-  return { ...run, stories: storiesOf(run) };
+  return { ...run, findings: diagnose(run) };
 }
 
 type Unassigned = Omit<Operation, "client">;
@@ -220,51 +197,13 @@ const sizeOf = (value: unknown): number =>
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** The position of its operation, by the index of an event in the history. */
-const positionsOf = (operations: readonly Unassigned[]): Map<number, number> =>
-  new Map(
-    operations.flatMap(({ index, completed }, at): [number, number][] => [
-      [index, at],
-      ...completed === undefined ? [] : [[completed, at] as [number, number]],
-    ]),
-  );
-
-/**
- * A story whose operations are positions, instead of indices, and whose clients
- * have the names of their lanes, also after a crash.
- */
-function retold(
-  { steps, headline, cause, remarks, ...story }: Story,
-  operationAt: ReadonlyMap<number, number>,
-  concurrency: number,
-): Story {
-  const renamed = (sentence: Sentence): Sentence =>
-    sentence.map((part) =>
-      typeof part !== "string" ? part : part.replaceAll(
-        /(?<=\b[Cc]lient )\d+/g,
-        (process) => `${Number(process) % concurrency}`,
-      )
-    );
-  return {
-    ...story,
-    headline: renamed(headline),
-    ...cause && { cause: { ...cause, text: renamed(cause.text) } },
-    ...remarks && { remarks: remarks.map(renamed) },
-    steps: steps.map(({ operation = -1, text, ...step }) => ({
-      ...step,
-      text: renamed(text),
-      operation: operationAt.get(operation),
-    })),
-  };
-}
-
 /** Evidence whose operations are positions, instead of indices. */
 function positioned(
   evidence: Evidence,
-  operationAt: ReadonlyMap<number, number>,
+  operations: readonly Unassigned[],
 ): Evidence {
   const of = (indices: readonly number[]) =>
-    indices.flatMap((index) => operationAt.get(index) ?? []);
+    indices.flatMap((index) => operationPosition({ operations }, index) ?? []);
   if (evidence.kind === "linearization") {
     const { order, stuck } = evidence;
     return { ...evidence, order: of(order), stuck: of(stuck) };
@@ -276,18 +215,6 @@ function positioned(
     of([step.operation]).map((operation) => ({ ...step, operation }))
   );
   return { ...evidence, steps };
-}
-
-/** A sentence about what some operation wrote is about that. */
-function finding(
-  text: string,
-  type: string | undefined,
-  found: readonly number[],
-  operations: readonly Unassigned[],
-): Finding {
-  const subject = found.map((at) => operations[at].value)
-    .find((value) => typeof value === "number" || typeof value === "string");
-  return { type, text: shortened(text), operations: found, subject };
 }
 
 /**
@@ -321,15 +248,14 @@ function clientsOf(
     if (id !== undefined) thread.ids.push(id);
   }
   return [...threads].toSorted(([a], [b]) => a - b)
-    .map(([thread, it]) => ({
-      // As stories call it, see `actor` in checkers/findings/words.ts.
-      name: it.node === ""
-        ? `process ${Math.min(...it.processes)}${
-          it.processes.size > 1 ? "…" : ""
-        }`
-        : `client ${thread}`,
-      ...it,
-    }));
+    .map(([, thread]) => ({ name: laneName(thread.processes), ...thread }));
+}
+
+/** Names a lane after the first clients that use it. */
+function laneName(processes: ReadonlySet<number>): string {
+  const [first, second] = processes;
+  if (second === undefined) return `client ${first}`;
+  return `client ${first}, ${second}${processes.size > 2 ? "…" : ""}`;
 }
 
 /** The client in the network that each process is. */
@@ -391,6 +317,8 @@ const faultsOf = (history: History): Fault[] =>
     return {
       kind,
       f,
+      index: begin.index,
+      endIndex: end?.index,
       ...byHand && { byHand },
       ...why !== undefined && { why },
       start: begin.time / 1e6,

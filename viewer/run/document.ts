@@ -7,8 +7,8 @@
  * @module
  */
 
+import { type Finding } from "../../checkers/findings/finding.ts";
 import { type Evidence, type Validity } from "../../checkers/result.ts";
-import { type Story } from "../../checkers/findings/story.ts";
 
 /** A run, ready to be shown. */
 export interface RunDocument {
@@ -17,13 +17,8 @@ export interface RunDocument {
   readonly workload: string;
   readonly valid: Validity;
   readonly forgiven?: Forgiven;
-  /** What is wrong, most telling first. */
+  /** The problems, with their causes. `references.ts` resolves their indices. */
   readonly findings: readonly Finding[];
-  /**
-   * The same as a person would say it, see `checkers/findings/story.ts`. Operations and
-   * messages are positions here.
-   */
-  readonly stories: readonly Story[];
   /** What is odd but allowed, and what the report itself leaves out. */
   readonly notes: readonly string[];
   /** The command that repeats the run; undefined if it can't be repeated. */
@@ -52,18 +47,6 @@ export interface RunDocument {
   readonly evidence: readonly Evidence[];
 }
 
-/** A sentence of the verdict, and what it speaks of. */
-export interface Finding {
-  /** The anomaly's name: `lost`, `G1a`; undefined if it has none. */
-  readonly type?: string;
-  /** A paragraph for a person. */
-  readonly text: string;
-  /** Positions in {@linkcode RunDocument.operations} that show it. */
-  readonly operations: readonly number[];
-  /** The value that it is about, if it is about one. */
-  readonly subject?: string | number;
-}
-
 export interface Setting {
   readonly name: string;
   readonly value: string;
@@ -90,7 +73,7 @@ export interface Standard {
 
 /** A thread of clients: whoever takes over after one has crashed is the same. */
 export interface Client {
-  /** The lane's name: `client 3`; where no node is known, `process 3`. */
+  /** The label of the lane: `client 3`, or `client 3, 13…` if 3 was replaced. */
   readonly name: string;
   /** The node that it talks to. */
   readonly node: string;
@@ -133,6 +116,9 @@ export interface Fault {
    * hand: `cut`.
    */
   readonly f: string;
+  /** The indices in the history of the events that begin and end the fault. */
+  readonly index: number;
+  readonly endIndex?: number;
   /** Whether a script of faults did it, and not the nemesis. */
   readonly byHand?: true;
   /** Why a node ended itself, which nobody killed. */
@@ -189,7 +175,7 @@ export interface Messages {
   readonly names: readonly string[];
   /** Types of messages, which the columns refer to. */
   readonly types: readonly string[];
-  /** The journal's names for them; a report has no use for these. */
+  /** The IDs in the journal. If absent, they equal the positions. */
   readonly ids?: Uint32Array;
   readonly from: Uint16Array;
   readonly to: Uint16Array;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Sentence } from "../../checkers/findings/story.ts";
+import { type Sentence } from "../../checkers/findings/sentence.ts";
 import { type Validity } from "../../checkers/result.ts";
 import { type Forgiven } from "./document.ts";
 

@@ -17,6 +17,8 @@ interface PackedMessages {
   /** Position, and time since it was sent in whole microseconds. */
   readonly duplicates: readonly (readonly [number, number])[];
   readonly sampling: number;
+  /** The differences between consecutive IDs, unless IDs equal positions. */
+  readonly idGaps?: readonly number[];
 }
 
 type Packed = Omit<RunDocument, "messages" | "operations"> & {
@@ -163,12 +165,15 @@ const kindOfMessage =
 export const micros = (ms: number): number => Math.round(ms * 1000);
 
 const headOf = (
-  { count, names, types, sent, duplicates, sampling }: Messages,
+  { count, names, types, ids, sent, duplicates, sampling }: Messages,
 ): PackedMessages => ({
   count,
   names,
   types,
   sampling,
+  idGaps: ids?.some((id, position) => id !== position)
+    ? Array.from(ids, (id, position) => id - (ids[position - 1] ?? 0))
+    : undefined,
   duplicates: duplicates.map(({ message, at }) =>
     [message, micros(at) - micros(sent[message])] as const
   ),
@@ -194,7 +199,7 @@ function writeMessages(columns: ColumnWriter, messages: Messages): string {
 }
 
 function readMessages(
-  { count, names, types, duplicates, sampling }: PackedMessages,
+  { count, names, types, duplicates, sampling, idGaps }: PackedMessages,
   columns: ColumnReader,
   text: Uint8Array,
 ): Messages {
@@ -211,7 +216,9 @@ function readMessages(
   }
   const [same, lengths] = [large(), large()];
   let bodies: readonly string[] | undefined;
+  let id = 0;
   return {
+    ...idGaps && { ids: Uint32Array.from(idGaps, (gap) => id += gap) },
     count,
     names,
     types,

@@ -1,18 +1,21 @@
 /**
- * All that was found, one sentence after the other.
+ * The list of all findings, with their details.
  *
  * @module
  */
-import { Linked } from "../report/linked.tsx";
+import { Said } from "../report/sentence.tsx";
+import { FindingDetails } from "../report/finding_details.tsx";
 import { type TabProps } from "../report/actions.ts";
 
 export function FindingList({ run, actions }: TabProps) {
   return (
     <ol class="found">
-      {run.findings.map(({ type, text }, i) => (
-        <li key={i}>
-          {type && !text.includes(type) && <b class="wrong">{type}.</b>}
-          <Linked text={text} run={run} actions={actions} />
+      {run.findings.map((finding) => (
+        <li key={finding.id}>
+          <b class="wrong">
+            <Said text={finding.headline} />
+          </b>
+          <FindingDetails finding={finding} run={run} actions={actions} />
         </li>
       ))}
     </ol>

@@ -31,7 +31,7 @@ export function Operations({ run, view, actions }: TabProps) {
     () => rowsOf(run, filter, view, column, isDescending),
     [run, filter, inSight, column, isDescending],
   );
-  const named = useMemo(() => namedIn(run.findings), [run]);
+  const named = useMemo(() => namedIn(run), [run]);
   const sort = (by: OperationColumn) =>
     setOrder({ column: by, isDescending: by === column && !isDescending });
   return (

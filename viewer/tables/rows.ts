@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { operationPositions } from "../run/references.ts";
 import { type Operation, type RunDocument } from "../run/document.ts";
 import { type View } from "../diagram/view.ts";
 import { latencyOf } from "../plots/latency.ts";
@@ -31,18 +32,24 @@ const keys: Readonly<
 };
 
 /** Positions of the operations that findings name. */
-export const namedIn = (findings: RunDocument["findings"]): Set<number> =>
-  new Set(findings.flatMap(({ operations }) => operations));
+export const namedIn = (run: RunDocument): Set<number> =>
+  new Set(
+    operationPositions(
+      run,
+      run.findings.flatMap(({ operations }) => operations),
+    ),
+  );
 
 /** @returns positions in the run's operations */
 export function rowsOf(
-  { operations, findings, duration }: RunDocument,
+  run: RunDocument,
   filter: OperationFilter,
   view: View,
   column: OperationColumn,
   isDescending: boolean,
 ): number[] {
-  const named = namedIn(findings);
+  const { operations, duration } = run;
+  const named = namedIn(run);
   const isShown = ({ start, end = duration, type }: Operation, at: number) => {
     if (filter === "in sight") return start <= view.end && end >= view.start;
     if (filter === "not ok") return type !== "ok";

@@ -223,7 +223,7 @@ class Draft {
       last.set(process, offset);
       if (before === undefined || Number(offset) >= Number(before)) continue;
       this.#row(offset, message).wrong.add(
-        `process ${process} sent it after what stands at ${before}`,
+        `client ${process} sent it after the message at offset ${before}`,
       );
     }
   }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { clientName } from "./requests.ts";
 import { useMemo, useState } from "preact/hooks";
 import { counted } from "../../checkers/findings/words.ts";
 import { ticks } from "../ui/ticks.ts";
@@ -175,7 +176,7 @@ function Row({ row, span, run, actions, hasWrong }: {
   readonly actions: Actions;
 }) {
   const { offset, message, sent, polls, commits, wrong, gap } = row;
-  const { operations, clients } = run;
+  const { operations } = run;
   const link = (at: number, text: string) => (
     <button
       type="button"
@@ -185,7 +186,7 @@ function Row({ row, span, run, actions, hasWrong }: {
       {text}
     </button>
   );
-  const who = (at: number) => clients[operations[at].client]?.name ?? "";
+  const who = (at: number) => clientName(operations[at]);
   const ended = (at: number) => operations[at].end ?? operations[at].start;
   const isWrong = wrong.length > 0;
   const send = sent === undefined ? undefined : operations[sent];
@@ -252,7 +253,7 @@ function Strip({ row, span, run, actions }: {
   readonly run: RunDocument;
   readonly actions: Actions;
 }) {
-  const { operations, clients } = run;
+  const { operations } = run;
   const { sent, polls, commits, told } = row;
   const { start, end } = span;
   const x = (time: number) => `${100 * (time - start) / (end - start)}%`;
@@ -276,7 +277,7 @@ function Strip({ row, span, run, actions }: {
             onClick={() => actions.show({ kind: "operation", at })}
           >
             <title>
-              {`${kind}, ${clients[operation.client]?.name}, ${moment(time)}`}
+              {`${kind}, ${clientName(operation)}, ${moment(time)}`}
             </title>
             <Mark kind={kind} x={x(time)} end={x(Math.min(ended, end))} />
           </g>

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { clientName } from "./requests.ts";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import {
   type Bar,
@@ -294,7 +295,7 @@ function Rows({ picture: { bars }, run, actions }: {
       </thead>
       <tbody>
         {sorted.map((bar) => {
-          const { client, start, end, type } = run.operations[bar.operation];
+          const { start, end, type } = run.operations[bar.operation];
           return (
             <tr
               key={bar.operation}
@@ -311,7 +312,7 @@ function Rows({ picture: { bars }, run, actions }: {
                   {bar.text}
                 </button>
               </td>
-              <td>{run.clients[client]?.name}</td>
+              <td>{clientName(run.operations[bar.operation])}</td>
               <td>{moment(start)}</td>
               <td>
                 {end === undefined || type === "info"

@@ -3,19 +3,15 @@
  *
  * @module
  */
-import { say, type Sentence } from "../../checkers/findings/story.ts";
+import { who } from "../../checkers/history.ts";
+import { operationPositions } from "../run/references.ts";
+import { say, type Sentence } from "../../checkers/findings/sentence.ts";
 import { drawn, isNothing, nameOf } from "../../checkers/findings/words.ts";
 import { type Operation, type RunDocument } from "../run/document.ts";
-import { storyAbout } from "../causes/about.ts";
 
-/** Who asked, as stories call them. */
-export const askerOf = (
-  { clients }: RunDocument,
-  { node, process, client }: Operation,
-): string =>
-  node === undefined
-    ? `process ${process}`
-    : clients[client]?.name ?? "a client";
+/** Names the client of an operation as findings do. */
+export const clientName = ({ process }: Pick<Operation, "process">): string =>
+  who({ process });
 
 /** A part of a transaction: `["r", key, value]`. */
 type Micro = readonly [f: string, key: unknown, value: unknown];
@@ -46,13 +42,11 @@ export function deedsOf({ f, type, value, result }: Operation): Sentence[] {
   );
 }
 
-/** Positions of the requests that a finding's story tells of, then of the others that show it. */
+/** Returns the positions of a finding's operations, those of its timeline first. */
 export function requestsOf(run: RunDocument, finding: number): number[] {
-  const found = run.findings.at(finding);
-  const told = storyAbout(run, found)?.steps.flatMap((it) =>
-    it.operation ?? []
-  );
-  return [...new Set([...told ?? [], ...found?.operations ?? []])];
+  const { steps = [], operations = [] } = run.findings.at(finding) ?? {};
+  const inTimeline = steps.flatMap((step) => step.operation ?? []);
+  return operationPositions(run, [...inTimeline, ...operations]);
 }
 
 /** A request among others. */

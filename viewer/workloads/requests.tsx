@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { askerOf, deedsOf, inColumns } from "./requests.ts";
+import { clientName, deedsOf, inColumns } from "./requests.ts";
 import { moment } from "../ui/scale.ts";
 import { type Operation, type RunDocument } from "../run/document.ts";
 import { type Actions } from "../report/actions.ts";
@@ -29,7 +29,7 @@ export function Requests({ run, requests, show }: {
   const placed = inColumns(run, requests.slice(0, MOST_REQUESTS));
   const lanes = Map.groupBy(
     placed,
-    (it) => askerOf(run, run.operations[it.operation]),
+    (it) => clientName(run.operations[it.operation]),
   );
   const columns = Math.max(...placed.map(({ to }) => to + 1));
   return (

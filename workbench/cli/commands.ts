@@ -9,7 +9,7 @@ import {
   tellMaelstroms,
   wordOf,
 } from "../../checkers/result.ts";
-import { tellFindings } from "../../checkers/findings/story_text.ts";
+import { formatFindings } from "../../checkers/findings/text.ts";
 import { clean } from "./clean.ts";
 import { runCommand } from "./command.ts";
 import { doc, updatePages } from "./doc.ts";
@@ -64,9 +64,7 @@ function report(
   const { valid, net, latencies, operations, faultCounts, workload } = result;
   const { stableLatencies: stable, figures = {} } = workload;
   const lines = [
-    ...tellFindings(result.explanation, result.stories).map((text) =>
-      `${text}\n`
-    ),
+    ...formatFindings(result.findings).map((text) => `${text}\n`),
     ...notesOf(result).map((text) => `Allowed, but note: ${text}\n`),
     ...(result.failures.length > 0 ? [...result.failures, ""] : []),
     `operations    ${operations}, ${

@@ -7,7 +7,7 @@ import { delimiter, join, relative, resolve } from "node:path";
 import { styleText } from "node:util";
 import { counted } from "../../checkers/findings/words.ts";
 import { tellMaelstroms, worst } from "../../checkers/result.ts";
-import { tellFindings } from "../../checkers/findings/story_text.ts";
+import { formatFindings } from "../../checkers/findings/text.ts";
 import {
   beyond,
   type Challenge,
@@ -263,7 +263,7 @@ async function run(
     max: at["1"],
     faultCounts: result.faultCounts,
     explanation: valid === true ? result.explanation : [
-      ...tellFindings(result.explanation, result.stories),
+      ...formatFindings(result.findings),
       result.failures.join("\n"),
     ].filter(Boolean),
     notes: result.notes,

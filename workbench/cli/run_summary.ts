@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { plainStory } from "../../checkers/findings/story_text.ts";
+import { findingToJson } from "../../checkers/findings/text.ts";
 import { kindsOf, notesOf, type TestResult } from "../store/test_result.ts";
 import { type Summary } from "./terminal/output.ts";
 
@@ -13,7 +13,7 @@ export function summarizeRun(result: TestResult, reportPath?: string): Summary {
     valid: result.valid,
     kinds: kindsOf(result),
     findings: result.explanation,
-    stories: result.stories?.map(plainStory),
+    stories: result.stories && result.findings.map(findingToJson),
     notes: notesOf(result),
     seed: result.seed,
     operations: result.operations,

@@ -3,12 +3,16 @@
  *
  * @module
  */
+import { type Draft } from "../../checkers/findings/finding.ts";
+import { findingsOf } from "../../checkers/findings/from_prose.ts";
+import { reported } from "../../checkers/findings/stories.ts";
+import { textDraft } from "../../checkers/findings/build.ts";
 import {
   asMaelstrom,
   type CheckResult,
   combine,
-  stricter,
   type Validity,
+  withStricterFindings,
 } from "../../checkers/result.ts";
 import { type Broken } from "../cluster/invariants/invariants.ts";
 import { checkAvailability } from "../../checkers/run/availability.ts";
@@ -44,10 +48,10 @@ export function judge(
     ? [stats, availability, workload]
     : [workload, availability, stats];
   const all = combine(...results);
-  const errors = new Set(
-    history.filter((op) => `${op.error}`.startsWith("MalformedReply"))
-      .slice(0, 1).map((op) => `${op.error}`),
-  );
+  const malformed = history
+    .filter((op) => `${op.error}`.startsWith("MalformedReply"))
+    .slice(0, 1)
+    .map((op) => textDraft("malformed-reply", `${op.error}`));
   // Next to what is proven wrong, a reply of another shape is a detail.
   const isProven = (all.anomalies ?? []).length > 0;
   const verdict = (valid: Validity) =>
@@ -73,14 +77,14 @@ export function judge(
     latencies: latenciesOf(history),
     operations: operations.length,
     faultCounts,
-    explanation: [
-      ...(error === undefined ? [] : [error.message]),
-      ...isProven ? [] : errors,
+    ...reported([
+      ...(error === undefined ? [] : [textDraft("error", error.message)]),
+      ...isProven ? [] : malformed,
       ...causes,
-      ...isUnfinished ? [] : all.explanation ?? [],
-      ...isProven ? errors : [],
+      ...isUnfinished ? [] : findingsOf(all),
+      ...isProven ? malformed : [],
       ...late,
-    ],
+    ]),
     failures: summarizeFailures(history, spec.neverOk),
     notes: [
       ...outcome.inVain.length > 0
@@ -111,11 +115,13 @@ function withoutFaults(
 /** Maelstrom does not see what nodes know. */
 function resultOf({ kind, at, text }: Broken): CheckResult {
   const told = `At ${(at / 1000).toFixed(3)} s: ${text}`;
-  return stricter({ valid: true }, {
-    type: `invariant-${kind}`,
-    count: 1,
-    explanation: [told],
-  }, "the state of the nodes");
+  const type = `invariant-${kind}`;
+  return withStricterFindings(
+    { valid: true },
+    { type, count: 1, explanation: [told] },
+    "the state of the nodes",
+    [textDraft(type, told)],
+  );
 }
 
 /** More kinds of stops than this are a number. */
@@ -145,7 +151,7 @@ function told(stops: readonly Stop[]): readonly string[] {
 function oddities(
   { history, unexpected, unheard, error }: Outcome,
   valid: Validity,
-): Record<"causes" | "late" | "notes", readonly string[]> {
+): { causes: Draft[]; late: Draft[]; notes: string[] } {
   const explains = valid !== true &&
     (error !== undefined || history.some(isTimeout));
   const wrong = unexpected.describe(["unaddressed", "misshapen", "unasked"]);
@@ -153,8 +159,13 @@ function oddities(
   if (!explains) return { causes: [], late: [], notes: [...wrong, ...twice] };
   return {
     // With an error, what the nodes printed is part of it.
-    causes: [...error === undefined ? unheard : [], ...wrong],
-    late: unexpected.describe(["late"]),
+    causes: [
+      ...(error === undefined ? unheard : [])
+        .map((text) => textDraft("unterminated-line", text)),
+      ...wrong.map((text) => textDraft("unexpected-reply", text)),
+    ],
+    late: unexpected.describe(["late"])
+      .map((text) => textDraft("late-reply", text)),
     notes: twice,
   };
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import { tellMaelstroms } from "../../checkers/result.ts";
-import { tellFindings } from "../../checkers/findings/story_text.ts";
+import { formatFindings } from "../../checkers/findings/text.ts";
 import { commandFor } from "../run/run_flags.ts";
 import { type SeedRunner } from "./seeds.ts";
 import { type SeedJob, shortHash, type Verdict } from "./verdict.ts";
@@ -44,23 +44,20 @@ export async function describeWithHash(
   const again = await pool.runAlone({ run, want: "hash" });
   const text = describe(
     { run: { ...run, journalHash: shortHash(again) } },
-    { ...verdict, stories: again.stories },
+    { ...verdict, findings: again.findings },
   );
   return told(again) === told(verdict) ? text : `${text}\n${NOT_DETERMINISTIC}`;
 }
 
-const told = (
-  { valid, kinds, explanation, operations, messages }: Verdict,
-): string => JSON.stringify([valid, kinds, explanation, operations, messages]);
+/** Returns the parts of a verdict that a deterministic program reproduces. */
+const told = ({ valid, kinds, operations, messages }: Verdict): string =>
+  JSON.stringify([valid, kinds, operations, messages]);
 
 /** A verdict in words, with the command that replays the run. */
 function describe({ run }: SeedJob, verdict: Verdict): string {
-  const { valid, asMaelstrom, kinds, explanation, stories } = verdict;
+  const { valid, asMaelstrom, kinds, findings } = verdict;
   const what = valid === false ? "invalid" : "unknown";
-  const findings = tellFindings(explanation, stories);
-  const shown = findings.slice(0, 3).map(indent);
-  const more = findings.length - shown.length;
-  if (more > 0) shown.push(`  ... and ${more} more`);
+  const shown = formatFindings(findings).map(indent);
   return [
     `\n${what}: ${kinds.join(", ")}`,
     ...shown,

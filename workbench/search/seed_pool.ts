@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { textDraft } from "../../checkers/findings/build.ts";
+import { reported } from "../../checkers/findings/stories.ts";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -346,10 +348,11 @@ class SeedProcess {
         whyLate(reach, silence)
       }`;
     }
+    const type = late ? "timeout" : "crash";
     return {
       valid: false,
-      kinds: [late ? "timeout" : "crash"],
-      explanation: [cause],
+      kinds: [type],
+      ...reported([textDraft(type, cause)]),
       operations: 0,
       messages: 0,
       mainOperations: 0,

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { reported } from "../../checkers/findings/stories.ts";
 import { Console } from "node:console";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -142,19 +143,19 @@ async function performGuarded(
     }
     if (denied) return { unusable: whyDenied(options.program, denied) };
   }
-  const verdict = verdictOf(run);
+  // A stored run has been diagnosed already.
+  const isUndiagnosed = want === "hash" && storePath === undefined;
+  const { findings, explanation } = !hasFailed ? result : reported([
+    ...(isUndiagnosed ? document.finish(options, run) : result).findings,
+    ...machineGuard.caught(result.explanation),
+  ]);
   return {
-    ...verdict,
-    explanation: hasFailed
-      ? [...verdict.explanation, ...machineGuard.caught(result.explanation)]
-      : verdict.explanation,
+    ...verdictOf(run),
+    findings,
+    explanation,
     result: storePath !== undefined ? result : undefined,
     trace: want === "trace" ? trace(history, journal) : undefined,
     hash: want === "hash" ? sha.digest("hex") : undefined,
-    stories: result.stories ??
-      (want === "hash" && hasFailed
-        ? document.finish(options, { ...result, history }).stories
-        : undefined),
     figures: wantsFigures ? figuresOfRun(run) : undefined,
   };
 }

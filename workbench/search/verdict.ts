@@ -4,7 +4,9 @@
  *
  * @module
  */
-import { type Story } from "../../checkers/findings/story.ts";
+import { textDraft } from "../../checkers/findings/build.ts";
+import { type Finding } from "../../checkers/findings/finding.ts";
+import { reported } from "../../checkers/findings/stories.ts";
 import { type MaelstromVerdict, type Validity } from "../../checkers/result.ts";
 import { kindsOf, type TestResult } from "../store/test_result.ts";
 import { type SimulatedRun } from "../cluster/run_options.ts";
@@ -32,9 +34,10 @@ export interface Verdict {
   readonly asMaelstrom?: MaelstromVerdict;
   /** What kinds of anomaly there are: two failures alike share one. */
   readonly kinds: readonly string[];
+  /** The problems. They have causes only if the journal was recorded. */
+  readonly findings: readonly Finding[];
+  /** The details of the findings, one paragraph each. */
   readonly explanation: readonly string[];
-  /** The same as a person would tell it, if the journal's hash was wanted. */
-  readonly stories?: readonly Story[];
   /** Operations that clients invoked, those at the end included. */
   readonly operations: number;
   /** Messages sent, those of clients included. */
@@ -66,6 +69,7 @@ export function verdictOf(run: Simulation): Verdict {
     kinds: kindsOf(run),
     explanation,
     operations,
+    findings: run.findings,
     messages: net.all.msgCount,
     mainOperations: run.mainOperations,
     faults: run.faults,
@@ -77,7 +81,7 @@ export function verdictOf(run: Simulation): Verdict {
 export const brokenOff = (why: string): Verdict => ({
   valid: false,
   kinds: ["error"],
-  explanation: [`The run broke off: ${why}`],
+  ...reported([textDraft("error", `The run was aborted: ${why}`)]),
   operations: 0,
   messages: 0,
   mainOperations: 0,

@@ -7,6 +7,8 @@
  *
  * @module
  */
+import { textDraft } from "../../checkers/findings/build.ts";
+import { type Draft } from "../../checkers/findings/finding.ts";
 /** A program asked the machine for what it should ask its node for. */
 export class MachineAccess extends Error {
   override readonly name = "MachineAccess";
@@ -159,12 +161,14 @@ export function refusals(): readonly Refusal[] {
  *
  * @param told what is told of a run
  */
-export const caught = (told: readonly string[]): string[] =>
+export const caught = (told: readonly string[]): Draft[] =>
   refusals()
     .filter(({ text }) => !told.some((it) => it.includes(text)))
     .map(({ text, where }) =>
-      "The program caught an error that says why it may not work: " +
-      `${text}, ${where}`
+      textDraft(
+        "caught-error",
+        `The program caught an error that may explain the failure: ${text}, ${where}`,
+      )
     );
 
 /** @throws {MachineAccess} the machine is guarded */

@@ -5,6 +5,11 @@
  *
  * @module
  */
+import { textDraft } from "../../checkers/findings/build.ts";
+import {
+  completeFindings,
+  type Draft,
+} from "../../checkers/findings/finding.ts";
 import { parseEdn } from "../../checkers/formats/edn.ts";
 import {
   closeSync,
@@ -16,7 +21,7 @@ import {
 } from "node:fs";
 import { basename, dirname } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
-import { compose, type FoundAnomaly } from "../../viewer/run/compose.ts";
+import { compose } from "../../viewer/run/compose.ts";
 import { type RunDocument, type Setting } from "../../viewer/run/document.ts";
 import { latenciesOf } from "../../checkers/run/latencies.ts";
 import { type Validity } from "../../checkers/result.ts";
@@ -54,8 +59,9 @@ export async function readJepsenRun(folder: string): Promise<RunDocument> {
   return compose({
     workload,
     valid: verdict(results),
-    explanation: found.map(tell),
-    anomalies: found.map((it) => anomaly(it, history)),
+    findings: completeFindings(
+      found.map((complaint) => draftOf(complaint, history)),
+    ),
     notes: [
       "This run is Maelstrom's or Jepsen's: its messages were not kept in a " +
       "form that can be read here, so operations and faults are all that is " +
@@ -142,15 +148,15 @@ function beginOf(path: string): string {
   }
 }
 
-/** What results name of a history: its events, and what was lost. */
-function anomaly(complaint: Complaint, history: History): FoundAnomaly {
+/** Builds the finding for a part of Jepsen's results that is not valid. */
+function draftOf(complaint: Complaint, history: History): Draft {
   const { lost } = complaint.results;
   const values = new Set(Array.isArray(lost) ? lost : []);
   const writes = history.filter(({ type, f, value }) =>
     type === "invoke" && f !== "read" && values.has(value)
   );
   return {
-    explanation: [tell(complaint)],
+    ...textDraft("jepsen", tell(complaint)),
     operations: [
       ...new Set([
         ...writes.map(({ index }) => index),

@@ -11,7 +11,8 @@ import { type RunDocument, type Setting } from "../../viewer/run/document.ts";
 import { type NetworkEvent, Recording } from "../../viewer/run/recording.ts";
 import { tellEarlyRetries } from "../../viewer/causes/early_retries.ts";
 import { slowestStory } from "../../viewer/causes/slowest.ts";
-import { plain as inWords, type Story } from "../../checkers/findings/story.ts";
+import { plain as inWords } from "../../checkers/findings/sentence.ts";
+import { type Reported, reported } from "../../checkers/findings/stories.ts";
 import { combine } from "../../checkers/result.ts";
 import { type JournalEvent } from "../cluster/network/journal.ts";
 import { parseNumbers, stringifyJson } from "../../checkers/util/json.ts";
@@ -33,7 +34,7 @@ export class LiveDocument {
     options: RunOptions,
     result: TestResult,
     history: History,
-  ): Pick<TestResult, "stories" | "notes"> {
+  ): Partial<Reported> & Pick<TestResult, "notes"> {
     const finish = () => this.finish(options, { ...result, history });
     const isSlow = figuresOf(measured(result), options).some((
       { unit, value, beside },
@@ -44,7 +45,7 @@ export class LiveDocument {
       ? slowestStory(finish())
       : undefined;
     return {
-      ...result.valid !== true && { stories: storiesIn(finish()) },
+      ...result.valid !== true && reported(finish().findings),
       notes: [
         ...result.notes,
         slowest?.cause &&
@@ -61,19 +62,13 @@ export class LiveDocument {
     command?: string,
   ): RunDocument {
     const { stats, availability, workload } = result;
-    const { anomalies = [], evidence, stories } = combine(
-      workload,
-      availability,
-      stats,
-    );
+    const { evidence } = combine(workload, availability, stats);
     const recording = this.#recording;
     return compose({
       workload: options.workload,
       valid: result.valid,
-      explanation: result.explanation,
-      anomalies,
+      findings: result.findings,
       evidence,
-      stories,
       notes: result.notes,
       command,
       forgiven: forgivenIn(workload.details),
@@ -87,18 +82,6 @@ export class LiveDocument {
     });
   }
 }
-
-/** A run's stories, whose steps name events as history and journal do. */
-const storiesIn = ({ stories, operations, messages }: RunDocument): Story[] =>
-  stories.map((story) => ({
-    ...story,
-    steps: story.steps.map(({ operation = -1, message = -1, ...step }) => ({
-      ...step,
-      operation: operations[operation]?.completed ??
-        operations[operation]?.index,
-      message: messages?.ids?.[message],
-    })),
-  }));
 
 /** As a journal on disk has it, whose times are whole ns. */
 function networkEvent(event: JournalEvent): NetworkEvent {

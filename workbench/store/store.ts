@@ -131,8 +131,7 @@ export class Store {
 
   /** Writes a run's verdict and history. */
   keep(options: RunOptions, result: TestResult, history: History): void {
-    // Stories come from the checkers' results, also where a run is judged again.
-    const { storePath: _, valid, stories: __, ...rest } = result;
+    const { storePath: _, valid, findings, stories, ...rest } = result;
     const { stats, availability, workload } = rest;
     const whole = {
       ...rest,
@@ -145,12 +144,8 @@ export class Store {
     };
     const { forms } = combine(stats, availability, workload);
     // Maelstrom's results have no room for what shows an anomaly.
-    const { anomalies, evidence, stories } = combine(
-      workload,
-      availability,
-      stats,
-    );
-    const more = { ...whole, anomalies, evidence, stories };
+    const { anomalies, evidence } = combine(workload, availability, stats);
+    const more = { ...whole, anomalies, evidence, findings, stories };
     this.#write("results.edn", [toEdn(whole, forms), "\n"]);
     this.write(options, more, history);
   }

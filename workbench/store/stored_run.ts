@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { findingsOf } from "../../checkers/findings/from_prose.ts";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
@@ -12,7 +13,6 @@ import { type NetworkEvent, Recording } from "../../viewer/run/recording.ts";
 import { RunError } from "../cluster/nodes/node_host.ts";
 import { abridge } from "../../checkers/findings/abridge.ts";
 import { type Anomaly, type Evidence } from "../../checkers/result.ts";
-import { type Story } from "../../checkers/findings/story.ts";
 import { eachLineIn } from "./file_lines.ts";
 import { type Op } from "../../checkers/history.ts";
 import {
@@ -42,7 +42,6 @@ type StoredResult = Omit<TestResult, "workload"> & {
   readonly workload: Readonly<Record<string, unknown>>;
   readonly anomalies?: readonly Anomaly[];
   readonly evidence?: readonly Evidence[];
-  readonly stories?: readonly Story[];
 };
 
 /**
@@ -115,10 +114,8 @@ async function readRun(
   return compose({
     workload: options.workload,
     valid: result.valid,
-    explanation: result.explanation,
-    anomalies: result.anomalies ?? [],
+    findings: findingsOf(result),
     evidence: result.evidence,
-    stories: result.stories,
     notes,
     forgiven: forgivenIn(result.workload),
     figures: figuresOf(measured(result), options),

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { type Finding } from "../../checkers/findings/finding.ts";
 import { type NetStats } from "../cluster/network/journal.ts";
 import {
   anomalyTypes,
@@ -12,7 +13,7 @@ import {
   type Validity,
 } from "../../checkers/result.ts";
 
-import { type Story } from "../../checkers/findings/story.ts";
+import { type Story } from "../../checkers/findings/stories.ts";
 
 /** What a run came to. */
 export interface TestResult {
@@ -35,9 +36,11 @@ export interface TestResult {
   readonly operations: number;
   /** How many faults of each kind there were, in words. */
   readonly faultCounts: readonly string[];
-  /** What is wrong, exactly. */
+  /** The problems that were found, most important first. */
+  readonly findings: readonly Finding[];
+  /** The details of the findings, one paragraph each. */
   readonly explanation: readonly string[];
-  /** The same as a person would tell it, with its causes; of invalid runs. */
+  /** The readable parts of the findings. */
   readonly stories?: readonly Story[];
   /** How many operations did not succeed and why, as lines for a person. */
   readonly failures: readonly string[];

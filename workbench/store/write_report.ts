@@ -6,11 +6,11 @@
  */
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import process from "node:process";
-import { plain } from "../../checkers/findings/story.ts";
+import { plain } from "../../checkers/findings/sentence.ts";
 import { messageOf } from "../../lib/errors.ts";
 import { RunError } from "../cluster/nodes/node_host.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
-import { verdictOf, wordsOf } from "../../viewer/causes/verdict.ts";
+import { verdictOf, wordsOf } from "../../viewer/report/summary.ts";
 import { pack } from "../../viewer/run/pack.ts";
 import { bundle, inert } from "./bundle.ts";
 import { REPORT } from "./run_folder.ts";
@@ -76,12 +76,12 @@ export async function render(run: RunDocument): Promise<string> {
   ).join("");
   const data = await pack(run);
   const script = inert(bundle("report"));
-  const [story] = run.stories;
+  const [finding] = run.findings;
   const verdict = run.valid === true
     ? verdictOf(run)
-    : story === undefined
+    : finding === undefined
     ? wordsOf(run.valid)
-    : plain(story.headline);
+    : plain(finding.headline);
   return `<!doctype html>
 <html lang="en">
 <head>

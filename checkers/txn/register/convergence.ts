@@ -2,8 +2,9 @@ import { type History, NEMESIS, type Op, who } from "../../history.ts";
 import { type CheckResult } from "../../result.ts";
 import { parseJson, stringifyJson } from "../../util/json.ts";
 import { actor, capital, nameOf } from "../../findings/words.ts";
-import { say, type Telling, token } from "../../findings/story.ts";
-import { toldStory } from "../../findings/storytelling.ts";
+import { type Description } from "../../findings/finding.ts";
+import { say, token } from "../../findings/sentence.ts";
+import { toldStory } from "../../findings/build.ts";
 import { named } from "../result.ts";
 
 /** How many keys are shown. */
@@ -122,7 +123,7 @@ export function isLanding(history: History): boolean {
 /** Of which key nodes read different values in the end. */
 function tellDifference(
   differences: ReadonlyMap<string, readonly [Found, Found]>,
-): Telling {
+): Description {
   const [[key, pair]] = differences;
   const name = nameOf(parseJson(key));
   return {

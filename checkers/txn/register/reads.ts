@@ -10,7 +10,8 @@ import {
   UncheckableError,
 } from "../../findings/anomalies.ts";
 import { type Op } from "../../history.ts";
-import { say, type Telling, token } from "../../findings/story.ts";
+import { type Description } from "../../findings/finding.ts";
+import { say, token } from "../../findings/sentence.ts";
 import { brief, nameOf, show } from "../../findings/words.ts";
 import { NOBODY, type RegisterVersions } from "./versions.ts";
 import { NIL, type Transactions } from "../transactions.ts";
@@ -34,7 +35,11 @@ export function checkRegisters(
 }
 
 /** What is taken for granted where no other transaction wrote what was read. */
-function tellUnwritten({ node }: Op, key: unknown, value: unknown): Telling {
+function tellUnwritten(
+  { node }: Op,
+  key: unknown,
+  value: unknown,
+): Description {
   const [it, where] = [token(value), nameOf(key)];
   const assumed =
     say`Keys begin empty, and no other transaction wrote ${it} to ${where}.`;

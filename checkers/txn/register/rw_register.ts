@@ -30,7 +30,7 @@ import {
 } from "../../dependencies/graph.ts";
 import { addCycles, type Reason } from "../../dependencies/explain_cycles.ts";
 import { type CheckResult } from "../../result.ts";
-import { meaningOf } from "../../findings/storytelling.ts";
+import { meaningOf } from "../../findings/build.ts";
 import { brief, show } from "../../findings/words.ts";
 import { Accesses } from "./accesses.ts";
 import { disorders, findDisorder } from "../single_objects.ts";

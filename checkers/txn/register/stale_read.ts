@@ -7,8 +7,9 @@
 import { countLeading } from "../../util/count_leading.ts";
 import { Status } from "../../findings/anomalies.ts";
 import { actor, capital, nameOf } from "../../findings/words.ts";
-import { stepsOf } from "../../findings/storytelling.ts";
-import { say, type Telling, token } from "../../findings/story.ts";
+import { stepsOf } from "../../findings/build.ts";
+import { type Description } from "../../findings/finding.ts";
+import { say, token } from "../../findings/sentence.ts";
 import { NIL, type Transactions } from "../transactions.ts";
 
 /** A committed write, by when its transaction began and ended. */
@@ -30,7 +31,7 @@ interface Write {
 export function tellStaleRead(
   txns: Transactions,
   isInitial: (key: number) => boolean,
-): Telling | undefined {
+): Description | undefined {
   const { count, start, status, isWrite, key, version } = txns;
   const { ops, invocations, keys, values, history } = txns;
   const writes = keys.map((): Write[] => []);

@@ -19,7 +19,7 @@ import {
   factsOf,
   tokensOf,
   whyForgiven,
-} from "../../../viewer/causes/verdict.ts";
+} from "../../../viewer/report/summary.ts";
 import {
   type Deed,
   menuOf,

@@ -19,7 +19,7 @@ import { type RunDocument } from "../../../viewer/run/document.ts";
 import { momentsOf, step } from "../../../viewer/playback/moments.ts";
 import { Recorded } from "../../../viewer/ring/recorded.ts";
 import { shapeOf } from "../../../viewer/playback/shape.ts";
-import { factsOf, verdictOf } from "../../../viewer/causes/verdict.ts";
+import { factsOf, verdictOf } from "../../../viewer/report/summary.ts";
 import { isSamePlan, type Plan, programOf, runOf } from "../../run/plan.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
 import {

@@ -10,8 +10,7 @@ import { Ring } from "../../../viewer/ring/ring.tsx";
 import { Said } from "../../../viewer/report/sentence.tsx";
 import { type RunDocument } from "../../../viewer/run/document.ts";
 import { Recorded } from "../../../viewer/ring/recorded.ts";
-import { storiesOf } from "../../../viewer/causes/stories.ts";
-import { whatHolds } from "../../../viewer/causes/verdict.ts";
+import { whatHolds } from "../../../viewer/report/summary.ts";
 import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
 import { opensAt } from "../../run/playback.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
@@ -44,8 +43,8 @@ export function useRun(
 
 export function FoundRun({ document }: { readonly document: RunDocument }) {
   const player = useMemo(() => new Player(), []);
-  const [story] = storiesOf(document);
-  const subject = story?.subject?.value;
+  const [finding] = document.findings;
+  const subject = finding?.subject?.value;
   useEffect(() => {
     play(player, document, opensAt(document));
     return () => player.pause();
@@ -69,8 +68,8 @@ export function FoundRun({ document }: { readonly document: RunDocument }) {
 
 /** What came of a run, in a sentence, and why. */
 export function Outcome({ document }: { readonly document: RunDocument }) {
-  const [story] = storiesOf(document);
-  if (story === undefined) {
+  const [finding] = document.findings;
+  if (finding === undefined) {
     return document.forgiven
       ? <p>{whatHolds(document)}.</p>
       : <p>Everything was as it should be.</p>;
@@ -78,9 +77,9 @@ export function Outcome({ document }: { readonly document: RunDocument }) {
   return (
     <>
       <p class="headline">
-        <Said text={story.headline} />
+        <Said text={finding.headline} />
       </p>
-      {story.cause && <Why cause={story.cause} isInLab />}
+      {finding.cause && <Why cause={finding.cause} isInLab />}
     </>
   );
 }

@@ -9,7 +9,7 @@ import { counted } from "../../../checkers/findings/words.ts";
 import { type ListedRun, type Listing } from "../../../viewer/run/listing.ts";
 import { changesOf } from "../../../viewer/ui/changes.ts";
 import { Said } from "../../../viewer/report/sentence.tsx";
-import { whatHolds } from "../../../viewer/causes/verdict.ts";
+import { whatHolds } from "../../../viewer/report/summary.ts";
 import { kindOf, type Search, shown } from "../../run/runs_filter.ts";
 import { troubleIn } from "../../run/run_summary.ts";
 import { Frame } from "../frame.tsx";

@@ -8,7 +8,7 @@ import {
   type CheckResult,
   explainedTypes,
 } from "../../../checkers/result.ts";
-import { plain, type Story } from "../../../checkers/findings/story.ts";
+import { plain, type Story } from "../../../checkers/findings/sentence.ts";
 import {
   type Event,
   history,

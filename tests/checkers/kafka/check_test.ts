@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { checkKafka } from "../../../checkers/kafka/check.ts";
-import { plain } from "../../../checkers/findings/story.ts";
+import { plain } from "../../../checkers/findings/sentence.ts";
 import { toEdn } from "../../../workbench/store/edn.ts";
 import { NEMESIS, type Op } from "../../../checkers/history.ts";
 import { atNodes, type Event, history, op } from "../../support/history.ts";

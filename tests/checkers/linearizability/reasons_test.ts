@@ -1,7 +1,8 @@
 /** The reasons that stories give, held against all orders of the history. */
 import assert from "node:assert/strict";
 import { check } from "../../../checkers/mod.ts";
-import { plain, type Story } from "../../../checkers/findings/story.ts";
+import { plain } from "../../../checkers/findings/sentence.ts";
+import { type Story } from "../../../checkers/findings/stories.ts";
 import { type Event, history, op } from "../../support/history.ts";
 import { tries } from "../../support/tries.ts";
 

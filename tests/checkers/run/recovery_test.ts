@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { type History, NEMESIS, type Op } from "../../../checkers/history.ts";
 import { checkRecovery } from "../../../checkers/run/recovery.ts";
 import { anomalyTypes } from "../../../checkers/result.ts";
-import { plain } from "../../../checkers/findings/story.ts";
+import { plain } from "../../../checkers/findings/sentence.ts";
 import uniqueIds from "../../../unique_ids.ts";
 import { ErrorCode, type Program, RpcError } from "../../../lib/maelstrom.ts";
 import { parseRun } from "../../../workbench/run/run_flags.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { checkStats } from "../../../checkers/run/stats.ts";
-import { plain } from "../../../checkers/findings/story.ts";
+import { plain } from "../../../checkers/findings/sentence.ts";
 import { written } from "../../../checkers/result.ts";
 import { stringifyJson } from "../../../checkers/util/json.ts";
 import { toEdn } from "../../../workbench/store/edn.ts";

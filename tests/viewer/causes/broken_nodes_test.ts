@@ -3,10 +3,7 @@ import assert from "node:assert/strict";
 import broadcast from "../../../broadcast.ts";
 import counter from "../../../counter.ts";
 import uniqueIds from "../../../unique_ids.ts";
-import {
-  plainStory,
-  tellFindings,
-} from "../../../checkers/findings/story_text.ts";
+import { plainStory, tellFindings } from "../../../checkers/findings/text.ts";
 import tellAll from "../../../lessons/broadcast/1_tell_all.ts";
 import readThenWrite from "../../../lessons/counter/1_read_then_write.ts";
 import compareAndSet from "../../../lessons/counter/2_compare_and_set.ts";

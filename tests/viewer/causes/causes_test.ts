@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { wordsOf } from "../../../lessons/lesson.ts";
 import { lessons } from "../../../lessons/lessons.ts";
-import { plain } from "../../../checkers/findings/story.ts";
+import { plain } from "../../../checkers/findings/sentence.ts";
 import { simulated } from "../simulated.ts";
 
 /** By the programs' names: of each failing claim in turn the first cause. */

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import broadcast from "../../../broadcast.ts";
-import { plain } from "../../../checkers/findings/story.ts";
+import { plain } from "../../../checkers/findings/sentence.ts";
 import tellAll from "../../../lessons/broadcast/1_tell_all.ts";
 import untilHeard from "../../../lessons/broadcast/2_until_heard.ts";
 import { type Program } from "../../../lib/maelstrom.ts";
-import { verdictOf, whatHolds } from "../../../viewer/causes/verdict.ts";
+import { verdictOf, whatHolds } from "../../../viewer/report/summary.ts";
 import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
 import { simulated } from "../simulated.ts";
 

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { plain } from "../../../checkers/findings/story.ts";
+import { plain } from "../../../checkers/findings/sentence.ts";
 import { slowestStory } from "../../../viewer/causes/slowest.ts";
 import {
   bestOf,
   factsOf,
   termsOf,
   verdictOf,
-} from "../../../viewer/causes/verdict.ts";
+} from "../../../viewer/report/summary.ts";
 import { runOf } from "../diagram/runs.ts";
 import { longWords } from "../../../viewer/ring/token_text.ts";
 import { told } from "../lost_value_run.ts";

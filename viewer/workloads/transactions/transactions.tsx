@@ -19,7 +19,7 @@ import { type RunDocument } from "../../run/document.ts";
 import { type Actions, type TabProps } from "../../report/actions.ts";
 import { useSize } from "../../ui/canvas.ts";
 import { Chooser } from "../parts/chooser.tsx";
-import { askerOf } from "../requests.ts";
+import { clientName } from "../requests.ts";
 
 export function TransactionsPicture({ run, actions }: TabProps) {
   const stories = useMemo(() => storiesOf(run), [run]);
@@ -271,7 +271,7 @@ function Box({ transaction, most, run, actions }: {
       onClick={() => actions.show({ kind: "operation", at: operation })}
     >
       <span class="small">
-        <b>{name}</b> {moment(end)}, {askerOf(run, run.operations[operation])}
+        <b>{name}</b> {moment(end)}, {clientName(run.operations[operation])}
         {node && `, ${node}`}
         {type === "fail" && <span class="wrong">, failed</span>}
         {(type === "info" || type === "open") && ", end not known"}

@@ -4,11 +4,12 @@
  *
  * @module
  */
+import { reported } from "../../../checkers/findings/stories.ts";
 import { relative } from "node:path";
 import {
-  plainStory,
-  tellFindings,
-} from "../../../checkers/findings/story_text.ts";
+  findingToJson,
+  formatFindings,
+} from "../../../checkers/findings/text.ts";
 import {
   anomalyTypes,
   explainedTypes,
@@ -91,7 +92,7 @@ export function summaryOf(
     kinds: valid === true ? [] : anomalyTypes(checked),
     findings: explanation,
     notes,
-    stories: checked.stories?.map(plainStory),
+    stories: verdict.stories && verdict.findings.map(findingToJson),
     history: source.name,
     format: formatOf(source),
     model: judge.name,
@@ -189,14 +190,14 @@ export async function check(
     judge.neverOk?.(own),
   );
   const verdict = verdictOn(history, checked, notes, isTimed(source));
-  const { valid, explanation } = again ?? verdict;
+  const { valid, findings } = again ?? verdict;
   return {
     source,
     judge,
     own,
     history,
     again,
-    verdict: { ...verdict, valid, explanation },
+    verdict: { ...verdict, valid, ...reported(findings) },
   };
 }
 
@@ -234,12 +235,12 @@ function keep(
     store.keep(run.options, again, history);
   } else {
     const { checked, asMaelstrom: _, ...rest } = verdict;
-    const { anomalies, evidence, stories } = checked;
+    const { anomalies, evidence } = checked;
     const { nodes: nodeIds = [], concurrency } = setup ?? {};
     const told = { file: source.name, fileFormat: formatOf(source) };
     store.write(
       { workload: judge.name, own, ...told, nodeIds, concurrency },
-      { ...rest, workload: written(checked), anomalies, evidence, stories },
+      { ...rest, workload: written(checked), anomalies, evidence },
       history,
     );
   }
@@ -267,12 +268,12 @@ function tell(
   { asMaelstrom }: CheckOptions,
   { folder, page }: Kept,
 ): string {
-  const { valid, checked, explanation, notes, operations, latencies } = verdict;
+  const { valid, checked, findings, notes, operations, latencies } = verdict;
   const asked = Object.values(own).flat().filter((it) =>
     typeof it === "string"
   );
   return [
-    ...tellFindings(explanation, checked.stories).map((text) => `${text}\n`),
+    ...formatFindings(findings).map((text) => `${text}\n`),
     ...notes.map((text) => `Note: ${text}\n`),
     `history       ${source.name}, ${formatOf(source)}`,
     `checked       ${[judge.name, ...asked].join(", ")}`,

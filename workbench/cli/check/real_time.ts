@@ -8,7 +8,7 @@ import {
   type Judge,
   type ModelOptions,
 } from "../../../checkers/models/definition.ts";
-import { plain } from "../../../checkers/findings/story.ts";
+import { plain } from "../../../checkers/findings/sentence.ts";
 
 /** A history of more events is not checked a second time for a note. */
 const MOST_EVENTS = 1000;

@@ -4,6 +4,11 @@
  * @module
  */
 import {
+  findingsOf,
+  replaceFindings,
+} from "../../../checkers/findings/from_prose.ts";
+import { type Reported, reported } from "../../../checkers/findings/stories.ts";
+import {
   asMaelstrom,
   type CheckResult,
   combine,
@@ -20,7 +25,7 @@ import { type RunOptions } from "../../cluster/run_options.ts";
 import { type TestResult } from "../../store/test_result.ts";
 
 /** What a history comes to. */
-export interface Verdict {
+export interface Verdict extends Reported {
   readonly valid: Validity;
   readonly asMaelstrom: MaelstromVerdict;
   readonly checked: CheckResult;
@@ -28,7 +33,6 @@ export interface Verdict {
   readonly latencies: Quantiles;
   /** How many operations clients began. */
   readonly operations: number;
-  readonly explanation: readonly string[];
   readonly notes: readonly string[];
 }
 
@@ -48,7 +52,7 @@ export function verdictOn(
     checked,
     latencies: isTimed ? latenciesOf(history) : {},
     operations: operationsIn(history),
-    explanation: checked.explanation ?? [],
+    ...reported(findingsOf(checked)),
     notes: [...notes, ...checked.notes ?? []],
   };
 }
@@ -92,22 +96,7 @@ export function judgedAgain(
     workload,
     latencies: latenciesOf(history),
     operations: operationsIn(history),
-    explanation: replaced(
-      result.explanation,
-      before.explanation ?? [],
-      all.explanation ?? [],
-    ),
+    stories: undefined,
+    ...reported(replaceFindings(result, before, findingsOf(all))),
   };
-}
-
-/** A list with another part in place of one, if it has that part. */
-function replaced(
-  list: readonly string[],
-  part: readonly string[],
-  other: readonly string[],
-): readonly string[] {
-  const at = list.findIndex((_, i) =>
-    part.every((text, j) => list[i + j] === text)
-  );
-  return at < 0 ? list : list.toSpliced(at, part.length, ...other);
 }

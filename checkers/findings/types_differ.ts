@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { canonicalJson, floatText } from "./json.ts";
+import { canonicalJson, floatText } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
-import { looksKeyed, valueAtKey } from "./keyed.ts";
+import { looksKeyed, valueAtKey } from "../util/keyed.ts";
 import { type CheckResult } from "../result.ts";
-import { say, token } from "../findings/story.ts";
-import { toldStory } from "../findings/storytelling.ts";
+import { say, token } from "./sentence.ts";
+import { toldStory } from "./build.ts";
 
 /**
  * A result that says, unless it is valid, whether reads show what was written

@@ -5,12 +5,12 @@
  */
 import { counted } from "../../checkers/findings/words.ts";
 import { type Validity } from "../../checkers/result.ts";
-import { list, plain } from "../../checkers/findings/story.ts";
+import { list, plain } from "../../checkers/findings/sentence.ts";
 import { duration } from "../ui/scale.ts";
 import { type Figure, type RunDocument } from "../run/document.ts";
 import { ValuesNow } from "../ring/values_now.ts";
 import { longWords } from "../ring/token_text.ts";
-import { lostValues } from "./about.ts";
+import { lostValues } from "../causes/about.ts";
 
 /** What holds if a run of a workload is valid. */
 const holds: Readonly<Record<string, string>> = {

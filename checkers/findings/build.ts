@@ -1,5 +1,5 @@
 /**
- * Stories of anomalies, from what their instances say of themselves.
+ * Builds findings from the instances of anomalies that checkers report.
  *
  * @module
  */
@@ -12,31 +12,31 @@ import { actor, capital, drawn, nameOf } from "./words.ts";
 import { saysTimeout } from "../run/failures.ts";
 import { type Anomaly } from "../result.ts";
 import { tellCycle } from "./cycle_words.ts";
+import { eventFact } from "./facts.ts";
 import {
   type Cause,
-  say,
-  type Sentence,
-  type Story,
-  type StoryStep,
-  type Telling,
-  token,
-} from "./story.ts";
+  type Description,
+  type Draft,
+  type Step,
+} from "./finding.ts";
+import { say, type Sentence, token } from "./sentence.ts";
+import { reported, type Story } from "./stories.ts";
 
-/** So many operations are told of. */
+/** The maximum number of operations in a timeline. */
 const STEPS = 8;
 
 /**
- * The story of an anomaly: its everyday headline, and what each operation did
- * that shows it.
+ * Builds the finding for one instance of an anomaly. By default it has the
+ * headline of its type and a step for each of its operations.
  *
- * @param others values to which the same happened
+ * @param others other values that have the same problem
  */
-export function storyOf(
+export function draftOf(
   history: History,
   type: string,
   instance: Instance,
   others: readonly unknown[] = [],
-): Story {
+): Draft {
   const operations = operationsIn(history, [
     ...operationsOf(instance),
     ...instance.senders ?? [],
@@ -66,44 +66,64 @@ export function storyOf(
     ...(meaning && { meaning }),
     ...(subject && { subject }),
     ...(others.length > 0 && { others: others.map(token) }),
-    exactly: instance.explanation,
+    ...(told.facts && { facts: told.facts }),
+    ...(instance.key !== undefined && { key: instance.key }),
+    operations: operationsOf(instance),
+    details: [instance.explanation],
   };
 }
 
 /**
- * The stories of findings of which each has one operation.
+ * Builds a finding for each paragraph of an anomaly whose instances involve one
+ * operation each.
  *
- * @param tell what is said of one in its own way
+ * @param describe returns the custom parts of the finding at a position
  */
-export const storiesOf = (
+export const draftsOf = (
   history: History,
   { type, explanation = [], operations = [] }: Anomaly,
-  tell?: (at: number) => Telling,
-): Story[] =>
+  describe?: (position: number) => Description,
+): Draft[] =>
   explanation.map((explanation, i) =>
-    storyOf(history, type, {
+    draftOf(history, type, {
       explanation,
       ...(operations[i] !== undefined && { op: operations[i] }),
-      ...(tell && { tell: () => tell(i) }),
+      ...(describe && { tell: () => describe(i) }),
     })
   );
 
-/** A story that its checker tells in its own way. */
-export function toldStory(
+/** Builds a finding from a checker's own description. */
+export function describedDraft(
   type: string,
-  { headline, steps = [], ...more }: Telling,
-  exactly: string,
-): Story {
-  const meaning = meaningOf(more.called ?? type, type);
+  { headline, ...description }: Description,
+  ...details: readonly string[]
+): Draft {
+  const meaning = meaningOf(description.called ?? type, type);
   return {
     type,
     headline: headline ?? headlineOf(type, { values: [] }, undefined),
-    steps,
-    ...more,
+    ...description,
     ...(meaning && { meaning }),
-    exactly,
+    details,
   };
 }
+
+/** Builds a finding from a message whose first line is its headline. */
+export function textDraft(type: string, text: string): Draft {
+  const [headline] = text.split("\n", 1);
+  return { type, headline: [headline], details: [text] };
+}
+
+// Transitional: for checkers that do not report findings yet.
+const asStories = (drafts: readonly Draft[]): Story[] => [
+  ...reported(drafts).stories ?? [],
+];
+export const storyOf = (...args: Parameters<typeof draftOf>): Story =>
+  asStories([draftOf(...args)])[0];
+export const storiesOf = (...args: Parameters<typeof draftsOf>): Story[] =>
+  asStories(draftsOf(...args));
+export const toldStory = (...args: Parameters<typeof describedDraft>): Story =>
+  asStories([describedDraft(...args)])[0];
 
 /** Each operation once, in the order of their ends. */
 export function operationsIn(
@@ -125,14 +145,23 @@ export const stepsOf = (
   history: History,
   indices: readonly number[],
   focus: Focus = { values: [] },
-): StoryStep[] =>
+): Step[] =>
   operationsIn(history, indices)
     .map((it) => stepOf(it, tellOperation(it, focus)));
 
-/** What an operation did, at the time when its client knew it. */
-export function stepOf(operation: Pair, text: Sentence): StoryStep {
-  const { time, index } = endOf(operation);
-  return { at: time / 1e6, text, operation: index };
+/** Returns the step for an operation's completion, or else its invocation. */
+export function stepOf(operation: Pair, text: Sentence): Step {
+  return eventStep(endOf(operation), text);
+}
+
+/** Returns the step for an event of the history. */
+export function eventStep(event: Op, text: Sentence): Step {
+  return {
+    at: event.time / 1e6,
+    text,
+    operation: event.index,
+    facts: [eventFact(event)],
+  };
 }
 
 /**

@@ -1,0 +1,110 @@
+/**
+ * Findings: the problems that a check or a run has found, as data. The terminal,
+ * `--json`, the report and the lab all render this one type.
+ *
+ * A finding refers to operations by their indices in the history, and to
+ * messages by their IDs in the journal.
+ *
+ * @module
+ */
+import { type Fact } from "./facts.ts";
+import { type Sentence, type Token } from "./sentence.ts";
+
+/** A problem that makes a verdict invalid or unknown. */
+export interface Finding {
+  /** An identifier that is unique within a result, such as `lost-2`. */
+  readonly id: string;
+  /** The type of anomaly, such as `lost` or `G1a`. */
+  readonly type: string;
+  /** A more specific type, if one describes this instance better. */
+  readonly called?: string;
+  /** One line that states what went wrong. */
+  readonly headline: Sentence;
+  /** The reason. It is present only if the history or the journal proves it. */
+  readonly cause?: Cause;
+  /** The events that demonstrate the problem, in order of time. */
+  readonly steps: readonly Step[];
+  /** Further reasoning, such as the cases of a proof. */
+  readonly remarks?: readonly Sentence[];
+  /** The definition of the anomaly. */
+  readonly meaning?: Sentence;
+  /** The evidence for the headline and the remarks, beyond that of the steps. */
+  readonly facts?: readonly Fact[];
+  /** The operations involved, as indices in the history. */
+  readonly operations: readonly number[];
+  /** The messages involved, as IDs in the journal. */
+  readonly messages: readonly number[];
+  /** The key that is affected, if there is exactly one. */
+  readonly key?: unknown;
+  /** The value that is affected, such as the one that was lost. */
+  readonly subject?: Token;
+  /** Other values that have the same problem. */
+  readonly others?: readonly Token[];
+  /** The checker's full description, in one or more paragraphs. */
+  readonly details: readonly string[];
+}
+
+/** An event in the timeline of a finding. */
+export interface Step {
+  /** The time of the event, in ms since the start of the run. */
+  readonly at: number;
+  /** A description of the event. */
+  readonly text: Sentence;
+  /** The index of the event, if it is in the history. */
+  readonly operation?: number;
+  /** The ID of the message, if the event is in the journal. */
+  readonly message?: number;
+  /**
+   * The evidence for the text. The first fact is the event itself. Only findings
+   * that were converted from prose lack this field.
+   */
+  readonly facts?: readonly Fact[];
+}
+
+/** The proven reason for a finding. */
+export interface Cause {
+  /** The type of cause, such as `never-repeated`. */
+  readonly type: string;
+  /** One or two sentences. */
+  readonly text: Sentence;
+  /** The lesson that covers this cause, such as `echo/1_no_answer`. */
+  readonly lesson?: string;
+  /** The evidence for the text. */
+  readonly facts?: readonly Fact[];
+}
+
+/** A finding before {@linkcode completeFindings} fills in the derived fields. */
+export type Draft =
+  & Omit<Finding, "id" | "steps" | "operations" | "messages">
+  & Partial<Pick<Finding, "steps" | "operations" | "messages">>;
+
+/** The parts of a finding that a checker can write for one instance. */
+export type Description = Partial<
+  Pick<
+    Finding,
+    "called" | "headline" | "steps" | "remarks" | "cause" | "subject" | "facts"
+  >
+>;
+
+/**
+ * Numbers the findings of each type, and adds the messages of each timeline to
+ * its finding. The operations default to those of the timeline.
+ */
+export function completeFindings(drafts: readonly Draft[]): Finding[] {
+  const counts = new Map<string, number>();
+  return drafts.map((draft) => {
+    const { type, steps = [], messages = [] } = draft;
+    const number = (counts.get(type) ?? 0) + 1;
+    counts.set(type, number);
+    const operations = draft.operations ??
+      steps.flatMap((step) => step.operation ?? []);
+    const inSteps = steps.flatMap((step) => step.message ?? []);
+    return {
+      ...draft,
+      id: `${type}-${number}`,
+      steps,
+      operations: [...new Set(operations)],
+      messages: [...new Set([...messages, ...inSteps])],
+    };
+  });
+}

@@ -1,0 +1,105 @@
+/**
+ * The adapter for results that describe their problems only in prose: those of
+ * users' own checkers, and those stored by earlier releases. No other module
+ * recovers data from text.
+ *
+ * @module
+ */
+import { completeFindings, type Draft, type Finding } from "./finding.ts";
+import { type Story } from "./stories.ts";
+
+/** The fields of a result that can describe its problems. */
+export interface Described {
+  readonly findings?: readonly Finding[];
+  readonly explanation?: readonly string[];
+  readonly stories?: readonly Story[];
+  readonly anomalies?: readonly DescribedAnomaly[];
+}
+
+interface DescribedAnomaly {
+  readonly type?: string;
+  readonly explanation?: readonly string[];
+  readonly operations?: readonly number[];
+}
+
+/** The type of a finding whose paragraph belongs to no anomaly. */
+export const UNCLASSIFIED = "unclassified";
+
+/** The maximum length of a headline that is cut from a paragraph. */
+const MAX_HEADLINE = 160;
+
+/** Returns the findings of a result, converting its prose if necessary. */
+export function findingsOf(result: Described): readonly Finding[] {
+  return isConsistent(result) ? result.findings ?? [] : convert(result);
+}
+
+/**
+ * Checks whether the findings account for the explanation. A user's checker may
+ * copy a built-in result and then replace its explanation.
+ */
+export function isConsistent(
+  { findings = [], explanation }: Described,
+): boolean {
+  if (explanation === undefined) return true;
+  const paragraphs = findings.flatMap(({ details }) => details);
+  return paragraphs.length === explanation.length &&
+    paragraphs.every((paragraph, i) => paragraph === explanation[i]);
+}
+
+/**
+ * Replaces the findings of a stored run that came from its checkers. The stored
+ * results of individual checkers identify their findings only by their prose.
+ */
+export function replaceFindings(
+  run: Described,
+  checkers: Described,
+  replacements: readonly Finding[],
+): Finding[] {
+  const paragraphs = new Set(checkers.explanation);
+  const isReplaced = ({ details }: Finding): boolean =>
+    paragraphs.has(details[0]);
+  const findings = findingsOf(run);
+  const first = findings.findIndex(isReplaced);
+  const kept = findings.filter((finding) => !isReplaced(finding));
+  return kept.toSpliced(first < 0 ? kept.length : first, 0, ...replacements);
+}
+
+function convert(result: Described): Finding[] {
+  const { findings = [], explanation = [], stories = [] } = result;
+  const continuations = new Set(stories.flatMap(({ besides = [] }) => besides));
+  return completeFindings(
+    explanation.filter((text) => !continuations.has(text)).map((text) =>
+      findings.find(({ details }) => details[0] === text) ??
+        fromParagraph(text, result)
+    ),
+  );
+}
+
+function fromParagraph(
+  text: string,
+  { stories = [], anomalies = [] }: Described,
+): Draft {
+  // Checkers of keyed histories put the key in front of each paragraph.
+  const story = stories.find(({ exactly }) => text.endsWith(exactly));
+  const anomaly = anomalies.find(({ explanation = [] }) =>
+    explanation.some((paragraph) => text.endsWith(paragraph))
+  );
+  const named = [...text.matchAll(/\bop (\d+)\b/gi)]
+    .map(([, index]) => Number(index));
+  const operations = named.length > 0 ? named : anomaly?.operations;
+  if (story === undefined) {
+    return {
+      type: anomaly?.type ?? UNCLASSIFIED,
+      headline: [headlineOf(text)],
+      operations,
+      details: [text],
+    };
+  }
+  const { exactly: _, besides = [], ...described } = story;
+  return { ...described, operations, details: [text, ...besides] };
+}
+
+function headlineOf(paragraph: string): string {
+  const [line] = paragraph.split("\n", 1);
+  return line.length <= MAX_HEADLINE ? line : `${line.slice(0, MAX_HEADLINE)}…`;
+}

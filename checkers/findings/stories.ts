@@ -1,0 +1,86 @@
+/**
+ * The `explanation` and `stories` fields of a result. Both are derived from its
+ * findings.
+ *
+ * @module
+ */
+import {
+  type Cause,
+  completeFindings,
+  type Draft,
+  type Finding,
+} from "./finding.ts";
+import { type Sentence, type Token } from "./sentence.ts";
+
+/** An event in the timeline of a story. */
+export interface StoryStep {
+  /** The time of the event, in ms since the start of the run. */
+  readonly at: number;
+  /** A description of the event. */
+  readonly text: Sentence;
+  /** The index of the event, if it is in the history. */
+  readonly operation?: number;
+  /** The ID of the message, if the event is in the journal. */
+  readonly message?: number;
+}
+
+/** The readable parts of a {@linkcode Finding}, which new code should use. */
+export interface Story {
+  /** The type of anomaly, such as `lost` or `G1a`. */
+  readonly type: string;
+  /** A more specific type, if one describes this instance better. */
+  readonly called?: string;
+  /** One line that states what went wrong. */
+  readonly headline: Sentence;
+  /** The events that demonstrate the problem, in order of time. */
+  readonly steps: readonly StoryStep[];
+  /** Further reasoning, such as the cases of a proof. */
+  readonly remarks?: readonly Sentence[];
+  /** The reason, if it is proven. */
+  readonly cause?: Cause;
+  /** The definition of the anomaly. */
+  readonly meaning?: Sentence;
+  /** The value that is affected, such as the one that was lost. */
+  readonly subject?: Token;
+  /** Other values that have the same problem. */
+  readonly others?: readonly Token[];
+  /** The first paragraph of the checker's full description. */
+  readonly exactly: string;
+  /** The remaining paragraphs. */
+  readonly besides?: readonly string[];
+}
+
+/** The findings of a result, with the fields that are derived from them. */
+export interface Reported {
+  readonly findings: readonly Finding[];
+  readonly explanation: readonly string[];
+  readonly stories?: readonly Story[];
+}
+
+/** Returns the fields through which a result reports these findings. */
+export function reported(drafts: readonly Draft[]): Reported {
+  const findings = completeFindings(drafts);
+  return {
+    findings,
+    explanation: findings.flatMap(({ details }) => details),
+    ...(findings.length > 0 && { stories: findings.map(toStory) }),
+  };
+}
+
+function toStory(finding: Finding): Story {
+  const { type, called, headline, steps, remarks, cause, meaning } = finding;
+  const { subject, others, details: [exactly = "", ...besides] } = finding;
+  return {
+    type,
+    ...(called !== undefined && { called }),
+    headline,
+    steps,
+    ...(remarks && { remarks }),
+    ...(cause && { cause }),
+    ...(meaning && { meaning }),
+    ...(subject && { subject }),
+    ...(others && { others }),
+    exactly,
+    ...(besides.length > 0 && { besides }),
+  };
+}

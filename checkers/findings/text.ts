@@ -1,0 +1,154 @@
+/**
+ * Renders findings as text for terminals and logs, and as JSON for programs.
+ *
+ * @module
+ */
+import { type Fact } from "./facts.ts";
+import { type Finding, type Step } from "./finding.ts";
+import { list, plain } from "./sentence.ts";
+import { counted } from "./words.ts";
+
+/** The number of findings of different types that the short form shows. */
+const MAX_TYPES = 3;
+/** The number of steps that the short form shows of a timeline. */
+const MAX_STEPS = 8;
+/** The number of other affected values that are listed. */
+const MAX_VALUES = 8;
+
+/** Options of {@linkcode formatFindings}. */
+export interface FormatOptions {
+  /**
+   * Whether to show every finding, with its definition and details.
+   *
+   * @default false
+   */
+  readonly verbose?: boolean;
+}
+
+/**
+ * Formats findings as paragraphs. The short form has the headline, cause and
+ * timeline of the first finding of each type, and counts the rest.
+ */
+export function formatFindings(
+  findings: readonly Finding[],
+  { verbose = false }: FormatOptions = {},
+): string[] {
+  if (verbose) return findings.map(formatFully);
+  const shown = [...Map.groupBy(findings, ({ type }) => type).values()]
+    .slice(0, MAX_TYPES)
+    .map(([first]) => first);
+  const paragraphs = shown.map((finding, i) =>
+    formatBriefly(finding, shown.slice(0, i))
+  );
+  const omitted = findings.length - shown.length;
+  return omitted === 0 ? paragraphs : [
+    ...paragraphs,
+    `${counted(omitted, "more finding")} not shown; --verbose prints all.`,
+  ];
+}
+
+/** @param earlier the findings above, whose cause is not repeated */
+function formatBriefly(finding: Finding, earlier: readonly Finding[]): string {
+  const { headline, cause, remarks = [], steps, details } = finding;
+  if (steps.length === 0 && cause === undefined && remarks.length === 0) {
+    return withHeadline(finding, details.slice(0, 1)).join("\n");
+  }
+  const causeText = cause && plain(cause.text);
+  const isRepeated = earlier.some((other) =>
+    other.cause !== undefined && plain(other.cause.text) === causeText
+  );
+  return [
+    plain(headline),
+    ...causeText === undefined || isRepeated ? [] : [causeText],
+    ...remarks.map(plain),
+    ...abridged(timeline(steps)),
+    ...otherValues(finding),
+  ].join("\n");
+}
+
+function formatFully(finding: Finding): string {
+  const { cause, remarks = [], steps, meaning, details } = finding;
+  return withHeadline(finding, [
+    ...cause ? [plain(cause.text)] : [],
+    ...remarks.map(plain),
+    ...timeline(steps),
+    ...otherValues(finding),
+    ...meaning ? [plain(meaning)] : [],
+    ...details,
+    ...cause?.lesson ? [`See the lesson ${cause.lesson} in the lab.`] : [],
+  ]).join("\n");
+}
+
+/** Puts the headline above some lines, unless they already begin with it. */
+function withHeadline({ headline }: Finding, lines: string[]): string[] {
+  const text = plain(headline);
+  const isRepeated = lines[0]?.startsWith(text.replace(/…$/, ""));
+  return isRepeated ? lines : [text, ...lines];
+}
+
+function timeline(steps: readonly Step[]): string[] {
+  const times = steps.map(({ at }) => `${(at / 1000).toFixed(3)} s`);
+  const width = Math.max(...times.map(({ length }) => length));
+  return steps.map(({ text }, i) =>
+    `  ${times[i].padStart(width)}  ${plain(text)}`
+  );
+}
+
+/** Omits the middle of a long timeline. */
+function abridged(lines: readonly string[]): readonly string[] {
+  const omitted = lines.length - MAX_STEPS;
+  return omitted <= 1
+    ? lines
+    : lines.toSpliced(MAX_STEPS / 2, omitted, `  (${omitted} more steps)`);
+}
+
+function otherValues({ others = [] }: Finding): string[] {
+  if (others.length === 0) return [];
+  const shown = others.slice(0, MAX_VALUES);
+  const omitted = others.length - shown.length;
+  const items = omitted > 0 ? [...shown, `${omitted} more`] : shown;
+  return [`Also affected: ${plain(list(items))}.`];
+}
+
+/** A finding as `--json` prints it, with plain strings in place of sentences. */
+export interface FindingJson {
+  readonly id: string;
+  readonly type: string;
+  readonly headline: string;
+  readonly cause?: string;
+  readonly causeType?: string;
+  readonly lesson?: string;
+  readonly remarks?: readonly string[];
+  readonly meaning?: string;
+  readonly steps: readonly (Omit<Step, "text"> & { readonly text: string })[];
+  readonly operations: readonly number[];
+  readonly messages: readonly number[];
+  readonly key?: unknown;
+  readonly value?: unknown;
+  /** The evidence for the headline, the remarks and the cause. */
+  readonly facts: readonly Fact[];
+  /** The first paragraph of the checker's full description. */
+  readonly exactly: string;
+}
+
+/** Converts a finding to the form that `--json` prints. */
+export function findingToJson(finding: Finding): FindingJson {
+  const { id, type, headline, cause, remarks, meaning, steps } = finding;
+  return {
+    id,
+    type,
+    headline: plain(headline),
+    cause: cause && plain(cause.text),
+    causeType: cause?.type,
+    lesson: cause?.lesson,
+    remarks: remarks?.map(plain),
+    meaning: meaning && plain(meaning),
+    steps: steps.map((step) => ({ ...step, text: plain(step.text) })),
+    operations: finding.operations,
+    messages: finding.messages,
+    key: finding.key,
+    value: finding.subject?.value,
+    facts: [...finding.facts ?? [], ...cause?.facts ?? []],
+    exactly: finding.details[0] ?? "",
+  };
+}

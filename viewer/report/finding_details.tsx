@@ -1,0 +1,40 @@
+/**
+ * The checker's full description of a finding, with links to its operations.
+ *
+ * @module
+ */
+import { type Finding } from "../../checkers/findings/finding.ts";
+import { type RunDocument } from "../run/document.ts";
+import { operationPosition } from "../run/references.ts";
+import { unbroken } from "../ui/number_format.ts";
+import { type Actions } from "./actions.ts";
+
+/** The maximum number of operations that get a link. */
+const MAX_LINKS = 24;
+
+export function FindingDetails({ finding, run, actions }: {
+  readonly finding: Finding;
+  readonly run: RunDocument;
+  readonly actions: Actions;
+}) {
+  const links = finding.operations.slice(0, MAX_LINKS).flatMap((index) => {
+    const at = operationPosition(run, index);
+    return at === undefined ? [] : [
+      " ",
+      <button
+        key={index}
+        type="button"
+        class="link"
+        onClick={() => actions.show({ kind: "operation", at })}
+      >
+        op {index}
+      </button>,
+    ];
+  });
+  return (
+    <>
+      {finding.details.map((text) => <p key={text}>{unbroken(text)}</p>)}
+      {links.length > 0 && <p>Operations:{links}</p>}
+    </>
+  );
+}

@@ -1,0 +1,69 @@
+/**
+ * Resolves the references of a finding. A finding uses indices in the history and
+ * IDs in the journal, whereas a page uses positions in a document's lists.
+ *
+ * @module
+ */
+import { type Finding } from "../../checkers/findings/finding.ts";
+import { countLeading } from "../../checkers/util/count_leading.ts";
+import { type Messages, type Operation, type RunDocument } from "./document.ts";
+
+type Operations = readonly Pick<Operation, "index" | "completed">[];
+
+const positionsCache = new WeakMap<Operations, ReadonlyMap<number, number>>();
+
+/** Returns the position of the operation that an event starts or completes. */
+export function operationPosition(
+  { operations }: { readonly operations: Operations },
+  index: number | undefined,
+): number | undefined {
+  if (index === undefined) return undefined;
+  return positionsCache.getOrInsertComputed(operations, positionsOf).get(index);
+}
+
+function positionsOf(operations: Operations): ReadonlyMap<number, number> {
+  const positions = new Map<number, number>();
+  for (const [position, { index, completed }] of operations.entries()) {
+    positions.set(index, position);
+    if (completed !== undefined) positions.set(completed, position);
+  }
+  return positions;
+}
+
+/** Returns the distinct positions of the operations that some events belong to. */
+export function operationPositions(
+  run: { readonly operations: Operations },
+  indices: readonly number[],
+): number[] {
+  const positions = indices.flatMap((index) =>
+    operationPosition(run, index) ?? []
+  );
+  return [...new Set(positions)];
+}
+
+/** Returns the journal's ID of the message at a position. */
+export function messageId({ ids }: Messages, position: number): number {
+  return ids?.[position] ?? position;
+}
+
+/** Returns the position of a message, unless the document omits the message. */
+export function messagePosition(
+  { messages }: Pick<RunDocument, "messages">,
+  id: number | undefined,
+): number | undefined {
+  if (messages === undefined || id === undefined) return undefined;
+  const { count } = messages;
+  const position = countLeading(count, (i) => messageId(messages, i) < id);
+  const exists = position < count && messageId(messages, position) === id;
+  return exists ? position : undefined;
+}
+
+/** Returns the value that a finding is about, if a page can trace it. */
+export function subjectOf(
+  finding: Finding | undefined,
+): string | number | undefined {
+  const value = finding?.subject?.value;
+  return typeof value === "number" || typeof value === "string"
+    ? value
+    : undefined;
+}
