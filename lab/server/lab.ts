@@ -3,10 +3,8 @@
  *
  * @module
  */
-import { spawn } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
-import process from "node:process";
 import { messageOf } from "../../lib/errors.ts";
 import { calledAs } from "../../workbench/run/called_as.ts";
 import { UsageError } from "../../checkers/util/flags.ts";
@@ -14,6 +12,7 @@ import { parseLabOptions } from "../../workbench/cli/options.ts";
 import { RunError } from "../../workbench/cluster/nodes/node_host.ts";
 import { bundle, isBundled } from "../../workbench/store/bundle.ts";
 import { authorOf } from "../../workbench/store/run_folder.ts";
+import { openInBrowser } from "./browser.ts";
 import { listen, type Listening } from "./listen.ts";
 import { type Handler, labOf } from "./server.ts";
 
@@ -44,7 +43,8 @@ export async function labCommand(
   console.log(
     `The lab: ${address}playground/\nAll runs: ${address}\nCtrl-C ends it.`,
   );
-  if (!noOpen) open(`${address}playground/`);
+  // The address has been printed, so the lab is usable if this fails.
+  if (!noOpen) await openInBrowser(`${address}playground/`);
   await server.finished;
   return 0;
 }
@@ -92,19 +92,4 @@ function checkStore(folder: string): void {
         `${calledAs("workbench report")} ${folder} draws this one`,
     );
   }
-}
-
-const openers: Readonly<Partial<Record<string, readonly string[]>>> = {
-  darwin: ["open"],
-  linux: ["xdg-open"],
-  win32: ["cmd", "/c", "start"],
-};
-
-/** Opens an address in the user's browser, if there is one. */
-function open(address: string): void {
-  const [command, ...args] = openers[process.platform] ?? ["xdg-open"];
-  const child = spawn(command, [...args, address], { stdio: "ignore" });
-  // The address has been printed, so the lab is usable without an opener.
-  child.on("error", () => {});
-  child.unref();
 }

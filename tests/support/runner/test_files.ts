@@ -120,6 +120,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/lab/run/routes_test.ts": () => import("../../../tests/lab/run/routes_test.ts"),
   "tests/lab/run/run_summary_test.ts": () => import("../../../tests/lab/run/run_summary_test.ts"),
   "tests/lab/run/sweep_test.ts": () => import("../../../tests/lab/run/sweep_test.ts"),
+  "tests/lab/server/browser_test.ts": () => import("../../../tests/lab/server/browser_test.ts"),
   "tests/lab/server/lab_test.ts": () => import("../../../tests/lab/server/lab_test.ts"),
   "tests/lab/server/runs_test.ts": () => import("../../../tests/lab/server/runs_test.ts"),
   "tests/lab/server/server_test.ts": () => import("../../../tests/lab/server/server_test.ts"),

@@ -1,0 +1,35 @@
+/**
+ * Opens the lab in the user's browser.
+ *
+ * @module
+ */
+import { spawn } from "node:child_process";
+import process from "node:process";
+
+/** The command that opens an address, by platform, if it is not `xdg-open`. */
+const openers: Readonly<Partial<Record<string, readonly string[]>>> = {
+  darwin: ["open"],
+  win32: ["cmd", "/c", "start"],
+};
+
+/**
+ * Starts the command that opens an address, and does not wait for it to exit.
+ *
+ * @returns false if the command cannot be started, as on a machine without a
+ * desktop
+ */
+export function openInBrowser(
+  address: string,
+  opener: readonly string[] = openers[process.platform] ?? ["xdg-open"],
+): Promise<boolean> {
+  const [command, ...args] = opener;
+  const child = spawn(command, [...args, address], { stdio: "ignore" });
+  return new Promise((resolve) => {
+    child.on("error", () => resolve(false));
+    // In Deno, unref() throws unless the process has started.
+    child.on("spawn", () => {
+      child.unref();
+      resolve(true);
+    });
+  });
+}
