@@ -1,25 +1,28 @@
 /**
- * What operations did, as a person would say it.
+ * Describes operations in plain English. Only a successful operation is described
+ * as having happened; any other is described as an attempt.
  *
  * @module
  */
-import { isRefused, saysTimeout } from "../run/failures.ts";
-import { type History, type Op, type Pair } from "../history.ts";
+import { ErrorCode } from "../../lib/errors.ts";
+import { codeOf, isRefused, saysTimeout } from "../run/failures.ts";
+import { type History, type Op, type Pair, who } from "../history.ts";
 import { valueAtKey } from "../util/keyed.ts";
 import { countLeading } from "../util/count_leading.ts";
 import { sameJson } from "../util/json.ts";
-import { list, say, type Sentence } from "./sentence.ts";
+import { and, list, say, type Sentence } from "./sentence.ts";
 import {
   type Focus,
   isTransaction,
   tellTransaction,
 } from "./transaction_words.ts";
-import { actor, capital, drawn, isNothing, nameOf } from "./words.ts";
+import { capital, drawn, isNothing, nameOf } from "./words.ts";
 
 /**
- * The operation to which an event belongs.
+ * Returns the operation to which an event belongs.
  *
- * @param index as the event says it: the history may be a part of a longer one
+ * @param index the event's `index` field, which differs from its position if the
+ * history is a part of a longer one
  */
 export function operationAt(history: History, index: number): Pair | undefined {
   const at = countLeading(history.length, (i) => history[i].index < index);
@@ -38,93 +41,179 @@ export function operationAt(history: History, index: number): Pair | undefined {
   return { invoke: op };
 }
 
-/** Such as `Process 3 wrote 2 to x, recorded as failed`. */
+/** Returns a sentence such as `Client 3 tried to write 2, which failed.` */
 export function tellOperation(operation: Pair, focus: Focus): Sentence {
-  const { invoke } = operation;
-  return say`${capital(actor(invoke))} ${deedOf(operation, focus)}${
-    outcome(operation)
-  }.`;
+  const client = capital(who(operation.invoke));
+  return say`${client} ${deedOf(operation, focus)}${outcome(operation)}.`;
 }
 
-/** How it ended, if not well. */
+/** Returns a clause about the outcome, or nothing if the operation succeeded. */
 export function outcome({ complete }: Pair): string {
-  if (complete?.type === "ok") return "";
-  if (complete?.f === "read" && isRefused(complete)) return "";
-  if (complete?.type !== "fail") return ", and nobody knows whether it worked";
-  return saysTimeout(complete)
-    ? ", recorded as failed by a timeout"
-    : isRefused(complete)
-    ? ", which was refused"
-    : ", recorded as failed";
+  if (complete?.type === "ok" || isMissingKey(complete)) return "";
+  if (complete?.type !== "fail") return ", with an unknown outcome";
+  if (saysTimeout(complete)) {
+    return ", which timed out and is recorded as failed";
+  }
+  return isRefused(complete) ? ", which was refused" : ", which failed";
 }
 
-/** Such as `wrote 2`. */
+/** Checks whether a read failed because its key does not exist. */
+function isMissingKey(complete: Op | undefined): boolean {
+  return complete?.type === "fail" && complete.f === "read" &&
+    codeOf(complete) === ErrorCode.keyDoesNotExist;
+}
+
+/** Returns a verb phrase such as `wrote 2` or `tried to write 2`. */
 export function deedOf({ invoke, complete }: Pair, focus: Focus): Sentence {
-  const { f } = invoke;
-  const at = (op: Op) =>
+  const valueOf = (op: Op): unknown =>
     focus.key === undefined ? op.value : valueAtKey(op, focus.key);
-  const asked = at(invoke);
-  const answer = complete?.type === "ok" ? at(complete) : undefined;
+  if (isMissingKey(complete)) return say`found nothing`;
+  if (complete?.type !== "ok") {
+    const attempt = isTransaction(invoke.value)
+      ? describeRequests(invoke.value, focus)
+      : verbOf(invoke.f).attempt(valueOf(invoke), focus);
+    return say`tried to ${attempt}`;
+  }
   if (isTransaction(invoke.value)) {
-    const value = complete?.type === "ok" ? complete.value : invoke.value;
+    const { value } = complete;
     return tellTransaction(isTransaction(value) ? value : invoke.value, focus);
   }
-  const known = verbs[f];
-  if (known !== undefined) return known(asked, answer, focus);
-  const request = isNothing(asked) ? f : say`${f} ${drawn(asked)}`;
-  return isNothing(answer) || sameJson(answer, asked ?? null)
-    ? say`did ${request}`
-    : say`got ${drawn(answer)} from ${request}`;
+  return verbOf(invoke.f).success(valueOf(invoke), valueOf(complete), focus);
 }
 
-type Verb = (asked: unknown, answer: unknown, focus: Focus) => Sentence;
+/** The maximum number of micro-operations listed for an attempted transaction. */
+const MAX_REQUESTS = 5;
 
-const put = (verb: string): Verb => (asked) => say`${verb} ${drawn(asked)}`;
-const saw: Verb = (_, answer, { values }) => found(answer, values);
-const take: Verb = (_, answer) =>
-  isNothing(answer) ? say`took nothing out` : say`took ${drawn(answer)} out`;
+/** Describes the requests of a transaction, preferring the keys in focus. */
+function describeRequests(
+  transaction: readonly (readonly unknown[])[],
+  { key, keys = key === undefined ? [] : [key] }: Focus,
+): Sentence {
+  const inFocus = transaction.filter(([, name]) =>
+    keys.some((key) => sameJson(key, name))
+  );
+  const requests = (inFocus.length > 0 ? inFocus : transaction).map(
+    ([f, key, value]) => {
+      if (f === "poll") return say`poll`;
+      if (f === "r") return say`read ${nameOf(key)}`;
+      const verb = f === "w" ? "write" : `${f}`;
+      return say`${verb} ${drawn(value)} to ${nameOf(key)}`;
+    },
+  );
+  return and(
+    requests.length > MAX_REQUESTS
+      ? [...requests.slice(0, MAX_REQUESTS), say`more`]
+      : requests,
+  );
+}
 
-const verbs: Readonly<Partial<Record<string, Verb>>> = {
-  read: saw,
-  get: saw,
-  "read-init": saw,
-  write: put("wrote"),
-  put: put("wrote"),
-  append: put("appended"),
-  add: put("added"),
-  broadcast: put("sent"),
-  enqueue: put("enqueued"),
-  push: put("pushed"),
-  dequeue: take,
-  pop: take,
-  assign: (_, __, { key }) => wantsToPoll(key),
-  subscribe: (_, __, { key }) => wantsToPoll(key),
-  drain: (_, answer) =>
-    isNothing(answer)
-      ? say`took all that was left, which was nothing`
-      : say`took all that was left: ${drawn(answer)}`,
-  insert: put("inserted"),
-  generate: (_, answer) => say`got the id ${drawn(answer)}`,
-  acquire: () => say`took the lock`,
-  release: () => say`released the lock`,
-  echo: (asked, answer) =>
-    isNothing(answer)
-      ? say`sent ${drawn(asked)}`
-      : say`sent ${drawn(asked)}, and got ${drawn(answer)}`,
-  cas: (asked) =>
-    Array.isArray(asked) && asked.length === 2
-      ? say`changed ${drawn(asked[0])} to ${drawn(asked[1])}`
-      : say`changed ${drawn(asked)}`,
-  transfer: (asked) =>
-    isTransfer(asked)
-      ? say`moved ${
-        drawn(asked.amount)
-      } from ${`${asked.from}`} to ${`${asked.to}`}`
-      : say`moved ${drawn(asked)}`,
+/** The two ways to describe the operations that have one function. */
+interface Verb {
+  /** Returns a phrase in the infinitive, which follows "tried to". */
+  attempt(input: unknown, focus: Focus): Sentence;
+  /** Returns a phrase in the past tense. */
+  success(input: unknown, output: unknown, focus: Focus): Sentence;
+}
+
+/** Returns a verb whose object depends only on the request. */
+function regular(
+  infinitive: string,
+  past: string,
+  object: (input: unknown, focus: Focus) => Sentence = (
+    input,
+  ) => [drawn(input)],
+): Verb {
+  return {
+    attempt: (input, focus) => say`${infinitive} ${object(input, focus)}`,
+    success: (input, _, focus) => say`${past} ${object(input, focus)}`,
+  };
+}
+
+/** Returns a verb that removes an element from a collection. */
+function removal(infinitive: string, past: string): Verb {
+  return {
+    attempt: () => say`${infinitive} a value`,
+    success: (_, output) =>
+      say`${past} ${isNothing(output) ? "nothing" : drawn(output)}`,
+  };
+}
+
+const read: Verb = {
+  attempt: () => say`read`,
+  success: (_, output, { values }) => describeRead(output, values),
 };
 
-const wantsToPoll = (key: unknown) =>
-  say`asked where to go on${key === undefined ? "" : ` in ${nameOf(key)}`}`;
+const position = regular(
+  "look up",
+  "looked up",
+  (_, { key }) =>
+    say`its position${key === undefined ? "" : ` in ${nameOf(key)}`}`,
+);
+
+const verbs: ReadonlyMap<string, Verb> = new Map(Object.entries<Verb>({
+  read,
+  get: read,
+  "read-init": read,
+  write: regular("write", "wrote"),
+  put: regular("write", "wrote"),
+  append: regular("append", "appended"),
+  add: regular("add", "added"),
+  broadcast: regular("broadcast", "broadcast"),
+  enqueue: regular("enqueue", "enqueued"),
+  push: regular("push", "pushed"),
+  insert: regular("insert", "inserted"),
+  dequeue: removal("dequeue", "dequeued"),
+  pop: removal("pop", "popped"),
+  assign: position,
+  subscribe: position,
+  acquire: regular("acquire", "acquired", () => say`the lock`),
+  release: regular("release", "released", () => say`the lock`),
+  cas: regular("change", "changed", describeChange),
+  transfer: regular("move", "moved", describeTransfer),
+  drain: {
+    attempt: () => say`drain the queue`,
+    success: (_, output) =>
+      say`drained the queue and got ${
+        isNothing(output) ? "nothing" : drawn(output)
+      }`,
+  },
+  generate: {
+    attempt: () => say`generate an ID`,
+    success: (_, output) => say`got the ID ${drawn(output)}`,
+  },
+  echo: {
+    attempt: (input) => say`echo ${drawn(input)}`,
+    success: (input, output) =>
+      isNothing(output)
+        ? say`sent ${drawn(input)}`
+        : say`sent ${drawn(input)} and got ${drawn(output)}`,
+  },
+}));
+
+/** Returns the verb for a function, or a generic one if the function is unknown. */
+function verbOf(f: string): Verb {
+  const request = (input: unknown): Sentence =>
+    isNothing(input) ? say`${f}` : say`${f} ${drawn(input)}`;
+  return verbs.get(f) ?? {
+    attempt: (input) => say`run ${request(input)}`,
+    success: (input, output) =>
+      isNothing(output) || sameJson(output, input ?? null)
+        ? say`ran ${request(input)}`
+        : say`got ${drawn(output)} from ${request(input)}`,
+  };
+}
+
+function describeChange(input: unknown): Sentence {
+  return Array.isArray(input) && input.length === 2
+    ? say`${drawn(input[0])} to ${drawn(input[1])}`
+    : say`${drawn(input)}`;
+}
+
+function describeTransfer(input: unknown): Sentence {
+  if (!isTransfer(input)) return say`${drawn(input)}`;
+  const { amount, from, to } = input;
+  return say`${drawn(amount)} from ${String(from)} to ${String(to)}`;
+}
 
 interface Transfer {
   readonly from: unknown;
@@ -136,14 +225,15 @@ export const isTransfer = (value: unknown): value is Transfer =>
   typeof value === "object" && value !== null && "from" in value &&
   "to" in value && "amount" in value;
 
-/** What was read; of a list, whether it has what the story is about. */
-function found(answer: unknown, values: readonly unknown[]): Sentence {
+/** Describes a read. For a list, it states which of `values` were present. */
+function describeRead(answer: unknown, values: readonly unknown[]): Sentence {
   if (isNothing(answer)) return say`found nothing`;
   const isWhole = values.some((value) => sameJson(value, answer));
   if (!Array.isArray(answer) || isWhole || values.length === 0) {
     return say`read ${drawn(answer)}`;
   }
-  const isThere = (value: unknown) => answer.some((it) => sameJson(it, value));
+  const isThere = (value: unknown) =>
+    answer.some((element) => sameJson(element, value));
   const shown = values.filter(isThere).map(drawn);
   const missed = values.filter((value) => !isThere(value)).map(drawn);
   if (missed.length === 0) return say`saw ${list(shown)}`;

@@ -21,6 +21,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/dependencies/cycles_test.ts": () => import("../../../tests/checkers/dependencies/cycles_test.ts"),
   "tests/checkers/findings/everyday_names_test.ts": () => import("../../../tests/checkers/findings/everyday_names_test.ts"),
   "tests/checkers/findings/evidence_test.ts": () => import("../../../tests/checkers/findings/evidence_test.ts"),
+  "tests/checkers/findings/operation_words_test.ts": () => import("../../../tests/checkers/findings/operation_words_test.ts"),
   "tests/checkers/findings/stories_test.ts": () => import("../../../tests/checkers/findings/stories_test.ts"),
   "tests/checkers/formats/csv_test.ts": () => import("../../../tests/checkers/formats/csv_test.ts"),
   "tests/checkers/formats/damage_test.ts": () => import("../../../tests/checkers/formats/damage_test.ts"),
