@@ -1,0 +1,240 @@
+/**
+ * Parsed and indexed access to the messages of a run, for cause analyses.
+ *
+ * @module
+ */
+import { countLeading } from "../../checkers/util/count_leading.ts";
+import {
+  type Fate,
+  fates,
+  type Messages,
+  type Operation,
+  ROUNDING,
+  type RunDocument,
+} from "../run/document.ts";
+import { isClient } from "../run/recording.ts";
+import { messageId } from "../run/references.ts";
+
+/** The fields of a message body. */
+export type Body = Readonly<Record<string, unknown>>;
+
+/** A message of the journal. Times are in ms since the start of the run. */
+export class Message {
+  /** The ID in the journal, which findings use. */
+  readonly id: number;
+  readonly from: string;
+  readonly to: string;
+  /** The `type` of the body. */
+  readonly type: string;
+  readonly sent: number;
+  /** The time of the first delivery or of the drop. NaN if it is in flight. */
+  readonly ended: number;
+  readonly fate: Fate;
+  /** The body as JSON, which may be truncated. */
+  readonly text: string;
+  #parsed: Body | null | undefined;
+
+  /** @param position the position in the document, which findings never use */
+  constructor(messages: Messages, readonly position: number) {
+    this.id = messageId(messages, position);
+    this.from = messages.names[messages.from[position]];
+    this.to = messages.names[messages.to[position]];
+    this.type = messages.types[messages.type[position]];
+    this.sent = messages.sent[position];
+    this.ended = messages.ended[position];
+    this.fate = fates[messages.fate[position]];
+    this.text = messages.bodies[position];
+  }
+
+  get isDelivered(): boolean {
+    return this.fate === "arrived";
+  }
+
+  get isDropped(): boolean {
+    return this.fate !== "arrived" && this.fate !== "under way";
+  }
+
+  /** The parsed body. It has no fields if it is not {@linkcode isReadable}. */
+  get body(): Body {
+    return this.#parse() ?? {};
+  }
+
+  /** Whether the document contains the whole body. */
+  get isReadable(): boolean {
+    return this.#parse() !== null;
+  }
+
+  /** Whether the body has an `in_reply_to`. */
+  get isReply(): boolean {
+    return (this.body.in_reply_to ?? undefined) !== undefined;
+  }
+
+  /** The body without `msg_id` and `in_reply_to`, which retries have in common. */
+  get payload(): Body {
+    const { msg_id: _id, in_reply_to: _request, ...payload } = this.body;
+    return payload;
+  }
+
+  #parse(): Body | null {
+    if (this.#parsed === undefined) this.#parsed = parseBody(this.text);
+    return this.#parsed;
+  }
+}
+
+/** Parses a body. Returns null if it is truncated or damaged. */
+function parseBody(text: string): Body | null {
+  if (!text.startsWith("{") || !text.endsWith("}")) return null;
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
+}
+
+const views = new WeakMap<RunDocument, JournalView>();
+
+/** The messages of a run. Every list is in the order of sending. */
+export class JournalView {
+  readonly messages: readonly Message[];
+  /**
+   * Whether the document has every message of the run. A claim that something
+   * was never sent requires this, and {@linkcode Message.isReadable} bodies.
+   */
+  readonly isComplete: boolean;
+  readonly #run: RunDocument;
+  readonly #bySender: ReadonlyMap<string, readonly Message[]>;
+  readonly #byRecipient: ReadonlyMap<string, readonly Message[]>;
+  readonly #byLink: ReadonlyMap<string, readonly Message[]>;
+  readonly #duplicates = new Map<number, number[]>();
+  #exchanges: Exchanges | undefined;
+
+  /** Returns the view of a run, which is empty if the run has no journal. */
+  static of(run: RunDocument): JournalView {
+    return views.getOrInsertComputed(run, () => new JournalView(run));
+  }
+
+  private constructor(run: RunDocument) {
+    const { messages } = run;
+    this.#run = run;
+    this.messages = messages === undefined ? [] : Array.from(
+      { length: messages.count },
+      (_, position) => new Message(messages, position),
+    );
+    this.isComplete = isComplete(run, this.messages);
+    this.#bySender = Map.groupBy(this.messages, ({ from }) => from);
+    this.#byRecipient = Map.groupBy(this.messages, ({ to }) => to);
+    this.#byLink = Map.groupBy(
+      this.messages,
+      ({ from, to }) => `${from} ${to}`,
+    );
+    for (const { message, at } of messages?.duplicates ?? []) {
+      this.#duplicates.getOrInsert(message, []).push(at);
+    }
+  }
+
+  sentBy(sender: string): readonly Message[] {
+    return this.#bySender.get(sender) ?? [];
+  }
+
+  sentTo(recipient: string): readonly Message[] {
+    return this.#byRecipient.get(recipient) ?? [];
+  }
+
+  between(sender: string, recipient: string): readonly Message[] {
+    return this.#byLink.get(`${sender} ${recipient}`) ?? [];
+  }
+
+  /** Returns the times at which the network delivered a message again. */
+  duplicatesOf({ position }: Message): readonly number[] {
+    return this.#duplicates.get(position) ?? [];
+  }
+
+  /** Returns the replies that were sent to a request, delivered or not. */
+  repliesTo(request: Message): readonly Message[] {
+    this.#exchanges ??= matchReplies(this.messages);
+    return this.#exchanges.replies.get(request) ?? [];
+  }
+
+  /** Returns the request that a message replies to. */
+  requestOf(reply: Message): Message | undefined {
+    this.#exchanges ??= matchReplies(this.messages);
+    return this.#exchanges.requests.get(reply);
+  }
+
+  /** Returns the first request that a client sent for an operation. */
+  clientRequest(operation: Operation): Message | undefined {
+    const { client, node, start, end = Infinity } = operation;
+    const candidates = (this.#run.clients[client]?.ids ?? []).flatMap((id) => {
+      const sent = this.sentBy(id);
+      return sent[countLeading(sent.length, (i) => isBefore(sent[i], start))] ??
+        [];
+    }).filter(({ to, sent }) => to === node && sent <= end + ROUNDING);
+    return candidates.at(0);
+  }
+
+  /** Returns the messages between nodes and services, without those of clients. */
+  serverMessages(): readonly Message[] {
+    return this.messages.filter(({ from, to }) =>
+      !isClient(from) && !isClient(to)
+    );
+  }
+}
+
+const isBefore = ({ sent }: Message, time: number): boolean =>
+  sent < time - ROUNDING;
+
+/** Returns those of some messages that were sent in a closed interval. */
+export function sentDuring(
+  messages: readonly Message[],
+  start: number,
+  end: number = Infinity,
+): readonly Message[] {
+  const { length } = messages;
+  return messages.slice(
+    countLeading(length, (i) => isBefore(messages[i], start)),
+    countLeading(length, (i) => messages[i].sent <= end + ROUNDING),
+  );
+}
+
+/**
+ * Checks that no message is missing. IDs are consecutive, so sampling and damaged
+ * lines leave gaps. A journal that was cut short ends before the last reply.
+ */
+function isComplete(run: RunDocument, messages: readonly Message[]): boolean {
+  const last = messages.at(-1);
+  if (last === undefined || run.messages?.sampling !== 1) return false;
+  const lastAnswered = run.operations.findLast(({ type }) => type === "ok");
+  return last.id === messages.length - 1 &&
+    !isBefore(last, lastAnswered?.start ?? 0);
+}
+
+interface Exchanges {
+  readonly replies: ReadonlyMap<Message, readonly Message[]>;
+  readonly requests: ReadonlyMap<Message, Message>;
+}
+
+/**
+ * Pairs replies with requests. A `msg_id` may be reused, by a retry or after a
+ * restart, so a reply belongs to the latest such request that had been delivered.
+ */
+function matchReplies(messages: readonly Message[]): Exchanges {
+  const replies = new Map<Message, Message[]>();
+  const requests = new Map<Message, Message>();
+  const delivered = new Map<string, Message[]>();
+  for (const message of messages) {
+    const { from, to, sent, body } = message;
+    const request = message.isReply
+      ? delivered.get(`${to} ${from} ${body.in_reply_to}`)
+        ?.findLast(({ ended }) => ended <= sent + ROUNDING)
+      : undefined;
+    if (request !== undefined) {
+      replies.getOrInsert(request, []).push(message);
+      requests.set(message, request);
+    }
+    if (body.msg_id !== undefined && message.isDelivered) {
+      delivered.getOrInsert(`${from} ${to} ${body.msg_id}`, []).push(message);
+    }
+  }
+  return { replies, requests };
+}
