@@ -1,6 +1,6 @@
 /** What the pages say is true: their tables, and their code. */
 import assert from "node:assert/strict";
-import { tellFindings } from "../checkers/findings/text.ts";
+import { formatFindings } from "../checkers/findings/text.ts";
 import { ownFlags } from "../workbench/cli/check/options.ts";
 import {
   ErrorCode,
@@ -255,9 +255,9 @@ Deno.test("docs: README's doctors are found, and snapshot isolation allows them"
   const judged = (...consistencyModels: string[]) =>
     check(history, "rw-register", { consistencyModels });
   assert.equal(judged("snapshot-isolation").valid, true);
-  const { explanation = [], stories } = judged("serializable");
+  const { findings = [] } = judged("serializable");
   const [shown] = blocks("README.md", "console");
-  assertShown(shown, tellFindings(explanation, stories).join("\n"));
+  assertShown(shown, formatFindings(findings).join("\n"));
 });
 
 Deno.test("docs: simulation's broadcast is right until messages are lost", async () => {
@@ -344,14 +344,14 @@ async function storyOf(flags: readonly string[]): Promise<string> {
     new URL(`${options.program}`, root).href
   );
   const folder = await Deno.makeTempDir();
-  const { explanation, stories } = await replay(
+  const { findings } = await replay(
     options,
     program,
     folder,
     () => {},
   );
   await Deno.remove(folder, { recursive: true });
-  return tellFindings(explanation, stories).join("\n\n");
+  return formatFindings(findings).join("\n\n");
 }
 
 for (const page of ["docs/ladder.md", "docs/findings.md"]) {

@@ -10,23 +10,14 @@ import { lostValues } from "../../viewer/causes/about.ts";
 import { mishapsOf, verdictOf } from "../../viewer/report/summary.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 
-/**
- * What came of a run: how many numbers got lost; else the first thing that went
- * wrong, since a count of things says nothing.
- */
+/** Returns the number of lost values, or else the headline of the first finding. */
 export function headlineOf(run: RunDocument): string {
   const [finding] = run.valid === false ? run.findings : [];
   if (finding === undefined || lostValues(run).length > 0) {
     return verdictOf(run);
   }
-  const words = plain(finding.headline);
-  // An error's own text is part of some.
-  return words.split(" ").length > MOST_WORDS
-    ? words.replace(/: .*/s, "")
-    : words;
+  return plain(finding.headline);
 }
-
-const MOST_WORDS = 10;
 
 /** What a headline speaks of, beside a picture that shows one moment. */
 export const spanOf = (run: RunDocument): string =>

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { operationPosition } from "./references.ts";
+import { operationPosition, operationPositions } from "./references.ts";
 import { type Finding } from "../../checkers/findings/finding.ts";
 import {
   type Client,
@@ -81,10 +81,7 @@ export function compose(remains: RunRemains): RunDocument {
     workload: remains.workload,
     valid: remains.valid,
     ...remains.forgiven && { forgiven: remains.forgiven },
-    findings: findings.map((finding) => ({
-      ...finding,
-      details: finding.details.map((text) => shortened(text)),
-    })),
+    findings: findings.map((finding) => forDocument(finding, operations)),
     notes: [
       ...remains.notes,
       ...messages === undefined
@@ -196,6 +193,29 @@ const sizeOf = (value: unknown): number =>
     : 1;
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
+
+/**
+ * Shortens the details of a finding. A finding that was converted from prose
+ * has no subject, so it gets the first value that its operations wrote, which
+ * the page can then trace.
+ */
+function forDocument(
+  finding: Finding,
+  operations: readonly Unassigned[],
+): Finding {
+  const details = finding.details.map((text) => shortened(text));
+  const isDescribed = finding.subject !== undefined || finding.steps.length > 0;
+  const value = isDescribed
+    ? undefined
+    : operationPositions({ operations }, finding.operations)
+      .map((position) => operations[position].value)
+      .find((value) => typeof value === "number" || typeof value === "string");
+  return {
+    ...finding,
+    details,
+    ...(value !== undefined && { subject: { value } }),
+  };
+}
 
 /** Evidence whose operations are positions, instead of indices. */
 function positioned(

@@ -24,6 +24,7 @@ Deno.test("playback: a run opens just before something happens", () => {
 
 Deno.test("playback: a run with trouble opens when that has begun", () => {
   const fault: Fault = {
+    index: 0,
     kind: "kill",
     f: "start-kill",
     nodes: ["n0"],

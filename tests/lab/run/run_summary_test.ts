@@ -1,4 +1,5 @@
 /** What the lab says of a run, in a line. */
+import { verdictOf } from "../../../viewer/report/summary.ts";
 import assert from "node:assert/strict";
 import {
   headlineOf,
@@ -6,40 +7,20 @@ import {
   troubleOf,
 } from "../../../lab/run/run_summary.ts";
 import { planOf } from "../../../lab/run/plan.ts";
-import { runOf } from "../../viewer/diagram/runs.ts";
+import { findingOf, runOf } from "../../viewer/diagram/runs.ts";
 import { told } from "../../viewer/lost_value_run.ts";
 
 Deno.test("run words: the headline is what went wrong first, or how many numbers got lost", () => {
-  const finding = { type: "wrong", operations: [] };
-  assert.equal(
-    headlineOf(runOf({
-      workload: "echo",
-      valid: false,
-      findings: [
-        { ...finding, text: "n0 never answers: 24 times" },
-        { ...finding, text: "something else" },
-      ],
-    })),
-    "n0 never answers",
+  const findings = ["first", "second"].map((text) =>
+    findingOf({ headline: [text] })
   );
   assert.equal(
-    headlineOf(runOf({
-      workload: "echo",
-      valid: false,
-      findings: [{ ...finding, text: "x" }],
-      stories: [{
-        type: "wrong",
-        steps: [],
-        exactly: "x",
-        headline: [
-          '"Please echo 30" never came back: timeout: no reply from n0 to ask',
-        ],
-      }],
-    })),
-    '"Please echo 30" never came back',
+    headlineOf(runOf({ workload: "echo", valid: false, findings })),
+    "first",
   );
-  assert.equal(headlineOf(told()), "1 number got lost");
-  assert.equal(headlineOf(runOf({})), "It holds");
+  for (const run of [told(), runOf({})]) {
+    assert.equal(headlineOf(run), verdictOf(run));
+  }
 });
 
 Deno.test("run words: a setting does not speak as if it were the verdict", () => {
@@ -53,7 +34,13 @@ Deno.test("run words: trouble that was asked for and never came is said", () => 
   const { run } = planOf(
     "-w echo --program echo.ts --nemesis partition,kill".split(" "),
   );
-  const fault = { kind: "other", start: 1, nodes: [], label: "" } as const;
+  const fault = {
+    kind: "other",
+    index: 0,
+    start: 1,
+    nodes: [],
+    label: "",
+  } as const;
   const saying = (...all: string[]) =>
     troubleMissing(run, {
       valid: true,

@@ -204,6 +204,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/viewer/run/columns_test.ts": () => import("../../../tests/viewer/run/columns_test.ts"),
   "tests/viewer/run/compose_test.ts": () => import("../../../tests/viewer/run/compose_test.ts"),
   "tests/viewer/run/recording_test.ts": () => import("../../../tests/viewer/run/recording_test.ts"),
+  "tests/viewer/run/references_test.ts": () => import("../../../tests/viewer/run/references_test.ts"),
   "tests/viewer/tables/rows_test.ts": () => import("../../../tests/viewer/tables/rows_test.ts"),
   "tests/viewer/ui/scale_test.ts": () => import("../../../tests/viewer/ui/scale_test.ts"),
   "tests/viewer/workloads/counters_test.ts": () => import("../../../tests/viewer/workloads/counters_test.ts"),

@@ -1,4 +1,5 @@
 /** Small runs to draw. */
+import { type Finding } from "../../../checkers/mod.ts";
 import {
   type Fate,
   fates,
@@ -49,7 +50,6 @@ export function runOf({ rows, nodes = ["n0", "n1"], ...rest }:
     workload: "broadcast",
     valid: true,
     findings: [],
-    stories: [],
     notes: [],
     settings: [],
     figures: [],
@@ -82,8 +82,20 @@ export const operationOf = (rest: Partial<Operation>): Operation => ({
 export const faultOf = (rest: Partial<Fault>): Fault => ({
   kind: "partition",
   f: "start-partition",
+  index: 0,
   start: 0,
   nodes: ["n0", "n1"],
   label: "n0 | n1",
+  ...rest,
+});
+
+export const findingOf = (rest: Partial<Finding>): Finding => ({
+  id: "wrong-1",
+  type: "wrong",
+  headline: ["Something is wrong"],
+  steps: [],
+  operations: [],
+  messages: [],
+  details: [],
   ...rest,
 });

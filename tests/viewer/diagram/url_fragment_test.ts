@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { addressOf, placeOf } from "../../../viewer/diagram/url_fragment.ts";
-import { faultOf, operationOf, runOf } from "./runs.ts";
+import { faultOf, findingOf, operationOf, runOf } from "./runs.ts";
 
 const run = runOf({
   duration: 10_000,
   rows: [{ from: "n0", to: "n1", sent: 1, ended: 2 }],
   operations: [operationOf({}), operationOf({ start: 5 })],
   faults: [faultOf({})],
-  findings: [{ text: "a", operations: [] }, { text: "b", operations: [1] }],
+  findings: [findingOf({}), findingOf({ operations: [1] })],
 });
 
 Deno.test("place: an address brings back what was seen, chosen and lit", () => {

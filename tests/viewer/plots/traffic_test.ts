@@ -51,8 +51,7 @@ Deno.test("load: what is lost is sent and not received, what arrives twice is re
   const run = compose({
     workload: "broadcast",
     valid: true,
-    explanation: [],
-    anomalies: [],
+    findings: [],
     notes: [],
     figures: [],
     settings: [],

@@ -1,3 +1,8 @@
+import {
+  operationPositions,
+  subjectOf,
+} from "../../../viewer/run/references.ts";
+import { findingOf } from "../diagram/runs.ts";
 import assert from "node:assert/strict";
 import { compose, type RunRemains } from "../../../viewer/run/compose.ts";
 import { type Op, type OpType } from "../../../checkers/history.ts";
@@ -25,8 +30,7 @@ const made = (some: Partial<RunRemains>) =>
   compose({
     workload: "broadcast",
     valid: false,
-    explanation: [],
-    anomalies: [],
+    findings: [],
     notes: [],
     figures: [],
     settings: [],
@@ -36,39 +40,18 @@ const made = (some: Partial<RunRemains>) =>
     ...some,
   });
 
-Deno.test("compose: a finding leads to the operations that it names, and to its value", () => {
-  const { findings } = made({
+Deno.test("compose: a finding without a timeline gets the value that its operations wrote", () => {
+  const run = made({
     history: history(
       [0, 0, "invoke", "broadcast", 7],
       [1, 0, "ok", "broadcast", 7],
       [2, 1, "invoke", "read"],
       [3, 1, "ok", "read", []],
     ),
-    explanation: ["7 is lost: op 1 was acknowledged, op 2 missed it", "other"],
-    anomalies: [{
-      type: "lost",
-      explanation: ["7 is lost: op 1 was acknowledged, op 2 missed it"],
-    }],
+    findings: [findingOf({ operations: [1, 2, 3, 99] }), findingOf({})],
   });
-  assert.deepEqual(findings, [{
-    type: "lost",
-    text: "7 is lost: op 1 was acknowledged, op 2 missed it",
-    operations: [0, 1],
-    subject: 7,
-  }, {
-    type: undefined,
-    text: "other",
-    operations: [],
-    subject: undefined,
-  }]);
-});
-
-Deno.test("compose: a finding has the type of the anomaly that it ends with", () => {
-  const { findings } = made({
-    explanation: ["G1a (3): dirty.\nOp 1 read 2", "This rules it out."],
-    anomalies: [{ type: "G1a", explanation: ["Op 9 read 8", "Op 1 read 2"] }],
-  });
-  assert.deepEqual(findings.map(({ type }) => type), ["G1a", undefined]);
+  assert.deepEqual(run.findings.map(subjectOf), [7, undefined]);
+  assert.deepEqual(operationPositions(run, run.findings[0].operations), [0, 1]);
 });
 
 Deno.test("compose: evidence has operations by their positions", () => {
@@ -100,15 +83,6 @@ Deno.test("compose: evidence has operations by their positions", () => {
   ]);
 });
 
-Deno.test("compose: where the words name none, the anomaly's operations count", () => {
-  const { findings: [{ operations }] } = made({
-    history: history([0, 0, "invoke", "read"], [1, 0, "ok", "read", 1]),
-    explanation: ["wrong"],
-    anomalies: [{ type: "a", explanation: ["wrong"], operations: [1, 99] }],
-  });
-  assert.deepEqual(operations, [0]);
-});
-
 Deno.test("compose: operations that have not ended stay open, and who crashed is followed by the same client", () => {
   const { operations, clients } = made({
     concurrency: 2,
@@ -122,7 +96,7 @@ Deno.test("compose: operations that have not ended stay open, and who crashed is
     ["info", 0],
     ["open", 0],
   ]);
-  assert.deepEqual(clients.map(({ name }) => name), ["client 0"]);
+  assert.deepEqual(clients.map(({ name }) => name), ["client 0, 2"]);
 });
 
 Deno.test("compose: each client's names in the network are found by its first request", () => {
@@ -291,24 +265,4 @@ Deno.test("compose: what a hand did is marked, each with its own end, and a poin
     ],
   );
   assert.deepEqual(faults[2].unheard, { n0: ["n1"], n1: ["n0"] });
-});
-
-Deno.test("compose: a client has one name in all parts of a story", () => {
-  const text = ["Client 5 (n1) read."];
-  const { stories: [{ headline, cause, remarks }] } = made({
-    workload: "lin-kv",
-    concurrency: 2,
-    explanation: ["odd"],
-    stories: [{
-      type: "nonlinearizable",
-      headline: text,
-      steps: [],
-      remarks: [text],
-      cause: { type: "answered-late", text },
-      exactly: "odd",
-    }],
-  });
-  for (const it of [headline, cause?.text, remarks?.[0]]) {
-    assert.deepEqual(it, ["Client 1 (n1) read."]);
-  }
 });

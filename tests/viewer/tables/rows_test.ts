@@ -1,3 +1,4 @@
+import { findingOf } from "../diagram/runs.ts";
 import assert from "node:assert/strict";
 import { rowsOf } from "../../../viewer/tables/rows.ts";
 import { compose } from "../../../viewer/run/compose.ts";
@@ -9,13 +10,12 @@ const ms = 1e6;
 const run = compose({
   workload: "broadcast",
   valid: false,
-  anomalies: [],
   notes: [],
   figures: [],
   settings: [],
   end: 100,
   nodes: ["n2", "n10"],
-  explanation: ["op 2 is wrong"],
+  findings: [findingOf({ operations: [2] })],
   history: ([
     [0, 0, "invoke", "read", "n10"],
     [9, 0, "ok", "read", "n10"],

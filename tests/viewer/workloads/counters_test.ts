@@ -75,7 +75,6 @@ function made(
     valid: true,
     duration: 100,
     findings: [],
-    stories: [],
     notes: [],
     settings: [],
     figures: [],

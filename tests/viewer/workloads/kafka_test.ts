@@ -12,12 +12,11 @@ const flags = "-w kafka --node-count 2 --concurrency 2n --rate 100 " +
 
 const made = (...events: readonly Event[]) => {
   const all = history(...events);
-  const { explanation = [], anomalies = [], evidence } = checkKafka(all);
+  const { findings = [], evidence } = checkKafka(all);
   return logsOf(compose({
     workload: "kafka",
     valid: false,
-    explanation,
-    anomalies,
+    findings,
     evidence,
     notes: [],
     figures: [],
@@ -154,7 +153,7 @@ Deno.test("logs: what nobody sent, and what failed", () => {
 Deno.test("logs: what a process sent later stands before what it had sent", () => {
   assert.deepEqual(
     wrong(...send(0, 5, 10), ...send(0, 2, 11), ...poll(1, [2, 11], [5, 10])),
-    { 2: "process 0 sent it after what stands at 5" },
+    { 2: "client 0 sent it after the message at offset 5" },
   );
 });
 

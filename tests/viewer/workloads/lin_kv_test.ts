@@ -92,8 +92,7 @@ Deno.test("registers: values without keys are one object, a pair among them or n
     const run = compose({
       workload: "mutex",
       valid: true,
-      explanation: [],
-      anomalies: [],
+      findings: [],
       notes: [],
       figures: [],
       settings: [],

@@ -21,12 +21,11 @@ function told(
 ) {
   const history = transactionHistory(text);
   const result = check(history, { consistencyModels: [model] });
-  const { explanation = [], anomalies = [], evidence } = result;
+  const { findings = [], evidence } = result;
   const run = compose({
     workload,
     valid: false,
-    explanation,
-    anomalies,
+    findings,
     evidence,
     notes: [],
     figures: [],

@@ -52,8 +52,8 @@ Deno.test("Maelstrom's folder: verdict, operations, faults and figures are read"
 
 Deno.test("Maelstrom's folder: what was lost leads to the operation that wrote it", async () => {
   const [finding] = (await read({})).findings;
-  assert.match(finding.text, /workload checker says invalid/);
-  assert.equal(finding.subject, 14);
+  assert.equal(finding.type, "jepsen");
+  assert.equal(finding.subject?.value, 14);
   assert.deepEqual(finding.operations, [0]);
 });
 
