@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { runWorkbench } from "./workbench/cli/commands.ts";
+import { runWorkbench } from "./workbench/cli/main.ts";
 
 await runWorkbench(async (args, signal) => {
   const { labCommand } = await import("./lab/server/lab.ts");

@@ -130,7 +130,7 @@ soak | soak\ * | mutants | mutants\ * | limits | limits\ * | \
 compile)
   cd "$root"
   exec deno run --quiet --frozen --allow-all --config "$judge" \
-    workbench/cli/compile.ts bin
+    workbench/cli/commands/compile.ts bin
   ;;
 *)
   exec deno run --quiet --frozen --allow-all --config "$judge" \

@@ -1,7 +1,7 @@
 /** What the pages say is true: their tables, and their code. */
 import assert from "node:assert/strict";
 import { formatFindings } from "../checkers/findings/text.ts";
-import { ownFlags } from "../workbench/cli/check/options.ts";
+import { ownFlags } from "../workbench/cli/commands/check/options.ts";
 import {
   ErrorCode,
   errorName,
@@ -13,7 +13,7 @@ import {
   workloads,
 } from "../lib/maelstrom.ts";
 import { fileURLToPath } from "node:url";
-import { pagesWithParts } from "../workbench/cli/doc.ts";
+import { pagesWithParts } from "../workbench/cli/commands/doc.ts";
 import {
   commands as known,
   parseDocOptions,

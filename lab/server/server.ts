@@ -15,7 +15,7 @@ import { lstat, realpath } from "node:fs/promises";
 import { extname, relative } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
 import { type Listing } from "../../viewer/run/listing.ts";
-import { removeRun } from "../../workbench/cli/clean.ts";
+import { removeRun } from "../../workbench/cli/commands/clean.ts";
 import { bundle } from "../../workbench/store/bundle.ts";
 import { readStoredRun } from "../../workbench/store/stored_run.ts";
 import { keepReport, render } from "../../workbench/store/write_report.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 import { type CheckResult, type History } from "../../checkers/mod.ts";
-import { check, summaryOf } from "../../workbench/cli/check/check.ts";
-import { parseCheckOptions } from "../../workbench/cli/check/options.ts";
+import { check, summaryOf } from "../../workbench/cli/commands/check/check.ts";
+import { parseCheckOptions } from "../../workbench/cli/commands/check/options.ts";
 
 export interface HistoryCase {
   readonly kind: "history";

@@ -26,7 +26,7 @@ import { pathArgument } from "../run/path_argument.ts";
 import { runCommand } from "./command.ts";
 import { runMaelstrom } from "../store/maelstrom_results.ts";
 import { Pages } from "./draw_reports.ts";
-import { moreRuns } from "./more_runs.ts";
+import { moreRuns } from "./commands/challenges/more_runs.ts";
 import { rowsOf } from "../run/arguments.ts";
 import { quoted, UsageError } from "../../checkers/util/flags.ts";
 import { givenFile, givenProgram, isFile } from "./given_file.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { judges, knownModel } from "../../../checkers/models/by_name.ts";
 import { models } from "../../../checkers/models/listing.ts";
 import { objectJudges } from "../../../checkers/models/objects.ts";
-import { parseCheckOptions } from "../../../workbench/cli/check/options.ts";
+import { parseCheckOptions } from "../../../workbench/cli/commands/check/options.ts";
 import { type Event, history, op } from "../../support/history.ts";
 
 /** Of each model a right and a broken history, and flags. */

@@ -187,7 +187,7 @@ Deno.test("library: the checkers need neither nodes, workloads nor a command lin
 });
 
 Deno.test("library: a module that needs Node.js by way of others would be found", () => {
-  const names = needsOf("workbench/cli/check/check.ts");
+  const names = needsOf("workbench/cli/commands/check/check.ts");
   assert.ok(names.has("node:path"));
   assert.ok(names.has("node:fs"));
   assert.ok(names.has("@pkgjs/parseargs"));

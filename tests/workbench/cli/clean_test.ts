@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { clean } from "../../../workbench/cli/clean.ts";
+import { clean } from "../../../workbench/cli/commands/clean.ts";
 import { parseCleanOptions } from "../../../workbench/cli/options.ts";
 import { holdRun } from "../../../workbench/store/run_folder.ts";
 

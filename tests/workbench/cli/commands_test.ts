@@ -1,7 +1,7 @@
 /** All commands take their flags from one table, and refuse alike. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { parseCheckOptions } from "../../../workbench/cli/check/options.ts";
+import { parseCheckOptions } from "../../../workbench/cli/commands/check/options.ts";
 import {
   commands,
   parseBenchOptions,

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { dirname, join, resolve } from "node:path";
-import { checkInit } from "../../../workbench/cli/compile.ts";
+import { checkInit } from "../../../workbench/cli/commands/compile.ts";
 
 const ROOT = resolve(import.meta.dirname ?? "", "../../..");
 
@@ -26,7 +26,7 @@ function writeScript(path: string, body: string): string {
 async function compileInto(folder: string, denort: string) {
   const bin = join(folder, "bin");
   const { code, stderr } = await new Deno.Command(Deno.execPath(), {
-    args: ["run", "--allow-all", "workbench/cli/compile.ts", bin],
+    args: ["run", "--allow-all", "workbench/cli/commands/compile.ts", bin],
     cwd: ROOT,
     env: {
       PATH: `${folder}:${dirname(Deno.execPath())}:${Deno.env.get("PATH")}`,

@@ -5,7 +5,7 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { quoted } from "../../../checkers/util/flags.ts";
-import { merge } from "../../../workbench/cli/merge.ts";
+import { merge } from "../../../workbench/cli/commands/merge.ts";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
 import { differenceBetween } from "../../../workbench/search/shards/compare_shards.ts";
 import { digestOf, originOf } from "../../../workbench/search/shards/origin.ts";

@@ -6,8 +6,8 @@ import {
   parseSimulateOptions,
   parseSoakOptions,
 } from "../../../workbench/cli/options.ts";
-import { merge } from "../../../workbench/cli/merge.ts";
-import { simulateCommand } from "../../../workbench/cli/simulate.ts";
+import { merge } from "../../../workbench/cli/commands/merge.ts";
+import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
 import { soak, type SoakOptions } from "../../../tools/soak.ts";
 import { type Subject } from "../../../tools/subjects.ts";
 import * as seeds from "../../support/seeds.ts";

@@ -1,7 +1,7 @@
 /** The command that is offered after a challenge. */
 import assert from "node:assert/strict";
 import { dirname, join, resolve } from "node:path";
-import { moreRuns } from "../../../workbench/cli/more_runs.ts";
+import { moreRuns } from "../../../workbench/cli/commands/challenges/more_runs.ts";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
 import {
   challenges,

@@ -1,7 +1,7 @@
 /** The command `simulate`: in this process, where none of its own is asked for. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { simulateCommand } from "../../../workbench/cli/simulate.ts";
+import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
 import { SeedPool } from "../../../workbench/search/seed_pool.ts";
 import { printed, SeedsHere } from "../../support/seeds.ts";

@@ -16,7 +16,7 @@ import { UsageError } from "../../../checkers/util/flags.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { loadOwnWorkload } from "../../../workbench/cli/own_workload.ts";
 import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
-import { simulateCommand } from "../../../workbench/cli/simulate.ts";
+import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
 import { codeOf } from "../../support/page_code.ts";
 import { printed, SeedsHere } from "../../support/seeds.ts";
 

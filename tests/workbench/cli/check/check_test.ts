@@ -8,7 +8,7 @@ import linKv from "../../../../beyond/lin_kv.ts";
 import { Desk } from "../../../support/check_command.ts";
 import { keep } from "../../../support/browser/reports.ts";
 import { UsageError } from "../../../../checkers/util/flags.ts";
-import { checkCommand } from "../../../../workbench/cli/check/check.ts";
+import { checkCommand } from "../../../../workbench/cli/commands/check/check.ts";
 import { RunError } from "../../../../workbench/cluster/nodes/node_host.ts";
 
 /** A register that is written, and then read as something. */

@@ -5,7 +5,7 @@ import { stringifyJson } from "../../../../checkers/util/json.ts";
 import { type Event, history, op } from "../../../support/history.ts";
 import { codeOf, outputOf } from "../../../support/page_code.ts";
 import { Desk } from "../../../support/check_command.ts";
-import { checkCommand } from "../../../../workbench/cli/check/check.ts";
+import { checkCommand } from "../../../../workbench/cli/commands/check/check.ts";
 import { RunError } from "../../../../workbench/cluster/nodes/node_host.ts";
 
 const PAGE = "docs/extending.md";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { rowOf, rowsOf } from "../../run/arguments.ts";
-import { judges } from "../../../checkers/models/by_name.ts";
+import { rowOf, rowsOf } from "../../../run/arguments.ts";
+import { judges } from "../../../../checkers/models/by_name.ts";
 import { ownersOf, ownFlags } from "./options.ts";
 
 /** The models of `check`, with their flags, for a terminal. */

@@ -5,9 +5,9 @@
  */
 import { lstatSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
-import { isUnderWay, RUN } from "../store/run_folder.ts";
-import { pointTo, target } from "../store/store.ts";
-import { workloadSpecs } from "../workloads/mod.ts";
+import { isUnderWay, RUN } from "../../store/run_folder.ts";
+import { pointTo, target } from "../../store/store.ts";
+import { workloadSpecs } from "../../workloads/mod.ts";
 
 interface Run {
   readonly path: string;

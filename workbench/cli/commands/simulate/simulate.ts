@@ -5,34 +5,34 @@
  * @module
  */
 import { relative } from "node:path";
-import { counted } from "../../checkers/findings/words.ts";
-import { isOwnFile } from "../cluster/own_file.ts";
+import { counted } from "../../../../checkers/findings/words.ts";
+import { isOwnFile } from "../../../cluster/own_file.ts";
 import {
   parseSimulateOptions,
   type ReportOptions,
   type SimulateOptions,
-} from "./options.ts";
-import { buildProgram } from "./build/build_program.ts";
-import { loadOwnWorkload } from "./own_workload.ts";
-import { commandFor } from "../run/run_flags.ts";
-import { loadWorkload } from "../workloads/load.ts";
-import { prepareOutput, tellSummary } from "./terminal/output.ts";
-import { Progress } from "./terminal/progress.ts";
-import { originOf } from "../search/shards/origin.ts";
-import { SeedPool, type SeedPoolOptions } from "../search/seed_pool.ts";
-import { type SeedRunner } from "../search/seeds.ts";
+} from "../../options.ts";
+import { buildProgram } from "../../build/build_program.ts";
+import { loadOwnWorkload } from "../../own_workload.ts";
+import { commandFor } from "../../../run/run_flags.ts";
+import { loadWorkload } from "../../../workloads/load.ts";
+import { prepareOutput, tellSummary } from "../../terminal/output.ts";
+import { Progress } from "../../terminal/progress.ts";
+import { originOf } from "../../../search/shards/origin.ts";
+import { SeedPool, type SeedPoolOptions } from "../../../search/seed_pool.ts";
+import { type SeedRunner } from "../../../search/seeds.ts";
 import {
   describeWithHash,
   exitCode,
   otherJournal,
-} from "../search/describe.ts";
-import { type SeedJob, shortHash } from "../search/verdict.ts";
+} from "../../../search/describe.ts";
+import { type SeedJob, shortHash } from "../../../search/verdict.ts";
 import { shrink } from "./shrink.ts";
-import { type Shard, sizeOf, Tally } from "../search/shards/tally.ts";
-import { type SimulatedRun } from "../cluster/run_options.ts";
-import { Store } from "../store/store.ts";
-import { type TestResult } from "../store/test_result.ts";
-import { say } from "../cluster/terminal.ts";
+import { type Shard, sizeOf, Tally } from "../../../search/shards/tally.ts";
+import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { Store } from "../../../store/store.ts";
+import { type TestResult } from "../../../store/test_result.ts";
+import { say } from "../../../cluster/terminal.ts";
 
 /**
  * @param report what is told of a replay's result

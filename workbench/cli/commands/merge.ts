@@ -5,13 +5,13 @@
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { counted } from "../../checkers/findings/words.ts";
-import { messageOf } from "../../lib/errors.ts";
-import { UsageError } from "../../checkers/util/flags.ts";
-import { differenceBetween } from "../search/shards/compare_shards.ts";
-import { relocateReplay } from "../search/shards/relocate_replay.ts";
-import { Tally, type TallyFile } from "../search/shards/tally.ts";
-import { say } from "../cluster/terminal.ts";
+import { counted } from "../../../checkers/findings/words.ts";
+import { messageOf } from "../../../lib/errors.ts";
+import { UsageError } from "../../../checkers/util/flags.ts";
+import { differenceBetween } from "../../search/shards/compare_shards.ts";
+import { relocateReplay } from "../../search/shards/relocate_replay.ts";
+import { Tally, type TallyFile } from "../../search/shards/tally.ts";
+import { say } from "../../cluster/terminal.ts";
 
 /**
  * Prints the report that an unsharded search would have printed.

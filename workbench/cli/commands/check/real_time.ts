@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { type History } from "../../../checkers/history.ts";
+import { type History } from "../../../../checkers/history.ts";
 import {
   type Judge,
   type ModelOptions,
-} from "../../../checkers/models/definition.ts";
-import { plain } from "../../../checkers/findings/sentence.ts";
+} from "../../../../checkers/models/definition.ts";
+import { plain } from "../../../../checkers/findings/sentence.ts";
 
 /** A history of more events is not checked a second time for a note. */
 const MOST_EVENTS = 1000;

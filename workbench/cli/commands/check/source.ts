@@ -7,26 +7,32 @@
 import { createReadStream, existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { messageOf } from "../../../lib/errors.ts";
-import { RunError } from "../../cluster/nodes/node_host.ts";
-import { HistoryError, readRecords } from "../../../checkers/formats/read.ts";
-import { eventsOf } from "../../../checkers/normalize/read_history.ts";
+import { messageOf } from "../../../../lib/errors.ts";
+import { RunError } from "../../../cluster/nodes/node_host.ts";
+import {
+  HistoryError,
+  readRecords,
+} from "../../../../checkers/formats/read.ts";
+import { eventsOf } from "../../../../checkers/normalize/read_history.ts";
 import {
   interpret,
   type Interpretation,
   type Recording,
-} from "../../../checkers/normalize/records/interpret.ts";
-import { parseJson } from "../../../checkers/util/json.ts";
-import { type JepsenSetup, readJepsenSetup } from "../../store/jepsen_run.ts";
-import { authorOf } from "../../store/run_folder.ts";
+} from "../../../../checkers/normalize/records/interpret.ts";
+import { parseJson } from "../../../../checkers/util/json.ts";
+import {
+  type JepsenSetup,
+  readJepsenSetup,
+} from "../../../store/jepsen_run.ts";
+import { authorOf } from "../../../store/run_folder.ts";
 import {
   type Stored,
   storedOptions,
   storedResults,
   whyCut,
-} from "../../store/stored_formats.ts";
-import { type RunOptions } from "../../cluster/run_options.ts";
-import { type TestResult } from "../../store/test_result.ts";
+} from "../../../store/stored_formats.ts";
+import { type RunOptions } from "../../../cluster/run_options.ts";
+import { type TestResult } from "../../../store/test_result.ts";
 
 /** A run of this workbench's. */
 export interface OwnRun {

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { show } from "../../../checkers/formats/format.ts";
+import { show } from "../../../../checkers/formats/format.ts";
 import {
   type Inspection,
   inspectionOf,
-} from "../../../checkers/models/inspection.ts";
-import { normalizeFor } from "../../../checkers/models/pipeline.ts";
-import { stringifyJson } from "../../../checkers/util/json.ts";
-import { eventsOf } from "../../../checkers/normalize/read_history.ts";
-import { print, say } from "../../cluster/terminal.ts";
+} from "../../../../checkers/models/inspection.ts";
+import { normalizeFor } from "../../../../checkers/models/pipeline.ts";
+import { stringifyJson } from "../../../../checkers/util/json.ts";
+import { eventsOf } from "../../../../checkers/normalize/read_history.ts";
+import { print, say } from "../../../cluster/terminal.ts";
 import { findModel, whyNoModel } from "./choose_model.ts";
 import { type CheckOptions } from "./options.ts";
 import { namingFile, readSource } from "./source.ts";

@@ -4,16 +4,16 @@
  *
  * @module
  */
-import { shortest } from "../run/run_flags.ts";
+import { shortest } from "../../../run/run_flags.ts";
 import {
   formatFaultScript,
   type ScriptOfFaults,
-} from "../cluster/nemeses/fault_script.ts";
-import { type SimulatedRun } from "../cluster/run_options.ts";
-import { describeWithHash } from "../search/describe.ts";
-import { type SeedRunner } from "../search/seeds.ts";
-import { type Failure, Shrinker } from "../search/shrinker.ts";
-import { say } from "../cluster/terminal.ts";
+} from "../../../cluster/nemeses/fault_script.ts";
+import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { describeWithHash } from "../../../search/describe.ts";
+import { type SeedRunner } from "../../../search/seeds.ts";
+import { type Failure, Shrinker } from "../../../search/shrinker.ts";
+import { say } from "../../../cluster/terminal.ts";
 
 /** Shrinks a failing run and prints what is left of it. */
 export async function shrink(

@@ -3,20 +3,20 @@
  *
  * @module
  */
-import { meant } from "../../../checkers/util/closest.ts";
+import { meant } from "../../../../checkers/util/closest.ts";
 import { resolve } from "node:path";
-import { Arguments } from "../../run/arguments.ts";
-import { type Flags, UsageError } from "../../../checkers/util/flags.ts";
-import { checkFlags, commands } from "../options.ts";
-import { loadOwnWorkload } from "../own_workload.ts";
-import { textIn, workloadIn } from "../../run/run_flags.ts";
-import { isOwnFile } from "../../cluster/own_file.ts";
+import { Arguments } from "../../../run/arguments.ts";
+import { type Flags, UsageError } from "../../../../checkers/util/flags.ts";
+import { checkFlags, commands } from "../../options.ts";
+import { loadOwnWorkload } from "../../own_workload.ts";
+import { textIn, workloadIn } from "../../../run/run_flags.ts";
+import { isOwnFile } from "../../../cluster/own_file.ts";
 import {
   type Judge,
   type ModelOptions,
-} from "../../../checkers/models/definition.ts";
-import { workloadSpecs } from "../../workloads/mod.ts";
-import { judges, knownModel } from "../../../checkers/models/by_name.ts";
+} from "../../../../checkers/models/definition.ts";
+import { workloadSpecs } from "../../../workloads/mod.ts";
+import { judges, knownModel } from "../../../../checkers/models/by_name.ts";
 import { loadedModel, loadOwnModel } from "./own_model.ts";
 import { judgeNamed, judgeOfWorkload, modelNames } from "./workload_models.ts";
 

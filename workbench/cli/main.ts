@@ -10,9 +10,9 @@ import {
   wordOf,
 } from "../../checkers/result.ts";
 import { formatFindings } from "../../checkers/findings/text.ts";
-import { clean } from "./clean.ts";
+import { clean } from "./commands/clean.ts";
 import { runCommand } from "./command.ts";
-import { doc, updatePages } from "./doc.ts";
+import { doc, updatePages } from "./commands/doc.ts";
 import { usage } from "../run/arguments.ts";
 import { UsageError } from "../../checkers/util/flags.ts";
 import { givenProgram } from "./given_file.ts";
@@ -36,9 +36,9 @@ import { closing, nextStep, spanOf } from "./terminal/summary.ts";
 import { prepareOutput, tellSummary } from "./terminal/output.ts";
 import { Pages } from "./draw_reports.ts";
 import { showProgress } from "./terminal/run_progress.ts";
-import { merge } from "./merge.ts";
+import { merge } from "./commands/merge.ts";
 import { summarizeRun } from "./run_summary.ts";
-import { simulateCommand } from "./simulate.ts";
+import { simulateCommand } from "./commands/simulate/simulate.ts";
 import { kindsOf, notesOf, type TestResult } from "../store/test_result.ts";
 import { runTest } from "../run/run.ts";
 import { say, warn } from "../cluster/terminal.ts";
@@ -134,7 +134,7 @@ async function help(): Promise<string> {
       usage(command),
       ...(isRun ? [usageOfWorkloads(rest)] : []),
       ...(name === "check"
-        ? [(await import("./check/usage.ts")).usageOfModels()]
+        ? [(await import("./commands/check/usage.ts")).usageOfModels()]
         : []),
     ].join("\n\n");
   }
@@ -178,7 +178,7 @@ async function main(lab: Command, signal: AbortSignal): Promise<number> {
     return code;
   }
   if (command === "check") {
-    const { checkCommand } = await import("./check/check.ts");
+    const { checkCommand } = await import("./commands/check/check.ts");
     return await checkCommand(rest);
   }
   if (command === "report") {

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { Random } from "../../cluster/clock/random.ts";
-import { knownWorkload } from "../../workloads/by_name.ts";
-import { workloadSpecs } from "../../workloads/mod.ts";
-import { type Workload } from "../../workloads/workload.ts";
-import { type Judge } from "../../../checkers/models/definition.ts";
-import { judges, knownModel } from "../../../checkers/models/by_name.ts";
-import * as schemas from "../../../checkers/models/schemas.ts";
-import { type Schema } from "../../../checkers/normalize/schema.ts";
+import { Random } from "../../../cluster/clock/random.ts";
+import { knownWorkload } from "../../../workloads/by_name.ts";
+import { workloadSpecs } from "../../../workloads/mod.ts";
+import { type Workload } from "../../../workloads/workload.ts";
+import { type Judge } from "../../../../checkers/models/definition.ts";
+import { judges, knownModel } from "../../../../checkers/models/by_name.ts";
+import * as schemas from "../../../../checkers/models/schemas.ts";
+import { type Schema } from "../../../../checkers/normalize/schema.ts";
 
 /** What is checked in runs of a workload, by its name or its file. */
 export function judgeOfWorkload(name: string): Judge | undefined {

@@ -12,19 +12,19 @@ import {
   friendly,
   ruledOut,
   weakerThan,
-} from "../../checkers/dependencies/consistency_models.ts";
-import { everydayNames } from "../../checkers/findings/everyday_names.ts";
+} from "../../../checkers/dependencies/consistency_models.ts";
+import { everydayNames } from "../../../checkers/findings/everyday_names.ts";
 import { ownFlags } from "./check/options.ts";
-import { judges } from "../../checkers/models/by_name.ts";
-import { models } from "../../checkers/models/listing.ts";
-import { isOwnFile } from "../cluster/own_file.ts";
-import { loadWorkload } from "../workloads/load.ts";
-import { workloadSpecs } from "../workloads/mod.ts";
-import { type Workload } from "../workloads/workload.ts";
-import { listOf } from "../run/arguments.ts";
-import { UsageError } from "../../checkers/util/flags.ts";
-import { commands, flagGroups } from "./options.ts";
-import { workloadFlags } from "../run/run_flags.ts";
+import { judges } from "../../../checkers/models/by_name.ts";
+import { models } from "../../../checkers/models/listing.ts";
+import { isOwnFile } from "../../cluster/own_file.ts";
+import { loadWorkload } from "../../workloads/load.ts";
+import { workloadSpecs } from "../../workloads/mod.ts";
+import { type Workload } from "../../workloads/workload.ts";
+import { listOf } from "../../run/arguments.ts";
+import { UsageError } from "../../../checkers/util/flags.ts";
+import { commands, flagGroups } from "../options.ts";
+import { workloadFlags } from "../../run/run_flags.ts";
 
 /**
  * Describes some workloads, by name or file; without any, Maelstrom's.

@@ -5,17 +5,17 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { quoted } from "../../checkers/util/flags.ts";
-import { isCompiled } from "../cluster/nodes/executable.ts";
-import { calledAs } from "../run/called_as.ts";
-import { pathArgument } from "../run/path_argument.ts";
+import { quoted } from "../../../../checkers/util/flags.ts";
+import { isCompiled } from "../../../cluster/nodes/executable.ts";
+import { calledAs } from "../../../run/called_as.ts";
+import { pathArgument } from "../../../run/path_argument.ts";
 import {
   type Challenge,
   type Pace,
   runArguments,
   searchArguments,
-} from "../workloads/challenges.ts";
-import { isFile } from "./given_file.ts";
+} from "../../../workloads/challenges.ts";
+import { isFile } from "../../given_file.ts";
 
 const isInGoModule = (folder: string): boolean =>
   isFile(join(folder, "go.mod")) ||

@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { reported } from "../../../checkers/findings/stories.ts";
+import { reported } from "../../../../checkers/findings/stories.ts";
 import { relative } from "node:path";
 import {
   findingToJson,
   formatFindings,
-} from "../../../checkers/findings/text.ts";
+} from "../../../../checkers/findings/text.ts";
 import {
   anomalyTypes,
   explainedTypes,
@@ -18,25 +18,25 @@ import {
   wordOf,
   worst,
   written,
-} from "../../../checkers/result.ts";
-import { list } from "../../../checkers/util/flags.ts";
-import { Pages } from "../draw_reports.ts";
+} from "../../../../checkers/result.ts";
+import { list } from "../../../../checkers/util/flags.ts";
+import { Pages } from "../../draw_reports.ts";
 import {
   prepareOutput,
   type Summary,
   tellSummary,
-} from "../terminal/output.ts";
-import { closing, spanOf } from "../terminal/summary.ts";
-import { StatusLine } from "../terminal/status_line.ts";
-import { RunError } from "../../cluster/nodes/node_host.ts";
-import { type History } from "../../../checkers/history.ts";
-import { Store } from "../../store/store.ts";
+} from "../../terminal/output.ts";
+import { closing, spanOf } from "../../terminal/summary.ts";
+import { StatusLine } from "../../terminal/status_line.ts";
+import { RunError } from "../../../cluster/nodes/node_host.ts";
+import { type History } from "../../../../checkers/history.ts";
+import { Store } from "../../../store/store.ts";
 import {
   type Judge,
   type ModelOptions,
-} from "../../../checkers/models/definition.ts";
-import { judgeRecording } from "../../../checkers/models/pipeline.ts";
-import { type TestResult } from "../../store/test_result.ts";
+} from "../../../../checkers/models/definition.ts";
+import { judgeRecording } from "../../../../checkers/models/pipeline.ts";
+import { type TestResult } from "../../../store/test_result.ts";
 import { chooseModel } from "./choose_model.ts";
 import { dryRun } from "./dry_run.ts";
 import {
@@ -47,7 +47,7 @@ import {
 import { tellRealTime } from "./real_time.ts";
 import { namingFile, readSource, type Source } from "./source.ts";
 import { judgedAgain, type Verdict, verdictOn } from "./verdict.ts";
-import { say } from "../../cluster/terminal.ts";
+import { say } from "../../../cluster/terminal.ts";
 
 /** @returns the exit code: 1 if one is invalid, 2 if one can't be told */
 export async function checkCommand(

@@ -6,11 +6,11 @@
  * @module
  */
 import { basename, join, relative, resolve } from "node:path";
-import { messageOf } from "../../lib/errors.ts";
-import { type Message, parseMessage } from "../../lib/maelstrom.ts";
-import { beyond } from "../workloads/challenges.ts";
+import { messageOf } from "../../../lib/errors.ts";
+import { type Message, parseMessage } from "../../../lib/maelstrom.ts";
+import { beyond } from "../../workloads/challenges.ts";
 
-const ROOT = resolve(import.meta.dirname ?? "", "../..");
+const ROOT = resolve(import.meta.dirname ?? "", "../../..");
 
 /** The time in which an executable must answer `init`, in ms. */
 const INIT_TIMEOUT = 20_000;

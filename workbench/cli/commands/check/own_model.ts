@@ -6,13 +6,13 @@
  * @module
  */
 import { pathToFileURL } from "node:url";
-import { looksKeyed } from "../../../checkers/linearizability/calls.ts";
-import { checkLinearizability } from "../../../checkers/linearizability/check.ts";
-import { type Model } from "../../../checkers/linearizability/model.ts";
-import { RunError } from "../../cluster/nodes/node_host.ts";
-import { objectsWith, type Wanted } from "../../cluster/own_file.ts";
-import { loadOwnModule } from "../../cluster/own_module.ts";
-import { type Judge } from "../../../checkers/models/definition.ts";
+import { looksKeyed } from "../../../../checkers/linearizability/calls.ts";
+import { checkLinearizability } from "../../../../checkers/linearizability/check.ts";
+import { type Model } from "../../../../checkers/linearizability/model.ts";
+import { RunError } from "../../../cluster/nodes/node_host.ts";
+import { objectsWith, type Wanted } from "../../../cluster/own_file.ts";
+import { loadOwnModule } from "../../../cluster/own_module.ts";
+import { type Judge } from "../../../../checkers/models/definition.ts";
 
 const loaded = new Map<string, Judge>();
 

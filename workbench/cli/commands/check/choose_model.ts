@@ -3,17 +3,17 @@
  *
  * @module
  */
-import { fold } from "../../../checkers/formats/field_names.ts";
-import { NEMESIS } from "../../../checkers/history.ts";
-import { guessModel } from "../../../checkers/models/guess.ts";
-import { type Judge } from "../../../checkers/models/definition.ts";
-import { judges } from "../../../checkers/models/by_name.ts";
-import { asFlags } from "../../../checkers/normalize/mapping.ts";
-import { eventsOf } from "../../../checkers/normalize/read_history.ts";
-import { namesOf } from "../../../checkers/normalize/rules/function_names.ts";
-import { RunError } from "../../cluster/nodes/node_host.ts";
-import { isOwnFile } from "../../cluster/own_file.ts";
-import { loadWorkload } from "../../workloads/load.ts";
+import { fold } from "../../../../checkers/formats/field_names.ts";
+import { NEMESIS } from "../../../../checkers/history.ts";
+import { guessModel } from "../../../../checkers/models/guess.ts";
+import { type Judge } from "../../../../checkers/models/definition.ts";
+import { judges } from "../../../../checkers/models/by_name.ts";
+import { asFlags } from "../../../../checkers/normalize/mapping.ts";
+import { eventsOf } from "../../../../checkers/normalize/read_history.ts";
+import { namesOf } from "../../../../checkers/normalize/rules/function_names.ts";
+import { RunError } from "../../../cluster/nodes/node_host.ts";
+import { isOwnFile } from "../../../cluster/own_file.ts";
+import { loadWorkload } from "../../../workloads/load.ts";
 import { workloadNamed } from "./options.ts";
 import { namingFile, type Source } from "./source.ts";
 import { judgeNamed } from "./workload_models.ts";

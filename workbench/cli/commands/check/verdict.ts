@@ -6,8 +6,11 @@
 import {
   findingsOf,
   replaceFindings,
-} from "../../../checkers/findings/from_prose.ts";
-import { type Reported, reported } from "../../../checkers/findings/stories.ts";
+} from "../../../../checkers/findings/from_prose.ts";
+import {
+  type Reported,
+  reported,
+} from "../../../../checkers/findings/stories.ts";
 import {
   asMaelstrom,
   type CheckResult,
@@ -15,14 +18,14 @@ import {
   type MaelstromVerdict,
   type Quantiles,
   type Validity,
-} from "../../../checkers/result.ts";
-import { checkAvailability } from "../../../checkers/run/availability.ts";
-import { latenciesOf } from "../../../checkers/run/latencies.ts";
-import { checkRecovery } from "../../../checkers/run/recovery.ts";
-import { checkStats } from "../../../checkers/run/stats.ts";
-import { type History, NEMESIS } from "../../../checkers/history.ts";
-import { type RunOptions } from "../../cluster/run_options.ts";
-import { type TestResult } from "../../store/test_result.ts";
+} from "../../../../checkers/result.ts";
+import { checkAvailability } from "../../../../checkers/run/availability.ts";
+import { latenciesOf } from "../../../../checkers/run/latencies.ts";
+import { checkRecovery } from "../../../../checkers/run/recovery.ts";
+import { checkStats } from "../../../../checkers/run/stats.ts";
+import { type History, NEMESIS } from "../../../../checkers/history.ts";
+import { type RunOptions } from "../../../cluster/run_options.ts";
+import { type TestResult } from "../../../store/test_result.ts";
 
 /** What a history comes to. */
 export interface Verdict extends Reported {
