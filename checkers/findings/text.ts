@@ -8,10 +8,10 @@ import { type Finding, type Step } from "./finding.ts";
 import { list, plain } from "./sentence.ts";
 import { counted } from "./words.ts";
 
-/** The number of findings of different types that the short form shows. */
-const MAX_TYPES = 3;
-/** The number of steps that the short form shows of a timeline. */
-const MAX_STEPS = 8;
+/** The number of findings that the short form mentions below the first one. */
+const MAX_FURTHER_FINDINGS = 2;
+/** The number of steps that the short form keeps of a long timeline. */
+const MAX_STEPS = 6;
 /** The number of other affected values that are listed. */
 const MAX_VALUES = 8;
 
@@ -27,43 +27,40 @@ export interface FormatOptions {
 
 /**
  * Formats findings as paragraphs. The short form has the headline, cause and
- * timeline of the first finding of each type, and counts the rest.
+ * timeline of the first finding, and one line for each other type of finding.
  */
 export function formatFindings(
   findings: readonly Finding[],
   { verbose = false }: FormatOptions = {},
 ): string[] {
   if (verbose) return findings.map(formatFully);
-  const shown = [...Map.groupBy(findings, ({ type }) => type).values()]
-    .slice(0, MAX_TYPES)
-    .map(([first]) => first);
-  const paragraphs = shown.map((finding, i) =>
-    formatBriefly(finding, shown.slice(0, i))
-  );
-  const omitted = findings.length - shown.length;
-  return omitted === 0 ? paragraphs : [
-    ...paragraphs,
-    `${counted(omitted, "more finding")} not shown; --verbose prints all.`,
+  const [first, ...further] = Map.groupBy(findings, ({ type }) => type).values()
+    .map(([firstOfType]) => firstOfType)
+    .take(1 + MAX_FURTHER_FINDINGS);
+  if (first === undefined) return [];
+  const omitted = findings.length - 1 - further.length;
+  const lines = [
+    ...formatBriefly(first),
+    ...further.map(({ headline }) => `Also: ${plain(headline)}`),
   ];
+  if (omitted > 0) {
+    lines.push(`(${counted(omitted, "more finding")}; --verbose prints all)`);
+  }
+  return [lines.join("\n")];
 }
 
-/** @param earlier the findings above, whose cause is not repeated */
-function formatBriefly(finding: Finding, earlier: readonly Finding[]): string {
+function formatBriefly(finding: Finding): string[] {
   const { headline, cause, remarks = [], steps, details } = finding;
   if (steps.length === 0 && cause === undefined && remarks.length === 0) {
-    return withHeadline(finding, details.slice(0, 1)).join("\n");
+    return withHeadline(finding, details.slice(0, 1));
   }
-  const causeText = cause && plain(cause.text);
-  const isRepeated = earlier.some((other) =>
-    other.cause !== undefined && plain(other.cause.text) === causeText
-  );
   return [
     plain(headline),
-    ...causeText === undefined || isRepeated ? [] : [causeText],
+    ...cause ? [plain(cause.text)] : [],
     ...remarks.map(plain),
     ...abridged(timeline(steps)),
     ...otherValues(finding),
-  ].join("\n");
+  ];
 }
 
 function formatFully(finding: Finding): string {

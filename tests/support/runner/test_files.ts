@@ -23,6 +23,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/findings/evidence_test.ts": () => import("../../../tests/checkers/findings/evidence_test.ts"),
   "tests/checkers/findings/operation_words_test.ts": () => import("../../../tests/checkers/findings/operation_words_test.ts"),
   "tests/checkers/findings/stories_test.ts": () => import("../../../tests/checkers/findings/stories_test.ts"),
+  "tests/checkers/findings/text_test.ts": () => import("../../../tests/checkers/findings/text_test.ts"),
   "tests/checkers/formats/csv_test.ts": () => import("../../../tests/checkers/formats/csv_test.ts"),
   "tests/checkers/formats/damage_test.ts": () => import("../../../tests/checkers/formats/damage_test.ts"),
   "tests/checkers/formats/edn_test.ts": () => import("../../../tests/checkers/formats/edn_test.ts"),
