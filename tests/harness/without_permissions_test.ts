@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
-import { findTestFiles } from "../support/runner/list_tests.ts";
+import {
+  findSnapshotFiles,
+  findTestFiles,
+} from "../support/runner/list_tests.ts";
+import { snapshotFiles } from "../support/runner/snapshot_files.ts";
 import { testFiles } from "../support/runner/test_files.ts";
 import { isDenial } from "../support/runner/without_permissions.ts";
 
@@ -11,6 +15,14 @@ Deno.test("without permissions: the generated list has every test file", () => {
     Object.keys(testFiles),
     findTestFiles(),
     "tests/support/runner/test_files.ts is out of date. Run deno task test:list.",
+  );
+});
+
+Deno.test("without permissions: the generated list has every snapshot file", () => {
+  assert.deepEqual(
+    Object.keys(snapshotFiles).toSorted(),
+    findSnapshotFiles(),
+    "tests/support/runner/snapshot_files.ts is out of date. Run deno task test:list.",
   );
 });
 

@@ -45,9 +45,19 @@ export function assertFileText(
     console.log(`Wrote ${file.pathname}`);
     return;
   }
+  assertText(text, stored, file.pathname);
+}
+
+/** Asserts that a text equals the one stored in a place, and shows the diff. */
+export function assertText(
+  text: string,
+  stored: string | undefined,
+  place: string,
+): void {
+  if (stored === text) return;
   const advice = "Run `deno task snapshots TEST_FILE` and review the diff.";
   if (stored === undefined) {
-    assert.fail(`${file.pathname} does not exist. ${advice}`);
+    assert.fail(`${place} does not exist. ${advice}\n${text}`);
   }
   // Without a message of its own, the assertion's error contains a line diff.
   const { message: diff } = new assert.AssertionError({
@@ -55,10 +65,11 @@ export function assertFileText(
     expected: stored,
     operator: "strictEqual",
   });
-  assert.fail(`The text differs from ${file.pathname}. ${advice}\n${diff}`);
+  assert.fail(`The text differs from ${place}. ${advice}\n${diff}`);
 }
 
-function readIfExists(file: URL): string | undefined {
+/** Returns the contents of a file, or `undefined` if it does not exist. */
+export function readIfExists(file: URL): string | undefined {
   try {
     return Deno.readTextFileSync(file);
   } catch (error) {

@@ -24,6 +24,12 @@ const entities: Readonly<Record<string, string>> = {
 const unescape = (text: string): string =>
   text.replaceAll(/&(\w+);/g, (all, name) => entities[name] ?? all);
 
+/** Returns the names of the ignored tests and steps in a JUnit file. */
+export function ignoredTests(junit: string): string[] {
+  const cases = junit.matchAll(/<testcase name="([^"]*)"[^>]*>\s*<skipped/g);
+  return [...cases].map(([, name]) => unescape(name));
+}
+
 /** The slowest tests of a JUnit file, the slowest first; steps count with them. */
 export function slowest(junit: string, count: number = COUNT): Took[] {
   const cases = junit.matchAll(

@@ -98,6 +98,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/harness/slowest_test.ts": () => import("../../../tests/harness/slowest_test.ts"),
   "tests/harness/snapshot_test.ts": () => import("../../../tests/harness/snapshot_test.ts"),
   "tests/harness/without_permissions_test.ts": () => import("../../../tests/harness/without_permissions_test.ts"),
+  "tests/harness/wording_test.ts": () => import("../../../tests/harness/wording_test.ts"),
   "tests/kafka_test.ts": () => import("../../../tests/kafka_test.ts"),
   "tests/lab/browser_only_test.ts": () => import("../../../tests/lab/browser_only_test.ts"),
   "tests/lab/page/app_page_test.ts": () => import("../../../tests/lab/page/app_page_test.ts"),

@@ -78,6 +78,8 @@ async function runAsStep(
     ignore: test.ignore,
     fn: () => {},
   };
+  // The test runs in its file's context, but snapshots are keyed by test name.
+  Object.assign(context, { name: test.name });
   try {
     if (!test.ignore) await test.fn(context);
   } catch (error) {
