@@ -25,6 +25,8 @@ export type HistoryFact =
     readonly kind: "observed" | "missed";
     readonly operation: number;
     readonly value: unknown;
+    /** The key that was read. The default is the finding's key, or else any key. */
+    readonly key?: unknown;
   }
   /** A fault began or ended. `nodes` lists some of the nodes that it affected. */
   | {

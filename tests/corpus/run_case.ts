@@ -7,7 +7,10 @@ import { type History } from "../../checkers/mod.ts";
 import { type Program } from "../../lib/maelstrom.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
 import { summarizeRun } from "../../workbench/cli/run_summary.ts";
-import { type Journal } from "../../workbench/cluster/network/journal.ts";
+import {
+  type Journal,
+  type JournalEvent,
+} from "../../workbench/cluster/network/journal.ts";
 import { type RunOptions } from "../../workbench/cluster/run_options.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import { parseRun } from "../../workbench/run/run_flags.ts";
@@ -28,6 +31,8 @@ export interface CompletedRun {
   readonly history: History;
   /** The journal, with all messages in `events`. */
   readonly journal: Journal;
+  /** All events of the network, including drops. */
+  readonly events: readonly JournalEvent[];
   /** The report's data. */
   readonly document: RunDocument;
   /** The object that `--json` prints. */
@@ -61,9 +66,13 @@ async function complete(
   program: Program,
 ): Promise<CompletedRun> {
   const live = new LiveDocument();
+  const events: JournalEvent[] = [];
   const simulation = await simulate(options, program, {
     keepJournal: true,
-    onMessage: live.onMessage,
+    onMessage(event) {
+      events.push(event);
+      live.onMessage(event);
+    },
   });
   const { history, journal } = simulation;
   const result = { ...simulation, ...live.tell(options, simulation, history) };
@@ -72,6 +81,7 @@ async function complete(
     result,
     history,
     journal,
+    events,
     document: live.finish(options, simulation),
     json: summarizeRun({ ...result, storePath: "store" }, "report.html"),
   };
