@@ -20,8 +20,12 @@ import { type TestResult } from "../../workbench/store/test_result.ts";
 export interface RunCase {
   readonly kind: "run";
   readonly name: string;
-  /** Simulates the run with the case's own seed, or with another one. */
-  run(seed?: string): Promise<CompletedRun>;
+  /**
+   * Simulates the run with the case's own seed, or with another one.
+   *
+   * @param overrides flags that take precedence over those of the case
+   */
+  run(seed?: string, overrides?: string): Promise<CompletedRun>;
 }
 
 export interface CompletedRun {
@@ -53,8 +57,10 @@ export function runCase(
   return {
     kind: "run",
     name,
-    async run(seed) {
-      const parsed = parseRun(["--program", "-", ...flags.trim().split(/ +/)]);
+    async run(seed, overrides = "") {
+      // The arguments after `--` belong to the node.
+      const all = flags.replace(/(?= -- )|$/, ` ${overrides}`);
+      const parsed = parseRun(["--program", "-", ...all.trim().split(/ +/)]);
       const options = { ...parsed, seed: seed ?? parsed.seed };
       return await complete(options, await load());
     },

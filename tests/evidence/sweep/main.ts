@@ -1,0 +1,58 @@
+/**
+ * `deno task evidence [--seeds N] [PATTERN]` verifies the findings of all mutants,
+ * broken nodes and lesson programs whose names match a regular expression.
+ *
+ * @module
+ */
+import { parseArgs } from "node:util";
+import { mutants } from "../../../tools/mutants/list.ts";
+import { verifyMutants } from "./mutants.ts";
+import { programs, verifyPrograms } from "./programs.ts";
+import { addTally, emptyTally, type Tally } from "./tally.ts";
+
+const USAGE_ERROR = 2;
+
+const { values, positionals: [pattern = ""] } = parseArgs({
+  args: Deno.args,
+  options: { seeds: { type: "string", default: "1" } },
+  allowPositionals: true,
+});
+const seedCount = Number(values.seeds);
+if (!Number.isInteger(seedCount) || seedCount < 1) {
+  console.error(`--seeds must be a positive integer, not "${values.seeds}".`);
+  Deno.exit(USAGE_ERROR);
+}
+const selection = new RegExp(pattern);
+const total = emptyTally();
+
+async function report(tallies: AsyncIterable<Tally>): Promise<void> {
+  for await (const tally of tallies) {
+    addTally(total, tally);
+    for (const failure of tally.failures) console.log(failure);
+    // Simulations never wait for I/O, so they would starve the mutants' processes.
+    await new Promise((resolve) => setTimeout(resolve));
+  }
+}
+
+await Promise.all([
+  report(verifyMutants(
+    mutants.filter(({ name }) => selection.test(`mutants/${name}`)),
+    seedCount,
+  )),
+  report(verifyPrograms(
+    programs.filter(({ name }) => selection.test(name)),
+    seedCount,
+  )),
+]);
+
+const { runs, findings, causes, steps, facts, failures } = total;
+if (runs === 0) {
+  console.error(`No mutant, broken node or lesson matches "${pattern}".`);
+  Deno.exit(USAGE_ERROR);
+}
+console.log(
+  `Verified ${findings} findings with ${causes} causes, ${steps} steps and ` +
+    `${facts} facts in ${runs} runs.`,
+);
+console.log(`${runs - failures.length} passed, ${failures.length} failed`);
+Deno.exitCode = failures.length === 0 ? 0 : 1;
