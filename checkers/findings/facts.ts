@@ -65,6 +65,8 @@ export interface MessagePattern {
   readonly replyTo?: number;
   /** A time in ms. The message was sent, or delivered, later than this. */
   readonly after?: number;
+  /** A time in ms. The message was sent, or delivered, no later than this. */
+  readonly until?: number;
 }
 
 /** Returns the fact that an event is in the history. */

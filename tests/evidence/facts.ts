@@ -145,7 +145,7 @@ function refuteAbsence(
   return counterexample && `a counterexample is ${format(counterexample)}`;
 }
 
-/** @param times the times of the message that the pattern's `after` applies to */
+/** @param times the times of the message that `after` and `until` apply to */
 function matches(
   message: Message,
   times: readonly number[],
@@ -153,7 +153,10 @@ function matches(
   { messages }: Recorded,
 ): boolean {
   const { from, to, type, value, replyTo, after = -Infinity } = pattern;
-  return times.some((time) => time > after + TIME_TOLERANCE) &&
+  const { until = Infinity } = pattern;
+  const isInInterval = (time: number): boolean =>
+    time > after + TIME_TOLERANCE && time <= until + TIME_TOLERANCE;
+  return times.some(isInInterval) &&
     (from === undefined || from.includes(message.src)) &&
     (to === undefined || to.includes(message.dest)) &&
     (type === undefined || message.body.type === type) &&

@@ -72,5 +72,5 @@ function partsOf({ facts, events, messages }: Evidence): unknown[] {
   ];
 }
 
-const REFERENCE_FIELDS = ["operation", "message", "replyTo", "after"];
+const REFERENCE_FIELDS = ["operation", "message", "replyTo", "after", "until"];
 const POSITION_FIELDS = ["index", "time", "process"];
