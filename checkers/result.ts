@@ -8,7 +8,7 @@
  * @module
  */
 
-import { bothNames } from "./findings/everyday_names.ts";
+import { bothNames } from "./findings/anomaly_names.ts";
 import { type Draft, type Finding } from "./findings/finding.ts";
 import { findingsOf } from "./findings/from_prose.ts";
 import { reported, type Story } from "./findings/stories.ts";

@@ -1,6 +1,6 @@
 /**
- * What checkers of long histories share: anomalies that are counted, of which a
- * few are shown.
+ * Collects the anomalies of a history. All are counted, and the first few of each
+ * type are described.
  *
  * @module
  */
@@ -13,15 +13,15 @@ import { draftOf } from "./build.ts";
 
 export { type Instance } from "./instance.ts";
 
-/** What is known of an operation's end. */
+/** The outcome of an operation, as a number. */
 export const Status = { ok: 0, info: 1, fail: 2 } as const;
 
-/** The history is not one that can be checked, and says why. */
+/** The error for a history that does not have the form a checker requires. */
 export class UncheckableError extends Error {
   override readonly name = "UncheckableError";
 }
 
-/** The result for a history that can't be checked. */
+/** Returns the result for a history that cannot be checked. */
 export function uncheckable(error: Error): CheckResult {
   return {
     valid: "unknown",
@@ -34,39 +34,37 @@ export function uncheckable(error: Error): CheckResult {
   };
 }
 
-/** What an instance says of its key, if it is about one. */
+/** Returns the default diagram data for an instance that has a key. */
 function evidenceOf(anomaly: string, instance: Instance): Evidence[] {
   const { key, explanation, skipped, messages, element, values, value } =
     instance;
   const offset = instance.offset ?? instance.position;
   if (key === undefined) return [];
-  const found = [skipped, messages, values].find((it) =>
-    Array.isArray(it) && it.length > 0
+  const found = [skipped, messages, values].find((list) =>
+    Array.isArray(list) && list.length > 0
   );
-  const at = element ?? value;
+  const single = element ?? value;
+  const fallback = single === undefined ? undefined : [single];
+  const affected = Array.isArray(found) ? found : fallback;
   return [{
     kind: "operations",
     anomaly,
     why: explanation,
     operations: operationsOf(instance),
     key,
-    ...(Array.isArray(found)
-      ? { values: found }
-      : at === undefined
-      ? {}
-      : { values: [at] }),
+    ...(affected && { values: affected }),
     ...(offset !== undefined && { offset }),
   }];
 }
 
-/** How many instances of each are told in words. */
-const TOLD = 3;
+/** The maximum number of findings of each type. */
+export const MAX_FINDINGS = 3;
 
 /**
- * A history is valid if nothing was found in it.
+ * Returns a result that is valid if no anomaly was found.
  *
- * @param ours anomalies that Jepsen's checker does not look for, and what that
- * leaves out, as a noun
+ * @param ours the types that Jepsen's checker does not look for, each with a noun
+ * phrase for the property that it ignores
  */
 export function verdictOf(
   anomalies: Anomalies,
@@ -86,11 +84,11 @@ export function verdictOf(
       anomalies: anomalies.found(types),
       evidence: anomalies.evidence(types),
     }),
-    ...reported(types.flatMap((type) => anomalies.drafts(type, TOLD))),
+    ...reported(types.flatMap((type) => anomalies.drafts(type, MAX_FINDINGS))),
   };
 }
 
-/** The result if there is nothing to be judged, which Jepsen calls valid. */
+/** Returns the result for a history with nothing to check, which Jepsen passes. */
 export function nothingRead(what: string): CheckResult {
   return {
     valid: "unknown",
@@ -103,39 +101,39 @@ export function nothingRead(what: string): CheckResult {
   };
 }
 
-/** How many instances of each anomaly a result shows; it counts them all. */
-const SHOWN = 16;
-/** How many of these have a picture. */
-const PICTURED = 5;
-/** How many pictures a result has. */
-const PICTURES = 40;
+/** The maximum number of instances of each type in a result. */
+const MAX_INSTANCES = 16;
+/** The maximum number of diagrams of each type. */
+const MAX_DIAGRAMS_PER_TYPE = 5;
+/** The maximum number of diagrams in a result. */
+const MAX_DIAGRAMS = 40;
 
 /** Collects anomalies by type. */
 export class Anomalies {
   readonly #shown = new Map<string, Instance[]>();
   readonly #evidence = new Map<string, Evidence[]>();
-  /** By what is shown of them, with what stands in no results. */
+  /** The complete instances, by the subset of their fields that results include. */
   readonly #whole = new Map<Instance, Instance>();
   readonly counts = new Map<string, number>();
 
-  /** @param history where the operations are of which instances speak */
+  /** @param history the history to which the instances refer */
   constructor(private readonly history: History) {}
 
-  /** @param describe called only if the anomaly is shown */
+  /** @param describe called only for the first instances of a type */
   add(type: string, describe: () => Instance): void {
     const count = this.counts.get(type) ?? 0;
     this.counts.set(type, count + 1);
-    if (count >= SHOWN) return;
+    if (count >= MAX_INSTANCES) return;
     const whole = describe();
     const { evidence, tell: _, senders: __, keys: ___, ...instance } = whole;
     this.#whole.set(instance, whole);
     this.#shown.getOrInsert(type, []).push(instance);
     const evidences = this.#evidence.getOrInsert(type, []);
-    if (evidences.length >= PICTURED) return;
+    if (evidences.length >= MAX_DIAGRAMS_PER_TYPE) return;
     evidences.push(...(evidence ? [evidence] : evidenceOf(type, instance)));
   }
 
-  /** As if none of these types had been added. */
+  /** Removes all anomalies of the matching types. */
   forget(isForgotten: (type: string) => boolean): void {
     for (const type of [...this.counts.keys()].filter(isForgotten)) {
       this.counts.delete(type);
@@ -144,7 +142,7 @@ export class Anomalies {
     }
   }
 
-  /** Whether one of these types was found. */
+  /** Checks whether an anomaly of one of these types was found. */
   hasAny(types: ReadonlySet<string>): boolean {
     return !types.isDisjointFrom(this.counts);
   }
@@ -162,21 +160,22 @@ export class Anomalies {
   drafts(type: string, count: number): Draft[] {
     const instances = this.of(type);
     return instances.slice(0, count).map((instance) => {
-      const others = instances.flatMap((it) =>
-        it === instance || it.element === undefined ? [] : [it.element]
+      const elements = new Set(instances.map(({ element }) => element));
+      const others = [...elements].filter((element) =>
+        element !== undefined && element !== instance.element
       );
       const whole = this.#whole.get(instance) ?? instance;
       return draftOf(this.history, type, whole, others);
     });
   }
 
-  /** What pictures show of the anomalies of these types. */
+  /** Returns the diagram data for the anomalies of these types. */
   evidence(types: readonly string[]): Evidence[] {
     return types.flatMap((type) => this.#evidence.get(type) ?? [])
-      .slice(0, PICTURES);
+      .slice(0, MAX_DIAGRAMS);
   }
 
-  /** The anomalies of these types, for a result. */
+  /** Returns the `anomalies` field of a result for these types. */
   found(types: readonly string[]): Anomaly[] {
     return types.map((type) => {
       const instances = this.of(type);
@@ -190,7 +189,7 @@ export class Anomalies {
   }
 }
 
-/** What a result says of operations that were answered wrongly, if any were. */
+/** Returns the `anomalies` field for operations with a wrong result, if any. */
 export const wrongOperations = (
   errors: readonly { readonly index: number }[],
   explanation: readonly string[],

@@ -3,27 +3,24 @@
  *
  * @module
  */
-import { bothNames, everydayName } from "./everyday_names.ts";
-import { type History, type Op, type Pair } from "../history.ts";
+import { anomalyName, bothNames } from "./anomaly_names.ts";
+import { type History, type Op, type Pair, who } from "../history.ts";
 import { type Instance, operationsOf } from "./instance.ts";
 import { operationAt, tellOperation } from "./operation_words.ts";
 import { type Focus } from "./transaction_words.ts";
-import { actor, capital, drawn, nameOf } from "./words.ts";
-import { saysTimeout } from "../run/failures.ts";
+import { capital, drawn, nameOf } from "./words.ts";
 import { type Anomaly } from "../result.ts";
 import { tellCycle } from "./cycle_words.ts";
-import { eventFact } from "./facts.ts";
-import {
-  type Cause,
-  type Description,
-  type Draft,
-  type Step,
-} from "./finding.ts";
+import { eventStep } from "./steps.ts";
+import { abortedReadCause, timeoutCause } from "./timeouts.ts";
+import { type Description, type Draft, type Step } from "./finding.ts";
 import { say, type Sentence, token } from "./sentence.ts";
 import { reported, type Story } from "./stories.ts";
 
+export { eventStep };
+
 /** The maximum number of operations in a timeline. */
-const STEPS = 8;
+const MAX_STEPS = 8;
 
 /**
  * Builds the finding for one instance of an anomaly. By default it has the
@@ -41,32 +38,34 @@ export function draftOf(
     ...operationsOf(instance),
     ...instance.senders ?? [],
   ]);
-  const told = instance.tell?.() ?? tellCycle(history, instance, operations) ??
+  const custom = instance.tell?.() ??
+    tellCycle(history, instance, operations) ??
     {};
-  const [{ complete = undefined } = {}] = operations;
-  const answer = operations.length === 1 ? complete?.value : undefined;
-  const about = told.subject?.value ??
-    [instance.element, instance.value, answer]
-      .find((it) => typeof it === "number" || typeof it === "string");
-  const focus = focusOf(instance, about);
-  const subject = about === undefined ? undefined : token(about);
-  const cause = told.cause ?? causeIn(operations);
-  const meaning = meaningOf(told.called ?? type, type);
+  const result = operations.length === 1
+    ? operations[0].complete?.value
+    : undefined;
+  const affected = custom.subject?.value ??
+    [instance.element, instance.value, result]
+      .find((value) => typeof value === "number" || typeof value === "string");
+  const focus = focusOf(instance, affected);
+  const subject = affected === undefined ? undefined : token(affected);
+  const cause = custom.cause ?? abortedReadCause(type, operations);
+  const meaning = meaningOf(custom.called ?? type, type);
   return {
     type,
-    headline: told.headline ??
+    headline: custom.headline ??
       headlineOf(type, focus, operations.at(-1)?.invoke),
-    steps: told.steps ??
-      operations.slice(-STEPS).map((it) =>
-        stepOf(it, tellOperation(it, focus))
+    steps: custom.steps ??
+      operations.slice(-MAX_STEPS).map((operation) =>
+        stepOf(operation, tellOperation(operation, focus))
       ),
-    ...(told.called && { called: told.called }),
-    ...(told.remarks && { remarks: told.remarks }),
+    ...(custom.called && { called: custom.called }),
+    ...(custom.remarks && { remarks: custom.remarks }),
     ...(cause && { cause }),
     ...(meaning && { meaning }),
     ...(subject && { subject }),
     ...(others.length > 0 && { others: others.map(token) }),
-    ...(told.facts && { facts: told.facts }),
+    ...(custom.facts && { facts: custom.facts }),
     ...(instance.key !== undefined && { key: instance.key }),
     operations: operationsOf(instance),
     details: [instance.explanation],
@@ -125,7 +124,7 @@ export const storiesOf = (...args: Parameters<typeof draftsOf>): Story[] =>
 export const toldStory = (...args: Parameters<typeof describedDraft>): Story =>
   asStories([describedDraft(...args)])[0];
 
-/** Each operation once, in the order of their ends. */
+/** Returns the distinct operations of some events, in order of completion. */
 export function operationsIn(
   history: History,
   indices: readonly number[],
@@ -140,57 +139,50 @@ export function operationsIn(
 
 const endOf = ({ invoke, complete }: Pair): Op => complete ?? invoke;
 
-/** What some operations did, in the order of their ends. */
+/** Returns a step for each operation, in order of completion. */
 export const stepsOf = (
   history: History,
   indices: readonly number[],
   focus: Focus = { values: [] },
 ): Step[] =>
   operationsIn(history, indices)
-    .map((it) => stepOf(it, tellOperation(it, focus)));
+    .map((operation) => stepOf(operation, tellOperation(operation, focus)));
 
 /** Returns the step for an operation's completion, or else its invocation. */
 export function stepOf(operation: Pair, text: Sentence): Step {
   return eventStep(endOf(operation), text);
 }
 
-/** Returns the step for an event of the history. */
-export function eventStep(event: Op, text: Sentence): Step {
-  return {
-    at: event.time / 1e6,
-    text,
-    operation: event.index,
-    facts: [eventFact(event)],
-  };
-}
-
 /**
- * What an anomaly is called, and what that means.
+ * Returns the name and definition of an anomaly.
  *
- * @param field what the field calls it; empty: nothing else
+ * @param resultType its type in results, or an empty string to omit that
  */
-export function meaningOf(type: string, field = type): Sentence | undefined {
-  const known = everydayName(type);
+export function meaningOf(
+  type: string,
+  resultType = type,
+): Sentence | undefined {
+  const known = anomalyName(type);
   if (known === undefined) return undefined;
   const { meaning } = known;
-  return say`${capital(bothNames(type, field))}: ${
+  return say`${capital(bothNames(type, resultType))}: ${
     meaning.charAt(0).toLowerCase()
   }${meaning.slice(1)}`;
 }
 
-/** @param about what the story is about, if nothing else is known */
-function focusOf(instance: Instance, about: unknown): Focus {
+/** @param affected the value to use if the instance names none */
+function focusOf(instance: Instance, affected: unknown): Focus {
   const { evidence, skipped, messages, element, value } = instance;
   const { values } = evidence?.kind === "operations" ? evidence : instance;
-  const lists = [skipped, messages, values].filter((it) =>
-    Array.isArray(it) && it.length > 0
+  const found = [skipped, messages, values].find((list) =>
+    Array.isArray(list) && list.length > 0
   );
-  const [found] = lists;
-  const one = element ?? value ?? about;
+  const single = element ?? value ?? affected;
+  const fallback = single === undefined ? [] : [single];
   return {
     key: instance.key,
     keys: instance.keys,
-    values: Array.isArray(found) ? found : one === undefined ? [] : [one],
+    values: Array.isArray(found) ? found : fallback,
   };
 }
 
@@ -203,28 +195,19 @@ function headlineOf(
     value: value === undefined ? undefined : [drawn(value)],
     other: other === undefined ? undefined : [drawn(other)],
     key: key === undefined ? undefined : [nameOf(key)],
-    who: last && [capital(actor(last))],
+    who: last && [capital(who(last))],
   };
-  const { name, headlines } = everydayName(type) ??
+  const { name, headlines } = anomalyName(type) ??
     { name: type, headlines: [] };
   for (const headline of headlines) {
     const texts = headline.split(/\{(\w+)\}/);
     const filled = texts.map((text, i) => i % 2 === 0 ? [text] : parts[text]);
-    if (filled.every((it) => it !== undefined)) return say`${filled.flat()}`;
+    if (filled.every((part) => part !== undefined)) {
+      return say`${filled.flat()}`;
+    }
   }
   return say`${capital(name)}`;
 }
 
-/** Why something was seen that is recorded as failed: it had timed out. */
-export function causeIn(operations: readonly Pair[]): Cause | undefined {
-  const isWrong = operations.some(({ complete }) =>
-    complete?.type === "fail" && saysTimeout(complete)
-  );
-  return isWrong
-    ? {
-      type: "timeout-recorded-as-failure",
-      text:
-        say`Its error says timeout: then record ${"`info`"}, since ${"`fail`"} means that it never happened.`,
-    }
-    : undefined;
-}
+// Transitional: import `timeoutCause` from timeouts.ts instead.
+export const causeIn = timeoutCause;

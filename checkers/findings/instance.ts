@@ -1,53 +1,50 @@
 /**
- * One time that an anomaly was found, as data.
+ * One occurrence of an anomaly, as a checker reports it.
  *
  * @module
  */
 import { type Evidence } from "../result.ts";
 import { type Description } from "./finding.ts";
 
-/** An operation, by its index or as it is shown. */
-type Shown = number | { readonly index: number };
+/** An index in the history, or an object that has one. */
+type OpReference = number | { readonly index: number };
 
 /** One instance of an anomaly, with a sentence that explains it. */
 export interface Instance {
   readonly explanation: string;
-  /** Operations that show it. */
-  readonly op?: Shown;
-  readonly ops?: readonly Shown[];
-  readonly txns?: readonly Shown[];
-  readonly cycle?: readonly Shown[];
-  readonly other?: Shown;
-  readonly writer?: Shown | null;
-  readonly reader?: Shown;
-  readonly maxRead?: Shown;
-  /** The key that it is about. */
+  /** The operations that demonstrate the anomaly, by their roles. */
+  readonly op?: OpReference;
+  readonly ops?: readonly OpReference[];
+  readonly txns?: readonly OpReference[];
+  readonly cycle?: readonly OpReference[];
+  readonly other?: OpReference;
+  readonly writer?: OpReference | null;
+  readonly reader?: OpReference;
+  readonly maxRead?: OpReference;
+  /** The key that is affected. */
   readonly key?: unknown;
   /**
-   * For its picture, and in no results. By default its operations, and what it
-   * says of its key.
+   * The data for a diagram, which defaults to the operations and the key. This
+   * field and the next three are left out of results.
    */
   readonly evidence?: Evidence;
   /**
-   * The keys that its story is about, and in no results.
+   * The keys that the timeline describes.
    *
    * @default its key
    */
   readonly keys?: readonly unknown[];
-  /** Operations that only its story tells of, and that are in no results. */
+  /** Further operations for the timeline. */
   readonly senders?: readonly number[];
-  /**
-   * What its story says in another way than its operations would, and in no
-   * results. Called only if the story is told.
-   */
+  /** Returns the custom parts of the finding. Called only if one is built. */
   readonly tell?: () => Description;
   readonly [detail: string]: unknown;
 }
 
-/** Indices in the history of all operations that show it. */
+/** Returns the indices of the operations that demonstrate an anomaly. */
 export function operationsOf(instance: Instance): number[] {
   const { op, ops, txns, cycle, other, writer, reader, maxRead } = instance;
   return [op, ops, txns, cycle, other, writer, reader, maxRead].flat()
-    .filter((it) => it !== undefined && it !== null)
-    .map((it) => typeof it === "number" ? it : it.index);
+    .filter((event) => event !== undefined && event !== null)
+    .map((event) => typeof event === "number" ? event : event.index);
 }

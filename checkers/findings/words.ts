@@ -1,5 +1,5 @@
 /**
- * How operations and values are shown.
+ * Formats operations and values for messages.
  *
  * @module
  */
@@ -14,20 +14,20 @@ export function tell(op: Op): string {
   return `op ${op.index} of ${who(op)}`;
 }
 
-/** `1 seed`, `2 seeds`. */
+/** Formats a count with its noun: `1 seed`, `2 seeds`. */
 export const counted = (count: number, noun: string): string =>
   `${count} ${noun}${count === 1 ? "" : "s"}`;
 
-/** `a read`, `an add`. */
+/** Adds the indefinite article: `a read`, `an add`. */
 export const withArticle = (noun: string): string =>
   `${/^[aeiou]/i.test(noun) ? "an" : "a"} ${noun}`;
 
-/** When an operation began or ended, since the run began: `1.250 s`. */
+/** Formats the time of an event since the start of the run: `1.250 s`. */
 export function seconds({ time }: Pick<Op, "time">): string {
   return `${(time / 1e9).toFixed(3)} s`;
 }
 
-/** What a result shows of an operation. */
+/** Returns the fields of an event that results include. */
 export function brief(
   op: Op,
 ): Pick<Op, "index" | "process" | "node" | "type" | "value"> {
@@ -46,7 +46,7 @@ export function shorten(text: string | undefined): string {
 /** Lists longer than this are shown by their first and last elements. */
 const SHOWN_ELEMENTS = 8;
 
-/** A transaction or value as JSON, in about 200 characters at most. */
+/** Formats a transaction or value as JSON, in about 200 characters at most. */
 export function show(value: unknown): string {
   const text = (value: unknown): string => {
     if (!Array.isArray(value)) return stringifyJson(value);
@@ -65,10 +65,13 @@ export const actor = who;
 export const capital = (text: string): string =>
   text.charAt(0).toUpperCase() + text.slice(1);
 
+/** The maximum length of the JSON of an object that is shown in full. */
+const MAX_TOKEN_LENGTH = 60;
+
 /** Returns a value for display. A long one is shortened. */
 export function drawn(value: unknown): Token | string {
   const isLong = typeof value === "object" && value !== null &&
-    stringifyJson(value).length > 60;
+    stringifyJson(value).length > MAX_TOKEN_LENGTH;
   return isLong ? show(value) : token(abridgeData(value));
 }
 
@@ -80,7 +83,7 @@ export function nameOf(key: unknown): string {
   return typeof key === "string" && !/^\d*$/.test(key) ? name : `key ${name}`;
 }
 
-/** Whether nothing is there. */
+/** Checks whether a value is absent or an empty list. */
 export const isNothing = (value: unknown) =>
   value === null || value === undefined ||
   (Array.isArray(value) && value.length === 0);

@@ -544,7 +544,7 @@ Deno.test("stories: a read is called stale only if its value was there, and was 
   };
   assert.deepEqual(called(1), ["stale read (nonlinearizable)"]);
   assert.deepEqual(called(0, { initial: 0 }), ["stale read (nonlinearizable)"]);
-  assert.deepEqual(called(7), ["impossible answer (nonlinearizable)"]);
+  assert.deepEqual(called(7), ["linearizability violation (nonlinearizable)"]);
 });
 
 Deno.test("stories: a register's headline has ten words at most, with node and key", () => {

@@ -19,7 +19,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/counters/monotonic_test.ts": () => import("../../../tests/checkers/counters/monotonic_test.ts"),
   "tests/checkers/dependencies/consistency_models_test.ts": () => import("../../../tests/checkers/dependencies/consistency_models_test.ts"),
   "tests/checkers/dependencies/cycles_test.ts": () => import("../../../tests/checkers/dependencies/cycles_test.ts"),
-  "tests/checkers/findings/everyday_names_test.ts": () => import("../../../tests/checkers/findings/everyday_names_test.ts"),
+  "tests/checkers/findings/anomaly_names_test.ts": () => import("../../../tests/checkers/findings/anomaly_names_test.ts"),
   "tests/checkers/findings/evidence_test.ts": () => import("../../../tests/checkers/findings/evidence_test.ts"),
   "tests/checkers/findings/operation_words_test.ts": () => import("../../../tests/checkers/findings/operation_words_test.ts"),
   "tests/checkers/findings/stories_test.ts": () => import("../../../tests/checkers/findings/stories_test.ts"),

@@ -13,7 +13,7 @@ import {
   ruledOut,
   weakerThan,
 } from "../../../checkers/dependencies/consistency_models.ts";
-import { everydayNames } from "../../../checkers/findings/everyday_names.ts";
+import { anomalyNames } from "../../../checkers/findings/anomaly_names.ts";
 import { ownFlags } from "./check/options.ts";
 import { judges } from "../../../checkers/models/by_name.ts";
 import { models } from "../../../checkers/models/listing.ts";
@@ -144,7 +144,7 @@ const flagsByModel = () =>
   }).join("\n");
 
 /** What checkers find, by its name in results. */
-const findings = Object.entries(everydayNames)
+const findings = Object.entries(anomalyNames)
   .map(([type, { name, meaning }]) => ({
     cells: [`\`${type}\``, name, meaning],
     models: ruledOut([type]).not,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { everydayName } from "../../../checkers/findings/everyday_names.ts";
+import { anomalyName } from "../../../checkers/findings/anomaly_names.ts";
 import { meanings } from "../../../checkers/kafka/words.ts";
 import { disorders } from "../../../checkers/txn/single_objects.ts";
 import { invisible } from "../../../checkers/txn/visibility.ts";
@@ -7,15 +7,15 @@ import { inferredAnomalies } from "../../../checkers/txn/register/weak_models.ts
 
 const checkers = new URL("../../../checkers/", import.meta.url);
 
-/** What also follows `type: `, and is no anomaly. */
+/** Values of `type` fields that are not anomalies. */
 const others = new Set(["ok", "fail", "info", "invoke"]);
 
-/** Anomalies that the sources of checkers name, and no causes. */
+/** Yields the types of anomaly, but not of cause, in the checkers' source code. */
 function* namedIn(folder: URL): Iterable<string> {
   for (const { name, isDirectory } of Deno.readDirSync(folder)) {
     if (isDirectory) {
-      const isJudge = !["formats", "models", "normalize"].includes(name);
-      if (isJudge) yield* namedIn(new URL(`${name}/`, folder));
+      const hasCheckers = !["formats", "models", "normalize"].includes(name);
+      if (hasCheckers) yield* namedIn(new URL(`${name}/`, folder));
       continue;
     }
     const text = Deno.readTextFileSync(new URL(name, folder))
@@ -23,21 +23,20 @@ function* namedIn(folder: URL): Iterable<string> {
     const places = [
       /\badd\(\s*"([\w-]+)"/g,
       /\.add\(\w+ \? "([\w-]+)" : "([\w-]+)"/g,
-      /(?:storiesOf|Story)\(\s*(?:history,\s*)?"([\w-]+)"/g,
+      /(?:draftsOf|draftOf|describedDraft)\(\s*(?:history,\s*)?"([\w-]+)"/g,
       /\banomaly(?:: |Of\(\s*)"([\w-]+)"/g,
       /\["([\w-]+)", (?:\(\) =>|`)/g,
       /\btype(?:: | = (?:\w+\s*\? )?)"([\w-]+)"(?:\s*: "([\w-]+)")?/g,
     ];
-    const isStory = /^(story|storytelling)\.ts$/.test(name);
-    for (const place of isStory ? [] : places) {
+    for (const place of places) {
       for (const [, ...found] of text.matchAll(place)) {
-        yield* found.filter((it) => it !== undefined && !others.has(it));
+        yield* found.filter((type) => type !== undefined && !others.has(type));
       }
     }
   }
 }
 
-Deno.test("names: whatever checkers find has an everyday name and a meaning", () => {
+Deno.test("names: every type of anomaly has a name and a definition", () => {
   const cycles = [
     "G0",
     "G1c",
@@ -55,11 +54,11 @@ Deno.test("names: whatever checkers find has an everyday name and a meaning", ()
   for (const type of ["lost", "wrong-total", "old-version", "wrong-read"]) {
     assert.ok(types.has(type), `the sources name ${type}`);
   }
-  const without = [...types].filter((type) => everydayName(type) === undefined);
+  const without = [...types].filter((type) => anomalyName(type) === undefined);
   assert.deepEqual(without, []);
 });
 
-Deno.test("names: an anomaly that nobody knows has none", () => {
-  assert.equal(everydayName("toString"), undefined);
-  assert.equal(everydayName("G9-realtime"), undefined);
+Deno.test("names: an unknown type has no name", () => {
+  assert.equal(anomalyName("toString"), undefined);
+  assert.equal(anomalyName("G9-realtime"), undefined);
 });

@@ -1,0 +1,55 @@
+/**
+ * The cause of findings that arise because a timeout was recorded as `fail`.
+ *
+ * @module
+ */
+import { type Op, type Pair } from "../history.ts";
+import { saysTimeout } from "../run/failures.ts";
+import { eventFact } from "./facts.ts";
+import { type Cause } from "./finding.ts";
+import { say } from "./sentence.ts";
+
+const isFailedTimeout = (event: Op | undefined): event is Op =>
+  event?.type === "fail" && saysTimeout(event);
+
+/**
+ * Returns the cause if every one of the operations timed out and was recorded as
+ * failed. The caller must have shown that the finding disappears if these
+ * operations took effect.
+ */
+export function timeoutCause(failed: readonly Pair[]): Cause | undefined {
+  const completions = failed.map(({ complete }) => complete);
+  if (completions.length === 0 || !completions.every(isFailedTimeout)) {
+    return undefined;
+  }
+  return {
+    type: "timeout-recorded-as-failure",
+    text:
+      say`A timeout was recorded as \`fail\`, which means that the operation had no effect. Record timeouts as \`info\`.`,
+    facts: completions.map(eventFact),
+  };
+}
+
+/** The anomalies that consist of observing the effect of a failed write. */
+const ABORTED_READS: ReadonlySet<string> = new Set([
+  "aborted",
+  "G1a",
+  "dirty-update",
+]);
+
+/**
+ * Returns the cause of an aborted read whose writer timed out. Counting the write
+ * removes the anomaly, provided that it began before it was observed.
+ */
+export function abortedReadCause(
+  type: string,
+  operations: readonly Pair[],
+): Cause | undefined {
+  if (!ABORTED_READS.has(type)) return undefined;
+  const failed = operations.filter(({ complete }) => complete?.type === "fail");
+  const beganInTime = ({ invoke }: Pair): boolean =>
+    operations.every(({ complete }) =>
+      complete?.type !== "ok" || invoke.index < complete.index
+    );
+  return failed.every(beganInTime) ? timeoutCause(failed) : undefined;
+}
