@@ -1,19 +1,25 @@
 /**
- * Values that were read as another type than they were written as: a client
- * library that gives back `"2"` for 2.
+ * Detects values whose type changed between a write and a read, as when a client
+ * library returns `"2"` for 2.
  *
  * @module
  */
 import { canonicalJson, floatText } from "../util/json.ts";
-import { type History, type Op, pairs } from "../history.ts";
+import { type History, type Op, type Pair, pairs, who } from "../history.ts";
 import { looksKeyed, valueAtKey } from "../util/keyed.ts";
 import { type CheckResult } from "../result.ts";
+import { describedDraft, eventStep, stepOf } from "./build.ts";
+import { eventFact, type Fact } from "./facts.ts";
+import { type Draft, type Step } from "./finding.ts";
+import { findingsOf } from "./from_prose.ts";
+import { tellOperation } from "./operation_words.ts";
 import { say, token } from "./sentence.ts";
-import { toldStory } from "./build.ts";
+import { reported } from "./stories.ts";
+import { capital, counted, drawn } from "./words.ts";
 
 /**
- * A result that says, unless it is valid, whether reads show what was written
- * as another type.
+ * Adds a finding to a result that is not valid if a value changed its type. The
+ * finding comes first, because the others are often its consequences.
  *
  * @example
  * ```ts
@@ -23,97 +29,144 @@ import { toldStory } from "./build.ts";
  *
  * const history = [["add", 1, 1], ["read", null, ["1"]]].flatMap(([f, ...values], i) =>
  *   values.map((value, end) => ({
- *     ...{ index: 2 * i + end, time: 0, process: 0, f: `${f}`, value },
+ *     index: 2 * i + end,
+ *     time: 0,
+ *     process: 0,
+ *     f: `${f}`,
+ *     value,
  *     type: end === 0 ? "invoke" as const : "ok" as const,
  *   }))
  * );
- * const { explanation } = withTypes(history, checkSet(history));
- * assert.match(`${explanation}`, /read "1", a text, .* 1, a number/);
+ * const { findings } = withTypes(history, checkSet(history));
+ * assert.equal(findings?.[0].type, "types-differ");
  * ```
  */
 export function withTypes(history: History, result: CheckResult): CheckResult {
-  const told = result.valid === true ? undefined : tellTypes(history);
-  if (told === undefined) return result;
-  const [value, other, explanation] = told;
-  const story = toldStory("types-differ", {
-    headline: say`${token(value)} was read where ${token(other)} was written`,
-    cause: {
-      type: "changed-types",
-      text: say`If only the client's library changes the type, change it back.`,
-    },
-  }, explanation);
-  return {
-    ...result,
-    explanation: [...result.explanation ?? [], explanation],
-    stories: [...result.stories ?? [], story],
-  };
+  if (result.valid === true) return result;
+  const finding = findChangedType(history);
+  if (finding === undefined) return result;
+  return { ...result, ...reported([finding, ...findingsOf(result)]) };
 }
 
-/**
- * A value that was read, what was written, and both in a sentence; undefined if
- * all that was read has the type that it was written as.
- */
-function tellTypes(
-  history: History,
-): readonly [value: unknown, other: unknown, text: string] | undefined {
+/** A value that an operation read or wrote. */
+interface Access {
+  readonly operation: Pair;
+  /** The key, or undefined if the history has no keys. */
+  readonly key: unknown;
+  readonly value: unknown;
+}
+
+/** Finds reads of a value that was written to the same key only in another type. */
+function findChangedType(history: History): Draft | undefined {
   const isKeyed = looksKeyed(history);
-  const calls = pairs(history);
-  const valueIn = (op: Op, { value: asked }: Op) =>
-    isKeyed && Array.isArray(asked) ? valueAtKey(op, asked[0]) : op.value;
-  const written = new Map<string, unknown>();
-  for (const { invoke } of calls) {
-    for (const value of valuesIn(invoke.f, valueIn(invoke, invoke), false)) {
-      written.set(canonicalJson(value), value);
+  const operations = pairs(history);
+  const exact = ({ key = null, value }: Access): string =>
+    canonicalJson([key, value]);
+  const untyped = ({ key = null, value }: Access): string =>
+    canonicalJson([key, withoutType(canonicalJson(value))]);
+  const written = new Set<string>();
+  const firstWrites = new Map<string, Access>();
+  for (const operation of operations) {
+    for (const write of accessesOf(operation, operation.invoke, isKeyed)) {
+      written.add(exact(write));
+      if (operation.complete?.type === "fail") continue;
+      firstWrites.getOrInsert(untyped(write), write);
     }
   }
-  const alike = new Map(
-    written.entries().map(([json, value]) => [withoutType(json), value]),
-  );
-  let [readCount, oddCount] = [0, 0];
-  let first: readonly [op: Op, value: unknown, other: unknown] | undefined;
-  for (const { invoke, complete } of calls) {
+  let readCount = 0;
+  const changes: Change[] = [];
+  for (const operation of operations) {
+    const { complete } = operation;
     if (complete?.type !== "ok") continue;
-    const values = valuesIn(invoke.f, valueIn(complete, invoke), true);
-    if (values.length === 0) continue;
-    readCount++;
-    for (const value of values) {
-      const json = canonicalJson(value);
-      const other = written.has(json)
-        ? undefined
-        : alike.get(withoutType(json));
-      if (other === undefined) continue;
-      oddCount++;
-      first ??= [complete, value, other];
+    const reads = accessesOf(operation, complete, isKeyed);
+    if (reads.length > 0) readCount++;
+    for (const read of reads) {
+      if (written.has(exact(read))) continue;
+      const write = firstWrites.get(untyped(read));
+      if (write === undefined) continue;
+      if (write.operation.invoke.index > complete.index) continue;
+      changes.push({ write, read, complete });
       break;
     }
   }
-  if (first === undefined) return undefined;
-  const [op, value, other] = first;
-  const text =
-    `types: op ${op.index} read ${show(value)}, but what was written is ` +
-    `${show(other)}, which is another value. So it is with ${oddCount} of ` +
-    `${readCount} reads that found something. If only the client's library ` +
-    "changes the type, change it back before it is recorded.";
-  return [value, other, text];
+  if (changes.length === 0) return undefined;
+  return describeChange(changes[0], changes.length, readCount);
 }
 
-const readers = new Set(["r", "read", "get", "dequeue", "pop", "drain"]);
-
-/** What was read, or else written; of lists, what is in them. */
-function valuesIn(f: string, value: unknown, isRead: boolean): unknown[] {
-  if (value === null || value === undefined) return [];
-  if (f === "txn") {
-    return !Array.isArray(value)
-      ? []
-      : value.flatMap((micro) =>
-        Array.isArray(micro) ? valuesIn(`${micro[0]}`, micro[2], isRead) : []
-      );
-  }
-  if (readers.has(f) !== isRead) return [];
-  return Array.isArray(value) ? value.filter((it) => it !== null) : [value];
+/** A read that returned a written value in another type. */
+interface Change {
+  readonly write: Access;
+  readonly read: Access;
+  /** The completion of the read. */
+  readonly complete: Op;
 }
 
-/** JSON without what tells a type: of `"2"`, `2.0` and `2` it is the same. */
+function describeChange(
+  { write, read, complete }: Change,
+  changeCount: number,
+  readCount: number,
+): Draft {
+  const { key, value } = read;
+  const reader = capital(who(complete));
+  const share = `${changeCount} of ${counted(readCount, "nonempty read")}`;
+  const writeStep = stepOf(
+    write.operation,
+    tellOperation(write.operation, { key, values: [] }),
+  );
+  const observed: Fact = { kind: "observed", operation: complete.index, value };
+  const readStep: Step = {
+    ...eventStep(complete, say`${reader} got ${drawn(value)}.`),
+    facts: [eventFact(complete), observed],
+  };
+  const draft = describedDraft(
+    "types-differ",
+    {
+      headline: say`A value changed its type: ${drawn(write.value)} (${
+        typeOf(write.value)
+      }) was read as ${drawn(value)} (${typeOf(value)})`,
+      cause: {
+        type: "changed-types",
+        text:
+          say`This affects ${share}. If the client library converts values, convert them back before recording them.`,
+        facts: [observed],
+      },
+      steps: write.operation === read.operation
+        ? [readStep]
+        : [writeStep, readStep].sort((a, b) => a.at - b.at),
+      subject: token(value),
+    },
+    `types: op ${complete.index} read ${show(value)}, but op ` +
+      `${write.operation.invoke.index} has ${show(write.value)}, which is a ` +
+      `different value. This affects ${share}.`,
+  );
+  return key === undefined ? draft : { ...draft, key };
+}
+
+const READERS: ReadonlySet<string> = new Set(
+  ["r", "read", "get", "dequeue", "pop", "drain"],
+);
+
+/** Returns the values that an invocation writes, or that a completion read. */
+function accessesOf(operation: Pair, event: Op, isKeyed: boolean): Access[] {
+  const { f, value: input } = operation.invoke;
+  const isRead = event.type !== "invoke";
+  const accesses = (f: string, key: unknown, value: unknown): Access[] => {
+    if (READERS.has(f) !== isRead) return [];
+    const values = Array.isArray(value) ? value : [value];
+    return (f === "cas" ? values.slice(1) : values)
+      .filter((value) => value !== null && value !== undefined)
+      .map((value) => ({ operation, key, value }));
+  };
+  const key = isKeyed && Array.isArray(input) ? input[0] : undefined;
+  const value = key === undefined ? event.value : valueAtKey(event, key);
+  if (f !== "txn") return accesses(f, key, value);
+  if (!Array.isArray(value)) return [];
+  return value.filter(Array.isArray).flatMap(([f, key, value]) =>
+    accesses(`${f}`, key, value)
+  );
+}
+
+/** Removes the marks of a type from JSON, so that `"2"`, `2.0` and `2` are equal. */
 export function withoutType(json: string): string {
   return json.replaceAll("\\", "").replace(/^"+|"+$/g, "")
     .replace(/^(-?\d+)\.0+$/, "$1");
@@ -124,8 +177,8 @@ function show(value: unknown): string {
 }
 
 function typeOf(value: unknown): string {
-  if (typeof value === "string") return "a text";
-  if (typeof value === "boolean") return "a truth value";
+  if (typeof value === "string") return "a string";
+  if (typeof value === "boolean") return "a boolean";
   if (typeof value !== "object" || value === null) return "a number";
   if (floatText(value) !== undefined) return "a float";
   return Array.isArray(value) ? "a list" : "an object";

@@ -1,5 +1,5 @@
 /**
- * Whether a history is linearizable, by any model.
+ * Checks whether a history is linearizable with respect to any model.
  *
  * @module
  */
@@ -7,12 +7,18 @@ import { parseJson } from "../util/json.ts";
 import { type History } from "../history.ts";
 import { type Anomaly, type CheckResult, type Validity } from "../result.ts";
 import { looksKeyed, partsOf } from "./calls.ts";
-import { withFailedWriters } from "./failed_writers.ts";
+import { withExplanations } from "./explain/describe.ts";
 import { DEFAULT_LIMITS } from "./search/linearize.ts";
 import { type Call, type HistoryModel, type Model } from "./model.ts";
-import { decide, evidenceOf, type Finding, type Told } from "./parts.ts";
-import { type Story } from "../findings/stories.ts";
-import { toldStory } from "../findings/build.ts";
+import {
+  decide,
+  type Decision,
+  evidenceOf,
+  type KeyDecision,
+} from "./parts.ts";
+import { type Draft } from "../findings/finding.ts";
+import { reported } from "../findings/stories.ts";
+import { describedDraft } from "../findings/build.ts";
 import { type Limits } from "./search/search.ts";
 
 /** How a history is checked. */
@@ -30,6 +36,12 @@ export interface LinearizabilityOptions {
    * @default 20 million configurations, 900 MB: about a minute
    */
   readonly limits?: Limits;
+  /**
+   * Whether only the verdict is needed, so that violations are not explained.
+   *
+   * @internal
+   */
+  readonly isProbe?: boolean;
 }
 
 /**
@@ -83,23 +95,21 @@ export function checkLinearizability<State>(
 function checkModel<State, Operation>(
   history: History,
   model: HistoryModel<State, Operation>,
-  { isKeyed = looksKeyed(history), limits = DEFAULT_LIMITS }:
+  { isKeyed = looksKeyed(history), limits = DEFAULT_LIMITS, isProbe }:
     LinearizabilityOptions,
 ): CheckResult {
   const parts = partsOf(history, model, isKeyed);
-  const findings = withFailedWriters(
-    history,
-    model,
-    isKeyed,
+  const decisions = withExplanations(
+    { history, model, isKeyed, isProbe },
     parts,
     decide(model, parts, limits),
   );
-  const told = parts.map(({ key }, i) => ({ key, found: findings[i] }));
+  const byKey = parts.map(({ key }, i) => ({ key, decision: decisions[i] }));
   const hasKeys = isKeyed || model.partition !== undefined;
-  return resultOf(findings, told, hasKeys ? parts.length : undefined);
+  return resultOf(decisions, byKey, hasKeys ? parts.length : undefined);
 }
 
-/** The model with operations that are calls, if it doesn't say what they are. */
+/** Adds the default `operation`, which passes on every call that did not fail. */
 function ofCalls<State>(model: Model<State>): HistoryModel<State, Call> {
   const operation = (call: Call) => call.type === "fail" ? undefined : call;
   return "operation" in model
@@ -108,26 +118,28 @@ function ofCalls<State>(model: Model<State>): HistoryModel<State, Call> {
 }
 
 /**
- * @param findings what the verdict is of
- * @param told what is shown
- * @param keyCount undefined if there is but one object
+ * Builds the result of a check.
+ *
+ * @param decisions the decisions that determine the verdict and the findings
+ * @param byKey the decisions that are shown in the details and the evidence
+ * @param keyCount undefined if there is only one object
  */
 export function resultOf(
-  findings: readonly Finding[],
-  told: readonly Told[],
+  decisions: readonly Decision[],
+  byKey: readonly KeyDecision[],
   keyCount: number | undefined,
 ): CheckResult {
-  const wrong = anomalyOf("nonlinearizable", findings, false);
-  const open = anomalyOf("undecided", findings, "unknown");
+  const wrong = anomalyOf("nonlinearizable", decisions, false);
+  const open = anomalyOf("undecided", decisions, "unknown");
   const anomalies = [wrong, open].filter(({ count }) => count > 0);
   const keys = (verdict: Validity) =>
-    told.flatMap(({ key, found }) =>
-      key !== undefined && found.linearizable === verdict
+    byKey.flatMap(({ key, decision }) =>
+      key !== undefined && decision.linearizable === verdict
         ? [parseJson(key)]
         : []
     );
   const undecided = keys("unknown");
-  const evidence = evidenceOf(told);
+  const evidence = evidenceOf(byKey);
   return {
     valid: wrong.count > 0 ? false : open.count > 0 ? "unknown" : true,
     ...(anomalies.length > 0 && { anomalies }),
@@ -139,39 +151,51 @@ export function resultOf(
       },
     }),
     ...(evidence.length > 0 && { evidence }),
-    explanation: anomalies.flatMap((it) => it.explanation),
-    ...(anomalies.length > 0 && {
-      stories: [
-        ...storiesOf("nonlinearizable", findings, false),
-        ...storiesOf("undecided", findings, "unknown"),
-      ],
-    }),
+    ...reported([
+      ...draftsFor("nonlinearizable", decisions, false),
+      ...draftsFor("undecided", decisions, "unknown"),
+    ]),
   };
 }
 
-/** So many findings are told. */
-const TOLD = 3;
+/** The number of objects for which a finding of one type is reported. */
+const MAX_REPORTED = 3;
 
-/** The stories of the findings that are told. */
-export const storiesOf = (
-  type: string,
-  findings: readonly (Finding | undefined)[],
+function withVerdict(
+  decisions: readonly (Decision | undefined)[],
   verdict: Validity,
-): Story[] =>
-  findings.flatMap((it) => it?.linearizable === verdict ? [it] : [])
-    .slice(0, TOLD)
-    .map(({ tell, explanation }) =>
-      toldStory(type, tell?.() ?? {}, explanation)
-    );
+): Decision[] {
+  return decisions.flatMap((decision) =>
+    decision?.linearizable === verdict ? [decision] : []
+  );
+}
 
-/** All findings of a verdict, of which the first ones are told. */
+/** Returns the findings for the first decisions that have a verdict. */
+export function draftsFor(
+  type: string,
+  decisions: readonly (Decision | undefined)[],
+  verdict: Validity,
+): Draft[] {
+  return withVerdict(decisions, verdict).slice(0, MAX_REPORTED).map(
+    ({ describe, explanation }) => {
+      const { details = [], ...description } = describe?.() ?? {};
+      return describedDraft(type, description, explanation, ...details);
+    },
+  );
+}
+
+/** Returns the anomaly that counts all decisions that have a verdict. */
 export function anomalyOf(
   type: string,
-  findings: readonly (Finding | undefined)[],
+  decisions: readonly (Decision | undefined)[],
   verdict: Validity,
-): Anomaly & { readonly explanation: readonly string[] } {
-  const all = findings.flatMap((it) =>
-    it?.linearizable === verdict ? [it.explanation] : []
-  );
-  return { type, count: all.length, explanation: all.slice(0, TOLD) };
+): Anomaly {
+  const all = withVerdict(decisions, verdict);
+  return {
+    type,
+    count: all.length,
+    explanation: all.slice(0, MAX_REPORTED).map(({ explanation }) =>
+      explanation
+    ),
+  };
 }

@@ -8,14 +8,14 @@ import { type History } from "../history.ts";
 import { type CheckResult } from "../result.ts";
 import { looksKeyed, partsOf } from "./calls.ts";
 import { resultOf } from "./check.ts";
-import { withFailedWriters } from "./failed_writers.ts";
+import { withExplanations } from "./explain/describe.ts";
 import { DEFAULT_LIMITS } from "./search/linearize.ts";
 import {
   keyValue,
   type KeyValueOperation,
   textOf,
 } from "./models/key_value.ts";
-import { decide, type Finding, type Part } from "./parts.ts";
+import { decide, type Decision, type Part } from "./parts.ts";
 import {
   decideFromAnyStart,
   type Inferred,
@@ -27,10 +27,17 @@ import {
 export function checkKeyValues(
   history: History,
   initial?: unknown,
+  isProbe = false,
 ): CheckResult {
   const model = { ...keyValue, init: textOf(initial) };
   const parts = partsOf(history, model, looksKeyed(history));
-  return report(history, parts, decide(model, parts, DEFAULT_LIMITS));
+  return report(
+    history,
+    model,
+    parts,
+    decide(model, parts, DEFAULT_LIMITS),
+    isProbe,
+  );
 }
 
 /** Checks a history in which each key may start with the value read first. */
@@ -40,7 +47,7 @@ export function inferKeyValues(history: History): Inferred {
     found: ({ f, value }) => f === "get" ? value : undefined,
     left: keyValue.result,
   };
-  const { parts, findings, candidates } = decideFromAnyStart(
+  const { parts, decisions, candidates } = decideFromAnyStart(
     history,
     keyValue,
     traces,
@@ -49,7 +56,7 @@ export function inferKeyValues(history: History): Inferred {
     DEFAULT_LIMITS,
   );
   return {
-    result: report(history, parts, findings),
+    result: report(history, keyValue, parts, decisions),
     // The model does not distinguish 7 from "7", and 7 needs no quotes.
     candidates: candidates.map((text) =>
       Number.isSafeInteger(Number(text)) && textOf(Number(text)) === text
@@ -61,18 +68,18 @@ export function inferKeyValues(history: History): Inferred {
 
 function report(
   history: History,
+  model: typeof keyValue,
   parts: readonly Part<KeyValueOperation, string>[],
-  findings: readonly Finding[],
+  decisions: readonly Decision[],
+  isProbe = false,
 ): CheckResult {
   const isKeyed = looksKeyed(history);
-  const explained = withFailedWriters(
-    history,
-    keyValue,
-    isKeyed,
+  const explained = withExplanations(
+    { history, model, isKeyed, isProbe },
     parts,
-    findings,
+    decisions,
   );
-  const byKey = parts.map(({ key }, i) => ({ key, found: explained[i] }));
+  const byKey = parts.map(({ key }, i) => ({ key, decision: explained[i] }));
   const notes = notesOfStarts(parts, stringifyJson);
   return {
     ...resultOf(explained, byKey, isKeyed ? parts.length : undefined),

@@ -135,7 +135,7 @@ export interface HistoryModel<State, Operation>
 /** What is known of a history without a search. */
 export interface Shortcut {
   readonly linearizable: boolean;
-  /** What is wrong, in words: `1 came out twice`. */
+  /** What is wrong, in words: `1 was dequeued twice`. */
   readonly why: string;
   /** Who shows it, as indices of the intervals. */
   readonly stuck: readonly number[];

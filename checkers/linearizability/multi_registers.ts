@@ -16,8 +16,9 @@ import { type Inferred } from "./starts.ts";
 export function checkMultiRegisters(
   history: History,
   initial: unknown,
+  isProbe = false,
 ): CheckResult {
-  return checkLinearizability(history, multiRegister({}, initial));
+  return checkLinearizability(history, multiRegister({}, initial), { isProbe });
 }
 
 /** Checks a history in which each key may start with the value read first. */

@@ -3,20 +3,57 @@
  *
  * @module
  */
+import { type Description, type Draft } from "../findings/finding.ts";
 import { type Op } from "../history.ts";
+import { stringifyJson } from "../util/json.ts";
+import { type HistoryModel, type Interval, type Model } from "./model.ts";
 
-/** An operation that happened, or may have: then there is no completion. */
+/** An operation of the model, with its events. */
 export interface Placeable<Operation> {
   readonly operation: Operation;
   readonly invoke: Op;
+  /** The completion, or undefined if the operation is indeterminate. */
   readonly complete: Op | undefined;
 }
 
 /** The operations on one object. */
 export interface Part<Operation, State = never> {
-  /** As JSON; undefined if there is but one object. */
+  /** The key as JSON, or undefined if there is only one object. */
   readonly key: string | undefined;
-  /** With what it begins; undefined: as the model says. */
+  /** The initial state, if it differs from the model's. */
   readonly init?: State;
+  /** The operations, in order of invocation. */
   readonly calls: readonly Placeable<Operation>[];
+}
+
+/** The parts of a finding about one object. `details` has extra paragraphs. */
+export type Explanation =
+  & Description
+  & Partial<Pick<Draft, "key" | "operations" | "details">>;
+
+/** Converts operations to the form that the search takes. */
+export function intervalsOf<Operation>(
+  calls: readonly Placeable<Operation>[],
+): Interval<Operation>[] {
+  return calls.map(({ operation, invoke, complete }) => ({
+    operation,
+    begin: invoke.index,
+    end: complete?.index,
+  }));
+}
+
+/** Returns the model with the initial state of a part. */
+export function modelOf<State, Operation>(
+  model: HistoryModel<State, Operation>,
+  { init }: Part<Operation, State>,
+): HistoryModel<State, Operation> {
+  return init === undefined ? model : { ...model, init };
+}
+
+/** Returns a clause about a state, such as `the value is 5`. */
+export function describeState<State, Operation>(
+  model: Model<State, Operation>,
+  state: State,
+): string {
+  return model.describeState?.(state) ?? `the state is ${stringifyJson(state)}`;
 }

@@ -1,102 +1,106 @@
 /**
- * The parts of a history, an object or key each, and what is found of them.
+ * Decides each object of a history, and describes the result of the search.
  *
  * @module
  */
 import { parseJson, stringifyJson } from "../util/json.ts";
 import { type Op, who } from "../history.ts";
 import { type Evidence, type Validity } from "../result.ts";
-import { type Description } from "../findings/finding.ts";
 import { seconds } from "../findings/words.ts";
 import { FIRST, linearize } from "./search/linearize.ts";
+import { type HistoryModel, type Model, type Shortcut } from "./model.ts";
 import {
-  type HistoryModel,
-  type Interval,
-  type Model,
-  type Shortcut,
-} from "./model.ts";
-import { type Part, type Placeable } from "./part.ts";
+  describeState,
+  type Explanation,
+  intervalsOf,
+  modelOf,
+  type Part,
+  type Placeable,
+} from "./part.ts";
 import { type Limits, type Linearization } from "./search/search.ts";
-import { tellContradiction, tellMisfits, tellUndecided } from "./explain.ts";
 
 export { type Part, type Placeable } from "./part.ts";
 
-/** What was found of a part. */
-export interface Finding {
+/** The result of the search for one object. */
+export interface Decision {
   readonly linearizable: Validity;
   /** The longest order that was found. */
   readonly order: readonly Op[];
-  /** Unless it is linearizable: who fits nowhere, and why, in words. */
+  /** The invocations of the operations that cannot follow that order. */
   readonly stuck: readonly Op[];
+  /** A paragraph about the search. It is empty if the object is linearizable. */
   readonly explanation: string;
-  /** The same as a person would say it; called only if it is told. */
-  readonly tell?: () => Description;
+  /** The model's own verdict, if it has one without a search. */
+  readonly shortcut?: Shortcut;
+  /** Builds the finding. This may run further searches. */
+  readonly describe?: () => Explanation;
 }
 
-/** What is shown of a key. */
-export interface Told {
+/** The decision that is reported for a key. */
+export interface KeyDecision {
   readonly key: string | undefined;
-  readonly found: Finding;
+  readonly decision: Decision;
 }
 
-/** How much of an order is shown in words. */
+/** The number of operations at the end of an order that the text lists. */
 const SHOWN = 6;
 
-/** Of so many keys a picture has the whole order, or its end if it is long; */
+/** The number of keys whose evidence has a long order. */
 const PICTURED = 10;
+/** The length of the order in the evidence for those keys. */
 const ORDER_PICTURED = 1000;
-/** of others so many operations at its end. */
+/** The length of the order in the evidence for the other keys. */
 const ORDER_SHOWN = 30;
 
-/** In the first round, a part gets so many configurations. */
+/** The number of configurations that each part gets in the first round. */
 const CHEAP = 5 * FIRST;
 
+/** The estimated cost of an indeterminate operation, relative to another one. */
+const INDETERMINATE_COST = 20;
+
 /**
- * Decides each part. All are tried with little at first. Who needs more shares
- * what is left of the limits, cheap parts first; but if something is wrong
- * already, they are left.
+ * Decides each part. Every part first gets a short search. The undecided parts
+ * then share the rest of the limits, cheapest first, until a violation is found.
  */
 export function decide<State, Operation>(
   model: HistoryModel<State, Operation>,
   parts: readonly Part<Operation, State>[],
   limits: Limits,
-): Finding[] {
+): Decision[] {
   let left = limits.configurations;
-  const models = parts.map(({ init }) =>
-    init === undefined ? model : { ...model, init }
-  );
-  const known = parts.map((part) => model.shortcut?.(intervalsOf(part)));
-  // What is known to be wrong is searched a little, for the longest order.
+  const models = parts.map((part) => modelOf(model, part));
+  const known = parts.map((part) => model.shortcut?.(intervalsOf(part.calls)));
+  // A part that is known to be invalid is still searched, for its longest order.
   const linearized = parts.map((part, i) => {
     if (known[i]?.linearizable === true) return FINE;
     const share = { ...limits, configurations: Math.min(CHEAP, left) };
-    const found = linearize(models[i], intervalsOf(part), share);
+    const found = linearize(models[i], intervalsOf(part.calls), share);
     left = Math.max(0, left - found.configurations);
     return found;
   });
   const hard = [...parts.keys()].filter((i) =>
     linearized[i].linearizable === "unknown"
   ).sort((a, b) => hardness(parts[a]) - hardness(parts[b]));
-  const isWrong = [...linearized, ...known].some((it) =>
-    it?.linearizable === false
+  const isWrong = [...linearized, ...known].some((result) =>
+    result?.linearizable === false
   );
   for (const [place, i] of isWrong ? [] : hard.entries()) {
     const configurations = Math.floor(left / (hard.length - place));
     if (configurations <= CHEAP) break;
     const share = { ...limits, configurations };
-    linearized[i] = linearize(models[i], intervalsOf(parts[i]), share);
+    linearized[i] = linearize(models[i], intervalsOf(parts[i].calls), share);
     left = Math.max(0, left - linearized[i].configurations);
     if (linearized[i].linearizable === false) break;
   }
   return parts.map((part, i) => {
     const shortcut = known[i];
     return shortcut && linearized[i].linearizable === "unknown"
-      ? findingWithoutOrder(model, part, shortcut)
-      : findingOf(models[i], part, linearized[i], shortcut);
+      ? decisionWithoutOrder(model, part, shortcut)
+      : decisionOf(models[i], part, linearized[i], shortcut);
   });
 }
 
-/** All is well, which nobody had to search for. */
+/** The result for a part that is linearizable without a search. */
 const FINE: Linearization = {
   linearizable: true,
   order: [],
@@ -104,30 +108,20 @@ const FINE: Linearization = {
   configurations: 0,
 };
 
-function intervalsOf<Operation>(
-  { calls }: Pick<Part<Operation>, "calls">,
-): Interval<Operation>[] {
-  return calls.map(({ operation, invoke, complete }) => ({
-    operation,
-    begin: invoke.index,
-    end: complete?.index,
-  }));
-}
-
-/** Operations of unknown fate cost most. */
+/** Estimates the cost of a search. */
 function hardness<Operation>(
   { calls }: Pick<Part<Operation>, "calls">,
 ): number {
   const unknown = calls.filter(({ complete }) => complete === undefined);
-  return calls.length + 20 * unknown.length;
+  return calls.length + INDETERMINATE_COST * unknown.length;
 }
 
-function findingOf<State, Operation>(
+function decisionOf<State, Operation>(
   model: Model<State, Operation>,
   part: Part<Operation, State>,
   found: Linearization,
   shortcut: Shortcut | undefined,
-): Finding {
+): Decision {
   const { calls } = part;
   const indices = (ids: readonly number[]) => ids.map((id) => calls[id].invoke);
   const isFine = found.linearizable === true;
@@ -136,32 +130,24 @@ function findingOf<State, Operation>(
     order: indices(found.order),
     stuck: indices(found.stuck),
     explanation: isFine ? "" : explain(model, part, found),
-    ...(!isFine && {
-      tell: () =>
-        shortcut?.linearizable === false
-          ? tellMisfits(part, shortcut)
-          : found.linearizable === false
-          ? tellContradiction(model, part, intervalsOf(part), found)
-          : tellUndecided(part, found.stuck),
-    }),
+    shortcut,
   };
 }
 
-/** What is wrong, where no search came to an end. */
-function findingWithoutOrder<State, Operation>(
+/** Returns the model's own verdict for a part whose search did not finish. */
+function decisionWithoutOrder<State, Operation>(
   model: Model<State, Operation>,
   part: Part<Operation, State>,
   shortcut: Shortcut,
-): Finding {
+): Decision {
   const { key, calls } = part;
   const { linearizable, why, stuck } = shortcut;
   const explanation = [
     `${noOrder(key)}: ${why}.`,
     ...stuck.map((id) => `  > ${describe(model, calls[id])}`),
   ].join("\n");
-  const who = stuck.map((id) => calls[id].invoke);
-  const tell = () => tellMisfits(part, shortcut);
-  return { linearizable, order: [], stuck: who, explanation, tell };
+  const invocations = stuck.map((id) => calls[id].invoke);
+  return { linearizable, order: [], stuck: invocations, explanation, shortcut };
 }
 
 const on = (key: string | undefined) =>
@@ -171,22 +157,16 @@ const noOrder = (key: string | undefined) =>
   `linearizability: no order of the operations${on(key)} explains what they ` +
   "returned";
 
-/** What an operation did, in words. */
-export function tellOf<State, Operation>(
-  model: Model<State, Operation>,
-  operation: Operation,
-): string {
-  return model.describe?.(operation) ?? stringifyJson(operation);
-}
-
 function describe<State, Operation>(
   model: Model<State, Operation>,
   { invoke, complete, operation }: Placeable<Operation>,
 ): string {
   const end = complete ? seconds(complete) : "an unknown end";
+  const effect = model.describe?.(operation) ?? stringifyJson(operation);
+  const action = complete ? effect : `${effect} (if it took effect)`;
   return `op ${invoke.index}, ${who(invoke)}, from ${
     seconds(invoke)
-  } to ${end}: ${tellOf(model, operation)}`;
+  } to ${end}: ${action}`;
 }
 
 function explain<State, Operation>(
@@ -202,14 +182,13 @@ function explain<State, Operation>(
   const firstEnd = Math.min(
     ...stuck.map((id) => calls[id].complete?.index ?? Infinity),
   );
-  const now = model.describeState?.(state) ??
-    `the state is ${stringifyJson(state)}`;
+  const now = describeState(model, state);
   const isUnknown = linearizable === "unknown";
   const verdict = isUnknown
     ? `linearizability: unknown whether the operations${on(key)} have an ` +
       "order that explains what they returned: after " +
       `${configurations.toLocaleString("en")} configurations the search was ` +
-      "given up."
+      "stopped."
     : `${noOrder(key)}.`;
   const next = isUnknown
     ? "and these had to happen next, some of them perhaps after operations " +
@@ -230,10 +209,10 @@ function explain<State, Operation>(
   ].join("\n");
 }
 
-/** For pictures: of each that is not linearizable, how far one gets. */
-export function evidenceOf(told: readonly Told[]): Evidence[] {
+/** Returns the longest order of each key that is invalid or undecided. */
+export function evidenceOf(keys: readonly KeyDecision[]): Evidence[] {
   const evidence: Evidence[] = [];
-  for (const { key, found: { linearizable, order, stuck } } of told) {
+  for (const { key, decision: { linearizable, order, stuck } } of keys) {
     if (linearizable === true) continue;
     const most = evidence.length < PICTURED ? ORDER_PICTURED : ORDER_SHOWN;
     const shown = order.slice(-most);

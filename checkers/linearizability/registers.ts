@@ -4,23 +4,28 @@
  * @module
  */
 import { canonicalJson, parseJson, stringifyJson } from "../util/json.ts";
-import { type History } from "../history.ts";
-import { type CheckResult, combine, stricter } from "../result.ts";
+import { type History, who } from "../history.ts";
+import { type CheckResult, combine, withStricterFindings } from "../result.ts";
 import { partsOf, valueOf } from "./calls.ts";
 import {
   anomalyOf,
+  draftsFor,
   type LinearizabilityOptions,
   resultOf,
-  storiesOf,
 } from "./check.ts";
-import { withFailedWriters } from "./failed_writers.ts";
+import {
+  type Context,
+  keyOf,
+  withExplanations,
+  withKey,
+} from "./explain/describe.ts";
 import { DEFAULT_LIMITS } from "./search/linearize.ts";
 import {
   casRegister,
   NOTHING,
   type RegisterOperation,
 } from "./models/register.ts";
-import { decide, type Finding, type Part, type Placeable } from "./parts.ts";
+import { decide, type Decision, type Part, type Placeable } from "./parts.ts";
 import {
   type Decided,
   decideFromAnyStart,
@@ -28,7 +33,11 @@ import {
   notesOfStarts,
 } from "./starts.ts";
 import { type Limits } from "./search/search.ts";
-import { tellForgotten } from "./explain.ts";
+import { clauseOf, indicesOf, timelineOf } from "./explain/subject.ts";
+import { type Explanation } from "./part.ts";
+import { deedOf } from "../findings/operation_words.ts";
+import { say } from "../findings/sentence.ts";
+import { reported } from "../findings/stories.ts";
 
 type Call = Placeable<RegisterOperation>;
 
@@ -84,6 +93,7 @@ export function checkLinearizableRegisters(
     limits = DEFAULT_LIMITS,
     initial = null,
     assumesInitial = false,
+    isProbe,
   }: RegisterOptions = {},
 ): CheckResult {
   const model = { ...casRegister, init: canonicalJson(initial) };
@@ -91,8 +101,12 @@ export function checkLinearizableRegisters(
     return inferRegisters(history, isKeyed, model, limits).result;
   }
   const parts = partsOf(history, model, isKeyed);
-  const findings = decide(model, parts, limits);
-  return report(history, model, { parts, findings }, isKeyed, limits);
+  const decisions = decide(model, parts, limits);
+  return report(
+    { history, model, isKeyed, isProbe },
+    { parts, decisions },
+    limits,
+  );
 }
 
 /** Checks registers that may each start with the value that is found first. */
@@ -111,87 +125,86 @@ export function inferRegisters(
     limits,
   );
   return {
-    result: report(history, model, decided, isKeyed, limits),
+    result: report({ history, model, isKeyed }, decided, limits),
     candidates: decided.candidates.map((state) => parseJson(state)),
   };
 }
 
-/** Explains the findings, and separates those that Knossos would not have. */
+/** Explains the decisions, and separates those that Knossos would not have. */
 function report(
-  history: History,
-  model: typeof casRegister,
-  { parts, findings: strict }: Omit<Decided<RegisterOperation>, "candidates">,
-  isKeyed: boolean,
+  context: Context<string, RegisterOperation>,
+  { parts, decisions: strict }: Omit<Decided<RegisterOperation>, "candidates">,
   limits: Limits,
 ): CheckResult {
+  const { model, isKeyed } = context;
   const isSuspect = (_: unknown, i: number) => strict[i].linearizable !== true;
   const suspects = parts.filter(isSuspect);
-  const explained = (findings: readonly Finding[]) =>
-    withFailedWriters(history, model, isKeyed, suspects, findings);
-  const found = explained(strict.filter(isSuspect));
+  const found = withExplanations(context, suspects, strict.filter(isSuspect));
   const seenByKnossos = suspects.map((part) => ({
     ...part,
     calls: part.calls.filter(({ operation }) => !isLostOnKnossos(operation)),
   }));
-  // Where all of it is seen, that was decided just now.
+  // If Knossos sees every operation, the decisions above apply unchanged.
   const isSeen = suspects.every(({ calls }, i) =>
     calls.length === seenByKnossos[i].calls.length
   );
-  const basic = isSeen
-    ? found
-    : explained(decide(model, seenByKnossos, limits));
+  const basic = isSeen ? found : withExplanations(
+    context,
+    seenByKnossos,
+    decide(model, seenByKnossos, limits),
+    suspects,
+  );
   const forgotten = suspects.map((part, i) =>
     findForgotten({ init: model.init, ...part }, basic[i].order)
   );
-  const refused = found.map((it, i) => {
+  const refused = found.map((decision, i) => {
     const { linearizable } = basic[i];
-    const isTold = forgotten[i] !== undefined || linearizable === false ||
-      linearizable === it.linearizable;
-    return isTold ? undefined : it;
+    const isReported = forgotten[i] !== undefined || linearizable === false ||
+      linearizable === decision.linearizable;
+    return isReported ? undefined : decision;
   });
-  const told = suspects.map(({ key }, i) => {
-    const first = [basic[i], forgotten[i], refused[i]].find((it) =>
-      it !== undefined && it.linearizable !== true
+  const byKey = suspects.map(({ key }, i) => {
+    const first = [basic[i], forgotten[i], refused[i]].find((decision) =>
+      decision !== undefined && decision.linearizable !== true
     );
-    return { key, found: first ?? basic[i] };
+    return { key, decision: first ?? basic[i] };
   });
   // Maelstrom does not count keys whose operations were all refused.
   const keyCount =
     parts.filter(({ calls }) =>
       !calls.every(({ operation }) => isRefusal(operation))
     ).length;
-  const result = resultOf(basic, told, isKeyed ? keyCount : undefined);
-  const wrong = [basic, forgotten, refused].flatMap((findings) =>
-    suspects.filter((_, i) => findings[i]?.linearizable === false)
+  const result = resultOf(basic, byKey, isKeyed ? keyCount : undefined);
+  const wrong = [basic, forgotten, refused].flatMap((decisions) =>
+    suspects.filter((_, i) => decisions[i]?.linearizable === false)
   );
   const failures = [...new Set(wrong)].flatMap(({ key }) =>
     key === undefined ? [] : [parseJson(key)]
   );
-  const ours = stricter(
+  const ours = withStricterFindings(
     {
       ...result,
       ...(isKeyed && { details: { ...result.details, failures } }),
     },
     anomalyOf("forgotten", forgotten, false),
     "reads that found nothing",
-    storiesOf("forgotten", forgotten, false),
+    draftsFor("forgotten", forgotten, false),
   );
   const open = anomalyOf("undecided", refused, "unknown");
   const notes = notesOfStarts(parts);
   return combine(
     ...(notes.length === 0 ? [] : [{ valid: true, notes }]),
-    stricter(
+    withStricterFindings(
       ours,
       anomalyOf("refused", refused, false),
       "refused compare-and-sets",
-      storiesOf("refused", refused, false),
+      draftsFor("refused", refused, false),
     ),
     ...(open.count === 0 ? [] : [{
       valid: "unknown" as const,
       asMaelstrom: { valid: true, ignores: ["refused compare-and-sets"] },
       anomalies: [open],
-      explanation: open.explanation,
-      stories: storiesOf("undecided", refused, "unknown"),
+      ...reported(draftsFor("undecided", refused, "unknown")),
     }]),
   );
 }
@@ -206,14 +219,14 @@ function isLostOnKnossos(operation: RegisterOperation): boolean {
 }
 
 /**
- * A read that found nothing though it began after there was something.
+ * Finds a read that found nothing although it began after the key had a value.
  *
- * @param order of those that did not find nothing
+ * @param order the longest order of the other operations
  */
 function findForgotten(
   part: Part<RegisterOperation, string>,
-  order: Finding["order"],
-): Finding | undefined {
+  order: Decision["order"],
+): Decision | undefined {
   const { key, init, calls } = part;
   const left = ({ operation }: Call): string => {
     if (operation.f === "cas") return operation.to;
@@ -223,7 +236,7 @@ function findForgotten(
     operation.f === "read" && operation.value === NOTHING
   );
   const others = calls.filter(({ operation }) => !isLostOnKnossos(operation));
-  // Where nothing may be written, nothing may be read again.
+  // If `null` is written, a later read may correctly find nothing.
   if (others.some((call) => left(call) === NOTHING)) return undefined;
   const since = init === NOTHING
     ? firstToEnd(others, key !== undefined)
@@ -235,13 +248,31 @@ function findForgotten(
   const explanation =
     `linearizability: ${key === undefined ? "the value" : `key ${key}`} is ` +
     `forgotten. ${since.words} before op ${invoke.index} ` +
-    `(process ${invoke.process}) began, a read that ended at op ` +
+    `of ${who(invoke)} began, a read that ended at op ` +
     `${complete?.index} and found nothing`;
-  const tell = () => tellForgotten(part, since.by, found);
-  return { linearizable: false, order, stuck: [invoke], explanation, tell };
+  const describe = () =>
+    describeForgotten(keyOf(part, key !== undefined), since.by, found);
+  return { linearizable: false, order, stuck: [invoke], explanation, describe };
 }
 
-/** From when on there was something, and in words why. */
+/** @param witness an operation that wrote or saw a value before the read */
+function describeForgotten(
+  key: unknown,
+  witness: Call | undefined,
+  read: Call,
+): Explanation {
+  const calls = witness === undefined ? [read] : [witness, read];
+  const earlier = witness === undefined
+    ? say`although there was an initial value`
+    : say`after ${who(witness.invoke)} ${deedOf(witness, { key, values: [] })}`;
+  return withKey({
+    headline: say`${clauseOf(read, key)} ${earlier}`,
+    steps: timelineOf(calls, key),
+    operations: indicesOf(calls),
+  }, key);
+}
+
+/** Returns the first operation to complete, after which the key has a value. */
 function firstToEnd(
   calls: readonly Call[],
   isKeyed: boolean,
@@ -259,8 +290,8 @@ function firstToEnd(
     a.complete.index < b.complete.index ? a : b
   );
   const { invoke, complete } = by;
-  const { index, process, f } = complete;
+  const { index, f } = complete;
   const value = stringifyJson(valueOf(complete, invoke, isKeyed));
-  const words = `Op ${index} (process ${process}, ${f} ${value}) had ended`;
+  const words = `Op ${index} of ${who(complete)}, ${f} ${value}, had completed`;
   return { index, words, by };
 }

@@ -9,7 +9,7 @@ import { type CheckResult } from "../result.ts";
 import { withoutType } from "../findings/types_differ.ts";
 import { failuresIn } from "./calls.ts";
 import { type HistoryModel } from "./model.ts";
-import { decide, type Finding, type Part, type Placeable } from "./parts.ts";
+import { decide, type Decision, type Part, type Placeable } from "./parts.ts";
 import { type Limits } from "./search/search.ts";
 
 /** A verdict that rests on initial values inferred from the history. */
@@ -27,10 +27,10 @@ export interface Traces<Operation> {
   readonly left?: (operation: Operation) => string | undefined;
 }
 
-/** The keys of a history, each with its initial state, and their findings. */
+/** The keys of a history, each with its initial state, and their decisions. */
 export interface Decided<Operation> {
   readonly parts: readonly Part<Operation, string>[];
-  readonly findings: readonly Finding[];
+  readonly decisions: readonly Decision[];
   /** The observed starts of a key that the model's own start does not explain. */
   readonly candidates: readonly string[];
 }
@@ -55,12 +55,12 @@ export function decideFromAnyStart<Operation>(
   limits: Limits,
 ): Decided<Operation> {
   const parts = [...original];
-  const findings = decide(model, parts, limits);
+  const decisions = decide(model, parts, limits);
   const unexplained = (): number[] =>
-    [...parts.keys()].filter((i) => findings[i].linearizable !== true);
-  if (unexplained().length === 0) return { parts, findings, candidates: [] };
+    [...parts.keys()].filter((i) => decisions[i].linearizable !== true);
+  if (unexplained().length === 0) return { parts, decisions, candidates: [] };
 
-  const hadViolation = findings.some(isViolation);
+  const hadViolation = decisions.some(isViolation);
   const failures = failuresIn(history, model, isKeyed);
   const starts = new Map(
     unexplained().map((i) => {
@@ -76,27 +76,27 @@ export function decideFromAnyStart<Operation>(
     if (attempts.length === 0) break;
     const results = decide(model, attempts.map(({ part }) => part), limits);
     for (const [position, { i, part }] of attempts.entries()) {
-      if (!isBetter(results[position], findings[i])) continue;
+      if (!isBetter(results[position], decisions[i])) continue;
       parts[i] = part;
-      findings[i] = results[position];
+      decisions[i] = results[position];
     }
   }
   // `decide` abandons hard keys once another key has a violation.
-  if (hadViolation && !findings.some(isViolation)) {
+  if (hadViolation && !decisions.some(isViolation)) {
     const hard = unexplained();
     decide(model, hard.map((i) => parts[i]), limits)
-      .forEach((finding, position) => findings[hard[position]] = finding);
+      .forEach((decision, position) => decisions[hard[position]] = decision);
   }
   const changed = parts.findIndex(({ init }) => init !== undefined);
-  return { parts, findings, candidates: starts.get(changed) ?? [] };
+  return { parts, decisions, candidates: starts.get(changed) ?? [] };
 }
 
-function isViolation({ linearizable }: Finding): boolean {
+function isViolation({ linearizable }: Decision): boolean {
   return linearizable === false;
 }
 
 /** Ranks valid over undecided over invalid, and then by the order's length. */
-function isBetter(next: Finding, best: Finding): boolean {
+function isBetter(next: Decision, best: Decision): boolean {
   if (next.linearizable === best.linearizable) {
     return next.order.length > best.order.length;
   }

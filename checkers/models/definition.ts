@@ -22,6 +22,8 @@ export interface Judge<F extends Flags = Flags> {
   readonly about: string;
   /** The operations of the model, or the kind of consumer if it has no schema. */
   readonly schema: Schema | Schemaless;
+  /** Whether the model treats a value and its text, such as 7 and "7", as equal. */
+  readonly comparesAsText?: boolean;
   /** The only functions that a model without a schema accepts. @default any */
   readonly functions?: readonly string[];
   /** Flags of its own. @default none */

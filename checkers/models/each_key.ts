@@ -8,7 +8,9 @@ import { type History } from "../history.ts";
 import { stringifyJson } from "../util/json.ts";
 import { byKey, looksKeyed } from "../util/keyed.ts";
 import { type CheckResult, combine } from "../result.ts";
+import { findingsOf } from "../findings/from_prose.ts";
 import { say } from "../findings/sentence.ts";
+import { reported } from "../findings/stories.ts";
 import { nameOf } from "../findings/words.ts";
 import { type Judge } from "./definition.ts";
 
@@ -45,18 +47,19 @@ function hasSuccess(history: History): boolean {
   return history.some(({ type }) => type === "ok");
 }
 
+/** Labels the findings and notes of one object with its key. */
 function withKey(key: unknown, result: CheckResult): CheckResult {
-  const prefixed = (texts: readonly string[] | undefined) =>
-    texts?.map((text) => `key ${stringifyJson(key)}, ${text}`);
+  const prefixed = (text: string): string =>
+    `key ${stringifyJson(key)}, ${text}`;
+  const findings = findingsOf(result).map((finding) => ({
+    ...finding,
+    key,
+    headline: say`${nameOf(key)}: ${finding.headline}`,
+    details: finding.details.map(prefixed),
+  }));
   return {
     ...result,
-    ...(result.stories && {
-      stories: result.stories.map((story) => ({
-        ...story,
-        headline: say`${nameOf(key)}: ${story.headline}`,
-      })),
-    }),
-    explanation: prefixed(result.explanation),
-    notes: prefixed(result.notes),
+    ...reported(findings),
+    notes: result.notes?.map(prefixed),
   };
 }

@@ -16,8 +16,12 @@ import { unknownResult } from "./unknown_result.ts";
 
 /** The checks of one history from different starts. */
 export interface Starts {
-  /** Checks with one initial value for every key. `null` is nothing. */
-  from(value: unknown): CheckResult;
+  /**
+   * Checks with one initial value for every key. `null` is nothing.
+   *
+   * @param isProbe whether a violation will be discarded, and needs no explanation
+   */
+  from(value: unknown, isProbe?: boolean): CheckResult;
   /** Checks with the initial value that the history shows for each key. */
   fromObserved(): Inferred;
 }
@@ -34,16 +38,16 @@ export function checkFromInitial(option: unknown, starts: Starts): CheckResult {
   if (option === ANY) return starts.fromObserved().result;
   if (option !== undefined) return starts.from(statedValue(option));
 
-  const fromNothing = starts.from(null);
+  const fromNothing = starts.from(null, true);
   if (fromNothing.valid !== false) return fromNothing;
-  const fromZero = starts.from(0);
+  const fromZero = starts.from(0, true);
   if (fromZero.valid !== false) {
     return { ...fromZero, notes: [ZERO_NOTE, ...fromZero.notes ?? []] };
   }
   const { result, candidates } = starts.fromObserved();
   if (result.valid !== true) return result;
   const common = candidates.slice(0, MAX_CANDIDATES)
-    .find((value) => starts.from(value).valid === true);
+    .find((value) => starts.from(value, true).valid === true);
   return unconfirmedStart(common, fromNothing.explanation?.at(0));
 }
 

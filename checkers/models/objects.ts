@@ -48,8 +48,8 @@ function checkRegisters(
 ): CheckResult {
   const isKeyed = looksKeyed(history);
   const result = checkFromInitial(initial, {
-    from: (initial) =>
-      checkLinearizableRegisters(history, { isKeyed, initial }),
+    from: (initial, isProbe) =>
+      checkLinearizableRegisters(history, { isKeyed, initial, isProbe }),
     fromObserved: () => inferRegisters(history, isKeyed),
   });
   const hasVersions = history.some((op) => TOLD_VERSION in op);
@@ -104,7 +104,7 @@ export const objectJudges: readonly Judge[] = [
     flags: { initial },
     check: (history, { initial }) =>
       checkFromInitial(initial, {
-        from: (value) => checkMultiRegisters(history, value),
+        from: (value, isProbe) => checkMultiRegisters(history, value, isProbe),
         fromObserved: () => inferMultiRegisters(history),
       }),
   }),
@@ -158,10 +158,11 @@ export const objectJudges: readonly Judge[] = [
     name: "kv",
     about: 'a string, or one for each key, that can be extended; at first `""`',
     schema: schemas.keyValue,
+    comparesAsText: true,
     flags: { initial },
     check: (history, { initial }) =>
       checkFromInitial(initial, {
-        from: (value) => checkKeyValues(history, value),
+        from: (value, isProbe) => checkKeyValues(history, value, isProbe),
         fromObserved: () => inferKeyValues(history),
       }),
   }),

@@ -56,7 +56,10 @@ export function judgeRecording(
     }
   }
   // A run of the workbench has its own check that some operation succeeded.
-  if (!isVerbatim) result = requireSuccess(history, withTypes(history, result));
+  if (!isVerbatim) {
+    if (!judge.comparesAsText) result = withTypes(history, result);
+    result = requireSuccess(history, result);
+  }
   const weakened = Object.values(weaker ?? {}).flat().join(", ");
   return {
     history,
@@ -145,14 +148,15 @@ function requireSuccess(history: History, result: CheckResult): CheckResult {
   if (result.valid === false || history.some(isSuccess)) return result;
   const clients = history.filter(isClient);
   const count = clients.filter(({ type }) => type === "invoke").length;
-  const error = clients.find(({ error }) => error !== undefined)?.error;
+  const failure = clients.find(({ error }) => error !== undefined);
   return combine(
     unknownResult(
       "nothing-succeeded",
       "No operation succeeded",
       `The history has ${counted(count, "operation")} and none succeeded, so ` +
         "it proves nothing." +
-        (error === undefined ? "" : ` The first error is ${show(error)}.`),
+        (failure ? ` The first error is ${show(failure.error)}.` : ""),
+      failure ? [failure.index] : [],
     ),
     result,
   );

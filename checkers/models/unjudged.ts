@@ -42,7 +42,9 @@ export function withGaps<F extends Flags>(
         } could not be judged`;
         const text = `${judge.name}: ${headline}. The first is ` +
           `${tell(skipped[0])}, which ${gap.reason}.`;
-        const unknown = unknownResult("unjudged-operation", headline, text);
+        const unknown = unknownResult("unjudged-operation", headline, text, [
+          skipped[0].index,
+        ]);
         return combine(result, unknown);
       }
       return result;

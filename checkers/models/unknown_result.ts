@@ -5,18 +5,24 @@
  */
 import { type CheckResult } from "../result.ts";
 import { say } from "../findings/sentence.ts";
-import { toldStory } from "../findings/build.ts";
+import { describedDraft } from "../findings/build.ts";
+import { reported } from "../findings/stories.ts";
 
-/** Returns an Unknown verdict with one anomaly of the given type. */
+/**
+ * Returns an Unknown verdict with one anomaly of the given type.
+ *
+ * @param operations the indices of the events that the text refers to
+ */
 export function unknownResult(
   type: string,
   headline: string,
   text: string,
+  operations: readonly number[] = [],
 ): CheckResult {
+  const draft = describedDraft(type, { headline: say`${headline}` }, text);
   return {
     valid: "unknown",
     anomalies: [{ type, count: 1, explanation: [text] }],
-    explanation: [text],
-    stories: [toldStory(type, { headline: say`${headline}` }, text)],
+    ...reported([{ ...draft, operations }]),
   };
 }

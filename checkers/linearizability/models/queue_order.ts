@@ -74,13 +74,26 @@ function findImpossibleTake(
 ): Shortcut | undefined {
   if (repeated !== undefined) {
     const { element } = repeated.operation;
-    return violation(`${element} came out twice`, takes.get(element), repeated);
+    return violation(
+      `${element} was dequeued twice`,
+      takes.get(element),
+      repeated,
+    );
   }
   for (const [element, take] of takes) {
     const put = puts.get(element);
-    if (put === undefined) return violation(`nobody put ${element} in`, take);
+    if (put === undefined) {
+      return violation(
+        `${element} was dequeued without a successful enqueue`,
+        take,
+      );
+    }
     if ((take.end ?? Infinity) < put.begin) {
-      return violation(`${element} came out before it went in`, put, take);
+      return violation(
+        `${element} was dequeued before it was enqueued`,
+        put,
+        take,
+      );
     }
   }
   return undefined;
@@ -110,9 +123,9 @@ function findOvertaken(
     }
     const take = takes.get(element);
     if (lastTakeBegin <= (take?.end ?? Infinity)) continue;
-    const outcome = takes.has(last) ? "came out after it" : "never came out";
+    const outcome = takes.has(last) ? "dequeued after it" : "never dequeued";
     return violation(
-      `${last} went in before ${element}, but ${outcome}`,
+      `${last} was enqueued before ${element}, but ${outcome}`,
       puts.get(last),
       put,
       take,

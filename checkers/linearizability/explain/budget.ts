@@ -1,0 +1,72 @@
+/**
+ * Limits the searches that explain a violation. The limits count work instead of
+ * time, so an explanation is the same on every machine.
+ *
+ * @module
+ */
+import { type Validity } from "../../result.ts";
+import { type Interval, type Model } from "../model.ts";
+import { numbered } from "../search/linearize.ts";
+import { search } from "../search/search.ts";
+
+/** The default amount of work, in operations and configurations. */
+const DEFAULT_WORK = 1_000_000;
+/** The configurations of one search, in addition to those per operation. */
+const BASE_CONFIGURATIONS = 50_000;
+const CONFIGURATIONS_PER_OPERATION = 10;
+const MAX_BYTES = 200_000_000;
+
+/** An amount of work that several searches share. */
+export class Budget {
+  #remaining: number;
+
+  constructor(work: number = DEFAULT_WORK) {
+    this.#remaining = work;
+  }
+
+  /** Deducts work, and returns whether the budget covered it. */
+  spend(work: number): boolean {
+    this.#remaining -= work;
+    return this.#remaining > 0;
+  }
+
+  /** Searches for a linearization. Returns `"unknown"` at a limit. */
+  isLinearizable<State, Operation>(
+    model: Model<State, Operation>,
+    intervals: readonly Interval<Operation>[],
+  ): Validity {
+    if (!this.spend(intervals.length)) return "unknown";
+    const configurations = Math.min(
+      this.#remaining,
+      BASE_CONFIGURATIONS + CONFIGURATIONS_PER_OPERATION * intervals.length,
+    );
+    const [transitions, operations] = numbered(model, intervals);
+    const limits = { configurations, bytes: MAX_BYTES };
+    const result = search(transitions, operations, limits);
+    this.spend(result.configurations);
+    return result.linearizable;
+  }
+}
+
+/**
+ * Shrinks a list that has a monotone property until no element can be removed.
+ * Earlier elements are removed first.
+ *
+ * @returns undefined if a test that minimality depends on was inconclusive
+ */
+export function minimize<T>(
+  items: readonly T[],
+  hasProperty: (subset: readonly T[]) => Validity,
+): readonly T[] | undefined {
+  let kept = items;
+  for (let size = Math.ceil(kept.length / 2);; size = Math.ceil(size / 2)) {
+    for (let start = 0; start < kept.length;) {
+      const subset = kept.toSpliced(start, size);
+      const answer = hasProperty(subset);
+      if (answer === "unknown" && size === 1) return undefined;
+      if (answer === true) kept = subset;
+      else start += size;
+    }
+    if (size <= 1) return kept;
+  }
+}

@@ -1,0 +1,113 @@
+/**
+ * Explains a small conflict by cases: the state in which each order fails.
+ *
+ * @module
+ */
+import { say, type Sentence } from "../../findings/sentence.ts";
+import { who } from "../../history.ts";
+import { describeState, type Placeable } from "../part.ts";
+import { type DeadEnd, deadEnds } from "./dead_ends.ts";
+import { type Violation } from "./first_violation.ts";
+import { type Subject } from "./subject.ts";
+
+/** The largest number of cases that still reads as an explanation. */
+const MAX_CASES = 3;
+/** The largest number of operations that the cases may involve. */
+const MAX_OPERATIONS = 6;
+
+/** An argument that a conflict has no order. */
+export interface Argument {
+  /** The sentences of the argument, such as one for each case. */
+  readonly remarks: readonly Sentence[];
+  /** The positions of the conflict's members and of the other operations used. */
+  readonly involved: readonly number[];
+}
+
+/** One way in which the orders fail. */
+interface Case {
+  /** The operation that distinguishes this case by coming first. */
+  readonly first: number;
+  /** The operation that is impossible. */
+  readonly next: number;
+  /** A clause about the state before that operation. */
+  readonly state: string;
+}
+
+/** Returns the cases of a conflict, or undefined if there are too many. */
+export function explainByCases<State, Operation>(
+  subject: Subject<State, Operation>,
+  { intervals }: Violation<Operation>,
+  conflict: readonly number[],
+): Argument | undefined {
+  const { model, calls } = subject;
+  const ends = deadEnds(model, intervals, conflict);
+  if (ends === undefined) return undefined;
+  const orders = ends.map(({ order, next }) => [...order, next]);
+  const fork = orders[0].findIndex((id, i) =>
+    orders.some((order) => order[i] !== id)
+  );
+  const all: Case[] = ends.map(({ state, next }, i) => ({
+    first: orders[i][fork],
+    next,
+    state: describeState(model, state),
+  }));
+  const isUniform = endAlike(all);
+  const groups = isUniform
+    ? [all]
+    : [...Map.groupBy(all, ({ first }) => first).values()];
+  if (groups.length > MAX_CASES || !groups.every(endAlike)) return undefined;
+
+  const cases = groups.map(([representative]) => representative);
+  const involved = [
+    ...new Set([
+      ...conflict,
+      ...ends.flatMap((end) => sourcesOfState(subject, end)),
+      ...isUniform ? [] : cases.map(({ first }) => first),
+    ]),
+  ];
+  if (involved.length > MAX_OPERATIONS) return undefined;
+  const shown = involved.map((id) => calls[id]);
+  const name = (id: number): string => nounOf(calls[id], shown);
+  const remarks = cases.map(({ first, next, state }) => {
+    if (isUniform) return say`In every order, ${state} before ${name(next)}.`;
+    const when = first === next ? "at that point" : `before ${name(next)}`;
+    return say`If ${name(first)} comes first, ${state} ${when}.`;
+  });
+  return { remarks, involved };
+}
+
+function endAlike([first, ...others]: readonly Case[]): boolean {
+  return others.every(({ next, state }) =>
+    next === first.next && state === first.state
+  );
+}
+
+/** Returns the operations that produced the state in which an order ends. */
+function sourcesOfState<State, Operation>(
+  { model, calls }: Subject<State, Operation>,
+  { order }: DeadEnd<State>,
+): readonly number[] {
+  const lastOverwrite = order.findLastIndex((id) =>
+    model.result?.(calls[id].operation) !== undefined
+  );
+  return order.slice(Math.max(0, lastOverwrite))
+    .filter((id) => model.isRead?.(calls[id].operation) !== true);
+}
+
+/** Returns a noun phrase that identifies an operation among those shown. */
+export function nounOf(
+  call: Placeable<unknown>,
+  shown: readonly Placeable<unknown>[],
+): string {
+  const { invoke } = call;
+  const similar = shown.filter((other) =>
+    other.invoke.f === invoke.f && other.invoke.process === invoke.process
+  ).sort((a, b) => a.invoke.index - b.invoke.index);
+  const ordinal = similar.length > 1
+    ? `${ORDINALS[similar.indexOf(call)]} `
+    : "";
+  return `the ${ordinal}${invoke.f} by ${who(invoke)}`;
+}
+
+/** One word for each of up to {@linkcode MAX_OPERATIONS} operations. */
+const ORDINALS = ["first", "second", "third", "fourth", "fifth", "sixth"];

@@ -1,0 +1,281 @@
+/**
+ * Explains why the history of an object is not linearizable. Each explanation is
+ * used only if a search or a direct argument proves it.
+ *
+ * @module
+ */
+import { list, say, type Sentence } from "../../findings/sentence.ts";
+import { capital, counted } from "../../findings/words.ts";
+import { type History } from "../../history.ts";
+import { failuresIn } from "../calls.ts";
+import { type HistoryModel } from "../model.ts";
+import {
+  describeState,
+  type Explanation,
+  intervalsOf,
+  modelOf,
+  type Part,
+  type Placeable,
+} from "../part.ts";
+import { type Decision } from "../parts.ts";
+import { Budget } from "./budget.ts";
+import { type Argument, explainByCases, nounOf } from "./cases.ts";
+import { isUnconditional, minimalConflict } from "./conflict.ts";
+import { describeFailedWriters, findFailedWriters } from "./failed_writers.ts";
+import { firstViolation, type Violation } from "./first_violation.ts";
+import { stateKey } from "./optional_operations.ts";
+import { describeRepeatedAppend, describeRepeatedRemoval } from "./repeated.ts";
+import { proveStale } from "./stale_read.ts";
+import {
+  atKey,
+  clauseOf,
+  indicesOf,
+  type Subject,
+  timelineOf,
+} from "./subject.ts";
+
+/** The largest number of operations that a remark names one by one. */
+const MAX_NAMED = 4;
+
+/** The history that some parts belong to, and how it is checked. */
+export interface Context<State, Operation> {
+  readonly history: History;
+  readonly model: HistoryModel<State, Operation>;
+  readonly isKeyed: boolean;
+  /**
+   * Whether the caller only needs the verdict, so that no search is spent on
+   * explaining a violation.
+   */
+  readonly isProbe?: boolean;
+}
+
+/**
+ * Attaches an explanation to each decision that needs one. An explanation is
+ * computed only when it is reported.
+ *
+ * @param complete the same parts with all operations, if `parts` omits some reads
+ */
+export function withExplanations<State, Operation>(
+  { history, model, isKeyed, isProbe = false }: Context<State, Operation>,
+  parts: readonly Part<Operation, State>[],
+  decisions: readonly Decision[],
+  complete: readonly Part<Operation, State>[] = parts,
+): Decision[] {
+  let failures: ReturnType<typeof failuresIn<State, Operation>> | undefined;
+  return decisions.map((decision, i) => {
+    if (decision.linearizable === true) return decision;
+    const part = parts[i];
+    const key = keyOf(part, isKeyed);
+    const subject = { model: modelOf(model, part), key, calls: part.calls };
+    const describe = (): Explanation => {
+      if (decision.linearizable === "unknown") {
+        return describeUndecided(subject);
+      }
+      if (isProbe) return { headline: noOrder(key) };
+      failures ??= failuresIn(history, model, isKeyed);
+      const failed = failures.get(part.key) ?? [];
+      return describeViolation(subject, decision, failed, complete[i].calls);
+    };
+    return { ...decision, describe: () => withKey(describe(), key) };
+  });
+}
+
+/** Returns the key of a part as the history has it, if the history has keys. */
+export function keyOf(
+  { calls: [first] }: Part<unknown, unknown>,
+  isKeyed: boolean,
+): unknown {
+  const value = first?.invoke.value;
+  return isKeyed && Array.isArray(value) ? value[0] : undefined;
+}
+
+/** Sets the key of an explanation, unless the key is undefined. */
+export function withKey(explanation: Explanation, key: unknown): Explanation {
+  return key === undefined ? explanation : { ...explanation, key };
+}
+
+function noOrder(key: unknown): Sentence {
+  return say`No order of the operations${atKey(key)} explains their results`;
+}
+
+function describeViolation<State, Operation>(
+  subject: Subject<State, Operation>,
+  { stuck, shortcut }: Decision,
+  failures: readonly Placeable<Operation>[],
+  allCalls: readonly Placeable<Operation>[],
+): Explanation {
+  const { model, key, calls } = subject;
+  const stuckInvocations = new Set(stuck);
+  const guess = calls.reduce(
+    (earliest, { invoke, complete }) =>
+      complete !== undefined && stuckInvocations.has(invoke)
+        ? Math.min(earliest, complete.index)
+        : earliest,
+    Infinity,
+  );
+  const violation = firstViolation(
+    model,
+    intervalsOf(calls),
+    guess,
+    new Budget(),
+  );
+  const last = violation && calls[violation.last];
+  const writers = findFailedWriters(
+    { ...subject, calls: allCalls },
+    failures,
+    new Budget(),
+  );
+  if (writers !== undefined) return describeFailedWriters(key, writers, last);
+  const repeated = last && describeRepeatedRemoval(subject, last, failures);
+  if (repeated !== undefined) return repeated;
+  if (shortcut?.linearizable === false) {
+    const witnesses = shortcut.stuck.map((id) => calls[id]);
+    return {
+      headline: say`${capital(shortcut.why)}${atKey(key)}`,
+      steps: timelineOf(witnesses, key),
+      operations: indicesOf(witnesses),
+    };
+  }
+  if (violation === undefined) return { headline: noOrder(key) };
+  return describeRepeatedAppend(subject, violation, failures, new Budget()) ??
+    describeStaleRead(subject, violation) ??
+    describeConflict(subject, violation) ??
+    describePrefix(subject, violation);
+}
+
+function describeStaleRead<State, Operation>(
+  { model, key, calls }: Subject<State, Operation>,
+  violation: Violation<Operation>,
+): Explanation | undefined {
+  const read = calls[violation.last];
+  const isRead = model.isRead?.(read.operation) === true &&
+    read.complete?.type === "ok";
+  const proof = isRead ? proveStale(model, violation) : undefined;
+  if (proof === undefined) return undefined;
+  const overwriter = calls[proof.overwriter];
+  const writers = proof.writer === undefined ? [] : [calls[proof.writer]];
+  const shown = [...writers, overwriter, read];
+  const order = writers.length === 0
+    ? "overwrote the initial value"
+    : "began after the last write of that value";
+  const write = capital(nounOf(overwriter, shown));
+  return {
+    called: "stale",
+    headline: say`Stale read: ${clauseOf(read, key, false)}`,
+    remarks: [say`${write} ${order} and completed before the read began.`],
+    steps: timelineOf(shown, key),
+    operations: indicesOf([overwriter, read]),
+  };
+}
+
+function describeConflict<State, Operation>(
+  subject: Subject<State, Operation>,
+  violation: Violation<Operation>,
+): Explanation | undefined {
+  const { model, key, calls } = subject;
+  const conflict = minimalConflict(model, violation, new Budget());
+  if (conflict === undefined) return undefined;
+  const members = conflict.map((id) => calls[id]);
+  const others = members.slice(0, -1);
+  const clause = clauseOf(calls[violation.last], key);
+  // A plain write cannot be wrong, but any other member could be the faulty one.
+  const isSingledOut = others.every(({ operation }) =>
+    isUnconditional(model, operation)
+  );
+  const headline = isSingledOut
+    ? say`${clause}, which is impossible`
+    : say`${clause}, which conflicts with ${
+      counted(others.length, "other operation")
+    }`;
+  const { remarks, involved } = proveConflict(subject, violation, conflict);
+  return {
+    headline,
+    remarks,
+    steps: timelineOf(involved.map((id) => calls[id]), key),
+    operations: indicesOf(members),
+  };
+}
+
+/** Returns the most specific argument that a conflict has no order. */
+function proveConflict<State, Operation>(
+  subject: Subject<State, Operation>,
+  violation: Violation<Operation>,
+  conflict: readonly number[],
+): Argument {
+  const unreachable = unreachableState(subject, violation);
+  if (unreachable) return { remarks: [unreachable], involved: conflict };
+  const source = latestSource(subject, violation);
+  const involved = [...new Set([...conflict, source ?? violation.last])];
+  const cases = explainByCases(subject, violation, conflict) ??
+    explainByCases(subject, violation, involved);
+  if (cases !== undefined) return cases;
+  const anyOthers = "whichever other operations took effect";
+  if (involved.length > MAX_NAMED) {
+    const remark =
+      say`No order allows all ${conflict.length} operations below, ${anyOthers}.`;
+    return { remarks: [remark], involved: conflict };
+  }
+  const shown = involved.map((id) => subject.calls[id]);
+  const names = conflict.map((id) => nounOf(subject.calls[id], shown));
+  const together = names.length > 1 ? " together" : "";
+  const remark = say`No order allows ${list(names)}${together}, ${anyOthers}.`;
+  return { remarks: [remark], involved };
+}
+
+/** Returns the last operation invoked that leaves the state that the last one needs. */
+function latestSource<State, Operation>(
+  { model }: Subject<State, Operation>,
+  { intervals, last }: Violation<Operation>,
+): number | undefined {
+  const source = intervals.findLastIndex(({ operation }, id) => {
+    const state = model.result?.(operation);
+    return id !== last && state !== undefined &&
+      model.step(state, intervals[last].operation) !== undefined;
+  });
+  return source < 0 ? undefined : source;
+}
+
+/** Returns a remark if the last operation needs a state that nothing produces. */
+function unreachableState<State, Operation>(
+  { model }: Subject<State, Operation>,
+  { intervals, last }: Violation<Operation>,
+): Sentence | undefined {
+  const needed = model.onlyIn?.(intervals[last].operation);
+  if (needed === undefined) return undefined;
+  const neededKey = stateKey(model, needed);
+  const mayBeNeeded = (state: State | undefined): boolean =>
+    state === undefined || stateKey(model, state) === neededKey;
+  const isProduced = intervals.some(({ operation }, id) =>
+    id !== last && model.isRead?.(operation) !== true &&
+    mayBeNeeded(model.result?.(operation))
+  );
+  if (isProduced || mayBeNeeded(model.init)) return undefined;
+  return say`This requires that ${
+    describeState(model, needed)
+  }, but no operation that could have taken effect by then writes it.`;
+}
+
+/** States where the history becomes invalid, without accusing an operation. */
+function describePrefix<State, Operation>(
+  { key, calls }: Subject<State, Operation>,
+  { last }: Violation<Operation>,
+): Explanation {
+  return {
+    headline: noOrder(key),
+    remarks: [say`The violation has occurred by the time of this operation:`],
+    steps: timelineOf([calls[last]], key),
+  };
+}
+
+function describeUndecided<State, Operation>(
+  { key, calls }: Subject<State, Operation>,
+): Explanation {
+  const indeterminate = calls.filter(({ complete }) => complete === undefined);
+  const total = counted(calls.length, "operation");
+  return {
+    headline: say`Undecided${atKey(key)}: the search for an order was stopped`,
+    remarks: [
+      say`The object has ${total}, ${indeterminate.length} of them indeterminate. Fewer clients, fewer timeouts or more keys make the search cheaper.`,
+    ],
+  };
+}

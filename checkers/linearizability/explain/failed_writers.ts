@@ -1,0 +1,177 @@
+/**
+ * Finds operations that are recorded as failed but would explain a violation if
+ * they had taken effect.
+ *
+ * @module
+ */
+import { ErrorCode } from "../../../lib/errors.ts";
+import { eventFact } from "../../findings/facts.ts";
+import { type Cause } from "../../findings/finding.ts";
+import { say } from "../../findings/sentence.ts";
+import { counted, shorten, tell } from "../../findings/words.ts";
+import { type Op } from "../../history.ts";
+import { type Validity } from "../../result.ts";
+import { codeOf, isRefused, saysTimeout } from "../../run/failures.ts";
+import { canonicalJson, stringifyJson } from "../../util/json.ts";
+import { type Explanation, intervalsOf, type Placeable } from "../part.ts";
+import { type Budget, minimize } from "./budget.ts";
+import {
+  atKey,
+  clauseOf,
+  indicesOf,
+  type Subject,
+  timelineOf,
+  valueIn,
+} from "./subject.ts";
+
+/** The number of failed operations in a timeline. */
+const MAX_STEPS = 4;
+/** The number of failed operations in the details. */
+const MAX_LISTED = 20;
+
+/** Errors after which a request may still have been processed. */
+const LOST_CONNECTION =
+  /(connection|socket)[\s_-]*(reset|closed|lost)|ECONNRESET|broken[\s_-]*pipe|deadline[\s_-]*exceeded/i;
+
+/** Checks whether an operation's error leaves its outcome open. */
+function hasIndefiniteError({ complete }: Placeable<unknown>): boolean {
+  if (complete === undefined || isRefused(complete)) return false;
+  return saysTimeout(complete) || codeOf(complete) === ErrorCode.crash ||
+    LOST_CONNECTION.test(stringifyJson(complete.error ?? ""));
+}
+
+/**
+ * Returns a minimal set of failed operations that make the history linearizable
+ * if they are counted as indeterminate, or undefined if none is found.
+ *
+ * An operation with a definite error is a suspect only if no other operation
+ * wrote its value. In a history with few distinct values, some rejected write
+ * would otherwise explain almost any stale read by coincidence.
+ *
+ * @param failures the object's failed operations, as if they were indeterminate
+ */
+export function findFailedWriters<State, Operation>(
+  { model, key, calls }: Subject<State, Operation>,
+  failures: readonly Placeable<Operation>[],
+  budget: Budget,
+): readonly Placeable<Operation>[] | undefined {
+  const isValid = (
+    included: readonly Placeable<Operation>[],
+    removed: readonly Placeable<Operation>[] = included,
+  ): Validity => {
+    if (!budget.spend(calls.length)) return "unknown";
+    // The model may already have a failed operation, as a refusal.
+    const replaced = new Set(indicesOf(removed));
+    const intervals = intervalsOf([
+      ...calls.filter(({ invoke }) => !replaced.has(invoke.index)),
+      ...included.map((call) => ({ ...call, complete: undefined })),
+    ]).sort((a, b) => a.begin - b.begin);
+    return model.shortcut?.(intervals)?.linearizable ??
+      budget.isLinearizable(model, intervals);
+  };
+  const isUpdate = ({ operation }: Placeable<Operation>): boolean =>
+    model.isRead?.(operation) !== true;
+  const written = new Set(
+    calls.filter(isUpdate).map(({ invoke }) => writtenBy(invoke, key)),
+  );
+  const suspects = failures.filter(isUpdate);
+  const indefinite = suspects.filter(hasIndefiniteError);
+  const soleWriters = suspects.filter((call) =>
+    !hasIndefiniteError(call) && !written.has(writtenBy(call.invoke, key))
+  );
+  const attempts = soleWriters.length === 0
+    ? [indefinite]
+    : [indefinite, [...soleWriters, ...indefinite]];
+  const sufficient = attempts.find((candidates) =>
+    candidates.length > 0 && isValid(candidates) === true
+  );
+  const minimal = sufficient && minimize(sufficient, isValid);
+  if (minimal === undefined) return undefined;
+  // A wrong refusal disappears too, although the operation had no effect.
+  const refusals = new Set(indicesOf(calls));
+  const allTookEffect = minimal.every((call) =>
+    !refusals.has(call.invoke.index) ||
+    isValid(minimal.filter((other) => other !== call), minimal) === false
+  );
+  return allTookEffect
+    ? minimal.toSorted((a, b) => a.invoke.index - b.invoke.index)
+    : undefined;
+}
+
+/** Returns the value that an operation writes, as JSON. */
+function writtenBy(invoke: Op, key: unknown): string {
+  const value = valueIn(invoke, key);
+  const isCas = invoke.f === "cas" && Array.isArray(value);
+  return canonicalJson((isCas ? value[1] : value) ?? null);
+}
+
+/**
+ * Describes failed operations that explain a violation.
+ *
+ * @param observer the first operation that is impossible without them, if known
+ */
+export function describeFailedWriters(
+  key: unknown,
+  writers: readonly Placeable<unknown>[],
+  observer: Placeable<unknown> | undefined,
+): Explanation {
+  const observers = observer === undefined ? [] : [observer];
+  const observedAt = observer?.complete?.index ?? Infinity;
+  const shown = writers.filter(({ invoke }) => invoke.index < observedAt)
+    .slice(-MAX_STEPS);
+  const culprits = shown.length === 1
+    ? `a failed ${shown[0].invoke.f}`
+    : "failed operations";
+  return {
+    headline: observer === undefined
+      ? say`The results${
+        atKey(key)
+      } are impossible, but ${culprits} would explain them`
+      : say`${clauseOf(observer, key)}, which ${culprits} would explain`,
+    cause: causeOf(writers),
+    steps: timelineOf([...shown, ...observers], key),
+    operations: indicesOf([...writers, ...observers]),
+    details: [listFailures(writers)],
+  };
+}
+
+function causeOf(writers: readonly Placeable<unknown>[]): Cause {
+  const facts = writers.flatMap(({ complete }) =>
+    complete === undefined ? [] : [eventFact(complete)]
+  );
+  const isSingle = writers.length === 1;
+  const culprits = isSingle
+    ? `the failed ${writers[0].invoke.f}`
+    : counted(writers.length, "failed operation");
+  const test = `A valid order exists if ${culprits} took effect.`;
+  if (!writers.every(hasIndefiniteError)) {
+    return { type: "failed-operation-took-effect", text: say`${test}`, facts };
+  }
+  const advice = isSingle
+    ? "Its error leaves the outcome open, so record it as `info`"
+    : "Their errors leave the outcome open, so record them as `info`";
+  return {
+    type: "timeout-recorded-as-failure",
+    text:
+      say`${test} ${advice}: ${"`fail`"} means that an operation had no effect.`,
+    facts,
+  };
+}
+
+function listFailures(writers: readonly Placeable<unknown>[]): string {
+  const lines = writers.slice(0, MAX_LISTED).map(({ invoke, complete }) => {
+    const request = `${invoke.f} ${
+      shorten(stringifyJson(invoke.value ?? null))
+    }`;
+    const error = complete?.error === undefined
+      ? ""
+      : `, with the error ${shorten(stringifyJson(complete.error))}`;
+    return `  ${tell(invoke)}: ${request}${error}`;
+  });
+  const omitted = writers.length - lines.length;
+  return [
+    "A valid order exists if these failed operations are counted as indeterminate:",
+    ...lines,
+    ...omitted > 0 ? [`  and ${omitted} more`] : [],
+  ].join("\n");
+}

@@ -1,0 +1,65 @@
+/**
+ * Decides histories in which some operations may be skipped. The search runs on
+ * sets of states, as in the subset construction for automata: an optional
+ * operation adds the states that it leads to, and a required one keeps only those.
+ *
+ * @module
+ */
+import { type Validity } from "../../result.ts";
+import { stringifyJson } from "../../util/json.ts";
+import { type Interval, type Model } from "../model.ts";
+import { type Budget } from "./budget.ts";
+
+/** An operation, and whether a linearization must contain it. */
+export interface Requirement<Operation> {
+  readonly operation: Operation;
+  readonly isRequired: boolean;
+}
+
+/** The largest set of states that is followed. */
+const MAX_STATES = 1024;
+/** The length of a state's key that costs one unit of work. */
+const CHARACTERS_PER_UNIT = 16;
+
+/** Aborts a search from within `step`, which must not vary its result. */
+class LimitReached extends Error {}
+
+/** Returns a string that is equal for equal states. */
+export function stateKey<State, Operation>(
+  model: Model<State, Operation>,
+  state: State,
+): string {
+  return stringifyJson(model.key?.(state) ?? state);
+}
+
+/** Checks whether the required operations are linearizable from some start. */
+export function isLinearizableWithOptional<State, Operation>(
+  model: Model<State, Operation>,
+  starts: readonly State[],
+  intervals: readonly Interval<Requirement<Operation>>[],
+  budget: Budget,
+): Validity {
+  const subsets: Model<ReadonlyMap<string, State>, Requirement<Operation>> = {
+    name: model.name,
+    init: new Map(starts.map((state) => [stateKey(model, state), state])),
+    key: (states) => [...states.keys()].sort().join("\n"),
+    step(states, { operation, isRequired }) {
+      const next = new Map(isRequired ? [] : states);
+      for (const [key, state] of states) {
+        const work = Math.ceil(key.length / CHARACTERS_PER_UNIT);
+        if (!budget.spend(work) || next.size > MAX_STATES) {
+          throw new LimitReached();
+        }
+        const after = model.step(state, operation);
+        if (after !== undefined) next.set(stateKey(model, after), after);
+      }
+      return next.size === 0 ? undefined : next;
+    },
+  };
+  try {
+    return budget.isLinearizable(subsets, intervals);
+  } catch (error) {
+    if (error instanceof LimitReached) return "unknown";
+    throw error;
+  }
+}

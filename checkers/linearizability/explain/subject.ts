@@ -1,0 +1,81 @@
+/**
+ * The object whose history is being explained, and phrases about its operations.
+ *
+ * @module
+ */
+import { stepOf } from "../../findings/build.ts";
+import { type Fact } from "../../findings/facts.ts";
+import { type Step } from "../../findings/finding.ts";
+import { deedOf, tellOperation } from "../../findings/operation_words.ts";
+import { say, type Sentence } from "../../findings/sentence.ts";
+import { capital, nameOf } from "../../findings/words.ts";
+import { type Op, who } from "../../history.ts";
+import { valueAtKey } from "../../util/keyed.ts";
+import { type HistoryModel } from "../model.ts";
+import { type Placeable } from "../part.ts";
+
+/** An object whose history is not linearizable. */
+export interface Subject<State, Operation> {
+  /** The model, with the object's initial state. */
+  readonly model: HistoryModel<State, Operation>;
+  /** The object's key, or undefined if the history has no keys. */
+  readonly key: unknown;
+  /** The operations that were searched, in order of invocation. */
+  readonly calls: readonly Placeable<Operation>[];
+}
+
+/** The functions whose result is a value that the object contained. */
+const OBSERVERS: ReadonlySet<string> = new Set(
+  ["read", "get", "dequeue", "pop"],
+);
+
+/** Returns the value of an event without its key. */
+export function valueIn(event: Op, key: unknown): unknown {
+  return key === undefined ? event.value : valueAtKey(event, key);
+}
+
+/** Returns ` at x`, or nothing if the history has no keys. */
+export function atKey(key: unknown): string {
+  return key === undefined ? "" : ` at ${nameOf(key)}`;
+}
+
+/** Returns a clause such as `Client 2 read 7 at x`, with its outcome. */
+export function clauseOf(
+  call: Placeable<unknown>,
+  key: unknown,
+  isCapitalized = true,
+): Sentence {
+  const { invoke, complete } = call;
+  const action = deedOf(call, { key, values: [] });
+  const isRefusal = complete?.type === "fail" && invoke.f !== "read";
+  const outcome = isRefusal ? " and was refused" : "";
+  const client = isCapitalized ? capital(who(invoke)) : who(invoke);
+  return say`${client} ${action}${atKey(key)}${outcome}`;
+}
+
+/** Returns a step for each operation, in order of completion. */
+export function timelineOf(
+  calls: readonly Placeable<unknown>[],
+  key: unknown,
+): Step[] {
+  const indexOf = ({ invoke, complete }: Placeable<unknown>): number =>
+    (complete ?? invoke).index;
+  return [...new Set(calls)].sort((a, b) => indexOf(a) - indexOf(b))
+    .map((call) => {
+      const step = stepOf(call, tellOperation(call, { key, values: [] }));
+      const facts = [...step.facts ?? [], ...observations(call, key)];
+      return { ...step, facts };
+    });
+}
+
+function observations({ complete }: Placeable<unknown>, key: unknown): Fact[] {
+  if (complete?.type !== "ok" || !OBSERVERS.has(complete.f)) return [];
+  const value = valueIn(complete, key);
+  if (value === undefined || typeof value === "object") return [];
+  return [{ kind: "observed", operation: complete.index, value }];
+}
+
+/** Returns the indices of the operations' invocations. */
+export function indicesOf(calls: readonly Placeable<unknown>[]): number[] {
+  return calls.map(({ invoke }) => invoke.index);
+}
