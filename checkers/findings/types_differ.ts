@@ -107,6 +107,7 @@ function describeChange(
   readCount: number,
 ): Draft {
   const { key, value } = read;
+  const aspect = typeOf(value) === typeOf(write.value) ? "encoding" : "type";
   const reader = capital(who(complete));
   const share = `${changeCount} of ${counted(readCount, "nonempty read")}`;
   const writeStep = stepOf(
@@ -121,7 +122,7 @@ function describeChange(
   const draft = describedDraft(
     "types-differ",
     {
-      headline: say`A value changed its type: ${drawn(write.value)} (${
+      headline: say`A value changed its ${aspect}: ${drawn(write.value)} (${
         typeOf(write.value)
       }) was read as ${drawn(value)} (${typeOf(value)})`,
       cause: {

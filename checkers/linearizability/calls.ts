@@ -1,5 +1,5 @@
 /**
- * A history's operations as a model sees them, each at its object.
+ * Converts a history to a model's operations, grouped by object.
  *
  * @module
  */
@@ -13,11 +13,11 @@ import { type Part, type Placeable } from "./parts.ts";
 export { looksKeyed } from "../util/keyed.ts";
 
 /**
- * The operations by the object that they concern, in the order of their first
- * invocations; without those that tell nothing.
+ * Groups operations by object, in order of invocation. Operations that the model
+ * ignores are omitted.
  *
  * @param isKeyed whether values are `[key, value]`, each key an object of its own
- * @throws {TypeError} a value is no key and value
+ * @throws {TypeError} if a value is not a key and a value
  */
 export function partsOf<State, Operation>(
   history: History,
@@ -40,7 +40,7 @@ export function partsOf<State, Operation>(
   return [...parts].map(([key, calls]) => ({ key, calls }));
 }
 
-/** What is recorded as failed, by object, as if it had an unknown fate. */
+/** Groups failed operations by object, converted as if they were indeterminate. */
 export function failuresIn<State, Operation>(
   history: History,
   model: HistoryModel<State, Operation>,
@@ -76,7 +76,7 @@ function callOf({ invoke, complete }: Pair, isKeyed: boolean): Call {
   };
 }
 
-/** The value, without the key if there is one. */
+/** Returns the value of an event, without its key. */
 export function valueOf(op: Op, invoke: Op, isKeyed: boolean): unknown {
   if (!isKeyed || !Array.isArray(invoke.value)) return op.value;
   return valueAtKey(op, invoke.value[0]);

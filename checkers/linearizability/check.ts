@@ -21,17 +21,17 @@ import { reported } from "../findings/stories.ts";
 import { describedDraft } from "../findings/build.ts";
 import { type Limits } from "./search/search.ts";
 
-/** How a history is checked. */
+/** Options of {@linkcode checkLinearizability}. */
 export interface LinearizabilityOptions {
   /**
    * Whether values are `[key, value]`, each key an object of its own.
    *
-   * @default as it seems: whether all values are pairs, and some that were asked
-   * for have `null` in the second place
+   * @default true if all values are pairs and some invocation has `null` as its
+   * second element
    */
   readonly isKeyed?: boolean;
   /**
-   * When the search is given up. Then the verdict is `"unknown"`.
+   * The limits of the search. If it reaches one, the verdict is `"unknown"`.
    *
    * @default 20 million configurations, 900 MB: about a minute
    */
@@ -45,12 +45,11 @@ export interface LinearizabilityOptions {
 }
 
 /**
- * Whether a history is linearizable: whether each operation can have taken
- * effect at a moment between its invocation and its completion, so that the
- * model explains what all of them returned.
+ * Checks whether each operation could have taken effect at some moment between
+ * its invocation and its completion, such that the model explains every result.
  *
- * The verdict is complete: valid if there is an order, invalid if there is none.
- * It is `"unknown"` if the search was given up.
+ * The verdict is valid if such an order exists, invalid if none does, and
+ * `"unknown"` if the search reached its limits.
  *
  * @example
  * ```ts
@@ -58,7 +57,7 @@ export interface LinearizabilityOptions {
  * import { checkLinearizability } from "./check.ts";
  * import { type Call } from "./model.ts";
  *
- * // A counter that says what it was.
+ * // A counter that returns its previous value.
  * const model = {
  *   name: "fetch-and-add",
  *   init: 0,
@@ -72,7 +71,7 @@ export interface LinearizabilityOptions {
  * assert.equal(checkLinearizability([...history, op(3, "ok", 0)], model).valid, false);
  * ```
  *
- * @throws {TypeError} an operation is none of the model's, or has no key
+ * @throws {TypeError} if the model lacks an operation, or an operation has no key
  */
 export function checkLinearizability<State>(
   history: History,

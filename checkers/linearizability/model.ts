@@ -1,150 +1,149 @@
 /**
- * What an object does when it is used by one client at a time: all that a
- * check of linearizability needs to know of it.
+ * Sequential specifications: the behavior of an object that is used by one client
+ * at a time, which is all that a linearizability check needs.
  *
  * @module
  */
 
 /** An operation as a client saw it. */
 export interface Call {
-  /** What was done: `read`, `write`, ... */
+  /** The function, such as `read` or `write`. */
   readonly f: string;
-  /** What was asked. */
+  /** The argument. */
   readonly input: unknown;
-  /** What was answered; undefined if nobody knows. */
+  /** The result, or undefined if the operation did not succeed. */
   readonly output: unknown;
-  /** `ok`: it happened; `fail`: it did not; `info`: nobody knows. */
+  /** The outcome: it took effect (`ok`), did not (`fail`) or may have (`info`). */
   readonly type: "ok" | "fail" | "info";
-  /** Why it failed, or why its fate is unknown. */
+  /** The error of a failed or indeterminate operation. */
   readonly error?: unknown;
-  /** Whose operation it is. */
+  /** The client that invoked the operation. */
   readonly process: number | string;
 }
 
 /**
- * A sequential object: a state, and what operations make of it. `step` must be
- * pure, and neither states nor operations may be changed once made.
+ * A sequential object: a state, and the effect of operations on it. `step` must be
+ * pure, and states and operations must not be mutated.
  *
- * Only `name`, `init` and `step` are needed. The operations of a history are
- * {@linkcode Call}s, if nothing else is said ({@linkcode HistoryModel}): what
- * failed is left out; what has an unknown fate has an `output` of undefined, and
- * may happen at any time after its invocation, or never.
+ * Only `name`, `init` and `step` are required. Operations are {@linkcode Call}s
+ * unless the model converts them ({@linkcode HistoryModel}). Failed calls are
+ * omitted. An indeterminate call has an undefined `output`, and may take effect
+ * at any time after its invocation, or never.
  */
 export interface Model<State, Operation = Call> {
-  /** For messages. */
+  /** The name that messages use. */
   readonly name: string;
   /**
-   * All that can be asked of the object, such as `["read", "write"]`. A history
-   * with other operations is refused.
+   * The functions of the object, such as `["read", "write"]`. A history with any
+   * other function is rejected.
    *
-   * @default anything
+   * @default any function
    */
   readonly functions?: readonly string[];
   /** The state before the first operation. */
   readonly init: State;
-  /** The state after an operation, or undefined if it can't happen there. */
+  /** Returns the state after an operation, or undefined if it is impossible. */
   step(state: State, operation: Operation): State | undefined;
   /**
-   * The part of the object that an operation concerns, if each part has a
-   * state of its own that begins with `init`: parts are checked one by one
-   * (Horn and Kroening, "Faster Linearizability Checking via
-   * P-Compositionality", FORTE 2015).
+   * Returns the part of the object that an operation affects. Each part must have
+   * its own state, starting at `init`, and is checked separately (Horn and
+   * Kroening, "Faster Linearizability Checking via P-Compositionality", FORTE
+   * 2015).
    */
   partition?(operation: Operation): unknown;
   /**
-   * The same for equal states, another for others.
+   * Returns a key that is equal exactly for equal states.
    *
-   * @default the state's JSON, or the state itself if it's a string or number
+   * @default the state's JSON, or the state itself if it is a string or number
    */
   key?(state: State): string | number;
   /**
-   * Whether an operation never changes any state in which it can happen. Such
-   * operations are placed as soon as they fit, which saves much search.
+   * Checks whether an operation never changes the state. The search places such
+   * operations as soon as they fit, which saves much work.
    *
-   * @default no operation
+   * @default false
    */
   isRead?(operation: Operation): boolean;
   /**
-   * A state that stands for all that nobody will tell apart any more, because
-   * whatever could is over: for a register, a value that nobody reads later.
-   * `init` and what `step` gives are other states, unless they come from this
-   * one. With {@linkcode result} and {@linkcode mayLeadTo} it lets the search
-   * look ahead; without it, neither is used.
+   * A state that represents all states that no remaining operation distinguishes,
+   * such as the values of a register that are never read again. It must differ
+   * from `init` and from every state that `step` reaches from other states. It
+   * enables pruning with {@linkcode result} and {@linkcode mayLeadTo}.
    *
-   * What can happen in this state, and is no read, can happen in all.
+   * An update that is possible in this state must be possible in every state.
    */
   readonly lost?: State;
   /**
-   * The state after an operation, where it is the same whatever the state was
-   * before; undefined if it depends.
+   * Returns the state after an operation, or undefined if that depends on the
+   * previous state.
    *
    * @default undefined
    */
   result?(operation: Operation): State | undefined;
   /**
-   * False if an operation can't happen in a state, nor in any that comes of it
-   * without an operation that has a {@linkcode result}. An operation that can
-   * happen in the {@linkcode lost} state must be able to happen in all of those
-   * if this is true.
+   * Returns false if an operation is impossible in a state and in every state
+   * reachable from it by operations without a {@linkcode result}. If it returns
+   * true, an operation that is possible in the {@linkcode lost} state must be
+   * possible in all of those states.
    *
-   * @default always true
+   * @default true
    */
   mayLeadTo?(state: State, operation: Operation): boolean;
   /**
-   * The only state in which an operation can happen, if there is but one: then
-   * {@linkcode mayLeadTo} must be true of it alone.
+   * Returns the only state in which an operation is possible, if there is just
+   * one. {@linkcode mayLeadTo} must then be true for that state alone.
    *
    * @default undefined
    */
   onlyIn?(operation: Operation): State | undefined;
   /**
-   * An operation in words, as what happened: `wrote 5`.
+   * Describes an operation in the past tense, such as `wrote 5`.
    *
    * @default its JSON
    */
   describe?(operation: Operation): string;
   /**
-   * A state in words, as what is: `the value is 5`.
+   * Describes a state in the present tense, such as `the value is 5`.
    *
-   * @default `the state is`, and its JSON
+   * @default `the state is`, followed by its JSON
    */
   describeState?(state: State): string;
 }
 
-/** A model that says what the operations of a history are to it. */
+/** A model that converts the calls of a history to its own operations. */
 export interface HistoryModel<State, Operation>
   extends Model<State, Operation> {
   /**
-   * What a call asks of the model, or undefined if it tells nothing: then it is
-   * left out. It decides what calls of unknown fate may have done, and whether
-   * failed ones say anything. What differs here is another operation to the
-   * search, so it should keep no more than `step` looks at.
+   * Converts a call, or returns undefined to omit it. This decides what an
+   * indeterminate call may have done, and whether a failed call is an observation.
+   * The search distinguishes operations that differ in any field, so the result
+   * should contain only the fields that `step` reads.
    *
-   * @throws {TypeError} the model knows no such operation
+   * @throws {TypeError} if the model has no such operation
    */
   operation(call: Call): Operation | undefined;
   /**
    * Decides special cases without a search.
    *
    * @internal
-   * @returns undefined for others
+   * @returns undefined for other cases
    */
   shortcut?(intervals: readonly Interval<Operation>[]): Shortcut | undefined;
 }
 
-/** What is known of a history without a search. */
+/** A verdict that needs no search. */
 export interface Shortcut {
   readonly linearizable: boolean;
-  /** What is wrong, in words: `1 was dequeued twice`. */
+  /** The violation, such as `1 was dequeued twice`. */
   readonly why: string;
-  /** Who shows it, as indices of the intervals. */
+  /** The operations that show the violation, as indices of the intervals. */
   readonly stuck: readonly number[];
 }
 
-/** An operation by its ends, as numbers that grow with time. */
+/** An operation with its invocation and completion, as increasing numbers. */
 export interface Interval<Operation> {
   readonly operation: Operation;
   readonly begin: number;
-  /** Undefined if nobody knows whether it happened: it may at any time later. */
+  /** Undefined for an indeterminate operation, which may take effect at any later time. */
   readonly end: number | undefined;
 }

@@ -1,49 +1,59 @@
 /**
- * Whether the versions that registers answer with grow.
+ * Checks that the versions that registers return increase.
  *
  * @module
  */
 import { canonicalJson, stringifyJson } from "../util/json.ts";
-import { type History, NEMESIS, type Op } from "../history.ts";
+import { type History, NEMESIS, type Op, who } from "../history.ts";
 import { Anomalies, verdictOf } from "../findings/anomalies.ts";
 import { byKey } from "../util/keyed.ts";
 import { type CheckResult } from "../result.ts";
-import { tell } from "../findings/words.ts";
+import { eventStep } from "../findings/build.ts";
+import { type Description } from "../findings/finding.ts";
+import { say } from "../findings/sentence.ts";
+import { reported } from "../findings/stories.ts";
+import { capital, shorten, tell } from "../findings/words.ts";
 
-/** The field of an `ok` that has the version. */
+/** The field of an `ok` event that holds the version. */
 export const TOLD_VERSION = "toldVersion";
 
-/** An operation that was told a version. */
+/** An operation that returned a version. */
 interface Versioned {
   readonly op: Op;
   readonly version: number | bigint;
-  /** What the register holds in that version, as JSON. */
+  /** The register's value in that version, as JSON. */
   readonly value: string;
 }
 
 /**
- * Each write of a register has a larger version than all that ended before it
- * began, no read an older one (else `old-version`), and a version is of one
- * write and one value (else `ambiguous-version`). Versions may leave some out.
+ * Checks versions in linear time. A write must have a larger version than every
+ * operation that completed before it began, and a read must not have a smaller
+ * one (`old-version`). A version must belong to one write and one value
+ * (`ambiguous-version`). Gaps between versions are allowed.
  *
- * Time: n for n operations.
- *
- * @param history its oks may have {@linkcode TOLD_VERSION}, a number
+ * @param history `ok` events may have a number in {@linkcode TOLD_VERSION}
  */
 export function checkVersions(history: History, isKeyed: boolean): CheckResult {
   const anomalies = new Anomalies(history);
   const registers = isKeyed ? byKey(history) : [{ key: undefined, history }];
   for (const { key, history: ofKey } of registers) {
     const at = key === undefined ? "" : `key ${stringifyJson(key)}: `;
-    /** By version: who was told it, a write if there is one. */
+    /** An operation that returned each version, preferably a write. */
     const known = new Map<string, Versioned>();
-    /** By process: the highest version when its operation began. */
+    /** The highest version at the time of each client's current invocation. */
     const before = new Map<Op["process"], Versioned | undefined>();
     let highest: Versioned | undefined;
-    const add = (type: string, ops: readonly Op[], why: string) =>
+    const add = (
+      type: string,
+      earlier: Versioned,
+      later: Versioned,
+      why: string,
+    ) =>
       anomalies.add(type, () => ({
-        ops: ops.map(({ index }) => index),
+        ops: [earlier.op.index, later.op.index],
+        // The evidence needs a key even if the history has none.
         key: key ?? "register",
+        tell: () => describeVersions(type, earlier, later),
         explanation: `versions: ${at}${why}`,
       }));
     for (const op of ofKey) {
@@ -59,7 +69,8 @@ export function checkVersions(history: History, isKeyed: boolean): CheckResult {
       ) {
         add(
           "old-version",
-          [last.op, op],
+          last,
+          now,
           `${tell(op)}, a ${op.f}, has version ${version}, though ` +
             `${tell(last.op)} had ended with version ${last.version} before ` +
             "it began",
@@ -70,7 +81,8 @@ export function checkVersions(history: History, isKeyed: boolean): CheckResult {
       if (same !== undefined && (areWrites || same.value !== value)) {
         add(
           "ambiguous-version",
-          [same.op, op],
+          same,
+          now,
           `version ${version} is ${same.value} to ${tell(same.op)}, a ` +
             `${same.op.f}, and ${value} to ${tell(op)}, a ${op.f}`,
         );
@@ -79,7 +91,31 @@ export function checkVersions(history: History, isKeyed: boolean): CheckResult {
       if (highest === undefined || version > highest.version) highest = now;
     }
   }
-  return verdictOf(anomalies);
+  const result = verdictOf(anomalies);
+  if (isKeyed) return result;
+  const findings = (result.findings ?? []).map(({ key: _, ...rest }) => rest);
+  return { ...result, ...reported(findings) };
+}
+
+function describeVersions(
+  type: string,
+  earlier: Versioned,
+  later: Versioned,
+): Description {
+  const version = `version ${later.version}`;
+  return {
+    headline: type === "old-version"
+      ? say`A ${later.op.f} returned ${version}, although version ${`${earlier.version}`} had been returned before it began`
+      : say`${capital(version)} belongs to more than one write or value`,
+    steps: [earlier, later].map(({ op, version, value }) =>
+      eventStep(
+        op,
+        say`The ${op.f} by ${
+          who(op)
+        } returned version ${`${version}`}, with the value ${shorten(value)}.`,
+      )
+    ),
+  };
 }
 
 function versionedIn(op: Op): Versioned | undefined {

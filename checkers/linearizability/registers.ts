@@ -1,5 +1,5 @@
 /**
- * Whether registers are linearizable, as Maelstrom's workload lin-kv asks.
+ * Checks that registers are linearizable, as Maelstrom's lin-kv workload requires.
  *
  * @module
  */
@@ -41,10 +41,10 @@ import { reported } from "../findings/stories.ts";
 
 type Call = Placeable<RegisterOperation>;
 
-/** How registers are checked. */
+/** Options of {@linkcode checkLinearizableRegisters}. */
 export interface RegisterOptions extends LinearizabilityOptions {
   /**
-   * With what each register begins.
+   * The initial value of every register.
    *
    * @default null, nothing
    */
@@ -59,16 +59,15 @@ export interface RegisterOptions extends LinearizabilityOptions {
 }
 
 /**
- * Each key is a linearizable register. The values of operations are
- * `[key, value]`, of `cas` `[key, [from, to]]`.
+ * Checks that each key is a linearizable register. The value of an operation is
+ * `[key, value]`, or `[key, [from, to]]` for `cas`.
  *
- * A read of `null`, and one that fails because there is no such key (error 20),
- * saw that nothing was written yet: a store that forgets gives itself away so. A
- * compare-and-set that is refused because of the value (error 22), or because
- * there is no such key, saw that too. To Knossos, and so to Maelstrom, they tell
- * nothing. A compare-and-set that fails for another reason, or for none that is
- * told, tells nothing here either: it may do so spuriously, as the one in
- * hardware.
+ * A read that returns `null` or fails with error 20 observed that the key had no
+ * value, which exposes a store that loses data. A compare-and-set that fails with
+ * error 20 observed the same, and one that fails with error 22 observed a
+ * different value. Knossos, and therefore Maelstrom, ignores these observations.
+ * A compare-and-set that fails for any other reason is ignored here too, because
+ * it may fail spuriously.
  *
  * @example
  * ```ts
@@ -130,7 +129,7 @@ export function inferRegisters(
   };
 }
 
-/** Explains the decisions, and separates those that Knossos would not have. */
+/** Reports the decisions, and separates the violations that Knossos would miss. */
 function report(
   context: Context<string, RegisterOperation>,
   { parts, decisions: strict }: Omit<Decided<RegisterOperation>, "candidates">,

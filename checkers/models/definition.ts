@@ -1,5 +1,5 @@
 /**
- * What a history can be judged by.
+ * The definition of a model that histories are checked against.
  *
  * @module
  */
@@ -12,13 +12,13 @@ import { examplesOf, type Schema } from "../normalize/schema.ts";
 /** The values of a model's flags, by their names in camel case. */
 export type ModelOptions = Readonly<Record<string, unknown>>;
 
-/** A model that histories are held against: all that is to be said of it. */
+/** A model, with its checker, flags and documentation. */
 export interface Judge<F extends Flags = Flags> {
-  /** As on the command line. */
+  /** The name on the command line. */
   readonly name: string;
-  /** What others call it: elle-cli, Knossos, jepsen.tests. */
+  /** The model's names in elle-cli, Knossos and jepsen.tests. */
   readonly aliases?: readonly string[];
-  /** What must hold, in Markdown, as a sentence without its full stop. */
+  /** The requirement, as a Markdown sentence without its period. */
   readonly about: string;
   /** The operations of the model, or the kind of consumer if it has no schema. */
   readonly schema: Schema | Schemaless;
@@ -26,25 +26,25 @@ export interface Judge<F extends Flags = Flags> {
   readonly comparesAsText?: boolean;
   /** The only functions that a model without a schema accepts. @default any */
   readonly functions?: readonly string[];
-  /** Flags of its own. @default none */
+  /** The model's own flags. @default none */
   readonly flags?: F;
   /**
-   * Whether what ended before something else began comes first. Not to be held
-   * against histories that know nothing of real time.
+   * Returns whether the model requires real-time order. Such a model cannot check
+   * a history that has none.
    *
-   * @default it does
+   * @default true
    */
   needsRealTime?(options: Values<F>): boolean;
-  /** What is asked of such histories unless somebody says, in flags' values. */
+  /** The default options for a history without real-time order. */
   readonly withoutRealTime?: Partial<Values<F>>;
   /** Functions that never succeed, and need not. @default none */
   neverOk?(options: Values<F>): readonly string[] | undefined;
   check(history: History, options: Values<F>): CheckResult;
 }
 
-/** Gives the flags' values their types. */
-export function judge<F extends Flags>(it: Judge<F>): Judge<F> {
-  return it;
+/** Infers the types of a judge's options from its flags. */
+export function judge<F extends Flags>(definition: Judge<F>): Judge<F> {
+  return definition;
 }
 
 /** Returns an example of each function of a model, as JSON. */

@@ -44,7 +44,8 @@ for (const [name, program] of Object.entries(brokenNodes)) {
   Deno.test(`lin-kv: not linearizable: ${name}`, async () => {
     const { workload } = await run(program, "broken");
     assert.equal(workload.valid, false);
-    assert.match(workload.explanation?.[0] ?? "", /can come next:\n {2}> op/);
+    const [finding] = workload.findings ?? [];
+    assert.ok(finding.key !== undefined && finding.operations.length > 0);
   });
 }
 
@@ -55,7 +56,9 @@ for (const answer of ["error 20", "null"] as const) {
     const result = await run(forgetful, "forgets", ...flags, "kill");
     assert.equal(result.workload.valid, false);
     assert.equal(result.workload.asMaelstrom?.valid, true);
-    assert.match(result.explanation.join("\n"), /forgotten.*found nothing/);
+    assert.ok(
+      result.workload.findings?.some(({ type }) => type === "forgotten"),
+    );
     const { workload } = await run(forgetful, "forgets", ...flags, "pause");
     assert.equal(workload.valid, true, workload.explanation?.join("\n"));
   });

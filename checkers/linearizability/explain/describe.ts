@@ -252,7 +252,7 @@ function unreachableState<State, Operation>(
   if (isProduced || mayBeNeeded(model.init)) return undefined;
   return say`This requires that ${
     describeState(model, needed)
-  }, but no operation that could have taken effect by then writes it.`;
+  }, but the recorded outcomes allow no earlier write of that value.`;
 }
 
 /** States where the history becomes invalid, without accusing an operation. */

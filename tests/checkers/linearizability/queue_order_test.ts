@@ -37,7 +37,7 @@ Deno.test("linearizability: queues are decided without a search as by trying eve
   assert.ok(yes > 400 && no > 400 && undecided < 2000, JSON.stringify(counts));
 });
 
-Deno.test("linearizability: many clients of a queue are no matter, and what is wrong is named", () => {
+Deno.test("linearizability: a queue with many clients is decided, and the overtaken element is named", () => {
   const clients = Array.from({ length: 30 }, (_, i) => i);
   const puts = clients.map((i) => op(i, "enqueue", i));
   const takes = clients.map((i) => op(i, "dequeue", null, i));
@@ -49,10 +49,9 @@ Deno.test("linearizability: many clients of a queue are no matter, and what is w
   const check = (...more: typeof events) =>
     checkLinearizability(history(...more, ...events), fifoQueue);
   assert.equal(check().valid, true);
-  const { valid, explanation } = check(...op(99, "enqueue", "first"));
+  const { valid, findings = [] } = check(...op(99, "enqueue", "first"));
   assert.equal(valid, false);
-  assert.match(
-    explanation?.join() ?? "",
-    /"first" went in before 0, but never came out\.\n {2}> op 0, process 99/,
-  );
+  const [overtaken, ...others] = findings[0].operations;
+  assert.equal(overtaken, 0);
+  assert.equal(others.length, 2, "the later enqueue and its dequeue");
 });

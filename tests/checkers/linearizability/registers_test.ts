@@ -2,8 +2,12 @@ import assert from "node:assert/strict";
 import { checkLinearizability } from "../../../checkers/linearizability/check.ts";
 import { type Model } from "../../../checkers/linearizability/model.ts";
 import { checkLinearizableRegisters } from "../../../checkers/linearizability/registers.ts";
+import { formatFindings } from "../../../checkers/findings/text.ts";
 import { type Op } from "../../../checkers/history.ts";
 import { type Event, history, op } from "../../support/history.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 type Step = [
   process: number,
@@ -45,7 +49,7 @@ const valid: Readonly<Record<string, readonly Step[]>> = {
       [1, "invoke", "read", null],
       [1, "ok", "read", 1],
     ],
-  "a write of unknown fate takes effect much later": [
+  "an indeterminate write takes effect much later": [
     [0, "invoke", "write", 1],
     [0, "info", "write", 1],
     [1, "invoke", "write", 2],
@@ -55,7 +59,7 @@ const valid: Readonly<Record<string, readonly Step[]>> = {
     [1, "invoke", "read", null],
     [1, "ok", "read", 1],
   ],
-  "a write of unknown fate never takes effect": [
+  "an indeterminate write never takes effect": [
     [0, "invoke", "write", 1],
     [0, "info", "write", 1],
     [1, "invoke", "cas", [1, 2]],
@@ -115,7 +119,7 @@ const invalid: Readonly<Record<string, readonly Step[]>> = {
     [1, "invoke", "read", null],
     [1, "ok", "read", 1],
   ],
-  "a write of unknown fate takes effect twice": [
+  "an indeterminate write takes effect twice": [
     [0, "invoke", "write", 1],
     [0, "info", "write", 1],
     [1, "invoke", "read", null],
@@ -152,26 +156,26 @@ for (
     ["error 20", failedRead(20)],
   ] as const
 ) {
-  Deno.test(`linearizable: a read of nothing, told by ${answer}, comes before all writes`, () => {
+  Deno.test(`linearizable: a read of nothing, reported as ${answer}, comes before all writes`, () => {
     const write = op(0, "write", ["x", 1]);
     const forgot = checkLinearizableRegisters(history(...write, ...read));
     assert.equal(forgot.valid, false);
     assert.equal(forgot.asMaelstrom?.valid, true); // Knossos asks no more
-    assert.match(forgot.explanation?.join() ?? "", /forgotten.*found nothing/);
+    assert.equal(forgot.findings?.[0].type, "forgotten");
 
     const isValid = (...events: Event[]) =>
       checkLinearizableRegisters(history(...events)).valid;
     assert.equal(isValid(...read, ...write), true);
     const [begin, end] = write;
     assert.equal(isValid(begin, ...read, end), true, "while it is written");
-    assert.equal(isValid(begin, ...read), true, "if its fate is unknown");
+    assert.equal(isValid(begin, ...read), true, "if its outcome is unknown");
     assert.equal(isValid(begin, { ...end, type: "fail" }, ...read), true);
     const cas = op(2, "cas", ["x", [1, 2]]);
     assert.equal(isValid(...write, ...cas, ...read), false);
   });
 }
 
-Deno.test("linearizable: other errors of a read tell nothing", () => {
+Deno.test("linearizable: other errors of a read do not constrain the order", () => {
   for (const code of [0, 11, 13, 22]) {
     const events = [...op(0, "write", ["x", 1]), ...failedRead(code)];
     assert.equal(checkLinearizableRegisters(history(...events)).valid, true);
@@ -191,7 +195,8 @@ Deno.test("linearizable: a compare-and-set that is refused saw another value", (
     assert.equal(result.valid, false);
     assert.equal(result.asMaelstrom?.valid, true); // Knossos asks no more
     assert.deepEqual(result.details?.failures, ["x"]);
-    assert.match(result.explanation?.join() ?? "", /> op 2.* 1 to 2/);
+    assert.equal(result.findings?.[0].type, "refused");
+    assert.deepEqual(result.findings[0].operations, [0, 2]);
   }
 });
 
@@ -209,7 +214,7 @@ Deno.test("linearizable: a compare-and-set that is refused is placed like a read
   }
 });
 
-Deno.test("linearizable: a compare-and-set that fails for no told reason may do so spuriously", () => {
+Deno.test("linearizable: a compare-and-set that fails without a stated reason may do so spuriously", () => {
   const events = [undefined, [11, "busy"], ["timeout"], "no"].flatMap(
     failedCas,
   );
@@ -218,7 +223,7 @@ Deno.test("linearizable: a compare-and-set that fails for no told reason may do 
   assert.equal(result.valid, true);
 });
 
-Deno.test("linearizable: what is wrong without reads of nothing is Maelstrom's too", () => {
+Deno.test("linearizable: Maelstrom also rejects a violation that needs no empty read", () => {
   const result = checkLinearizableRegisters(history(
     ...op(0, "write", ["x", 1]),
     ...op(0, "write", ["x", 2]),
@@ -250,7 +255,7 @@ Deno.test("linearizable: a key is the same whatever the order of its fields", ()
   assert.equal(result.details?.keyCount, 1);
 });
 
-Deno.test("linearizable: large integers of a model without words are told exactly", () => {
+Deno.test("linearizable: large integers are printed exactly for a model without descriptions", () => {
   const register: Model<unknown> = {
     name: "register",
     init: 0,
@@ -264,23 +269,14 @@ Deno.test("linearizable: large integers of a model without words are told exactl
     register,
   );
   assert.equal(valid, false);
-  assert.match(
-    explanation?.join() ?? "",
-    /Then the state is 1152921504606846976,.*"output":2305843009213693952/s,
-  );
+  for (const value of [2n ** 60n, 2n ** 61n]) {
+    assert.ok(explanation?.[0].includes(`${value}`));
+  }
 });
 
-Deno.test("linearizable: a failure says how far one gets, and what is in the way", () => {
+Deno.test("linearizable: the details show the longest order and what cannot follow it", (t) => {
   const { explanation } = check(...invalid["a stale read"]);
-  assert.deepEqual(explanation, [
-    `linearizability: no order of the operations on key "x" explains what ` +
-    `they returned.
-The first 2 of 3 can be put into an order:
-    op 0, process 0, from 0.000 s to 0.001 s: wrote 1
-    op 2, process 0, from 0.002 s to 0.003 s: wrote 2
-Then the value is 2, and none of those that must have happened by op 5 can come next:
-  > op 4, process 1, from 0.004 s to 0.005 s: read 1`,
-  ]);
+  wording.assert(t, explanation?.join("\n"));
 });
 
 Deno.test("linearizable: forty crashed writes cost little, whether valid or not", () => {
@@ -302,17 +298,19 @@ Deno.test("linearizable: forty crashed writes cost little, whether valid or not"
   assert.equal(check(...reads).valid, true);
   const result = check(...reads, ...op(0, "write", ["x", 99]), ...read(first));
   assert.equal(result.valid, false);
-  assert.match(result.explanation?.[0] ?? "", /The first 81 of 82/);
+  const [evidence] = result.evidence ?? [];
+  assert.ok(evidence.kind === "linearization");
+  assert.equal(evidence.order.length, 81);
 });
 
-Deno.test("linearizable: who gives up says how far it came, and that it knows nothing", () => {
+Deno.test("linearizable: a search that reaches its limit is undecided", (t) => {
   const writes = [1, 2, 3].flatMap((value) => op(0, "write", ["x", value]));
   const result = checkLinearizableRegisters(history(...writes), {
     limits: { configurations: 1, bytes: 1e6 },
   });
   assert.equal(result.valid, "unknown");
   assert.deepEqual(result.details?.undecided, ["x"]);
-  assert.match(result.explanation?.[0] ?? "", /unknown whether.*given up/);
-  assert.equal(result.explanation?.length, 1, "it is told once");
+  assert.deepEqual(result.findings?.map(({ type }) => type), ["undecided"]);
+  wording.assert(t, formatFindings(result.findings, { verbose: true })[0]);
   assert.equal(result.asMaelstrom, undefined, "Maelstrom looks at all of it");
 });

@@ -43,7 +43,7 @@ function judged(
 function requestedFlag(result: CheckResult): string | undefined {
   assert.equal(result.valid, "unknown");
   assert.deepEqual(anomalyTypes(result), ["unconfirmed-initial-value"]);
-  return /add (--initial .*?) to confirm/.exec(`${result.explanation}`)?.[1];
+  return /--initial (?:'[^']*'|\S+)/.exec(`${result.explanation}`)?.[0];
 }
 
 function mentionsInitial({ notes = [] }: CheckResult): boolean {

@@ -12,6 +12,9 @@ import {
 } from "../../../checkers/mod.ts";
 import { needsOf } from "../../support/modules.ts";
 import { readText } from "../../support/histories.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** Operations of one process after the other: function, what was asked, result. */
 function history(
@@ -58,17 +61,18 @@ Deno.test("library: every model has its name, words, and functions with values i
   assert.equal(new Set(names).size, names.length);
 });
 
-Deno.test("library: a model of one's own decides whether a history is linearizable", () => {
+Deno.test("library: a model of one's own decides whether a history is linearizable", (t) => {
   const right = history(["write", 1, 1], ["read", null, 1]);
   const wrong = history(["write", 1, 1], ["read", null, 0]);
   assert.equal(check(right, register).valid, true);
-  const { valid, explanation, evidence } = check(wrong, register);
+  const { valid, findings, evidence } = check(wrong, register);
   assert.equal(valid, false);
-  assert.match(`${explanation}`, /read/);
+  assert.deepEqual(findings?.[0].operations, [0, 2]);
   assert.equal(evidence?.[0].kind, "linearization");
-  assert.throws(
+  wording.throws(
+    t,
     () => check(right, { ...register, functions: ["read", "cas"] }),
-    /^HistoryError: line 1: .* has no function write\. Its functions are read, cas/,
+    HistoryError,
   );
 });
 
@@ -88,72 +92,46 @@ Deno.test("library: a search that is given up says unknown, not valid", () => {
   assert.notEqual(check(many, register, { limits }).valid, true);
 });
 
-Deno.test("library: without real time, transactions are held against what sessions tell, and a note says so", async () => {
+Deno.test("library: without real time, transactions are held against what sessions tell, and a note says so", async (t) => {
   const read = await readText(STALE);
   const { valid, notes = [] } = check(read, "rw-register");
   assert.equal(valid, false);
-  assert.match(
-    notes.join(" "),
-    /checked against strong-session-serializable/,
-  );
+  wording.assert(t, notes.join("\n"));
   const asked = (...consistencyModels: string[]) =>
     check(read, "rw-register", { consistencyModels }).valid;
   assert.equal(asked("read-committed"), true);
-  assert.throws(
-    () => asked("strict-serializable"),
-    /has no real-time order, which rw-register requires with these options/,
-  );
+  wording.throws(t, () => asked("strict-serializable"), HistoryError);
   assert.throws(() => check(read, register), HistoryError);
 });
 
-Deno.test("library: what was assumed to read a file is told with the verdict", async () => {
+Deno.test("library: what was assumed to read a file is told with the verdict", async (t) => {
   const read = await readText('{"process":0,"type":"invoke","f":"generate"}');
   const { notes = [] } = check(read, "unique-ids");
-  assert.match(notes.join(" "), /still open/);
+  wording.assert(t, notes.join("\n"));
 });
 
-Deno.test("library: an array that is no history gets no verdict", () => {
+Deno.test("library: an array that is no history gets no verdict", (t) => {
   const [invoke, ok] = history(["generate", null, 1]);
-  const faults: readonly [Op[], RegExp][] = [
-    [[ok], /line 1: process 0 completes generate without having invoked it/],
-    [[invoke, { ...invoke, index: 1 }], /line 2: process 0 invokes generate/],
-    [[], /no event/],
-    [
-      history(["dance", null, 1]),
-      /unique-ids has no function dance/,
-    ],
+  const malformed: readonly Op[][] = [
+    [ok],
+    [invoke, { ...invoke, index: 1 }],
+    [],
+    history(["dance", null, 1]),
   ];
-  for (const [events, fault] of faults) {
-    assert.throws(
-      () => check(events, "unique-ids"),
-      (error) => error instanceof HistoryError && fault.test(error.message),
-    );
+  for (const events of malformed) {
+    wording.throws(t, () => check(events, "unique-ids"), HistoryError);
   }
 });
 
-Deno.test("library: wrong models and options are refused in words", async () => {
+Deno.test("library: wrong models and options are refused in words", async (t) => {
   const read = await readText(STALE);
-  const faults: readonly [() => unknown, RegExp][] = [
-    [() => check(read, "rw"), /there is no model rw: there are .*rw-register/],
-    [
-      () => check(read, "rw-register", { models: [] }),
-      /rw-register has no option models; it has: consistencyModels/,
-    ],
-    [
-      () => check(read, "rw-register", { consistencyModels: ["strong"] }),
-      /option consistencyModels: wants some of .*, got "strong"/,
-    ],
-    [
-      () => check(history(["read", null, 0]), register, { speed: 1 } as object),
-      /has no option speed/,
-    ],
+  const attempts: readonly (() => unknown)[] = [
+    () => check(read, "rw"),
+    () => check(read, "rw-register", { models: [] }),
+    () => check(read, "rw-register", { consistencyModels: ["strong"] }),
+    () => check(history(["read", null, 0]), register, { speed: 1 } as object),
   ];
-  for (const [attempt, fault] of faults) {
-    assert.throws(
-      attempt,
-      (error) => error instanceof TypeError && fault.test(error.message),
-    );
-  }
+  for (const attempt of attempts) wording.throws(t, attempt, TypeError);
 });
 
 Deno.test("library: a stream that can't be iterated over, as Safari's, is read", async () => {
@@ -178,7 +156,7 @@ Deno.test("library: formats tell what they are by name and example", () => {
 Deno.test("library: the checkers need neither nodes, workloads nor a command line, and nothing that only Deno or Node.js has", () => {
   const names = [...needsOf("checkers/mod.ts")];
   assert.ok(names.includes("checkers/result.ts"));
-  const isOwn = /^checkers\/|^lib\/(errors|json)\.ts$|^papaparse$/;
+  const isOwn = /^checkers\/|^lib\/(errors|json|shapes)\.ts$|^papaparse$/;
   assert.deepEqual(names.filter((name) => !isOwn.test(name)), []);
   for (const name of names.filter((name) => name.endsWith(".ts"))) {
     const code = Deno.readTextFileSync(name).replaceAll(/^ *\*.*$/gm, "");
@@ -193,13 +171,13 @@ Deno.test("library: a module that needs Node.js by way of others would be found"
   assert.ok(names.has("@pkgjs/parseargs"));
 });
 
-Deno.test("library: times are told from the first event on where the clock began long before", () => {
+Deno.test("library: times are told from the first event on where the clock began long before", (t) => {
   const UPTIME = 864000e9;
   const events = history(["generate", null, 1], ["generate", null, 1])
     .map((op, i) => ({ ...op, time: UPTIME + i * 1e9 }));
   const { notes = [] } = check(events, "unique-ids");
-  assert.match(notes.join(" "), /started 864000\.000 s before the first event/);
+  wording.assert(t, notes.join("\n"));
   const generator = { name: "generator", init: 0, step: () => undefined };
-  const { explanation = [] } = check(events, generator);
-  assert.match(explanation.join(" "), /from 0\.000 s to 1\.000 s/);
+  const { findings = [] } = check(events, generator);
+  assert.deepEqual(findings[0].steps.map(({ at }) => at), [1000]);
 });

@@ -132,7 +132,9 @@ for (const [name, { right, broken }] of Object.entries(twins)) {
     assert.equal(passed?.valid, true, passed?.explanation?.join("\n"));
     const caught = verdict(name, broken);
     assert.equal(caught?.valid, false);
-    assert.match(caught?.explanation?.join() ?? "", /no order .* > op /s);
+    const [finding] = caught?.findings ?? [];
+    assert.equal(finding.type, "nonlinearizable");
+    assert.ok(finding.operations.length > 0);
   });
 }
 

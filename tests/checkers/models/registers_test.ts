@@ -6,9 +6,13 @@ import {
   type CheckResult,
   HistoryError,
 } from "../../../checkers/mod.ts";
+import { formatFindings } from "../../../checkers/findings/text.ts";
 import { guessModel } from "../../../checkers/models/guess.ts";
 import { parseJson } from "../../../checkers/util/json.ts";
 import { type Event, history, op } from "../../support/history.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const judged = (
   events: readonly Event[],
@@ -28,7 +32,7 @@ const at = (key: string, events: readonly Event[]) =>
 
 // ------------------------------------------------------------------------ keys
 
-Deno.test("registers: keys are told in each of the ways that people write them", () => {
+Deno.test("registers: keys are recognized in every common notation", () => {
   const open = op(1, "read", ["b", null]);
   const written = op(0, "write", ["a", 1]);
   const forms: Readonly<Record<string, readonly Event[]>> = {
@@ -67,31 +71,19 @@ Deno.test("registers: keys are told in each of the ways that people write them",
     ...op(1, "read", ["a", null], ["a", 1]),
   ]);
   assert.equal(stale.valid, false);
-  assert.match(words(stale), /on key "a" .* changed 1 to 2/s);
+  assert.equal(stale.findings?.[0].key, "a");
+  assert.deepEqual(stale.findings[0].operations, [2, 4]);
 });
 
-Deno.test("registers: what can't be told from values is refused, with the remedy", () => {
-  const refused: readonly (readonly [readonly Event[], RegExp])[] = [
-    [
-      [...write(1), ...op(0, "cas", ["a", 1, 2])],
-      /line 4: .* \["a",1,2\], but must be \[from, to\]/,
-    ],
-    [
-      [...op(0, "cas", [1, 2]), ...op(0, "read", ["a", null])],
-      /line 1: the cas of \[1,2\] has no key/,
-    ],
-    [op(0, "cas", 2), /is 2, but must be \[from, to\]/],
-    [
-      [...op(0, "write", 1, 1, "ok", { key: "a" }), ...write(1)],
-      /line 3: the write of 1 has no key/,
-    ],
+Deno.test("registers: ambiguous values are rejected with a remedy", (t) => {
+  const refused: readonly (readonly Event[])[] = [
+    [...write(1), ...op(0, "cas", ["a", 1, 2])],
+    [...op(0, "cas", [1, 2]), ...op(0, "read", ["a", null])],
+    op(0, "cas", 2),
+    [...op(0, "write", 1, 1, "ok", { key: "a" }), ...write(1)],
   ];
-  for (const [events, why] of refused) {
-    assert.throws(
-      () => judged(events),
-      (error) => error instanceof HistoryError && why.test(error.message),
-      `${why}`,
-    );
+  for (const events of refused) {
+    wording.throws(t, () => judged(events), HistoryError);
   }
 });
 
@@ -115,21 +107,25 @@ const right = [
   ...versioned.read(4, 2),
 ];
 
-Deno.test("registers: values with versions are judged by both", () => {
-  const wrong: readonly (readonly [readonly Event[], RegExp])[] = [
-    [versioned.read(3, 2), /read 3/],
-    [versioned.read(4, 1), /op 11 .* version 1, though op 7 .* version 2/],
-    [versioned.write(5, 2), /op 11 .* a write, has version 2, though/],
-    [versioned.read(4, 3).concat(versioned.write(6, 3)), /has version 3/],
+Deno.test("registers: values with versions are judged by both", (t) => {
+  const wrong: readonly (readonly [readonly Event[], string])[] = [
+    [versioned.read(3, 2), "nonlinearizable"],
+    [versioned.read(4, 1), "old-version"],
+    [versioned.write(5, 2), "old-version"],
+    [versioned.read(4, 3).concat(versioned.write(6, 3)), "old-version"],
   ];
-  for (const place of [(it: readonly Event[]) => it, at.bind(null, "k")]) {
+  const withoutKey = (events: readonly Event[]) => events;
+  for (const place of [withoutKey, at.bind(null, "k")]) {
     const fine = judged(place(right));
     assert.equal(fine.valid, true, words(fine));
-    assert.match(words(fine), /read as \[version, value\]/);
-    for (const [events, why] of wrong) {
+    wording.assert(t, words(fine));
+    for (const [events, type] of wrong) {
       const result = judged(place([...right, ...events]));
-      assert.equal(result.valid, false, `${why}`);
-      assert.match(words(result), why);
+      assert.equal(result.valid, false, type);
+      const finding = result.findings?.find((found) => found.type === type);
+      assert.ok(finding, type);
+      assert.equal(finding.key, place === withoutKey ? undefined : "k");
+      wording.assert(t, formatFindings([finding], { verbose: true })[0]);
     }
   }
 });
@@ -138,7 +134,8 @@ Deno.test("registers: a version is of one value, even among concurrent writes", 
   const [begin, end] = versioned.write(5, 1, 2);
   const result = judged([begin, ...versioned.write(3, 1), end]);
   assert.equal(result.valid, false);
-  assert.match(words(result), /version 1 is 3 to op 2 .*, and 5 to op 3/);
+  assert.equal(result.findings?.[0].type, "ambiguous-version");
+  assert.deepEqual(result.findings[0].operations, [2, 3]);
 });
 
 Deno.test("guess: registers with versions are registers, lists are not", () => {
@@ -150,26 +147,24 @@ Deno.test("guess: registers with versions are registers, lists are not", () => {
 
 // ------------------------------------------------------- what nobody had written
 
-Deno.test("registers: reads of another type than was written are told, and how many", () => {
-  const types = (written: unknown, seen: unknown) =>
-    words(
-      judged([...write(1), ...write(written), ...read(seen), ...read(written)]),
-    );
-  assert.match(
-    types(2, "2"),
-    /read "2", a text, .* is 2, a number.* 1 of 2 reads/s,
-  );
-  assert.match(types("2", 2), /read 2, a number, .* is "2", a text/);
-  assert.match(
-    types(true, "true"),
-    /read "true", a text, .* true, a truth value/,
-  );
-  assert.match(types(2, parseJson("2.0")), /read 2.0, a float/);
-  assert.match(types("a", '"a"'), /read "\\"a\\"", a text/);
-  assert.doesNotMatch(types(2, 3), /types:/);
+Deno.test("registers: a value that changed its type is reported first", (t) => {
+  const firstFinding = (written: unknown, seen: unknown) =>
+    judged([...write(1), ...write(written), ...read(seen), ...read(written)])
+      .findings?.[0];
+  const changes = [[2, "2"], ["2", 2], [true, "true"], [2, parseJson("2.0")], [
+    "a",
+    '"a"',
+  ]];
+  for (const [written, seen] of changes) {
+    const finding = firstFinding(written, seen);
+    assert.equal(finding?.type, "types-differ");
+    assert.deepEqual(finding.subject?.value, seen);
+    wording.assert(t, finding.details[0]);
+  }
+  assert.equal(firstFinding(2, 3)?.type, "nonlinearizable");
 });
 
-Deno.test("check: other models tell of types, too", () => {
+Deno.test("check: other models also report changed types", () => {
   const txn = (...micros: unknown[][]) =>
     op(
       0,
@@ -188,37 +183,36 @@ Deno.test("check: other models tell of types, too", () => {
   for (const [model, events] of Object.entries(models)) {
     const result = judged(events, {}, model);
     assert.notEqual(result.valid, true, model);
-    assert.match(words(result), /read "1", a text, .* is 1, a number/, model);
+    assert.equal(result.findings?.[0].type, "types-differ", model);
   }
 });
 
-Deno.test("objects: an explanation names what is recorded as failed, and is seen", () => {
+Deno.test("objects: an observed timeout that is recorded as failed is the cause", () => {
   const error = { error: "timeout" };
   const failed = (f: string, value: unknown) =>
     op(1, f, value, value, "fail", error);
-  const seen: readonly (readonly [string, readonly Event[], RegExp])[] = [
-    ["register", [...write(1), ...failed("write", 2), ...read(2)], /wrote 2/],
-    ["register", [...failed("write", 2), ...read(2)], /wrote 2/],
+  const seen: readonly (readonly [string, readonly Event[]])[] = [
+    ["register", [...write(1), ...failed("write", 2), ...read(2)]],
+    ["register", [...failed("write", 2), ...read(2)]],
     [
       "cas-register",
       at("k", [...write(1), ...failed("cas", [1, 2]), ...read(2)]),
-      /changed 1 to 2/,
     ],
-    ["knossos-set", [...failed("add", 3), ...read([3])], /added 3/],
-    ["stack", [...failed("push", 3), ...op(0, "pop", null, 3)], /pushed 3/],
-    [
-      "fifo-queue",
-      [...failed("enqueue", 3), ...op(0, "dequeue", null, 3)],
-      /enqueued 3/,
-    ],
-    ["kv", [...failed("put", "b"), ...op(0, "get", null, "b")], /put "b"/],
+    ["knossos-set", [...failed("add", 3), ...read([3])]],
+    ["stack", [...failed("push", 3), ...op(0, "pop", null, 3)]],
+    ["fifo-queue", [...failed("enqueue", 3), ...op(0, "dequeue", null, 3)]],
+    ["kv", [...failed("put", "b"), ...op(0, "get", null, "b")]],
   ];
-  for (const [model, events, what] of seen) {
-    const result = judged(events, {}, model);
-    assert.equal(result.valid, false, model);
-    assert.match(words(result), what, model);
-    assert.match(words(result), /failed \(op \d, "timeout"\)/, model);
-    assert.match(words(result), /A timeout proves no failure/, model);
+  for (const [model, events] of seen) {
+    const { valid, findings: [{ cause }] = [] } = judged(events, {}, model);
+    assert.equal(valid, false, model);
+    assert.equal(cause?.type, "timeout-recorded-as-failure", model);
+    const operation = events.findIndex(({ type }) => type === "fail");
+    assert.deepEqual(cause.facts, [{
+      kind: "completed",
+      operation,
+      outcome: "fail",
+    }]);
   }
   const stale = judged([
     ...write(1),
@@ -226,10 +220,11 @@ Deno.test("objects: an explanation names what is recorded as failed, and is seen
     ...write(2),
     ...read(1),
   ]);
-  assert.doesNotMatch(words(stale), /timeout/);
+  assert.equal(stale.findings?.[0].called, "stale");
+  assert.equal(stale.findings[0].cause, undefined);
 });
 
-Deno.test("registers: keys are keys where reads tell at both ends what they read", () => {
+Deno.test("registers: keys are recognized if a read's invocation already has its result", () => {
   const beside = (key: string, events: readonly Event[]) =>
     events.map((it) => ({ ...it, key }));
   const told = (value: unknown) => op(1, "read", value, value);
