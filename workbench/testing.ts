@@ -182,8 +182,9 @@ export class TestCluster {
     const invariants = new Invariants(() => this.now());
     this.#scheduler.afterEach = () => {
       invariants.check();
-      for (const { at, text } of invariants.broken) {
-        throw new Error(`at ${at} ms: ${text}`);
+      for (const violation of invariants.broken) {
+        const { at, text } = violation;
+        throw new Error(`at ${at} ms: ${text}`, { cause: violation });
       }
     };
     this.#nodes = new Map(this.ids.map((id) => [

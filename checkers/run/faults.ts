@@ -171,30 +171,29 @@ const nouns = new Map([
 ]);
 
 /**
- * How many faults of each kind there were, in the order of their first:
- * `2 partitions`, `1 kill`, and of a user's own `3 x slow-disk`; what a hand
- * did is counted on its own: `1 kill by hand`.
+ * Counts the faults of each kind, in order of first occurrence: `2 partitions`,
+ * `1 kill`, or `3 x slow-disk` for a custom nemesis. Manual faults are counted
+ * separately.
  */
 export function countFaults(history: History): string[] {
-  const counts = new Map<string, number>();
   const begins = new Set(faultPeriods(history).map(({ begin }) => begin));
-  for (const begin of begins) {
-    const { f } = begin;
-    const name = begin.byHand === true
-      ? `${f} by hand`
-      : stopOf(begin) !== undefined
-      ? STOP
-      : f;
-    counts.set(name, (counts.get(name) ?? 0) + 1);
-  }
-  return [...counts].map(([name, count]) => {
-    const f = name.replace(/ by hand$/, "");
-    // A user's own may be called cut, too.
-    const isKnown = f !== name || ends.has(f) || f === REMOVAL || f === STOP;
+  const groups = Map.groupBy(
+    begins,
+    (begin) => `${begin.byHand === true} ${kindOfFault(begin)}`,
+  );
+  return [...groups.values()].map((group) => {
+    const f = kindOfFault(group[0]);
+    const isManual = group[0].byHand === true;
+    // A custom nemesis may use the name of a manual fault, such as `cut`.
+    const isKnown = isManual || ends.has(f) || f === REMOVAL || f === STOP;
     const [one, many] = isKnown ? nouns.get(f) ?? [] : [];
-    const noun = (count === 1 ? one : many) ?? `x ${f}`;
-    return `${count} ${noun}${f === name ? "" : " by hand"}`;
+    const noun = (group.length === 1 ? one : many) ?? `x ${f}`;
+    return `${group.length} ${noun}${isManual ? " by hand" : ""}`;
   });
+}
+
+function kindOfFault(begin: Op): string {
+  return begin.byHand !== true && stopOf(begin) !== undefined ? STOP : begin.f;
 }
 
 /** Whether a node was killed or paused by it. */

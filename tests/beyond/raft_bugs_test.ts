@@ -313,13 +313,18 @@ async function copyOf(bug?: Bug): Promise<Copy> {
   return { folder, program };
 }
 
+/** Checks whether a test cluster failed because a Raft invariant was violated. */
+function isViolation(error: unknown): boolean {
+  if (error instanceof Error) return isViolation(error.cause);
+  return error instanceof Object && "kind" in error && error.kind === "raft";
+}
+
 async function judge(judge: Judge, bug?: Bug): Promise<string | undefined> {
   const copy = await copyOf(bug);
   try {
     return await judge(copy);
   } catch (error) {
-    // So a test cluster says that an invariant does not hold.
-    if (/at [\d.]+ ms: /.test(`${error}`)) return `${error}`;
+    if (isViolation(error)) return `${error}`;
     throw error;
   } finally {
     await Deno.remove(copy.folder, { recursive: true });

@@ -75,7 +75,9 @@ export async function play(text: string): Promise<string> {
         await stage.do(line);
       } catch (error) {
         const { message } = error instanceof Error ? error : { message: error };
-        throw new SyntaxError(`line ${first + i}: ${line}: ${message}`);
+        throw new SyntaxError(`line ${first + i}: ${line}: ${message}`, {
+          cause: error,
+        });
       }
     }
     const came = stage.take();

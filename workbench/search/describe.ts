@@ -13,7 +13,8 @@ const WHY = "State outside of the program's function does that, which runs " +
   "of one process share: keep it inside.";
 
 /** What a search says of a seed that goes otherwise when it is run again. */
-const NOT_DETERMINISTIC = "This run went otherwise than the one before, with " +
+export const NOT_DETERMINISTIC =
+  "This run went otherwise than the one before, with " +
   `the same seed: the program is not deterministic.\n${WHY}`;
 
 /**

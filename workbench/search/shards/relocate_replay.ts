@@ -14,9 +14,18 @@ import { calledAs } from "../../run/called_as.ts";
 import { pathArgument } from "../../run/path_argument.ts";
 import { digestOf, type Input, type Origin } from "./origin.ts";
 
-/** A replay command and its arguments. Only a quoted newline continues it. */
+/**
+ * A replay command and its arguments. It follows a label on an unindented line,
+ * and only a quoted newline continues it. The label's wording is not matched,
+ * because it differs between releases.
+ */
 const REPLAY =
-  /(?<=^replay it: {2}).*? simulate (?=-)((?:'[^']*'|\\'|[^'\n])*)/m;
+  /(?<=^\S[^:\n]*: +)\S.*? simulate (?=-)((?:'[^']*'|\\'|[^'\n])*)/m;
+
+/** Returns the arguments of the replay command in a failed seed's description. */
+export function replayArguments(description: string): string[] {
+  return unquote(REPLAY.exec(description)?.[1] ?? "");
+}
 
 /**
  * Rewrites the replay command in the description of a failed seed.

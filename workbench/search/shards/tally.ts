@@ -11,6 +11,7 @@ import { type Validity } from "../../../checkers/result.ts";
 import { aligned } from "../../store/table.ts";
 import { type Origin, originOf } from "./origin.ts";
 import { type Verdict } from "../verdict.ts";
+import { replayArguments } from "./relocate_replay.ts";
 
 /** One machine's share of the seeds: every `count`th from the `index`th on. */
 export interface Shard {
@@ -220,7 +221,7 @@ export class Tally {
       valid === false && !kinds.includes("timeout")
     );
     if (failure === undefined) return [];
-    const hasArguments = /^replay it: .* -- /m.test(failure.text);
+    const hasArguments = replayArguments(failure.text).includes("--");
     return [
       "",
       "To make a failure small, add --shrink to the command that replays it" +
