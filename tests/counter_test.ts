@@ -4,6 +4,7 @@ import { parseTestOptions } from "../workbench/cli/options.ts";
 import { simulate } from "../workbench/run/run.ts";
 import { TestCluster } from "../workbench/testing.ts";
 import { tries } from "./support/tries.ts";
+import { assertMentions } from "./support/mentions.ts";
 
 function run(seed: number, flags: string) {
   const args = ["--bin", "-", "--seed", `${seed}`, ...flags.split(" ")];
@@ -61,6 +62,9 @@ for (const value of [null, [], [0, 0, ""], [0, 5, "other"], [-1, 0, ""]]) {
     await lab.pass(100);
     await lab.request("seq-kv", { type: "write", key: "n0", value }).first();
     const add = lab.request("n0", { type: "add", delta: 1 });
-    await assert.rejects(add.first(), /TypeError: n0 in seq-kv/);
+    await assert.rejects(add.first(), ({ message }: Error) => {
+      assertMentions(message, "TypeError", "n0", "seq-kv");
+      return true;
+    });
   });
 }

@@ -3,6 +3,9 @@ import echo from "../echo.ts";
 import { parseTestOptions } from "../workbench/cli/options.ts";
 import { simulate } from "../workbench/run/run.ts";
 import { TestCluster } from "../workbench/testing.ts";
+import { loadWording } from "./support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 Deno.test("echo: every request is answered at once, even during partitions", async () => {
   const flags = "-w echo --bin - --node-count 3 --rate 50 --time-limit 10 " +
@@ -13,12 +16,12 @@ Deno.test("echo: every request is answered at once, even during partitions", asy
   assert.equal(result.net.servers.msgsPerOp, 0);
 });
 
-Deno.test("echo: the refusal of a value that cannot be preserved gives the reason", async () => {
+Deno.test("echo: the refusal of a value that cannot be preserved gives the reason", async (t) => {
   const cluster = new TestCluster(echo, { nodes: 1 });
   await cluster.ready();
   const refusal = async (body: string) =>
     `${(await cluster.request("n0", body).first())?.text}`;
   const inexact = await refusal('{"type":"echo","echo":1e-400}');
-  assert.match(inexact, /cannot be preserved/);
-  assert.match(await refusal('{"type":"echo"}'), /expected \{echo: any\}/);
+  wording.assert(t, inexact);
+  wording.assert(t, await refusal('{"type":"echo"}'));
 });

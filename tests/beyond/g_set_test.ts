@@ -13,6 +13,7 @@ import { parseTestOptions } from "../../workbench/cli/options.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import { TestCluster } from "../../workbench/testing.ts";
 import { tries } from "../support/tries.ts";
+import { kindsOf } from "../../workbench/store/test_result.ts";
 
 function run(seed: number, flags: string, program: Program = gSet) {
   const args = `-w g-set --bin - --seed ${seed} ${flags}`.split(" ");
@@ -115,8 +116,8 @@ Deno.test("g_set: a set that takes the newest state for its own is caught, and o
   const flags = `${network} --nemesis partition --nemesis-interval 3`;
   assert.equal((await run(1, flags, twin(union))).valid, true);
   for (const broken of [replaced, twin(union, 5)]) {
-    const { valid, explanation } = await run(1, flags, broken);
-    assert.equal(valid, false);
-    assert.match(explanation.join("\n"), /lost/);
+    const result = await run(1, flags, broken);
+    assert.equal(result.valid, false);
+    assert.ok(kindsOf(result).includes("lost"));
   }
 });

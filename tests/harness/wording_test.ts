@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { folderWith } from "../support/files.ts";
+import { assertMentions } from "../support/mentions.ts";
 import { ignoredTests } from "../support/runner/slowest.ts";
 import { DURATIONS, loadWording, Wording } from "../support/wording.ts";
 import { normalize } from "../support/wording/normalize.ts";
@@ -71,12 +72,12 @@ Deno.test("wording: rewriting replaces the texts of one test", () => {
 Deno.test("wording: paths, stacks, ports and times are normalized", () => {
   using folder = folderWith({});
   const text = [
-    `${folder.path}/a.ts ${fileURLToPath(import.meta.url)}`,
+    `${folder.path}/a.ts:3:14 ${fileURLToPath(import.meta.url)}`,
     "http://localhost:8123/20260102T030405.678Z took 1.5 s ",
     new Error("stack").stack,
   ].join("\n");
   assert.deepEqual(normalize(text, [DURATIONS]).split("\n"), [
-    "<tmp>/a.ts <project>/tests/harness/wording_test.ts",
+    "<tmp>/a.ts:<line> <project>/tests/harness/wording_test.ts",
     "http://localhost:<port>/<timestamp> took <*> s",
     "Error: stack",
     "    at <stack>",
@@ -92,4 +93,12 @@ Deno.test("wording: pruning drops unused entries and empty files", () => {
   assert.equal(Deno.readTextFileSync(file), "# kept\n> two\n");
   pruneSnapshotFile(file, () => false);
   assert.ok(!existsSync(file));
+});
+
+Deno.test("mentions: a fact must appear as a whole word or number", () => {
+  const message = "n10 passed --rate 2.5, then 7.";
+  assertMentions(message, 7, "--rate", 2.5, "n10");
+  for (const fact of ["n1", 2, 5, 10]) {
+    assert.throws(() => assertMentions(message, fact), assert.AssertionError);
+  }
 });

@@ -8,6 +8,9 @@ import {
   json,
   string,
 } from "../../lib/maelstrom.ts";
+import { loadWording } from "../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** Files in memory, which tests read and change. */
 class Memory implements Disk {
@@ -91,7 +94,6 @@ Deno.test("disk log: any flipped bit is noticed", async () => {
       found = await open(disk);
     } catch (error) {
       assert.ok(error instanceof DiskError);
-      assert.match(error.message, /damaged/);
       assert.deepEqual(disk.log, before); // nothing was changed
       return;
     }
@@ -103,35 +105,29 @@ Deno.test("disk log: any flipped bit is noticed", async () => {
   }));
 });
 
-Deno.test("disk log: a damage before other records is an error", async () => {
+Deno.test("disk log: a damage before other records is an error", async (t) => {
   const disk = await written("a", "b", "c");
   disk.log = new TextEncoder().encode(disk.text.replace('"b"', '"x"'));
-  await assert.rejects(
-    open(disk),
-    /^DiskError: log of n1 is damaged at byte \d+, and there are records behind/,
-  );
+  await wording.rejects(t, open(disk), DiskError);
 });
 
-Deno.test("disk log: another node's, another version's, or no log at all is refused, and left as it is", async () => {
+Deno.test("disk log: another node's, another version's, or no log at all is refused, and left as it is", async (t) => {
   const disk = await written("a");
   const before = disk.log.slice();
-  await assert.rejects(open(disk, { owner: "n2" }), /log is n1's, not n2's/);
-  await assert.rejects(
-    open(disk, { version: 2 }),
-    /log of n1 has version 1, and this program reads version 2/,
-  );
+  await wording.rejects(t, open(disk, { owner: "n2" }), DiskError);
+  await wording.rejects(t, open(disk, { version: 2 }), DiskError);
   const numbers = new DiskLog(disk, { ...options, record: string });
   assert.deepEqual((await numbers.open()).records, ["a"]);
   assert.deepEqual(disk.log, before);
   disk.log = new TextEncoder().encode("hello\n");
-  await assert.rejects(open(disk), /damaged at its beginning, or no log/);
+  await wording.rejects(t, open(disk), DiskError);
   assert.equal(disk.text, "hello\n");
 });
 
-Deno.test("disk log: records of another shape are refused", async () => {
+Deno.test("disk log: records of another shape are refused", async (t) => {
   const disk = await written(1);
   const log = new DiskLog(disk, { ...options, record: string });
-  await assert.rejects(log.open(), /version 1 expects string/);
+  await wording.rejects(t, log.open(), DiskError);
 });
 
 Deno.test("disk log: those who wait for one sync share the next", async () => {

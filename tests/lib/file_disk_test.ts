@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
 import { crc32 } from "node:zlib";
+import { assertMentions } from "../support/mentions.ts";
+import { loadWording } from "../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const script = new URL("../nodes/durable_set.ts", import.meta.url).pathname;
 const decoder = new TextDecoder();
@@ -84,8 +88,8 @@ function asVersion(version: number, log: string): string {
 
 /** The node says so on one line, ends, acknowledges nothing, changes nothing. */
 async function refuses(
+  t: Deno.TestContext,
   folder: string,
-  why: RegExp,
   options?: ConstructorParameters<typeof Life>[1],
 ) {
   const before = await set(folder, options?.id).catch(() => "none");
@@ -94,7 +98,8 @@ async function refuses(
   const { code, out, err } = await life.end();
   assert.equal(code, 1, err);
   assert.doesNotMatch(out, /_ok/);
-  assert.match(err, why);
+  assertMentions(err, "--data-dir");
+  wording.assert(t, err);
   assert.equal(err.split("\n").length, 1, err);
   assert.equal(await set(folder, options?.id).catch(() => "none"), before);
 }
@@ -107,60 +112,38 @@ Deno.test("file disk: what a node has acknowledged outlives SIGKILL", () =>
     assert.equal((await life.end()).code, 0);
   }));
 
-Deno.test("file disk: another node's folder, another version's, and a damaged one are refused and left as they are", () =>
+Deno.test("file disk: another node's folder, another version's, and a damaged one are refused and left as they are", (t) =>
   withElement(async (folder) => {
     await Deno.rename(`${folder}/data/n0`, `${folder}/data/n1`);
-    await refuses(
-      folder,
-      /^n1: --data-dir data: set is n0's, not n1's: give each node its own$/,
-      { id: "n1" },
-    );
+    await refuses(t, folder, { id: "n1" });
     await Deno.rename(`${folder}/data/n1`, `${folder}/data/n0`);
     const good = await set(folder);
     const path = `${folder}/data/n0/set`;
     await Deno.writeTextFile(path, good.replace("owner", "Owner"));
-    await refuses(folder, /set of n0 is damaged at byte 0, and there are/);
+    await refuses(t, folder);
     await Deno.writeTextFile(path, asVersion(2, good));
-    await refuses(
-      folder,
-      /^n0: --data-dir data: set of n0 has version 2, and this program reads version 1: use the program that wrote it$/,
-    );
+    await refuses(t, folder);
     await Deno.writeTextFile(path, "hello\n");
-    await refuses(folder, /set of n0 is damaged at its beginning, or no log/);
+    await refuses(t, folder);
   }));
 
-Deno.test("file disk: a folder that is missing, a file, or not the script's to use is refused", () =>
+Deno.test("file disk: a folder that is missing, a file, or not the script's to use is refused", (t) =>
   withElement(async (folder) => {
     const named = (name: string) => ({ args: ["--data-dir", name] });
-    await refuses(
-      folder,
-      /^n0: --data-dir data\/none: there is no such folder: make it first$/,
-      named("data/none"),
-    );
-    await refuses(
-      folder,
-      /^n0: --data-dir data\/n0\/set: it is a file, not a folder$/,
-      named("data/n0/set"),
-    );
-    await refuses(
-      folder,
-      /^n0: --data-dir \/tmp: the first line of this script lets it use the folder data only/,
-      named("/tmp"),
-    );
+    for (const name of ["data/none", "data/n0/set", "/tmp"]) {
+      await refuses(t, folder, named(name));
+    }
     const life = new Life(folder, { args: ["--data-dir"] });
     const { code, err } = await life.end();
     assert.equal(code, 1);
-    assert.match(err, /--data-dir wants a value, got nothing/);
+    wording.assert(t, err);
   }));
 
-Deno.test("file disk: a folder that another process uses is refused", () =>
+Deno.test("file disk: a folder that another process uses is refused", (t) =>
   withElement(async (folder) => {
     const first = new Life(folder);
     await first.until("init_ok");
-    await refuses(
-      folder,
-      /^n0: --data-dir data: another process uses data\/n0: end it, or use/,
-    );
+    await refuses(t, folder);
     assert.equal((await first.end()).code, 0);
   }));
 
@@ -171,7 +154,7 @@ Deno.test("file disk: a node whose disk is full ends before it acknowledges what
     const { code, out, err } = await life.end();
     assert.equal(code, 1);
     assert.doesNotMatch(out, /add_ok/);
-    assert.match(err, /^n0: --data-dir data: set can't be written: /);
+    assertMentions(err, "n0", "--data-dir", "set");
     const again = new Life(folder);
     again.ask({ type: "read" });
     assert.match(await again.until("read_ok"), /"value":\["kept"\]/);
@@ -179,12 +162,13 @@ Deno.test("file disk: a node whose disk is full ends before it acknowledges what
   }));
 
 for (const script of ["echo", "counter"]) {
-  Deno.test(`file disk: to ${script}.ts, which has no disk, --data-dir is unknown`, async () => {
+  Deno.test(`file disk: to ${script}.ts, which has no disk, --data-dir is unknown`, async (t) => {
     const { code, stderr } = await new Deno.Command(
       new URL(`../../${script}.ts`, import.meta.url).pathname,
       { args: ["--data-dir", "data"], stdin: "null" },
     ).output();
     assert.equal(code, 1);
-    assert.match(decoder.decode(stderr), /unknown argument --data-dir/);
+    assertMentions(decoder.decode(stderr), "--data-dir");
+    wording.assert(t, decoder.decode(stderr));
   });
 }

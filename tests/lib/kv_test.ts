@@ -9,6 +9,10 @@ import {
   type Node,
 } from "../../lib/maelstrom.ts";
 import { TestCluster } from "../../workbench/testing.ts";
+import { assertMentions } from "../support/mentions.ts";
+import { loadWording } from "../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** A node whose handler of `ask` does what a test wants of a service. */
 function asking(ask: (node: Node) => Promise<unknown>) {
@@ -169,22 +173,25 @@ Deno.test("kv: update never tries its compare-and-set again", async () => {
   assert.equal(answer.value, 8, `${answer.error}`);
 });
 
-Deno.test("kv: a value of another shape is an error that names key and value", async () => {
+Deno.test("kv: a value of another shape is an error that names key and value", async (t) => {
   const write = (node: Node) => node.linKv.write("sum", { n: [2n ** 60n] });
-  const text = 'sum in lin-kv is {"n":[1152921504606846976]}, ' +
-    "expected integer: it is not this program's, or of another version of it";
+  const errors = new Set<unknown>();
   for (const with_ of [{}, retry]) {
     const read = await answerOf(async (node) => {
       await write(node);
       return node.linKv.read("sum", integer, with_);
     });
-    assert.equal(read.error, `TypeError: ${text}`);
+    errors.add(read.error);
     const readOr = await answerOf(async (node) => {
       await write(node);
       return node.linKv.readOr("sum", 0, integer, with_);
     });
-    assert.equal(readOr.error, `TypeError: ${text}`);
+    errors.add(readOr.error);
   }
+  const [error, ...others] = errors;
+  assert.deepEqual(others, []);
+  assertMentions(error, "TypeError", "sum", '{"n":[1152921504606846976]}');
+  wording.assert(t, error);
 });
 
 Deno.test("kv: a key that does not exist has its default, of any type", async () => {

@@ -20,6 +20,10 @@ import {
 import { parseTestOptions } from "../../workbench/cli/options.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import { TestCluster } from "../../workbench/testing.ts";
+import { assertMentions } from "../support/mentions.ts";
+import { loadWording } from "../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const path = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 const PROBE = path("../nodes/probe.ts");
@@ -102,7 +106,7 @@ Deno.test("lib: much said at once arrives whole and in order", async () => {
   assert.ok(bodies.slice(1).every((body) => body.text === text));
 });
 
-Deno.test("lib: lines that are no messages are reported and skipped", async () => {
+Deno.test("lib: lines that are no messages are reported and skipped", async (t) => {
   const { code, err, bodies } = await withInit(
     "Hello, world!" + "x".repeat(1000),
     '{"src":"c1","dest":"n0"}',
@@ -112,8 +116,9 @@ Deno.test("lib: lines that are no messages are reported and skipped", async () =
     request({ type: "echo", echo: "alive" }),
   );
   assert.equal(code, 0);
-  assert.match(err, /not JSON: Hello, world!x+…/);
-  assert.equal(err.match(/not a message: expected \{src: string/g)?.length, 4);
+  assert.match(err, /Hello, world!x+…/);
+  assert.equal(err.match(/\{src: string/g)?.length, 4);
+  wording.assert(t, err);
   assert.ok(err.split("\n").every((line) => line.length < 400));
   assert.deepEqual(bodies[1].echo, "alive");
 });
@@ -166,7 +171,7 @@ Deno.test("lib: integers beyond 2^53 come back as they were", async () => {
   );
 });
 
-Deno.test("lib: what could not be written as it was read is refused", async () => {
+Deno.test("lib: what could not be written as it was read is refused", async (t) => {
   const deep = (depth: number) => "[".repeat(depth) + "]".repeat(depth);
   const echo = (json: string, id: number) =>
     `{"src":"c1","dest":"n0","body":{"type":"echo","msg_id":${id},"echo":${json}}}`;
@@ -200,7 +205,9 @@ Deno.test("lib: what could not be written as it was read is refused", async () =
     [10, 12],
     [11, 12],
   ]);
-  assert.match(err, /skipped a line that is nested too deep/);
+  const [skipped] = err.split("\n");
+  assertMentions(skipped, '"msg_id":6');
+  wording.assert(t, skipped);
 });
 
 Deno.test("lib: sums are exact, and bigints only where numbers are not", () => {
@@ -419,7 +426,7 @@ function start(program: Program, ...args: string[]): string | undefined {
   }
 }
 
-Deno.test("lib: options come as --name VALUE or --name=VALUE, flags alone", () => {
+Deno.test("lib: options come as --name VALUE or --name=VALUE, flags alone", (t) => {
   let seen: unknown[] = [];
   const program = (node: Node) => {
     seen = [
@@ -441,29 +448,33 @@ Deno.test("lib: options come as --name VALUE or --name=VALUE, flags alone", () =
     assert.deepEqual(seen, expected, line);
   }
   for (
-    const [line, why] of [
-      ["--wiat 3", /^can't start: unknown argument --wiat: .*--wait, --count/],
-      ["--wait 3 4", /unknown argument 4/],
-      ["--durables", /unknown argument --durables/],
-      ["--wait", /--wait wants a number of at least 0, got nothing$/],
-      ["--wait=", /--wait wants .* got nothing$/],
-      ["--wait --durable", /--wait wants .* got nothing$/],
-      ["--wait NaN", /got NaN$/],
-      ["--wait Infinity", /got Infinity$/],
-      ["--wait 1e999", /got 1e999$/],
-      ["--wait -1", /got -1$/],
-      ["--wait 3ms", /got 3ms$/],
-      ["--count 0", /a whole number of at least 1 and at most 9, got 0$/],
-      ["--count 10", /got 10$/],
-      ["--count 2.5", /got 2.5$/],
-      ["--durable=yes", /--durable takes no value/],
-      ["--wait 3 --wait=4", /--wait=4 is given twice$/],
-      ["--durable --durable", /--durable is given twice$/],
+    const line of [
+      "--wiat 3",
+      "--wait 3 4",
+      "--durables",
+      "--wait",
+      "--wait=",
+      "--wait --durable",
+      "--wait NaN",
+      "--wait Infinity",
+      "--wait 1e999",
+      "--wait -1",
+      "--wait 3ms",
+      "--count 0",
+      "--count 10",
+      "--count 2.5",
+      "--durable=yes",
+      "--wait 3 --wait=4",
+      "--durable --durable",
     ] as const
-  ) assert.match(start(program, ...line.split(" ")) ?? "started", why, line);
+  ) {
+    const refusal = start(program, ...line.split(" "));
+    assertMentions(refusal, line.split(/[ =]/)[0]);
+    wording.assert(t, refusal);
+  }
 });
 
-Deno.test("lib: a choice is one of its words, or the start is refused with all of them", () => {
+Deno.test("lib: a choice is one of its words, or the start is refused with all of them", (t) => {
   let seen = "";
   const program = (node: Node) => {
     seen = node.choice("order", ["none", "causal", "total"], "causal");
@@ -479,70 +490,62 @@ Deno.test("lib: a choice is one of its words, or the start is refused with all o
     assert.equal(seen, expected, line);
   }
   for (
-    const [line, why] of [
-      ["--order fifo", /--order wants one of none, causal, total; got fifo$/],
-      ["--order", /got nothing$/],
-      ["--order toString", /got toString$/],
-      ["--order total --order none", /--order is given twice$/],
+    const line of [
+      "--order fifo",
+      "--order",
+      "--order toString",
+      "--order total --order none",
     ] as const
-  ) assert.match(start(program, ...line.split(" ")) ?? "started", why, line);
+  ) {
+    const refusal = start(program, ...line.split(" "));
+    assertMentions(refusal, "--order");
+    wording.assert(t, refusal);
+  }
 });
 
-Deno.test("lib: an option that is asked for too late is no option", () => {
+Deno.test("lib: an option that is asked for too late is no option", (t) => {
   let late: () => number = () => 0;
   const twice = (node: Node) => {
     node.flag("x");
     node.flag("x");
   };
-  assert.match(start(twice) ?? "", /--x is to be asked for once/);
+  wording.assert(t, start(twice));
   start((node) => late = () => node.option("x", { default: 1 }));
-  assert.throws(late, /before the program function returns/);
+  wording.throws(t, late);
 });
 
-Deno.test("lib: a handler that would never be called is refused at the start", () => {
+Deno.test("lib: a handler that would never be called is refused at the start", (t) => {
   const x = message("x", {});
   const echo = () => ({ type: "echo_ok", echo: 1 } as const);
   const nothing = () => {};
   // As a program may come that no compiler has seen.
   const typo: "echo" = JSON.parse('"ehco"');
   const missing: { echo: typeof echo } = JSON.parse("{}");
-  const wrong: [Program, RegExp][] = [
-    [(node) => {
+  const wrong: Program[] = [
+    (node) => {
       node.on(x, nothing);
       node.on(x, nothing);
-    }, /^can't start: a second handler for x: /],
-    [(node) => {
+    },
+    (node) => {
       node.serve("echo", { echo });
       node.on(message("echo", {}), nothing);
-    }, /^can't start: a second handler for echo: /],
-    [(node) => {
+    },
+    (node) => {
       node.serve("echo", { echo });
       node.serve("echo", { echo });
-    }, /^can't start: a second handler for echo: /],
-    [
-      (node) => node.on(message("init", {}), nothing),
-      /init itself: use onInit$/,
-    ],
-    [
-      (node) => node.serve(typo, { echo }),
-      /no workload ehco: .*echo, .*kafka/,
-    ],
-    [(node) => node.serve("echo", missing), /start: no handler for echo$/],
+    },
+    (node) => node.on(message("init", {}), nothing),
+    (node) => node.serve(typo, { echo }),
+    (node) => node.serve("echo", missing),
   ];
-  for (const [program, why] of wrong) {
-    assert.match(start(program) ?? "started", why);
-  }
+  for (const program of wrong) wording.assert(t, start(program));
 });
 
-Deno.test("lib: what the cluster is can't be read before the node is told", () => {
+Deno.test("lib: what the cluster is can't be read before the node is told", (t) => {
   for (const what of ["id", "ids", "peers", "incarnation"] as const) {
     const early: Program = (node) => void node[what];
-    assert.match(
-      start(early) ?? "started",
-      new RegExp(
-        `^can't start: node\\.${what} is not known .*: read it in node`,
-      ),
-    );
+    assertMentions(start(early), `node.${what}`);
+    wording.assert(t, start(early));
   }
   let later: unknown;
   const task: Program = (node) => void node.after(1, () => void (later = node));
@@ -550,7 +553,7 @@ Deno.test("lib: what the cluster is can't be read before the node is told", () =
   assert.equal(later, undefined);
 });
 
-Deno.test("lib: who sends to no name is told why there is none", async () => {
+Deno.test("lib: who sends to no name is told why there is none", async (t) => {
   const x = message("x", {}, {});
   for (
     const send of [
@@ -565,34 +568,31 @@ Deno.test("lib: who sends to no name is told why there is none", async () => {
       { log: (text) => void logged.push(text) },
     );
     await cluster.pass(10);
-    assert.match(
-      logged.join("\n"),
-      /x is to be sent to undefined, which is no name: node\.ids and node\.peers/,
-    );
+    wording.assert(t, logged.join("\n"));
   }
 });
 
-Deno.test("lib: a task without a pause is refused, or a node would do nothing else", () => {
+Deno.test("lib: a task without a pause is refused, or a node would do nothing else", (t) => {
   for (const ms of [0, -1, NaN]) {
     const busy = (node: Node) => void node.every(ms, () => {});
-    assert.match(start(busy) ?? "", /every wants more than 0 ms/);
+    wording.assert(t, start(busy));
   }
 });
 
 for (
-  const [script, line, why] of [
-    ["broadcast.ts", "--max-wiat 3", /--max-wait, --fan-out, --durable/],
-    ["broadcast.ts", "--fan-out 0", /--fan-out .* at least 1, got 0/],
-    ["counter.ts", "--gossip-interval 0", /--gossip-interval .* got 0/],
-    ["echo.ts", "--x", /this program takes none/],
-    ["kafka.ts", "--commit-interval", /--commit-interval .* got nothing/],
-    ["txn.ts", "--interval=0", /--interval .* at least 1, got 0/],
-    ["unique_ids.ts", "3", /this program takes none/],
-    ["tests/nodes/twice.ts", "", /: a second handler for echo: /],
-    ["tests/nodes/unable.ts", "", /TypeError: .*undefined.*unable\.ts:\d+/],
+  const [script, line, ...facts] of [
+    ["broadcast.ts", "--max-wiat 3", "--max-wait", "--fan-out", "--durable"],
+    ["broadcast.ts", "--fan-out 0", "--fan-out", 1, 0],
+    ["counter.ts", "--gossip-interval 0", "--gossip-interval", 0],
+    ["echo.ts", "--x", "--x"],
+    ["kafka.ts", "--commit-interval", "--commit-interval"],
+    ["txn.ts", "--interval=0", "--interval", 1, 0],
+    ["unique_ids.ts", "3", 3],
+    ["tests/nodes/twice.ts", "", "echo"],
+    ["tests/nodes/unable.ts", "", "TypeError", "unable.ts:"],
   ] as const
 ) {
-  Deno.test(`lib: ${script} ${line} ends with a sentence`, async () => {
+  Deno.test(`lib: ${script} ${line} ends with a sentence`, async (t) => {
     const { code, stderr } = await new Deno.Command(Deno.execPath(), {
       args: [
         "run",
@@ -607,8 +607,9 @@ for (
     }).output();
     assert.equal(code, 1);
     const text = new TextDecoder().decode(stderr);
-    assert.match(text, /^can't start: [^\n]*\n$/);
-    assert.match(text, why);
+    assert.match(text, /^[^\n]+\n$/);
+    assertMentions(text, ...facts);
+    wording.assert(t, text);
   });
 }
 
@@ -817,7 +818,7 @@ Deno.test("lib: an rpc rejects with the error's code, a timeout, or an abort", a
   await assert.rejects(called, /enough/);
 });
 
-Deno.test("lib: a reply that is not what the request's type says is an error", async () => {
+Deno.test("lib: a reply that is not what the request's type says is an error", async (t) => {
   const ask = message("ask", {}, { total: integer });
   const { node, sent, receive } = harness();
   for (
@@ -831,7 +832,8 @@ Deno.test("lib: a reply that is not what the request's type says is an error", a
     const asked = node.rpc("n1", ask()).then(
       ({ total }) => total,
       (error) => {
-        assert.match(error.message, /from n1 to ask: .*type: "ask_ok", total/);
+        assertMentions(error.message, "n1", "ask", "ask_ok", "total");
+        wording.assert(t, error.message);
         assert.ok(!error.definite);
         return error.code;
       },

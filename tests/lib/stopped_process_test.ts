@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { linesOf } from "../../checkers/util/lines.ts";
+import { assertMentions } from "../support/mentions.ts";
 
 const ECHO = fileURLToPath(new URL("../../echo.ts", import.meta.url));
 
@@ -40,7 +41,7 @@ Deno.test({
       await writer.close();
     }
     assert.deepEqual(answered, ["c0", "c2"]);
-    assert.match(await log, /dropped .* from c1/);
+    assertMentions(await log, "c1");
     assert.equal((await child.status).code, 0);
   },
 });

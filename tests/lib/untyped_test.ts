@@ -2,6 +2,9 @@
 import assert from "node:assert/strict";
 import { json, message } from "../../lib/maelstrom.ts";
 import { TestCluster } from "../../workbench/testing.ts";
+import { loadWording } from "../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 Deno.test("untyped: a request that declares no reply takes any", async () => {
   const news = message("news", { value: json });
@@ -18,12 +21,11 @@ Deno.test("untyped: a request that declares no reply takes any", async () => {
   assert.deepEqual(replies, ["news_ok"]);
 });
 
-Deno.test("untyped: a field that is no shape is named", () => {
+Deno.test("untyped: a field that is no shape is named", (t) => {
   for (const value of ["number", Number, undefined, { x: json }]) {
-    assert.throws(
-      // @ts-expect-error: none of them is a shape
+    wording.throws(
+      t, // @ts-expect-error: none of them is a shape
       () => message("news", { value }),
-      /the field value needs a shape, such as json, integer or array\(string\)/,
     );
   }
 });
@@ -33,13 +35,10 @@ Deno.test("untyped: a message may leave its fields out", () => {
   assert.deepEqual(message("ping")().body, { type: "ping" });
 });
 
-Deno.test("untyped: a timer called like setTimeout says what comes first", async () => {
+Deno.test("untyped: a timer called like setTimeout says what comes first", async (t) => {
   for (const name of ["after", "every"] as const) {
     // @ts-expect-error: the time comes first
     const cluster = new TestCluster((node) => node[name](() => {}, 100));
-    await assert.rejects(
-      cluster.pass(1),
-      new RegExp(`node.${name} wants the time first, then a function`),
-    );
+    await wording.rejects(t, cluster.pass(1));
   }
 });

@@ -50,3 +50,15 @@ export const told = (history: History): string[] =>
 /** Events in JSON, a line each. */
 export const jsonLines = (events: readonly unknown[]): string =>
   events.map((it) => stringifyJson(it) + "\n").join("");
+
+/** Returns the expected properties of a `HistoryError`, for `assert.rejects`. */
+export function refusalAt(
+  line: number | undefined,
+  ...suggestions: readonly string[]
+): Partial<HistoryError> {
+  return {
+    name: "HistoryError",
+    line,
+    ...suggestions.length > 0 && { suggestions },
+  };
+}

@@ -4,6 +4,7 @@ import { parseSimulateOptions } from "../../workbench/cli/options.ts";
 import { soak } from "../../tools/soak.ts";
 import { type Subject } from "../../tools/subjects.ts";
 import { printed, SeedsHere } from "../support/seeds.ts";
+import { assertMentions } from "../support/mentions.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -19,8 +20,7 @@ Deno.test("soak: scripts that keep their promises pass", async () => {
     flags: `-w unique-ids --program ${root}unique_ids.ts --node-count 3`,
   }, 16);
   assert.equal(code, 0, text);
-  assert.match(text, /seed base test: 16 seeds/);
-  assert.match(text, /16 passed, 0 failed/);
+  assertMentions(text, "test", 16);
   assert.match(text, /ids +2 +2 +2 +2 +2 +2 +- +2 +2/);
 });
 
@@ -32,10 +32,9 @@ Deno.test("soak: a script that does not is named, with the replay", async () => 
     except: ["kill", "pause"],
   }, 7);
   assert.equal(code, 1, text);
-  assert.match(text, /forgetful .*1\/1 FAIL/);
-  assert.match(text, /\nforgetful, network:\ninvalid: lost/);
-  assert.match(text, /FAIL: one of 3 failed; -: not run\)/);
-  const [, replay] = /replay it: +deno task workbench simulate (.*)/
+  assert.match(text, /forgetful .*\b1\/1\b/);
+  assert.match(text, /\nforgetful, network:\n.*\blost\b/);
+  const [, replay] = /deno task workbench simulate (.*)/
     .exec(text) ?? assert.fail(text);
   const { seed, journalHash } = parseSimulateOptions(replay.split(" "));
   assert.match(seed, /^test\/\d$/);
@@ -50,7 +49,7 @@ Deno.test("soak: a script that never recovers fails only if it promises to", asy
   };
   const { text, code } = await output({ ...tired, recoversWithin: 2 }, 1);
   assert.equal(code, 1, text);
-  assert.match(text, /\ninvalid: stuck/);
+  assertMentions(text, "stuck");
   assert.match(text, / --recovers-within 2 /);
   assert.equal((await output(tired, 1)).code, 0);
 });

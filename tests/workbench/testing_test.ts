@@ -9,6 +9,10 @@ import {
   workloads,
 } from "../../lib/maelstrom.ts";
 import { TestCluster } from "../../workbench/testing.ts";
+import { assertMentions } from "../support/mentions.ts";
+import { loadWording } from "../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const { echo } = workloads.echo;
 const slow = message("slow", {}, { echo: json });
@@ -92,7 +96,7 @@ Deno.test("testing: partitions, kills, pauses and loss are in the test's hands",
   assert.deepEqual(await all(), ["lost", 7, "lost"]);
 });
 
-Deno.test("testing: errors and silence are what Maelstrom's client would see", async () => {
+Deno.test("testing: errors and silence are what Maelstrom's client would see", async (t) => {
   const logs: string[] = [];
   const it = new TestCluster(program, {
     log: (text, id) => logs.push(`${id} ${text}`),
@@ -108,31 +112,31 @@ Deno.test("testing: errors and silence are what Maelstrom's client would see", a
   const peers = it.request("n0", slow(), "n0");
   await it.pass(6001);
   assert.deepEqual(peers.replies.map(({ type }) => type), ["slow_ok"]);
-  assert.throws(() => it.kill("n9"), /no node n9: there are n0/);
+  assertMentions(wording.throws(t, () => it.kill("n9")), "n9", "n0");
 });
 
-Deno.test("testing: what a node logs fails the test, as does one that can't start", async () => {
+Deno.test("testing: what a node logs fails the test, as does one that can't start", async (t) => {
   const it = new TestCluster(program);
   await assert.rejects(
     it.call("n0", echo({ echo: "bug" })),
-    /n0 logged: .*a bug/s,
+    /\bn0\b.*a bug/s,
   );
   const wrong = new TestCluster(program, { args: ["--second", "7"] });
-  await assert.rejects(wrong.ready(), /can't start: unknown argument/);
+  assertMentions(await wording.rejects(t, wrong.ready()), "--second");
 });
 
-Deno.test("testing: messages that go on without an end at one moment fail the test", async () => {
+Deno.test("testing: messages that go on without an end at one moment fail the test", async (t) => {
   const ball = message("ball", {});
   const it = new TestCluster((node) => {
     node.on(ball, (_, { src }) => node.send(src, ball()));
   }, { nodes: 2 });
   await it.ready();
   it.send("n0", "n1", ball());
-  await assert.rejects(it.pass(1), /at 0 ms: give the cluster a latency/);
+  await wording.rejects(t, it.pass(1));
 });
 
-Deno.test("test cluster: call refuses a plain object and names the alternative", async () => {
+Deno.test("test cluster: call refuses a plain object and names the alternative", async (t) => {
   const cluster = new TestCluster(() => {}, { nodes: 1 });
   const call = Reflect.apply(cluster.call, cluster, ["n0", { type: "read" }]);
-  await assert.rejects(call, /use cluster\.request/);
+  assertMentions(await wording.rejects(t, call), "cluster.request");
 });

@@ -1,7 +1,10 @@
 /** Tables of events, as spreadsheets, data frames and people save them. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { faultOf, readText, told } from "../../support/histories.ts";
+import { readText, refusalAt, told } from "../../support/histories.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const table = `process,type,f,value,time
 0,invoke,write,"[""x"",1]",1000
@@ -17,7 +20,7 @@ const events = [
   '1 ok read "a, b\\nc"',
 ];
 
-Deno.test("csv: how a table was saved makes no difference", async () => {
+Deno.test("csv: how a table was saved makes no difference", async (t) => {
   const clean = await readText(table);
   assert.equal(clean.format, "csv");
   assert.deepEqual(told(clean.history), events);
@@ -39,11 +42,11 @@ Deno.test("csv: how a table was saved makes no difference", async () => {
   for (const above of ["sep=,\n", "My test, Monday\n\n"]) {
     const { history, notes } = await readText(above + table);
     assert.deepEqual(history, clean.history);
-    assert.match(notes[0], /^The text above the table is ignored/);
+    wording.assert(t, notes[0]);
   }
 });
 
-Deno.test("csv: columns stand in any order, or in that of the page without names", async () => {
+Deno.test("csv: columns stand in any order, or in that of the page without names", async (t) => {
   const other = await readText(
     "time;f;key;type;value;process;note\n1;write;x;invoke;a b;n1;\n" +
       "2;write;x;ok;TRUE;n1;what, ever\n",
@@ -54,7 +57,7 @@ Deno.test("csv: columns stand in any order, or in that of the page without names
   ]);
   const unnamed = await readText(table.slice(table.indexOf("\n") + 1));
   assert.deepEqual(told(unnamed.history), events);
-  assert.match(unnamed.notes[0], /^The table has no header/);
+  wording.assert(t, unnamed.notes[0]);
 });
 
 Deno.test("csv: a row may be a whole operation", async () => {
@@ -97,22 +100,16 @@ Deno.test("csv: times may have a decimal comma where that is no delimiter", asyn
   assert.equal(history[0].value, "1,5");
 });
 
-Deno.test("csv: what can't be read is told with its line, and what to do", async () => {
+Deno.test("csv: what can't be read is told with its line, and what to do", async (t) => {
   const faults = [
-    ["2,invoke,cas,[1,2],5000\n", /^line 7: the row has 6 cells, .* in quotes/],
-    [
-      '2,invoke,cas,"[1,2",5000\n',
-      /^line 7: "\[1,2" in the column "value" is neither/,
-    ],
-    ['2,invoke,cas,"1"2,5000\n', /^line 7: a quoted cell is not closed/],
-    [
-      "2,invoke,cas\n3,invoke,cas",
-      /^line 8: the file ends in a row with missing/,
-    ],
-    [`2,invoke,cas,${"[".repeat(600)}${"]".repeat(600)},1\n`, /^line 7: .*500/],
+    ["2,invoke,cas,[1,2],5000\n", 7],
+    ['2,invoke,cas,"[1,2",5000\n', 7],
+    ['2,invoke,cas,"1"2,5000\n', 7],
+    ["2,invoke,cas\n3,invoke,cas", 8],
+    [`2,invoke,cas,${"[".repeat(600)}${"]".repeat(600)},1\n`, 7],
   ] as const;
-  for (const [row, said] of faults) {
-    assert.match(await faultOf(table + row), said);
+  for (const [row, line] of faults) {
+    await wording.rejects(t, readText(table + row), refusalAt(line));
   }
 });
 
@@ -144,10 +141,7 @@ Deno.test("csv: any value is read again that is saved as JSON", async () => {
   );
 });
 
-Deno.test("csv: a time of the day without the day is refused as what it is", async () => {
+Deno.test("csv: a time of the day without the day is refused as what it is", async (t) => {
   const rows = "client,f,value,start,end\n0,write,1,10:00:00,10:00:01\n";
-  await assert.rejects(
-    readText(rows),
-    /line 2: the time "10:00:00" has no date/,
-  );
+  await wording.rejects(t, readText(rows), refusalAt(2));
 });

@@ -3,6 +3,10 @@ import fc from "fast-check";
 import { formats } from "../../../checkers/formats/read.ts";
 import { pairs } from "../../../checkers/history.ts";
 import { faultOf, readText } from "../../support/histories.ts";
+import { HistoryError } from "../../../checkers/mod.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const files = formats.map(({ example }) =>
   typeof example === "string" ? new TextEncoder().encode(example) : example
@@ -46,16 +50,17 @@ Deno.test("histories: a damaged file is a history that is well-formed, or an err
   );
 });
 
-Deno.test("histories: two files of one format, one after the other, are not one history", async () => {
+Deno.test("histories: two files of one format, one after the other, are not one history", async (t) => {
   const index = (text: string) => (text.match(/index/g) ?? []).length > 0;
-  for (const { name, example } of formats) {
+  for (const { example } of formats) {
     if (typeof example !== "string") {
-      assert.match(
-        await faultOf(Uint8Array.from([...example, ...example])),
-        /two histories/,
+      await wording.rejects(
+        t,
+        readText(Uint8Array.from([...example, ...example])),
+        HistoryError,
       );
     } else if (index(example)) {
-      assert.match(await faultOf(example + example), /two histories/, name);
+      await wording.rejects(t, readText(example + example), HistoryError);
     }
   }
 });

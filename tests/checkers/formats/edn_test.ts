@@ -4,7 +4,10 @@ import fc from "fast-check";
 import { EdnError, parseEdn } from "../../../checkers/formats/edn.ts";
 import { type Op } from "../../../checkers/history.ts";
 import { stringifyJson } from "../../../checkers/util/json.ts";
-import { faultOf, readText } from "../../support/histories.ts";
+import { readText, refusalAt } from "../../support/histories.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 Deno.test("edn: whatever Clojure prints is read", () => {
   const forms: [string, unknown][] = [
@@ -171,27 +174,20 @@ Deno.test("histories: what is written in JSON or EDN, line by line or in one lis
   );
 });
 
-Deno.test("edn: a history's fault is told with its line", async () => {
+Deno.test("edn: a history's fault is told with its line", async (t) => {
   const event = "{:type :invoke, :process 0, :f :read, :value nil}";
   const faults = [
-    [
-      `${event}\n{:type :ok, :process\n`,
-      /^line 2: the file ends in the middle of the event/,
-    ],
-    [
-      `${event}\n\n{:type :ok :process}`,
-      /^line 3: the map key "process" has no value/,
-    ],
-    [`[${event}\n`, /^line 2: the file ends before the "\]"/],
-    [
-      `[${event}]\n\n[${event}]`,
-      /^line 3: .* follows the end of the events \(has the file two/,
-    ],
-    [`${event}\n7\n`, /^line 2: "7" is no event: one is a map such as \{:type/],
-    [`${event}\n]\n`, /^line 2: "\]" closes nothing/],
-    [`; nothing\n${event}\n${event}`, /^line 3: process 0 invokes read before/],
+    [`${event}\n{:type :ok, :process\n`, 2],
+    [`${event}\n\n{:type :ok :process}`, 3],
+    [`[${event}\n`, 2],
+    [`[${event}]\n\n[${event}]`, 3],
+    [`${event}\n7\n`, 2],
+    [`${event}\n]\n`, 2],
+    [`; nothing\n${event}\n${event}`, 3],
   ] as const;
-  for (const [text, said] of faults) assert.match(await faultOf(text), said);
+  for (const [text, line] of faults) {
+    await wording.rejects(t, readText(text), refusalAt(line));
+  }
 });
 
 Deno.test("edn: a form that is larger than a piece is read once it is there", async () => {

@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
 import { formats, HistoryError, readHistory } from "../../../checkers/mod.ts";
-import { faultOf, readText, told } from "../../support/histories.ts";
+import { readText, refusalAt, told } from "../../support/histories.ts";
+import { assertMentions } from "../../support/mentions.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 Deno.test("histories: each format's example is told to be of it, however it comes", async () => {
   for (const { name, example } of formats) {
@@ -37,10 +41,10 @@ Deno.test("histories: no example that is cut off gives half an event", async () 
   }
 });
 
-Deno.test("histories: a format can be named, and only one that there is", async () => {
-  await assert.rejects(
+Deno.test("histories: a format can be named, and only one that there is", async (t) => {
+  await wording.rejects(
+    t,
     readHistory(new Blob(["{}"]).stream(), { format: "xml" }),
-    /there is no format xml: there are jsonl, /,
   );
 });
 
@@ -85,19 +89,21 @@ Deno.test("json: an array in one line or in many, with its events in any place",
   ]);
 });
 
-Deno.test("json: damage is told with its line", async () => {
+Deno.test("json: damage is told with its line", async (t) => {
   const event = '{"type":"invoke","f":"a","process":0}';
   const faults = [
-    [`[${event},\n{"type":,}]`, /^line 2: .* is not valid JSON/],
-    [`[${event}\n${event}]`, /^line 2: .* stands where ", or \]" should/],
-    [`[${event},\n,]`, /^line 2: ",\]" stands where an event should/],
-    [`[${event}]\n[${event}]`, /^line 2: .* follows the end of the events/],
-    [`[${event},\n\n3]`, /^line 3: "3\]" stands where an event should/],
-    [`[\n${event.slice(0, -1)}`, /^line 2: the file ends in the middle/],
-    [`[\n${event}\n`, /^line 3: the file ends before the "\]"/],
-    ["[]", /^the file has no events$/],
+    [`[${event},\n{"type":,}]`, 2],
+    [`[${event}\n${event}]`, 2],
+    [`[${event},\n,]`, 2],
+    [`[${event}]\n[${event}]`, 2],
+    [`[${event},\n\n3]`, 3],
+    [`[\n${event.slice(0, -1)}`, 2],
+    [`[\n${event}\n`, 3],
+    ["[]", undefined],
   ] as const;
-  for (const [text, said] of faults) assert.match(await faultOf(text), said);
+  for (const [text, line] of faults) {
+    await wording.rejects(t, readText(text), refusalAt(line));
+  }
 });
 
 Deno.test("kv: the key stands in the value", async () => {
@@ -153,16 +159,17 @@ Deno.test("jepsen-log: events are found in all layouts that Jepsen has had, betw
   assert.deepEqual(history.map(({ time }) => time), [0, 1e6, 2e6, 3e6, 4e6]);
 });
 
-Deno.test("jepsen-log: an event that is cut off is not taken for another line", async () => {
+Deno.test("jepsen-log: an event that is cut off is not taken for another line", async (t) => {
   const text = "INFO  jepsen.util - 0\t:invoke\t:read\tnil\n";
-  assert.equal(
-    await faultOf(`${text}INFO  jepsen.util - 0\t:ok\n`),
-    'line 2: "0\t:ok" does not have the columns of an event: process, ' +
-      ":type, :function and value",
+  await wording.rejects(
+    t,
+    readText(`${text}INFO  jepsen.util - 0\t:ok\n`),
+    refusalAt(2),
   );
-  assert.match(
-    await faultOf(`${text}INFO  jepsen.util - 0\t:ok\t:read\t[1 2`),
-    /^line 2: the value "\[1 2" is not valid EDN/,
+  await wording.rejects(
+    t,
+    readText(`${text}INFO  jepsen.util - 0\t:ok\t:read\t[1 2`),
+    refusalAt(2),
   );
 });
 
@@ -188,15 +195,9 @@ Deno.test("transaction-lines: a 0 that was written is a value", async () => {
   assert.deepEqual(history[3].value, [["r", 1, 0]]);
 });
 
-Deno.test("transaction-lines: what is none is told with its line", async () => {
-  assert.match(
-    await faultOf("w(1,2,3,4)\nw(1,2,3)\n"),
-    /^line 2: "w\(1,2,3\)" is no read or write of a transaction/,
-  );
-  assert.equal(
-    await faultOf("w(1,2,3,4)\nw(1,5,4,4)\n"),
-    "line 2: transaction 4 is of session 4 here, and of session 3 on line 1",
-  );
+Deno.test("transaction-lines: what is none is told with its line", async (t) => {
+  await wording.rejects(t, readText("w(1,2,3,4)\nw(1,2,3)\n"), refusalAt(2));
+  await wording.rejects(t, readText("w(1,2,3,4)\nw(1,5,4,4)\n"), refusalAt(2));
 });
 
 const [dbcop] = formats.flatMap(({ name, example }) =>
@@ -225,20 +226,23 @@ Deno.test("dbcop: what did not commit may have happened, and a step that failed 
   ]);
 });
 
-Deno.test("dbcop: a file that is cut off or damaged is told to be", async () => {
+Deno.test("dbcop: a file that is cut off or damaged is told to be", async (t) => {
   for (let i = 48; i < dbcop.length; i++) {
-    assert.match(
-      await faultOf(dbcop.slice(0, i)),
-      /^the file ends after \d+ bytes, in the middle/,
-    );
+    const cut = readText(dbcop.slice(0, i));
+    await assert.rejects(cut, ({ message }: HistoryError) => {
+      assertMentions(message, i);
+      return true;
+    });
   }
-  assert.match(
-    await faultOf(Uint8Array.from([...dbcop, 1])),
-    /^1 bytes follow the end/,
+  await wording.rejects(t, readText(dbcop.slice(0, -1)), HistoryError);
+  await wording.rejects(
+    t,
+    readText(Uint8Array.from([...dbcop, 1])),
+    HistoryError,
   );
   const bytes = dbcop.slice();
   bytes[bytes.length - 1] = 7;
-  assert.match(await faultOf(bytes), /^byte \d+ is 7, where 0 or 1 should/);
+  await wording.rejects(t, readText(bytes), HistoryError);
 });
 
 const dbcopTxn = (committed: boolean, ...events: unknown[]) => ({
@@ -274,15 +278,9 @@ Deno.test("dbcop-json: sessions are processes, whether events are short or long"
   }
 });
 
-Deno.test("dbcop-json: what is none is told with its transaction", async () => {
-  const fault = (transaction: unknown) =>
-    faultOf(JSON.stringify([[dbcopTxn(true), transaction]]));
-  assert.match(
-    await fault(dbcopTxn(true, ["w", 1, null])),
-    /^\["w",1,null\] in transaction 1 of session 0 is neither a Read nor/,
-  );
-  assert.equal(
-    await fault({ events: [] }),
-    'transaction 1 of session 0 does not say whether it was "committed"',
-  );
+Deno.test("dbcop-json: what is none is told with its transaction", async (t) => {
+  const read = (transaction: unknown) =>
+    readText(JSON.stringify([[dbcopTxn(true), transaction]]));
+  await wording.rejects(t, read(dbcopTxn(true, ["w", 1, null])), HistoryError);
+  await wording.rejects(t, read({ events: [] }), HistoryError);
 });

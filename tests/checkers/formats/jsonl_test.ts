@@ -4,7 +4,10 @@ import { HistoryError, readHistory } from "../../../checkers/mod.ts";
 import { parseJson, stringifyJson } from "../../../checkers/util/json.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { parseSimulateOptions } from "../../../workbench/cli/options.ts";
-import { faultOf, jsonLines, readText } from "../../support/histories.ts";
+import { jsonLines, readText, refusalAt } from "../../support/histories.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const events = [
   { type: "invoke", process: 0, f: "write", value: ["x", "é"] },
@@ -33,64 +36,53 @@ Deno.test("jsonl: a BOM, CRLF, blank lines and a last line without newline make 
   }
 });
 
-Deno.test("jsonl: a file cut anywhere is no history, unless it is cut between lines", async () => {
+Deno.test("jsonl: a file cut anywhere is no history, unless it is cut between lines", async (t) => {
   const bytes = new TextEncoder().encode(lines);
   const firstEnds = bytes.indexOf(10);
   const whole = [firstEnds, firstEnds + 1, bytes.length - 1];
+  const faults = new Set<string>();
   for (let i = 2; i < bytes.length; i++) {
-    const said = await faultOf(bytes.slice(0, i));
-    if (whole.includes(i)) assert.equal(said, "none");
-    else assert.match(said, /^line [12]: .*(cut off|middle of a character)/);
+    const cut = bytes.slice(0, i);
+    if (whole.includes(i)) {
+      await readText(cut);
+      continue;
+    }
+    await assert.rejects(readText(cut), (error: HistoryError) => {
+      faults.add(error.fault);
+      return error.line === (i < firstEnds ? 1 : 2);
+    });
   }
+  wording.assert(t, [...faults].join("\n"));
 });
 
-Deno.test("jsonl: what is no event is told with its line", async () => {
-  assert.match(
-    await faultOf(`${lines}{"type":}\n`),
-    /^line 3: "\{"type":\}" is not valid JSON: /,
-  );
-  assert.equal(
-    await faultOf(`${lines}[1]\n`),
-    'line 3: "[1]" is not a record\. A record is an object such as {"type":"invoke",' +
-      '"process":0,"f":"read","value":null}',
-  );
+Deno.test("jsonl: what is no event is told with its line", async (t) => {
+  await wording.rejects(t, readText(`${lines}{"type":}\n`), refusalAt(3));
+  await wording.rejects(t, readText(`${lines}[1]\n`), refusalAt(3));
 });
 
-Deno.test("histories: a file that is no text is told what it is", async () => {
+Deno.test("histories: a file that is no text is told what it is", async (t) => {
   const gzip = new Uint8Array(
     await new Response(
       new Blob([lines]).stream().pipeThrough(new CompressionStream("gzip")),
     ).arrayBuffer(),
   );
-  assert.equal(
-    await faultOf(gzip),
-    "the file is compressed by gzip: unpack it first",
-  );
+  await wording.rejects(t, readText(gzip), HistoryError);
   const utf16 = new Uint8Array(
     Uint16Array.from(
       [...`\ufeff${lines}`].map((it) => it.charCodeAt(0)),
     ).buffer,
   );
-  assert.match(await faultOf(utf16.slice(2)), /UTF-16: save it as UTF-8$/);
-  assert.equal(
-    await faultOf(`${lines}\0`),
-    "line 3: it has a NUL byte: is the file damaged, or no text?",
-  );
+  await wording.rejects(t, readText(utf16.slice(2)), HistoryError);
+  await wording.rejects(t, readText(`${lines}\0`), refusalAt(3));
   const latin1 = new Uint8Array([...lines].map((it) => it.charCodeAt(0)));
-  assert.equal(
-    await faultOf(latin1),
-    "line 1: it has bytes that are no UTF-8: save the file as UTF-8",
-  );
+  await wording.rejects(t, readText(latin1), refusalAt(1));
   for (const text of ["", "\n \n"]) {
-    assert.equal(await faultOf(text), "the file is empty");
+    await wording.rejects(t, readText(text), HistoryError);
   }
-  assert.match(
-    await faultOf("Dear diary,\n"),
-    /^the format of a file that starts with "Dear diary," is not recognized/,
-  );
+  await wording.rejects(t, readText("Dear diary,\n"), HistoryError);
 });
 
-Deno.test("histories: a line without end is given up before memory is full", async () => {
+Deno.test("histories: a line without end is given up before memory is full", async (t) => {
   let given = 0;
   const piece = new TextEncoder().encode(`{"value":"${"x".repeat(1 << 20)}`);
   async function* endless() {
@@ -99,14 +91,7 @@ Deno.test("histories: a line without end is given up before memory is full", asy
       yield piece;
     }
   }
-  await assert.rejects(
-    readHistory(endless()),
-    (error) =>
-      error instanceof HistoryError &&
-      error.message ===
-        `line 1: it is longer than ${MAX_LENGTH} characters, the most that ` +
-          "is read",
-  );
+  await wording.rejects(t, readHistory(endless()), refusalAt(1));
   assert.ok(given < 1.1 * MAX_LENGTH);
 });
 

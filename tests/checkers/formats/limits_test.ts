@@ -3,9 +3,18 @@ import assert from "node:assert/strict";
 import { abridge } from "../../../checkers/findings/abridge.ts";
 import { refuseDeepRecords } from "../../../checkers/formats/nesting.ts";
 import { faultOf, readText } from "../../support/histories.ts";
+import { HistoryError } from "../../../checkers/mod.ts";
+import { assertMentions } from "../../support/mentions.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const DEPTH = 20_000;
-const TOO_DEEP = /nested deeper than 500 levels/;
+const MAX_DEPTH = 500;
+
+async function assertTooDeep(file: string): Promise<void> {
+  assertMentions(await faultOf(file), MAX_DEPTH);
+}
 
 function nested(opening: string, closing = "", depth = DEPTH): string {
   return `${opening.repeat(depth)}1${closing.repeat(depth)}`;
@@ -23,7 +32,7 @@ Deno.test("limits: deep Python literals are refused", async () => {
   for (
     const value of [nested("(", ",)"), nested("([", "])"), nested("{'a':", "}")]
   ) {
-    assert.match(await faultOf(csvWith(value)), TOO_DEEP);
+    await assertTooDeep(csvWith(value));
   }
 });
 
@@ -32,19 +41,24 @@ Deno.test("limits: deep EDN is refused, in files and in logs", async () => {
     const value = nested(prefix);
     const line = "INFO jepsen.util - 0\t:invoke\t:write\t";
     for (const file of [ednWith(value), line + value, `${line}1\t${value}`]) {
-      assert.match(await faultOf(file), TOO_DEEP, prefix);
+      await assertTooDeep(file);
     }
   }
 });
 
-Deno.test("limits: EDN map keys cannot grow exponentially", async () => {
-  assert.match(await faultOf(ednWith(nested("{", " 1}", 40))), /too deeply/);
+Deno.test("limits: EDN map keys cannot grow exponentially", async (t) => {
+  await wording.rejects(
+    t,
+    readText(ednWith(nested("{", " 1}", 40))),
+    HistoryError,
+  );
   assert.equal(await faultOf(ednWith("{[99999999999999999999] 1}")), "none");
 });
 
-Deno.test("limits: deep JSON beside the records is refused", async () => {
+Deno.test("limits: deep JSON beside the records is refused", async (t) => {
   const file = `{"ops":[{"type":"invoke"}],"more":${nested("[", "]")}}`;
-  assert.match(await faultOf(file), TOO_DEEP);
+  await assertTooDeep(file);
+  await wording.rejects(t, readText(file), HistoryError);
 });
 
 Deno.test("limits: a record that contains itself is refused", () => {

@@ -5,7 +5,12 @@ import { formats } from "../../../checkers/formats/read.ts";
 import { type Op } from "../../../checkers/history.ts";
 import { Desk } from "../../support/check_command.ts";
 import { codeOf, outputOf } from "../../support/page_code.ts";
-import { faultOf, jsonLines, readText } from "../../support/histories.ts";
+import {
+  faultOf,
+  jsonLines,
+  readText,
+  refusalAt,
+} from "../../support/histories.ts";
 
 const root = new URL("../../../", import.meta.url);
 const page = await Deno.readTextFile(new URL("docs/histories.md", root));
@@ -159,9 +164,9 @@ Deno.test("docs: the schema lets pass what is read, and refuses what is not", as
   for (const it of wrong) {
     assert.equal(fits(schema, it), false, JSON.stringify(it));
     // Behind one that is right, so that the format is beyond doubt.
-    assert.match(
-      await faultOf(jsonLines([{ ...event, process: 9 }, it])),
-      /^line 2: /,
+    await assert.rejects(
+      readText(jsonLines([{ ...event, process: 9 }, it])),
+      refusalAt(2),
       JSON.stringify(it),
     );
   }

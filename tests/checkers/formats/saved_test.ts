@@ -3,7 +3,17 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { formats, readRecords } from "../../../checkers/formats/read.ts";
 import { check } from "../../../checkers/mod.ts";
-import { faultOf, jsonLines, readText } from "../../support/histories.ts";
+import {
+  faultOf,
+  jsonLines,
+  readText,
+  refusalAt,
+} from "../../support/histories.ts";
+import { HistoryError } from "../../../checkers/mod.ts";
+import { assertMentions } from "../../support/mentions.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const texts = formats.flatMap(({ name, example }) =>
   typeof example === "string" ? [{ name, example }] : []
@@ -71,29 +81,25 @@ Deno.test("json: however events are laid out, they are the same", async () => {
   }
 });
 
-Deno.test("json: an object around events is read whole, and has no others", async () => {
+Deno.test("json: an object around events is read whole, and has no others", async (t) => {
   const text = JSON.stringify({ first: events, second: events });
-  assert.match(
-    await faultOf(text),
-    /^line 1: "second" also contains records/,
-  );
+  await wording.rejects(t, readText(text), refusalAt(1));
   const cut = JSON.stringify({ history: events, more: 1 }).slice(0, -1);
   for (const damaged of [cut, `${cut}}${cut}}`]) {
-    assert.match(
-      await faultOf(damaged),
-      /^line 1: the object around the records/,
-    );
+    await wording.rejects(t, readText(damaged), refusalAt(1));
   }
 });
 
-Deno.test("json: what only looks like it is told what it is", async () => {
-  assert.match(
-    await faultOf("{'type': 'invoke', 'process': 0, 'value': None}\n"),
-    /is not valid JSON, which requires double quotes/,
+Deno.test("json: what only looks like it is told what it is", async (t) => {
+  await wording.rejects(
+    t,
+    readText("{'type': 'invoke', 'process': 0, 'value': None}\n"),
+    HistoryError,
   );
-  assert.match(
-    await faultOf('[[0,"invoke","write",1],[0,"ok","write",1]]'),
-    /^the format of a file that starts with "\[\[0,"invoke"/,
+  await wording.rejects(
+    t,
+    readText('[[0,"invoke","write",1],[0,"ok","write",1]]'),
+    HistoryError,
   );
 });
 
@@ -110,30 +116,34 @@ Deno.test("json: a value that has events in it is a value", async () => {
   }
 });
 
-Deno.test("jsonl: an event that is cut off in the middle of a file is named", async () => {
+Deno.test("jsonl: an event that is cut off in the middle of a file is named", async (t) => {
   const [first, ...others] = events.map((it) => JSON.stringify(it));
   for (let length = 2; length < first.length; length++) {
     const text = [first.slice(0, length), ...others].join("\n");
-    assert.match(await faultOf(text), /^line [12]: /, text);
+    await assert.rejects(
+      readText(text),
+      ({ line }: HistoryError) => line === 1 || line === 2,
+      text,
+    );
   }
-  assert.equal(
-    await faultOf(`${first}\n{"type":"ok",\n${others[0]}\n`),
-    "line 2: line 3 begins another one in the middle of the event that begins " +
-      "here: is it cut off?",
+  await wording.rejects(
+    t,
+    readText(`${first}\n{"type":"ok",\n${others[0]}\n`),
+    refusalAt(2),
   );
 });
 
-Deno.test("json: what is nested too deeply is refused with its line", async () => {
+Deno.test("json: what is nested too deeply is refused with its line", async (t) => {
   const nested = (depth: number) =>
     `{"type":"invoke","process":0,"f":"write","value":${
       "[".repeat(depth)
     }"[]\\"["${"]".repeat(depth)}}\n`;
   const [event] = jsonLines(events).split("\n");
   for (const depth of [500, 4000, 100_000]) {
-    const fault = "line 2: a value is nested deeper than 500 levels";
-    assert.equal(await faultOf(`\n${nested(depth)}`), fault);
-    assert.equal(await faultOf(`[\n${nested(depth)}]`), fault);
-    assert.equal(await faultOf(`[${event},\n${nested(depth)}]`), fault);
+    const value = nested(depth);
+    for (
+      const text of [`\n${value}`, `[\n${value}]`, `[${event},\n${value}]`]
+    ) await wording.rejects(t, readText(text), refusalAt(2));
   }
   assert.equal(await faultOf(nested(499)), "none");
   const flat = {
@@ -143,7 +153,7 @@ Deno.test("json: what is nested too deeply is refused with its line", async () =
   assert.equal(await faultOf(jsonLines([flat])), "none");
 });
 
-Deno.test("jepsen-log: events are found whatever stands before them, or are missed aloud", async () => {
+Deno.test("jepsen-log: events are found whatever stands before them, or are missed aloud", async (t) => {
   const log = "INFO  jepsen.util - 0\t:invoke\t:write\t3\n" +
     "INFO  jepsen.util - 0\t:ok\t:write\t3\n";
   const { history } = await readText(log);
@@ -152,14 +162,16 @@ Deno.test("jepsen-log: events are found whatever stands before them, or are miss
     const text = log.replaceAll(/^/gm, before);
     assert.deepEqual((await readText(text)).history, history, before);
   }
-  assert.match(
-    await faultOf(`${log}INFO jepsen.util - 0 says :ok\n`),
-    /^line 3: .* does not have the columns of an event/,
+  await wording.rejects(
+    t,
+    readText(`${log}INFO jepsen.util - 0 says :ok\n`),
+    refusalAt(3),
   );
   const { notes } = await readText(
     `${log}\nINFO jepsen.util - Retrying\n0\t:invoke\t:read\tnil\n`,
   );
-  assert.match(notes[0], /^Ignored 2 lines .* first on line 4/);
+  assertMentions(notes[0], 2, 4);
+  wording.assert(t, notes[0]);
 });
 
 Deno.test("json: any values are read alike, in lines and with commas too many", async () => {
@@ -181,7 +193,7 @@ function recordsOf(text: string): ReturnType<typeof readRecords> {
   return readRecords(new Blob([text]).stream());
 }
 
-Deno.test("csv, json: records with unknown field names are recognized", async () => {
+Deno.test("csv, json: records with unknown field names are recognized", async (t) => {
   const records = [
     { who: "a", what: "write", arg: 1, t0: 1, t1: 2 },
     { who: "b", what: "read", arg: 1, t0: 3, t1: 4 },
@@ -199,7 +211,7 @@ Deno.test("csv, json: records with unknown field names are recognized", async ()
     assert.deepEqual((await recordsOf(file)).records, records, file);
   }
   const twice = JSON.stringify({ ops: records, more: records });
-  assert.match(await faultOf(twice), /"more" also contains records/);
+  await wording.rejects(t, readText(twice), HistoryError);
 });
 
 Deno.test("jsonl: the steps of a transaction are not mistaken for the history", async () => {
@@ -208,7 +220,7 @@ Deno.test("jsonl: the steps of a transaction are not mistaken for the history", 
   assert.deepEqual(records, [record, record]);
 });
 
-Deno.test("histories: a field with two different values is refused", async () => {
+Deno.test("histories: a field with two different values is refused", async (t) => {
   const files = (second: number) => [
     `process,type,f,value,Value\n0,invoke,write,1,${second}\n`,
     `process,type,f,value\n0,invoke,write,"{'a': 1, 'a': ${second}}"\n`,
@@ -217,7 +229,7 @@ Deno.test("histories: a field with two different values is refused", async () =>
     `{:process 0 :type :invoke :f :write :value 1 :value ${second}}\n`,
   ];
   for (const file of files(2)) {
-    assert.match(await faultOf(file), /twice, with the values 1 and 2/, file);
+    await wording.rejects(t, readText(file), HistoryError);
   }
   for (const file of files(1)) assert.equal(await faultOf(file), "none", file);
 });
@@ -232,25 +244,27 @@ Deno.test("csv: keys that are spelled differently stay different", async () => {
   );
 });
 
-Deno.test("csv: a surprising conversion of a cell gets a note", async () => {
+Deno.test("csv: a surprising conversion of a cell gets a note", async (t) => {
   for (const cell of ["None", "nan", "1.000", "1,000", "007"]) {
     const table = `process;type;f;value\n0;invoke;write;${cell}\n`;
     const { notes } = await recordsOf(table);
     assert.equal(notes.length, 1, cell);
-    assert.ok(notes[0].includes(`"${cell}" (line 2)`), notes[0]);
+    assertMentions(notes[0], `"${cell}"`, 2);
+    wording.assert(t, notes[0]);
   }
 });
 
-Deno.test("csv: no row or column is dropped silently", async () => {
+Deno.test("csv: no row or column is dropped silently", async (t) => {
   const headless = await recordsOf("0,Invoke,put,k,1\n0,ok,put,k,2\n");
   assert.equal(headless.records.length, 2);
   const unnamed = await recordsOf("process,type,f,\n0,invoke,write,5\n");
   assert.equal(unnamed.records[0].column4, 5);
   const short = await recordsOf("process,type,f,value\n0,invoke,write\n");
-  assert.match(short.notes[0], /fewer cells than the header, first on line 2/);
+  assertMentions(short.notes[0], 2);
+  wording.assert(t, short.notes[0]);
 });
 
-Deno.test("jepsen-log: keyword values, error texts and stray operations are kept", async () => {
+Deno.test("jepsen-log: keyword values, error texts and stray operations are kept", async (t) => {
   const { records, notes } = await recordsOf(
     "INFO jepsen.util - 0 :invoke :write :red\n" +
       "INFO jepsen.util - 0 :info :write 1 lost 2nd reply\n" +
@@ -258,7 +272,8 @@ Deno.test("jepsen-log: keyword values, error texts and stray operations are kept
   );
   assert.equal(records[0].value, "red");
   assert.equal(records[1].error, "lost 2nd reply");
-  assert.match(notes[0], /first on line 3/);
+  assertMentions(notes[0], 3);
+  wording.assert(t, notes[0]);
 });
 
 Deno.test("kv: nemesis events need no key, and a completion needs no value", async () => {
@@ -272,10 +287,10 @@ Deno.test("kv: nemesis events need no key, and a completion needs no value", asy
   assert.equal(check(history, "kv").valid, true);
 });
 
-Deno.test("kv: a get without a result is not a read of nil", async () => {
-  const fault = await faultOf(
+Deno.test("kv: a get without a result is not a read of nil", async (t) => {
+  const read = readText(
     '{:process 0, :type :invoke, :f :get, :key "x", :value nil}\n' +
       '{:process 0, :type :ok, :f :get, :key "x"}\n',
   );
-  assert.match(fault, /^line 2: the get /);
+  await wording.rejects(t, read, refusalAt(2));
 });

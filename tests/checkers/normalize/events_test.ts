@@ -1,71 +1,63 @@
 import assert from "node:assert/strict";
 import { readRecords } from "../../../checkers/formats/read.ts";
-import { faultOf, jsonLines, readText } from "../../support/histories.ts";
+import { jsonLines, readText, refusalAt } from "../../support/histories.ts";
+import { HistoryError } from "../../../checkers/mod.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const invoke = { type: "invoke", process: 0, f: "read", value: null };
 const ok = { type: "ok", process: 0, f: "read", value: 3 };
 
-/** What is said of events, after one operation that is right. */
-const fault = (...events: unknown[]) =>
-  faultOf(jsonLines([invoke, ok, ...events]));
+/** Reads events that follow one well-formed operation. */
+const read = (...events: unknown[]) =>
+  readText(jsonLines([invoke, ok, ...events]));
 
-Deno.test("histories: an end that nothing began is named by its line", async () => {
-  assert.match(
-    await fault(ok),
-    /^line 3: process 0 completes read without having invoked it$/,
-  );
-  assert.match(
-    await faultOf(jsonLines([ok, invoke])),
-    /^line 1: process 0 completes read .* beginning of the file/,
-    "file's beginning or all invocations missing?)",
+Deno.test("histories: an end that nothing began is named by its line", async (t) => {
+  await wording.rejects(t, read(ok), refusalAt(3));
+  await wording.rejects(t, readText(jsonLines([ok, invoke])), refusalAt(1));
+});
+
+Deno.test("histories: a process does one operation at a time", async (t) => {
+  await wording.rejects(
+    t,
+    read(invoke, { ...invoke, f: "write", value: 1 }),
+    refusalAt(4),
   );
 });
 
-Deno.test("histories: a process does one operation at a time", async () => {
-  assert.match(
-    await fault(invoke, { ...invoke, f: "write", value: 1 }),
-    /^line 4: process 0 invokes write before its read on line 3/,
-    "and a process does one operation at a time (has the file two " +
-      "histories?)",
-  );
+Deno.test("histories: an end has its invocation's function", async (t) => {
+  await wording.rejects(t, read(invoke, { ...ok, f: "write" }), refusalAt(4));
 });
 
-Deno.test("histories: an end has its invocation's function", async () => {
-  assert.match(
-    await fault(invoke, { ...ok, f: "write" }),
-    /^line 4: process 0 completes write, but it invoked read on line 3/,
-    "is read",
-  );
-});
-
-Deno.test("histories: an index that goes back shows a second history", async () => {
-  assert.match(
-    await faultOf(jsonLines([
+Deno.test("histories: an index that goes back shows a second history", async (t) => {
+  await wording.rejects(
+    t,
+    readText(jsonLines([
       { ...invoke, index: 0 },
       { ...ok, index: 1 },
       { ...invoke, index: 0 },
     ])),
-    /^line 3: the index 0 is not greater/,
+    refusalAt(3),
   );
 });
 
-Deno.test("histories: a missing or malformed field is named", async () => {
+Deno.test("histories: a missing or malformed field is named", async (t) => {
   const faults = [
-    [{ ...invoke, type: "req" }, /"req" .* --map status\.req=invoke/],
-    [{ process: 0, f: "read" }, /neither an event type/],
-    [{ ...invoke, process: -1 }, /the process -1 is neither/],
-    [{ type: "invoke", f: "read" }, /has no process, but the one on line 1/],
-    [{ ...invoke, f: 3 }, /--map f\.3=/],
-    [{ type: "invoke", process: 0 }, /does not name its function/],
-    [{ ...invoke, time: "noon" }, /the time "noon" is neither/],
-    [{ ...invoke, index: 1.5 }, /the index 1.5 is not an integer/],
-    [{ ...invoke, f: [10n ** 20n] }, /\[100000000000000000000\]/],
+    { ...invoke, type: "req" },
+    { process: 0, f: "read" },
+    { ...invoke, process: -1 },
+    { type: "invoke", f: "read" },
+    { ...invoke, f: 3 },
+    { type: "invoke", process: 0 },
+    { ...invoke, time: "noon" },
+    { ...invoke, index: 1.5 },
+    { ...invoke, f: [10n ** 20n] },
   ] as const;
-  for (const [event, expected] of faults) {
-    const message = await fault(event);
-    assert.match(message, /^line 3: /);
-    assert.match(message, expected);
+  for (const event of faults) {
+    await wording.rejects(t, read(event), refusalAt(3));
   }
+  await assert.rejects(read(faults[0]), refusalAt(3, "status.req=invoke"));
 });
 
 Deno.test("histories: a write's end has its invocation's value, if it has none itself", async () => {
@@ -78,25 +70,25 @@ Deno.test("histories: a write's end has its invocation's value, if it has none i
   }
 });
 
-Deno.test("histories: what a read found is not made up", async () => {
+Deno.test("histories: what a read found is not made up", async (t) => {
   const asked = { ...invoke, f: "txn", value: [["r", "x", null]] };
-  assert.match(
-    await fault(asked, { type: "ok", process: 0, f: "txn" }),
-    /^line 4: the txn .* does not say what it read/,
-    'what it read when it asked for [["r","x",null]] on line 3',
+  await wording.rejects(
+    t,
+    read(asked, { type: "ok", process: 0, f: "txn" }),
+    refusalAt(4),
   );
   const failed = [asked, { type: "fail", process: 0, f: "txn" }];
   const { history } = await readText(jsonLines(failed));
   assert.deepEqual(history[1].value, asked.value);
 });
 
-Deno.test("histories: times that are missing are a ms apart, and a note says so", async () => {
+Deno.test("histories: times that are missing are a ms apart, and a note says so", async (t) => {
   const { history, notes } = await readText(jsonLines([invoke, ok]));
   assert.deepEqual(history.map(({ time }) => time), [0, 1e6]);
-  assert.match(notes.join(), /^No event has a time/);
+  wording.assert(t, notes.join());
 });
 
-Deno.test("histories: where times go backwards the file's order counts, which is said once", async () => {
+Deno.test("histories: where times go backwards the file's order counts, which is said once", async (t) => {
   const { history, notes } = await readText(jsonLines([
     { ...invoke, time: 5e6 },
     { ...ok, time: 3e6 },
@@ -105,7 +97,7 @@ Deno.test("histories: where times go backwards the file's order counts, which is
   ]));
   assert.deepEqual(history.map(({ time }) => time), [5e6, 5e6, 5e6, 9e6]);
   assert.equal(notes.length, 1);
-  assert.match(notes[0], /backward by up to 2 ms/);
+  wording.assert(t, notes[0]);
 });
 
 Deno.test("histories: times since 1970 are exact to the ns", async () => {
@@ -124,7 +116,7 @@ Deno.test("histories: gaps in indices stay", async () => {
   assert.deepEqual(history.map(({ index }) => index), [1, 7]);
 });
 
-Deno.test("histories: processes that have names are numbered after the others", async () => {
+Deno.test("histories: processes that have names are numbered after the others", async (t) => {
   const { history, notes } = await readText(jsonLines([
     { ...invoke, process: "alice" },
     { ...invoke, process: 4 },
@@ -132,25 +124,21 @@ Deno.test("histories: processes that have names are numbered after the others", 
     { type: "info", process: "nemesis", f: "kill" },
   ]));
   assert.deepEqual(history.map((op) => op.process), [5, 4, 6, "nemesis"]);
-  assert.ok(
-    notes.includes(
-      "Named processes are numbered: alice is 5, bob is 6.",
-    ),
-  );
+  wording.assert(t, notes.join("\n"));
 });
 
-Deno.test("histories: who goes on after info is noted", async () => {
+Deno.test("histories: who goes on after info is noted", async (t) => {
   const { notes } = await readText(jsonLines([
     { ...invoke, time: 1 },
     { ...invoke, type: "info", time: 2 },
     { ...invoke, time: 3 },
   ]));
   assert.equal(notes.length, 2);
-  assert.match(notes[0], /continue after an indeterminate/);
-  assert.match(notes[1], /1 operation still open/);
+  wording.assert(t, notes[0]);
+  wording.assert(t, notes[1]);
 });
 
-Deno.test("histories: without processes, an operation ends with what fits it alone", async () => {
+Deno.test("histories: without processes, an operation ends with what fits it alone", async (t) => {
   const write = (type: string, value: number) => ({ type, f: "write", value });
   const { history, hasProcesses } = await readText(jsonLines([
     write("invoke", 1),
@@ -160,13 +148,14 @@ Deno.test("histories: without processes, an operation ends with what fits it alo
   ]));
   assert.deepEqual(history.map((op) => op.process), [0, 1, 1, 0]);
   assert.equal(hasProcesses, false);
-  assert.match(
-    await faultOf(jsonLines([
+  await wording.rejects(
+    t,
+    readText(jsonLines([
       write("invoke", 1),
       write("invoke", 1),
       write("ok", 1),
     ])),
-    /^line 3: .* could complete the operation on line 1 or 2/,
+    refusalAt(3),
   );
 });
 
@@ -178,24 +167,25 @@ async function timesOf(...times: unknown[]) {
   return [history.map(({ time }) => time), notes.join(" ")] as const;
 }
 
-Deno.test("histories: times in another unit are read where it is plain, which is noted", async () => {
+Deno.test("histories: times in another unit are read where it is plain, which is noted", async (t) => {
   const units = [
-    [1795000000.5, 1795000000.75, /read as seconds/],
-    [86400.5, 86400.75, /read as seconds/],
-    [1795000000500, 1795000000750, /read as milliseconds/],
-    ["1795000000.5", "1795000000.75", /read as seconds/],
-    ["2030-01-31T23:59:59.5Z", "2030-02-01T00:59:59.75+01:00", /^$/],
-    ["2030-01-31 23:59:59.5+00", "2030-02-01 05:29:59.75+0530", /^$/],
-    ["2030-01-31 23:59:59,5", "2030-01-31 23:59:59,75", /have no zone/],
+    [1795000000.5, 1795000000.75, true],
+    [86400.5, 86400.75, true],
+    [1795000000500, 1795000000750, true],
+    ["1795000000.5", "1795000000.75", true],
+    ["2030-01-31T23:59:59.5Z", "2030-02-01T00:59:59.75+01:00", false],
+    ["2030-01-31 23:59:59.5+00", "2030-02-01 05:29:59.75+0530", false],
+    ["2030-01-31 23:59:59,5", "2030-01-31 23:59:59,75", true],
   ] as const;
-  for (const [begin, end, note] of units) {
+  for (const [begin, end, hasNote] of units) {
     const [times, notes] = await timesOf(begin, end);
     assert.deepEqual(times, [0, 250e6], `${begin}`);
-    assert.match(notes, note);
+    if (hasNote) wording.assert(t, notes);
+    else assert.equal(notes, "");
   }
   const [times, notes] = await timesOf(1795000000500000, 1795000000500250);
   assert.deepEqual(times, [0, 250e3]);
-  assert.match(notes, /read as microseconds/);
+  wording.assert(t, notes);
 });
 
 Deno.test("histories: nanoseconds stay what they are, also as texts", async () => {
@@ -212,19 +202,20 @@ Deno.test("histories: nanoseconds stay what they are, also as texts", async () =
   }
 });
 
-Deno.test("histories: times of two kinds are refused", async () => {
+Deno.test("histories: times of two kinds are refused", async (t) => {
   const date = "2030-01-31T23:59:59Z";
-  assert.match(
-    await faultOf(jsonLines([{ ...invoke, time: 1 }, { ...ok, time: date }])),
-    /^line 2: the time .* is a date, but an earlier one is a number/,
-    "is a number",
+  await wording.rejects(
+    t,
+    readText(jsonLines([{ ...invoke, time: 1 }, { ...ok, time: date }])),
+    refusalAt(2),
   );
   const local = date.slice(0, -1);
-  assert.match(
-    await faultOf(
+  await wording.rejects(
+    t,
+    readText(
       jsonLines([{ ...invoke, time: date }, { ...ok, time: local }]),
     ),
-    /Give all of them one/,
+    HistoryError,
   );
 });
 
@@ -238,7 +229,7 @@ const write = (process: unknown, value: number, begin: number, unit = 1e9) =>
     time: (begin + i) * unit,
   }));
 
-Deno.test("histories: joined logs of several clients are put into the order of time", async () => {
+Deno.test("histories: joined logs of several clients are put into the order of time", async (t) => {
   for (const unit of [1e9, 2e6]) {
     const log = (process: number, ...begins: number[]) =>
       begins.flatMap((begin) => write(process, begin, begin, unit))
@@ -252,7 +243,7 @@ Deno.test("histories: joined logs of several clients are put into the order of t
         [0, 1].map((end) => [i % 2, value, 2 * i + end])
       ),
     );
-    assert.match(notes.join(" "), /sorted by time/);
+    wording.assert(t, notes.join(" "));
   }
 });
 
@@ -266,26 +257,28 @@ Deno.test("histories: events at the same time overlap where joined logs allow it
   );
 });
 
-Deno.test("histories: whose order nobody knows is refused", async () => {
+Deno.test("histories: whose order nobody knows is refused", async (t) => {
   const joined = [...write(0, 1, 5), ...write(0, 2, 1)];
-  assert.match(
-    await faultOf(jsonLines(joined)),
-    /^line 3: the time is 5000 ms before .* --map ignore=time/,
+  await wording.rejects(
+    t,
+    readText(jsonLines(joined)),
+    { ...refusalAt(3), message: /--map ignore=time/ },
   );
-  assert.match(
-    await faultOf(jsonLines(joined.map((it, i) => ({ ...it, index: i % 2 })))),
-    /^line 3: the index 0 is not greater/,
+  await wording.rejects(
+    t,
+    readText(jsonLines(joined.map((it, i) => ({ ...it, index: i % 2 })))),
+    refusalAt(3),
   );
 });
 
-Deno.test("histories: finished operations alone tell only the order of each process", async () => {
+Deno.test("histories: finished operations alone tell only the order of each process", async (t) => {
   const txn = { type: "ok", f: "txn", value: [["r", "x", [1]]] };
   for (const process of [3, undefined]) {
     const { history, hasRealTime, notes } = await readText(
       jsonLines([{ ...txn, process, index: 4 }, { ...txn, process, index: 5 }]),
     );
     assert.equal(hasRealTime, false);
-    assert.match(notes.join(" "), /has no invocations/);
+    wording.assert(t, notes.join(" "));
     assert.deepEqual(
       history.map(({ type, index, value }) => [type, index, value]),
       [0, 2].flatMap((i) => [
@@ -307,10 +300,11 @@ Deno.test("histories: logs with small times are merged by time too", async () =>
   assert.deepEqual(history.map(({ value }) => value), [1, 1, 2, 2, 3, 3]);
 });
 
-Deno.test("histories: a file with more records than the limit is refused", async () => {
+Deno.test("histories: a file with more records than the limit is refused", async (t) => {
   const file = new Blob([jsonLines([invoke, ok, invoke])]);
-  await assert.rejects(
+  await wording.rejects(
+    t,
     readRecords(file.stream(), undefined, 2),
-    /line 3: the file has more than 2 records/,
+    refusalAt(3),
   );
 });

@@ -1,6 +1,14 @@
 /** Events whose fields have other names are read where that is plain. */
 import assert from "node:assert/strict";
-import { faultOf, jsonLines, readText } from "../../support/histories.ts";
+import {
+  faultOf,
+  jsonLines,
+  readText,
+  refusalAt,
+} from "../../support/histories.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** A write and a read with fields of these names. */
 const events = (
@@ -26,7 +34,7 @@ const named: readonly (readonly [string, ...string[]])[] = [
 ];
 for (const [type, process, f, ...value] of named) {
   const names = [type, process, f, ...value].join(", ");
-  Deno.test(`fields: ${names} are read, and a note names them`, async () => {
+  Deno.test(`fields: ${names} are read, and a note names them`, async (t) => {
     const { history, notes } = await readText(
       events(type, process, f, ...value),
     );
@@ -39,15 +47,15 @@ for (const [type, process, f, ...value] of named) {
         ["ok", 1, "read", 2],
       ],
     );
-    assert.match(notes.join("\n"), /" is read as the /);
+    wording.assert(t, notes.join("\n"));
   });
 }
 
 const event = { type: "invoke", process: 0, f: "write" };
 
-Deno.test("fields: two equally likely fields that disagree are refused", async () => {
-  const fault = await faultOf(jsonLines([{ ...event, val: 1, element: 2 }]));
-  assert.match(fault, /--map ignore=element/);
+Deno.test("fields: two equally likely fields that disagree are refused", async (t) => {
+  const read = readText(jsonLines([{ ...event, val: 1, element: 2 }]));
+  await wording.rejects(t, read, refusalAt(1, "ignore=element"));
 });
 
 Deno.test("fields: a standard name outranks an alias, and an alias a vague name", async () => {

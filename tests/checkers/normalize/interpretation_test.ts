@@ -8,7 +8,10 @@ import {
   readHistory,
   type Validity,
 } from "../../../checkers/mod.ts";
-import { jsonLines, readText } from "../../support/histories.ts";
+import { jsonLines, readText, refusalAt } from "../../support/histories.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** Returns sequential whole operations on one key, with further fields. */
 function operations(...records: readonly object[]): string {
@@ -213,10 +216,11 @@ for (const [text, suggestions, valid] of refusals) {
   });
 }
 
-Deno.test("interpretation: a duration is not added to a time of unknown unit", async () => {
-  await assert.rejects(
+Deno.test("interpretation: a duration is not added to a time of unknown unit", async (t) => {
+  await wording.rejects(
+    t,
     readText(stale({ end: undefined, latency_ms: 4 })),
-    /the unit of "start" is not known/,
+    HistoryError,
   );
 });
 
@@ -227,9 +231,9 @@ Deno.test("interpretation: the null of an SQL or Redis client is a missing value
   }
 });
 
-Deno.test("interpretation: a repeated header is named", async () => {
+Deno.test("interpretation: a repeated header is named", async (t) => {
   const table = "client,op,value,start,end\n0,put,1,1,2\n";
-  await assert.rejects(readText(table + table), /line 3: .*repeats the header/);
+  await wording.rejects(t, readText(table + table), refusalAt(3));
 });
 
 Deno.test("interpretation: a write with a mapped expected value is a cas", async () => {

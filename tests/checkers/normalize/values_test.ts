@@ -2,24 +2,34 @@
 import assert from "node:assert/strict";
 import { check, HistoryError } from "../../../checkers/mod.ts";
 import { type Event, history, op } from "../../support/history.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** What is said of a small history: valid or not, or why it is refused. */
 function said(model: string, ...events: readonly Event[]) {
   try {
     const { valid, notes = [] } = check(history(...events), model);
-    return { valid, text: notes.join("\n") };
+    return { valid, text: notes.join("\n"), suggestions: [] };
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    return { valid: "refused", text: error.message };
+    return {
+      valid: "refused",
+      text: error.message,
+      suggestions: error.suggestions,
+    };
   }
 }
+
+const NOTED = "noted";
 
 type Case = readonly [
   about: string,
   model: string,
   events: readonly Event[],
   valid: unknown,
-  text?: RegExp,
+  /** Whether a note is required, or the entry that a refusal must suggest. */
+  expected?: typeof NOTED | { readonly suggestion: string },
 ];
 
 /** An operation whose value is told only when it ends. */
@@ -39,7 +49,7 @@ const cases: readonly Case[] = [
       ...op(1, "read", null, [1, 7]),
     ],
     false,
-    /add is read as an acknowledgement/,
+    NOTED,
   ],
   [
     "a set that answers OK",
@@ -63,7 +73,7 @@ const cases: readonly Case[] = [
       ...op(1, "read", null, 6),
     ],
     "refused",
-    /--map 'result\.\*=stored'/,
+    { suggestion: "result.*=ok" },
   ],
   [
     "a queue that answers with its length",
@@ -81,7 +91,7 @@ const cases: readonly Case[] = [
     "register",
     [...op(0, "write", 5, 12), ...op(1, "read", null, 7)],
     "refused",
-    /write of 5 returned 12/,
+    NOTED,
   ],
   [
     "a key's value that is answered without the key",
@@ -108,7 +118,7 @@ const cases: readonly Case[] = [
         ...op(1, "read", null, 1),
       ],
     true,
-    /was refused/,
+    NOTED,
   ]),
   [
     "a compare-and-set that is answered by nothing where others say true",
@@ -120,14 +130,14 @@ const cases: readonly Case[] = [
       ...op(1, "read", null, 2),
     ],
     "refused",
-    /--map cas\.null=fail/,
+    { suggestion: "cas.null=fail" },
   ],
   [
     "a lock that was tried, and not had",
     "mutex",
     [...op(0, "acquire", null, true), ...op(1, "acquire", null, false)],
     true,
-    /was refused/,
+    NOTED,
   ],
   [
     "an insert that found another one",
@@ -153,14 +163,14 @@ const cases: readonly Case[] = [
     "fenced-mutex",
     op(0, "acquire", null, { token: 7 }),
     "refused",
-    /--map output=value\.token/,
+    { suggestion: "output=value.token" },
   ],
   [
     "an element that is told only at the end",
     "total-queue",
     [...late("enqueue", 1), ...op(1, "drain", null, [])],
     false,
-    /takes it from its completion/,
+    NOTED,
   ],
   [
     "keys that are told only at the end",
@@ -187,7 +197,7 @@ const cases: readonly Case[] = [
     "set-full",
     [...late("add", undefined, "info"), ...op(1, "read", null, [1])],
     "refused",
-    /the add has no argument/,
+    NOTED,
   ],
   [
     "reads that tell nothing",
@@ -198,14 +208,14 @@ const cases: readonly Case[] = [
       { process: 1, type: "ok", f: "read", seen: 1 },
     ],
     "refused",
-    /--map output=seen/,
+    { suggestion: "output=seen" },
   ],
   [
     "ids that are none",
     "unique-ids",
     [...op(0, "generate", null, null), ...op(0, "generate", null, null)],
     "refused",
-    /returned null/,
+    NOTED,
   ],
   [
     "transactions that are called by another name",
@@ -215,7 +225,7 @@ const cases: readonly Case[] = [
       ...op(1, "txn", [["w", "y", 1]], "OK"),
     ],
     true,
-    /read as txn/,
+    NOTED,
   ],
   ...[
     op(0, "txn", [["write", "x", 1]]),
@@ -227,7 +237,7 @@ const cases: readonly Case[] = [
     "rw-register",
     [...write, ...op(1, "txn", [["r", "x", null]])],
     false,
-    /are read as in|transaction of one step/,
+    NOTED,
   ]),
   [
     "keys that stand in a field of their own",
@@ -255,7 +265,7 @@ const cases: readonly Case[] = [
     "cas-register",
     [...op(0, "write", 5), ...op(0, "cas", [3, 2], 5)],
     "refused",
-    /does not say whether it took effect/,
+    NOTED,
   ],
   [
     "a compare-and-set whose values have names",
@@ -272,14 +282,14 @@ const cases: readonly Case[] = [
     "set-full",
     [...op(0, "add", 7), ...op(1, "read", null, 1)],
     "refused",
-    /expects a result such as \[1,2\]/,
+    NOTED,
   ],
   [
     "adds that are texts",
     "pn-counter",
     [...op(0, "add", "1"), ...op(1, "read", null, 0, "ok", { final: true })],
     false,
-    /strings or floats/,
+    NOTED,
   ],
   [
     "balances that are texts",
@@ -300,7 +310,7 @@ const cases: readonly Case[] = [
       ...op(1, "read", null, [[5]]),
     ],
     true,
-    /taken out of its row/,
+    NOTED,
   ],
   [
     "rows of a key",
@@ -323,7 +333,7 @@ const cases: readonly Case[] = [
     "register",
     [...op(0, "write", 5), ...op(1, "read", null, { a: 5, b: 1 })],
     "refused",
-    /--map value=a/,
+    { suggestion: "value=a" },
   ],
   [
     "records that somebody wrote",
@@ -354,7 +364,7 @@ const cases: readonly Case[] = [
       ...op(1, "dequeue", null, 5),
     ],
     true,
-    /found nothing/,
+    NOTED,
   ]),
   [
     "a queue that says it is empty, and is not",
@@ -370,7 +380,7 @@ const cases: readonly Case[] = [
       ...op(1, "read", null, null),
     ],
     true,
-    /false is read as a definite failure/,
+    NOTED,
   ]),
   [
     "a queue that answers with its length, which was shorter before",
@@ -394,7 +404,7 @@ const cases: readonly Case[] = [
       ...op(1, "get", null, "2"),
     ],
     true,
-    /incr is read as add/,
+    NOTED,
   ],
   [
     "adds that tell but their sum",
@@ -405,21 +415,21 @@ const cases: readonly Case[] = [
       ...op(1, "read", null, 2),
     ],
     "refused",
-    /amount or the new sum/,
+    NOTED,
   ],
   [
     "functions with capitals and colons",
     "register",
     [...op(0, "Write", 1), ...op(1, ":read", null, 2)],
     false,
-    /Write is read as write/,
+    NOTED,
   ],
   [
     "locks by other names",
     "mutex",
     [...op(0, "Lock", null), ...op(0, "Unlock", null), ...op(1, "Lock", null)],
     true,
-    /Lock is read as acquire/,
+    NOTED,
   ],
   ...Object.entries({
     counter: ["add", "read", 2],
@@ -451,10 +461,13 @@ const cases: readonly Case[] = [
     false,
   ],
 ];
-for (const [about, model, events, valid, text = /^/] of cases) {
-  Deno.test(`operations: ${about}, judged as ${model}: ${valid}`, () => {
+for (const [about, model, events, valid, expected] of cases) {
+  Deno.test(`operations: ${about}, judged as ${model}: ${valid}`, (t) => {
     const found = said(model, ...events);
     assert.equal(found.valid, valid, found.text);
-    assert.match(found.text, text);
+    if (expected !== undefined) wording.assert(t, found.text);
+    if (typeof expected === "object") {
+      assert.deepEqual(found.suggestions, [expected.suggestion]);
+    }
   });
 }

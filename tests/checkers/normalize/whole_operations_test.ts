@@ -1,7 +1,16 @@
 /** Histories in which a record is a whole operation. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { faultOf, jsonLines, readText, told } from "../../support/histories.ts";
+import {
+  faultOf,
+  jsonLines,
+  readText,
+  refusalAt,
+  told,
+} from "../../support/histories.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const eventsOf = async (records: readonly unknown[]) =>
   told((await readText(jsonLines(records))).history);
@@ -108,7 +117,7 @@ Deno.test("intervals: keys stand in the value", async () => {
   ]);
 });
 
-Deno.test("intervals: what has no answer may have happened, and a refusal is none", async () => {
+Deno.test("intervals: what has no answer may have happened, and a refusal is none", async (t) => {
   const call = { client: 0, f: "cas", input: [1, 2] };
   const ends = [
     [{ return: null }, undefined],
@@ -127,9 +136,10 @@ Deno.test("intervals: what has no answer may have happened, and a refusal is non
       type === undefined ? [] : [type],
     );
   }
-  assert.match(
-    await faultOf(jsonLines([{ ...call, call: 2, return: 1 }])),
-    /^line 1: the operation ends at 1, before it starts at 2/,
+  await wording.rejects(
+    t,
+    readText(jsonLines([{ ...call, call: 2, return: 1 }])),
+    refusalAt(1),
   );
 });
 
@@ -148,17 +158,14 @@ Deno.test("intervals: a status or a flag tells what became of it", async () => {
   }
 });
 
-Deno.test("intervals: a function without a name is asked for one", async () => {
+Deno.test("intervals: a function without a name is asked for one", async (t) => {
   const record = {
     ClientId: 0,
     Input: { Op: 1, Value: 1 },
     Call: 1,
     Return: 2,
   };
-  assert.match(
-    await faultOf(jsonLines([record])),
-    /^line 1: the function .* is 1, .* --map f\.1=/,
-  );
+  await wording.rejects(t, readText(jsonLines([record])), refusalAt(1));
 });
 
 Deno.test("intervals: at the same time, an operation begins before another client's ends", async () => {

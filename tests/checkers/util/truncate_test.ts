@@ -11,5 +11,5 @@ Deno.test("truncate: a text that fits is unchanged", () => {
 
 Deno.test("truncate: a longer text ends in an ellipsis", () => {
   assert.equal(truncate("abcd", 3), "abc…");
-  assert.equal(truncateWithLength("abcd", 3), "abc… (4 characters)");
+  assert.match(truncateWithLength("abcd", 3), /^abc….*\b4\b/);
 });

@@ -7,6 +7,9 @@ import {
   type Program,
 } from "../../../lib/maelstrom.ts";
 import { TestCluster } from "../../../workbench/testing.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** A node that ran a program's set-up, and time for it to live in. */
 async function lone(program: Program = () => {}): Promise<[Node, TestCluster]> {
@@ -100,14 +103,14 @@ Deno.test("groupCommit: a commit that throws before it waits is an error like an
   for (const { status } of await results) assert.equal(status, "rejected");
 });
 
-Deno.test("groupCommit: results that don't match the values are an error, not a mix-up", async () => {
+Deno.test("groupCommit: results that don't match the values are an error, not a mix-up", async (t) => {
   const [node, it] = await lone();
   const commit = groupCommit(
     node,
     10,
     (_: readonly string[]) => Promise.resolve([1, 2]),
   );
-  const result = assert.rejects(commit("a"), /2 results for 1 values/);
+  const result = wording.rejects(t, commit("a"));
   await it.pass(30);
   await result;
 });
@@ -128,7 +131,7 @@ Deno.test("groupCommit: when too many wait, the next is refused and the others a
 Deno.test("incarnation: begins with the node's id, and no life of a node has another's", async () => {
   const names: string[] = [];
   const it = new TestCluster((node) => {
-    assert.throws(() => node.incarnation, /not known/);
+    assert.throws(() => node.incarnation, /node\.incarnation/);
     node.onInit(() => {
       assert.ok(node.incarnation.startsWith(`${node.id}.`));
       names.push(node.incarnation);

@@ -5,6 +5,10 @@ import { type Disk, integer } from "../../../lib/maelstrom.ts";
 import { RaftLog } from "../../../lib/blocks/raft_log.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { SimulatedDisk } from "../../../workbench/cluster/disk/simulated_disk.ts";
+import { assertMentions } from "../../support/mentions.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const perfect = {
   diskLatency: 1,
@@ -48,52 +52,66 @@ async function left(entries: number): Promise<Files> {
   return await filesOf(disk);
 }
 
-/** It is refused, however often it starts, and nothing is changed. */
-async function refuses(files: Files, why: RegExp): Promise<void> {
+/**
+ * Asserts that every start is refused because of one file and changes nothing.
+ * Returns the message.
+ */
+async function refuses(
+  files: Files,
+  culprit: "ballot" | "log",
+): Promise<string> {
   const disk = await diskWith(files);
+  let message = "";
   for (let life = 0; life < 2; life++) {
-    await assert.rejects(new RaftLog(integer).open(disk, "n0"), why);
+    await assert.rejects(
+      new RaftLog(integer).open(disk, "n0"),
+      (error: Error) => {
+        message = error.message;
+        return error.name === "DiskError";
+      },
+    );
+    assertMentions(message, culprit, "n0");
     assert.deepEqual(await filesOf(disk), files);
   }
+  return message;
 }
 
-const twice =
-  /^DiskError: ballot of n0 is .*: the node might vote twice in a term, so restore it, or let a new node take its place$/;
-const counted =
-  /^DiskError: log of n0 is .*: its entries may have counted for a majority, so restore it, or let a new node take its place$/;
-
-Deno.test("raft log: any flipped bit of a ballot, and any end that is missing, is refused in the same words", async () => {
+Deno.test("raft log: any flipped bit of a ballot, and any end that is missing, is refused in the same words", async (t) => {
   const { ballot, log } = await left(2);
+  const messages = new Set<string>();
   for (let bit = 0; bit < 8 * ballot.length; bit++) {
     const rotten = ballot.slice();
     rotten[bit >> 3] ^= 1 << (bit & 7);
-    await refuses({ ballot: rotten, log }, twice);
+    messages.add(await refuses({ ballot: rotten, log }, "ballot"));
   }
   for (let length = 0; length < ballot.length; length++) {
-    await refuses({ ballot: ballot.slice(0, length), log }, twice);
+    messages.add(
+      await refuses({ ballot: ballot.slice(0, length), log }, "ballot"),
+    );
   }
+  wording.assert(t, [...messages].join("\n"));
 });
 
-Deno.test("raft log: of a log that is damaged before other entries nobody is told to do without", async () => {
+Deno.test("raft log: of a log that is damaged before other entries nobody is told to do without", async (t) => {
   const { ballot, log } = await left(3);
   const text = new TextDecoder().decode(log);
   for (const [old, other] of [["owner", "Owner"], ['"index":2', '"index":9']]) {
     const rotten = new TextEncoder().encode(text.replace(old, other));
-    await refuses({ ballot, log: rotten }, counted);
+    wording.assert(t, await refuses({ ballot, log: rotten }, "log"));
   }
-  await refuses({ ballot, log: new Uint8Array() }, counted);
+  wording.assert(t, await refuses({ ballot, log: new Uint8Array() }, "log"));
 });
 
-Deno.test("raft log: without its ballot a log is refused, also one without entries", async () => {
+Deno.test("raft log: without its ballot a log is refused, also one without entries", async (t) => {
   for (const entries of [0, 3]) {
     const { log } = await left(entries);
-    await refuses({ log }, twice);
+    wording.assert(t, await refuses({ log }, "ballot"));
   }
 });
 
-Deno.test("raft log: without its log a ballot with a term is refused", async () => {
+Deno.test("raft log: without its log a ballot with a term is refused", async (t) => {
   const { ballot } = await left(3);
-  await refuses({ ballot }, counted);
+  wording.assert(t, await refuses({ ballot }, "log"));
 });
 
 Deno.test("raft log: a ballot and its log without entries, of one who has voted, are taken", async () => {

@@ -160,7 +160,8 @@ Deno.test("raft: whose log has lost its last record gets it again, and counts", 
     cluster.kill(one);
     cluster.start(one);
     const refusal = await cluster.pass(1000).catch(String);
-    if (refusal?.includes("damaged")) continue; // another file, or its middle
+    // The node refuses to start if another file or an earlier record is damaged.
+    if (refusal?.includes("--data-dir")) continue;
     assert.equal(refusal, undefined);
     tried++;
     assert.deepEqual(stores.raft(one).log.last, stores.raft(leader).log.last);

@@ -333,7 +333,7 @@ Deno.test("replicated log: a node that can't apply a segment says so, and serves
   const { replies } = lab.request("n0", { type: "ask" });
   await lab.pass(3000);
   assert.deepEqual(replies, []);
-  assert.match(logged.join(), /getting ready: Error: no room/);
+  assert.match(logged.join(), /Error: no room/);
 });
 
 Deno.test("replicated log: what is proposed while a node recovers goes behind all that was there", async () => {

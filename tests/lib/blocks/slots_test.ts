@@ -7,6 +7,7 @@ import {
   string,
 } from "../../../lib/maelstrom.ts";
 import { TestCluster } from "../../../workbench/testing.ts";
+import { assertMentions } from "../../support/mentions.ts";
 
 const LATENCY = 10;
 const asked = message("ask", {}, { value: json });
@@ -121,7 +122,7 @@ Deno.test("slots: what is of another shape counts as other, or is an error", asy
     "n0",
     (_, { linKv }) => new SlotLog(linKv, "log", string).read(1),
   );
-  assert.match(`${strict}`, /log\/1 in lin-kv is {"not":"mine"}, expected/);
+  assertMentions(`${strict}`, "log/1", "lin-kv", '{"not":"mine"}');
 });
 
 Deno.test("slots: a claim never overwrites a value, even the one that an earlier claim expected", async () => {

@@ -18,6 +18,7 @@ export type Mask = string | RegExp;
 const root = new URL("../../../", import.meta.url);
 
 const STACK_FRAMES = /(?:\n[ \t]+at (?:.*:\d+:\d+\)?|.* \(.*\))$)+/gm;
+const SOURCE_POSITION = /(?<=\.[jt]sx?):\d+:\d+/g;
 const PORT = /\b(localhost|127\.0\.0\.1|0\.0\.0\.0):\d+/g;
 const TIMESTAMP = /\b\d{4}-?\d\d-?\d\dT\d\d[:-]?\d\d[:-]?\d\d(?:[.-]\d+)?Z?/g;
 
@@ -34,6 +35,7 @@ function temporaryPaths(): RegExp {
 export function normalize(text: string, masks: readonly Mask[] = []): string {
   const portable = stripVTControlCharacters(text)
     .replace(STACK_FRAMES, "\n    at <stack>")
+    .replace(SOURCE_POSITION, ":<line>")
     .replaceAll(Deno.execPath(), "<deno>")
     .replaceAll(root.href, "file://<project>/")
     .replaceAll(fileURLToPath(root), "<project>/")

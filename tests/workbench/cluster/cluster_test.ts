@@ -8,6 +8,10 @@ import {
 import { type NodeHost } from "../../../workbench/cluster/nodes/node_host.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { VirtualScheduler } from "../../../workbench/cluster/clock/scheduler.ts";
+import { assertMentions } from "../../support/mentions.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** A node that answers init after so many ms of not being paused or dead. */
 class SlowNode implements NodeHost {
@@ -109,9 +113,10 @@ async function failures(
   return found;
 }
 
-Deno.test("cluster: a node that never answers init is to blame", async () => {
+Deno.test("cluster: a node that never answers init is to blame", async (t) => {
   const found = await failures(60_000, () => {});
-  assert.match(found.join(), /Node n[01] did not answer init with init_ok/);
+  assertMentions(found.join(), "init", "init_ok");
+  wording.assert(t, found.join("\n"));
 });
 
 Deno.test("cluster: a node that is killed before its init_ok is not", async () => {

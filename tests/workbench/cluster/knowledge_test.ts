@@ -12,6 +12,10 @@ import { Knowledge } from "../../../workbench/cluster/knowledge.ts";
 import { UsageError } from "../../../checkers/util/flags.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { simulate } from "../../../workbench/run/run.ts";
+import { assertMentions } from "../../support/mentions.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const X = 100_000_123_456_789;
 const Y = 100_001_123_456_789;
@@ -54,13 +58,17 @@ class Story {
 
 function story(name: string, steps: (it: Story) => void, expected: {
   readonly forgives: boolean;
-  readonly tells?: RegExp;
+  /** The data that the account of the value must contain. */
+  readonly tells?: readonly string[];
 }) {
-  Deno.test(`knowledge: ${name}`, () => {
+  Deno.test(`knowledge: ${name}`, (t) => {
     const it = new Story();
     steps(it);
     assert.equal(it.knowledge.diedWithVictims(X), expected.forgives);
-    if (expected.tells) assert.match(it.knowledge.story(X), expected.tells);
+    if (expected.tells) {
+      assertMentions(it.knowledge.story(X), ...expected.tells);
+      wording.assert(t, it.knowledge.story(X));
+    }
   });
 }
 
@@ -72,7 +80,7 @@ story("what only the accepting node knew dies with it", (it) => {
   it.kill("n1");
 }, {
   forgives: true,
-  tells: /^n1 had it from c0 at 0\.040 s and was killed at 0\.070 s$/,
+  tells: ["n1", "c0", "0.040", "0.070"],
 });
 
 story("what one who lives on has heard is not forgiven", (it) => {
@@ -81,7 +89,7 @@ story("what one who lives on has heard is not forgiven", (it) => {
   it.kill("n1");
 }, {
   forgives: false,
-  tells: /^n1 had it from c0 .* killed .*; n2 had it from n1 .* lives on$/,
+  tells: ["n1", "c0", "n2"],
 });
 
 story("what is on its way when its node dies may still be heard", (it) => {
@@ -110,7 +118,7 @@ story("a node hears nothing before its init", (it) => {
 
 story("an element that is nowhere was never anyone's", () => {}, {
   forgives: false,
-  tells: /no node was ever told of it/,
+  tells: [],
 });
 
 for (
@@ -140,7 +148,7 @@ for (const service of ["lin-kv", "seq-kv"]) {
     it.send("n1", service, request);
     it.send(service, "n1", { type: "cas_ok", in_reply_to: 7 });
     it.kill("n1");
-  }, { forgives: false, tells: /-kv had it from n1 .* lives on/ });
+  }, { forgives: false, tells: ["-kv", "n1"] });
 
   story(`${service} has not what it has refused`, (it) => {
     it.tell("c0", "n1", { message: X });
@@ -160,7 +168,7 @@ Deno.test("knowledge: a node that knows from nowhere is believed nothing", () =>
   assert.equal(it.knowledge.diedWithVictims(X), false);
   it.kill("n1");
   assert.equal(it.knowledge.diedWithVictims(X), false);
-  assert.match(String(it.knowledge.doubt), /n1 sent 100000123456789 at 0\.06/);
+  assertMentions(it.knowledge.doubt, "n1", X, "0.060");
 });
 
 // ------------------------------------------------------------ nodes, right or not
@@ -256,11 +264,8 @@ Deno.test("--forgive-victims: a node that forgets what the living knew is caught
   const invalid = (await verdicts({ isSlow: true }, "--forgive-victims"))
     .filter(({ valid }) => valid === false);
   assert(invalid.length > 0);
-  for (const { explanation, workload } of invalid) {
-    assert.match(
-      explanation[0],
-      /1\d{14} is lost\..*Who knew it: n\d had it from .* and lives on/,
-    );
+  for (const { findings, workload } of invalid) {
+    assert.equal(findings[0].type, "lost");
     assert(Number(workload.details?.lostCount) > 0);
   }
 });
@@ -274,15 +279,15 @@ Deno.test("--forgive-victims: what can't be followed is not forgiven, and told",
     .filter(({ valid }) => valid === false);
   assert(invalid.length > 0);
   for (const { explanation } of invalid) {
-    assert(explanation.some((text) => text.includes("Nothing is forgiven")));
+    // Only the reason for not forgiving says how elements must be encoded.
+    assertMentions(explanation.join("\n"), "JSON");
   }
 });
 
-Deno.test("--forgive-victims: other workloads refuse it", () => {
-  assert.throws(
+Deno.test("--forgive-victims: other workloads refuse it", (t) => {
+  wording.throws(
+    t,
     () => parseTestOptions(["-w", "kafka", "--bin", "-", "--forgive-victims"]),
-    new UsageError(
-      "--forgive-victims is for broadcast and g-set, not for kafka",
-    ),
+    UsageError,
   );
 });

@@ -13,6 +13,10 @@ import { type Wanted } from "../../../workbench/cluster/own_file.ts";
 import { loadOwnModule } from "../../../workbench/cluster/own_module.ts";
 import { loadChoice } from "../../../workbench/run/run.ts";
 import { loadWorkload } from "../../../workbench/workloads/load.ts";
+import { assertMentions } from "../../support/mentions.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const wanted: Wanted<string> = {
   flag: "word",
@@ -36,76 +40,64 @@ async function withFile(
   }
 }
 
-const refused = (load: Promise<unknown>, words: RegExp) =>
-  assert.rejects(
-    load,
-    (error) => error instanceof RunError && words.test(error.message),
-  );
+const refused = (t: Deno.TestContext, load: Promise<unknown>) =>
+  wording.rejects(t, load, RunError);
 
 Deno.test("own module: its default export is what was wanted", () =>
   withFile("export default 'yes';", async (path) => {
     assert.equal(await loadOwnModule(path, wanted), "yes");
   }));
 
-Deno.test("own module: one that waits at its top level is given up", () => {
+Deno.test("own module: one that waits at its top level is given up", (t) => {
   const { promise, resolve } = Promise.withResolvers<void>();
   // On a busy machine the module may begin after it was given up.
   Object.assign(globalThis, { awaitedAtTopLevel: promise });
   return withFile("await awaitedAtTopLevel;", async (path) => {
-    await refused(
-      loadOwnModule(path, wanted, 100),
-      /mine\.ts does not end being imported, after 0\.1 s: .*top level waits/,
-    );
+    const message = await refused(t, loadOwnModule(path, wanted, 100));
+    assertMentions(message, path, 0.1);
     resolve(); // or Deno would find it at the end
   });
 });
 
 for (
-  const [what, text, words] of [
-    ["throws", "throw new Error('no, thanks')", /imported: .*no, thanks/],
-    ["has an error of syntax", "export default (", /can't be imported: /],
-    ["exports nothing", "", /no word as its default export: --word wants `exp/],
-    [
-      "lacks something",
-      "export default '';",
-      /that lacks letters: --word want/,
-    ],
+  const [what, text, fact] of [
+    ["throws", "throw new Error('no, thanks')", "no, thanks"],
+    ["has an error of syntax", "export default (", "mine.ts"],
+    ["exports nothing", "", "--word"],
+    ["lacks something", "export default '';", "letters"],
   ] as const
 ) {
-  Deno.test(`own module: one that ${what} is refused with a sentence`, () =>
-    withFile(
-      text,
-      (path) => refused(loadOwnModule(path, wanted), words),
-    ));
+  Deno.test(`own module: one that ${what} is refused with a sentence`, (t) =>
+    withFile(text, async (path) => {
+      assertMentions(await refused(t, loadOwnModule(path, wanted)), fact);
+    }));
 }
 
-Deno.test("own module: there is none", () =>
-  refused(
-    loadOwnModule("/no/such/file.ts", wanted),
-    /^--word: there is no file \/no\/such\/file\.ts$/,
-  ));
+Deno.test("own module: there is none", async (t) => {
+  const path = "/no/such/file.ts";
+  assertMentions(await refused(t, loadOwnModule(path, wanted)), "--word", path);
+});
 
-Deno.test("own module: a workload without one of its parts is told which", () =>
+Deno.test("own module: a workload without one of its parts is told which", (t) =>
   withFile(
     'export default { name: "x", clients: "", checked: "", rpcs: [] };',
-    (path) =>
-      refused(
-        loadWorkload(path),
-        /has a workload .* that lacks the function `create`: --workload wants/,
-      ),
+    async (path) => {
+      assertMentions(await refused(t, loadWorkload(path)), "`create`");
+    },
   ));
 
-Deno.test("own module: a latency that is no function is refused", () =>
+Deno.test("own module: a latency that is no function is refused", (t) =>
   withFile(
     "export default 3;",
-    (path) =>
-      refused(
-        loadChoice(latencies, path),
-        /no function as its default export: --latency-dist wants/,
-      ),
+    async (path) => {
+      assertMentions(
+        await refused(t, loadChoice(latencies, path)),
+        "--latency-dist",
+      );
+    },
   ));
 
-Deno.test("own module: a nemesis that makes no fault with an end is refused", () =>
+Deno.test("own module: a nemesis that makes no fault with an end is refused", (t) =>
   withFile("export default () => ({ begin() {} });", async (path) => {
     await loadChoice(nemeses, path);
     const nobody: Victim = {
@@ -119,8 +111,5 @@ Deno.test("own module: a nemesis that makes no fault with an end is refused", ()
       ask() {},
       after() {},
     };
-    assert.throws(
-      () => faultCycles([path], nobody, new Random("")),
-      /mine\.ts: its function returns no object with begin\(\) and end\(\)/,
-    );
+    wording.throws(t, () => faultCycles([path], nobody, new Random("")));
   }));

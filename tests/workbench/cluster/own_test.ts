@@ -9,6 +9,10 @@ import { NEMESIS } from "../../../checkers/history.ts";
 import { SeedPool } from "../../../workbench/search/seed_pool.ts";
 import { codeOf } from "../../support/page_code.ts";
 import { simulate } from "../../../workbench/run/run.ts";
+import { assertMentions } from "../../support/mentions.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** The page's examples as files, and flags that name them. */
 async function withExamples(
@@ -118,31 +122,27 @@ Deno.test("own: a cut of one way loses what goes that way, and nothing else", ()
     assert.deepEqual(ways, ["n0 n1"]);
   }));
 
-Deno.test("own: what is no latency is refused in a sentence, at the start", () =>
+Deno.test("own: what is no latency is refused in a sentence, at the start", (t) =>
   withExamples(async (slowNode, bimodal, folder) => {
     const run = (flags: string) => simulate(parse(flags), broadcast);
     const file = async (name: string, code: string) => {
       await Deno.writeTextFile(`${folder}/${name}.ts`, code);
       return `${folder}/${name}.ts`;
     };
-    const wants = "where a latency is a number of ms, at least 0: " +
-      "--latency-dist wants `export default \\(mean, random\\) =>";
     for (
-      const [path, what] of [
-        [slowNode, "returns an object"],
-        [await file("nan", "export default () => NaN;"), "returns NaN"],
-        [await file("minus", "export default (mean) => -mean;"), "returns -20"],
-        [await file("text", 'export default () => "5";'), "returns 5"],
-        [
-          await file("x", "export default (_, r) => r.no();"),
-          "throws TypeErr.*",
-        ],
+      const [path, ...facts] of [
+        [slowNode],
+        [await file("nan", "export default () => NaN;"), "NaN"],
+        [await file("minus", "export default (mean) => -mean;"), "-20"],
+        [await file("text", 'export default () => "5";'), "5"],
+        [await file("x", "export default (_, r) => r.no();"), "TypeError"],
       ]
     ) {
-      await assert.rejects(
+      const message = await wording.rejects(
+        t,
         run(`--latency 20 --latency-dist ${path}`),
-        new RegExp(`${path}: its function ${what}, ${wants}`),
       );
+      assertMentions(message, path, "--latency-dist", ...facts);
     }
     // One that goes wrong only now and then is found when it does.
     const rare = await file(
@@ -151,28 +151,16 @@ Deno.test("own: what is no latency is refused in a sentence, at the start", () =
     );
     await assert.rejects(run(`--latency-dist ${rare}`), /rare\.ts: .* NaN/);
     // The other way round, with the names that the page has.
-    await assert.rejects(
-      run(`--nemesis ${bimodal}`),
-      /bimodal\.ts: its function returns .*default \(cluster, random\) =>/,
-    );
+    await wording.rejects(t, run(`--nemesis ${bimodal}`));
     const throws = await file("throws", "export default (m) => m.toFixed(1);");
-    await assert.rejects(
-      run(`--nemesis ${throws}`),
-      /throws TypeError: .* --nemesis wants `export/,
-    );
+    await wording.rejects(t, run(`--nemesis ${throws}`));
   }));
 
-Deno.test("own: a file that is none is refused in a sentence", () =>
+Deno.test("own: a file that is none is refused in a sentence", (t) =>
   withExamples(async (_, __, folder) => {
     const run = (flags: string) => simulate(parse(flags), broadcast);
-    await assert.rejects(
-      run(`--nemesis ${folder}/no.ts`),
-      /--nemesis: there is no file \S+no\.ts/,
-    );
+    await wording.rejects(t, run(`--nemesis ${folder}/no.ts`));
     const empty = `${folder}/empty.ts`;
     await Deno.writeTextFile(empty, "export const x = 1;");
-    await assert.rejects(
-      run(`--latency-dist ${empty}`),
-      /no function as its default export: --latency-dist wants `export/,
-    );
+    await wording.rejects(t, run(`--latency-dist ${empty}`));
   }));

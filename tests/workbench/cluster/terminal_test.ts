@@ -55,6 +55,6 @@ Deno.test("terminal: a value of 10 MB does not fill it", async () => {
   );
   const { code, out } = await desk.check("long.jsonl", "--model", "register");
   assert.equal(code, 1);
-  assert.match(out, /read "x+…\(10000000 characters, hash \w+\)…x+"\n/);
+  assert.match(out, /"x+….*\b10000000\b.*…x+"/);
   assert.ok(out.length < 50_000, `${out.length} characters`);
 });

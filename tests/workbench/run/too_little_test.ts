@@ -92,12 +92,13 @@ for (const [flags, program, faults] of cases) {
 Deno.test("too little: nodes that refuse all requests are not known to be right or wrong, and invalid to Maelstrom", async () => {
   for (const [flags] of cases) {
     if (flags === "-w echo") continue; // an echo is to be answered
-    const { valid, asMaelstrom, explanation } = await run(
+    const { valid, asMaelstrom, explanation, operations } = await run(
       () => {}, // error 10: not supported; it serves nothing
       "refuse",
       `${flags} --node-count 1 --time-limit 3 --as-maelstrom`,
     );
-    if (flags === "-w broadcast") assert.match(explanation[0], /Setting up/);
+    // The refused topology ends a broadcast run before its first operation.
+    if (flags === "-w broadcast") assert.equal(operations, 0);
     else assert.equal(valid, "unknown", `${flags}: ${explanation.join("\n")}`);
     assert.equal(asMaelstrom?.valid, false, flags);
   }

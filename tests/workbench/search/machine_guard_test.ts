@@ -3,6 +3,10 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
 import { SeedPool } from "../../../workbench/search/seed_pool.ts";
+import { assertMentions } from "../../support/mentions.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
@@ -78,8 +82,8 @@ const accesses: readonly (readonly [name: string, code: string])[] = [
   ["timers.setInterval()", "required.setInterval(() => {})"],
   ["timers.promises.setTimeout()", "sleep(1)"],
   ["AbortSignal.timeout()", "AbortSignal.timeout(1)"],
-  ["fetch()", "fetch('http://127.0.0.1/')"],
-  ["new WebSocket()", "new WebSocket('ws://127.0.0.1/')"],
+  ["fetch()", "fetch('data:,')"],
+  ["new WebSocket()", "new WebSocket('data:,')"],
   ["new MessageChannel()", "new MessageChannel()"],
   ["localStorage", "localStorage"],
   ["process.hrtime()", "process.hrtime()"],
@@ -218,19 +222,24 @@ Deno.test("machine guard: the machine's clocks, timers and chance are refused, h
 });
 
 for (const [place, programOf] of Object.entries(places)) {
-  Deno.test(`machine guard: who asks for the time in ${place} is told what to use`, async () => {
-    await assert.rejects(runProgram(programOf("Date.now()")), {
-      name: "UnusableProgram",
-      message:
-        /Date\.now\(\) is the machine's.*: use node\.now\(\).*program\.ts:\d+/,
-    });
+  Deno.test(`machine guard: who asks for the time in ${place} is told what to use`, async (t) => {
+    const message = await wording.rejects(
+      t,
+      runProgram(programOf("Date.now()")),
+      { name: "UnusableProgram" },
+    );
+    assertMentions(message, "Date.now()", "node.now()");
+    assert.match(message, /program\.ts:\d+/);
   });
 }
 
 Deno.test("machine guard: an npm package is refused, too", async () => {
   const program = `import fc from "npm:fast-check@4.10.2";` +
     places["a handler"]("fc.sample(fc.nat(), 1)");
-  await assert.rejects(runProgram(program), /Date\.now\(\) is the machine's/);
+  await assert.rejects(runProgram(program), {
+    name: "UnusableProgram",
+    message: /Date\.now\(\)/,
+  });
 });
 
 Deno.test("machine guard: what is the same in each run is allowed", async () => {
@@ -292,7 +301,7 @@ Deno.test("machine guard: who writes past all that to stdout is told what to use
     places["a handler"](`writeSync(1, "no verdict\\n");`);
   await assert.rejects(runProgram(program), {
     name: "UnusableProgram",
-    message: /wrote to stdout.*no verdict.*node\.log\(\)/s,
+    message: /no verdict.*node\.log\(\)/s,
   });
 });
 
@@ -337,7 +346,7 @@ Deno.test("machine guard: a program that does well without is no worse", async (
     places["a handler"](`${quiet} return { type: "echo_ok", echo: "?" }`),
   );
   assert.equal(valid, false);
-  assert.match(explanation.join("\n"), /caught an error.*Math\.random\(\)/);
+  assertMentions(explanation.join("\n"), "Math.random()");
 });
 
 Deno.test("machine guard: many seeds end with the sentence, once, and exit code 2", async () => {
@@ -358,7 +367,7 @@ Deno.test("machine guard: many seeds end with the sentence, once, and exit code 
     }).output();
     const text = new TextDecoder().decode(stderr);
     assert.equal(code, 2, text);
-    assert.equal(text.match(/use node\.random\(\)/g)?.length, 1, text);
+    assert.equal(text.match(/node\.random\(\)/g)?.length, 1, text);
   } finally {
     await Deno.remove(file);
   }

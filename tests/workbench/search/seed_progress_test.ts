@@ -1,15 +1,21 @@
 /** What is said of a seed whose time is up. */
 import assert from "node:assert/strict";
 import { whyLate } from "../../../workbench/search/seed_progress.ts";
+import { assertMentions } from "../../support/mentions.ts";
+import { loadWording } from "../../support/wording.ts";
 
-Deno.test("reach: a loop, a storm, a long run and a long check are told apart", () => {
+const wording = await loadWording(import.meta.url);
+
+Deno.test("reach: a loop, a storm, a long run and a long check are told apart", (t) => {
   const reach = { time: 1500, messages: 900, ofClients: 30, isOver: false };
-  assert.match(whyLate(undefined, 1), /a node loops/);
-  assert.match(
+  const reasons = [
+    whyLate(undefined, 1),
     whyLate(reach, 0.9),
-    /1\.500 s .* 900 messages.*\n.*a node loops/,
-  );
-  assert.match(whyLate({ ...reach, messages: 9000 }, 0), /storm/);
-  assert.match(whyLate(reach, 0), /still going on/);
-  assert.match(whyLate({ ...reach, isOver: true }, 0.9), /checkers/);
+    whyLate({ ...reach, messages: 9000 }, 0),
+    whyLate(reach, 0),
+    whyLate({ ...reach, isOver: true }, 0.9),
+  ];
+  assert.equal(new Set(reasons).size, reasons.length);
+  assertMentions(reasons[1], "1.500", 900);
+  for (const reason of reasons) wording.assert(t, reason);
 });

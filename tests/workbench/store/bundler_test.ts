@@ -11,8 +11,8 @@ for (
 ) {
   Deno.test(`bundler: ${entry} has the licences of all packages in it`, () => {
     const code = bundle(entry);
-    const [, licences] = code.split("/*! Packages in this file:");
-    const names = [...licences.matchAll(/^(\S+) \d\S+, licence \S+$/gm)]
+    const licences = code.slice(code.lastIndexOf("/*! ") + "/*".length);
+    const names = [...licences.matchAll(/^(\S+) \d+\.\d+\.\d\S*, /gm)]
       .map(([, name]) => name);
     for (const name of packages) assert.ok(names.includes(name), name);
     const texts = licences.match(/copyright.* \d{4}/gi) ?? [];

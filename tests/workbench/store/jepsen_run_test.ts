@@ -8,6 +8,9 @@ import {
   ours,
   withStore,
 } from "../../support/stores.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** The run, after some of its files were changed; undefined: removed. */
 async function read(changes: Readonly<Record<string, string | undefined>>) {
@@ -24,7 +27,7 @@ async function read(changes: Readonly<Record<string, string | undefined>>) {
   return run;
 }
 
-Deno.test("Maelstrom's folder: verdict, operations, faults and figures are read", async () => {
+Deno.test("Maelstrom's folder: verdict, operations, faults and figures are read", async (t) => {
   const run = await read({});
   assert.equal(run.valid, false);
   assert.equal(run.workload, "broadcast");
@@ -46,7 +49,7 @@ Deno.test("Maelstrom's folder: verdict, operations, faults and figures are read"
     ["1.67 msgs/op", "3.00 ms", "3.00 ms", "45.00 ms", "90.00 ms"],
   );
   assert.equal(run.messages, undefined);
-  assert.match(run.notes.join("\n"), /messages were not kept/);
+  wording.assert(t, run.notes.join("\n"));
   assert(run.files?.includes("timeline.html"));
 });
 
@@ -57,27 +60,27 @@ Deno.test("Maelstrom's folder: what was lost leads to the operation that wrote i
   assert.deepEqual(finding.operations, [0]);
 });
 
-Deno.test("Jepsen's folder: without history.edn the log tells what happened", async () => {
+Deno.test("Jepsen's folder: without history.edn the log tells what happened", async (t) => {
   const run = await read({ "history.edn": undefined });
   assert.deepEqual(
     run.operations.map(({ f, type, start, end }) => [f, type, start, end]),
     [["broadcast", "ok", 0, 2], ["read", "fail", 2, 4]],
   );
-  assert.match(run.notes.join("\n"), /no history\.edn/);
+  wording.assert(t, run.notes.join("\n"));
 });
 
-Deno.test("Jepsen's folder: history.txt alone gives the order", async () => {
+Deno.test("Jepsen's folder: history.txt alone gives the order", async (t) => {
   const run = await read({ "history.edn": undefined, "jepsen.log": undefined });
   assert.deepEqual(run.operations.map(({ f, type }) => [f, type]), [
     ["broadcast", "ok"],
   ]);
-  assert.match(run.notes.join("\n"), /history\.txt has no times/);
+  wording.assert(t, run.notes.join("\n"));
 });
 
-Deno.test("Jepsen's folder: a run that was not judged is unknown, and says so", async () => {
+Deno.test("Jepsen's folder: a run that was not judged is unknown, and says so", async (t) => {
   const run = await read({ "results.edn": undefined });
   assert.equal(run.valid, "unknown");
-  assert.match(run.notes.join("\n"), /was not judged/);
+  wording.assert(t, run.notes.join("\n"));
 });
 
 for (
@@ -87,7 +90,7 @@ for (
     ["on one line", "", " ", "\n"],
   ] as const
 ) {
-  Deno.test(`Jepsen's folder: a history whose events stand ${how} is all drawn`, async () => {
+  Deno.test(`Jepsen's folder: a history whose events stand ${how} is all drawn`, async (t) => {
     const events = ["invoke", "ok"].flatMap((type, at) =>
       [0, 1].map((process) =>
         `{:type :${type}, :f :read,\n  :process ${process}, :time ${at}}`
@@ -96,38 +99,33 @@ for (
     const text = before + events.join(between) + after;
     const run = await read({ "history.edn": text });
     assert.deepEqual(run.operations.map(({ type }) => type), ["ok", "ok"]);
-    assert.doesNotMatch(run.notes.join("\n"), /damaged/);
+    assert.doesNotMatch(run.notes.join("\n"), /history\.edn/);
 
     const cut = await read({
       "history.edn": text.slice(0, -20 - after.length),
     });
     assert.equal(cut.operations.length, 2);
-    assert.match(cut.notes.join("\n"), /history\.edn is damaged: .*cut off\?/);
+    wording.assert(t, cut.notes.join("\n"));
   });
 }
 
-Deno.test("Jepsen's folder: damaged lines of a history are counted", async () => {
+Deno.test("Jepsen's folder: damaged lines of a history are counted", async (t) => {
   const run = await read({
     "history.edn":
       "{:type :invoke, :f :read, :process 0, :time 5}\n{:type :o\n",
   });
   assert.equal(run.operations.length, 1);
-  assert.match(run.notes.join("\n"), /history\.edn is damaged: 1 of its lines/);
+  wording.assert(t, run.notes.join("\n"));
 });
 
-Deno.test("Jepsen's folder: results that are cut off are refused in words", async () => {
-  await assert.rejects(
-    read({ "results.edn": "{:valid? " }),
-    (error) =>
-      error instanceof RunError &&
-      /results\.edn can't be read/.test(error.message),
-  );
+Deno.test("Jepsen's folder: results that are cut off are refused in words", async (t) => {
+  await wording.rejects(t, read({ "results.edn": "{:valid? " }), RunError);
 });
 
-Deno.test("report: a folder without a run's files is refused in words", async () => {
+Deno.test("report: a folder without a run's files is refused in words", async (t) => {
   await withStore({ "a/b/notes.txt": "" }, async (store) => {
-    await assert.rejects(readStoredRun(`${store}/a/b`), /is no run's folder/);
-    await assert.rejects(readStoredRun(`${store}/a/c`), /can't be read/);
+    await wording.rejects(t, readStoredRun(`${store}/a/b`), RunError);
+    await wording.rejects(t, readStoredRun(`${store}/a/c`), RunError);
   });
 });
 

@@ -4,8 +4,11 @@ import { NEMESIS } from "../../../checkers/history.ts";
 import { Journal, Packet } from "../../../workbench/cluster/network/journal.ts";
 import { trace } from "../../../workbench/store/trace.ts";
 import { type Event, history } from "../../support/history.ts";
+import { loadWording } from "../../support/wording.ts";
 
-Deno.test("trace: columns stay where they are, and only faults in force end", () => {
+const wording = await loadWording(import.meta.url);
+
+Deno.test("trace: columns stay where they are, and only faults in force end", (t) => {
   const journal = new Journal(true);
   let id = 0;
   const message = (
@@ -37,17 +40,19 @@ Deno.test("trace: columns stay where they are, and only faults in force end", ()
     fault("stop-partition", 20_000),
     fault("resume", 20_000),
   );
-  assert.equal(
-    `\n${trace([{ ...faults[0], time: 0 }, ...faults.slice(1)], journal)}\n`,
-    `
- 0.000                       c1 -> n0   {"type":"value"}
- 0.000                       **         pause ["n1"]
- 0.001  -> 9.999 and 10.000  n0 -> n10  {"type":"value"}
- 0.002  never arrives        n0 -> n2   {"type":"value"}
- 5.000                       **         resume
-10.313                       n0 -> c1   {"type":"value"}
-`,
-  );
+  const text = trace([{ ...faults[0], time: 0 }, ...faults.slice(1)], journal);
+  const lines = text.split("\n");
+  assert.deepEqual(lines.map((line) => parseFloat(line)), [
+    0,
+    0,
+    0.001,
+    0.002,
+    5,
+    10.313,
+  ]);
+  const columns = lines.map((line) => line.search(/\*\*|[cn]\d+ -> /));
+  assert.equal(new Set(columns).size, 1);
+  wording.assert(t, text);
 });
 
 Deno.test("trace: the request that begins a run is in it, between whole ns, too", () => {
@@ -63,7 +68,7 @@ Deno.test("trace: the request that begins a run is in it, between whole ns, too"
   );
 });
 
-Deno.test("trace: what a hand did stands there once, and says so", () => {
+Deno.test("trace: what a hand did stands there once, and says so", (t) => {
   const journal = new Journal(true);
   const packet = new Packet(7, "n0", "n1", { type: "value" }, undefined);
   journal.add(1, "send", packet);
@@ -75,22 +80,14 @@ Deno.test("trace: what a hand did stands there once, and says so", () => {
     value,
     byHand: true,
   });
-  assert.equal(
-    `\n${
-      trace(
-        history(
-          { ...step("kill", ["n0"]), kind: "crash" },
-          step("drop", { message: 7, src: "n0", dest: "n1" }),
-          step("start", ["n0"]),
-        ),
-        journal,
-      )
-    }\n`,
-    `
-0.000                               **        kill ["n0"] (process crash) by hand
-0.001  never arrives: lost by hand  n0 -> n1  {"type":"value"}
-0.001                               **        drop {"message":7,"src":"n0","dest":"n1"} by hand
-0.002                               **        start ["n0"] by hand
-`,
+  const text = trace(
+    history(
+      { ...step("kill", ["n0"]), kind: "crash" },
+      step("drop", { message: 7, src: "n0", dest: "n1" }),
+      step("start", ["n0"]),
+    ),
+    journal,
   );
+  assert.deepEqual(text.match(/(?<=\*\* +)\w+/g), ["kill", "drop", "start"]);
+  wording.assert(t, text);
 });

@@ -9,54 +9,44 @@ import { readStoredRun } from "../../../workbench/store/stored_run.ts";
 import { writeReport } from "../../../workbench/store/write_report.ts";
 import forgetful from "../../nodes/forgetful.ts";
 import { keep } from "../../support/browser/reports.ts";
+import { folderWith } from "../../support/files.ts";
+import { assertMentions } from "../../support/mentions.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const ROOT = new URL("../../../", import.meta.url);
 const FLAGS = "-w broadcast --node-count 2 --time-limit 2";
 
-async function refusal(promise: Promise<unknown>): Promise<string> {
-  try {
-    await promise;
-  } catch (error) {
-    assert.ok(error instanceof RunError, `${error}`);
-    return error.message;
-  }
-  return assert.fail("it was written");
-}
-
 for (
-  const [what, change, words] of [
+  const [what, change] of [
     [
       "without results",
       (folder: string) => Deno.removeSync(join(folder, "results.json")),
-      /no results\.json: the run was ended before its verdict/,
     ],
     [
       "that is not there",
       (folder: string) => Deno.renameSync(folder, `${folder}-moved`),
-      /can't be read: ENOENT/,
     ],
     [
       "whose settings are cut off",
       (folder: string) => Deno.writeTextFileSync(`${folder}/test.json`, '{"a'),
-      /test\.json can't be read: /,
     ],
     [
       "whose results are another program's",
       (folder: string) =>
         Deno.writeTextFileSync(`${folder}/results.json`, "[]"),
-      /has no run that can be shown: /,
     ],
     [
       "that takes no file",
       (folder: string) => Deno.mkdirSync(`${folder}/report.html`),
-      /report\.html can't be written: /,
     ],
   ] as const
 ) {
-  Deno.test(`report: a folder ${what} is refused in a sentence, and nothing is left`, async () => {
+  Deno.test(`report: a folder ${what} is refused in a sentence, and nothing is left`, async (t) => {
     using run = await keep(forgetful, FLAGS);
     change(run.folder);
-    assert.match(await refusal(run.report()), words);
+    await wording.rejects(t, run.report(), RunError, [`.${Deno.pid}`]);
     const moved = `${run.folder}-moved`;
     if (what === "that is not there") Deno.renameSync(moved, run.folder);
     const left = [...Deno.readDirSync(run.folder)]
@@ -90,7 +80,10 @@ Deno.test("report: messages and values with U+2028 and U+2029 are counted like a
 });
 
 /** Makes the page's code somewhere else: its length, or why it can't be made. */
-function bundleIn(folder: string, env: Readonly<Record<string, string>>) {
+async function bundleIn(
+  folder: string,
+  env: Readonly<Record<string, string>>,
+): Promise<string> {
   const code = `import { bundle } from "${new URL(
     "workbench/store/bundle.ts",
     ROOT,
@@ -101,12 +94,12 @@ function bundleIn(folder: string, env: Readonly<Record<string, string>>) {
       console.log(String(error));
     }`;
   Deno.writeTextFileSync(join(folder, "make.ts"), code);
-  const { stdout } = new Deno.Command(Deno.execPath(), {
+  const { stdout } = await new Deno.Command(Deno.execPath(), {
     args: ["run", "--allow-all", "make.ts", join(folder, "viewer")],
     cwd: folder,
     env,
     stderr: "null",
-  }).outputSync();
+  }).output();
   return new TextDecoder().decode(stdout).trim();
 }
 
@@ -119,28 +112,28 @@ function inFolder(test: (folder: string) => void): void {
   }
 }
 
-Deno.test("report: the page's code can be made from any folder", () =>
-  inFolder((folder) => assert.match(bundleIn(folder, {}), /^\d{5,}$/)));
+Deno.test("report: the page's code can be made from any folder", async () => {
+  using folder = folderWith({});
+  assert.match(await bundleIn(folder.path, {}), /^\d{5,}$/);
+});
 
-Deno.test("report: without a network and with an empty cache the page can't be made, which is told", () =>
-  inFolder((folder) => {
-    const said = bundleIn(folder, {
-      DENO_DIR: join(folder, "cache"),
-      NPM_CONFIG_REGISTRY: "http://127.0.0.1:9/",
-    });
-    assert.match(
-      said,
-      /^RunError: The page's code can't be bundled\. The first/,
-    );
-    assert.match(said, /with a network, `workbench report`/);
-    assert.doesNotMatch(said, /Stack backtrace|\n/);
-  }));
+Deno.test("report: without a network and with an empty cache the page can't be made, which is told", async () => {
+  using folder = folderWith({});
+  await using registry = Deno.serve({
+    hostname: "127.0.0.1",
+    port: 0,
+    onListen() {},
+  }, () => new Response(null, { status: 404 }));
+  const output = await bundleIn(folder.path, {
+    DENO_DIR: join(folder.path, "cache"),
+    NPM_CONFIG_REGISTRY: `http://127.0.0.1:${registry.addr.port}/`,
+  });
+  assertMentions(output, "RunError", "`workbench report`");
+  assert.doesNotMatch(output, /Stack backtrace|\n/);
+});
 
-Deno.test("report: a bundle that can't be kept is told in a sentence", () => {
-  assert.throws(
-    () => bundle("report", "/dev/null/viewer"),
-    /^RunError: The page's code can't be kept in \/dev\/null\/viewer: /,
-  );
+Deno.test("report: a bundle that can't be kept is told in a sentence", (t) => {
+  wording.throws(t, () => bundle("report", "/dev/null/viewer"), RunError);
 });
 
 /** The last lines of `simulate` in a folder of its own, and its exit code. */
@@ -175,25 +168,33 @@ function simulate(cwd: string, ...flags: string[]) {
   return { code, text: new TextDecoder().decode(stdout) };
 }
 
-Deno.test("report: without one the verdict and the exit code are the same", () =>
+Deno.test("report: without one the verdict and the exit code are the same", (t) =>
   inFolder((folder) => {
     const shown = simulate(folder);
     assert.equal(shown.code, 1);
-    const [, path] = /^report +(\S+)$/m.exec(shown.text) ?? [];
-    assert.ok(Deno.statSync(join(folder, path ?? "nowhere")).isFile);
+    const [path] = /\S+\/report\.html/.exec(shown.text) ??
+      assert.fail(shown.text);
+    assert.ok(Deno.statSync(join(folder, path)).isFile);
     const left = simulate(folder, "--no-report");
     assert.equal(left.code, 1);
-    assert.doesNotMatch(left.text, /^report /m);
-    const plain = (text: string) =>
-      text.replace(/^(results|report) .*\n/gm, "");
+    assert.doesNotMatch(left.text, /report\.html/);
+    const plain = (text: string) => text.replace(/^.*\bstore\/.*\n/gm, "");
     assert.equal(plain(left.text), plain(shown.text));
     // No folder can be made where a file is.
     Deno.removeSync(`${folder}/store`, { recursive: true });
     Deno.writeTextFileSync(`${folder}/store`, "");
     const unwritable = simulate(folder);
     assert.equal(unwritable.code, 1);
-    assert.match(unwritable.text, /^results +not stored$/m);
-    assert.equal(plain(unwritable.text), plain(shown.text));
+    const shownLines = new Set(shown.text.split("\n"));
+    const [notStored, ...others] = unwritable.text.split("\n").filter((line) =>
+      !shownLines.has(line)
+    );
+    assert.deepEqual(others, []);
+    wording.assert(t, notStored);
+    assert.equal(
+      unwritable.text.replace(`${notStored}\n`, ""),
+      plain(shown.text),
+    );
   }));
 
 interface Graph {

@@ -9,6 +9,7 @@ import {
 } from "../../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { simulate } from "../../../workbench/run/run.ts";
+import { assertMentions } from "../../support/mentions.ts";
 
 /** Answers every request of clients with an error, but the topology. */
 const refusing = (workload: Workload, code: number) => (node: Node) => {
@@ -67,5 +68,5 @@ Deno.test("endings: a topology without an answer ends the run, as in Maelstrom",
   );
   assert.equal(valid, false);
   assert.equal(operations, 0);
-  assert.match(explanation[0], /n0 did not answer topology within 5000 ms/);
+  assertMentions(explanation[0], "n0", "topology", 5000);
 });

@@ -3,6 +3,10 @@ import assert from "node:assert/strict";
 import linKv from "../../../beyond/lin_kv.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { simulate } from "../../../workbench/run/run.ts";
+import { assertMentions } from "../../support/mentions.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const run = (flags: string) =>
   simulate(parseTestOptions(`--bin - -w lin-kv ${flags}`.split(" ")), linKv);
@@ -19,10 +23,11 @@ for (const concurrency of ["1", "3", "1n", "8", "2n"]) {
   });
 }
 
-Deno.test("a run that ends before its first fault says so", async () => {
+Deno.test("a run that ends before its first fault says so", async (t) => {
   const flags = "--time-limit 2 --rate 20 --concurrency 2n --nemesis pause";
   const { notes } = await run(`${flags} --nemesis-interval 1000`);
-  assert.match(notes.join("\n"), /No fault happened, though --nemesis pause/);
+  assertMentions(notes.join("\n"), "--nemesis", "pause");
+  wording.assert(t, notes.join("\n"));
   const { notes: none } = await run(`${flags} --nemesis-interval 0.2`);
   assert.deepEqual(none, []);
 });

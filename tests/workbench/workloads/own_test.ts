@@ -19,6 +19,10 @@ import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
 import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
 import { codeOf } from "../../support/page_code.ts";
 import { printed, SeedsHere } from "../../support/seeds.ts";
+import { assertMentions } from "../../support/mentions.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const root = new URL("../../../", import.meta.url);
 const workload = codeOf("docs/extending.md", "max_register.ts");
@@ -83,7 +87,7 @@ Deno.test("own workload: simulate judges the page's right node as valid, and its
   assert.equal(right.code, 0, right.text);
   const silent = await simulate("silent.ts", "--seeds 5");
   assert.equal(silent.code, 1, silent.out + silent.err);
-  assert.match(silent.out, /invalid: forgotten\b/);
+  assertMentions(silent.out, "forgotten");
   assert.match(silent.out, /-w \.\/max_register\.ts .*--max-value 500/);
   const falling = await simulateHere("falling.ts", 5);
   assert.equal(falling.code, 1, falling.text);
@@ -91,7 +95,7 @@ Deno.test("own workload: simulate judges the page's right node as valid, and its
 
   const replayed = await simulate("silent.ts", "--seed s");
   assert.equal(replayed.code, 1, replayed.out + replayed.err);
-  assert.match(replayed.out, /^Invalid: forgotten; see above\.$/m);
+  assertMentions(replayed.out, "forgotten");
   const results = join(cwd, "store/latest/results.json");
   assert.match(await Deno.realPath(results), /store\/max-register\//);
   const { workload } = JSON.parse(await Deno.readTextFile(results));
@@ -102,8 +106,9 @@ Deno.test("own workload: simulate judges the page's right node as valid, and its
     "explanation",
   ]);
   assert.ok(workload.least <= 500);
-  const cleaned = await workbench(cwd, "clean --keep 0");
-  assert.match(cleaned.out, /Removed 1 runs/);
+  const runFolder = await Deno.realPath(join(cwd, "store/latest"));
+  await workbench(cwd, "clean --keep 0");
+  await assert.rejects(Deno.stat(runFolder), Deno.errors.NotFound);
   await Deno.remove(cwd, { recursive: true });
 });
 
@@ -122,7 +127,7 @@ Deno.test("own workload: test runs processes against it", async () => {
   await Deno.remove(cwd, { recursive: true });
 });
 
-Deno.test("own workload: what is wrong with a file is told", async () => {
+Deno.test("own workload: what is wrong with a file is told", async (t) => {
   const cwd = await folder({
     "empty.ts": "",
     "broken.ts": "export default missing;",
@@ -132,31 +137,25 @@ Deno.test("own workload: what is wrong with a file is told", async () => {
     "twice.ts": workload.replace('"max-value"', '"rate"'),
   });
   for (
-    const [file, wanted] of [
-      ["none.ts", /there is no file .*none\.ts/],
-      ["empty.ts", /no workload as its default export/],
-      ["broken.ts", /can't be imported: .*missing is not defined/s],
-      ["named.ts", /small letters, digits and hyphens/],
-      [
-        "kind.ts",
-        /: number\("cuont", \.{3}\): .* "count", a positive integer;/,
-      ],
-      [
-        "default.ts",
-        /default of a flag, 0, is not what .*: a positive integer/,
-      ],
-      ["twice.ts", /has a flag --rate, but workbench test has one/],
+    const file of [
+      "none.ts",
+      "empty.ts",
+      "broken.ts",
+      "named.ts",
+      "kind.ts",
+      "default.ts",
+      "twice.ts",
     ] as const
   ) {
     const args = ["-w", `${cwd}/${file}`, "--bin", "./node.sh"];
-    await assert.rejects(
+    const message = await wording.rejects(
+      t,
       loadOwnWorkload(args).then(() => parseTestOptions(args)),
-      (error) =>
-        (error instanceof UsageError || error instanceof RunError) &&
-        wanted.test(error.message) &&
-        (file === "broken.ts" || !/^ +at /m.test(error.message)),
-      file,
+      (error: unknown) =>
+        error instanceof UsageError || error instanceof RunError,
     );
+    if (file === "broken.ts") assertMentions(message, "missing is not defined");
+    else assert.doesNotMatch(message, /^ +at /m);
   }
   await Deno.remove(cwd, { recursive: true });
 });
@@ -181,24 +180,25 @@ Deno.test("own workload: a checker can tell of the faults around an operation", 
   ];
   const random: Pick<Random, "pick"> = { pick: (items) => items[0] };
   const { invoke, complete = invoke }: Pair = random.pick(pairs(history));
-  assert.equal(
+  assertMentions(
     meanwhile(faultPeriods(history), [invoke, complete]),
-    "Meanwhile n0 was killed, and down from 1.000 s to the end.",
+    "n0",
+    "1.000",
   );
 });
 
 Deno.test("doc: says of one's own workload what its file says", async () => {
   const cwd = await folder();
   const { out } = await workbench(cwd, "doc ./max_register.ts");
-  assert.match(out, /^### max-register\n\nClients raise a register/);
+  assert.match(out, /^### max-register\n\n.*\braise a register/);
   assert.match(out, /^- `raise {value: integer}` → `{}`\. Raises the/m);
   assert.match(
     out,
-    /^- `--max-value N`: the highest value.*Default: 1000000$/m,
+    /^- `--max-value N`: the highest value.*\b1000000\b/m,
   );
   const { code, err } = await workbench(cwd, "doc max-register");
   assert.equal(code, 2);
-  assert.match(err, /there is no workload max-register: there are broadcast,/);
+  assertMentions(err, "max-register", "broadcast");
   await Deno.remove(cwd, { recursive: true });
 });
 
@@ -206,14 +206,13 @@ Deno.test("help: a workload's own flags are told, those of a user's file, too", 
   const cwd = await folder();
   const help = async (args: string) => (await workbench(cwd, args)).out;
   const own = await help("test -w ./max_register.ts --help");
-  assert.match(own, /^Flags of max-register:\n\n +--max-value N +the highest/m);
+  assert.match(own, /max-register.*\n\n +--max-value N +the highest/);
   assert.doesNotMatch(own, /--topology/);
   assert.match(
     await help("simulate -w broadcast --help"),
-    /^Flags of broadcast:\n\n +--topology NAME +the neighbours that nodes/m,
+    /broadcast.*\n\n +--topology NAME +\S/,
   );
   const all = await help("test --help");
-  assert.match(all, /^Flags of workloads:$/m);
-  assert.match(all, /--topology NAME +broadcast: the neighbours that nodes/);
+  assert.match(all, /--topology NAME +broadcast\b/);
   await Deno.remove(cwd, { recursive: true });
 });

@@ -17,6 +17,10 @@ import {
 } from "../../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { simulate } from "../../../workbench/run/run.ts";
+import { assertMentions } from "../../support/mentions.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 function taken(workload: Workload, type: string, reply: unknown): boolean {
   const rpcs = new Map(Object.entries(workloads[workload]));
@@ -190,12 +194,12 @@ Deno.test("replies: a set that is null at the end has lost its elements", async 
       add: () => ({ type: "add_ok" }),
       read: () => ({ type: "read_ok", value: null }),
     });
-  const { valid, explanation } = await simulate(
+  const { valid, findings } = await simulate(
     options("-w g-set --node-count 1 --time-limit 5"),
     forgetful,
   );
   assert.equal(valid, false);
-  assert.match(explanation.join("\n"), /set: 0 is lost/);
+  assert.equal(findings[0].type, "lost");
 });
 
 // ------------------------------------------------------ integers and floats
@@ -209,29 +213,41 @@ const float = (n: number): number => {
 };
 
 for (
-  const [workload, program, finding] of [
-    ["g-counter", (node) => {
-      let sum = 0;
-      node.serve("g-counter", {
-        add({ delta }) {
-          sum += delta;
-          return { type: "add_ok" };
-        },
-        read: () => ({ type: "read_ok", value: float(sum) }),
-      });
-    }, /"value":\d+\.0.*\n.*value: integer/],
-    ["kafka", (node) => {
-      let last = 0;
-      node.serve("kafka", {
-        send: () => ({ type: "send_ok", offset: float(last++) }),
-        poll: () => ({ type: "poll_ok", msgs: {} }),
-        commit_offsets: () => ({ type: "commit_offsets_ok" }),
-        list_committed_offsets: () => ({
-          type: "list_committed_offsets_ok",
-          offsets: {},
-        }),
-      });
-    }, /"offset":\d+\.0.*\n.*offset: integer/],
+  const [workload, program, type, ...facts] of [
+    [
+      "g-counter",
+      (node) => {
+        let sum = 0;
+        node.serve("g-counter", {
+          add({ delta }) {
+            sum += delta;
+            return { type: "add_ok" };
+          },
+          read: () => ({ type: "read_ok", value: float(sum) }),
+        });
+      },
+      "malformed-reply",
+      ".0",
+      "value: integer",
+    ],
+    [
+      "kafka",
+      (node) => {
+        let last = 0;
+        node.serve("kafka", {
+          send: () => ({ type: "send_ok", offset: float(last++) }),
+          poll: () => ({ type: "poll_ok", msgs: {} }),
+          commit_offsets: () => ({ type: "commit_offsets_ok" }),
+          list_committed_offsets: () => ({
+            type: "list_committed_offsets_ok",
+            offsets: {},
+          }),
+        });
+      },
+      "malformed-reply",
+      ".0",
+      "offset: integer",
+    ],
     ["broadcast", (node) => {
       const messages: number[] = [];
       node.serve("broadcast", {
@@ -242,7 +258,7 @@ for (
         },
         read: () => ({ type: "read_ok", messages }),
       });
-    }, /set: 0 is lost/],
+    }, "lost"],
     ["g-set", (node) => {
       const value: number[] = [];
       node.serve("g-set", {
@@ -252,45 +268,57 @@ for (
         },
         read: () => ({ type: "read_ok", value }),
       });
-    }, /set: 0 is lost/],
-    ["lin-kv", (node) => {
-      const values = new Map<unknown, number>();
-      node.serve("lin-kv", {
-        read({ key }) {
-          const value = values.get(key);
-          return {
-            type: "read_ok",
-            value: value === undefined ? null : float(value),
-          };
-        },
-        write({ key, value }) {
-          values.set(key, Number(value));
-          return { type: "write_ok" };
-        },
-        cas() {
-          throw new RpcError(ErrorCode.preconditionFailed, "no");
-        },
-      });
-    }, /\d\.0/],
-    ["echo", (node) => {
-      // The lib never answers so; other languages' numbers may.
-      const request = message("echo", { echo: json, msg_id: json });
-      node.on(request, ({ echo, msg_id }, { src }) => {
-        const in_reply_to = float(Number(msg_id));
-        node.send(src, { body: { type: "echo_ok", echo, in_reply_to } });
-      });
-    }, /no proper reply/],
-  ] as const satisfies [string, Program, RegExp][]
+    }, "lost"],
+    [
+      "lin-kv",
+      (node) => {
+        const values = new Map<unknown, number>();
+        node.serve("lin-kv", {
+          read({ key }) {
+            const value = values.get(key);
+            return {
+              type: "read_ok",
+              value: value === undefined ? null : float(value),
+            };
+          },
+          write({ key, value }) {
+            values.set(key, Number(value));
+            return { type: "write_ok" };
+          },
+          cas() {
+            throw new RpcError(ErrorCode.preconditionFailed, "no");
+          },
+        });
+      },
+      "nonlinearizable",
+      ".0",
+    ],
+    [
+      "echo",
+      (node) => {
+        // The lib never answers so; other languages' numbers may.
+        const request = message("echo", { echo: json, msg_id: json });
+        node.on(request, ({ echo, msg_id }, { src }) => {
+          const in_reply_to = float(Number(msg_id));
+          node.send(src, { body: { type: "echo_ok", echo, in_reply_to } });
+        });
+      },
+      "unexpected-reply",
+      ".0",
+    ],
+  ] as const satisfies [string, Program, ...string[]][]
 ) {
   Deno.test(`replies: 2.0 does not pass for 2, ${workload}`, async () => {
-    const { valid, explanation } = await simulate(
+    const { valid, findings, explanation } = await simulate(
       options(
         `-w ${workload} --node-count 1 --concurrency 2n --time-limit 5 --rate 20`,
       ),
       program,
     );
     assert.notEqual(valid, true);
-    assert.match(explanation.join("\n"), finding);
+    const types = findings.map((finding) => finding.type);
+    assert.ok(types.includes(type), `${types}`);
+    assertMentions(explanation.join("\n"), ...facts);
   });
 }
 
@@ -393,47 +421,40 @@ const transactional =
   };
 
 for (
-  const [how, change, words] of [
+  const [how, change] of [
     [
       "with a read as a write",
       (answer) => answer.map(([f, k, v]) => [f === "r" ? "append" : f, k, v]),
-      /expected \["r", \d+, what was read\] as operation \d.*not \["append",/,
     ],
-    [
-      "without its reads",
-      (answer) => answer.filter(([f]) => f !== "r"),
-      /expected all \d operations that were asked for, in their places, not \d/,
-    ],
+    ["without its reads", (answer) => answer.filter(([f]) => f !== "r")],
     [
       "with other values written",
       (answer) =>
         answer.map(([f, k, v]) => [f, k, f === "r" ? v : Number(v) + 1000]),
-      /expected \["append",\d+,\d+\] as operation \d.*not \["append",\d+,1\d\d\d\]/,
     ],
-    [
-      "in reverse",
-      (answer) => answer.toReversed(),
-      /as it was asked for, not/,
-    ],
+    ["in reverse", (answer) => answer.toReversed()],
     [
       "with keys as strings",
       (answer) => answer.map(([f, k, v]) => [f, `${k}`, v]),
-      /not \["\w+","\d+",/,
     ],
-    ["with null", () => null, /expected all \d operations/],
-  ] as const satisfies [string, (a: Mop[]) => unknown, RegExp][]
+    ["with null", () => null],
+  ] as const satisfies [string, (a: Mop[]) => unknown][]
 ) {
-  Deno.test(`replies: a transaction answered ${how} is told, with what was asked`, async () => {
-    const { valid, explanation, workload } = await simulate(
+  Deno.test(`replies: a transaction answered ${how} is told, with what was asked`, async (t) => {
+    const { valid, history, findings, workload } = await simulate(
       options("-w txn-list-append --node-count 1 --time-limit 10 --rate 20"),
       transactional((answer) => change(answer) as unknown[], "append"),
     );
     assert.equal(valid, false);
     assert.ok(workload.asMaelstrom);
-    const text = explanation.join("\n");
-    assert.match(text, /n0 answered \{"type":"txn","txn":\[\[/);
-    assert.match(text, words);
-    assert.doesNotMatch(text, /must be unique|nobody/);
+    const types = findings.map(({ type }) => type);
+    assert.deepEqual(types.filter((type) => type !== "never-ok"), [
+      "malformed-answer",
+      "malformed-reply",
+    ]);
+    const error = history.find(({ error }) => error !== undefined)?.error;
+    assertMentions(`${error}`, "n0", '{"type":"txn","txn":[[');
+    wording.assert(t, `${error}`);
   });
 }
 

@@ -5,6 +5,9 @@ import {
   TimeQueue,
   VirtualScheduler,
 } from "../../../../workbench/cluster/clock/scheduler.ts";
+import { loadWording } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 Deno.test("time queue: by time, then in the order of adding, whatever is removed", () => {
   const step = fc.oneof(
@@ -92,12 +95,9 @@ Deno.test("virtual time: the clock stands still while promise jobs run, however 
   assert.deepEqual(said, ["1 due with it", "1 all awaited", "2 due later"]);
 });
 
-Deno.test("virtual time: a run that waits for nothing is an error", async () => {
+Deno.test("virtual time: a run that waits for nothing is an error", async (t) => {
   const scheduler = new VirtualScheduler();
-  await assert.rejects(
-    scheduler.run(new Promise(() => {})),
-    /waits for something that can't happen/,
-  );
+  await wording.rejects(t, scheduler.run(new Promise(() => {})));
 });
 
 Deno.test("virtual time: the process has its turn in a long run", async () => {

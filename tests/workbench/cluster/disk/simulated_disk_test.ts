@@ -12,6 +12,11 @@ import { parseRun } from "../../../../workbench/run/run_flags.ts";
 import { simulate } from "../../../../workbench/run/run.ts";
 import { TestCluster } from "../../../../workbench/testing.ts";
 import durableSet from "../../../nodes/durable_set.ts";
+import { stopOf } from "../../../../checkers/run/faults.ts";
+import { assertMentions } from "../../../support/mentions.ts";
+import { loadWording, NUMBERS } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const perfect = {
   diskLatency: 1,
@@ -273,32 +278,31 @@ Deno.test("simulated disk: --wipe loses it with the node", async () => {
   assert.equal(valid, false);
 });
 
-Deno.test("simulated disk: a node whose disk is full or rotten stops, and says why", async () => {
+Deno.test("simulated disk: a node whose disk is full or rotten stops, and says why", async (t) => {
   const full = await run("--disk-size 300", 1);
-  assert.match(
-    full.notes.join(),
-    /A node has stopped, at [\d.]+ s\. n0: --data-dir data: set can't be written: no space/,
-  );
+  assertMentions(full.notes.join(), "n0", "--data-dir", "set");
+  wording.assert(t, full.notes.join("\n"), [NUMBERS]);
   const rotten = await run("--p-corrupt 1", 1);
-  assert.match(
-    rotten.notes.join(),
-    /n0: --data-dir data: set of n0 is damaged/,
-  );
+  assertMentions(rotten.notes.join(), "n0", "--data-dir", "set");
+  wording.assert(t, rotten.notes[0], [NUMBERS]);
 });
 
-Deno.test("simulated disk: a node that stops again for the same damage is told of once, with how often", async () => {
-  const { notes, faultCounts } = await run("--p-corrupt 1 --time-limit 40", 1);
-  const stops = notes.filter((it) => it.startsWith("A node has stopped"));
-  const whys = stops.map((it) => it.replace(/^.*? s(, and .*?)?\. /, ""));
-  assert.deepEqual([...new Set(whys)], whys);
-  const times = stops.map((it) =>
-    / s, and once more\. /.test(it)
-      ? 2
-      : 1 + Number(/ s, and (\d+) more times\. /.exec(it)?.[1] ?? 0)
-  ).reduce((sum, it) => sum + it);
-  assert.ok(times > stops.length);
-  const text = `${times} nodes that stopped by themselves`;
-  assert.ok(faultCounts.includes(text), `${text}: ${faultCounts.join()}`);
+Deno.test("simulated disk: a node that stops again for the same damage is told of once, with how often", async (t) => {
+  const { history, notes, faultCounts } = await run(
+    "--p-corrupt 1 --time-limit 40",
+    1,
+  );
+  const stops = history.flatMap((op) => stopOf(op) ?? []);
+  const byReason = Map.groupBy(stops, (reason) => reason);
+  assert.ok(stops.length > byReason.size);
+  for (const [reason, { length }] of byReason) {
+    const [note, ...others] = notes.filter((note) => note.includes(reason));
+    assert.deepEqual(others, []);
+    const repetitions = length - 1;
+    assertMentions(note, ...repetitions > 1 ? [repetitions] : []);
+  }
+  assert.ok(faultCounts.some((text) => parseInt(text) === stops.length));
+  wording.assert(t, faultCounts.join("\n"), [NUMBERS]);
 });
 
 Deno.test("simulated disk: a slow disk makes a node wait", async () => {

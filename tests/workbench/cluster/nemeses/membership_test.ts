@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import broadcast from "../../../../broadcast.ts";
 import { type Program, RpcError } from "../../../../lib/maelstrom.ts";
-import { faultPeriods } from "../../../../checkers/run/faults.ts";
+import { faultPeriods, meanwhile } from "../../../../checkers/run/faults.ts";
 import { parseTestOptions } from "../../../../workbench/cli/options.ts";
 import { parseRun } from "../../../../workbench/run/run_flags.ts";
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
@@ -18,6 +18,10 @@ import { runTest, simulate } from "../../../../workbench/run/run.ts";
 import { SeedPool } from "../../../../workbench/search/seed_pool.ts";
 import { Shrinker } from "../../../../workbench/search/shrinker.ts";
 import rightRegisters, { members } from "../../../nodes/members.ts";
+import { assertMentions } from "../../../support/mentions.ts";
+import { loadWording, NUMBERS } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
@@ -45,7 +49,7 @@ Deno.test("membership: nodes leave and come back, and a store that hands over st
       `${REGISTERS} --seed ${seed}`,
     );
     assert.equal(valid, true, explanation.join("\n"));
-    assert.match(faultCounts.join(), /^\d+ removed members?$/);
+    assert.equal(faultCounts.length, 1);
     const refused = history.filter(({ error }) =>
       Array.isArray(error) && error[0] === 40
     );
@@ -76,22 +80,21 @@ Deno.test("membership: nodes leave and come back, and a store that hands over st
   }
 });
 
-Deno.test("membership: a store that loses what a removed member had is caught", async () => {
-  const { valid, explanation } = await run(
+Deno.test("membership: a store that loses what a removed member had is caught", async (t) => {
+  const { valid, findings } = await run(
     members("lin-kv", { handsOver: false }),
     `${REGISTERS} --seed lost`,
   );
   assert.equal(valid, false);
-  assert.match(explanation.join("\n"), /forgotten|can come next/);
+  assert.equal(findings[0].type, "forgotten");
   const twin = await run(
     members("g-set", { handsOver: false }),
     `${REGISTERS.replace("lin-kv", "g-set")} --seed lost`,
   );
   assert.equal(twin.valid, false);
-  assert.match(
-    twin.explanation.join("\n"),
-    /is lost[^]*n\d was no member from \d+\.\d+ s to \d+\.\d+ s/,
-  );
+  assert.equal(twin.findings[0].type, "lost");
+  const [removal] = faultPeriods(twin.history);
+  wording.assert(t, meanwhile([removal], twin.history), [NUMBERS]);
 });
 
 Deno.test("membership: all are members again before the final reads", async () => {
@@ -111,7 +114,7 @@ Deno.test("membership: all are members again before the final reads", async () =
   }
 });
 
-Deno.test("membership: a program without it is told so and left alone, and judged as ever", async () => {
+Deno.test("membership: a program without it is told so and left alone, and judged as ever", async (t) => {
   const { valid, history, journal, notes, faultCounts } = await run(
     broadcast,
     "-w broadcast --node-count 5 --time-limit 10 --seed alone " +
@@ -119,24 +122,21 @@ Deno.test("membership: a program without it is told so and left alone, and judge
   );
   assert.equal(valid, true);
   assert.equal(notes.length, 1);
-  assert.match(
-    notes[0],
-    /^n\d does not handle remove_member: --nemesis membership did nothing$/,
-  );
+  assertMentions(notes[0], "remove_member", "--nemesis");
+  wording.assert(t, notes[0]);
   assert.equal(requests(history).length, 2); // asked, and answered
   const sent = journal.events.filter(({ type, packet }) =>
     type === "send" && /"(add|remove)_member"/.test(packet.text)
   );
   assert.equal(sent.length, 1);
-  assert.match(faultCounts.join(), /^\d+ partitions$/);
+  assert.equal(faultCounts.length, 1);
+  wording.assert(t, faultCounts[0], [NUMBERS]);
   const alone = await run(
     broadcast,
     "-w broadcast --node-count 1 --time-limit 5 --nemesis membership",
   );
   assert.equal(alone.valid, true);
-  assert.deepEqual(alone.notes, [
-    "n0 is the only node: --nemesis membership did nothing",
-  ]);
+  wording.assert(t, alone.notes.join("\n"));
 });
 
 Deno.test("membership: faults can be left out one by one, and a failure shrinks to few of them", async () => {
@@ -178,7 +178,7 @@ Deno.test("membership: processes are asked as simulated nodes are", async () => 
     )),
   );
   assert.equal(valid, true, explanation.join("\n"));
-  assert.match(faultCounts.join(), /removed member/);
+  assert.equal(faultCounts.length, 1);
 });
 
 // ---- without a cluster
@@ -301,7 +301,7 @@ Deno.test("membership: a removal that waited in a paused node, and came after it
   }
 });
 
-Deno.test("membership: a refused change changes nothing, a refused addition is tried again", () => {
+Deno.test("membership: a refused change changes nothing, a refused addition is tried again", (t) => {
   let isReady = false;
   const it = byHand(5, (type) => isReady ? done(type) : refused(11));
   it.begin();
@@ -309,10 +309,8 @@ Deno.test("membership: a refused change changes nothing, a refused addition is t
   const { length } = it.asked;
   it.end();
   assert.equal(it.asked.length, length, "all are still members");
-  assert.match(
-    it.cycle.notes?.join() ?? "",
-    /asked for \d changes, and none was acknowledged: n\d answered remove_member with error 11, temporarily-unavailable: no/,
-  );
+  assertMentions(it.cycle.notes?.join(), "remove_member", 11);
+  wording.assert(t, it.cycle.notes?.join("\n"));
   isReady = true;
   it.begin();
   isReady = false;
@@ -332,7 +330,7 @@ Deno.test("membership: who answers that it is no member has changed nothing", ()
   assert.deepEqual(it.endings, ["asked", "fail"]);
 });
 
-Deno.test("membership: who is not added in time is named, if there was any", () => {
+Deno.test("membership: who is not added in time is named, if there was any", (t) => {
   for (const hadTime of [true, false]) {
     const it = byHand(
       3,
@@ -346,10 +344,8 @@ Deno.test("membership: who is not added in time is named, if there was any", () 
     assert.equal(it.cycle.notes?.length, hadTime ? 1 : 0);
     if (!hadTime) continue;
     const [, node] = it.asked[0].split(" ");
-    assert.match(
-      it.cycle.notes?.[0] ?? "",
-      new RegExp(`Not known to be members again .*: ${node}: .* error 11, `),
-    );
+    assertMentions(it.cycle.notes?.[0], node, 11);
+    wording.assert(t, it.cycle.notes?.[0]);
   }
 });
 

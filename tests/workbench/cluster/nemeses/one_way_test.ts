@@ -10,8 +10,13 @@ import { parseTestOptions } from "../../../../workbench/cli/options.ts";
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
 import { type Grudge } from "../../../../workbench/cluster/network/network.ts";
 import { oneWay } from "../../../../workbench/cluster/nemeses/one_way.ts";
-import { simulate } from "../../../../workbench/run/run.ts";
+import { simulate, type Simulation } from "../../../../workbench/run/run.ts";
 import { tries } from "../../../support/tries.ts";
+import { faultPeriods, meanwhile } from "../../../../checkers/run/faults.ts";
+import { kindsOf } from "../../../../workbench/store/test_result.ts";
+import { loadWording, NUMBERS } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const ids = ["n0", "n1", "n2", "n3", "n4"];
 
@@ -99,17 +104,19 @@ function run(program: Program, nemesis: string, seed: number) {
   return simulate(parseTestOptions(flags.split(" ")), program);
 }
 
-Deno.test("one-way: a program that believes that whom it hears hears it is caught, and by partitions it is not", async () => {
-  const caught: string[] = [];
+Deno.test("one-way: a program that believes that whom it hears hears it is caught, and by partitions it is not", async (t) => {
+  const caught: Simulation[] = [];
   for (let seed = 0; seed < 5; seed++) {
     if (seed < tries(5)) {
       assert.equal((await run(set(true), "one-way", seed)).valid, true);
       assert.equal((await run(set(false), "partition", seed)).valid, true);
     }
-    const { valid, explanation } = await run(set(false), "one-way", seed);
-    if (valid === false) caught.push(explanation.join("\n"));
+    const result = await run(set(false), "one-way", seed);
+    if (result.valid === false) caught.push(result);
   }
   assert.ok(caught.length >= 3, `${caught.length} of 5`);
-  assert.match(caught[0], /lost/);
-  assert.match(caught[0], /Meanwhile .*(did not hear|was not heard by) n/);
+  assert.ok(kindsOf(caught[0]).includes("lost"));
+  const { history } = caught[0];
+  const [first] = faultPeriods(history);
+  wording.assert(t, meanwhile([first], history), [NUMBERS]);
 });

@@ -29,6 +29,10 @@ import { simulate } from "../../../../workbench/run/run.ts";
 import { type Event, history } from "../../../support/history.ts";
 import { scriptsFor } from "../../../support/fault_scripts.ts";
 import { trials } from "../../../support/tries.ts";
+import { assertMentions } from "../../../support/mentions.ts";
+import { loadWording } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
@@ -195,7 +199,7 @@ Deno.test("hand: a message that is not sent yet is dropped when it is, also a cl
   assert.deepEqual(told, ["20 did 1"]);
 });
 
-Deno.test("hand: what arrived, was lost, or is never sent is told", async () => {
+Deno.test("hand: what arrived, was lost, or is never sent is told", async (t) => {
   const { net, scheduler, told, send, touch, runUntil } = network({ pLoss: 1 });
   send(0, "c0", "n0", "arrives at once");
   send(0, "n1", "n0", "lost");
@@ -204,14 +208,15 @@ Deno.test("hand: what arrived, was lost, or is never sent is told", async () => 
   touch(10, 7, "drop");
   scheduler.at(20, () => net.endTouches());
   await runUntil(100);
-  assert.deepEqual(told, [
-    "10 0: it was not under way any more",
-    "10 1: it was not under way any more",
-    "20 7: it was never sent",
+  assert.deepEqual(told.map((line) => line.split(":")[0]), [
+    "10 0",
+    "10 1",
+    "20 7",
   ]);
+  wording.assert(t, told.join("\n"));
 });
 
-Deno.test("hand: a client's message is never duplicated, and an init left alone", async () => {
+Deno.test("hand: a client's message is never duplicated, and an init left alone", async (t) => {
   const { net, arrived, told, send, touch, runUntil } = network();
   touch(0, 0, "duplicate");
   touch(0, 1, "drop");
@@ -221,10 +226,8 @@ Deno.test("hand: a client's message is never duplicated, and an init left alone"
   send(20, "c0", "n0", "init");
   await runUntil(1000);
   assert.deepEqual(arrived, ["10 n0 read", "20 n0 init"]);
-  assert.deepEqual(told, [
-    "10 0: a client's messages arrive once, whatever the network",
-    "20 1: without it the node could not begin",
-  ]);
+  assert.deepEqual(told.map((line) => line.split(":")[0]), ["10 0", "20 1"]);
+  wording.assert(t, told.join("\n"));
 });
 
 Deno.test("hand: a delayed reply to a client that is gone is undelivered", async () => {
@@ -332,7 +335,7 @@ const byHand = ({ history }: Awaited<ReturnType<typeof perform>>) =>
   history.filter((op) => op.process === NEMESIS && op.byHand === true)
     .map(({ f, value, time }) => `${time / 1e6} ${f} ${JSON.stringify(value)}`);
 
-Deno.test("hand: what is done stands in the history, and all is mended at the end of the load", async () => {
+Deno.test("hand: what is done stands in the history, and all is mended at the end of the load", async (t) => {
   const result = await perform(broadcast, [
     { at: 3000, do: "kill", node: "n1" },
     { at: 1000, do: "pause", node: "n2" },
@@ -366,15 +369,16 @@ Deno.test("hand: what is done stands in the history, and all is mended at the en
       ["skew", 3600, "skew"],
     ],
   );
-  assert.deepEqual(result.faultCounts, [
-    "2 pauses by hand",
-    "1 cut link by hand",
-    "1 kill by hand",
-    "1 clock set by hand",
+  assert.deepEqual(result.faultCounts.map((text) => parseInt(text)), [
+    2,
+    1,
+    1,
+    1,
   ]);
+  wording.assert(t, result.faultCounts.join("\n"));
 });
 
-Deno.test("hand: steps that find nothing to do are told, and do no harm", async () => {
+Deno.test("hand: steps that find nothing to do are told, and do no harm", async (t) => {
   const result = await perform(broadcast, [
     { at: 1000, do: "start", node: "n1" },
     { at: 1000, do: "resume", node: "n1" },
@@ -388,16 +392,8 @@ Deno.test("hand: steps that find nothing to do are told, and do no harm", async 
   ]);
   assert.equal(result.valid, true, result.explanation.join("\n"));
   assert.equal(byHand(result).length, 2);
-  assert.deepEqual(result.notes, [
-    "By hand, at 1.000 s: start n1. Nothing was done: n1 runs.",
-    "By hand, at 1.000 s: resume n1. Nothing was done: n1 runs.",
-    "By hand, at 1.100 s: kill n1. Nothing was done: n1 is dead.",
-    "By hand, at 1.100 s: pause n1. Nothing was done: n1 is dead.",
-    "By hand, at 1.100 s: resume n1. Nothing was done: n1 is dead.",
-    "By hand, at 1.200 s: heal n0 and n1. Nothing was done: n0 and n1 were not cut by hand.",
-    "By hand, at 1.300 s: drop message 0. Nothing was done: it was not under way any more.",
-    "By hand, at 90.000 s: kill n0. Nothing was done: it came after the load.",
-  ]);
+  assert.equal(result.notes.length, 8);
+  wording.assert(t, result.notes.join("\n"));
 });
 
 Deno.test("hand: nodes that a hand took down are not brought up by the nemesis", async () => {
@@ -416,7 +412,7 @@ Deno.test("hand: nodes that a hand took down are not brought up by the nemesis",
   assert.deepEqual(answers, []);
 });
 
-Deno.test("hand: faults are told beside the operations that they befell", async () => {
+Deno.test("hand: faults are told beside the operations that they befell", async (t) => {
   const { history } = await perform(broadcast, [
     { at: 1000, do: "kill", node: "n1" },
     { at: 1500, do: "kill", node: "n2" },
@@ -427,12 +423,10 @@ Deno.test("hand: faults are told beside the operations that they befell", async 
     { at: 4000, do: "heal", link: ["n1", "n0"] },
   ]);
   const concerned = history.filter(({ node }) => node === "n1");
-  assert.equal(
-    meanwhile(faultPeriods(history), concerned),
-    "Meanwhile n1 was killed by hand, and down from 1.000 s to 2.000 s; " +
-      "the clock of n1 was set forward by 300 ms by hand at 2.200 s; " +
-      "n1 did not hear n0 from 2.500 s to 4.000 s, cut by hand.",
-  );
+  const text = meanwhile(faultPeriods(history), concerned);
+  assertMentions(text, "n1", "1.000", "2.000", 300, "2.200", "2.500", "4.000");
+  assert.doesNotMatch(text, /n2/);
+  wording.assert(t, text);
 });
 
 Deno.test("hand: who is killed while paused is paused no more, and a hand's start ends a nemesis' kill of that node alone", () => {
@@ -464,7 +458,7 @@ Deno.test("hand: who is killed while paused is paused no more, and a hand's star
   );
 });
 
-Deno.test("hand: a script for another cluster does what it can, and tells the rest", async () => {
+Deno.test("hand: a script for another cluster does what it can, and tells the rest", async (t) => {
   const run = parseRun(broadcast.split(" "));
   const { default: program } = await import(run.program);
   const steps: readonly FaultStep[] = [
@@ -477,11 +471,12 @@ Deno.test("hand: a script for another cluster does what it can, and tells the re
     program,
   );
   assert.equal(valid, true);
-  assert.deepEqual(notes.map((it) => it.replace(/^.*Nothing/, "Nothing")), [
-    "Nothing was done: there is no node n9.",
-    "Nothing was done: there is no node n8.",
-    "Nothing was done: there is no node n7.",
+  assert.deepEqual(notes.map((note) => /n[789]/.exec(note)?.[0]), [
+    "n9",
+    "n8",
+    "n7",
   ]);
+  wording.assert(t, notes.join("\n"));
 });
 
 const subjects: readonly [name: string, flags: string][] = [

@@ -6,6 +6,10 @@ import {
 } from "../../../../workbench/cluster/network/network.ts";
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
 import { VirtualScheduler } from "../../../../workbench/cluster/clock/scheduler.ts";
+import { assertMentions } from "../../../support/mentions.ts";
+import { loadWording } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** A network with `n0`, `n1` and `c0`, and what arrived when. */
 function network(options: Partial<NetworkOptions> = {}) {
@@ -170,10 +174,8 @@ for (const latencyDist of ["uniform", "exponential"] as const) {
   });
 }
 
-Deno.test("network: a message to nobody is refused", () => {
+Deno.test("network: a message to nobody is refused", (t) => {
   const { net } = network();
-  assert.throws(
-    () => net.send("n0", "n9", { type: "x" }),
-    /there is no "n9"; beside clients there are /,
-  );
+  const message = wording.throws(t, () => net.send("n0", "n9", { type: "x" }));
+  assertMentions(message, "n9");
 });

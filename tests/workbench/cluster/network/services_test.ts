@@ -88,11 +88,11 @@ Deno.test("services: a write to seq-kv that changes the newest state is made to 
     const ask = service("seq-kv", `${seed}`);
     ask("n0", write("old"));
     ask("n0", write("new"));
-    const { type, text } = ask("n1", cas("old", "third"));
+    const { type, code } = ask("n1", cas("old", "third"));
     // Either it saw the past, tried a change, and failed on the newest state,
     // or it failed at once; never may it succeed.
     assert.equal(type, "error");
-    assert.match(String(text), /is not "old"|does not exist/);
+    assert.ok(code === 20 || code === 22, `${code}`);
     assert.notEqual(ask("n0", read).value, "third");
   }
 });

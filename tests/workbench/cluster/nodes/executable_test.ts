@@ -6,9 +6,13 @@ import {
 } from "../../../../workbench/cluster/nodes/executable.ts";
 import { parseTestOptions } from "../../../../workbench/cli/options.ts";
 import { runTest } from "../../../../workbench/run/run.ts";
+import { assertMentions } from "../../../support/mentions.ts";
+import { loadWording } from "../../../support/wording.ts";
 
-/** Runs a node with this text, which never gets far. */
-async function explanationOf(text: string): Promise<string> {
+const wording = await loadWording(import.meta.url);
+
+/** Runs a node that never starts, and checks that the advice is reported. */
+async function adviceFor(text: string): Promise<string> {
   const bin = await Deno.makeTempFile();
   try {
     await Deno.writeTextFile(bin, text);
@@ -20,38 +24,24 @@ async function explanationOf(text: string): Promise<string> {
     await Deno.remove(storePath, { recursive: true });
     assert.equal(valid, false);
     assert.equal(explanation.length, 1, "only the cause is told");
-    return explanation[0];
+    const advice = faultOfFirstLine(bin) ?? assert.fail("There is no advice.");
+    assertMentions(explanation[0], advice);
+    return advice;
   } finally {
     await Deno.remove(bin);
   }
 }
 
 for (
-  const [what, text, advice] of [
-    [
-      "no shebang",
-      "import json\nimport sys\n",
-      /begin it with a line such as #!/,
-    ],
-    [
-      "Windows line ends, by env",
-      "#!/usr/bin/env python3\r\nimport sys\r\n",
-      /ends with a carriage return.*sed -i/,
-    ],
-    [
-      "Windows line ends, by path",
-      "#!/bin/sh\r\nexit 1\r\n",
-      /can't start .*ends with a carriage return.*sed -i/,
-    ],
-    [
-      "a byte order mark",
-      "\uFEFF#!/bin/sh\nexit 1\n",
-      /byte order mark.*without one/,
-    ],
+  const [what, text] of [
+    ["no shebang", "import json\nimport sys\n"],
+    ["Windows line ends, by env", "#!/usr/bin/env python3\r\nimport sys\r\n"],
+    ["Windows line ends, by path", "#!/bin/sh\r\nexit 1\r\n"],
+    ["a byte order mark", "\uFEFF#!/bin/sh\nexit 1\n"],
   ] as const
 ) {
-  Deno.test(`executable: a script with ${what} is told what to do`, async () => {
-    assert.match(await explanationOf(text), advice);
+  Deno.test(`executable: a script with ${what} is told what to do`, async (t) => {
+    wording.assert(t, await adviceFor(text));
   });
 }
 
@@ -62,18 +52,18 @@ Deno.test("executable: right scripts, programs and missing files have no such fa
   assert.equal(faultOfFirstLine(run.pathname), undefined);
 });
 
-Deno.test("executable: source is told how it becomes my_node, beside it", async () => {
+Deno.test("executable: source is told how it becomes my_node, beside it", async (t) => {
   const folder = await Deno.makeTempDir();
   try {
-    const told = (name: string) =>
-      /Build it first \((.*)\), and/.exec(howToBuild(`${folder}/${name}`) ?? "")
-        ?.[1].replaceAll(folder, "mine");
-    assert.equal(told("a.go"), "go build -o mine/my_node mine/a.go");
-    assert.equal(told("a.c"), "cc -o mine/my_node mine/a.c");
-    assert.equal(told("a.rs"), "cargo build --release");
-    assert.equal(told("a.py"), undefined);
+    const advice = (name: string) =>
+      howToBuild(`${folder}/${name}`)?.replaceAll(folder, "mine");
+    assertMentions(advice("a.go"), "go build -o mine/my_node mine/a.go");
+    assertMentions(advice("a.c"), "cc -o mine/my_node mine/a.c");
+    assertMentions(advice("a.rs"), "cargo build --release");
+    assert.equal(advice("a.py"), undefined);
     await Deno.writeTextFile(`${folder}/go.mod`, "module a\n");
-    assert.equal(told("a.go"), "go build -C mine -o my_node .");
+    assertMentions(advice("a.go"), "go build -C mine -o my_node .");
+    wording.assert(t, advice("a.go"));
   } finally {
     await Deno.remove(folder, { recursive: true });
   }

@@ -6,6 +6,10 @@ import { ProcessNode } from "../../../../workbench/cluster/nodes/process_node.ts
 import { StoredFile } from "../../../../workbench/store/store.ts";
 import { Watchdog } from "../../../../workbench/cluster/nodes/watchdog.ts";
 import { until } from "../../../support/processes.ts";
+import { assertMentions } from "../../../support/mentions.ts";
+import { loadWording, NUMBERS } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const lines = fileURLToPath(
   new URL("../../../nodes/lines.sh", import.meta.url),
@@ -80,30 +84,28 @@ Deno.test("process: a line of 10 MB arrives", () =>
     assert.equal((await events.type()).length, 10_000_000);
   }));
 
-Deno.test("process: the last line needs no end; the exit is reported", () =>
+Deno.test("process: the last line needs no end; the exit is reported", (t) =>
   withNode("unended", async (_, events) => {
     assert.equal(await events.type(), "last");
     const text = await events.next();
-    assert.match(`${text}`, /n0 ended by itself with exit status 0/);
+    assertMentions(text, "n0", 0);
+    wording.assert(t, text);
     assert.match(`${text}`, /the end of my log/);
   }));
 
-Deno.test("process: what no newline ends is told, and a newline asked for", () =>
+Deno.test("process: what no newline ends is told, and a newline asked for", (t) =>
   withNode("endless", async (node, events) => {
     assert.equal(await events.type(), "ready");
     // The second piece may come in a chunk of its own.
     await until("all of it came", () => node.unheard !== undefined);
-    assert.match(
-      `${node.unheard}`,
-      /n0 has printed 50 characters that no newline/,
-    );
+    assertMentions(node.unheard, "n0", 50);
     assert.match(`${node.unheard}`, /"unheard"/);
-    assert.match(node.evidence, /print each message with a newline/);
+    wording.assert(t, node.evidence);
   }));
 
-Deno.test("process: a node that has printed nothing is told to flush", () =>
+Deno.test("process: a node that has printed nothing is told to flush", (t) =>
   withNode("mute", (node) => {
-    assert.match(`${node.unheard}`, /n0 has printed nothing.* flush stdout/);
+    wording.assert(t, `${node.unheard}`);
     return Promise.resolve();
   }));
 
@@ -111,21 +113,21 @@ Deno.test("process: an exit is reported though a grandchild keeps the pipes", ()
   withNode("orphan", async (_, events) => {
     const pid = Number((await events.type()).slice(1));
     try {
-      assert.match(`${await events.next()}`, /exit status 5/);
+      assertMentions(await events.next(), 5);
     } finally {
       Deno.kill(pid, "SIGKILL");
     }
   }));
 
-Deno.test("process: after one bad line there is one report", () =>
+Deno.test("process: after one bad line there is one report", (t) =>
   withNode("garbage", async (node, events) => {
-    assert.match(`${await events.next()}`, /not JSON/);
+    wording.assert(t, `${await events.next()}`);
     await node.stop();
     events.add("stopped");
     assert.equal(await events.next(), "stopped");
   }));
 
-Deno.test("process: a node that does not read holds nobody up, up to a limit", () =>
+Deno.test("process: a node that does not read holds nobody up, up to a limit", (t) =>
   withNode("deaf", async (node, events) => {
     assert.equal(await events.type(), "ready");
     const text = "x".repeat(32 << 20);
@@ -134,7 +136,7 @@ Deno.test("process: a node that does not read holds nobody up, up to a limit", (
     Deno.kill(await pid(events), "SIGUSR1");
     assert.equal(await events.type(), "awake");
     node.deliver(packet({ type: "big", text }));
-    assert.match(`${await events.next()}`, /does not read its stdin/);
+    wording.assert(t, `${await events.next()}`, [NUMBERS]);
   }));
 
 async function pid(events: Events): Promise<number> {

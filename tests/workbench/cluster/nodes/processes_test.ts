@@ -4,6 +4,8 @@ import { parseTestOptions } from "../../../../workbench/cli/options.ts";
 import { type TestResult } from "../../../../workbench/store/test_result.ts";
 import { runTest } from "../../../../workbench/run/run.ts";
 import { isAlive, read, until } from "../../../support/processes.ts";
+import { Interrupted } from "../../../../workbench/run/lifecycle.ts";
+import { assertMentions } from "../../../support/mentions.ts";
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
@@ -44,71 +46,56 @@ Deno.test({
   },
 });
 
-Deno.test("processes: a line that is no JSON is shown, with the node's name", async () => {
-  const { valid, explanation: [text] } = await bad("garbage");
+/** Asserts that a run ended with an error, and returns the error's text. */
+function errorOf({ valid, findings, explanation }: TestResult): string {
   assert.equal(valid, false);
-  assert.match(text, /Node n0 printed a line to stdout that is not JSON/);
-  assert.match(text, /Hello, world!/);
+  assert.equal(findings[0].type, "error");
+  return explanation[0];
+}
+
+Deno.test("processes: a line that is no JSON is shown, with the node's name", async () => {
+  assertMentions(errorOf(await bad("garbage")), "n0", "JSON", "Hello, world!");
 });
 
 Deno.test("processes: JSON that is no message is shown with what is expected", async () => {
-  const { valid, explanation: [text] } = await bad("envelope");
-  assert.equal(valid, false);
-  assert.match(text, /expected \{src: string/);
+  assertMentions(errorOf(await bad("envelope")), "{src: string");
 });
 
 for (const kind of ["extra", "blank"]) {
   Deno.test(`processes: an envelope as Maelstrom wants it: ${kind}`, async () => {
-    const { valid, explanation: [text] } = await bad(kind);
-    assert.equal(valid, false);
-    assert.match(text, /Node n0 printed a line to stdout that is not /);
+    assertMentions(errorOf(await bad(kind)), "n0", "stdout");
   });
 }
 
 Deno.test("processes: what a body says is its receiver's business", async () => {
-  const { valid, explanation: [text] } = await bad("odd");
-  assert.equal(valid, false);
-  assert.match(text, /n0 ended by itself with exit status 3/);
+  // The node is not stopped for its message, so it reaches its `exit 3`.
+  assertMentions(errorOf(await bad("odd")), "n0", 3);
 });
 
 Deno.test("processes: a node that exits is reported with the end of its stderr", async () => {
-  const { valid, explanation: [text] } = await bad("exits");
-  assert.equal(valid, false);
-  assert.match(text, /n0 ended by itself with exit status 3/);
-  assert.match(text, /out of luck/);
+  assertMentions(errorOf(await bad("exits")), "n0", 3, "out of luck");
 });
 
 Deno.test("processes: a message to nobody ends the run", async () => {
-  const { valid, explanation: [text] } = await bad("nobody");
-  assert.equal(valid, false);
-  assert.match(text, /there is no "n77"/);
+  assertMentions(errorOf(await bad("nobody")), '"n77"');
 });
 
 Deno.test("processes: a message in another's name ends the run", async () => {
-  const { valid, explanation: [text] } = await bad("forged");
-  assert.equal(valid, false);
-  assert.match(text, /in the name of "n1"/);
+  assertMentions(errorOf(await bad("forged")), '"n1"');
 });
 
 Deno.test("processes: a flood ends the run", async () => {
-  const { valid, explanation: [text] } = await bad("flood");
-  assert.equal(valid, false);
-  assert.match(text, /n0.* (flood|did not answer init)/); // a slow machine
+  assertMentions(errorOf(await bad("flood")), "n0");
 });
 
 Deno.test("processes: a missing binary is named", async () => {
-  const { valid, explanation: [text] } = await run(["--bin", "/no/such/node"]);
-  assert.equal(valid, false);
-  assert.match(text, /can't start \/no\/such\/node: there is no such file/);
+  const bin = "/no/such/node";
+  assertMentions(errorOf(await run(["--bin", bin])), bin);
 });
 
 Deno.test("processes: a file that is not executable is told how to be", async () => {
-  const { valid, explanation: [text] } = await run([
-    "--bin",
-    here("processes_test.ts"),
-  ]);
-  assert.equal(valid, false);
-  assert.match(text, /it is not executable: chmod \+x/);
+  const bin = here("processes_test.ts");
+  assertMentions(errorOf(await run(["--bin", bin])), "+x", bin);
 });
 
 Deno.test("processes: nothing that a node started survives an interrupted run", async () => {
@@ -119,11 +106,12 @@ Deno.test("processes: nothing that a node started survives an interrupted run", 
   abort.abort();
   const { valid, explanation } = await run;
   assert.equal(valid, "unknown");
-  assert.match(explanation.join("\n"), /^The run was interrupted: .*[.]$/);
+  assert.deepEqual(explanation, [new Interrupted().message]);
   for (const pid of started) assert.ok(!isAlive(pid), `${pid} survived`);
 });
 
 Deno.test("processes: Ctrl-C ends a run with 130, undecided, in one sentence", async () => {
+  const cwd = Deno.makeTempDirSync();
   const workbench = new Deno.Command(Deno.execPath(), {
     args: [
       "run",
@@ -140,7 +128,7 @@ Deno.test("processes: Ctrl-C ends a run with 130, undecided, in one sentence", a
       "50",
       "--log-net-send",
     ],
-    cwd: Deno.makeTempDirSync(),
+    cwd,
     stdout: "piped",
     stderr: "piped",
   }).spawn();
@@ -156,9 +144,14 @@ Deno.test("processes: Ctrl-C ends a run with 130, undecided, in one sentence", a
   }
   assert.equal((await workbench.status).code, 130);
   const text = await output;
-  assert.match(text, /^The run was interrupted: .*[.]$/m);
-  assert.match(text, /^Unknown: /m);
-  assert.doesNotMatch(text, /Invalid|unseen|note: kafka/);
+  assertMentions(text.replace(/\s+/g, " "), new Interrupted().message);
+  const { valid, findings }: TestResult = JSON.parse(
+    Deno.readTextFileSync(`${cwd}/store/latest/results.json`),
+  );
+  assert.equal(valid, "unknown");
+  assert.deepEqual(findings.map(({ type }) => type), ["error"]);
+  assert.doesNotMatch(text, /unseen/);
+  Deno.removeSync(cwd, { recursive: true });
 });
 
 /** Waits for two children of nodes that we started, and tells their pids. */

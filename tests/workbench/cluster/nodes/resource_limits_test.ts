@@ -5,6 +5,7 @@ import echo from "../../../../echo.ts";
 import { simulate } from "../../../../workbench/run/run.ts";
 import { parseRun } from "../../../../workbench/run/run_flags.ts";
 import { type Habit, wasmNode } from "../../../nodes/wasm_node.ts";
+import { assertMentions } from "../../../support/mentions.ts";
 
 const MIB = 1 << 20;
 
@@ -31,7 +32,7 @@ Deno.test("log limit: it ends a program that logs in an endless loop", async () 
     });
   }, "--node-count 3 --time-limit 1");
   assert.equal(valid, false);
-  assert.match(finding, /log limit.* 256 MiB/);
+  assertMentions(finding, "256 MiB");
   assert.ok(logged < 270 * MIB, `${logged} characters`);
 });
 
@@ -51,7 +52,7 @@ Deno.test("log limit: it ends a module that logs without newlines", async () => 
     "--node-count 3 --time-limit 1",
   );
   assert.equal(valid, false);
-  assert.match(finding, /log limit.* 256 MiB/);
+  assertMentions(finding, "256 MiB");
   assert.ok(logged > 250 * MIB && logged < 280 * MIB, `${logged} characters`);
   assert.ok(finding.length < 10_000, `${finding.length} characters`);
 });
@@ -60,7 +61,7 @@ Deno.test("memory limit: it applies to all modules together, repeatably", async 
   const flags = "--node-count 3 --rate 20 --time-limit 2";
   const first = await run("hoard", flags);
   assert.equal(first.valid, false);
-  assert.match(first.finding, /memory limit.* 2048 MiB/);
+  assertMentions(first.finding, "2048 MiB");
   assert.deepEqual(await run("hoard", flags), first);
 });
 
@@ -77,5 +78,5 @@ Deno.test("memory limit: a killed module releases its memory", async () => {
 Deno.test("memory limit: it is the finding if a module crashes above it", async () => {
   const { valid, finding } = await run("leak", "--node-count 1 --time-limit 1");
   assert.equal(valid, false);
-  assert.match(finding, /memory limit.* 2048 MiB/);
+  assertMentions(finding, "2048 MiB");
 });

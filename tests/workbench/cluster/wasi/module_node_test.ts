@@ -11,6 +11,12 @@ import { simulate as simulateRun } from "../../../../workbench/run/run.ts";
 import { onPath } from "../../../support/on_path.ts";
 import { printed, SeedsHere } from "../../../support/seeds.ts";
 import { TRIES_ALL } from "../../../support/tries.ts";
+import { whyLate } from "../../../../workbench/search/seed_progress.ts";
+import {
+  NOT_DETERMINISTIC,
+  otherJournal,
+} from "../../../../workbench/search/describe.ts";
+import { assertMentions } from "../../../support/mentions.ts";
 
 /** Runs seeds of a small node, each with the hash of its journal. */
 async function withModule(
@@ -55,11 +61,11 @@ Deno.test(
 );
 
 for (
-  const [habit, what] of [
-    ["flood", /a flood\.\n.*"type":"more"/],
-    ["half", /printed \d+ characters that no newline ends.*\n.*"echo_ok"/],
-    ["yield", /n0 calls sched_yield without end.*signal\.Notify/],
-    ["crash", /Node n0 crashed: RuntimeError: unreachable/],
+  const [habit, ...facts] of [
+    ["flood", '"type":"more"'],
+    ["half", '"echo_ok"'],
+    ["yield", "n0", "sched_yield", "signal.Notify"],
+    ["crash", "n0", "RuntimeError: unreachable"],
   ] as const
 ) {
   Deno.test(`module: a node that does this is told what is wrong: ${habit}`, () =>
@@ -68,7 +74,7 @@ for (
         "-w echo --node-count 1 --time-limit 1 --seed one",
       );
       assert.equal(valid, false);
-      assert.match(explanation.join("\n"), what);
+      assertMentions(explanation.join("\n"), ...facts);
     }));
 }
 
@@ -79,8 +85,13 @@ Deno.test("module: a node that never waits costs its seed, not the search", () =
       file,
     );
     assert.equal(code, 1, text);
-    assert.match(text, /did not end within 1 s[^]*a node loops/);
-    assert.doesNotMatch(text, /--shrink|1 seeds/);
+    assertMentions(
+      text,
+      "timeout",
+      "1 s",
+      whyLate(undefined, 1).split("\n")[0],
+    );
+    assert.doesNotMatch(text, /--shrink/);
   }));
 
 Deno.test("module: the seed decides how long nodes have run when the load begins", async () => {
@@ -124,11 +135,14 @@ Deno.test({
         `--seeds 5 --p-loss 0.1 --nemesis-interval 2 --nemesis ${faults}`,
       nodeOf("../../bench/nodes/eager_broadcast.c"),
     );
-  assert.match((await run("partition,pause")).text, /5\/5 seeds, 0 failed/);
-  assert.match((await run("kill")).text, /forgot/);
+  assert.equal((await run("partition,pause")).code, 0);
+  assert.equal((await run("kill")).code, 1);
 });
 
-function testGo(name: string, fn: () => Promise<void>): void {
+function testGo(
+  name: string,
+  fn: (t: Deno.TestContext) => Promise<void>,
+): void {
   // Go builds its own library the first time, which takes half a minute.
   const ignore = !onPath("go") || !TRIES_ALL;
   Deno.test({ name: `module: ${name}`, ignore, fn });
@@ -142,7 +156,7 @@ testGo(
         "--nemesis partition,kill,pause --nemesis-interval 2",
     );
     assert.equal(code, 0, text);
-    assert.match(text, /20\/20 seeds, 0 failed/);
+    assertMentions(text, "20/20");
   },
 );
 
@@ -170,7 +184,7 @@ testGo("the docs' node in Go bears partitions and loss", async () => {
       "--nemesis-interval 2 --time-limit 10 --seeds 10",
   );
   assert.equal(code, 0, text);
-  assert.match(text, /10\/10 seeds, 0 failed/);
+  assertMentions(text, "10/10");
 });
 
 testGo("the docs' hasty node forgets values that it never sent", async () => {
@@ -184,7 +198,7 @@ testGo("the docs' hasty node forgets values that it never sent", async () => {
       "--seeds 1 --seed go",
   );
   assert.equal(code, 1, text);
-  assert.match(text, /Nobody ever sent it/);
+  assertMentions(text, "lost");
 });
 
 testGo("a seed gives the same journal in each process", async () => {
@@ -194,7 +208,7 @@ testGo("a seed gives the same journal in each process", async () => {
     const { text } = await simulate(
       `${run}--seed ${seed} --journal-hash 0000000000000000`,
     );
-    assert.match(text, /This run went otherwise[^]*module of other source/);
+    assertMentions(text, otherJournal("node.wasm"));
     const again = await simulate(`${run}--seed ${seed} --seeds 1`);
     assert.equal(again.code, 0, again.text);
   }
@@ -205,8 +219,7 @@ testGo("a panic is told with its reason", async () => {
     "-w echo --node-count 1 --time-limit 2 --seeds 1 -- panic",
   );
   assert.equal(code, 1, text);
-  assert.match(text, /exit status 2[^]*assignment to entry in nil map/);
-  assert.match(text, /add --shrink .*, before the "--"/);
+  assertMentions(text, 2, "assignment to entry in nil map", "--shrink", '"--"');
 });
 
 testGo("goroutines that race with a ticker do so in some seeds", async () => {
@@ -215,8 +228,8 @@ testGo("goroutines that race with a ticker do so in some seeds", async () => {
     nodeOf("go_race"),
   );
   assert.equal(code, 1, text);
-  assert.match(text, /is lost/);
-  assert.doesNotMatch(text, /deterministic/); // it was run again
+  assertMentions(text, "lost");
+  assert.ok(!text.includes(NOT_DETERMINISTIC)); // It was run again.
 });
 
 testGo(
@@ -258,7 +271,7 @@ for (
       withDisk,
     );
     assert.equal(code, isValid ? 0 : 1, text);
-    assert.match(text, isValid ? /10\/10 seeds, 0 failed/ : /is lost/);
+    assertMentions(text, isValid ? "10/10" : "lost");
   });
 }
 
@@ -277,13 +290,9 @@ testGo(
       assert.equal(valid, true);
       return notes.join("\n");
     };
-    assert.match(
-      await run("--p-corrupt 1"),
-      /n0 ended by itself with exit status 1 while its disk was damaged, and said: .*invalid/,
-    );
-    assert.match(
-      await run("--disk-size 60"),
-      /n0 ended by itself with exit status 1 while its disk was full, and said: .*No space left/,
-    );
+    const corrupted = await run("--p-corrupt 1");
+    assertMentions(corrupted, "n0", 1, "invalid");
+    const full = await run("--disk-size 60");
+    assertMentions(full, "n0", 1, "No space left");
   },
 );

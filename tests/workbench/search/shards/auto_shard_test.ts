@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
 import { shareOf } from "../../../../workbench/search/shards/auto_shard.ts";
+import { assertMentions } from "../../../support/mentions.ts";
+import { loadWording } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const shardFor = (variables: Readonly<Record<string, string>>) =>
   shareOf((name) => variables[name]);
@@ -22,12 +26,14 @@ Deno.test("share: each scheduler's machines have all shares, each once", () => {
   assert.deepEqual(shardFor({ JOB_INDEX: "2", JOB_TOTAL: "4" }), third);
 });
 
-Deno.test("share: without a scheduler there is none, and half of one is an error", () => {
+Deno.test("share: without a scheduler there is none, and half of one is an error", (t) => {
   assert.equal(shardFor({}), undefined);
-  assert.throws(
+  const message = wording.throws(
+    t,
     () => shardFor({ JOB_COMPLETION_INDEX: "2" }),
-    /^RangeError: .*JOB_COMPLETION_INDEX=2.* Set JOB_COMPLETIONS/,
+    RangeError,
   );
+  assertMentions(message, "JOB_COMPLETION_INDEX=2", "JOB_COMPLETIONS");
   assert.throws(() => shardFor({ CI_NODE_INDEX: "5", CI_NODE_TOTAL: "4" }));
 });
 
