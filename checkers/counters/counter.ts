@@ -1,22 +1,30 @@
+/**
+ * Maelstrom's `g-counter` and `pn-counter`: eventually consistent counters.
+ *
+ * @module
+ */
 import {
+  MAX_FINDINGS,
   nothingRead,
   uncheckable,
   wrongOperations,
 } from "../findings/anomalies.ts";
-import { type Anomaly, type CheckResult, stricter } from "../result.ts";
+import { type CheckResult, withStricterFindings } from "../result.ts";
 import { countLeading } from "../util/count_leading.ts";
-import { tellFailedAdds } from "./failed_adds.ts";
+import { explainWrongRead, readStep } from "./counter_causes.ts";
 import { say, type Sentence, token } from "../findings/sentence.ts";
-import { storiesOf, storyOf } from "../findings/build.ts";
-import { tell } from "../findings/words.ts";
-import { type History, type Op, pairs, who } from "../history.ts";
+import { describedDraft } from "../findings/build.ts";
+import { type Draft } from "../findings/finding.ts";
+import { reported } from "../findings/stories.ts";
+import { counted, drawn, tell } from "../findings/words.ts";
+import { type History, type Op, pairs } from "../history.ts";
 import { compare, integerOf, isInteger } from "../util/integers.ts";
 import { stringifyJson } from "../util/json.ts";
 
-/** Sums in a row; which of them there are is not kept any closer. */
+/** An inclusive range of consecutive sums. */
 export type Range = readonly [lower: bigint, upper: bigint];
 
-/** What the sum may be: all that is certain, and any of what may have happened. */
+/** Returns the sums of `definite` and any subset of `maybe`. */
 export function acceptableSums(
   definite: bigint,
   maybe: readonly bigint[],
@@ -69,7 +77,7 @@ export interface CounterOptions {
    */
   readonly checkConvergence?: boolean;
   /**
-   * With what the counter begins.
+   * The counter's initial value.
    *
    * @default {0n}
    */
@@ -77,13 +85,12 @@ export interface CounterOptions {
 }
 
 /**
- * An eventually consistent counter, as Maelstrom's `pn-counter` and
- * `g-counter`: each final read is the sum of all acknowledged adds and of some
- * of those whose fate is unknown. Which of these, nodes must agree on only if
- * that is asked for: one may be on its way still.
+ * Checks that each final read is the sum of all acknowledged adds and a subset of
+ * the indeterminate ones. Nodes must agree on that subset only with
+ * `checkConvergence`, because an add may still be in flight.
  *
- * Reads before may be as old as they like. Beyond Maelstrom, they are no sum of
- * what nobody had begun to add.
+ * Earlier reads may be arbitrarily stale. Unlike Maelstrom, this checker requires
+ * them to be within the bounds of the adds that had begun.
  */
 export function checkCounter(
   history: History,
@@ -98,7 +105,7 @@ export function checkCounter(
           `${tell(invoke)} adds ${
             stringifyJson(invoke.value ?? null)
           }, which ` +
-            "is no integer",
+            "is not an integer",
         ),
       );
     }
@@ -125,33 +132,22 @@ export function checkCounter(
   const errors = reads.filter((read) =>
     !isInteger(read.value) || !isAcceptable(read, read.value)
   );
-  const explanation = errors.slice(0, 3).map((read) =>
-    explainFinalRead(read, sumsBefore(read.index))
-  );
-  const stories = storiesOf(
-    history,
-    {
-      type: "wrong",
-      count: errors.length,
-      explanation,
-      operations: errors.map(({ index }) => index),
-    },
-    (at) => ({
-      headline: compared(errors[at].value, sumsBefore(errors[at].index)),
-      ...tellFailedAdds(
-        history,
-        errors[at],
-        (sum) => isAcceptable(errors[at], sum),
-      ),
-    }),
-  );
+  const drafts = errors.slice(0, MAX_FINDINGS).map((read) => {
+    const sums = sumsBefore(read.index);
+    const isPossible = (sum: bigint): boolean => isAcceptable(read, sum);
+    return describedDraft("wrong", {
+      headline: finalReadHeadline(read.value ?? null, sums),
+      subject: token(read.value ?? null),
+      ...explainWrongRead(history, read, initial, isPossible),
+    }, explainFinalRead(read, sums));
+  });
+  const explanation = drafts.flatMap(({ details }) => details);
   const result: CheckResult = {
-    ...(stories.length > 0 && { stories }),
     ...(reads.length === 0
       ? nothingRead(
-        "counter: no read that is marked as final was answered",
+        "No final read of the counter succeeded",
       )
-      : { valid: errors.length === 0, explanation }),
+      : { valid: errors.length === 0, ...reported(drafts) }),
     ...wrongOperations(errors, explanation),
     details: {
       errors: errors.map(({ index, process, value }) => ({
@@ -164,28 +160,24 @@ export function checkCounter(
     },
     forms: { errors: "list", finalReads: "list", acceptable: "list" },
   };
-  const wrong = new Set(errors);
-  const impossible = findImpossible(history, initial, wrong);
-  const bounded = stricter(
-    result,
-    impossible,
-    "reads before the last ones",
-    storiesOf(history, impossible),
-  );
+  const bounded = withBoundsCheck(result, history, initial, new Set(errors));
   const pair = checkConvergence &&
     findDivergence(reads, indeterminateCount > 0);
-  if (!pair) return bounded;
-  const [first, other] = pair;
-  const divergence = `counter: nodes did not agree in the end. ` +
-    `${who(first)} read ${stringifyJson(first.value)} at op ${first.index}, ` +
-    `${who(other)} ${stringifyJson(other.value)} at op ${other.index}`;
+  return pair ? withDivergence(bounded, pair) : bounded;
+}
+
+function withDivergence(result: CheckResult, reads: [Op, Op]): CheckResult {
   const type = "divergence";
-  const ops = [first.index, other.index];
-  return stricter(
-    bounded,
-    { type, count: 1, explanation: [divergence], operations: ops },
-    "whether nodes agree in the end",
-    [storyOf(history, type, { ops, explanation: divergence })],
+  const [first, second] = reads.map((read) =>
+    `${tell(read)} returned ${stringifyJson(read.value)}`
+  );
+  const text = `counter: the final reads disagree: ${first}, but ${second}.`;
+  const operations = reads.map(({ index }) => index);
+  return withStricterFindings(
+    result,
+    { type, count: 1, explanation: [text], operations },
+    "whether the final reads agree",
+    [describedDraft(type, { steps: reads.map(readStep) }, text)],
   );
 }
 
@@ -193,40 +185,39 @@ function explainFinalRead(
   read: Op,
   { definite, acceptable, indeterminateCount }: Sums,
 ): string {
-  const wanted = acceptable.map(([a, b]) => a === b ? `${a}` : `${a}..${b}`)
-    .join(", ");
-  return `counter: the final read at ${tell(read)} is ${
-    stringifyJson(read.value)
-  }, ` +
-    `but the acknowledged adds sum up to ${definite}` +
-    (indeterminateCount === 0
-      ? ""
-      : `, and with ${indeterminateCount} adds of unknown outcome to ${wanted}`);
+  const text = `counter: the final read at ${tell(read)} returned ` +
+    `${stringifyJson(read.value)}, but the acknowledged adds bring the ` +
+    `counter to ${definite}.`;
+  if (indeterminateCount === 0) return text;
+  const allowed = acceptable.map(([a, b]) => a === b ? `${a}` : `${a}..${b}`);
+  return `${text} With ${counted(indeterminateCount, "indeterminate add")}, ` +
+    `the allowed values are ${allowed.join(", ")}.`;
 }
 
-/** How far a count is from what it should be. */
-function compared(
-  value: unknown,
-  { definite, acceptable }: Sums,
-): Sentence {
+function finalReadHeadline(value: unknown, { acceptable }: Sums): Sentence {
+  const count = drawn(value);
   if (!isInteger(value)) {
-    return say`The final count is no number: ${token(value)}`;
+    return say`The final count is not an integer: ${count}`;
   }
   const [[lowest]] = acceptable;
   const [, highest] = acceptable[acceptable.length - 1];
-  const [word, right] = value < lowest
-    ? ["too low", lowest]
-    : value > highest
-    ? ["too high", highest]
-    : ["wrong", definite];
-  return say`The final count is ${word}: ${
-    token(value)
-  } instead of ${`${right}`}`;
+  const bound = (limit: bigint, qualifier: string): string =>
+    lowest === highest ? `${limit}` : `${qualifier} ${limit}`;
+  if (value < lowest) {
+    return say`The final count is too low: ${count} instead of ${
+      bound(lowest, "at least")
+    }`;
+  }
+  return value > highest
+    ? say`The final count is too high: ${count} instead of ${
+      bound(highest, "at most")
+    }`
+    : say`The final count is ${count}, which is not one of the possible sums`;
 }
 
 /**
- * Two final reads that differ. An add of unknown fate may land between the first
- * ones, but those that are made once more have it all.
+ * Finds two final reads that differ. An indeterminate add may take effect during
+ * the first round of final reads, so then only the second round counts.
  */
 function findDivergence(
   reads: readonly Op[],
@@ -245,8 +236,8 @@ function findDivergence(
 }
 
 /**
- * Whether final reads differ, but perhaps only by adds of unknown fate that have
- * landed in between: then they are to be made once more, marked as `again`.
+ * Checks whether final reads differ while indeterminate adds could explain it. If
+ * so, the workload repeats them and marks the second round as `again`.
  */
 export function isCounterLanding(history: History): boolean {
   const reads = history.filter(({ f, type, final }) =>
@@ -258,21 +249,32 @@ export function isCounterLanding(history: History): boolean {
   return hasUnknown && findDivergence(reads, false) !== undefined;
 }
 
+/** A read that is outside the bounds of the adds that had begun. */
+interface OutOfBounds {
+  readonly read: Op;
+  readonly least: bigint;
+  readonly most: bigint;
+}
+
 /**
- * Reads that are more than all that had been added, or begun to be, when they
- * ended, or less than all that was subtracted.
+ * Adds the reads that are above the sum of all positive adds that had begun, or
+ * below that of all negative ones.
+ *
+ * @param known reads that are already reported
  */
-function findImpossible(
+function withBoundsCheck(
+  result: CheckResult,
   history: History,
   initial: bigint,
   known: ReadonlySet<Op>,
-): Anomaly {
+): CheckResult {
   const failed = new Set(
     pairs(history).filter(({ complete }) => complete?.type === "fail")
       .map(({ invoke }) => invoke),
   );
-  let [least, most] = [initial, initial];
-  const found: { readonly read: Op; readonly why: string }[] = [];
+  let least = initial;
+  let most = initial;
+  const found: OutOfBounds[] = [];
   for (const op of history) {
     const { f, type, value } = op;
     if (!isInteger(value)) continue;
@@ -281,23 +283,46 @@ function findImpossible(
       else most += BigInt(value);
     } else if (f === "read" && type === "ok" && !known.has(op)) {
       if (least <= value && value <= most) continue;
-      found.push({
-        read: op,
-        why: `counter: the read that ended at ${tell(op)} is ${value}, but ` +
-          `whatever had been begun to be added by then makes ${least} at ` +
-          `least, and ${most} at most`,
-      });
+      found.push({ read: op, least, most });
     }
   }
-  return {
-    type: "out-of-bounds",
-    count: found.length,
-    explanation: found.slice(0, 3).map(({ why }) => why),
-    operations: found.map(({ read }) => read.index),
-  };
+  const drafts = found.slice(0, MAX_FINDINGS)
+    .map((violation) => outOfBoundsDraft(history, initial, violation));
+  return withStricterFindings(
+    result,
+    {
+      type: "out-of-bounds",
+      count: found.length,
+      explanation: drafts.flatMap(({ details }) => details),
+      operations: found.map(({ read }) => read.index),
+    },
+    "reads before the final ones",
+    drafts,
+  );
 }
 
-/** Sorted ranges; those that touch become one. */
+function outOfBoundsDraft(
+  history: History,
+  initial: bigint,
+  { read, least, most }: OutOfBounds,
+): Draft {
+  const subject = token(read.value);
+  const isPossible = (sum: bigint): boolean => least <= sum && sum <= most;
+  const range = least === most ? `${least}` : `${least} to ${most}`;
+  return describedDraft(
+    "out-of-bounds",
+    {
+      headline:
+        say`A read returned ${subject}, but the adds so far allow only ${range}`,
+      subject,
+      ...explainWrongRead(history, read, initial, isPossible),
+    },
+    `counter: the read at ${tell(read)} returned ${read.value}, but the adds ` +
+      `that had begun and did not fail allow only ${range}.`,
+  );
+}
+
+/** Sorts ranges and merges those that overlap or are adjacent. */
 function merge(ranges: Range[]): Range[] {
   const result: [bigint, bigint][] = [];
   for (const [a, b] of ranges.sort((x, y) => compare(x[0], y[0]))) {

@@ -1,14 +1,11 @@
 /**
- * A counter whose reads are up to date: each is the sum of
- * all adds that had ended when it began, and of some of those that had begun
- * when it ended. That much Jepsen's `counter` asks for, which takes no negative
- * adds; with them, the least that a read may be has all of these that may have
- * happened.
+ * A linearizable counter. Each read must include every add that completed before
+ * the read began, and may include any add that began before the read completed.
+ * Jepsen's `counter` checks these bounds, but only for nonnegative adds.
  *
- * Whether reads and adds can stand in one order is asked besides. Where all
- * adds are of one size it is decided, by `countersOrder` below. Where they are
- * not, to explain a single read is a subset-sum problem already, so only bounds
- * are judged, and that reads don't go back, and a note says so.
+ * If all adds have the same delta, `countersOrder` also decides whether the reads
+ * and adds have a valid order. Otherwise even one read poses a subset-sum problem,
+ * so only the bounds and the monotonicity of reads are checked, and a note says so.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/checker.clj
  *
@@ -18,9 +15,12 @@ import { Anomalies, nothingRead, verdictOf } from "../findings/anomalies.ts";
 import { countLeading } from "../util/count_leading.ts";
 import { type CheckResult } from "../result.ts";
 import { compare, integerOf, isInteger } from "../util/integers.ts";
-import { tellFailedAdds } from "./failed_adds.ts";
+import { explainWrongRead, readStep } from "./counter_causes.ts";
+import { describedDraft, textDraft } from "../findings/build.ts";
+import { inHistoryOrder } from "../findings/steps.ts";
+import { reported } from "../findings/stories.ts";
 import { say, token } from "../findings/sentence.ts";
-import { tell } from "../findings/words.ts";
+import { counted, drawn, tell } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
 
@@ -28,7 +28,7 @@ import { type History, type Op, pairs } from "../history.ts";
 interface Add {
   readonly delta: bigint;
   readonly begin: number;
-  /** Infinite if it is not known to have ended. */
+  /** The index of the acknowledgment, or infinity if there is none. */
   readonly end: number;
 }
 
@@ -37,24 +37,23 @@ interface Read {
   readonly value: bigint;
   readonly begin: number;
   readonly end: number;
-  /** What may be read then. */
+  /** The bounds on the value. */
   least: bigint;
   most: bigint;
 }
 
-/** Names of what is found, and what Jepsen's checker does not look at. */
-const ours: Readonly<Record<string, string>> = {
-  "non-monotonic": "whether reads follow one another in one order",
-  "no-order": "whether reads follow one another in one order",
+/** The anomalies that Jepsen does not look for, with the properties it ignores. */
+const ignoredByJepsen: Readonly<Record<string, string>> = {
+  "non-monotonic": "whether the reads have a consistent order",
+  "no-order": "whether the reads have a consistent order",
 };
 
 /**
- * Judges every read of a counter that is linearizable, and begins with 0 unless
- * `initial` says otherwise.
+ * Checks every read of a linearizable counter whose initial value defaults to 0.
  *
  * Time: n log n for n operations.
  *
- * @example A read that began after an add had ended, and misses it
+ * @example A read that misses an earlier add
  *
  * ```ts
  * import { checkLinearizableCounter } from "./linearizable_counter.ts";
@@ -76,19 +75,20 @@ export function checkLinearizableCounter(
 ): CheckResult {
   const adds: Add[] = [];
   const reads: Read[] = [];
-  const odd: Op[] = [];
+  const invalid: Op[] = [];
   for (const { invoke, complete } of pairs(history)) {
     const isOk = complete?.type === "ok";
-    const [begin, end] = [invoke.index, isOk ? complete.index : Infinity];
+    const begin = invoke.index;
+    const end = isOk ? complete.index : Infinity;
     if (invoke.f === "add" && complete?.type !== "fail") {
-      if (!isInteger(invoke.value)) odd.push(invoke);
+      if (!isInteger(invoke.value)) invalid.push(invoke);
       else if (invoke.value !== 0) {
         adds.push({ delta: BigInt(invoke.value), begin, end });
       }
     } else if (invoke.f === "read" && isOk) {
       const { value } = complete;
-      if (value === null || value === undefined) continue; // shows nothing
-      if (!isInteger(value)) odd.push(complete);
+      if (value === null || value === undefined) continue;
+      if (!isInteger(value)) invalid.push(complete);
       else {
         const sum = BigInt(value);
         const bounds = { least: 0n, most: 0n };
@@ -96,8 +96,10 @@ export function checkLinearizableCounter(
       }
     }
   }
-  if (odd.length > 0) return notIntegers(odd);
-  if (reads.length === 0) return nothingRead("counter: nothing was read");
+  if (invalid.length > 0) return notIntegers(invalid);
+  if (reads.length === 0) {
+    return nothingRead("No read of the counter returned a value");
+  }
   bound(adds, reads, initial);
   const anomalies = new Anomalies(history);
   for (const read of reads) {
@@ -106,15 +108,20 @@ export function checkLinearizableCounter(
     anomalies.add("out-of-bounds", () => ({
       op: op.index,
       key: "counter",
+      keys: [],
       value: integerOf(value),
-      explanation: `counter: the read that ended at ${tell(op)} is ${value}, ` +
-        `but what had been added before it began, and might have been before ` +
-        `it ended, makes ${least} at least, and ${most} at most`,
+      explanation: `counter: the read at ${tell(op)} returned ${value}, but ` +
+        `the earlier and concurrent adds allow only ${least} to ${most}.`,
       tell: () => ({
-        headline: say`The counter was ${token(integerOf(value))}, not ${
-          value < least ? `${least} or more` : `${most} or less`
+        headline: say`A read returned ${token(op.value)}, but the counter was ${
+          value < least ? `at least ${least}` : `at most ${most}`
         }`,
-        ...tellFailedAdds(history, op, (sum) => least <= sum && sum <= most),
+        ...explainWrongRead(
+          history,
+          op,
+          initial,
+          (sum) => least <= sum && sum <= most,
+        ),
       }),
     }));
   }
@@ -123,7 +130,7 @@ export function checkLinearizableCounter(
   return resultOf(adds, reads, anomalies);
 }
 
-/** What each read may be. */
+/** Sets the bounds of each read. */
 function bound(
   adds: readonly Add[],
   reads: readonly Read[],
@@ -131,7 +138,7 @@ function bound(
 ): void {
   const begins = adds.toSorted((a, b) => a.begin - b.begin);
   const ends = adds.toSorted((a, b) => compare(a.end, b.end));
-  // What had certainly been added, and of that what is above and below 0.
+  // The sums of the positive and negative adds that had been acknowledged.
   const certain = { positive: 0n, negative: 0n };
   let done = 0;
   const byBegin = reads.toSorted((a, b) => a.begin - b.begin);
@@ -143,7 +150,8 @@ function bound(
     read.least = initial + certain.positive;
     read.most = initial + certain.negative;
   }
-  let [positive, negative] = [0n, 0n];
+  let positive = 0n;
+  let negative = 0n;
   let begun = 0;
   for (const read of reads.toSorted((a, b) => a.end - b.end)) {
     for (; begun < begins.length && begins[begun].begin < read.end; begun++) {
@@ -156,7 +164,7 @@ function bound(
   }
 }
 
-/** Reads within bounds that fit in no order all the same. */
+/** Reports reads that are within their bounds but have no valid order. */
 function findOrder(
   adds: readonly Add[],
   reads: readonly Read[],
@@ -168,17 +176,24 @@ function findOrder(
   findReturns(reads, sign, anomalies);
   const unit = unitOf(adds);
   if (unit === undefined || anomalies.counts.size > 0) return;
-  const odd = reads.filter(({ value }) => (value - initial) % unit !== 0n);
-  for (const { op, value } of odd) {
+  const invalid = reads.filter(({ value }) => (value - initial) % unit !== 0n);
+  for (const { op, value } of invalid) {
     anomalies.add("no-order", () => ({
       op: op.index,
       key: "counter",
+      keys: [],
       value: integerOf(value),
-      explanation: `counter: the read that ended at ${tell(op)} is ${value}, ` +
-        `but whatever was added was ${unit}`,
+      explanation: `counter: the read at ${tell(op)} returned ${value}, but ` +
+        `the counter starts at ${initial} and every add has the delta ${unit}.`,
+      tell: () => ({
+        headline: say`A read returned ${
+          token(op.value)
+        }, which adds of ${`${unit}`} cannot produce`,
+        steps: [readStep(op)],
+      }),
     }));
   }
-  if (odd.length > 0) return;
+  if (invalid.length > 0) return;
   const misfit = countersOrder(
     adds,
     reads.map((read) => ({
@@ -187,29 +202,36 @@ function findOrder(
     })),
   );
   if (misfit === undefined) return;
-  const around = [misfit.before, misfit.after].flatMap((it) => it?.op ?? []);
+  const around = [misfit.before, misfit.after].flatMap((read) =>
+    read?.op ?? []
+  );
   anomalies.add("no-order", () => ({
     ops: around.map(({ index }) => index),
     key: "counter",
+    keys: [],
     values: around.map(({ value }) => value),
-    explanation: `counter: no order of all reads and adds is possible. ` +
-      misfit.tell(unit, initial),
+    explanation: "counter: the reads and adds have no valid order. " +
+      explainMisfit(misfit, unit, initial),
+    tell: () => ({
+      steps: inHistoryOrder(around.map(readStep)),
+      remarks: [[explainMisfit(misfit, unit, initial)]],
+    }),
   }));
 }
 
-/** Whether all adds go up, or all down; undefined if some do either. */
+/** Returns the sign that all deltas share, if there is one. */
 function signOf(adds: readonly Add[]): 1n | -1n | undefined {
   if (adds.every(({ delta }) => delta > 0n)) return 1n;
   return adds.every(({ delta }) => delta < 0n) ? -1n : undefined;
 }
 
-/** What each add is; undefined if they differ. */
+/** Returns the delta that all adds share, if there is one. */
 function unitOf(adds: readonly Add[]): bigint | undefined {
   const unit = adds.at(0)?.delta ?? 1n;
   return adds.every(({ delta }) => delta === unit) ? unit : undefined;
 }
 
-/** Reads that are behind one that had ended before they began. */
+/** Reports reads that are behind a read that completed before they began. */
 function findReturns(
   reads: readonly Read[],
   sign: bigint,
@@ -220,40 +242,45 @@ function findReturns(
   let furthest: Read | undefined;
   for (const read of reads.toSorted((a, b) => a.begin - b.begin)) {
     for (; ended < byEnd.length && byEnd[ended].end < read.begin; ended++) {
-      const it = byEnd[ended];
-      if (!furthest || it.value * sign > furthest.value * sign) furthest = it;
+      const next = byEnd[ended];
+      if (!furthest || next.value * sign > furthest.value * sign) {
+        furthest = next;
+      }
     }
     if (!furthest || read.value * sign >= furthest.value * sign) continue;
     const earlier = furthest;
     anomalies.add("non-monotonic", () => ({
       ops: [earlier.op.index, read.op.index],
       key: "counter",
+      keys: [],
       values: [earlier, read].map(({ value }) => integerOf(value)),
-      explanation: `counter: the read that ended at ${tell(read.op)} is ` +
-        `${read.value}, but before it began, ${tell(earlier.op)} had read ` +
-        `${earlier.value}, and nothing was added that would lead back`,
+      explanation: `counter: the read at ${tell(read.op)} returned ` +
+        `${read.value}, but it began after ${tell(earlier.op)} had returned ` +
+        `${earlier.value}, and all deltas have the same sign.`,
+      tell: () => ({ steps: [earlier.op, read.op].map(readStep) }),
     }));
   }
 }
 
-/** Between which reads there are too many adds. */
+/** Two reads between which more adds took effect than their values allow. */
 interface Misfit {
   readonly before?: Read;
   readonly after?: Read;
-  tell(unit: bigint, initial: bigint): string;
+  /** The number of adds that must have taken effect between the reads. */
+  readonly addCount: number;
 }
 
 type Counted = Read & { readonly count: number };
 
 /**
- * Decides whether reads and adds of one size can stand in an order that real
+ * Decides whether reads and adds of one size have an order that real
  * time allows, given that each read is within its bounds, and none behind one
  * that ended before it began.
  *
  * Let step v be the moment at which the counter becomes v. It comes after the
  * begin of every read of less, and before the end of every read of v or more;
  * both bounds grow with v. An add can be step v if it overlaps that window, so
- * the steps that it can be are neighbours: the graph of adds and steps is
+ * the steps that it can be are consecutive: the graph of adds and steps is
  * convex. An order exists iff some matching gives each acknowledged add a step,
  * and each step up to the last one that was read an add: two steps whose adds'
  * times contradict their order can swap adds, as the windows' bounds grow.
@@ -262,8 +289,8 @@ type Counted = Read & { readonly count: number };
  * the least time left; if step v gets none, at least v adds had begun by then,
  * as reads are within bounds, so one of them ended without a step. What remains
  * is a greedy matching of the acknowledged adds (F. Glover, Maximum matching in
- * a convex bipartite graph, 1967): whoever has the earliest last step takes the
- * first free one.
+ * a convex bipartite graph, 1967): the add with the earliest last step takes
+ * the first free step.
  */
 function countersOrder(
   adds: readonly Add[],
@@ -281,12 +308,12 @@ function countersOrder(
     if (!same || read.end < same.end) before[read.count] = read;
   }
   for (let v = 1; v <= total; v++) {
-    const [it, less] = [after[v], after[v - 1]];
-    if (less && (!it || less.begin > it.begin)) after[v] = less;
+    const [current, less] = [after[v], after[v - 1]];
+    if (less && (!current || less.begin > current.begin)) after[v] = less;
   }
   for (let v = total; v > 0; v--) {
-    const [it, more] = [before[v], before[v + 1]];
-    if (more && (!it || more.end < it.end)) before[v] = more;
+    const [current, more] = [before[v], before[v + 1]];
+    if (more && (!current || more.end < current.end)) before[v] = more;
   }
   const windows = adds.filter(({ end }) => end < Infinity)
     .map(({ begin, end }) => ({
@@ -296,8 +323,8 @@ function countersOrder(
       ),
       last: countLeading(total, (i) => (after[i + 1]?.begin ?? -1) < end),
     }));
-  const homeless = unmatched(windows, total);
-  return homeless && crowded(homeless, windows, before, after);
+  const unplaced = unmatched(windows, total);
+  return unplaced && crowded(unplaced, windows, before, after);
 }
 
 interface Window {
@@ -305,7 +332,7 @@ interface Window {
   readonly last: number;
 }
 
-/** A window without a step in a largest matching with the steps from 1 on. */
+/** Returns a window that a maximum matching leaves without a step. */
 function unmatched(
   windows: readonly Window[],
   steps: number,
@@ -324,49 +351,38 @@ function unmatched(
   });
 }
 
-/** Steps that more adds need than there are, around one that got none. */
+/** Finds a range of steps, around an unmatched window, with too many adds. */
 function crowded(
   { first, last }: Window,
   windows: readonly Window[],
   before: readonly (Counted | undefined)[],
   after: readonly (Counted | undefined)[],
 ): Misfit {
-  // The steps that the others took, and whoever took these could go to.
-  const inside = windows.filter((it) => it.last <= last)
+  // Widen the range until it contains more windows than steps.
+  const inside = windows.filter((window) => window.last <= last)
     .toSorted((a, b) => b.first - a.first);
   let from = first;
-  for (const [i, it] of inside.entries()) {
-    from = it.first;
+  for (const [i, window] of inside.entries()) {
+    from = window.first;
     if (from <= first && i + 1 > last - from + 1) break;
   }
-  const needed = inside.filter((it) => it.first >= from).length;
-  const [begin, end] = [before[from - 1], after[last + 1]];
-  return {
-    before: begin,
-    after: end,
-    tell: (unit, initial) =>
-      `${
-        tellReads(begin, end, unit, initial)
-      } But between them, ${needed} adds of ` +
-      `${unit} began and ended.`,
-  };
+  const needed = inside.filter((window) => window.first >= from).length;
+  return { before: before[from - 1], after: after[last + 1], addCount: needed };
 }
 
-function tellReads(
-  before: Counted | undefined,
-  after: Counted | undefined,
+function explainMisfit(
+  { before, after, addCount }: Misfit,
   unit: bigint,
   initial: bigint,
 ): string {
   const from = before
-    ? `the read that ended at ${tell(before.op)} is ${before.value}`
-    : `the counter begins at ${initial}`;
+    ? `the read of ${before.value} (op ${before.op.index})`
+    : `the initial value ${initial}`;
   const to = after
-    ? `the read that ended at ${tell(after.op)} is ${after.value}`
-    : `no read shows what it is in the end`;
-  const steps = (after?.count ?? 0) - (before?.count ?? 0);
-  return `Of adds of ${unit}, ${from}, and ${to}: ` +
-    `${Math.max(0, steps)} adds apart.`;
+    ? `the read of ${after.value} (op ${after.op.index})`
+    : "the end of the history";
+  return `At least ${counted(addCount, "add")} of ${unit} must have taken ` +
+    `effect between ${from} and ${to}.`;
 }
 
 function resultOf(
@@ -378,7 +394,7 @@ function resultOf(
   const triple = ({ least, value, most }: Read) =>
     [least, value, most].map(integerOf);
   return {
-    ...verdictOf(anomalies, ours),
+    ...verdictOf(anomalies, ignoredByJepsen),
     details: {
       readCount: reads.length,
       errors: reads.filter(({ least, value, most }) =>
@@ -387,32 +403,38 @@ function resultOf(
     },
     notes: isMixed
       ? [
-        "counter: adds are of different sizes, so each read is held against " +
-        "what may have been added by then, and whether all of them fit in one " +
-        "order is not decided.",
+        "counter: the adds have different deltas, so each read is checked " +
+        "against its bounds, but linearizability is not fully decided.",
       ]
       : [],
   };
 }
 
-function notIntegers(odd: readonly Op[]): CheckResult {
-  const [first] = odd;
-  const isRead = first.type === "ok";
-  const explanation = [
-    `counter: ${tell(first)} ${isRead ? "read" : "adds"} ` +
-    `${stringifyJson(first.value ?? null)}, which is no integer` +
-    (isRead ? "" : ", so what reads may be can't be told"),
-  ];
-  if (!isRead) return { valid: "unknown", explanation };
-  const operations = odd.map(({ index }) => index);
+/** Returns the result for a history with values that are not integers. */
+function notIntegers(events: readonly Op[]): CheckResult {
+  const [first] = events;
+  const value = first.value ?? null;
+  if (first.type !== "ok") {
+    const text = `The counter cannot be checked because ${tell(first)} adds ` +
+      `${stringifyJson(value)}, which is not an integer.`;
+    return { valid: "unknown", ...reported([textDraft("uncheckable", text)]) };
+  }
+  const type = "out-of-bounds";
+  const text = `counter: ${tell(first)} read ${stringifyJson(value)}, which ` +
+    "is not an integer.";
+  const operations = events.map(({ index }) => index);
   return {
     valid: false,
     anomalies: [{
-      type: "out-of-bounds",
-      count: odd.length,
-      explanation,
+      type,
+      count: events.length,
+      explanation: [text],
       operations,
     }],
-    explanation,
+    ...reported([describedDraft(type, {
+      headline: say`A read returned ${drawn(value)}, which is not an integer`,
+      subject: token(value),
+      steps: [readStep(first)],
+    }, text)]),
   };
 }

@@ -19,31 +19,33 @@ import {
   Graph,
 } from "../dependencies/graph.ts";
 import { type CheckResult } from "../result.ts";
-import { tell } from "../findings/words.ts";
+import { type Description } from "../findings/finding.ts";
+import { say } from "../findings/sentence.ts";
+import { nameOf as formatKey, tell } from "../findings/words.ts";
 import { sameJson, stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
 
-/** What an operation saw of counters; of one that is missing, -Infinity. */
-interface Sight {
+/** The counts that one operation returned. A missing count is -Infinity. */
+interface Observation {
   readonly invoke: Op;
   readonly op: Op;
   readonly counts: ReadonlyMap<string, number | bigint>;
 }
 
-/** The name of a counter that has none. */
+/** The key of the counter in a history without keys. */
 const ONLY = "";
 
-/** From so many operations of a circle the shortest one is looked for. */
-const STARTS = 64;
+/** The number of operations from which a shortest cycle is searched. */
+const MAX_STARTS = 64;
 
 /**
- * Whether all operations fit in one order that keeps real time, and in which no
- * counter ever gets smaller. An `inc` counts as a read of what it made.
+ * Checks that the operations have an order that respects real time and in which no
+ * counter decreases. An `inc` counts as a read of the value that it produced.
  *
  * Time: m log m for m counts that were read.
  */
 export function checkMonotonic(history: History): CheckResult {
-  const sights: Sight[] = [];
+  const observations: Observation[] = [];
   const hasOne = history.some(({ f, type, value }) =>
     f === "read" && type === "ok" && isCount(value)
   );
@@ -52,39 +54,43 @@ export function checkMonotonic(history: History): CheckResult {
       continue;
     }
     const entries = countsIn(invoke, op, hasOne);
-    const odd = entries?.find(([, count]) => !isCount(count) && count !== null);
-    if (entries === undefined || odd !== undefined) {
+    const invalid = entries?.find(([, count]) =>
+      !isCount(count) && count !== null
+    );
+    if (entries === undefined || invalid !== undefined) {
       return uncheckable(
         new Error(
-          `${tell(op)} was answered ${
-            stringifyJson(op.value ?? null)
-          }, where ` +
-            'counters are numbers, such as {"x":2}',
+          `${tell(op)} returned ${stringifyJson(op.value ?? null)}, but ` +
+            'counters must be numbers, such as {"x":2}',
         ),
       );
     }
     const counts = new Map(
       entries.map(([key, count]) => [key, isCount(count) ? count : -Infinity]),
     );
-    if (counts.size > 0) sights.push({ invoke, op, counts });
+    if (counts.size > 0) observations.push({ invoke, op, counts });
   }
-  if (!sights.some(({ op }) => op.f === "read")) {
-    return nothingRead("monotonic: no read shows a counter");
+  if (!observations.some(({ op }) => op.f === "read")) {
+    return nothingRead("No read returned a counter");
   }
   const anomalies = new Anomalies(history);
-  for (const circle of circlesOf(sights)) {
+  for (const cycle of findCycles(observations)) {
     anomalies.add("non-monotonic", () => ({
-      ops: circle.map(({ op }) => op.index),
-      explanation: explain(circle),
+      ops: cycle.map(({ op }) => op.index),
+      explanation: explain(cycle),
+      tell: () => describeDecrease(cycle),
     }));
   }
-  return { ...verdictOf(anomalies), details: { readCount: sights.length } };
+  return {
+    ...verdictOf(anomalies),
+    details: { readCount: observations.length },
+  };
 }
 
 const isCount = (value: unknown): value is number | bigint =>
   typeof value === "number" || typeof value === "bigint";
 
-/** Undefined if it is no answer about counters. */
+/** Returns the counts in a result, or undefined if it has another form. */
 function countsIn(
   { f, value: asked }: Op,
   { value }: Op,
@@ -98,7 +104,7 @@ function countsIn(
   }
   if (typeof value !== "object") return undefined;
   if (!Array.isArray(value)) return Object.entries(value);
-  if (value.every((it) => Array.isArray(it) && it.length === 2)) {
+  if (value.every((entry) => Array.isArray(entry) && entry.length === 2)) {
     return value.map(([key, count]) => [nameOf(key), count]);
   }
   const key = Array.isArray(asked) ? asked[0] : asked;
@@ -111,14 +117,14 @@ const nameOf = (key: unknown) =>
   typeof key === "string" ? key : stringifyJson(key);
 
 /**
- * Of operations that each would have to come before the others a few, which show
- * it. Each count, and each moment, is a vertex between those before and after it,
- * so that there are as many edges as counts.
+ * Finds a short cycle in each strongly connected component. Each count and each
+ * instant is an auxiliary vertex between the operations before and after it, so the
+ * number of edges is linear.
  */
-function circlesOf(sights: readonly Sight[]): Sight[][] {
+function findCycles(observations: readonly Observation[]): Observation[][] {
   const edges = new EdgeList();
-  let size = sights.length;
-  /** Who comes `before` or `after` a place in an order. */
+  let size = observations.length;
+  /** Adds a chain of auxiliary vertices, each between two groups of operations. */
   const link = (
     steps: readonly (readonly [before: number[], after: number[]])[],
   ) => {
@@ -129,8 +135,11 @@ function circlesOf(sights: readonly Sight[]): Sight[][] {
       size++;
     }
   };
-  const byKey = new Map<string, [count: number | bigint, sight: number][]>();
-  for (const [v, { counts }] of sights.entries()) {
+  const byKey = new Map<
+    string,
+    [count: number | bigint, observation: number][]
+  >();
+  for (const [v, { counts }] of observations.entries()) {
     for (const [key, count] of counts) {
       byKey.getOrInsert(key, []).push([count, v]);
     }
@@ -144,7 +153,7 @@ function circlesOf(sights: readonly Sight[]): Sight[][] {
     }
     link(same.slice(1).map((after, i) => [same[i], after]));
   }
-  const events = sights.flatMap(({ invoke, op }, v) => [
+  const events = observations.flatMap(({ invoke, op }, v) => [
     { index: invoke.index, before: [], after: [v] },
     { index: op.index, before: [v], after: [] },
   ]).sort((a, b) => a.index - b.index);
@@ -152,16 +161,16 @@ function circlesOf(sights: readonly Sight[]): Sight[][] {
 
   const graph = Graph.of(size, edges);
   const found = components(graph, 1);
-  const search = new ShortestCircle(graph, found.of, sights.length);
+  const search = new ShortestCycle(graph, found.of, observations.length);
   return cyclicComponents(found).map((members) =>
-    search.among(members).map((v) => sights[v])
+    search.among(members).map((v) => observations[v])
   );
 }
 
-class ShortestCircle {
+class ShortestCycle {
   readonly #cameFrom: Int32Array;
 
-  /** @param count vertices below it are operations, others are places */
+  /** @param count the number of operations; higher vertices are auxiliary */
   constructor(
     private readonly graph: Graph,
     private readonly component: Int32Array,
@@ -170,18 +179,20 @@ class ShortestCircle {
     this.#cameFrom = new Int32Array(graph.size).fill(-1);
   }
 
-  /** The fewest operations that are in a circle with one of the first ones. */
+  /** Returns the shortest cycle through one of the first operations. */
   among(members: Int32Array): number[] {
     let best: number[] | undefined;
-    for (const v of members.filter((v) => v < this.count).slice(0, STARTS)) {
-      const circle = this.#through(v);
-      if (best === undefined || circle.length < best.length) best = circle;
+    for (
+      const v of members.filter((v) => v < this.count).slice(0, MAX_STARTS)
+    ) {
+      const cycle = this.#through(v);
+      if (best === undefined || cycle.length < best.length) best = cycle;
       if (best.length === 2) break;
     }
     return best ?? [];
   }
 
-  /** By breadth, where only operations count as steps. */
+  /** Searches breadth-first, counting only operations as steps. */
   #through(first: number): number[] {
     const { start, to } = this.graph;
     const cameFrom = this.#cameFrom;
@@ -202,33 +213,51 @@ class ShortestCircle {
       }
       layer = next;
     }
-    const circle = [first];
+    const cycle = [first];
     for (let v = last; v !== first; v = cameFrom[v]) {
-      if (v < this.count) circle.push(v);
+      if (v < this.count) cycle.push(v);
     }
     for (const v of touched) cameFrom[v] = -1;
-    return circle.reverse();
+    return cycle.reverse();
   }
 }
 
-/** Why each comes before the next one, and the last before the first. */
-function explain(circle: readonly Sight[]): string {
-  const steps = circle.map((sight, i) => {
-    const next = circle[(i + 1) % circle.length];
-    return `${tell(sight.op)} comes before ${tell(next.op)}, ` +
-      whyBefore(sight, next);
+/** Describes a cycle in which one operation returned less than an earlier one. */
+function describeDecrease(cycle: readonly Observation[]): Description {
+  const [first, second] = cycle.toSorted((a, b) => a.op.index - b.op.index);
+  if (cycle.length > 2 || second.invoke.index < first.op.index) return {};
+  for (const [key, before] of first.counts) {
+    const after = second.counts.get(key);
+    if (after === undefined || after >= before) continue;
+    const name = key === ONLY
+      ? "The counter"
+      : `The counter at ${formatKey(key)}`;
+    const lower = after === -Infinity ? "nothing" : `${after}`;
+    return { headline: say`${name} went back from ${`${before}`} to ${lower}` };
+  }
+  return {};
+}
+
+/** Explains each edge of a cycle. */
+function explain(cycle: readonly Observation[]): string {
+  const steps = cycle.map((observation, i) => {
+    const next = cycle[(i + 1) % cycle.length];
+    return `${tell(observation.op)} comes before ${tell(next.op)}, ` +
+      whyBefore(observation, next);
   });
   return `monotonic: ${steps.slice(0, -1).join(", ")}, but ${steps.at(-1)}`;
 }
 
-function whyBefore(a: Sight, b: Sight): string {
-  if (a.op.index < b.invoke.index) return "which began after its end";
+function whyBefore(a: Observation, b: Observation): string {
+  if (a.op.index < b.invoke.index) return "which began after it completed";
   for (const [key, count] of a.counts) {
     const later = b.counts.get(key);
     if (later === undefined || later <= count) continue;
     const shown = count === -Infinity ? "nothing" : `${count}`;
-    return `as ${key === ONLY ? "the counter" : key} is ${shown} in the one ` +
-      `and ${later} in the other`;
+    return `because ${
+      key === ONLY ? "the counter" : key
+    } is ${shown} in the first ` +
+      `and ${later} in the second`;
   }
   throw new Error(`nothing puts ${tell(a.op)} before ${tell(b.op)}`);
 }

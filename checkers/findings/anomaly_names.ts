@@ -168,7 +168,7 @@ export const anomalyNames = {
   "trailing-nil": entry(
     "monotonic-writes violation",
     "A read observed a client's write but missed an earlier write by that client.",
-    "A read returned {value} but missed a part that was written before it",
+    "A read returned {value} without a part that was written before it",
   ),
   "types-differ": entry(
     "changed type",

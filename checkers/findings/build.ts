@@ -50,6 +50,7 @@ export function draftOf(
   const focus = focusOf(instance, affected);
   const subject = affected === undefined ? undefined : token(affected);
   const cause = custom.cause ?? abortedReadCause(type, operations);
+  const hasKey = instance.key !== undefined && instance.keys?.length !== 0;
   const meaning = meaningOf(custom.called ?? type, type);
   return {
     type,
@@ -66,7 +67,7 @@ export function draftOf(
     ...(subject && { subject }),
     ...(others.length > 0 && { others: others.map(token) }),
     ...(custom.facts && { facts: custom.facts }),
-    ...(instance.key !== undefined && { key: instance.key }),
+    ...(hasKey && { key: instance.key }),
     operations: operationsOf(instance),
     details: [instance.explanation],
   };

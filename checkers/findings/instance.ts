@@ -29,7 +29,8 @@ export interface Instance {
    */
   readonly evidence?: Evidence;
   /**
-   * The keys that the timeline describes.
+   * The keys that the timeline describes. An empty list means that `key` is only
+   * a label for diagrams, such as `set`.
    *
    * @default its key
    */

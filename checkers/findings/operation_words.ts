@@ -78,7 +78,13 @@ export function deedOf({ invoke, complete }: Pair, focus: Focus): Sentence {
     const { value } = complete;
     return tellTransaction(isTransaction(value) ? value : invoke.value, focus);
   }
-  return verbOf(invoke.f).success(valueOf(invoke), valueOf(complete), focus);
+  const phrase = verbOf(invoke.f)
+    .success(valueOf(invoke), valueOf(complete), focus);
+  // An increment that returns the new sum can be wrong only because of that sum.
+  const { sumAfter } = complete;
+  return sumAfter === undefined
+    ? phrase
+    : say`${phrase} and got the sum ${drawn(sumAfter)}`;
 }
 
 /** The maximum number of micro-operations listed for an attempted transaction. */

@@ -1,38 +1,51 @@
 /**
- * Queues whose order does not matter: histories of `enqueue`, `dequeue`, and
- * `drain`, which takes all that is left and shows it as a list. A dequeue that
- * failed, or that was answered with null, took nothing and says nothing.
+ * Unordered queues: histories of `enqueue`, `dequeue` and `drain`, which removes
+ * all remaining messages and returns them as a list. A dequeue that failed or
+ * returned null removed nothing.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/checker.clj
  *
  * @module
  */
-import { Anomalies, nothingRead, verdictOf } from "../findings/anomalies.ts";
+import {
+  Anomalies,
+  MAX_FINDINGS,
+  nothingRead,
+  verdictOf,
+} from "../findings/anomalies.ts";
 import { type CheckResult } from "../result.ts";
-import { type Description } from "../findings/finding.ts";
-import { say, token } from "../findings/sentence.ts";
-import { stepsOf } from "../findings/build.ts";
-import { counted, tell } from "../findings/words.ts";
+import { type Description, type Draft } from "../findings/finding.ts";
+import { say } from "../findings/sentence.ts";
+import { observed } from "../findings/steps.ts";
+import { reported } from "../findings/stories.ts";
+import { describedDraft } from "../findings/build.ts";
+import {
+  changedTypeCause,
+  differsOnlyInType,
+  operationSteps,
+} from "../findings/value_findings.ts";
+import { counted, drawn, tell, times } from "../findings/words.ts";
 import { canonicalJson, stringifyJson } from "../util/json.ts";
 import { type History, type Op, type Pair, pairs } from "../history.ts";
 
-/** All that happened to messages with one value. */
+/** The operations on the messages that have one value. */
 interface Message {
   readonly value: unknown;
-  /** Invocations of what may have enqueued it, and of what failed. */
+  /** The invocations of the enqueues that did not fail. */
   readonly begun: Op[];
+  /** The invocations of the enqueues that failed. */
   readonly failed: Op[];
-  /** What acknowledged it. */
+  /** The completions of the successful enqueues. */
   readonly acknowledged: Op[];
-  /** What took it, in order of time. */
+  /** The completions that returned the value, in order. */
   readonly taken: Op[];
 }
 
 interface Queue {
   readonly messages: readonly Message[];
-  /** The last attempt to take something. */
+  /** The invocation of the last dequeue or drain. */
   readonly lastTry: Op | undefined;
-  /** How many messages attempts of unknown fate may have taken. */
+  /** The number of messages that indeterminate operations may have removed. */
   readonly mayBeTaken: number;
 }
 
@@ -72,7 +85,7 @@ function queueOf(history: History): Queue {
   return { messages: [...messages.values()], lastTry, mayBeTaken };
 }
 
-/** The messages, or how many there may be if that is not known. */
+/** Returns the removed messages, or their maximum number if they are unknown. */
 function takenBy({ invoke, complete }: Pair): readonly unknown[] | number {
   if (complete?.type === "fail") return [];
   const isDrain = invoke.f === "drain";
@@ -83,12 +96,11 @@ function takenBy({ invoke, complete }: Pair): readonly unknown[] | number {
 }
 
 /**
- * Every message that was dequeued had been enqueued, and as often, as Jepsen's
- * `queue` says of an unordered queue: `unexpected` had not been enqueued by
- * then, of `aborted` all that tried to enqueue it failed, `duplicated` is
- * dequeued more often than it may have been enqueued. What is still in the
- * queue may be. Jepsen's takes failed enqueues for ones that worked, and knows
- * no `drain`.
+ * Checks that every dequeued message was enqueued, as Jepsen's `queue` does for an
+ * unordered queue. A message is `unexpected` if no client had tried to enqueue it,
+ * `aborted` if all such attempts failed, and `duplicated` if it was dequeued more
+ * often than it may have been enqueued. Messages may remain in the queue. Jepsen
+ * treats failed enqueues as successful and does not support `drain`.
  *
  * Time: n log n for n messages.
  */
@@ -103,27 +115,25 @@ export function checkQueue(history: History): CheckResult {
     if (origin !== undefined) continue;
     duplicatedCount += addDuplicates(message, anomalies);
   }
-  if (takenCount === 0) return nothingRead("queue: nothing was dequeued");
+  if (takenCount === 0) return nothingRead("No message was dequeued");
   return {
     ...verdictOf(anomalies, { aborted: IGNORES_FAILURES }),
     details: { attemptCount: attempts(messages), takenCount, duplicatedCount },
   };
 }
 
-const ALLOWS_DUPLICATES = "queue: total-queue allows that a message comes " +
-  "out twice; queue does not.";
-const IGNORES_FAILURES = "messages whose enqueue had failed";
+const ALLOWS_DUPLICATES = "queue: the total-queue model allows duplicate " +
+  "deliveries; the queue model does not.";
+const IGNORES_FAILURES = "messages whose enqueue failed";
 
 /**
- * What goes in comes out, as Jepsen's `total-queue`: of each message as many
- * are dequeued as were acknowledged (else some are `lost`), and none that
- * nobody enqueued (`unexpected`). Messages that are dequeued again are allowed,
- * and a note. It takes for granted that in the end the queue was emptied.
+ * Checks that every acknowledged message is dequeued (otherwise it is `lost`) and
+ * that every dequeued message was enqueued, as Jepsen's `total-queue` does.
+ * Duplicates only produce a note. The queue is assumed to be empty at the end.
  *
- * Messages that were acknowledged after the last attempt to dequeue need not be
- * lost, and a dequeue of unknown fate may have taken one: if that explains all
- * that is missing, the result is unknown. Jepsen's calls these lost. It does
- * not mind messages whose enqueue had failed.
+ * A message that was acknowledged after the last dequeue began is not lost. If
+ * indeterminate dequeues could have removed all missing messages, the result is
+ * unknown. Jepsen reports both cases as lost, and accepts failed enqueues.
  *
  * Time: n log n for n messages.
  *
@@ -146,9 +156,9 @@ const IGNORES_FAILURES = "messages whose enqueue had failed";
 export function checkTotalQueue(history: History): CheckResult {
   const { messages, lastTry, mayBeTaken } = queueOf(history);
   if (lastTry === undefined) {
-    const isLost = messages.some((it) => it.acknowledged.length > 0);
+    const isLost = messages.some(({ acknowledged }) => acknowledged.length > 0);
     return {
-      ...nothingRead("queue: nobody tried to dequeue anything"),
+      ...nothingRead("No client tried to dequeue a message"),
       ...(isLost && { asMaelstrom: { valid: false, ignores: [] } }),
     };
   }
@@ -176,7 +186,7 @@ export function checkTotalQueue(history: History): CheckResult {
       if (recovered > 0) found.recovered.push(value);
       if (addDuplicates(message, duplicates) > 0) found.duplicated.push(value);
     }
-    // As they were acknowledged: the last ones may still be in the queue.
+    // Blame the earliest enqueues, because later ones may still be queued.
     const gone = acknowledged.toSorted((a, b) => a.index - b.index)
       .slice(0, Math.max(0, acknowledged.length - taken.length));
     for (const end of gone) {
@@ -188,28 +198,33 @@ export function checkTotalQueue(history: History): CheckResult {
   counts.lost = missing.length;
   const isLost = missing.length > mayBeTaken;
   if (isLost) {
-    for (const { message: { value }, end } of missing) {
+    for (const { message, end } of missing) {
+      const { value } = message;
       anomalies.add("lost", () => ({
         key: "queue",
+        keys: [],
         element: value,
         op: end.index,
         explanation: `queue: ${stringifyJson(value)} is lost. It was ` +
-          `acknowledged at ${tell(end)}, and no dequeue shows it.`,
-        tell: () => tellLost(history, value, [end, lastTry], messages),
+          `acknowledged at ${tell(end)}, but ${
+            message.taken.length === 0 ? "no dequeue" : "too few dequeues"
+          } returned it.`,
+        tell: () => describeLoss(history, message, [end, lastTry], messages),
       }));
     }
   }
   const isOpen = missing.length > 0 && !isLost;
   const verdict = verdictOf(anomalies, { aborted: IGNORES_FAILURES });
-  const jepsens = missing.length + counts.late + found.unexpected.length === 0;
-  const differs = isOpen || verdict.valid !== jepsens;
+  const isValidInJepsen =
+    missing.length + counts.late + found.unexpected.length === 0;
+  const differs = isOpen || verdict.valid !== isValidInJepsen;
   return {
     ...verdict,
-    valid: verdict.valid === false ? false : isOpen ? "unknown" : true,
+    valid: verdict.valid !== false && isOpen ? "unknown" : verdict.valid,
     ...(differs && {
       asMaelstrom: {
-        valid: mayBeTaken === Infinity ? "unknown" : jepsens,
-        ignores: jepsens ? [IGNORES_FAILURES] : [],
+        valid: mayBeTaken === Infinity ? "unknown" : isValidInJepsen,
+        ignores: isValidInJepsen ? [IGNORES_FAILURES] : [],
       },
     }),
     details: {
@@ -228,69 +243,84 @@ export function checkTotalQueue(history: History): CheckResult {
       duplicated: "values",
       recovered: "values",
     },
-    explanation: [
-      ...verdict.explanation ?? [],
-      ...isOpen
-        ? [
-          `queue: ${
-            counted(missing.length, "message")
-          } did not come out, such ` +
-          `as ${stringifyJson(missing[0].message.value)}, acknowledged at ` +
-          `${tell(missing[0].end)}; but dequeues of unknown outcome may have ` +
-          `taken ${mayBeTaken === Infinity ? "any number" : mayBeTaken}`,
-        ]
-        : [],
-    ],
+    ...(isOpen && reported([
+      ...verdict.findings ?? [],
+      undecidedDraft(missing.length, missing[0].message, mayBeTaken),
+    ])),
     notes: [
       ...isLost
-        ? ["queue: it is taken for granted that the queue was emptied."]
+        ? ["queue: the checker assumes that the queue was empty at the end."]
         : [],
       ...isLost && mayBeTaken > 0
         ? [
-          `queue: of ${counted(missing.length, "lost message")}, dequeues of ` +
-          `unknown outcome may have taken ${mayBeTaken}.`,
+          `queue: of ${counted(missing.length, "lost message")}, ` +
+          `indeterminate dequeues may have removed ${mayBeTaken}.`,
         ]
         : [],
       ...counts.late > 0
         ? [
-          `queue: ${
+          `queue: no dequeue returned ${
             counted(counts.late, "message")
-          } that did not come out had ` +
-          "not been acknowledged when the last dequeue began, so they need " +
-          "not be lost; Jepsen's checker calls them lost.",
+          } that ` +
+          "had not been acknowledged when the last dequeue began. That is " +
+          "allowed, although Jepsen's checker reports such messages as lost.",
         ]
         : [],
-      ...duplicates.of("duplicated").slice(0, 3)
+      ...duplicates.of("duplicated").slice(0, MAX_FINDINGS)
         .map(({ explanation }) => explanation),
       ...found.duplicated.length > 0 ? [ALLOWS_DUPLICATES] : [],
     ],
   };
 }
 
+/** Returns the finding for losses that indeterminate dequeues could explain. */
+function undecidedDraft(
+  missingCount: number,
+  { value }: Message,
+  mayBeTaken: number,
+): Draft {
+  const limit = mayBeTaken === Infinity ? "any number" : `up to ${mayBeTaken}`;
+  const missing = counted(missingCount, "message");
+  return describedDraft(
+    "undecided",
+    { headline: say`${missing} may have been lost` },
+    `queue: no dequeue returned ${missing}, including ` +
+      `${stringifyJson(value)}, but indeterminate dequeues may have removed ` +
+      `${limit}.`,
+  );
+}
+
 /**
- * A message that never came out, and one that need not.
+ * Describes a message that was acknowledged more often than it was dequeued.
  *
- * @param ops its acknowledgement, and the last attempt to take something
+ * @param events its acknowledgment and the last attempt to dequeue
  */
-function tellLost(
+function describeLoss(
   history: History,
-  value: unknown,
-  ops: readonly Op[],
+  { value, acknowledged, taken }: Message,
+  events: readonly Op[],
   messages: readonly Message[],
 ): Description {
-  const open = messages.find(({ begun, acknowledged, taken }) =>
-    begun.length > 0 && acknowledged.length + taken.length === 0
+  const converted = messages.find((other) =>
+    attempts([other]) === 0 && differsOnlyInType(other.value, value)
   );
+  if (converted !== undefined && taken.length === 0) {
+    const [dequeue] = converted.taken;
+    return {
+      headline: say`${drawn(value)} came back as ${drawn(converted.value)}`,
+      steps: operationSteps(history, [events[0], dequeue]),
+      cause: changedTypeCause(converted.value, [
+        observed(dequeue, converted.value),
+      ]),
+    };
+  }
   return {
-    headline: say`${token(value)} was acknowledged, but never came out`,
-    steps: stepsOf(history, ops.map(({ index }) => index)),
-    ...(open && {
-      remarks: [
-        say`${
-          token(open.value)
-        } doesn't count: nobody knows whether it went in.`,
-      ],
-    }),
+    headline: taken.length === 0
+      ? say`${drawn(value)} was acknowledged, but no dequeue returned it`
+      : say`${drawn(value)} was acknowledged ${
+        times(acknowledged.length)
+      } but returned only ${times(taken.length)}`,
+    steps: operationSteps(history, events),
   };
 }
 
@@ -300,7 +330,7 @@ const attempts = (messages: readonly Message[]) =>
     0,
   );
 
-/** Adds a message that came from nowhere, and says so. */
+/** Reports a message that was dequeued without a valid enqueue, if it is one. */
 function originOf(
   { value, begun, failed, taken }: Message,
   anomalies: Anomalies,
@@ -312,19 +342,23 @@ function originOf(
   const type = attempt ? "aborted" : "unexpected";
   anomalies.add(type, () => ({
     key: "queue",
+    keys: [],
     element: value,
     ops: [attempt, first].flatMap((op) => op?.index ?? []),
-    explanation: `queue: ${tell(first)} took ${stringifyJson(value)}, ` +
+    explanation: `queue: ${tell(first)} dequeued ${stringifyJson(value)}, ` +
       (attempt
-        ? `whose enqueue, op ${attempt.index}, had failed`
-        : "which nobody had enqueued"),
+        ? `whose enqueue, op ${attempt.index}, failed.`
+        : "which no client had tried to enqueue."),
+    tell: () => ({
+      headline: say`${drawn(value)} was dequeued, although ${
+        attempt ? "its enqueue failed" : "no client had tried to enqueue it"
+      }`,
+    }),
   }));
   return type;
 }
 
-const times = (count: number) => count === 1 ? "once" : `${count} times`;
-
-/** How often a message was taken though that many had not been enqueued. */
+/** Reports and counts the dequeues of a message that exceed its enqueues. */
 function addDuplicates(
   { value, begun, taken }: Message,
   anomalies: Anomalies,
@@ -336,16 +370,27 @@ function addDuplicates(
     for (; begin < begun.length && begun[begin].index < op.index; begin++) {
       available++;
     }
-    if (available-- > 0) continue;
-    available = 0;
+    if (available > 0) {
+      available--;
+      continue;
+    }
     count++;
+    // The finding is built later, when `begin` may have advanced.
+    const enqueued = begin;
     anomalies.add("duplicated", () => ({
       key: "queue",
+      keys: [],
       element: value,
       ops: taken.map(({ index }) => index),
-      explanation:
-        `queue: ${tell(op)} took ${stringifyJson(value)} again: it ` +
-        `had been enqueued ${times(begin)}, and had come out ${times(before)}`,
+      senders: begun.slice(0, enqueued).map(({ index }) => index),
+      explanation: `queue: ${tell(op)} dequeued ${stringifyJson(value)} ` +
+        `again. It had been enqueued at most ${times(enqueued)} and dequeued ` +
+        `${times(before)}.`,
+      tell: () => ({
+        headline: say`${drawn(value)} was dequeued ${
+          times(before + 1)
+        } after being enqueued at most ${times(enqueued)}`,
+      }),
     }));
   }
   return count;

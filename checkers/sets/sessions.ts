@@ -1,34 +1,34 @@
 /**
- * What a client sees of what it wrote and saw itself, in sets and counters. To
- * be eventually consistent promises none of it, so it is asked for only where a
- * node promises more (`--check-sessions`). Transactions have consistency models
- * that say the same.
+ * Session guarantees for sets and counters: read your writes and monotonic reads.
+ * Eventual consistency implies neither, so they are checked only with
+ * `--check-sessions`. For transactions, consistency models cover them.
  *
- * A session is a process, which talks to one node, until that node is killed:
- * what it had in its memory is gone.
+ * A session consists of one client's operations on one node. It ends when that
+ * node is killed, because the node loses its memory.
  *
  * @module
  */
-import { type CheckResult, stricter } from "../result.ts";
+import { type CheckResult, withStricterFindings } from "../result.ts";
 import { isKeptFromClient, victimsOf } from "../run/faults.ts";
-import { type History, NEMESIS, type Op } from "../history.ts";
-import { storiesOf } from "../findings/build.ts";
-import { actor, capital, tell } from "../findings/words.ts";
+import { type History, NEMESIS, type Op, who } from "../history.ts";
+import { readStep } from "../counters/counter_causes.ts";
+import { MAX_FINDINGS } from "../findings/anomalies.ts";
+import { describedDraft } from "../findings/build.ts";
+import { type Draft } from "../findings/finding.ts";
+import { capital, drawn, tell } from "../findings/words.ts";
 import { isInteger } from "../util/integers.ts";
 import { parseJson, stringifyJson } from "../util/json.ts";
-import { say, type Sentence, token } from "../findings/sentence.ts";
+import { say, token } from "../findings/sentence.ts";
+import { absenceStep, presenceStep } from "./set_findings.ts";
 
-/** How many findings are told. */
-const SHOWN = 3;
-
-/** A read that its session did not have to expect. */
-interface Finding {
+/** A read that violates a session guarantee. */
+interface Violation {
   readonly read: Op;
-  readonly text: string;
-  readonly headline: Sentence;
+  /** Builds the finding. Called only for the first few violations. */
+  readonly describe: () => Draft;
 }
 
-/** Calls back for each operation that ended ok, with its session's state. */
+/** Visits each successful operation with the state of its session. */
 function eachInSession<S>(
   history: History,
   begin: () => S,
@@ -37,7 +37,7 @@ function eachInSession<S>(
 ): void {
   const sessions = new Map<Op["process"], { node: unknown; state: S }>();
   const invocations = new Map<Op["process"], number>();
-  /** When each node was last killed, and last had a reply of its held up. */
+  /** The index of each node's latest kill, and of its latest delayed reply. */
   const kills = new Map<unknown, number>();
   const delays = new Map<unknown, number>();
   for (const op of history) {
@@ -47,10 +47,10 @@ function eachInSession<S>(
     }
     if (op.process !== NEMESIS) {
       if (op.type !== "ok") continue;
-      // An answer of a node's earlier life tells nothing of this one.
+      // A reply from an earlier incarnation is not part of the new session.
       const since = invocations.get(op.process) ?? op.index;
-      const isOld = [kills, delays].every((it) =>
-        (it.get(op.node) ?? -1) > since
+      const isOld = [kills, delays].every((indices) =>
+        (indices.get(op.node) ?? -1) > since
       );
       if (isOld) continue;
       const { state } = sessions.getOrInsertComputed(
@@ -70,13 +70,13 @@ function eachInSession<S>(
   }
 }
 
-/** Every read shows what its session added, and what it showed before. */
+/** Checks that every read contains the elements that its session added or read. */
 export function checkSetSessions(
   history: History,
   add: "broadcast" | "add",
 ): CheckResult {
-  const found: Finding[] = [];
-  /** By element when the session added or saw it. */
+  const found: Violation[] = [];
+  /** The event at which the session first added or read each element. */
   const begin = () => new Map<string, Op>();
   eachInSession(history, begin, (op, known) => {
     if (op.f === add) known.getOrInsert(stringifyJson(op.value), op);
@@ -87,35 +87,45 @@ export function checkSetSessions(
     for (const element of shown) known.getOrInsert(element, op);
     if (missed.length === 0) return;
     const [[element, since]] = missed;
-    found.push({
-      read: op,
-      headline: say`${capital(actor(op))} missed ${
-        token(parseJson(element))
-      }, which it had ${since.f === "read" ? "read" : "added"} before`,
-      text: `set: the read that ended at ${tell(op)} misses ` +
-        `${element}, which the same session had ` +
-        `${since.f === "read" ? "read" : "added"} by op ${since.index}` +
-        (missed.length > 1 ? `, and ${missed.length - 1} more` : ""),
-    });
+    const describe = (): Draft => {
+      const value = parseJson(element);
+      const verb = since.f === "read" ? "read" : "added";
+      const more = missed.length > 1 ? `, and ${missed.length - 1} more` : "";
+      return describedDraft(
+        "session",
+        {
+          headline: say`${capital(who(op))} missed ${
+            drawn(value)
+          }, which it had ${verb} earlier`,
+          subject: token(value),
+          steps: [presenceStep(since, value), absenceStep(op, value)],
+        },
+        `set: the read at ${tell(op)} lacks ${element}, which the same ` +
+          `session had ${verb} at op ${since.index}${more}.`,
+      );
+    };
+    found.push({ read: op, describe });
   });
-  return resultOf(history, found);
+  return resultOf(found);
 }
 
 interface CounterSession {
-  /** What it added itself: in all, and of that what was below 0. */
+  /** The sum of the session's adds. */
   own: bigint;
+  /** The sum of the session's negative adds. */
   ownNegative: bigint;
   last: { readonly value: bigint; readonly op: Op } | undefined;
 }
 
 /**
- * Every read is a sum that is possible at its time: of all that its session had
- * added, and of some of what others had begun to add. Where nothing negative
- * is added, it is not below an earlier read of the session.
+ * Checks that every read includes its session's own adds, plus some of the adds
+ * that other clients had begun. Unless an add is negative, a read must not be lower
+ * than the session's previous read.
  */
 export function checkCounterSessions(history: History): CheckResult {
-  const found: Finding[] = [];
-  let [positive, negative] = [0n, 0n];
+  const found: Violation[] = [];
+  let positive = 0n;
+  let negative = 0n;
   eachInSession<CounterSession>(
     history,
     () => ({ own: 0n, ownNegative: 0n, last: undefined }),
@@ -131,26 +141,36 @@ export function checkCounterSessions(history: History): CheckResult {
       const { own, ownNegative, last } = session;
       const least = own + negative - ownNegative;
       const most = own + positive - (own - ownNegative);
-      const find = (why: string, then: Sentence) =>
-        found.push({
-          read: op,
-          headline: say`${capital(actor(op))} read ${token(op.value)}, ${then}`,
-          text: `counter: the read that ended at ${tell(op)} is ${value}, ` +
-            why,
-        });
+      const report = (problem: string, details: string, earlier: Op[]) => {
+        const describe = (): Draft =>
+          describedDraft(
+            "session",
+            {
+              headline: say`${capital(who(op))} read ${
+                token(op.value)
+              }${problem}`,
+              subject: token(op.value),
+              steps: [...earlier, op].map(readStep),
+            },
+            `counter: the read at ${
+              tell(op)
+            } returned ${value}, but ${details}.`,
+          );
+        found.push({ read: op, describe });
+      };
       if (value < least || value > most) {
-        find(
-          `but its session had added ${own}, and with all that others had ` +
-            `begun to add a sum of ${least} to ${most} is possible`,
-          value < least
-            ? say`not ${`${least}`} or more`
-            : say`not ${`${most}`} or less`,
+        const bound = value < least ? `at least ${least}` : `at most ${most}`;
+        report(
+          `, but its session requires ${bound}`,
+          `its session had added ${own}. With the adds that other clients had ` +
+            `begun, the sum is between ${least} and ${most}`,
+          [],
         );
       } else if (negative === 0n && last !== undefined && value < last.value) {
-        find(
-          `but op ${last.op.index} of the same session had read ` +
-            `${last.value} already`,
-          say`after it had read ${`${last.value}`}`,
+        report(
+          ` after it had read ${last.value}`,
+          `the same session had read ${last.value} at op ${last.op.index}`,
+          [last.op],
         );
       }
       session.last = { value, op };
@@ -161,27 +181,20 @@ export function checkCounterSessions(history: History): CheckResult {
       else positive += BigInt(value);
     },
   );
-  return resultOf(history, found);
+  return resultOf(found);
 }
 
-function resultOf(
-  history: History,
-  found: readonly Finding[],
-): CheckResult {
-  const result = {
-    valid: true,
-    details: { sessionErrorCount: found.length },
-  } as const;
-  const anomaly = {
-    type: "session",
-    count: found.length,
-    explanation: found.slice(0, SHOWN).map(({ text }) => text),
-    operations: found.map(({ read }) => read.index),
-  };
-  return stricter(
-    result,
-    anomaly,
-    "what clients read before the end",
-    storiesOf(history, anomaly, (at) => ({ headline: found[at].headline })),
+function resultOf(found: readonly Violation[]): CheckResult {
+  const drafts = found.slice(0, MAX_FINDINGS).map(({ describe }) => describe());
+  return withStricterFindings(
+    { valid: true, details: { sessionErrorCount: found.length } },
+    {
+      type: "session",
+      count: found.length,
+      explanation: drafts.flatMap(({ details }) => details),
+      operations: found.map(({ read }) => read.index),
+    },
+    "session guarantees",
+    drafts,
   );
 }

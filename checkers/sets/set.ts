@@ -1,5 +1,5 @@
 /**
- * Jepsen's `set`: elements are added, and a last read shows all of them.
+ * Jepsen's `set`: clients add elements, and the last read must contain them all.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/checker.clj
  *
@@ -8,18 +8,21 @@
 import { Anomalies, verdictOf } from "../findings/anomalies.ts";
 import { type CheckResult } from "../result.ts";
 import { keyOf, setElements, whyImpossible } from "./set_elements.ts";
-import { tell } from "../findings/words.ts";
+import { SetFindings } from "./set_findings.ts";
+import { textDraft } from "../findings/build.ts";
+import { reported } from "../findings/stories.ts";
+import { counted, tell } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type History } from "../history.ts";
 
 /**
- * Judges the last read that was answered, and no other: it has every element
- * that was acknowledged before it began (else that is `lost`), and none that
- * nobody had begun to add before it ended (`unexpected`), or whose add had
- * failed for good (`aborted`). What `checkSetFull` says of all reads is more.
+ * Checks the last successful read only. It must contain every element that was
+ * acknowledged before it began (otherwise the element is `lost`). It must not
+ * contain an element that no client had tried to add (`unexpected`) or whose add
+ * failed (`aborted`). `checkSetFull` checks all reads.
  *
- * Jepsen's checker takes an element for lost even if it was acknowledged only
- * after the last read began, and for all right if its add had failed.
+ * Jepsen's checker also reports elements that were acknowledged after the last
+ * read began, and accepts elements whose add failed.
  *
  * Time: m log m for m elements.
  *
@@ -43,15 +46,13 @@ export function checkSet(history: History): CheckResult {
   const { added, reads } = setElements(history, "add");
   const last = reads.at(-1);
   if (last === undefined) {
-    return { // as Jepsen's says too
-      valid: "unknown",
-      explanation: [
-        "set: no read was answered with a list, so nothing is decided",
-      ],
-    };
+    const text = "No read returned a list, so the set cannot be checked.";
+    // Jepsen's verdict is also unknown.
+    return { valid: "unknown", ...reported([textDraft("nothing-read", text)]) };
   }
   const { invoke, complete, shown, values } = last;
-  const read = `the last read, which ended at ${tell(complete)}`;
+  const read = `the last read, ${tell(complete)},`;
+  const findings = new SetFindings(history, added);
   const anomalies = new Anomalies(history);
   const found = {
     lost: [] as unknown[],
@@ -69,10 +70,12 @@ export function checkSet(history: History): CheckResult {
     found.lost.push(value);
     anomalies.add("lost", () => ({
       key: "set",
+      keys: [],
       element: value,
       ops: [end, complete].map(({ index }) => index),
-      explanation: `set: ${stringifyJson(value)} is lost. Its add had ended ` +
-        `at ${tell(end)}, but ${read}, does not show it.`,
+      explanation: `set: ${stringifyJson(value)} is lost. It was ` +
+        `acknowledged at ${tell(end)}, but ${read} does not contain it.`,
+      tell: () => findings.lost({ value, known: end, read: complete }),
     }));
   }
   const seen = new Set<unknown>();
@@ -82,11 +85,11 @@ export function checkSet(history: History): CheckResult {
     const key = keyOf(value);
     if (seen.has(key)) continue;
     seen.add(key);
-    const it = added.get(key);
-    const why = whyImpossible(it, complete);
+    const element = added.get(key);
+    const why = whyImpossible(element, complete);
     if (why === undefined) {
       okCount++;
-      if (it?.end === undefined) found.recovered.push(value);
+      if (element?.end === undefined) found.recovered.push(value);
       continue;
     }
     if (why === "unexpected") unknownToJepsen++;
@@ -94,25 +97,30 @@ export function checkSet(history: History): CheckResult {
     found[type].push(value);
     anomalies.add(type, () => ({
       key: "set",
+      keys: [],
       element: value,
-      ops: [it?.first, complete].flatMap((op) => op?.index ?? []),
-      explanation: `set: ${read}, shows ${stringifyJson(value)}, ` +
-        (why === "unexpected"
-          ? "which nobody had added"
-          : why === "early"
-          ? `which nobody had added before op ${it?.first.index}`
-          : "whose add had failed"),
+      ops: [element?.first, complete].flatMap((op) => op?.index ?? []),
+      explanation: `set: ${read} contains ${stringifyJson(value)}, ` +
+        (why === "aborted"
+          ? "whose add failed."
+          : "which no client had tried to add by then."),
+      tell: () =>
+        element && why === "aborted"
+          ? findings.aborted(element, complete)
+          : findings.unexpected(value, complete),
     }));
   }
-  const jepsens = found.lost.length + late + unknownToJepsen === 0;
+  const isValidInJepsen = found.lost.length + late + unknownToJepsen === 0;
   const verdict = verdictOf(anomalies);
-  const twice = values.length - shown.size;
+  const repetitions = values.length - shown.size;
   return {
     ...verdict,
-    ...(verdict.valid !== jepsens && {
+    ...(verdict.valid !== isValidInJepsen && {
       asMaelstrom: {
-        valid: jepsens,
-        ignores: jepsens ? ["elements that can't be there yet"] : [],
+        valid: isValidInJepsen,
+        ignores: isValidInJepsen
+          ? ["elements whose add failed or had not begun"]
+          : [],
       },
     }),
     details: {
@@ -136,19 +144,19 @@ export function checkSet(history: History): CheckResult {
     notes: [
       ...reads.length > 1
         ? [
-          `set: of ${reads.length} reads only the last is judged; set-full ` +
-          "judges all.",
+          `set: only the last of ${reads.length} reads is checked. The ` +
+          "set-full model checks all of them.",
         ]
         : [],
       ...late > 0
         ? [
-          `set: ${late} elements that the last read does not show were ` +
-          "acknowledged only after it had begun, so they need not be lost; " +
-          "Jepsen's checker calls them lost.",
+          `set: the last read lacks ${counted(late, "element")} that had ` +
+          "not been acknowledged when it began. That is allowed, although " +
+          "Jepsen's checker reports such elements as lost.",
         ]
         : [],
-      ...twice > 0
-        ? [`set: the last read shows ${twice} elements more than once.`]
+      ...repetitions > 0
+        ? [`set: the last read contains ${counted(repetitions, "duplicate")}.`]
         : [],
     ],
   };

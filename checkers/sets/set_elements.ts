@@ -1,15 +1,12 @@
 /**
- * What is added to a set of which nothing is taken out, and what reads show of
- * it.
+ * Extracts the adds and reads from the history of a grow-only set.
  *
  * @module
  */
-import { type Anomalies } from "../findings/anomalies.ts";
-import { tell } from "../findings/words.ts";
-import { canonicalJson, stringifyJson } from "../util/json.ts";
+import { canonicalJson } from "../util/json.ts";
 import { type History, type Op, type Pair, pairs } from "../history.ts";
 
-/** What tells elements apart; numbers, which are most, are their own keys. */
+/** The identity of an element: a number itself, or else canonical JSON. */
 export type ElementKey = number | string;
 
 export const keyOf = (value: unknown): ElementKey =>
@@ -18,40 +15,43 @@ export const keyOf = (value: unknown): ElementKey =>
 /** All attempts to add an element. */
 export interface Added {
   readonly value: unknown;
-  /** The first attempt, and the first that may have added it, if any may. */
+  /** The number of attempts. */
+  attempts: number;
+  /** The invocation of the first attempt. */
   readonly first: Op;
+  /** The invocation of the first attempt that did not fail. */
   begin?: Op;
-  /** The first acknowledgement. */
+  /** The first acknowledgment. */
   end?: Op;
 }
 
-/** A read that was answered. */
+/** A successful read. */
 export interface SetRead {
   readonly invoke: Op;
   readonly complete: Op;
-  /** Without what is shown twice. */
+  /** The distinct elements. */
   readonly shown: ReadonlySet<ElementKey>;
-  /** As it was answered. */
+  /** The list that the read returned. */
   readonly values: readonly unknown[];
 }
 
 export interface SetElements {
   readonly added: ReadonlyMap<ElementKey, Added>;
-  /** In order of their ends. */
+  /** The reads, in order of completion. */
   readonly reads: readonly SetRead[];
 }
 
 /**
- * Elements and reads of a history.
+ * Returns the adds and reads of a history.
  *
- * @param add what an operation that adds is called
+ * @param add the function of the operations that add an element
  */
 export function setElements(history: History, add: string): SetElements {
   const calls = pairs(history);
   return { added: addsOf(calls, add), reads: readsOf(calls) };
 }
 
-/** @param add what an operation that adds is called */
+/** Groups the operations whose function is `add` by their element. */
 export function addsOf(
   calls: readonly Pair[],
   add: string,
@@ -59,18 +59,21 @@ export function addsOf(
   const added = new Map<ElementKey, Added>();
   for (const { invoke, complete } of calls) {
     if (invoke.f !== add) continue;
-    const it = added.getOrInsertComputed(
+    const element = added.getOrInsertComputed(
       keyOf(invoke.value),
-      (): Added => ({ value: invoke.value, first: invoke }),
+      (): Added => ({ value: invoke.value, attempts: 0, first: invoke }),
     );
-    if (complete?.type !== "fail") it.begin ??= invoke;
+    element.attempts++;
+    if (complete?.type !== "fail") element.begin ??= invoke;
     if (complete?.type !== "ok") continue;
-    if (!it.end || complete.index < it.end.index) it.end = complete;
+    if (!element.end || complete.index < element.end.index) {
+      element.end = complete;
+    }
   }
   return added;
 }
 
-/** An answer that is no list is left out, as one that is not known. */
+/** Returns the successful reads whose result is a list. */
 export function readsOf(calls: readonly Pair[]): SetElements["reads"] {
   const reads: SetRead[] = [];
   for (const { invoke, complete } of calls) {
@@ -83,45 +86,13 @@ export function readsOf(calls: readonly Pair[]): SetElements["reads"] {
   return reads.sort((a, b) => a.complete.index - b.complete.index);
 }
 
-/** Why a read can't show an element; undefined if it can. */
+/** Returns the reason why a read must not contain an element, if there is one. */
 export function whyImpossible(
-  it: Added | undefined,
+  element: Added | undefined,
   read: Op,
 ): "unexpected" | "early" | "aborted" | undefined {
-  if (it === undefined) return "unexpected";
-  if (it.first.index > read.index) return "early";
-  if (it.begin === undefined) return "aborted";
-  return it.begin.index > read.index ? "aborted" : undefined;
-}
-
-/**
- * Reads of elements whose adds that had begun by then had all failed, or did
- * later. Each element is found once.
- */
-export function findAborted(
-  history: History,
-  added: SetElements["added"],
-  anomalies: Anomalies,
-): void {
-  const failed = new Map(
-    added.entries().filter(([, { first, begin }]) => first !== begin),
-  );
-  if (failed.size === 0) return;
-  for (const read of history) {
-    const { f, type, value, index } = read;
-    if (f !== "read" || type !== "ok" || !Array.isArray(value)) continue;
-    for (const element of value) {
-      const it = failed.get(keyOf(element));
-      if (!it || whyImpossible(it, read) !== "aborted") continue;
-      failed.delete(keyOf(element));
-      anomalies.add("aborted", () => ({
-        key: "set",
-        element,
-        ops: [it.first.index, index],
-        explanation: `set: the read that ended at ${tell(read)} shows ` +
-          `${stringifyJson(element)}, whose add, op ${it.first.index}, had ` +
-          "failed",
-      }));
-    }
-  }
+  if (element === undefined) return "unexpected";
+  if (element.first.index > read.index) return "early";
+  if (element.begin === undefined) return "aborted";
+  return element.begin.index > read.index ? "aborted" : undefined;
 }

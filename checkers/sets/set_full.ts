@@ -1,80 +1,97 @@
-import { Anomalies, verdictOf } from "../findings/anomalies.ts";
+/**
+ * Jepsen's `set-full`, which checks every read of a grow-only set.
+ *
+ * @module
+ */
+import { Anomalies, MAX_FINDINGS, verdictOf } from "../findings/anomalies.ts";
 import {
   type Anomaly,
   type CheckResult,
   combine,
   type Forms,
   quantiles,
-  stricter,
 } from "../result.ts";
 import { type History, type Op, pairs, who } from "../history.ts";
 import { type FaultPeriod, faultPeriods, meanwhile } from "../run/faults.ts";
 import {
   addsOf,
   type ElementKey,
-  findAborted,
   keyOf,
   readsOf,
+  type SetElements,
+  whyImpossible,
 } from "./set_elements.ts";
+import { SetFindings } from "./set_findings.ts";
 import { addForks, addReversals, findReversals } from "./set_order.ts";
-import { seconds } from "../findings/words.ts";
+import { counted, seconds } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
-import { type Step } from "../findings/finding.ts";
-import { say, token } from "../findings/sentence.ts";
-import { type Story } from "../findings/stories.ts";
-import { meaningOf, storiesOf } from "../findings/build.ts";
+import { type Draft } from "../findings/finding.ts";
+import { token } from "../findings/sentence.ts";
+import { reported } from "../findings/stories.ts";
+import { describedDraft, textDraft } from "../findings/build.ts";
 
 interface Element {
   readonly value: unknown;
-  /** The completed add, or the first read that showed it. */
+  /** The acknowledgment, or the first read that contained the element. */
   known?: Op;
-  /** The latest invoked read that showed it, or that missed it. */
+  /** The latest invocation of a read that contained the element. */
   lastPresent?: Op;
+  /** The latest invocation of a read that lacked the element. */
   lastAbsent?: Op;
-  /** Index of the latest read that showed it. */
+  /** The index of the latest completed read that contained the element. */
   shownAt: number;
-  /** Whether a final read missed it though it was known long before. */
+  /** Whether a final read lacked the element although it was already known. */
   isMissing: boolean;
   /**
-   * Jepsen's checker forgets all this when the element is added again. A set
-   * does not: what knew it first of all, and the latest read that missed it
-   * though it had begun after that.
+   * Like `known`, but not reset when the element is added again. Jepsen's checker
+   * resets the fields above.
    */
   everKnown?: Op;
+  /** The latest read that began after `everKnown` and lacked the element. */
   missedBy?: Op;
 }
 
-/** What reads show that Maelstrom does not look at. */
-interface Findings {
-  /** How often an element stands in one read at most, if more than once. */
-  readonly duplicated: Map<ElementKey, number>;
-  /** Values that nobody had sent, and the first read that showed each. */
-  readonly phantoms: Map<
-    ElementKey,
-    { readonly value: unknown; readonly read: Op }
-  >;
-  /** Final reads, and what each of them misses. */
-  readonly gaps: { readonly read: Op; readonly missing: readonly Element[] }[];
+/** An element that was known before a read that lacks it began. */
+type AbsentElement = Element & { readonly known: Op; readonly lastAbsent: Op };
+
+/** A value and the completion of a read that contains it. */
+interface Occurrence {
+  readonly value: unknown;
+  readonly read: Op;
 }
 
-/** Who knew which element when, where a run has followed that. */
+/** A final read and the known elements that it lacks. */
+interface Gap {
+  readonly read: Op;
+  readonly missing: readonly AbsentElement[];
+}
+
+/** The problems in reads that Maelstrom does not look for. */
+interface Observations {
+  /** For each repeated element, the read that contains it most often. */
+  readonly duplicated: Map<ElementKey, Occurrence & { readonly count: number }>;
+  /** The first occurrence of each value that no client had tried to add. */
+  readonly phantoms: Map<ElementKey, Occurrence>;
+  readonly gaps: Gap[];
+}
+
+/** A run's record of which nodes knew each element. */
 export interface Knowers {
-  /** Why nothing can be forgiven, if that is so. */
+  /** The reason why no loss can be excused, if there is one. */
   readonly doubt: string | undefined;
-  /** Whether all who ever knew it were killed. */
+  /** Checks whether every node that knew an element was killed. */
   diedWithVictims(element: unknown): boolean;
-  /** In words. */
+  /** Describes which nodes knew an element. */
   story(element: unknown): string;
 }
 
 export interface SetFullOptions {
-  /** What the operation that adds is called. */
+  /** The function of the operations that add an element. */
   readonly add: "broadcast" | "add";
-  /** What died with killed nodes. */
+  /** The record with which losses in killed nodes are excused. */
   readonly knowledge?: Knowers;
   /**
-   * Whether every read shows what is known when it begins, and all fit in one
-   * order: see `set_order.ts`.
+   * Whether the set must be linearizable. See `set_order.ts`.
    *
    * @default {false}
    */
@@ -82,29 +99,28 @@ export interface SetFullOptions {
 }
 
 /**
- * For each element whether it is stable, lost, or never read, as Jepsen's
- * `set-full`. Beyond that:
+ * Classifies each element as stable, lost or never read, as Jepsen's `set-full`
+ * does. It also checks that:
  *
- * - Jepsen's own comparison of multiplicities never finds an element that
- *   stands twice in one read; this one does.
- * - Every final read, not only the last one, has what was known before the
- *   recovery. Which node reads last is chance: whoever always passes Maelstrom
- *   has all elements on all nodes by then, so nobody is failed for more.
- * - Nobody reads what nobody sent, nor what failed for good.
- * - If the set is to be linearizable, it is decided whether it is; Jepsen's
- *   looks for stale elements only, and not within a ms.
+ * - No read contains an element twice. Jepsen's test for this never fires.
+ * - Every final read, not only the last one, contains the elements that were known
+ *   before the final reads. The order of final reads is random, so a program that
+ *   always passes Maelstrom meets this condition too.
+ * - No read contains an element that was never added or whose add failed.
+ * - The set is linearizable, if that is requested. Jepsen only looks for reads
+ *   that are stale by at least a millisecond.
  *
- * With `knowledge`, nothing is asked of elements that died with their knowers.
+ * With `knowledge`, elements that only killed nodes knew may be lost.
  *
  * Latencies are in ms, from when an element is known until the last read that
- * missed it.
+ * lacks it.
  */
 export function checkSetFull(
   history: History,
   { add, knowledge, linearizable = false }: SetFullOptions,
 ): CheckResult {
   const elements = new Map<ElementKey, Element>();
-  const findings: Findings = {
+  const observations: Observations = {
     duplicated: new Map(),
     phantoms: new Map(),
     gaps: [],
@@ -115,7 +131,7 @@ export function checkSetFull(
   );
   for (const op of history) {
     if (op.f === add) {
-      // An ok may tell something else, such as how many were added.
+      // The completion's value may be something else, such as a count.
       const key = keyOf((invocations.get(op) ?? op).value);
       const element = elements.get(key);
       if (op.type === "invoke") {
@@ -129,66 +145,115 @@ export function checkSetFull(
       } else if (op.type === "ok" && element) learn(element, op);
     } else if (op.f === "read" && op.type === "ok") {
       const invoke = invocations.get(op);
-      const values = op.value ?? []; // null is what Go makes of a nil slice
+      const values = op.value ?? []; // Go encodes a nil slice as null.
       if (invoke && Array.isArray(values)) {
-        observe(elements, findings, values, invoke, op);
+        observe(elements, observations, values, invoke, op);
       }
     }
   }
   const faults = faultPeriods(history);
   const all = [...elements.values()];
-  const result = summarize(history, all, findings, faults, knowledge);
-  const more = new Anomalies(history);
   const added = addsOf(calls, add);
-  findAborted(history, added, more);
+  const findings = new SetFindings(history, added);
+  const result = summarize(findings, all, observations, faults, knowledge);
+  const anomalies = new Anomalies(history);
+  findAborted(history, added, findings, anomalies);
   if (linearizable) {
     const set = { added, reads: readsOf(calls) };
-    findStale(all, more);
-    addReversals(findReversals(set), "set", more);
-    addForks(set, "set", more);
+    findStale(all, findings, anomalies);
+    addReversals(findReversals(set), undefined, anomalies);
+    addForks(set, anomalies);
   }
-  if (more.counts.size === 0) return result;
-  return combine(result, verdictOf(more, ours));
+  if (anomalies.counts.size > 0) {
+    return combine(result, verdictOf(anomalies, ignoredByJepsen));
+  }
+  if (result.valid !== "unknown") return result;
+  const text =
+    "No element was confirmed by the last read, so the history proves nothing.";
+  return { ...result, ...reported([textDraft("nothing-read", text)]) };
 }
 
-/** What Jepsen's checker does not look for, and what that leaves out. */
-const ours: Readonly<Record<string, string>> = {
-  aborted: "elements whose add had failed",
-  "stale-within-ms": "what reads miss for less than a ms",
-  "stale-added-again": "what reads miss before it is added again",
-  "causal-reverse": "in which order elements came in",
-  "long-fork": "in which order elements came in",
+/** The anomalies that Jepsen does not look for, with the properties it ignores. */
+const ignoredByJepsen: Readonly<Record<string, string>> = {
+  aborted: "elements whose add failed",
+  "stale-within-ms": "reads that are stale by less than a millisecond",
+  "stale-added-again": "stale reads of an element that is added again",
+  "causal-reverse": "the order in which elements became visible",
+  "long-fork": "the order in which elements became visible",
 };
 
-/** Elements that a read misses though they were known before it began. */
-function findStale(elements: readonly Element[], anomalies: Anomalies): void {
+/** Reports the first read of each element whose adds up to then all failed. */
+function findAborted(
+  history: History,
+  added: SetElements["added"],
+  findings: SetFindings,
+  anomalies: Anomalies,
+): void {
+  const failed = new Map(
+    added.entries().filter(([, { first, begin }]) => first !== begin),
+  );
+  if (failed.size === 0) return;
+  for (const read of history) {
+    const { f, type, value, index } = read;
+    if (f !== "read" || type !== "ok" || !Array.isArray(value)) continue;
+    for (const element of value) {
+      const add = failed.get(keyOf(element));
+      if (!add || whyImpossible(add, read) !== "aborted") continue;
+      failed.delete(keyOf(element));
+      anomalies.add("aborted", () => ({
+        key: "set",
+        keys: [],
+        element,
+        ops: [add.first.index, index],
+        explanation: `set: the read at ${locate(read)} contains ` +
+          `${
+            stringifyJson(element)
+          }, whose add, op ${add.first.index}, failed.`,
+        tell: () => findings.aborted(add, read),
+      }));
+    }
+  }
+}
+
+/** Reports elements that a read lacks although they were known before it began. */
+function findStale(
+  elements: readonly Element[],
+  findings: SetFindings,
+  anomalies: Anomalies,
+): void {
   for (const element of elements) {
     const { value, known, lastAbsent, everKnown, missedBy } = element;
     if (!everKnown || !missedBy || isLost(element)) continue;
-    const type = isStable(element) && latency(known, lastAbsent) > 0
-      ? "stale"
-      : known === everKnown
+    const isStaleInJepsen = isStable(element) && latency(known, lastAbsent) > 0;
+    const subtype = known === everKnown
       ? "stale-within-ms"
       : "stale-added-again";
-    anomalies.add(type, () => ({
+    anomalies.add(isStaleInJepsen ? "stale" : subtype, () => ({
       key: "set",
+      keys: [],
       element: value,
       ops: [everKnown, missedBy].map(({ index }) => index),
-      explanation: `set: ${stringifyJson(value)} was known at ${
-        tell(everKnown)
-      }, and the read that began at ${tell(missedBy)} missed it`,
+      explanation: `set: ${stringifyJson(value)} was known at ` +
+        `${locate(everKnown)}, but the read that began at ` +
+        `${locate(missedBy)} lacks it.`,
+      tell: () => findings.stale({ value, known: everKnown, read: missedBy }),
     }));
   }
 }
 
-/** Whether the last read that could tell shows it. */
+/** Checks whether the last read that could contain an element does. */
 const isStable = ({ lastPresent, lastAbsent }: Element) =>
   index(lastAbsent) < index(lastPresent);
 
-/** Whether a read misses it that began after all that knew it. */
-const isLost = ({ known, lastPresent, lastAbsent }: Element) =>
-  known !== undefined &&
-  Math.max(known.index, index(lastPresent)) < index(lastAbsent);
+/** Checks whether an element is known and some read has lacked it. */
+const wasAbsent = (element: Element): element is AbsentElement =>
+  element.known !== undefined && element.lastAbsent !== undefined;
+
+/** Checks whether the last read lacks an element that was known before it began. */
+const isLost = (element: Element): element is AbsentElement =>
+  wasAbsent(element) &&
+  Math.max(element.known.index, index(element.lastPresent)) <
+    element.lastAbsent.index;
 
 function learn(element: Element, op: Op): void {
   element.known ??= op;
@@ -197,7 +262,7 @@ function learn(element: Element, op: Op): void {
 
 function observe(
   elements: ReadonlyMap<ElementKey, Element>,
-  { duplicated, phantoms, gaps }: Findings,
+  { duplicated, phantoms, gaps }: Observations,
   values: readonly unknown[],
   invoke: Op,
   complete: Op,
@@ -212,8 +277,8 @@ function observe(
       distinct++;
     }
   }
-  if (distinct < values.length) countDuplicates(values, duplicated);
-  const missing: Element[] = [];
+  if (distinct < values.length) countDuplicates(values, complete, duplicated);
+  const missing: AbsentElement[] = [];
   for (const element of elements.values()) {
     if (element.shownAt === complete.index) {
       learn(element, complete);
@@ -224,8 +289,9 @@ function observe(
     if (element.everKnown && element.everKnown.index < invoke.index) {
       element.missedBy = later(element.missedBy, invoke);
     }
-    const wasKnown = element.known !== undefined && !element.known.final;
-    if (invoke.final && wasKnown) missing.push(element);
+    if (!invoke.final || !wasAbsent(element)) continue;
+    const { known } = element;
+    if (!known.final && known.index < invoke.index) missing.push(element);
   }
   for (const element of missing) element.isMissing = true;
   if (missing.length > 0) gaps.push({ read: complete, missing });
@@ -233,15 +299,16 @@ function observe(
 
 function countDuplicates(
   values: readonly unknown[],
-  duplicated: Map<ElementKey, number>,
+  read: Op,
+  duplicated: Observations["duplicated"],
 ): void {
   const counts = new Map<ElementKey, number>();
   for (const value of values) {
     const key = keyOf(value);
     const count = (counts.get(key) ?? 0) + 1;
     counts.set(key, count);
-    if (count > Math.max(1, duplicated.get(key) ?? 0)) {
-      duplicated.set(key, count);
+    if (count > Math.max(1, duplicated.get(key)?.count ?? 0)) {
+      duplicated.set(key, { value, read, count });
     }
   }
 }
@@ -250,13 +317,13 @@ const later = (a: Op | undefined, b: Op) => a && a.index >= b.index ? a : b;
 
 const index = (op: Op | undefined) => op?.index ?? -1;
 
-/** How many findings of a kind are told. */
-const SHOWN = 3;
+/** The number of elements in `worstStale`. */
+const WORST_STALE_COUNT = 8;
 
 function summarize(
-  history: History,
+  findings: SetFindings,
   elements: readonly Element[],
-  { duplicated, phantoms, gaps }: Findings,
+  { duplicated, phantoms, gaps }: Observations,
   faults: readonly FaultPeriod[],
   knowledge: Knowers | undefined,
 ): CheckResult {
@@ -266,7 +333,7 @@ function summarize(
     ),
   );
   const stable: { element: unknown; stableLatency: number }[] = [];
-  const lost: Element[] = [];
+  const lost: AbsentElement[] = [];
   const missing: unknown[] = [];
   const neverRead: unknown[] = [];
   for (const element of elements) {
@@ -282,20 +349,28 @@ function summarize(
     else neverRead.push(value);
   }
   const stale = stable.filter(({ stableLatency }) => stableLatency > 0);
-  const explanation = lost.slice(0, SHOWN).map((element) =>
-    tellLost(element, faults) +
-    (knowledge ? ` Who knew it: ${knowledge.story(element.value)}` : "")
-  );
-  const { doubt } = knowledge ?? {};
-  const doubts = lost.length > 0 && doubt !== undefined
-    ? [`set: ${doubt}.`]
-    : [];
+  const losses = lost.slice(0, MAX_FINDINGS).map((element): Draft => {
+    const { value, known, lastPresent, lastAbsent } = element;
+    const knowers = knowledge
+      ? ` Nodes that knew it: ${knowledge.story(value)}`
+      : "";
+    return {
+      ...describedDraft(
+        "lost",
+        findings.lost({ value, known, read: lastAbsent, present: lastPresent }),
+        explainLoss(element, faults) + knowers,
+        ...knowledge?.doubt !== undefined && element === lost[0]
+          ? [`set: ${knowledge.doubt}.`]
+          : [],
+      ),
+      others: lost.filter((other) => other !== element)
+        .map((other) => token(other.value)),
+    };
+  });
+  const explanation = losses.map(({ details }) => details[0]);
+  const verdictWithoutLoss = stable.length + forgiven.size > 0 || "unknown";
   const result: CheckResult = {
-    valid: lost.length > 0
-      ? false
-      : stable.length + forgiven.size === 0
-      ? "unknown"
-      : true,
+    valid: lost.length > 0 ? false : verdictWithoutLoss,
     ...(lost.length > 0 && {
       anomalies: [{
         type: "lost",
@@ -306,7 +381,7 @@ function summarize(
         ),
       }],
     }),
-    // Maelstrom knows no mercy.
+    // Maelstrom does not excuse any loss.
     ...(forgiven.size > 0 && { asMaelstrom: { valid: false, ignores: [] } }),
     details: {
       attemptCount: elements.length,
@@ -322,11 +397,13 @@ function summarize(
       staleCount: stale.length,
       stale: stale.map(({ element }) => element),
       worstStale: stale.toSorted((a, b) => b.stableLatency - a.stableLatency)
-        .slice(0, 8),
+        .slice(0, WORST_STALE_COUNT),
       missingCount: missing.length,
       missing,
       duplicatedCount: duplicated.size,
-      duplicated: Object.fromEntries(duplicated),
+      duplicated: Object.fromEntries(
+        duplicated.entries().map(([key, { count }]) => [key, count]),
+      ),
       phantomCount: phantoms.size,
       phantoms: phantoms.values().map(({ value }) => value).toArray(),
     },
@@ -340,61 +417,67 @@ function summarize(
     ...(forgiven.size > 0 && {
       figures: { forgiven: `${forgiven.size}, known to killed nodes only` },
     }),
-    explanation: [...explanation, ...doubts],
-    ...(lost.length > 0 && {
-      stories: explanation.map((exactly, i) => tellStory(lost, i, exactly)),
-    }),
+    ...reported(losses),
   };
   const lacking = gapsBeyond(gaps, forgiven.union(new Set(lost)));
-  const duplicates: Anomaly = {
+  const phantomDrafts = [...phantoms.values()].slice(0, MAX_FINDINGS)
+    .map((phantom) => phantomDraft(phantom, findings));
+  const violations: readonly Violation[] = [{
+    type: "missing",
+    count: missing.length,
+    operations: gaps.map(({ read }) => read.index),
+    ignores: "final reads other than the last",
+    drafts: lacking.map((gap) => gapDraft(gap, findings)),
+  }, {
     type: "duplicated",
     count: duplicated.size,
-    explanation: [...duplicated].slice(0, SHOWN).map(([value, count]) =>
-      `set: ${value} stands ${count} times in one read`
+    ignores: "duplicate elements in one read",
+    drafts: [...duplicated.values()].slice(0, MAX_FINDINGS).map((
+      { value, read, count },
+    ) =>
+      describedDraft(
+        "duplicated",
+        findings.duplicate(value, read, count),
+        `set: the read at ${locate(read)} contains ${count} copies of ` +
+          `${stringifyJson(value)}.`,
+      )
     ),
-  };
-  const strangers: Anomaly = {
+  }, {
     type: "phantom",
     count: phantoms.size,
-    explanation: [...phantoms].slice(0, SHOWN).map(([value, { read }]) =>
-      `set: the read that ended at ${tell(read)} shows ` +
-      `${value}, which nobody had sent`
-    ),
     operations: [...phantoms.values()].map(({ read }) => read.index),
-  };
-  const about = (values: readonly unknown[]) => (at: number) => ({
-    subject: token(values[at]),
+    ignores: "elements that no client added",
+    drafts: phantomDrafts,
+  }];
+  return violations.reduce(addViolation, result);
+}
+
+/** An anomaly that Maelstrom does not look for, with its findings. */
+interface Violation extends Omit<Anomaly, "explanation"> {
+  /** A noun phrase for the property that Maelstrom ignores. */
+  readonly ignores: string;
+  readonly drafts: readonly Draft[];
+}
+
+function addViolation(
+  result: CheckResult,
+  { ignores, drafts, ...anomaly }: Violation,
+): CheckResult {
+  if (drafts.length === 0) return result;
+  // A changed type makes one value both lost and unexpected. Report it once.
+  const isTypeChange = ({ cause }: Draft) => cause?.type === "changed-types";
+  const distinct = result.findings?.some(isTypeChange)
+    ? drafts.filter((draft) => !isTypeChange(draft))
+    : drafts;
+  return combine(result, {
+    valid: false,
+    asMaelstrom: { valid: true, ignores: [ignores] },
+    anomalies: [{
+      ...anomaly,
+      explanation: drafts.flatMap(({ details }) => details),
+    }],
+    ...reported(distinct),
   });
-  const findings: [Anomaly, ignores: string, stories: Story[]][] = [
-    [
-      {
-        type: "missing",
-        count: missing.length,
-        explanation: lacking.map(tellGap),
-        operations: gaps.map(({ read }) => read.index),
-      },
-      "what a node's last read misses, if a later one of another node has it",
-      lacking.map(tellGapStory),
-    ],
-    [
-      duplicates,
-      "elements that stand twice in one read",
-      storiesOf(history, duplicates, about([...duplicated.keys()])),
-    ],
-    [
-      strangers,
-      "elements that nobody sent",
-      storiesOf(
-        history,
-        strangers,
-        about([...phantoms.values()].map(({ value }) => value)),
-      ),
-    ],
-  ];
-  return findings.reduce(
-    (result: CheckResult, finding) => stricter(result, ...finding),
-    result,
-  );
 }
 
 const forms: Forms = {
@@ -409,111 +492,65 @@ const forms: Forms = {
   duplicated: "by-value",
 };
 
-/** What happened to a lost element, with the faults around it. */
-function tellLost(
-  { value, known, lastPresent, lastAbsent }: Element,
+/** Describes a lost element and the faults at that time. */
+function explainLoss(
+  { value, known, lastPresent, lastAbsent }: AbsentElement,
   faults: readonly FaultPeriod[],
 ): string {
-  const story = `set: ${stringifyJson(value)} is lost. It was known at ${
-    tell(known)
-  }, ${
-    lastPresent
-      ? `last seen by the read that began at ${tell(lastPresent)}`
-      : "never seen by any read"
-  }, and the read that began at ${tell(lastAbsent)} missed it.`;
-  const ops = [known, lastPresent, lastAbsent].filter((op) => op !== undefined);
-  return [story, meanwhile(faults, ops)].join(" ").trimEnd();
+  const presence = lastPresent
+    ? `The last read that contains it began at ${locate(lastPresent)}.`
+    : "No later read contains it.";
+  const events = [known, lastPresent, lastAbsent]
+    .filter((event) => event !== undefined);
+  return [
+    `set: ${stringifyJson(value)} is lost. It was known at ${locate(known)}.`,
+    presence,
+    `The read that began at ${locate(lastAbsent)} lacks it.`,
+    meanwhile(faults, events),
+  ].join(" ").trimEnd();
 }
 
-/** How one of the lost elements came, was seen, and was missed. */
-function tellStory(
-  lost: readonly Element[],
-  at: number,
-  exactly: string,
-): Story {
-  const { value, known, lastPresent, lastAbsent } = lost[at];
-  const subject = token(value);
-  const node = (op: Op) => op.node ?? `process ${op.process}`;
-  const step = (
-    op: Op | undefined,
-    tell: (op: Op) => Step["text"],
-  ): Step[] =>
-    op ? [{ at: op.time / 1e6, text: tell(op), operation: op.index }] : [];
-  return {
-    type: "lost",
-    headline: say`${subject} got lost`,
-    steps: [
-      ...step(
-        known,
-        (op) =>
-          op.f === "read"
-            ? say`${node(op)} shows ${subject}.`
-            : say`A client gives ${subject} to ${
-              node(op)
-            }, which says “got it”.`,
-      ),
-      ...step(
-        lastPresent,
-        (op) =>
-          say`${node(op)} is asked for all, and has it for the last time.`,
-      ),
-      ...step(
-        lastAbsent,
-        (op) => say`${node(op)} is asked for all, and doesn't have it.`,
-      ),
-    ],
-    subject,
-    others: lost.filter((_, i) => i !== at).map(({ value }) => token(value)),
-    meaning: meaningOf("lost"),
-    exactly,
-  };
-}
+/** Identifies an event: `op 17, 1.250 s, client 3 (n0)`. */
+const locate = (op: Op): string => `op ${op.index}, ${seconds(op)}, ${who(op)}`;
 
-/** Such as `op 17, 1.250 s, process 3 (node n0)`. */
-const tell = (op: Op | undefined) =>
-  op ? `op ${op.index}, ${seconds(op)}, ${who(op)}` : "?";
-
-type Gap = Findings["gaps"][number];
-
-/** Final reads that miss something which is not lost altogether. */
+/** Returns the first gaps that remain after removing some elements. */
 const gapsBeyond = (
   gaps: readonly Gap[],
-  lost: ReadonlySet<Element>,
+  excluded: ReadonlySet<Element>,
 ): Gap[] =>
   gaps.map(({ read, missing }) => ({
     read,
-    missing: missing.filter((element) => !lost.has(element)),
-  })).filter(({ missing }) => missing.length > 0).slice(0, SHOWN);
+    missing: missing.filter((element) => !excluded.has(element)),
+  })).filter(({ missing }) => missing.length > 0).slice(0, MAX_FINDINGS);
 
-const tellGap = ({ read, missing: [first, ...others] }: Gap): string =>
-  `set: the final read that ended at ${tell(read)} misses ` +
-  `${others.length + 1} of the elements that were known before the ` +
-  `recovery, such as ${stringifyJson(first.value)}, known at ${
-    tell(first.known)
-  }; a later read has it`;
-
-function tellGapStory(gap: Gap): Story {
-  const { read, missing: [{ value }, ...others] } = gap;
-  const subject = token(value);
-  const who = read.node ?? `process ${read.process}`;
+function gapDraft({ read, missing }: Gap, findings: SetFindings): Draft {
+  const [{ value, known, lastPresent }, ...others] = missing;
+  const absence = { value, known, read, present: lastPresent };
   return {
-    type: "missing",
-    headline: others.length === 0
-      ? say`${who} lacks ${subject}`
-      : say`${who} lacks ${others.length + 1} values, such as ${subject}`,
-    steps: [{
-      at: read.time / 1e6,
-      text: say`${who} is asked for all values, and doesn't have ${subject}.`,
-      operation: read.index,
-    }],
-    subject,
-    others: others.map(({ value }) => token(value)),
-    meaning: meaningOf("missing"),
-    exactly: tellGap(gap),
+    ...describedDraft(
+      "missing",
+      findings.missing(absence, missing.length),
+      `set: the final read at ${locate(read)} lacks ` +
+        `${counted(missing.length, "known element")}, including ` +
+        `${stringifyJson(value)}, which was known at ${locate(known)}.`,
+    ),
+    others: others.map((other) => token(other.value)),
   };
 }
 
-/** ms from when an element is known until just after the last read. */
+function phantomDraft(
+  { value, read }: Occurrence,
+  findings: SetFindings,
+): Draft {
+  return describedDraft(
+    "phantom",
+    findings.unexpected(value, read),
+    `set: the read at ${locate(read)} contains ${stringifyJson(value)}, ` +
+      "which no client had tried to add.",
+  );
+}
+
+/** Returns the ms from when an element is known until just after a read. */
 function latency(known: Op | undefined, last: Op | undefined): number {
   if (known === undefined || last === undefined) return 0;
   return Math.floor(Math.max(0, last.time + 1 - known.time) / 1e6);

@@ -1,17 +1,15 @@
 /**
- * In which order elements came into a set of which nothing is taken out, by
- * what reads show.
+ * Checks the order in which elements entered a grow-only set.
  *
- * A set is linearizable iff no read shows what can't be there yet, none misses
- * what had been added or shown before it began (`stale`), and the two below
- * find nothing. For then reads stand in one order, by what they show, and so do
- * adds, by the first read that shows them; and if one of these ended before
- * another one began that this order puts in front, it is one of the above:
+ * A set is linearizable exactly if no read contains an element too early, no read
+ * is stale, and the two checks in this module find nothing. Without a long fork,
+ * reads are totally ordered by their contents, and adds by the first read that
+ * contains them. That order can contradict real time in four ways:
  *
- * - a read before a read that shows less: the latter is stale;
- * - a read before an add that it shows: it can't be there yet;
- * - an add before a read that does not show it: that is stale;
- * - an add before an add that is shown without it: causal reverse.
+ * - A read precedes a read with fewer elements, so the second is stale.
+ * - A read precedes an add whose element element contains, which is too early.
+ * - An add precedes a read that lacks its element, so the read is stale.
+ * - An add precedes an add that is read without element, which is a causal reverse.
  *
  * @module
  */
@@ -23,39 +21,44 @@ import {
   type SetElements,
   type SetRead,
 } from "./set_elements.ts";
-import { tell } from "../findings/words.ts";
+import { partialReadStep, presenceStep } from "./set_findings.ts";
+import { say } from "../findings/sentence.ts";
+import { clientStep, inHistoryOrder } from "../findings/steps.ts";
+import { drawn, tell } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type Op } from "../history.ts";
 
-/** A read that misses what had been added before something that it shows. */
+/** A read that contains an element but lacks one that was added before element. */
 export interface Reversal {
   readonly read: SetRead;
-  /** What it shows whose add began last. */
-  readonly shown: Added;
-  /** Some of what it misses, as values, and how much that is in all. */
+  /** The element in the read whose add began last. */
+  readonly shown: Added & { readonly begin: Op };
+  /** The first few of the `missingCount` elements that the read lacks. */
   readonly missing: readonly Added[];
   readonly missingCount: number;
-  /** How many elements had been added before `shown`. */
+  /** The number of elements that were acknowledged before `shown` began. */
   readonly expectedCount: number;
 }
 
-/** How many of the elements that a read misses are named. */
-const SHOWN = 32;
+/** The maximum number of missing elements that are listed for one read. */
+const MAX_MISSING = 32;
 
 /**
- * Adds that ended before another one began which is shown without them, as
- * Jepsen's `causal-reverse` (CockroachDB's `comments`). Time: m + n log n.
+ * Finds reads that contain an element but lack one that was acknowledged before
+ * its add began, as in Jepsen's `causal-reverse`
+ *
+ * Time: m + n log n.
  */
 export function findReversals({ added, reads }: SetElements): Reversal[] {
-  const ended = [...added.values()].flatMap((it) =>
-    it.end ? [{ it, end: it.end.index }] : []
+  const ended = [...added.values()].flatMap((element) =>
+    element.end ? [{ element, end: element.end.index }] : []
   ).sort((a, b) => a.end - b.end);
   return reads.flatMap((read) => {
     let last: (Added & { readonly begin: Op }) | undefined;
     for (const key of read.shown) {
-      const it = added.get(key);
-      if (!hasBegun(it)) continue;
-      if (!last || it.begin.index > last.begin.index) last = it;
+      const element = added.get(key);
+      if (!hasBegun(element)) continue;
+      if (!last || element.begin.index > last.begin.index) last = element;
     }
     if (last === undefined) return [];
     const since = last.begin.index;
@@ -70,9 +73,9 @@ export function findReversals({ added, reads }: SetElements): Reversal[] {
     }
     if (present === expectedCount) return [];
     const missing: Added[] = [];
-    for (let i = 0; i < expectedCount && missing.length < SHOWN; i++) {
-      const { it } = ended[i];
-      if (!read.shown.has(keyOf(it.value))) missing.push(it);
+    for (let i = 0; i < expectedCount && missing.length < MAX_MISSING; i++) {
+      const { element } = ended[i];
+      if (!read.shown.has(keyOf(element.value))) missing.push(element);
     }
     const missingCount = expectedCount - present;
     return [{ read, shown: last, missing, missingCount, expectedCount }];
@@ -80,12 +83,16 @@ export function findReversals({ added, reads }: SetElements): Reversal[] {
 }
 
 function hasBegun(
-  it: Added | undefined,
-): it is Added & { readonly begin: Op } {
-  return it?.begin !== undefined;
+  element: Added | undefined,
+): element is Added & { readonly begin: Op } {
+  return element?.begin !== undefined;
 }
 
-/** Adds what {@linkcode findReversals} finds under its name. */
+/**
+ * Reports the results of {@linkcode findReversals}.
+ *
+ * @param key the key of the set, if the history has several
+ */
 export function addReversals(
   found: readonly Reversal[],
   key: unknown,
@@ -94,47 +101,66 @@ export function addReversals(
   for (const { read, shown, missing, missingCount } of found) {
     const [first] = missing;
     anomalies.add("causal-reverse", () => ({
-      key,
+      key: key ?? "set",
+      keys: key === undefined ? [] : [key],
       values: [first.value, shown.value],
       ops: [first.end, shown.begin, read.complete]
         .flatMap((op) => op?.index ?? []),
-      explanation: `set: the read that ended at ${tell(read.complete)} shows ` +
+      explanation: `set: the read at ${tell(read.complete)} contains ` +
         `${stringifyJson(shown.value)}, whose add began at op ` +
-        `${shown.begin?.index}, but not ${stringifyJson(first.value)}, which ` +
-        `had been added by op ${first.end?.index} before that` +
-        (missingCount > 1 ? `, and misses ${missingCount - 1} more` : ""),
+        `${shown.begin.index}. It lacks ${stringifyJson(first.value)}, which ` +
+        `was acknowledged earlier, at op ${first.end?.index}` +
+        (missingCount > 1 ? `, and ${missingCount - 1} more.` : "."),
+      tell: () => ({
+        steps: inHistoryOrder([
+          ...first.end ? [presenceStep(first.end, first.value)] : [],
+          clientStep(
+            shown.begin,
+            say`began to ${shown.begin.f} ${drawn(shown.value)}`,
+          ),
+          partialReadStep(read.complete, shown.value, first.value),
+        ]),
+      }),
     }));
   }
 }
 
 /**
- * Pairs of reads each of which shows what the other one misses. None is found
- * iff all stand in one order. Time: m + n log n.
+ * Reports pairs of reads in which each has an element that the other lacks. There
+ * is such a pair unless the reads are totally ordered. Time: m + n log n.
  */
 export function addForks(
   { reads }: SetElements,
-  key: unknown,
   anomalies: Anomalies,
 ): void {
   const bySize = reads.toSorted((a, b) => a.shown.size - b.shown.size);
   for (let i = 1; i < bySize.length; i++) {
     const [less, more] = [bySize[i - 1], bySize[i]];
-    const odd = firstWithout(less, more);
-    if (odd === undefined) continue;
+    const extra = firstWithout(less, more);
+    if (extra === undefined) continue;
     const other = firstWithout(more, less);
     anomalies.add("long-fork", () => ({
-      key,
-      values: [odd, other],
+      key: "set",
+      keys: [],
+      values: [extra, other],
       ops: [less, more].map(({ complete }) => complete.index),
-      explanation: `set: the read that ended at ${tell(less.complete)} shows ` +
-        `${stringifyJson(odd)} without ${stringifyJson(other)}, and the one ` +
-        `at ${tell(more.complete)} ${stringifyJson(other)} without ` +
-        `${stringifyJson(odd)}`,
+      explanation: `set: the read at ${tell(less.complete)} contains ` +
+        `${stringifyJson(extra)} but not ${
+          stringifyJson(other)
+        }, and the read ` +
+        `at ${tell(more.complete)} contains ${stringifyJson(other)} but not ` +
+        `${stringifyJson(extra)}.`,
+      tell: () => ({
+        steps: inHistoryOrder([
+          partialReadStep(less.complete, extra, other),
+          partialReadStep(more.complete, other, extra),
+        ]),
+      }),
     }));
   }
 }
 
-/** What one read shows and another one does not. */
+/** Returns the first element of one read that another read lacks. */
 function firstWithout(one: SetRead, other: SetRead): unknown {
   return one.values.find((value) => !other.shown.has(keyOf(value)));
 }

@@ -1,6 +1,6 @@
 /**
  * Jepsen's bank: money moves between accounts, and every read of all accounts
- * shows the same total. Snapshot isolation promises as much.
+ * returns the same total, as snapshot isolation guarantees.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/tests/bank.clj
  *
@@ -18,11 +18,13 @@ import { isTransfer } from "../findings/operation_words.ts";
 import { type Description } from "../findings/finding.ts";
 import { say } from "../findings/sentence.ts";
 import { stepsOf } from "../findings/build.ts";
-import { actor, capital, tell } from "../findings/words.ts";
+import { eventFact } from "../findings/facts.ts";
+import { clientStep, inHistoryOrder } from "../findings/steps.ts";
+import { tell } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
 
-/** What the bank holds. */
+/** The bank's accounts and rules. */
 export interface BankOptions {
   /**
    * Names of all accounts.
@@ -47,24 +49,24 @@ export interface BankOptions {
 /** The index in the history from which each account is known to exist. */
 type Accounts = ReadonlyMap<string, number>;
 
-/** A read: balances by account; null where there is none. */
+/** A successful read of all balances. */
 interface BankRead {
   readonly op: Op;
   readonly balances: Balances;
-  /** Undefined if some balance is missing. */
+  /** The sum of the balances, or undefined if one is missing. */
   readonly total: bigint | undefined;
 }
 
 type Balances = readonly (readonly [account: string, balance: unknown])[];
 
 /**
- * Each read shows known accounts only (else `unexpected-key`), a balance of
- * each (`nil-balance`), the same total (`wrong-total`), and nothing below 0
- * (`negative-value`). The first of these that is wrong with a read is told.
- * An account that a read does not show counts as empty.
+ * Checks that each read has only known accounts (otherwise `unexpected-key`), a
+ * balance for each (`nil-balance`), the right total (`wrong-total`) and no negative
+ * balance (`negative-value`). Only the first error of each read is reported. An
+ * account that a read omits counts as empty.
  *
- * What is not given is taken from the history, and a note says so. Which of
- * several totals is the right one is then a guess; that one is wrong is not.
+ * Missing options are inferred from the history, and a note says so. If reads then
+ * disagree on the total, one of them is certainly wrong, but which one is a guess.
  *
  * Time: m for m balances.
  *
@@ -96,12 +98,16 @@ export function checkBank(
       unreadable ??= op;
       continue;
     }
-    const odd = balances.find(([, it]) => !isMissing(it) && !isInteger(it));
-    if (odd !== undefined) {
+    const invalid = balances.find(([, entry]) =>
+      !isMissing(entry) && !isInteger(entry)
+    );
+    if (invalid !== undefined) {
       return uncheckable(
         new Error(
-          `${tell(op)} read a balance of ${stringifyJson(odd[1])} on account ` +
-            `${odd[0]}, which is no integer`,
+          `${tell(op)} read a balance of ${
+            stringifyJson(invalid[1])
+          } on account ` +
+            `${invalid[0]}, which is not an integer`,
         ),
       );
     }
@@ -109,7 +115,7 @@ export function checkBank(
   }
   if (reads.length === 0) {
     return nothingRead(
-      'bank: no read shows balances, as {"account": balance} or a list of them',
+      'No read returned balances, as {"account": balance} or a list of them',
     );
   }
   const notes: string[] = [];
@@ -139,11 +145,12 @@ export function checkBank(
     anomalies.add(type, () => ({
       op: read.op.index,
       key: "bank",
-      explanation: `bank: the read that ended at ${tell(read.op)} ${why()}` +
+      keys: [],
+      explanation: `bank: the read at ${tell(read.op)} ${why()}.` +
         (isFirst ? suspectsOf(history, right, read.op) : ""),
       tell: () =>
         type === "wrong-total"
-          ? tellWrongTotal(history, right, read, total)
+          ? describeWrongTotal(history, right, read, total)
           : { headline: say`A read ${why()}` },
     }));
   }
@@ -177,24 +184,26 @@ const isMissing = (balance: unknown) =>
   balance === null || balance === undefined;
 
 /**
- * Of `{account: balance}`, of a list of such pairs or of rows with a `balance`, or
- * of balances alone: then accounts are counted from 0.
+ * Parses `{account: balance}`, a list of such pairs, a list of rows with a
+ * `balance`, or a list of balances whose accounts are numbered from 0.
  */
 function balancesOf(value: unknown): Balances | undefined {
   if (typeof value !== "object" || value === null) return undefined;
   if (!Array.isArray(value)) return Object.entries(value);
-  if (value.every((it) => isMissing(it) || isInteger(it))) {
+  if (value.every((entry) => isMissing(entry) || isInteger(entry))) {
     return value.map((balance, i) => [`${i}`, balance]);
   }
   const rows = value.map(rowIn);
-  if (rows.every((it) => it !== undefined)) return rows;
-  const isPairs = value.every((it) => Array.isArray(it) && it.length === 2);
+  if (rows.every((entry) => entry !== undefined)) return rows;
+  const isPairs = value.every((entry) =>
+    Array.isArray(entry) && entry.length === 2
+  );
   return isPairs
     ? value.map(([account, balance]) => [String(account), balance])
     : undefined;
 }
 
-/** A row of a table of accounts: its balance, and the one other field. */
+/** Parses a row that has a `balance` and one other field, the account. */
 function rowIn(row: unknown): Balances[number] | undefined {
   if (typeof row !== "object" || row === null || !("balance" in row)) {
     return undefined;
@@ -206,7 +215,7 @@ function rowIn(row: unknown): Balances[number] | undefined {
     : [String(account), balance];
 }
 
-/** Exact; of numbers, which are most, as long as they are. */
+/** Returns the exact total. It avoids bigints while the sum is a safe integer. */
 function sum(balances: Balances): bigint | undefined {
   let exact = 0n;
   let total = 0;
@@ -227,18 +236,18 @@ function inferTotal(
   const read = reads.find(({ total }) => total !== undefined);
   if (read === undefined) return undefined;
   notes.push(
-    `bank: the total is taken to be ${read.total}, as ${tell(read.op)} read ` +
-      "it. If it is another, give it as --total-amount (in code: `totalAmount`).",
+    `bank: the total is assumed to be ${read.total}, from ${tell(read.op)}. ` +
+      "To set another, use --total-amount (in code: `totalAmount`).",
   );
   return read.total;
 }
 
-/** Whether a transfer tells whose money it moves as Jepsen's do. */
+/** Checks whether a transfer has `from` and `to` fields, as in Jepsen. */
 const isNamed = (value: unknown): value is { from: unknown; to: unknown } =>
   typeof value === "object" && value !== null && "from" in value &&
   "to" in value;
 
-/** Undefined if transfers name accounts in another way than Jepsen's. */
+/** Infers the accounts, or returns undefined if transfers have another form. */
 function inferAccounts(
   history: History,
   { op, balances }: BankRead,
@@ -249,8 +258,8 @@ function inferAccounts(
     if (f !== "transfer") continue;
     if (!isNamed(value)) {
       notes.push(
-        "bank: transfers are no {from, to, amount}, so which accounts there " +
-          "are is not known, and not judged.",
+        "bank: transfers do not have the form {from, to, amount}, so " +
+          "account names are not checked.",
       );
       return undefined;
     }
@@ -258,14 +267,16 @@ function inferAccounts(
     accounts.getOrInsert(String(value.to), index);
   }
   notes.push(
-    `bank: the accounts are taken to be the ${accounts.size} that ${tell(op)}` +
-      " read and that transfers name. If there are others, give them all as " +
+    `bank: the accounts are assumed to be the ${accounts.size} that ${
+      tell(op)
+    }` +
+      " read and that transfers name. If there are others, list them all with " +
       "--accounts (in code: `accounts`).",
   );
   return accounts;
 }
 
-/** What is wrong with a read. */
+/** Returns the first error of a read. */
 function errorOf(
   { op, balances, total: found }: BankRead,
   accounts: Accounts | undefined,
@@ -279,26 +290,34 @@ function errorOf(
   if (foreign.length > 0) {
     return [
       "unexpected-key",
-      () => `shows accounts that there are not: ${names(foreign)}`,
+      () => `returned unknown accounts: ${names(foreign)}`,
     ];
   }
   const missing = balances.filter(([, balance]) => isMissing(balance));
   if (missing.length > 0) {
-    return ["nil-balance", () => `shows no balance of ${names(missing)}`];
+    return ["nil-balance", () => `returned no balance for ${names(missing)}`];
   }
   if (found !== total) {
-    return ["wrong-total", () => `shows ${found} in all, not ${total}`];
+    return [
+      "wrong-total",
+      () => `returned a total of ${found} instead of ${total}`,
+    ];
   }
-  const negative = balances.filter(([, it]) => isInteger(it) && it < 0);
+  const negative = balances.filter(([, entry]) =>
+    isInteger(entry) && entry < 0
+  );
   if (negative.length === 0 || allowNegative) return undefined;
   const [[account, balance]] = negative;
-  return ["negative-value", () => `shows ${balance} on account ${account}`];
+  return [
+    "negative-value",
+    () => `returned a balance of ${balance} for account ${account}`,
+  ];
 }
 
-/** So many transfers are named. */
-const NAMED = 5;
+/** The maximum number of transfers that a finding lists. */
+const MAX_TRANSFERS = 5;
 
-/** The transfers that may have made a total wrong that was right before. */
+/** Lists the transfers that completed between a correct read and a wrong one. */
 function suspectsOf(
   history: History,
   right: Op | undefined,
@@ -310,28 +329,33 @@ function suspectsOf(
     complete.index > right.index && complete.index < wrong.index
   );
   if (ended.length === 0) return "";
-  const named = ended.slice(-NAMED).map(({ invoke: { value }, complete }) => {
-    const what = isNamed(value) && "amount" in value
-      ? `${value.amount} from ${value.from} to ${value.to}`
-      : stringifyJson(value ?? null);
-    const fate = { info: ", of unknown outcome", fail: ", which failed" };
-    return `op ${complete?.index}, ${what}` +
-      (complete?.type === "info" || complete?.type === "fail"
-        ? fate[complete.type]
-        : "");
-  });
+  const named = ended.slice(-MAX_TRANSFERS).map(
+    ({ invoke: { value }, complete }) => {
+      const what = isNamed(value) && "amount" in value
+        ? `${value.amount} from ${value.from} to ${value.to}`
+        : stringifyJson(value ?? null);
+      const outcomes = {
+        info: ", which is indeterminate",
+        fail: ", which failed",
+      };
+      return `op ${complete?.index}, ${what}` +
+        (complete?.type === "info" || complete?.type === "fail"
+          ? outcomes[complete.type]
+          : "");
+    },
+  );
   const rest = ended.length - named.length;
-  return `. Since the last right total, op ${right.index}, these transfers ` +
-    `ended: ${rest > 0 ? `${rest} others; ` : ""}${named.join("; ")}`;
+  return ` Since the last correct read, op ${right.index}, these transfers ` +
+    `completed: ${rest > 0 ? `${rest} others; ` : ""}${named.join("; ")}.`;
 }
 
 /**
- * The transfers of which one half explains a wrong total; if there are none, all
- * that can have made it.
+ * Describes a wrong total. A transfer is named as the cause only if it is the one
+ * recent transfer whose amount equals the difference.
  *
- * @param right the last read whose total was right
+ * @param right the last correct read
  */
-function tellWrongTotal(
+function describeWrongTotal(
   history: History,
   right: Op | undefined,
   { op, total: found = 0n }: BankRead,
@@ -346,18 +370,19 @@ function tellWrongTotal(
     isTransfer(value) && isInteger(value.amount) &&
     BigInt(value.amount) === difference
   );
-  const shown = (exact.length > 0 ? exact : possible).slice(-NAMED);
-  const read = say`${capital(actor(op))} read ${`${found}`} in all.`;
-  const end = { at: op.time / 1e6, text: read, operation: op.index };
-  const it = exact.length === 1 ? "This transfer" : "One of these transfers";
+  const shown = exact.slice(-MAX_TRANSFERS).map(({ invoke }) => invoke);
   return {
     headline: say`The total was ${`${found}`} instead of ${`${total}`}`,
-    steps: [...stepsOf(history, shown.map(({ invoke }) => invoke.index)), end]
-      .toSorted((a, b) => a.at - b.at),
-    ...(exact.length > 0 && {
+    steps: inHistoryOrder([
+      ...stepsOf(history, shown.map(({ index }) => index)),
+      clientStep(op, say`read balances that add up to ${`${found}`}`),
+    ]),
+    ...(exact.length === 1 && {
       cause: {
         type: "half-seen-transfer",
-        text: say`${it} explains it, if only one half of it was seen.`,
+        text:
+          say`The difference equals the amount of one recent transfer, as if the read included only one side of it.`,
+        facts: [...shown, op].map(eventFact),
       },
     }),
   };
@@ -370,7 +395,7 @@ const brief = ({ op, total }: BankRead) => ({
   ...(total !== undefined && { total: integerOf(total) }),
 });
 
-/** Errors of a type, as Jepsen counts them. */
+/** Summarizes the errors of one type in Jepsen's format. */
 function tally(type: string, reads: readonly BankRead[]) {
   const of = (better: (a: bigint, b: bigint) => boolean) =>
     brief(reads.reduce((a, b) => better(b.total ?? 0n, a.total ?? 0n) ? b : a));

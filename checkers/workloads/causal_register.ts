@@ -1,7 +1,7 @@
 /**
- * Jepsen's `causal`: on each register, one client after the other reads that it
- * is 0, writes 1, reads it, writes 2, and reads it. Causal consistency promises
- * that all of this seems to happen in that order.
+ * Jepsen's `causal`. On each register, a client reads 0, writes 1, reads it, writes
+ * 2 and reads it. Causal consistency guarantees that these operations appear to
+ * happen in that order.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/tests/causal.clj
  *
@@ -10,34 +10,34 @@
 import { Anomalies, nothingRead, verdictOf } from "../findings/anomalies.ts";
 import { byKey } from "../util/keyed.ts";
 import { type CheckResult } from "../result.ts";
-import { tell } from "../findings/words.ts";
+import { counted, tell } from "../findings/words.ts";
 import { sameJson, stringifyJson } from "../util/json.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
 
-/** What a register is after an operation. */
+/** The state of a register after an operation. */
 interface Register {
   value: unknown;
   isWritten: boolean;
-  /** How many writes there were; undefined if some failed. */
+  /** The number of writes, or undefined if one failed. */
   writes: number | undefined;
-  /** What the last operation said of itself. */
+  /** The `position` of the previous operation. */
   position: unknown;
 }
 
 /**
- * Judges `read-init`, `read` and `write` operations that ended ok, each in the
- * order of their ends, key by key if values are `[key, value]`:
+ * Checks the successful `read-init`, `read` and `write` operations in order of
+ * completion, separately for each key if values are `[key, value]`:
  *
  * - A read returns the last written value, or 0 or null before the first write
- *   (else `wrong-read`).
- * - The nth write is of n (else `wrong-write`).
- * - If operations name a `position` and a `link`, the link is `init` or the
- *   position of the operation before (else `wrong-link`).
+ *   (otherwise `wrong-read`).
+ * - The nth write has the value n (otherwise `wrong-write`).
+ * - If operations have a `position` and a `link`, the link is `init` or the
+ *   position of the previous operation (otherwise `wrong-link`).
  *
- * The promise is to a session: a register is judged as long as one process does
- * one operation after the other on it, and until one of these has an unknown
- * fate. After a write that failed it is not judged what is written. Jepsen's
- * checker goes on, and finds the next operation wrong.
+ * The guarantee applies to a session, so a register is checked until another client
+ * uses it or an operation is indeterminate. After a failed write, the sequence of
+ * written values is not checked. Jepsen's checker continues in these cases and
+ * reports the next operation as wrong.
  *
  * Time: n for n operations.
  */
@@ -53,6 +53,7 @@ export function checkCausalRegister(history: History): CheckResult {
       position: undefined,
     };
     const session = ofKey.find(({ process }) => process !== NEMESIS)?.process;
+    let previous: Op | undefined;
     for (const op of ofKey) {
       if (op.process === NEMESIS) continue;
       if (op.process !== session || op.type === "info") {
@@ -65,33 +66,42 @@ export function checkCausalRegister(history: History): CheckResult {
       if (!isRead && op.f !== "write") continue;
       if (isRead) readCount++;
       const error = step(register, op);
-      if (error === undefined) continue;
+      if (error === undefined) {
+        previous = op;
+        continue;
+      }
       const [type, why] = error;
       anomalies.add(type, () => ({
         op: op.index,
         key: key ?? "register",
+        keys: key === undefined ? [] : [key],
+        senders: previous && [previous.index],
         value: op.value,
         explanation: `causal: ${tell(op)}` +
           (key === undefined ? "" : `, on key ${stringifyJson(key)},`) +
-          ` ${why}`,
+          ` ${why}.`,
       }));
-      break; // as of here the register is not the one that was meant
+      break; // The register's expected state is unknown from here on.
     }
   }
-  if (readCount === 0) return nothingRead("causal: nothing was read");
+  if (readCount === 0 && anomalies.counts.size === 0) {
+    return nothingRead(
+      "No read succeeded in the first session of any register",
+    );
+  }
   return {
     ...verdictOf(anomalies),
     details: { readCount, abandonedCount: abandoned },
     notes: abandoned > 0
       ? [
-        `causal: ${abandoned} registers are judged only until the session ` +
-        "of the first process on them ended.",
+        `causal: for ${counted(abandoned, "register")}, only the first ` +
+        "session was checked.",
       ]
       : [],
   };
 }
 
-/** Does an operation, or says what is wrong with it. */
+/** Applies an operation to the register, and returns its error if it has one. */
 function step(
   register: Register,
   { f, value, position, link }: Op,
@@ -100,7 +110,7 @@ function step(
   if (!isLinked) {
     return [
       "wrong-link",
-      `links to ${show(link)}, but the operation before it had position ` +
+      `links to ${show(link)}, but the previous operation had position ` +
       show(register.position),
     ];
   }
@@ -111,11 +121,14 @@ function step(
     if (register.writes === undefined) return undefined;
     const expected = ++register.writes;
     if (same(value, expected)) return undefined;
-    return ["wrong-write", `writes ${show(value)}, not ${expected}`];
+    return ["wrong-write", `wrote ${show(value)} instead of ${expected}`];
   }
   if (!register.isWritten && same(value, null)) return undefined;
   if (same(value, register.value)) return undefined;
-  return ["wrong-read", `reads ${show(value)}, not ${show(register.value)}`];
+  return [
+    "wrong-read",
+    `read ${show(value)} instead of ${show(register.value)}`,
+  ];
 }
 
 const same = (a: unknown, b: unknown) => sameJson(a ?? null, b ?? null);

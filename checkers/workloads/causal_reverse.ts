@@ -1,12 +1,13 @@
 /**
  * Jepsen's `causal-reverse`, also known as CockroachDB's `comments`: of two
- * writes one after the other, none is seen without the first.
+ * consecutive writes, the second is never visible without the first.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/tests/causal_reverse.clj
  *
  * @module
  */
 import { Anomalies, nothingRead, verdictOf } from "../findings/anomalies.ts";
+import { counted } from "../findings/words.ts";
 import { byKey } from "../util/keyed.ts";
 import { type CheckResult } from "../result.ts";
 import { type SetElements, setElements } from "../sets/set_elements.ts";
@@ -14,13 +15,12 @@ import { addReversals, findReversals } from "../sets/set_order.ts";
 import { type History } from "../history.ts";
 
 /**
- * In a history of `write`s of values and `read`s of all that was written, no
- * read shows a value and misses one whose write had ended before that one's
- * began. Strict serializability forbids it. Values may be `[key, value]`: then
- * each key is judged by itself.
+ * Checks that no read contains a value while lacking one whose write completed
+ * before that value's write began, which strict serializability forbids. Each read
+ * returns all values. If values are `[key, value]`, each key is checked separately.
  *
- * Values that the history does not write are passed over, as in Jepsen: they
- * may be from before.
+ * As in Jepsen, values that the history does not write are ignored, because they
+ * may predate it.
  *
  * Time: m + n log n, for n operations that show m values.
  */
@@ -34,7 +34,7 @@ export function checkCausalReverse(history: History): CheckResult {
     readCount += set.reads.length;
     foreign += countForeign(set);
     const found = findReversals(set);
-    addReversals(found, key ?? "set", anomalies);
+    addReversals(found, key, anomalies);
     for (const { read, missing, missingCount, expectedCount } of found) {
       if (errors.length >= ERRORS_SHOWN) break;
       errors.push({
@@ -47,7 +47,7 @@ export function checkCausalReverse(history: History): CheckResult {
     }
   }
   if (readCount === 0) {
-    return nothingRead("causal-reverse: no read was answered with a list");
+    return nothingRead("No read returned a list");
   }
   return {
     ...verdictOf(anomalies),
@@ -59,14 +59,16 @@ export function checkCausalReverse(history: History): CheckResult {
     forms: { errors: "list", missing: "values" },
     notes: foreign > 0
       ? [
-        `causal-reverse: reads show ${foreign} values that nobody wrote in ` +
+        `causal-reverse: reads returned ${
+          counted(foreign, "value")
+        } that no client wrote in ` +
         "this history. Their order is not checked.",
       ]
       : [],
   };
 }
 
-/** How many wrong reads the details list. */
+/** The maximum number of wrong reads in the details. */
 const ERRORS_SHOWN = 64;
 
 function countForeign({ added, reads }: SetElements): number {

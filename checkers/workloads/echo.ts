@@ -1,16 +1,36 @@
-import { wrongOperations } from "../findings/anomalies.ts";
+/**
+ * The checker of the echo workload.
+ *
+ * @module
+ */
+import { MAX_FINDINGS, wrongOperations } from "../findings/anomalies.ts";
 import { sameJson, stringifyJson } from "../util/json.ts";
-import { type History, type Op, pairs } from "../history.ts";
+import { type History, type Op, pairs, who } from "../history.ts";
 import { type CheckResult } from "../result.ts";
+import { describedDraft } from "../findings/build.ts";
+import { eventFact } from "../findings/facts.ts";
+import { type Description, type Draft } from "../findings/finding.ts";
 import { say, token } from "../findings/sentence.ts";
-import { storyOf } from "../findings/build.ts";
-import { errorWords } from "../run/failures.ts";
+import { clientStep, observed } from "../findings/steps.ts";
+import { reported } from "../findings/stories.ts";
+import {
+  changedTypeCause,
+  differsOnlyInType,
+} from "../findings/value_findings.ts";
+import { drawn } from "../findings/words.ts";
+import { codeOf, errorWords, isTimeout } from "../run/failures.ts";
 import { faultPeriods, isDown, isKeptFromClient } from "../run/faults.ts";
 
+/** A request and its completion. */
+interface Exchange {
+  readonly invoke: Op;
+  readonly complete: Op;
+}
+
 /**
- * Every request is answered with its payload. Only one that was under way while
- * its node was killed or paused, or a hand dropped or delayed a message between
- * this and a client, may go without an answer.
+ * Checks that every request gets a reply with its payload. A request is excused if
+ * it was in flight while its node was killed or paused, or while an injected fault
+ * dropped or delayed messages between that node and its clients.
  */
 export function checkEcho(history: History): CheckResult {
   const faults = faultPeriods(history);
@@ -22,59 +42,123 @@ export function checkEcho(history: History): CheckResult {
       index < (fault.end?.index ?? Infinity)
     );
   let excused = 0;
-  const errors = pairs(history).flatMap(({ invoke, complete }) => {
+  const errors = pairs(history).flatMap(({ invoke, complete }): Exchange[] => {
     if (complete === undefined) return [];
     if (complete.type !== "ok" && wasDown(invoke, complete)) {
       excused++;
       return [];
     }
-    const { value } = complete;
-    const echo = typeof value === "object" && value !== null &&
-        "echo" in value
-      ? value.echo
-      : undefined;
-    if (sameJson(echo, invoke.value)) return [];
-    const received = complete.type === "ok" ? value ?? null : null;
-    const why = complete.type === "ok" ? undefined : errorWords(complete);
-    const { value: sent, node } = invoke;
-    return [{ sent, received, why, node, index: complete.index }];
+    const isRight = sameJson(fieldsOf(complete).echo, invoke.value);
+    return isRight ? [] : [{ invoke, complete }];
   });
-  const explanation = errors.slice(0, 3).map(({ sent, received, why, node }) =>
-    `echo: sent ${stringifyJson(sent)}${
-      node === undefined ? "" : ` to ${node}`
-    }, but received ${
-      why === undefined ? stringifyJson(received) : `no proper reply (${why})`
-    }`
-  );
+  const drafts = errors.slice(0, MAX_FINDINGS)
+    .map((error) => draftOf(history, error));
   return {
     valid: errors.length === 0,
     ...(excused > 0 && { asMaelstrom: { valid: false, ignores: [] } }),
-    ...wrongOperations(errors, explanation),
+    ...wrongOperations(
+      errors.map(({ complete }) => complete),
+      drafts.flatMap(({ details }) => details),
+    ),
     details: {
-      errors: errors.map(({ sent, received }) => ({ sent, received })),
+      errors: errors.map(({ invoke, complete }) => ({
+        sent: invoke.value,
+        received: complete.type === "ok" ? complete.value ?? null : null,
+      })),
     },
     forms: { errors: "list", sent: "value", received: "value" },
-    explanation,
-    ...(errors.length > 0 && {
-      stories: explanation.map((exactly, i) => {
-        const { sent, received, why, index } = errors[i];
-        return storyOf(history, "wrong", {
-          op: index,
-          explanation: exactly,
-          tell: () => ({
-            headline: why === undefined
-              ? say`${token(sent)} came back as ${token(echoIn(received))}`
-              : say`${token(sent)} never came back`,
-            ...why !== undefined && { remarks: [say`Instead: ${why}.`] },
-          }),
-        });
-      }),
-    }),
+    ...reported(drafts),
   };
 }
 
-/** The text in an answer; of one without it the whole answer. */
-const echoIn = (answer: unknown): unknown =>
-  typeof answer === "object" && answer !== null && "echo" in answer
-    ? answer.echo
-    : answer;
+/** Returns the fields of a reply, or {} if it is not an object. */
+function fieldsOf({ value }: Op): Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null ? { ...value } : {};
+}
+
+function draftOf(history: History, exchange: Exchange): Draft {
+  const { invoke, complete } = exchange;
+  const isOk = complete.type === "ok";
+  const result = isOk
+    ? stringifyJson(complete.value ?? null)
+    : errorWords(complete);
+  const shownResult = isOk ? drawn(complete.value ?? null) : result;
+  return describedDraft(
+    "wrong",
+    {
+      subject: token(invoke.value),
+      steps: [
+        clientStep(invoke, say`sent ${drawn(invoke.value)}`),
+        clientStep(
+          complete,
+          say`${isOk ? "received" : "recorded this result:"} ${shownResult}`,
+        ),
+      ],
+      ...(isOk ? describeReply(history, exchange) : describeFailure(exchange)),
+    },
+    `echo: ${who(invoke)} sent ${
+      stringifyJson(invoke.value)
+    }, and the result ` +
+      `was ${result}.`,
+  );
+}
+
+function describeFailure({ invoke, complete }: Exchange): Description {
+  const request = say`The request to echo ${drawn(invoke.value)}`;
+  if (isTimeout(complete)) {
+    return { headline: say`${request} ended in a timeout` };
+  }
+  // An error without a code, such as a malformed reply, describes itself.
+  const { error } = complete;
+  const isDescribed = codeOf(complete) === undefined &&
+    typeof error === "string";
+  return {
+    headline: say`${request} did not get a valid \`echo_ok\``,
+    ...(isDescribed && { remarks: [[error.replaceAll(/\s*\n\s*/g, " ")]] }),
+  };
+}
+
+function describeReply(
+  history: History,
+  { invoke, complete }: Exchange,
+): Description {
+  const sent = invoke.value;
+  const fields = fieldsOf(complete);
+  if (!("echo" in fields)) {
+    const field = Object.keys(fields).find((name) =>
+      sameJson(fields[name], sent)
+    );
+    return {
+      headline: say`The reply to ${drawn(sent)} has no \`echo\` field`,
+      ...(field !== undefined && {
+        cause: {
+          type: "wrong-field",
+          text:
+            say`The payload is in the field \`${field}\`. Rename that field to \`echo\`.`,
+          facts: [observed(complete, sent)],
+        },
+      }),
+    };
+  }
+  const { echo } = fields;
+  const headline = say`${drawn(sent)} came back as ${drawn(echo)}`;
+  const fact = observed(complete, echo);
+  if (differsOnlyInType(echo, sent)) {
+    return { headline, cause: changedTypeCause(echo, [fact]) };
+  }
+  const other = history.findLast(({ type, node, index, value }) =>
+    type === "invoke" && node === invoke.node && index < complete.index &&
+    sameJson(value, echo)
+  );
+  return {
+    headline,
+    ...(other && {
+      cause: {
+        type: "other-payload",
+        text:
+          say`The reply has the payload of another request. Check for a variable that requests share.`,
+        facts: [eventFact(other), fact],
+      },
+    }),
+  };
+}

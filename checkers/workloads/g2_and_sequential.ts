@@ -1,5 +1,5 @@
 /**
- * Two small tests of Jepsen's, each of which looks for one thing.
+ * Jepsen's `adya` G2 and `sequential` tests.
  *
  * @module
  */
@@ -10,10 +10,10 @@ import { canonicalJson, stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
 
 /**
- * Jepsen's `adya` G2: transactions of which two try to `insert` something under
- * a key, `[key, ids]`, each only if it finds nothing there. Both succeeding is
- * an anti-dependency cycle between predicate reads (`G2`), which
- * serializability forbids. Time: n.
+ * Checks Jepsen's `adya` G2 test. Two transactions each `insert` a row under a key,
+ * as `[key, ids]`, provided that they find no row there. If both succeed, their
+ * predicate reads form an anti-dependency cycle (`G2`), which serializability
+ * forbids. Time: n.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/tests/adya.clj
  */
@@ -22,17 +22,17 @@ export function checkG2(history: History): CheckResult {
   for (const { invoke, complete } of pairs(history)) {
     if (invoke.f !== "insert" || !Array.isArray(invoke.value)) continue;
     const [key] = invoke.value;
-    const it = inserts.getOrInsertComputed(
+    const attempts = inserts.getOrInsertComputed(
       canonicalJson(key ?? null),
       () => ({ key, ok: [] }),
     );
-    if (complete?.type === "ok") it.ok.push(complete);
+    if (complete?.type === "ok") attempts.ok.push(complete);
   }
   const all = [...inserts.values()];
   const illegal = all.filter(({ ok }) => ok.length > 1);
   const legal = all.filter(({ ok }) => ok.length === 1);
   if (illegal.length + legal.length === 0) {
-    return nothingRead("G2: nothing was inserted");
+    return nothingRead("No insert succeeded");
   }
   const anomalies = new Anomalies(history);
   for (const { key, ok } of illegal) {
@@ -40,7 +40,7 @@ export function checkG2(history: History): CheckResult {
       key,
       ops: ok.map(({ index }) => index),
       explanation: `G2: ${ok.map(tell).join(" and ")} inserted under key ` +
-        `${stringifyJson(key)}, and each had found nothing there`,
+        `${stringifyJson(key)}, although only one insert may succeed.`,
     }));
   }
   return {
@@ -58,10 +58,10 @@ export function checkG2(history: History): CheckResult {
 }
 
 /**
- * CockroachDB's `sequential`: one client writes the parts of a key one after
- * the other, another one reads them from the last to the first, as
- * `[key, parts]`. Who saw a part sees those before it, so no part is missing
- * (null) after one that was there (`trailing-nil`). Time: m for m parts.
+ * Checks CockroachDB's `sequential` test. One client writes the parts of a key in
+ * order, and another reads them in reverse order, as `[key, parts]`. A read that
+ * finds a part must find all earlier ones, so no null may follow a value
+ * (`trailing-nil`). Time: m for m parts.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/cockroachdb/src/jepsen/cockroach/sequential.clj
  */
@@ -74,7 +74,7 @@ export function checkSequential(history: History): CheckResult {
     }
     const [key, parts] = op.value;
     if (!Array.isArray(parts) || parts.length === 0) continue;
-    const isThere = parts.map((it) => it !== null && it !== undefined);
+    const isThere = parts.map((part) => part !== null && part !== undefined);
     const first = isThere.indexOf(true);
     const missing = first < 0 ? -1 : isThere.indexOf(false, first);
     if (first < 0) counts.none++;
@@ -88,12 +88,12 @@ export function checkSequential(history: History): CheckResult {
       values: [parts[first]],
       explanation: `sequential: ${tell(op)} read ` +
         `${stringifyJson(parts[first])} of key ${stringifyJson(key)}, and ` +
-        `then missed a part that had been written before`,
+        `then missed a part that was written earlier.`,
     }));
   }
   const { all, some, none, bad } = counts;
   if (all + some + none === 0) {
-    return nothingRead("sequential: no read was answered with [key, parts]");
+    return nothingRead("No read returned [key, parts]");
   }
   return {
     ...verdictOf(anomalies),

@@ -15,13 +15,13 @@ import {
 } from "../findings/anomalies.ts";
 import { type CheckResult } from "../result.ts";
 import { type ElementKey, keyOf } from "../sets/set_elements.ts";
-import { tell } from "../findings/words.ts";
+import { counted, tell } from "../findings/words.ts";
 import { sameJson, stringifyJson } from "../util/json.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
 
 export interface LongForkOptions {
   /**
-   * How many keys each read asks for.
+   * The number of keys in each read.
    *
    * @default {as many as the first read}
    */
@@ -30,21 +30,20 @@ export interface LongForkOptions {
 
 type Mop = readonly [f: string, key: unknown, value: unknown];
 
-/** What a read of a group saw, and nobody had seen before. */
+/** The first read of a group that observed a particular set of writes. */
 interface GroupRead {
   readonly op: Op;
-  /** By key; of those that were there only. */
+  /** The micro-operations that found a value, by key. */
   readonly seen: ReadonlyMap<ElementKey, Mop>;
 }
 
-/** How many reads of a group are compared, each with each. */
+/** The maximum number of distinct reads for which all pairs are compared. */
 const COMPARED = 64;
 
 /**
- * Looks at operations whose value is a list of reads `["r", key, value]`, or one
- * write `["w", key, value]`, whatever they are called. Nothing else is judged.
- * Where the history is none of this kind, as a key has several values or a
- * group another size, the result is unknown.
+ * Checks the operations whose value is a list of reads `["r", key, value]` or one
+ * write `["w", key, value]`, whatever their function. The result is unknown if a
+ * key has several values or the groups differ in size.
  *
  * Time: m log m for m values that were read.
  */
@@ -56,8 +55,10 @@ export function checkLongFork(
   const groups = new Map<string, Map<string, GroupRead>>();
   const notes: string[] = [];
   let size = options.groupSize;
-  let [readCount, earlyReadCount, lateReadCount] = [0, 0, 0];
-  /** Of each key, the one value that it has, and who read it. */
+  let readCount = 0;
+  let earlyReadCount = 0;
+  let lateReadCount = 0;
+  /** The only value of each key, and its first reader. */
   const values = new Map<
     ElementKey,
     { readonly value: unknown; readonly op: Op }
@@ -72,7 +73,7 @@ export function checkLongFork(
         return uncheckable(
           new Error(
             `key ${stringifyJson(key)} is written by ${tell(earlier)} and by ` +
-              `${tell(op)}, but each may be written once only`,
+              `${tell(op)}, but each key may be written only once`,
           ),
         );
       }
@@ -84,14 +85,16 @@ export function checkLongFork(
     if (size === undefined) {
       size = keys.size;
       notes.push(
-        `long-fork: groups are taken to be of ${size} keys, as ${tell(op)} ` +
-          "read as many.",
+        `long-fork: the group size is assumed to be ${size}, because ` +
+          `${tell(op)} read that many keys.`,
       );
     }
     if (keys.size !== size) {
       return uncheckable(
         new Error(
-          `${tell(op)} read ${keys.size} keys, but a group has ${size}`,
+          `${tell(op)} read ${
+            counted(keys.size, "key")
+          }, but a group has ${size}`,
         ),
       );
     }
@@ -107,7 +110,7 @@ export function checkLongFork(
         new Error(
           `key ${stringifyJson(key)} is ${stringifyJson(known.value)} in ` +
             `${tell(known.op)}, and ${stringifyJson(value)} in ${tell(op)}, ` +
-            "but each may be written once only",
+            "but each key may be written only once",
         ),
       );
     }
@@ -116,7 +119,7 @@ export function checkLongFork(
     groups.getOrInsertComputed(nameOf(keys), () => new Map())
       .getOrInsert(nameOf(seen.keys()), { op, seen });
   }
-  if (readCount === 0) return nothingRead("long-fork: nothing was read");
+  if (readCount === 0) return nothingRead("No read succeeded");
   const forks: number[][] = [];
   for (const reads of groups.values()) {
     for (const [a, b] of forksIn([...reads.values()])) {
@@ -142,13 +145,14 @@ function mopsOf({ value, process }: Op): readonly Mop[] | undefined {
   return value.every(isMop) ? value : undefined;
 }
 
-const isMop = (it: unknown): it is Mop =>
-  Array.isArray(it) && it.length >= 2 && (it[0] === "r" || it[0] === "w");
+const isMop = (value: unknown): value is Mop =>
+  Array.isArray(value) && value.length >= 2 &&
+  (value[0] === "r" || value[0] === "w");
 
 /**
- * Pairs of reads of a group of which neither sees all that the other one does.
- * By how much they see, each must see all that the one before it did: that
- * finds some pair if there is any. Of a few different ones all are compared.
+ * Yields pairs of reads in which each observed a write that the other missed.
+ * Comparing neighbors in order of size finds a pair if there is any. In a small
+ * group, all pairs are compared.
  */
 function* forksIn(
   reads: readonly GroupRead[],
@@ -162,10 +166,10 @@ function* forksIn(
   }
 }
 
-/** The same for the same keys in another order. */
+/** Returns an identifier for a set of keys that ignores their order. */
 const nameOf = (keys: Iterable<ElementKey>) => [...keys].sort().join();
 
-/** Something that one read lacks and another one sees. */
+/** Returns a write that `other` observed and `read` did not. */
 function lacks(read: GroupRead, other: GroupRead): Mop | undefined {
   return other.seen.entries().find(([key]) => !read.seen.has(key))?.[1];
 }
@@ -178,9 +182,10 @@ function addFork(a: GroupRead, b: GroupRead, anomalies: Anomalies): void {
       ops: [a.op.index, b.op.index],
       key: keys[0],
       keys,
-      explanation: `long-fork: ${tell(a.op)} sees the write of key ${keyOfA} ` +
-        `and not yet that of ${keyOfB}, ${tell(b.op)} that of ${keyOfB} and ` +
-        `not yet that of ${keyOfA}, so each would be before the other`,
+      explanation:
+        `long-fork: ${tell(a.op)} observed the write of key ${keyOfA} ` +
+        `but not of ${keyOfB}, and ${tell(b.op)} observed the opposite, so ` +
+        "each read must precede the other.",
     };
   });
 }

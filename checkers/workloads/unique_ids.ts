@@ -1,14 +1,27 @@
+/**
+ * The checker of the unique-ids workload.
+ *
+ * @module
+ */
 import { type History, type Op } from "../history.ts";
 import { type CheckResult } from "../result.ts";
-import { nothingRead } from "../findings/anomalies.ts";
+import { MAX_FINDINGS, nothingRead } from "../findings/anomalies.ts";
 import { isInteger } from "../util/integers.ts";
-import { type Description } from "../findings/finding.ts";
+import { eventFact } from "../findings/facts.ts";
+import { type Cause, type Draft } from "../findings/finding.ts";
 import { say, token } from "../findings/sentence.ts";
-import { storyOf } from "../findings/build.ts";
-import { tell } from "../findings/words.ts";
+import { describedDraft, stepsOf } from "../findings/build.ts";
+import { reported } from "../findings/stories.ts";
+import { drawn, tell, times } from "../findings/words.ts";
 import { canonicalJson } from "../util/json.ts";
 
-/** No id was given out twice. If none was given out at all, it is unknown. */
+/** The maximum number of occurrences of one ID that a finding lists. */
+const MAX_OCCURRENCES = 4;
+
+/** The maximum number of duplicate IDs in the details. */
+const MAX_LISTED_IDS = 48;
+
+/** Checks that no ID was generated twice. Without any IDs, the result is unknown. */
 export function checkUniqueIds(history: History): CheckResult {
   let attempted = 0;
   let acknowledged = 0;
@@ -22,56 +35,101 @@ export function checkUniqueIds(history: History): CheckResult {
     const id = canonicalJson(op.value);
     const earlier = first.get(id);
     if (earlier === undefined) first.set(id, op);
-    else duplicated.set(id, [...duplicated.get(id) ?? [earlier], op]);
+    else duplicated.getOrInsert(id, [earlier]).push(op);
   }
-  const explanation = [...duplicated].slice(0, 3).map(([id, ops]) =>
-    `unique-ids: the id ${id} was given out ${ops.length} times, by ` +
-    ops.map(tell).join(" and ")
-  );
+  const groups = [...duplicated.values()];
+  const drafts = groups.slice(0, MAX_FINDINGS)
+    .map((group) => duplicateDraft(history, group, groups));
+  const explanation = drafts.flatMap(({ details }) => details);
   return {
     ...(acknowledged === 0
-      ? nothingRead("unique-ids: no id was given out")
-      : { valid: duplicated.size === 0, explanation }),
+      ? nothingRead("No ID was generated")
+      : { valid: duplicated.size === 0, ...reported(drafts) }),
     ...(duplicated.size > 0 && {
       anomalies: [{
         type: "duplicated",
         count: duplicated.size,
         explanation,
-        operations: [...duplicated.values()].flat().map(({ index }) => index),
+        operations: groups.flat().map(({ index }) => index),
       }],
-      stories: [...duplicated.values()].slice(0, explanation.length)
-        .map((ops, i) =>
-          storyOf(history, "duplicated", {
-            ops: ops.map(({ index }) => index),
-            explanation: explanation[i],
-            tell: () => tellDuplicate(ops, i === 0 ? duplicated.size : 1),
-          })
-        ),
     }),
     details: {
       attemptedCount: attempted,
       acknowledgedCount: acknowledged,
       duplicatedCount: duplicated.size,
       duplicated: Object.fromEntries(
-        [...duplicated].slice(0, 48).map(([id, ops]) => [id, ops.length]),
+        [...duplicated].slice(0, MAX_LISTED_IDS).map((
+          [id, ops],
+        ) => [id, ops.length]),
       ),
     },
     forms: { duplicated: "by-value" },
   };
 }
 
-/** @param count how many ids the story is about */
-function tellDuplicate([{ value }]: readonly Op[], count: number): Description {
-  const isRounded = isInteger(value) && !Number.isSafeInteger(Number(value));
+/** @param groups the occurrences of each duplicate ID, including `group` */
+function duplicateDraft(
+  history: History,
+  group: readonly Op[],
+  groups: readonly (readonly Op[])[],
+): Draft {
+  const [{ value }] = group;
+  const shown = group.slice(0, MAX_OCCURRENCES);
+  const cause = roundingCause(groups) ?? perNodeCause(group, groups);
+  const more = group.length > shown.length ? ", among others" : "";
   return {
-    headline: count === 1
-      ? say`The id ${token(value)} was given out more than once`
-      : say`${count} ids were given out more than once`,
-    ...(isRounded && {
-      cause: {
-        type: "rounded",
-        text: say`Numbers above 2^53 are often rounded: send ids as strings.`,
+    ...describedDraft(
+      "duplicated",
+      {
+        headline: say`The ID ${drawn(value)} was generated ${
+          times(group.length)
+        }`,
+        subject: token(value),
+        steps: stepsOf(history, shown.map(({ index }) => index)),
+        ...(cause && { cause }),
       },
-    }),
+      `unique-ids: the ID ${canonicalJson(value)} was returned by ` +
+        `${shown.map(tell).join(" and ")}${more}.`,
+    ),
+    operations: group.map(({ index }) => index),
+    others: groups.filter((other) => other !== group)
+      .map(([first]) => token(first.value)),
+  };
+}
+
+/** Tests whether every duplicate is a large integer that a float would produce. */
+function roundingCause(groups: readonly (readonly Op[])[]): Cause | undefined {
+  if (!groups.every(([{ value }]) => looksRounded(value))) return undefined;
+  return {
+    type: "rounded",
+    text:
+      say`The duplicates are above 2^53 and have only the precision of a 64-bit float, as if they were rounded. Return large IDs as strings.`,
+    facts: groups[0].slice(0, MAX_OCCURRENCES).map(eventFact),
+  };
+}
+
+function looksRounded(id: unknown): boolean {
+  if (!isInteger(id)) return false;
+  const float = Number(id);
+  if (!Number.isFinite(float) || Number.isSafeInteger(float)) return false;
+  // A float is printed either exactly or with its shortest identifying digits.
+  return BigInt(float) === BigInt(id) || `${float}` === `${id}`;
+}
+
+/** Tests whether duplicates occur only between different nodes. */
+function perNodeCause(
+  group: readonly Op[],
+  groups: readonly (readonly Op[])[],
+): Cause | undefined {
+  const hasDistinctNodes = (occurrences: readonly Op[]): boolean => {
+    const nodes = new Set(occurrences.map(({ node }) => node));
+    return !nodes.has(undefined) && nodes.size === occurrences.length;
+  };
+  if (!groups.every(hasDistinctNodes)) return undefined;
+  return {
+    type: "unique-per-node",
+    text:
+      say`Each node's own IDs are unique, but different nodes generate the same ones. Include the node's name in each ID.`,
+    facts: group.map(eventFact),
   };
 }

@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
 import {
+  type Anomaly,
   anomalyTypes,
   asMaelstrom,
+  type CheckResult,
   combine,
-  stricter,
   tellMaelstroms,
+  withStricterFindings,
   written,
 } from "../../checkers/result.ts";
 import { checkConvergence } from "../../checkers/txn/register/convergence.ts";
@@ -15,6 +17,8 @@ import { parseTestOptions } from "../../workbench/cli/options.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import { type Node } from "../../lib/maelstrom.ts";
 import { parse } from "../../workbench/cli/run_challenges.ts";
+import { textDraft } from "../../checkers/findings/build.ts";
+import { assertSnapshot } from "../support/snapshot.ts";
 import { history, op } from "../support/history.ts";
 
 const anomaly = (type: string, ...explanation: string[]) => ({
@@ -23,7 +27,18 @@ const anomaly = (type: string, ...explanation: string[]) => ({
   explanation,
 });
 
-Deno.test("results: several are as valid as the worst, with all that they found", () => {
+/** Adds an anomaly that Maelstrom ignores, with a finding for each paragraph. */
+function withIgnored(
+  result: CheckResult,
+  anomaly: Anomaly,
+  ignores: string,
+): CheckResult {
+  const { type, explanation = [] } = anomaly;
+  const drafts = explanation.map((text) => textDraft(type, text));
+  return withStricterFindings(result, anomaly, ignores, drafts);
+}
+
+Deno.test("results: a combination has the worst verdict and all findings", () => {
   const lost = {
     valid: false,
     anomalies: [anomaly("lost", "1 is lost")],
@@ -39,7 +54,14 @@ Deno.test("results: several are as valid as the worst, with all that they found"
     forms: { sessions: "float" },
     notes: ["odd"],
   } as const;
-  assert.deepEqual(combine({ valid: true }, lost, doubtful), {
+  const { findings, stories, ...fields } = combine(
+    { valid: true },
+    lost,
+    doubtful,
+  );
+  assert.deepEqual(findings?.map(({ id }) => id), ["lost-1"]);
+  assert.deepEqual(stories?.map(({ exactly }) => exactly), ["1 is lost"]);
+  assert.deepEqual(fields, {
     valid: false,
     anomalies: [anomaly("lost", "1 is lost")],
     details: { lostCount: 1, names: ["a", "b"], sessions: 3 },
@@ -53,7 +75,7 @@ Deno.test("results: several are as valid as the worst, with all that they found"
   assert.equal(combine({ valid: true }, doubtful).valid, "unknown");
 });
 
-Deno.test("results: details are written in their place, and what is for the workbench is not", () => {
+Deno.test("results: details are stored at the top level, without internal fields", () => {
   const result = {
     valid: true,
     anomalies: [],
@@ -68,17 +90,17 @@ Deno.test("results: details are written in their place, and what is for the work
   );
 });
 
-Deno.test("results: what is invalid and has no name is called wrong", () => {
+Deno.test("results: an invalid result without anomalies has the type wrong", () => {
   assert.deepEqual(anomalyTypes({ valid: false }), ["wrong"]);
   assert.deepEqual(anomalyTypes({ valid: true }), []);
   const result = { valid: false, anomalies: [anomaly("G0", "x")] } as const;
   assert.deepEqual(anomalyTypes(result), ["G0"]);
 });
 
-Deno.test("as Maelstrom: findings of ours alone leave its verdict valid", () => {
+Deno.test("as Maelstrom: anomalies that it ignores leave its verdict valid", () => {
   const right = { valid: true, explanation: [] } as const;
-  assert.equal(stricter(right, anomaly("phantom"), "phantoms"), right);
-  const ours = stricter(right, anomaly("phantom", "a phantom"), "phantoms");
+  assert.equal(withIgnored(right, anomaly("phantom"), "phantoms"), right);
+  const ours = withIgnored(right, anomaly("phantom", "a phantom"), "phantoms");
   assert.equal(ours.valid, false);
   assert.deepEqual(asMaelstrom([right, ours]), {
     valid: true,
@@ -86,31 +108,31 @@ Deno.test("as Maelstrom: findings of ours alone leave its verdict valid", () => 
   });
 });
 
-Deno.test("as Maelstrom: what it finds too, or leaves open, stays so", () => {
+Deno.test("as Maelstrom: its invalid and unknown verdicts are kept", () => {
   const phantom = anomaly("phantom", "a phantom");
   const wrong = { valid: false, explanation: ["lost"] } as const;
-  const both = stricter(wrong, phantom, "phantoms");
+  const both = withIgnored(wrong, phantom, "phantoms");
   assert.deepEqual(both.explanation, ["lost", "a phantom"]);
   assert.equal(asMaelstrom([both]).valid, false);
-  const open = stricter({ valid: "unknown" }, phantom, "phantoms");
+  const open = withIgnored({ valid: "unknown" }, phantom, "phantoms");
   assert.equal(open.valid, false);
   assert.equal(asMaelstrom([open, { valid: true }]).valid, "unknown");
 });
 
-Deno.test("as Maelstrom: several of ours are told in one sentence", () => {
-  const once = stricter({ valid: true }, anomaly("phantom", "x"), "phantoms");
-  const twice = stricter(once, anomaly("session", "y"), "sessions");
-  assert.equal(
-    tellMaelstroms(asMaelstrom([twice])),
-    "Maelstrom would say: valid; it does not look at phantoms, nor at sessions.",
+Deno.test("as Maelstrom: all ignored properties are listed", () => {
+  const once = withIgnored(
+    { valid: true },
+    anomaly("phantom", "x"),
+    "phantoms",
   );
-  assert.equal(
-    tellMaelstroms({ valid: false, ignores: [] }),
-    "Maelstrom would say: invalid.",
-  );
+  const twice = withIgnored(once, anomaly("session", "y"), "sessions");
+  const verdict = asMaelstrom([twice]);
+  assert.deepEqual(verdict, { valid: true, ignores: ["phantoms", "sessions"] });
+  const texts = [verdict, { valid: false, ignores: [] }].map(tellMaelstroms);
+  assertSnapshot("result/as_maelstrom", texts.join("\n"));
 });
 
-Deno.test("as Maelstrom: each difference on purpose is marked", () => {
+Deno.test("as Maelstrom: each deliberate difference is marked", () => {
   const duplicated = checkSetFull(
     history(...op(0, "add", 1), ...op(0, "read", null, [1, 1])),
     { add: "add" },
@@ -139,7 +161,7 @@ Deno.test("as Maelstrom: each difference on purpose is marked", () => {
   }
 });
 
-/** Answers every read with what is there, and the first of it once more. */
+/** Replies to every read with the first message duplicated. */
 function stutter(node: Node): void {
   const messages: unknown[] = [];
   node.serve("broadcast", {
@@ -155,7 +177,7 @@ function stutter(node: Node): void {
   });
 }
 
-Deno.test("--as-maelstrom: both verdicts stand in the results, ours counts", async () => {
+Deno.test("--as-maelstrom: the results have both verdicts, and ours decides", async () => {
   const run = (...flags: string[]) =>
     simulate(
       parseTestOptions([
@@ -172,7 +194,7 @@ Deno.test("--as-maelstrom: both verdicts stand in the results, ours counts", asy
   assert.equal((await run()).asMaelstrom, undefined);
 });
 
-Deno.test("--as-maelstrom: challenges take it", () => {
+Deno.test("--as-maelstrom: the challenge command accepts the flag", () => {
   assert.equal(parse(["3a", "--as-maelstrom"]).asMaelstrom, true);
   assert.equal(parse(["3a"]).asMaelstrom, false);
 });

@@ -59,7 +59,7 @@ const TIMEOUT_CODE = 0;
 
 const timeout: Requirement = ({ events, messages }) =>
   events.some(({ error }) =>
-    error === TIMEOUT_CODE || TIMEOUT.test(format(error ?? ""))
+    [error].flat()[0] === TIMEOUT_CODE || TIMEOUT.test(format(error ?? ""))
   ) ||
   messages.some(({ body }) =>
     body.type === "error" &&

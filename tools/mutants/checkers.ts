@@ -117,8 +117,8 @@ const setBugs: readonly CheckerBug[] = [
     name: "check-set-failed-add",
     bug: "a set may contain an element whose add failed",
     file: "checkers/sets/set_elements.ts",
-    from: 'if (complete?.type !== "fail") it.begin ??= invoke;',
-    to: "it.begin ??= invoke;",
+    from: 'if (complete?.type !== "fail") element.begin ??= invoke;',
+    to: "element.begin ??= invoke;",
     test: `${TESTS}/sets/set_test.ts`,
   },
   {

@@ -5,6 +5,7 @@ import {
 } from "../../../checkers/counters/counter.ts";
 import { type Op } from "../../../checkers/history.ts";
 import { history, op } from "../../support/history.ts";
+import { assertSnapshot } from "../../support/snapshot.ts";
 
 Deno.test("counter: a sum that no subset of the adds makes is found", () => {
   const read = (value: number) =>
@@ -26,7 +27,7 @@ Deno.test("counter: a sum that no subset of the adds makes is found", () => {
   assert.equal(checkCounter(early).valid, true);
 });
 
-Deno.test("counter: a read of what nobody had begun to add is found, which Maelstrom passes", () => {
+Deno.test("counter: an out-of-bounds read is invalid, although Maelstrom passes it", () => {
   const early = (value: number) =>
     checkCounter(history(
       ...op(0, "add", 5, 5, "info"),
@@ -46,24 +47,21 @@ Deno.test("counter: a read of what nobody had begun to add is found, which Maels
     const { valid, asMaelstrom, anomalies = [], explanation } = early(value);
     assert.deepEqual([valid, asMaelstrom?.valid], [false, true]);
     assert.deepEqual(anomalies[0].operations, [7]);
-    assert.match(
-      `${explanation}`,
-      /read that ended at op 7 of process 1 is -?\d+, .* makes -2 at least, and 5 at most/,
-    );
+    assertSnapshot(`counter/out_of_bounds_${value}`, `${explanation}`);
   }
 });
 
-Deno.test("counter: unknown if nothing was read in the end, which Maelstrom calls valid", () => {
+Deno.test("counter: the result is unknown without a final read", () => {
   const { valid, asMaelstrom, explanation } = checkCounter(history(
     ...op(0, "add", 5),
     ...op(1, "read", null, 5),
     ...op(1, "read", null, null, "fail", { final: true }),
   ));
   assert.deepEqual([valid, asMaelstrom?.valid], ["unknown", true]);
-  assert.match(`${explanation}`, /no read that is marked as final/);
+  assertSnapshot("counter/no_final_read", `${explanation}`);
 });
 
-Deno.test("counter: sums beyond 2^53 are told apart", () => {
+Deno.test("counter: sums above 2^53 are exact", () => {
   const delta = 2 ** 53 - 1;
   const read = (value: unknown) =>
     checkCounter(history(
@@ -77,7 +75,7 @@ Deno.test("counter: sums beyond 2^53 are told apart", () => {
   assert.equal(read("7").valid, false);
 });
 
-Deno.test("counter: convergence, an add of unknown fate may land between the first final reads, not later", () => {
+Deno.test("counter: an indeterminate add excuses only the first round of final reads", () => {
   const read = (value: number, marks: Partial<Op> = {}) =>
     op(1, "read", null, value, "ok", { final: true, ...marks });
   const again = (value: number) => read(value, { again: true });

@@ -9,6 +9,7 @@ import {
   isLinearizable,
 } from "../../support/oracles/linear_orders.ts";
 import { trials, tries } from "../../support/tries.ts";
+import { assertSnapshot } from "../../support/snapshot.ts";
 
 const check = (...events: readonly Event[]) =>
   checkLinearizableCounter(history(...events));
@@ -83,18 +84,15 @@ Deno.test("counter: a read that misses an add that had ended is found, in the mi
   assert.equal(stale.valid, false);
   assert.deepEqual(anomalyTypes(stale), ["out-of-bounds"]);
   assert.equal(stale.asMaelstrom, undefined);
-  assert.match(
-    `${stale.explanation}`,
-    /ended at op 3 of process 1 is 0, but .* makes 2 at least, and 2 at most/,
-  );
+  assertSnapshot("linearizable_counter/stale", `${stale.explanation}`);
 });
 
-Deno.test("counter: what is subtracted may lower a read", () => {
+Deno.test("counter: a negative add may lower a read", () => {
   const crashed = [...op(0, "add", 5), ...op(1, "add", -3, -3, "info")];
   for (const [value, valid] of [[5, true], [2, true], [1, false]]) {
     const result = check(...crashed, ...op(2, "read", null, value));
     assert.equal(result.valid, valid);
-    assert.match(`${result.notes}`, /different sizes/);
+    assertSnapshot("linearizable_counter/mixed_deltas_note", `${result.notes}`);
   }
 });
 
@@ -119,20 +117,17 @@ Deno.test("counter: an add that fits between no two reads is found", () => {
     { process: 0, type: "ok", f: "add", value: 1 },
   );
   assert.deepEqual(anomalyTypes(crowded), ["no-order"]);
-  assert.match(
-    `${crowded.explanation}`,
-    /is 1, and the read that ended at op 6 of process 1 is 1: 0 adds apart\. But between them, 1 adds of 1 began and ended/,
-  );
+  assertSnapshot("linearizable_counter/no_order", `${crowded.explanation}`);
 });
 
 Deno.test("counter: unknown if nothing was read", () => {
   const result = check(...op(0, "add", 1), ...op(1, "read", null, null));
   assert.equal(result.valid, "unknown");
-  assert.match(`${result.explanation}`, /nothing was read/);
+  assertSnapshot("linearizable_counter/nothing_read", `${result.explanation}`);
   assert.equal(check(...op(0, "read", null, "7")).valid, false);
 });
 
-Deno.test("counter: sums beyond 2^53 are told apart", () => {
+Deno.test("counter: sums above 2^53 are exact", () => {
   const delta = 2 ** 53 - 1;
   const adds = [...op(0, "add", delta), ...op(0, "add", delta)];
   const sum = 2n * BigInt(delta);
@@ -184,7 +179,7 @@ const inBounds = (history: History, choices: readonly number[]): History =>
     return { ...op, value: least + chosen };
   });
 
-Deno.test("counter: within the bounds, too, exactly what fits in no order is invalid", () => {
+Deno.test("counter: reads within bounds are invalid exactly if no order exists", () => {
   const some = fc.tuple(
     histories([1], [0]),
     fc.array(fc.nat(9), { minLength: 7, maxLength: 7 }),
@@ -206,7 +201,7 @@ Deno.test("counter: within the bounds, too, exactly what fits in no order is inv
 });
 
 for (const unit of [1, -2]) {
-  Deno.test(`counter: of adds of ${unit}, exactly what fits in no order is invalid`, () => {
+  Deno.test(`counter: with adds of ${unit}, a history is invalid exactly if no order exists`, () => {
     const some = histories([unit], [0, unit, 2 * unit, 3 * unit]);
     fc.assert(
       fc.property(some, (history) => {
@@ -219,7 +214,7 @@ for (const unit of [1, -2]) {
   });
 }
 
-Deno.test("counter: of adds of different sizes, nothing possible is ever invalid", () => {
+Deno.test("counter: with different deltas, no linearizable history is invalid", () => {
   const some = histories([1, 2, -1, 3], [-1, 0, 1, 2, 3]);
   fc.assert(
     fc.property(some, (history) => {

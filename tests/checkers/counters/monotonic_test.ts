@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { checkMonotonic } from "../../../checkers/counters/monotonic.ts";
 import { type Event, history, op } from "../../support/history.ts";
+import { assertSnapshot } from "../../support/snapshot.ts";
 
 type Counts = Readonly<Record<string, number>>;
 interface Read {
@@ -23,7 +24,7 @@ function fits(reads: readonly Read[], least: Counts = {}): boolean {
   });
 }
 
-Deno.test("monotonic: what fits in no order is found, and nothing else", () => {
+Deno.test("monotonic: a history is invalid exactly if no order exists", () => {
   const count = fc.integer({ min: 0, max: 3 });
   const read = fc.record({
     begin: fc.integer({ min: 0, max: 20 }),
@@ -85,10 +86,10 @@ for (const [name, events] of Object.entries(forms)) {
   });
 }
 
-Deno.test("monotonic: texts are no counters", () => {
+Deno.test("monotonic: strings are not counters", () => {
   const { valid, explanation } = checkMonotonic(
     history(...op(0, "read", null, { x: "5" })),
   );
   assert.equal(valid, "unknown");
-  assert.match(explanation?.[0] ?? "", /\{"x":"5"\}, where counters are num/);
+  assertSnapshot("monotonic/string", explanation?.[0] ?? "");
 });

@@ -25,7 +25,7 @@ function* namedIn(folder: URL): Iterable<string> {
       /\.add\(\w+ \? "([\w-]+)" : "([\w-]+)"/g,
       /(?:draftsOf|draftOf|describedDraft)\(\s*(?:history,\s*)?"([\w-]+)"/g,
       /\banomaly(?:: |Of\(\s*)"([\w-]+)"/g,
-      /\["([\w-]+)", (?:\(\) =>|`)/g,
+      /\[\s*"([\w-]+)",\s+(?:\(\) =>|`)/g,
       /\btype(?:: | = (?:\w+\s*\? )?)"([\w-]+)"(?:\s*: "([\w-]+)")?/g,
     ];
     for (const place of places) {

@@ -11,6 +11,7 @@ import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
 import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { toEdn } from "../../../workbench/store/edn.ts";
 import { history, op, transactionHistory } from "../../support/history.ts";
+import { assertSnapshot } from "../../support/snapshot.ts";
 
 const models = (...consistencyModels: string[]) => ({ consistencyModels });
 
@@ -19,14 +20,14 @@ function first<K extends Evidence["kind"]>(
   { evidence = [] }: CheckResult,
   kind: K,
 ): Extract<Evidence, { kind: K }> {
-  for (const it of evidence) if (is(it, kind)) return it;
+  for (const value of evidence) if (is(value, kind)) return value;
   return assert.fail(`no evidence of the kind ${kind}`);
 }
 
 const is = <K extends Evidence["kind"]>(
-  it: Evidence,
+  value: Evidence,
   kind: K,
-): it is Extract<Evidence, { kind: K }> => it.kind === kind;
+): value is Extract<Evidence, { kind: K }> => value.kind === kind;
 
 const wrong: Readonly<Record<string, CheckResult>> = {
   register: checkLinearizableRegisters(history(
@@ -80,15 +81,15 @@ Deno.test("evidence: the read that found nothing fits nowhere after what was wri
   });
 });
 
-Deno.test("evidence: a long order by its end, and after ten keys less of it", () => {
+Deno.test("evidence: a long order by its end, and after ten keys less of value", () => {
   const result = checkLinearizableRegisters(history(
     ...Array.from({ length: 12 }, (_, key) => [
       ...Array.from({ length: 1100 }, () => op(0, "write", [key, 1])).flat(),
       ...op(0, "read", [key, null], [key, 2]),
     ]).flat(),
   ));
-  const orders = result.evidence?.map((it) =>
-    it.kind === "linearization" ? it.order.length : 0
+  const orders = result.evidence?.map((value) =>
+    value.kind === "linearization" ? value.order.length : 0
   );
   assert.deepEqual(orders, [...Array(10).fill(1000), 30, 30]);
   const { order, omitted } = first(result, "linearization");
@@ -103,7 +104,7 @@ Deno.test("evidence: a cycle by its steps, with keys and values", () => {
     [["rw", null, 1], ["rw", null, 1]],
   );
   assert.deepEqual(steps.map(({ key }) => key).toSorted(), ["x", "y"]);
-  for (const { why } of steps) assert.match(why, /T1.*T2|T2.*T1/);
+  assertSnapshot("diagrams/cycle", steps.map(({ why }) => why).join("\n"));
 });
 
 Deno.test("evidence: no more than five cycles of a type", () => {
@@ -134,7 +135,7 @@ Deno.test("evidence: what a fractured read missed", () => {
 });
 
 Deno.test("evidence: the message that is lost, and those that a poll passed over", () => {
-  const all = wrong.kafka.evidence?.filter((it) => is(it, "operations"));
+  const all = wrong.kafka.evidence?.filter((value) => is(value, "operations"));
   assert.deepEqual(all?.map(({ anomaly, values }) => [anomaly, values]), [
     ["lost-write", [1]],
     ["int-poll-skip", [1]],
@@ -143,11 +144,11 @@ Deno.test("evidence: the message that is lost, and those that a poll passed over
 });
 
 for (const [name, result] of Object.entries(wrong)) {
-  Deno.test(`evidence: neither Maelstrom's results nor the verdict know of it: ${name}`, () => {
+  Deno.test(`evidence: neither Maelstrom's results nor the verdict know of value: ${name}`, () => {
     const { evidence, ...without } = result;
     assert.ok(evidence);
     assert.equal(result.valid, false);
-    const edn = (it: CheckResult) => toEdn(written(it), it.forms);
+    const edn = (value: CheckResult) => toEdn(written(value), value.forms);
     assert.equal(edn(result), edn(without));
     assert.doesNotMatch(edn(result), /evidence|:why "Op/);
     assert.equal(

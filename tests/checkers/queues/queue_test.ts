@@ -8,6 +8,7 @@ import {
   isLinearizable,
 } from "../../support/oracles/linear_orders.ts";
 import { trials, tries } from "../../support/tries.ts";
+import { assertSnapshot } from "../../support/snapshot.ts";
 
 const total = (...events: readonly Event[]) =>
   checkTotalQueue(history(...events));
@@ -65,21 +66,11 @@ Deno.test("total-queue: the verdicts of Jepsen's own tests", () => {
     duplicated: ["dup"],
     recovered: [],
   });
-  assert.match(
-    `${pathological.explanation}`,
-    /"enqueued" is lost\. It was acknowledged at op 2 of process 2/,
-  );
-  assert.match(
-    `${pathological.notes}`,
-    /took "dup" again: it had been enqueued once, and had come out once/,
-  );
-  assert.match(
-    `${pathological.notes}`,
-    /total-queue allows that .*; queue does not/,
-  );
+  assertSnapshot("queue/lost", `${pathological.explanation}`);
+  assertSnapshot("queue/duplicate_notes", `${pathological.notes}`);
 });
 
-Deno.test("total-queue: a drain takes all that it shows", () => {
+Deno.test("total-queue: a drain removes every message that it returns", () => {
   const sent = [...op(0, "enqueue", 1), ...op(0, "enqueue", 2)];
   assert.equal(total(...sent, ...op(1, "drain", null, [2, 1])).valid, true);
   const short = total(...sent, ...op(1, "drain", null, [2]));
@@ -87,27 +78,27 @@ Deno.test("total-queue: a drain takes all that it shows", () => {
   // What it took before it crashed, nobody knows.
   const crashed = total(...sent, ...op(1, "drain", null, null, "info"));
   assert.equal(crashed.valid, "unknown");
-  assert.match(`${crashed.explanation}`, /may have taken any number/);
+  assertSnapshot("queue/indeterminate_drain", `${crashed.explanation}`);
 });
 
-Deno.test("total-queue: a dequeue of unknown fate may have taken one message, not two", () => {
+Deno.test("total-queue: an indeterminate dequeue may remove only one message", () => {
   const one = op(0, "enqueue", 1);
   const crashed = op(1, "dequeue", null, null, "info");
   const last = op(2, "dequeue", null, null, "fail");
   const open = total(...one, ...crashed, ...last);
   assert.deepEqual([open.valid, open.asMaelstrom?.valid], ["unknown", false]);
-  assert.match(`${open.explanation}`, /1 message did not come out, such as 1/);
+  assertSnapshot("queue/indeterminate_dequeue", `${open.explanation}`);
   const two = op(0, "enqueue", 2);
   assert.equal(total(...one, ...two, ...crashed, ...last).valid, false);
 });
 
-Deno.test("total-queue: what was acknowledged after the last dequeue may still be in it", () => {
+Deno.test("total-queue: a message acknowledged after the last dequeue is not lost", () => {
   const late = total(...op(1, "dequeue", null, null), ...op(0, "enqueue", 1));
   assert.deepEqual([late.valid, late.asMaelstrom?.valid], [true, false]);
-  assert.match(`${late.notes}`, /1 message that did not come out/);
+  assertSnapshot("queue/late_note", `${late.notes}`);
 });
 
-Deno.test("total-queue: unknown if nobody tried to dequeue", () => {
+Deno.test("total-queue: the result is unknown without a dequeue", () => {
   assert.equal(total(...op(0, "enqueue", 1)).valid, "unknown");
 });
 
@@ -117,7 +108,7 @@ Deno.test("queue: a message whose enqueue failed does not come out", () => {
   for (const check of [total, bag]) {
     const { valid, asMaelstrom, explanation } = check(...failed, ...taken);
     assert.deepEqual([valid, asMaelstrom?.valid], [false, true]);
-    assert.match(`${explanation}`, /took 1, whose enqueue, op 0, had failed/);
+    assertSnapshot("queue/aborted", `${explanation}`);
   }
 });
 
@@ -132,7 +123,7 @@ Deno.test("queue: a message comes out once, and not before it went in; it may st
   assert.equal(bag(...put).valid, "unknown");
 });
 
-Deno.test("queue: exactly what no order of an unordered queue explains is invalid", () => {
+Deno.test("queue: a history is invalid exactly if no order explains it", () => {
   const histories = concurrent(
     fc.oneof(
       fc.nat(1).map((value) => ({ f: "enqueue", value })),

@@ -47,7 +47,7 @@ Deno.test("first errors: an error is told by its name, with its text", async () 
       : { in_reply_to: msg_id, type: "error", code: 13, text: "no disk" },
   ]);
   assert.equal(valid, false);
-  assert.match(text, /received no proper reply \(error 13, crash: no disk\)/);
+  assert.match(text, /error 13, crash: no disk/);
   const [count, ...kinds] = failures;
   assert.match(count, /^\d+ of \d+ operations did not succeed:$/);
   assert.equal(kinds.length, 1);
@@ -61,7 +61,7 @@ for (
   const [name, error, words] of [
     ["without a code", {}, /error whose code is no integer: \{.*"error"/],
     ["with a string as its code", { code: "abort" }, /no integer: .*"abort"/],
-    ["with a code of its own", { code: 1234 }, /\(error 1234: why\)/],
+    ["with a code of its own", { code: 1234 }, /error 1234: why/],
   ] as const
 ) {
   Deno.test(`first errors: an error ${name} is shown as it is`, async () => {
@@ -86,7 +86,7 @@ for (
       return [in_reply_to === undefined ? {} : { in_reply_to }];
     });
     assert.equal(valid, false);
-    assert.match(text.split("echo: sent")[0], words);
+    assert.match(text.split("echo: client")[0], words);
     assert.match(text, /not one echo succeeded: \d+ x timeout/);
   });
 }

@@ -16,6 +16,7 @@ import {
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { type Event, history, op } from "../../support/history.ts";
+import { assertSnapshot } from "../../support/snapshot.ts";
 
 const set = (...events: Event[]) => checkSetSessions(history(...events), "add");
 const sum = (...events: Event[]) => checkCounterSessions(history(...events));
@@ -27,7 +28,7 @@ const kill = (...nodes: string[]): Event => ({
   value: nodes,
 });
 
-Deno.test("sessions: a set shows what the session added and saw", () => {
+Deno.test("sessions: a set contains the elements that the session added or read", () => {
   const add = op(0, "add", 1);
   const read = (process: number, ...shown: number[]) =>
     op(process, "read", null, shown);
@@ -36,12 +37,12 @@ Deno.test("sessions: a set shows what the session added and saw", () => {
   const missed = set(...add, ...read(0, 2));
   assert.equal(missed.valid, false);
   assert.equal(missed.asMaelstrom?.valid, true);
-  assert.match(`${missed.explanation}`, /misses 1, .* had added by op 1/);
+  assertSnapshot("sessions/own_add", `${missed.explanation}`);
   const vanished = set(...read(0, 5), ...read(0));
-  assert.match(`${vanished.explanation}`, /misses 5, .* had read by op 1/);
+  assertSnapshot("sessions/earlier_read", `${vanished.explanation}`);
 });
 
-Deno.test("sessions: end when their node is killed, not another one", () => {
+Deno.test("sessions: a session ends only when its own node is killed", () => {
   const at = { node: "n0" };
   const events = (...nodes: string[]) => [
     ...op(0, "add", 1, 1, "ok", at),
@@ -52,7 +53,7 @@ Deno.test("sessions: end when their node is killed, not another one", () => {
   assert.equal(set(...events("n1")).valid, false);
 });
 
-Deno.test("sessions: a reply that a hand delayed across a kill is of an earlier life", () => {
+Deno.test("sessions: a reply delayed across a kill belongs to the earlier incarnation", () => {
   const at = { node: "n0" };
   const delay = (dest: string): Event => ({
     process: "nemesis",
@@ -72,7 +73,7 @@ Deno.test("sessions: a reply that a hand delayed across a kill is of an earlier 
   assert.equal(set(...events(delay("n1"), kill("n0"))).valid, false);
 });
 
-Deno.test("sessions: a counter shows a possible sum", () => {
+Deno.test("sessions: a counter returns a possible sum", () => {
   const add = (process: number, delta: number) => op(process, "add", delta);
   const read = (process: number, value: number) =>
     op(process, "read", undefined, value);
@@ -84,14 +85,14 @@ Deno.test("sessions: a counter shows a possible sum", () => {
   const [begun] = add(0, 3);
   assert.equal(sum(begun, ...read(1, 3)).valid, true); // under way
   const back = sum(...add(0, 3), ...read(1, 3), ...read(1, 0));
-  assert.match(`${back.explanation}`, /op 3 of the same session had read 3/);
+  assertSnapshot("sessions/counter_decreases", `${back.explanation}`);
   // With negative adds a sum may fall.
   const mixed = [...add(0, 3), ...add(0, -2)];
   assert.equal(sum(...mixed, ...read(1, 3), ...read(1, -2)).valid, true);
   assert.equal(sum(...mixed, ...read(1, -3)).valid, false);
 });
 
-Deno.test("counter: final reads may differ in what is under way, unless asked", () => {
+Deno.test("counter: final reads may differ by adds in flight unless convergence is checked", () => {
   // What was under way has landed, or not, before a read is made again.
   const final = { final: true, again: true };
   const events = history(
@@ -104,10 +105,7 @@ Deno.test("counter: final reads may differ in what is under way, unless asked", 
     checkConvergence: true,
   });
   assert.equal(valid, false);
-  assert.match(
-    `${explanation}`,
-    /process 1 read 0 at op 3, process 2 2 at op 5/,
-  );
+  assertSnapshot("sessions/divergence", `${explanation}`);
 });
 
 const news = message("element", { element: json });
@@ -189,13 +187,13 @@ for (const [workload, eventual, strong] of cases) {
     assert.deepEqual([asked.valid, asked.asMaelstrom?.valid], [false, true]);
   });
 
-  Deno.test(`sessions: the script for ${workload} keeps them`, async () => {
+  Deno.test(`sessions: the ${workload} solution meets the guarantees`, async () => {
     const { valid, explanation } = await run(strong, "--check-sessions");
     assert.equal(valid, true, explanation.join("\n"));
   });
 }
 
-Deno.test("sessions: are refused where consistency models say more", () => {
+Deno.test("sessions: the flag is rejected for workloads with consistency models", () => {
   assert.throws(
     () =>
       parseTestOptions(

@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { checkSetFull } from "../../../checkers/sets/set_full.ts";
 import { NEMESIS, type Op } from "../../../checkers/history.ts";
 import { type Event, history, op } from "../../support/history.ts";
+import { assertSnapshot } from "../../support/snapshot.ts";
 
-Deno.test("set: every final read has what was known before the recovery", () => {
+Deno.test("set: every final read must contain the elements known before recovery", () => {
   const final = { final: true };
   const check = (...reads: number[][]) =>
     checkSetFull(
@@ -47,7 +48,7 @@ Deno.test("set: reads before the last ones may miss anything", () => {
   assert.deepEqual([result.valid, result.details?.missing], [true, []]);
 });
 
-Deno.test("set: an element that is read before anybody sent it is a phantom", () => {
+Deno.test("set: an element that is read before its add is a phantom", () => {
   const result = checkSetFull(
     history(
       ...op(1, "read", null, [7, "x"]),
@@ -82,7 +83,7 @@ Deno.test("set: stable latency counts from the acknowledgement to the last miss"
   });
 });
 
-Deno.test("set: lost, never read and duplicate elements are told apart", () => {
+Deno.test("set: lost, unread and duplicate elements are distinguished", () => {
   const check = (...events: Event[]) =>
     checkSetFull(history(...events), { add: "add" });
   const add = op(0, "add", 7);
@@ -130,44 +131,41 @@ function story(...faults: readonly ReturnType<typeof fault>[]): string {
   return `${explanation}`;
 }
 
-Deno.test("set: a lost value's story names nodes and times", () => {
-  assert.match(
-    story(),
-    /14 is lost\. It was known at op 1, 1\.000 s, process 0 \(node n0\), never seen by any read, and the read that began at op 2, 2\.000 s, process 1 \(node n1\) missed it\.$/,
-  );
+Deno.test("set: the explanation of a loss names nodes and times", () => {
+  assertSnapshot("set_full/lost", story());
 });
 
-Deno.test("set: a lost value's story names the kills and cuts around it", () => {
-  assert.match(
+Deno.test("set: the explanation of a loss names concurrent kills and partitions", () => {
+  assertSnapshot(
+    "set_full/kill",
     story(fault("kill", ["n0", "n2"]), fault("start", null)),
-    / Meanwhile n0 was killed, and down from 2\.000 s to 3\.000 s\.$/,
   );
-  assert.match(
+  assertSnapshot(
+    "set_full/partition",
     story(fault("start-partition", { n0: ["n1"], n1: ["n0", "n2"] })),
-    /Meanwhile n0 did not hear n1 from 2\.000 s to the end; n1 did not hear n0, n2 from/,
   );
   // Nothing befell the two that it has to do with.
-  assert.match(story(fault("pause", ["n2"])), /Meanwhile n2 was paused from/);
+  assertSnapshot("set_full/pause", story(fault("pause", ["n2"])));
 });
 
-Deno.test("set: a lost value's story names a user's own faults by their numbers", () => {
-  assert.match(
+Deno.test("set: the explanation of a loss pairs custom faults by their numbers", () => {
+  assertSnapshot(
+    "set_full/custom_fault",
     story(fault("slow-node", ["n0"], 0), fault("heal-node", null, 0)),
-    / Meanwhile there was slow-node at n0 from 2\.000 s to 3\.000 s\.$/,
   );
-  assert.match(
+  assertSnapshot(
+    "set_full/overlapping_faults",
     story(fault("flood", null, 4), fault("slow-node", ["n2"], 5)),
-    / Meanwhile there was flood from 2\.000 s to the end\.$/,
   );
-  assert.match(
+  assertSnapshot(
+    "set_full/unfinished_fault",
     story(fault("slow-node", ["n2"], 5)),
-    / Meanwhile there was slow-node at n2 from 2\.000 s to the end\.$/,
   );
   // The end of a fault that had not begun, as every run has at its own end.
-  assert.doesNotMatch(story(fault("heal-node", null)), /Meanwhile/);
+  assertSnapshot("set_full/unmatched_heal", story(fault("heal-node", null)));
 });
 
-Deno.test("set-full: an add that is answered by how many were added is of what was asked", () => {
+Deno.test("set-full: an add that returns a count is identified by its request", () => {
   const events = history(
     ...op(0, "add", 7, 1),
     ...op(0, "add", 8, 1),
@@ -175,5 +173,5 @@ Deno.test("set-full: an add that is answered by how many were added is of what w
   );
   const { valid, explanation } = checkSetFull(events, { add: "add" });
   assert.equal(valid, false);
-  assert.match(`${explanation}`, /8 is lost/);
+  assertSnapshot("set_full/count_as_result", `${explanation}`);
 });

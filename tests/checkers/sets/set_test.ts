@@ -11,10 +11,11 @@ import {
   isLinearizable,
 } from "../../support/oracles/linear_orders.ts";
 import { trials, tries } from "../../support/tries.ts";
+import { assertSnapshot } from "../../support/snapshot.ts";
 
 const last = (...events: readonly Event[]) => checkSet(history(...events));
 
-Deno.test("set: the verdict of Jepsen's own test, but that a failed add is no excuse", () => {
+Deno.test("set: Jepsen's test case has the same verdict, except for failed adds", () => {
   const adds = [
     ...op(0, "add", 0),
     ...op(0, "add", 1),
@@ -44,17 +45,14 @@ Deno.test("set: the verdict of Jepsen's own test, but that a failed add is no ex
   const aborted = last(...adds, ...op(4, "read", null, [0, 1, 20]));
   assert.deepEqual(anomalyTypes(aborted), ["aborted"]);
   assert.deepEqual([aborted.valid, aborted.asMaelstrom?.valid], [false, true]);
-  assert.match(
-    `${aborted.explanation}`,
-    /the last read, which ended at op 13 of process 4, shows 20, whose add had failed/,
-  );
+  assertSnapshot("set/aborted", `${aborted.explanation}`);
 });
 
-Deno.test("set: what was acknowledged after the last read began need not be in it", () => {
+Deno.test("set: an add acknowledged after the last read began may be absent", () => {
   const [begin, end] = op(1, "read", null, []);
   const { valid, asMaelstrom, notes } = last(begin, ...op(0, "add", 7), end);
   assert.deepEqual([valid, asMaelstrom?.valid], [true, false]);
-  assert.match(`${notes}`, /1 elements .* need not be lost/);
+  assertSnapshot("set/late_note", `${notes}`);
 });
 
 Deno.test("set: an element that is added only after the last read is unexpected in it", () => {
@@ -63,11 +61,11 @@ Deno.test("set: an element that is added only after the last read is unexpected 
   assert.equal(early.valid, false);
 });
 
-Deno.test("set: unknown if it was never read, or the answer is not known", () => {
+Deno.test("set: the result is unknown without a successful read", () => {
   assert.equal(last(...op(0, "add", 1)).valid, "unknown");
   const answer = last(...op(0, "add", 1), ...op(0, "read", null, null));
   assert.equal(answer.valid, "unknown");
-  assert.match(`${answer.explanation}`, /no read was answered with a list/);
+  assertSnapshot("set/no_list", `${answer.explanation}`);
 });
 
 Deno.test("set: only the last read counts, which a note says", () => {
@@ -77,7 +75,7 @@ Deno.test("set: only the last read counts, which a note says", () => {
     ...op(1, "read", null, [[0, "a"]]),
   );
   assert.equal(valid, true);
-  assert.match(`${notes}`, /of 2 reads only the last is judged/);
+  assertSnapshot("set/last_read_note", `${notes}`);
 });
 
 // --------------------------------------------------------------- of every read
@@ -113,7 +111,7 @@ Deno.test("set-full: a stale read is invalid only if the set is to be linearizab
   assert.deepEqual([result.valid, result.asMaelstrom?.valid], [false, true]);
 });
 
-Deno.test("set-full: reads that can't stand in one order are found if it is to be linearizable", () => {
+Deno.test("set-full: incomparable reads are not linearizable", () => {
   const adds: Event[] = [7, 8].map((value, process) => ({
     process,
     type: "invoke",
@@ -129,10 +127,7 @@ Deno.test("set-full: reads that can't stand in one order are found if it is to b
   assert.equal(full(fork).valid, true);
   const { valid, explanation, asMaelstrom } = full(fork, true);
   assert.deepEqual([valid, asMaelstrom?.valid], [false, true]);
-  assert.match(
-    `${explanation}`,
-    /ended at op 4 of process 3 shows 8 without 7, and the one at op 5 of process 2 7 without 8/,
-  );
+  assertSnapshot("set/long_fork", `${explanation}`);
 });
 
 const readOf = (elements: number[]) =>
@@ -201,16 +196,16 @@ for (
   });
 }
 
-Deno.test("set-full: what a read misses stays missed when it is added again, which Jepsen's checker forgets", () => {
+Deno.test("set-full: adding an element again does not excuse a stale read", () => {
   const missed = [...op(0, "add", 7), ...op(1, "read", null, [])];
   const again = [...op(0, "add", 7), ...op(1, "read", null, [7])];
   assert.equal(full([...missed, ...again]).valid, true);
   const { valid, asMaelstrom, explanation } = full([...missed, ...again], true);
   assert.deepEqual([valid, asMaelstrom?.valid], [false, true]);
-  assert.match(`${explanation}`, /7 was known at op 1.*began at op 2/);
+  assertSnapshot("set/added_again", `${explanation}`);
 });
 
-Deno.test("set-full: that an element is added after a read of it is no excuse for one whose add had failed", () => {
+Deno.test("set-full: a later add does not excuse an aborted read", () => {
   const failed = op(0, "add", 7, 7, "fail");
   const read = op(1, "read", null, [7]);
   const result = full([...failed, ...read, ...op(0, "add", 7), ...read]);
@@ -240,10 +235,7 @@ Deno.test("causal-reverse: the verdicts of Jepsen's own tests", () => {
       expectedCount: 1,
     }],
   });
-  assert.match(
-    `${bad.explanation}`,
-    /ended at op 5 of process 0 shows 2, whose add began at op 2, but not 1, which had been added by op 1 before that/,
-  );
+  assertSnapshot("set/causal_reverse", `${bad.explanation}`);
 });
 
 Deno.test("causal-reverse: writes at the same time may be seen in any order", () => {
@@ -257,7 +249,7 @@ Deno.test("causal-reverse: writes at the same time may be seen in any order", ()
   }
 });
 
-Deno.test("causal-reverse: keys are judged one by one", () => {
+Deno.test("causal-reverse: keys are checked separately", () => {
   const keyed = (k: number, process: number, f: string, value: unknown) =>
     op(process, f, [k, f === "read" ? null : value], [k, value]);
   const writes = [...keyed(0, 0, "write", 1), ...keyed(1, 0, "write", 2)];
@@ -275,15 +267,15 @@ Deno.test("causal-reverse: keys are judged one by one", () => {
     false,
     "operations",
   ]);
-  assert.match(`${bad.explanation}`, /op 7 of process 1 shows 3/);
+  assertSnapshot("set/keyed_reverse", `${bad.explanation}`);
 });
 
-Deno.test("causal-reverse: what nobody wrote is from before, which a note says; unknown if nothing was read", () => {
+Deno.test("causal-reverse: unwritten values produce a note, and no reads an unknown result", () => {
   const { valid, notes } = reverse(
     ...op(0, "write", 425),
     ...op(0, "read", null, [2, 10, 425]),
   );
   assert.equal(valid, true);
-  assert.match(`${notes}`, /2 values that nobody wrote/);
+  assertSnapshot("set/foreign_note", `${notes}`);
   assert.equal(reverse(...op(0, "write", 1)).valid, "unknown");
 });

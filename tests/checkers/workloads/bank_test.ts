@@ -6,6 +6,7 @@ import {
 } from "../../../checkers/workloads/bank.ts";
 import { anomalyTypes } from "../../../checkers/result.ts";
 import { type Event, history, op } from "../../support/history.ts";
+import { assertSnapshot } from "../../support/snapshot.ts";
 
 const read = (balances: unknown) => op(1, "read", null, balances);
 const move = (from: unknown, to: unknown, amount: number) =>
@@ -21,34 +22,30 @@ Deno.test("bank: each kind of error has Jepsen's name", () => {
   assert.equal(of([[0, 60], [1, 40]]).valid, true); // pairs, and one is empty
   const rows = [{ id: 0, balance: 60 }, { id: 1, balance: 40 }];
   assert.equal(of(rows).valid, true);
-  const wrong: [unknown, string, RegExp][] = [
-    [rows.slice(1), "wrong-total", /shows 40 in all/],
-    [{ 0: 90, 3: 10 }, "unexpected-key", /accounts that there are not: 3/],
-    [{ 0: 90, 1: null, 2: 10 }, "nil-balance", /no balance of 1/],
-    [{ 0: 90, 1: 0, 2: 11 }, "wrong-total", /shows 101 in all, not 100/],
-    [{ 0: 90, 1: -1, 2: 11 }, "negative-value", /shows -1 on account 1/],
+  const wrong: [unknown, string][] = [
+    [rows.slice(1), "wrong-total"],
+    [{ 0: 90, 3: 10 }, "unexpected-key"],
+    [{ 0: 90, 1: null, 2: 10 }, "nil-balance"],
+    [{ 0: 90, 1: 0, 2: 11 }, "wrong-total"],
+    [{ 0: 90, 1: -1, 2: 11 }, "negative-value"],
   ];
-  for (const [balances, type, words] of wrong) {
+  for (const [i, [balances, type]] of wrong.entries()) {
     const result = of(balances);
     assert.deepEqual([result.valid, anomalyTypes(result)], [false, [type]]);
-    assert.match(`${result.explanation}`, words);
+    assertSnapshot(`bank/error_${i}`, `${result.explanation}`);
   }
   const allowed = of({ 0: 90, 1: -1, 2: 11 }, { allowNegativeBalances: true });
   assert.equal(allowed.valid, true);
 });
 
-Deno.test("bank: what is not given is taken from the history, which notes say", () => {
+Deno.test("bank: missing options are inferred and noted", () => {
   const good = check([
     ...read({ a: 10, b: 0 }),
     ...move("a", "c", 3),
     ...read({ a: 7, b: 0, c: 3 }),
   ]);
   assert.equal(good.valid, true);
-  assert.match(
-    `${good.notes}`,
-    /total is taken to be 10, as op 1 of process 1 read it\. If it is another, give it as --total-amount/,
-  );
-  assert.match(`${good.notes}`, /accounts are taken to be the 3 that/);
+  assertSnapshot("bank/notes", `${good.notes}`);
   const foreign = check([...read({ a: 10 }), ...read({ a: 10, x: 0 })]);
   assert.deepEqual(anomalyTypes(foreign), ["unexpected-key"]);
   // Accounts in a form of the test's own are not known.
@@ -93,14 +90,11 @@ Deno.test("bank: the first wrong total comes with the transfers that ended since
     ...move("a", "b", 2),
     ...read({ a: 4, b: 3 }),
   ], { totalAmount: 10 });
-  assert.match(
-    explanation[0],
-    /right total, op 3, these .* ended: op 5, 3 from a to b, of unknown outcome$/,
-  );
-  assert.match(explanation[1], /not 10$/);
+  assertSnapshot("bank/first_wrong_total", explanation[0]);
+  assertSnapshot("bank/second_wrong_total", explanation[1]);
 });
 
-Deno.test("bank: sums beyond 2^53 are told apart; what is no integer is not judged", () => {
+Deno.test("bank: sums above 2^53 are exact, and fractions cannot be checked", () => {
   const big = 2n ** 60n;
   const moved = [...read({ 0: big, 1: 1 }), ...read({ 0: big + 1n, 1: 0 })];
   assert.equal(check(moved).valid, true);
@@ -108,14 +102,11 @@ Deno.test("bank: sums beyond 2^53 are told apart; what is no integer is not judg
   assert.equal(check(lost).valid, false);
   const odd = check(read({ 0: 1.5 }));
   assert.equal(odd.valid, "unknown");
-  assert.match(
-    `${odd.explanation}`,
-    /balance of 1\.5 on account 0.* no integer/,
-  );
+  assertSnapshot("bank/fraction", `${odd.explanation}`);
   assert.equal(check(move(0, 1, 2)).valid, "unknown");
 });
 
-Deno.test("bank: reads of states between whole transfers are right, one of half a transfer is not", () => {
+Deno.test("bank: a read is invalid exactly if it includes half a transfer", () => {
   const transfers = fc.array(
     fc.record({
       from: fc.nat(3),

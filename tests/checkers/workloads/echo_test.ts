@@ -9,7 +9,7 @@ Deno.test("echo: another payload is found", () => {
   assert.equal(checkEcho(history(...good, ...bad)).valid, false);
 });
 
-Deno.test("echo: what a hand took from a client need not be answered", () => {
+Deno.test("echo: a request that an injected fault dropped needs no reply", () => {
   const [asked, timedOut] = op(0, "echo", "a", undefined, "info", {
     node: "n0",
   });

@@ -9,6 +9,7 @@ import {
   checkSequential,
 } from "../../../checkers/workloads/g2_and_sequential.ts";
 import { type Event, history, op } from "../../support/history.ts";
+import { assertSnapshot } from "../../support/snapshot.ts";
 
 // ------------------------------------------------------------------- long fork
 
@@ -34,14 +35,11 @@ Deno.test("long-fork: the verdict of Jepsen's own test", () => {
     lateReadCount: 0,
     forks: [[1, 3]],
   });
-  assert.match(
-    `${explanation}`,
-    /op 1 of process 0 sees the write of key "1" and not yet that of "2"/,
-  );
+  assertSnapshot("jepsen_tests/long_fork", `${explanation}`);
   assert.equal(evidence?.length, 1);
 });
 
-Deno.test("long-fork: reads that see more and more are right, and groups have nothing to do with each other", () => {
+Deno.test("long-fork: growing reads are valid, and groups are independent", () => {
   const { valid, details, notes } = fork(
     ...write("x"),
     ...write("y"),
@@ -52,35 +50,26 @@ Deno.test("long-fork: reads that see more and more are right, and groups have no
   );
   assert.equal(valid, true);
   assert.deepEqual([details?.earlyReadCount, details?.lateReadCount], [1, 1]);
-  assert.match(`${notes}`, /groups are taken to be of 2 keys/);
+  assertSnapshot("jepsen_tests/group_size_note", `${notes}`);
 });
 
-Deno.test("long-fork: a history of another kind is not judged, and it says why", () => {
-  const odd: [Event[], RegExp][] = [
-    [[], /nothing was read/],
-    [
-      [...write("x"), ...write("x", 2), ...reads(0, { x: 1 })],
-      /key "x" is written by/,
-    ],
-    [
-      [...reads(0, { x: 1, y: 1 }), ...reads(0, { x: 1 })],
-      /op 3 of process 0 read 1 keys, but a group has 2/,
-    ],
-    [
-      [...reads(0, { x: 1, y: 1 }), ...reads(0, { x: 2, y: 1 })],
-      /key "x" is 1 in op 1 of process 0, and 2 in op 3/,
-    ],
+Deno.test("long-fork: a history of another form has an unknown result", () => {
+  const malformed: Event[][] = [
+    [],
+    [...write("x"), ...write("x", 2), ...reads(0, { x: 1 })],
+    [...reads(0, { x: 1, y: 1 }), ...reads(0, { x: 1 })],
+    [...reads(0, { x: 1, y: 1 }), ...reads(0, { x: 2, y: 1 })],
   ];
-  for (const [events, words] of odd) {
+  for (const [i, events] of malformed.entries()) {
     const { valid, explanation } = fork(...events);
     assert.equal(valid, "unknown");
-    assert.match(`${explanation}`, words);
+    assertSnapshot(`jepsen_tests/uncheckable_${i}`, `${explanation}`);
   }
   const size = checkLongFork(history(...reads(0, { x: 1 })), { groupSize: 2 });
   assert.equal(size.valid, "unknown");
 });
 
-Deno.test("long-fork: exactly where some two reads each see more, one is found", () => {
+Deno.test("long-fork: a fork is found exactly if two reads are incomparable", () => {
   const keys = ["a", "b", "c", "d"];
   const seen = fc.array(fc.subarray(keys), { minLength: 1, maxLength: 8 });
   fc.assert(
@@ -118,27 +107,24 @@ const right = [
 
 Deno.test("causal: each client's operations happen in its order", () => {
   assert.equal(causal(...right).valid, true);
-  const wrong: [Event[], string, RegExp][] = [
+  const wrong: [Event[], string][] = [
     [
       [...op(0, "read-init", null, 7)],
       "wrong-read",
-      /op 1 of process 0 reads 7, not 0/,
     ],
     [
       [...right, ...op(0, "read", null, 1)],
       "wrong-read",
-      /op 11 of process 0 reads 1, not 2/,
     ],
     [
       [...op(0, "read", null, 0), ...op(0, "write", 2)],
       "wrong-write",
-      /writes 2, not 1/,
     ],
   ];
-  for (const [events, type, words] of wrong) {
+  for (const [i, [events, type]] of wrong.entries()) {
     const result = causal(...events);
     assert.deepEqual([result.valid, anomalyTypes(result)], [false, [type]]);
-    assert.match(`${result.explanation}`, words);
+    assertSnapshot(`jepsen_tests/causal_${i}`, `${result.explanation}`);
   }
 });
 
@@ -152,13 +138,10 @@ Deno.test("causal: an operation links to the position of the one before", () => 
   assert.equal(linked([10, "init"], [11, 10], [12, 11]).valid, true);
   const { valid, explanation } = linked([10, "init"], [12, 11]);
   assert.equal(valid, false);
-  assert.match(
-    `${explanation}`,
-    /links to 11, but the operation before it had position 10/,
-  );
+  assertSnapshot("jepsen_tests/wrong_link", `${explanation}`);
 });
 
-Deno.test("causal: registers are judged one by one, each as long as its session lasts", () => {
+Deno.test("causal: each register is checked until its session ends", () => {
   const keyed = right.map((op, i) => ({
     ...op,
     process: i % 2 && op.process,
@@ -172,7 +155,7 @@ Deno.test("causal: registers are judged one by one, each as long as its session 
   const bad = op(0, "read", ["b", null], ["b", 1]);
   const found = causal(...keyed, ...other, ...bad);
   assert.equal(found.valid, false);
-  assert.match(`${found.explanation}`, /on key "b", reads 1, not 2/);
+  assertSnapshot("jepsen_tests/causal_key", `${found.explanation}`);
   // Who does not know whether it wrote can't know what it should read.
   const crashed = causal(
     ...right,
@@ -180,7 +163,7 @@ Deno.test("causal: registers are judged one by one, each as long as its session 
     ...op(4, "read", null, 3),
   );
   assert.equal(crashed.valid, true);
-  assert.match(`${crashed.notes}`, /only until the session/);
+  assertSnapshot("jepsen_tests/session_note", `${crashed.notes}`);
   const failed = causal(
     ...op(0, "read", null, 0),
     ...op(0, "write", 1, 1, "fail"),
@@ -211,10 +194,7 @@ Deno.test("G2: of two inserts under a key one may succeed", () => {
   }]);
   const bad = checkG2(history(...insert(0, 1, "ok"), ...insert(1, 1, "ok")));
   assert.deepEqual([bad.valid, anomalyTypes(bad)], [false, ["G2"]]);
-  assert.match(
-    `${bad.explanation}`,
-    /op 1 of process 0 and op 3 of process 1 inserted under key 1/,
-  );
+  assertSnapshot("jepsen_tests/g2", `${bad.explanation}`);
   assert.equal(checkG2(history(...insert(0, 1, "fail"))).valid, "unknown");
 });
 
@@ -226,6 +206,6 @@ Deno.test("sequential: no part is missing after one that was seen", () => {
   }
   const { valid, explanation } = read("c", null, "a");
   assert.equal(valid, false);
-  assert.match(`${explanation}`, /op 1 of process 0 read "c" of key 7/);
+  assertSnapshot("jepsen_tests/sequential", `${explanation}`);
   assert.equal(checkSequential(history()).valid, "unknown");
 });

@@ -1,0 +1,43 @@
+/**
+ * Steps and causes that the checkers of sets and queues share.
+ *
+ * @module
+ */
+import { type History, type Op } from "../history.ts";
+import { canonicalJson } from "../util/json.ts";
+import { stepsOf } from "./build.ts";
+import { type Fact } from "./facts.ts";
+import { type Cause, type Step } from "./finding.ts";
+import { say } from "./sentence.ts";
+import { withoutType } from "./types_differ.ts";
+
+/** Returns a step for each of the operations to which some events belong. */
+export function operationSteps(
+  history: History,
+  events: readonly (Op | undefined)[],
+): Step[] {
+  return stepsOf(history, events.flatMap((event) => event?.index ?? []));
+}
+
+/** Checks whether two values differ only in their type, such as 5 and "5". */
+export function differsOnlyInType(a: unknown, b: unknown): boolean {
+  const first = canonicalJson(a ?? null);
+  const second = canonicalJson(b ?? null);
+  return first !== second && withoutType(first) === withoutType(second);
+}
+
+/** Returns the cause for a value that came back with another type. */
+export function changedTypeCause(
+  returned: unknown,
+  facts: readonly Fact[],
+): Cause {
+  const advice = typeof returned === "string"
+    ? " Check for a conversion to a string, such as using the value as an object key."
+    : "";
+  return {
+    type: "changed-types",
+    text:
+      say`The value came back with a different type, which makes it a different value.${advice}`,
+    facts,
+  };
+}

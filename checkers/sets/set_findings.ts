@@ -1,0 +1,241 @@
+/**
+ * The headlines, timelines and causes of the anomalies of sets.
+ *
+ * @module
+ */
+import { eventFact } from "../findings/facts.ts";
+import {
+  type Cause,
+  type Description,
+  type Step,
+} from "../findings/finding.ts";
+import { operationAt } from "../findings/operation_words.ts";
+import { say, token } from "../findings/sentence.ts";
+import {
+  clientStep,
+  inHistoryOrder,
+  missed,
+  observed,
+} from "../findings/steps.ts";
+import { timeoutCause } from "../findings/timeouts.ts";
+import {
+  changedTypeCause,
+  differsOnlyInType,
+  operationSteps,
+} from "../findings/value_findings.ts";
+import { drawn, times } from "../findings/words.ts";
+import { type History, type Op } from "../history.ts";
+import { type Added, keyOf, type SetElements } from "./set_elements.ts";
+
+/** The past tense of the operations that add an element, other than `add`. */
+const ADD_VERBS: Readonly<Partial<Record<string, string>>> = {
+  broadcast: "broadcast",
+  write: "wrote",
+};
+
+/** Returns the step for the acknowledged add, or the read, that had a value. */
+export function presenceStep(event: Op, value: unknown): Step {
+  if (event.f === "read") {
+    const predicate = say`read a set that contains ${drawn(value)}`;
+    return clientStep(event, predicate, observed(event, value));
+  }
+  const verb = ADD_VERBS[event.f] ?? "added";
+  return clientStep(
+    event,
+    say`${verb} ${drawn(value)}, which was acknowledged`,
+  );
+}
+
+/** Returns the step for the completion of a read that lacks a value. */
+export function absenceStep(read: Op, value: unknown): Step {
+  const predicate = say`read a set without ${drawn(value)}`;
+  return clientStep(read, predicate, missed(read, value));
+}
+
+/** Returns the step for a read that has one value and lacks another. */
+export function partialReadStep(
+  read: Op,
+  present: unknown,
+  absent: unknown,
+): Step {
+  return clientStep(
+    read,
+    say`read a set with ${drawn(present)} but without ${drawn(absent)}`,
+    observed(read, present),
+    missed(read, absent),
+  );
+}
+
+/** A read that lacks a value which was known before the read began. */
+export interface Absence {
+  readonly value: unknown;
+  /** The acknowledgment, or the first read that had the value. */
+  readonly known: Op;
+  /** Either event of the read that lacks the value. */
+  readonly read: Op;
+  /** Either event of another read that has the value. */
+  readonly present?: Op;
+}
+
+/** Describes the anomalies in the history of one set. */
+export class SetFindings {
+  constructor(
+    private readonly history: History,
+    private readonly added: SetElements["added"],
+  ) {}
+
+  /** Describes a value that the last read lacks. */
+  lost(absence: Absence): Description {
+    const { value, known } = absence;
+    const state = known.f === "read" ? "read earlier" : "acknowledged";
+    return {
+      headline: say`${
+        drawn(value)
+      } was ${state} but is missing from the last read`,
+      ...this.#absence(absence),
+    };
+  }
+
+  /** Describes a final read that lacks `count` values, including this one. */
+  missing(absence: Absence, count: number): Description {
+    const { value, read } = absence;
+    const subject = read.node === undefined
+      ? "A final read"
+      : `The final read on ${read.node}`;
+    const amount = count === 1 ? "" : `${count} values, including `;
+    return {
+      headline: say`${subject} lacks ${amount}${drawn(value)}`,
+      ...this.#absence(absence),
+    };
+  }
+
+  /** Describes a stale read in a set that must be linearizable. */
+  stale(absence: Absence): Description {
+    return {
+      headline: say`A read missed ${
+        drawn(absence.value)
+      }, which was in the set before the read began`,
+      ...this.#absence(absence),
+    };
+  }
+
+  /** Describes a value that a read lists `count` times. */
+  duplicate(value: unknown, read: Op, count: number): Description {
+    const added = this.added.get(keyOf(value));
+    const fact = observed(read, value);
+    const isAddedOnce = added?.attempts === 1 && added.first.index < read.index;
+    return {
+      headline: say`${drawn(value)} appears ${times(count)} in one read`,
+      subject: token(value),
+      steps: inHistoryOrder([
+        ...isAddedOnce ? operationSteps(this.history, [added.first]) : [],
+        clientStep(read, say`read ${count} copies of ${drawn(value)}`, fact),
+      ]),
+      ...(isAddedOnce && {
+        cause: {
+          type: "applied-twice",
+          text:
+            say`One request for the value was counted more than once. Ignore values that are already in the set.`,
+          facts: [eventFact(added.first), fact],
+        },
+      }),
+    };
+  }
+
+  /** Describes a value that no client had tried to add when a read returned it. */
+  unexpected(value: unknown, read: Op): Description {
+    const added = this.added.get(keyOf(value));
+    const original = added ? undefined : this.#originalOf(value, read);
+    const cause = original
+      ? changedTypeCause(value, [
+        eventFact(original.first),
+        observed(read, value),
+      ])
+      : this.#nestingCause(value, read);
+    return {
+      headline: say`A read returned ${
+        drawn(value)
+      }, which no client had tried to add`,
+      subject: token(value),
+      steps: inHistoryOrder([
+        ...operationSteps(this.history, [(added ?? original)?.first]),
+        presenceStep(read, value),
+      ]),
+      ...(cause && { cause }),
+    };
+  }
+
+  /** Describes a value that a read returned although its add failed. */
+  aborted({ value, first }: Added, read: Op): Description {
+    const add = operationAt(this.history, first.index);
+    const cause = add && timeoutCause([add]);
+    return {
+      headline: say`A read returned ${drawn(value)}, whose ${first.f} failed`,
+      subject: token(value),
+      steps: inHistoryOrder([
+        ...operationSteps(this.history, [first]),
+        presenceStep(read, value),
+      ]),
+      ...(cause && { cause }),
+    };
+  }
+
+  /** Returns the timeline of an absence, and a type change if that explains it. */
+  #absence({ value, known, read: event, present }: Absence): Description {
+    const read = this.#completionOf(event);
+    const subject = token(value);
+    const values: unknown[] = Array.isArray(read.value) ? read.value : [];
+    const converted = values.find((other) =>
+      !this.added.has(keyOf(other)) && differsOnlyInType(other, value)
+    );
+    if (converted !== undefined) {
+      return {
+        subject,
+        headline: say`${drawn(value)} came back as ${drawn(converted)}`,
+        cause: changedTypeCause(converted, [
+          observed(read, converted),
+          missed(read, value),
+        ]),
+        steps: [
+          presenceStep(known, value),
+          partialReadStep(read, converted, value),
+        ],
+      };
+    }
+    const witnesses = new Set([known, this.#completionOf(present ?? known)]);
+    return {
+      subject,
+      steps: inHistoryOrder([
+        ...[...witnesses].map((witness) => presenceStep(witness, value)),
+        absenceStep(read, value),
+      ]),
+    };
+  }
+
+  /** Finds an earlier add of the same value with another type. */
+  #originalOf(value: unknown, read: Op): Added | undefined {
+    return this.added.values().find((added) =>
+      added.first.index < read.index && differsOnlyInType(added.value, value)
+    );
+  }
+
+  /** Recognizes an element that is a list of values which were added singly. */
+  #nestingCause(value: unknown, read: Op): Cause | undefined {
+    const items: unknown[] = Array.isArray(value) ? value.flat(Infinity) : [];
+    const wasAdded = (item: unknown): boolean =>
+      (this.added.get(keyOf(item))?.first.index ?? Infinity) < read.index;
+    if (items.length === 0 || !items.every(wasAdded)) return undefined;
+    return {
+      type: "nested-values",
+      text:
+        say`A list of values appears as one element of the set. Add each value of a batch separately.`,
+      facts: [observed(read, value)],
+    };
+  }
+
+  #completionOf(event: Op): Op {
+    return event.type === "invoke"
+      ? operationAt(this.history, event.index)?.complete ?? event
+      : event;
+  }
+}

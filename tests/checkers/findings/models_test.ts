@@ -1,0 +1,271 @@
+/** The first finding that each kind of model reports for a small history. */
+import assert from "node:assert/strict";
+import { type Finding } from "../../../checkers/findings/finding.ts";
+import { type History } from "../../../checkers/history.ts";
+import { checkLinearizableRegisters } from "../../../checkers/linearizability/registers.ts";
+import { check, type CheckOptions } from "../../../checkers/mod.ts";
+import { firstVerified, formatCases } from "../../support/findings.ts";
+import { type Event, history, op } from "../../support/history.ts";
+import { assertSnapshot } from "../../support/snapshot.ts";
+
+interface Case {
+  readonly title: string;
+  readonly model: string;
+  readonly history: History;
+  readonly options?: CheckOptions;
+  /** The finding's `called` field, or else its type. */
+  readonly type: string;
+  readonly cause?: string;
+  /** The maximum number of steps. */
+  readonly maxSteps?: number;
+}
+
+const TIMEOUT = "timeout-recorded-as-failure";
+
+const of = (...operations: readonly (Event | readonly Event[])[]): History =>
+  history(...operations.flat());
+
+const begin = (process: number, f: string, value: unknown): Event => ({
+  process,
+  type: "invoke",
+  f,
+  value,
+});
+const end = (process: number, f: string, value: unknown): Event => ({
+  process,
+  type: "ok",
+  f,
+  value,
+});
+const write = (process: number, value: unknown): Event[] =>
+  op(process, "write", value);
+const read = (process: number, value: unknown): Event[] =>
+  op(process, "read", null, value);
+const lock = (process: number): Event[] => op(process, "acquire", null);
+
+function findingOf({ history, model, options }: Case): Finding {
+  const result = check(history, model, options);
+  assert.equal(result.valid, false);
+  return firstVerified(result, history);
+}
+
+function testCases(group: string, cases: readonly Case[]): void {
+  for (const testCase of cases) {
+    const { title, type, cause, maxSteps = Infinity } = testCase;
+    Deno.test(`findings: ${group}: ${title}`, () => {
+      const finding = findingOf(testCase);
+      assert.equal(finding.called ?? finding.type, type);
+      assert.equal(finding.cause?.type, cause);
+      assert.ok(finding.steps.length > 0 && finding.steps.length <= maxSteps);
+      assert.ok(finding.meaning !== undefined);
+    });
+  }
+  Deno.test(`findings: ${group}: wording`, () => {
+    const findings = cases.map((testCase) =>
+      [testCase.title, findingOf(testCase)] as const
+    );
+    assertSnapshot(`model_findings/${group}`, formatCases(findings));
+  });
+}
+
+const readOfFailedWrite = (error: unknown): History =>
+  of(write(0, 1), op(1, "write", 2, 2, "fail", { error }), read(2, 2));
+
+const manyReads = Array.from(
+  { length: 300 },
+  (_, i) => [...write(i % 3, i % 5), ...read(3, i % 5)],
+);
+const manyTurns = Array.from(
+  { length: 40 },
+  (_, i) => [...lock(i % 5), ...op(i % 5, "release", null)],
+);
+
+testCases("linearizable", [
+  {
+    title: "a read of a write that timed out",
+    model: "register",
+    history: readOfFailedWrite("timeout"),
+    type: "nonlinearizable",
+    cause: TIMEOUT,
+  },
+  {
+    title: "a timeout by its error code",
+    model: "register",
+    history: readOfFailedWrite([0, "no reply"]),
+    type: "nonlinearizable",
+    cause: TIMEOUT,
+  },
+  {
+    title: "a read of a rejected write",
+    model: "register",
+    history: readOfFailedWrite("disk full"),
+    type: "nonlinearizable",
+    cause: "failed-operation-took-effect",
+  },
+  {
+    title: "overlapping operations",
+    model: "cas-register",
+    history: of(
+      write(1, 4),
+      begin(3, "cas", [4, 2]),
+      write(1, 0),
+      end(3, "cas", [4, 2]),
+      read(3, 2),
+    ),
+    type: "nonlinearizable",
+  },
+  {
+    title: "a value that was never written",
+    model: "register",
+    history: of(write(0, 1), read(1, 0)),
+    type: "nonlinearizable",
+  },
+  {
+    title: "a replaced initial value",
+    model: "register",
+    history: of(write(0, 1), read(1, 0)),
+    options: { initial: 0 },
+    type: "stale",
+  },
+  {
+    title: "a stale read next to a correct one",
+    model: "register",
+    history: of(
+      write(0, 1),
+      write(0, 2),
+      begin(1, "read", null),
+      begin(2, "read", null),
+      end(1, "read", 2),
+      end(2, "read", 1),
+    ),
+    type: "stale",
+  },
+  {
+    title: "an indeterminate write that was read",
+    model: "register",
+    history: of(
+      write(0, 1),
+      op(0, "write", 2, 2, "info"),
+      read(1, 2),
+      read(2, 1),
+    ),
+    type: "nonlinearizable",
+  },
+  {
+    title: "a stale read in a long history",
+    model: "register",
+    history: of(...manyReads, write(1, 3), read(2, 4)),
+    type: "stale",
+    maxSteps: 3,
+  },
+  {
+    title: "a rejected compare-and-set is not blamed",
+    model: "cas-register",
+    history: of(
+      write(0, 1),
+      op(1, "cas", [5, 1], [5, 1], "fail", { error: [22, "another value"] }),
+      write(0, 2),
+      read(2, 1),
+    ),
+    type: "stale",
+  },
+  {
+    title: "a write that was read before it completed",
+    model: "register",
+    history: of(
+      read(2, null),
+      begin(0, "write", 1),
+      read(2, 1),
+      write(4, 4),
+      end(0, "write", 1),
+      read(3, 1),
+    ),
+    type: "nonlinearizable",
+  },
+  {
+    title: "two holders after many turns",
+    model: "mutex",
+    history: of(...manyTurns, lock(1), lock(2)),
+    type: "nonlinearizable",
+    maxSteps: 2,
+  },
+  {
+    title: "a queue out of order",
+    model: "fifo-queue",
+    history: of(
+      op(0, "enqueue", 1),
+      op(0, "enqueue", 2),
+      op(2, "dequeue", null, 2),
+      op(2, "dequeue", null, 1),
+    ),
+    type: "nonlinearizable",
+  },
+  {
+    title: "two increments that return the same sum",
+    model: "counter",
+    history: of(
+      op(0, "add", 1, 1, "ok", { sumAfter: 1 }),
+      op(1, "add", 1, 1, "ok", { sumAfter: 1 }),
+    ),
+    options: { initial: 0 },
+    type: "nonlinearizable",
+  },
+]);
+
+const readBoth = (process: number, x: unknown, y: unknown): Event[] =>
+  op(process, "txn", [["r", 0, null], ["r", 1, null]], [["r", 0, x], [
+    "r",
+    1,
+    y,
+  ]]);
+
+testCases("simple", [
+  {
+    title: "a long fork",
+    model: "long-fork",
+    history: of(readBoth(2, 1, null), readBoth(3, null, 1)),
+    type: "long-fork",
+  },
+  {
+    title: "a missing earlier part",
+    model: "sequential",
+    history: of(op(1, "read", [1, null], [1, ["1_1", null]])),
+    type: "trailing-nil",
+  },
+  {
+    title: "a counter that decreases",
+    model: "monotonic",
+    history: of(read(0, { x: 3 }), read(1, { x: 2 })),
+    type: "non-monotonic",
+  },
+  {
+    title: "a missed own write",
+    model: "causal",
+    history: of(write(0, ["k", 1]), op(0, "read", ["k", null], ["k", 0])),
+    type: "wrong-read",
+  },
+  {
+    title: "a causal reverse",
+    model: "causal-reverse",
+    history: of(write(0, 1), write(0, 2), read(1, [2])),
+    type: "causal-reverse",
+  },
+]);
+
+Deno.test("findings: a search that gives up is undecided", () => {
+  const values = Array.from({ length: 12 }, (_, i) => i);
+  const events = of(
+    ...values.map((value) => begin(10 + value, "write", value)),
+    ...values.toReversed().map((value) => read(1, value)),
+  );
+  const result = checkLinearizableRegisters(events, {
+    isKeyed: false,
+    limits: { configurations: 5, bytes: 1e6 },
+  });
+  const finding = firstVerified(result, events);
+  assert.deepEqual([result.valid, finding.type], ["unknown", "undecided"]);
+  assertSnapshot(
+    "model_findings/undecided",
+    formatCases([["undecided", finding]]),
+  );
+});

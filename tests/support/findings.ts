@@ -1,0 +1,34 @@
+/**
+ * Assertions on the findings of a checker.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { type Finding } from "../../checkers/findings/finding.ts";
+import { isConsistent } from "../../checkers/findings/from_prose.ts";
+import { formatFindings } from "../../checkers/findings/text.ts";
+import { type History } from "../../checkers/history.ts";
+import { type CheckResult } from "../../checkers/result.ts";
+import { formatProblem, verifyFindings } from "../evidence/verify.ts";
+
+/** Returns the first finding of a result after verifying all of them. */
+export function firstVerified(result: CheckResult, history: History): Finding {
+  const { findings = [] } = result;
+  assert.ok(isConsistent(result), "the explanation matches the findings");
+  assert.deepEqual(verifyFindings(findings, history).map(formatProblem), []);
+  assert.ok(findings.length > 0, "the result has a finding");
+  return findings[0];
+}
+
+/** Formats findings in full under their titles, for a snapshot. */
+export function formatCases(
+  cases: Iterable<readonly [string, Finding]>,
+): string {
+  return Array.from(
+    cases,
+    ([title, finding]) =>
+      `# ${title}\n${
+        formatFindings([finding], { verbose: true }).join("\n")
+      }\n`,
+  ).join("\n");
+}
