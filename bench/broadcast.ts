@@ -13,7 +13,7 @@ import {
   involvesClient,
   type Journal,
 } from "../workbench/cluster/network/journal.ts";
-import { parseTestOptions } from "../workbench/cli/options.ts";
+import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { type TestResult } from "../workbench/store/test_result.ts";
 import { runTest, simulate } from "../workbench/run/run.ts";
 import { plotFrontier, type Point } from "./frontier.ts";

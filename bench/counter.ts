@@ -4,7 +4,7 @@
  * @module
  */
 import counter from "../counter.ts";
-import { parseTestOptions } from "../workbench/cli/options.ts";
+import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { simulate } from "../workbench/run/run.ts";
 import { atMost, noTarget, type Row } from "./row.ts";
 import { busiestNode, valid } from "./runs.ts";

@@ -6,7 +6,7 @@
  */
 import { median } from "../checkers/result.ts";
 import kafka from "../kafka.ts";
-import { parseTestOptions } from "../workbench/cli/options.ts";
+import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { type TestResult } from "../workbench/store/test_result.ts";
 import { runTest, simulate } from "../workbench/run/run.ts";
 import { type Op, pairs } from "../checkers/history.ts";

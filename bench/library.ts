@@ -5,7 +5,7 @@
  */
 import { fileURLToPath } from "node:url";
 import { median } from "../checkers/result.ts";
-import { parseTestOptions } from "../workbench/cli/options.ts";
+import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { runTest } from "../workbench/run/run.ts";
 import { atLeast, atMost, noTarget, type Row } from "./row.ts";
 import { valid } from "./runs.ts";

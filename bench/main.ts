@@ -8,13 +8,32 @@
  */
 import { cpus } from "node:os";
 import { runCommand } from "../workbench/cli/command.ts";
-import { usage } from "../workbench/run/arguments.ts";
-import { UsageError } from "../checkers/util/flags.ts";
-import { commands, parseBenchOptions } from "../workbench/cli/options.ts";
+import { Arguments, type Command, usage } from "../workbench/run/arguments.ts";
+import { toggle, UsageError } from "../checkers/util/flags.ts";
 import { RunError } from "../workbench/cluster/nodes/node_host.ts";
 import { linesOf } from "../checkers/util/lines.ts";
 import { type Row } from "./row.ts";
 import { sources } from "./sources.ts";
+
+const commandFlags = {
+  "json": toggle("print rows as JSON, for the parent process"),
+};
+
+/** The command line. */
+export const syntax: Command = {
+  name: "bench",
+  synopsis: "[AREA ...]",
+  description: "Runs the benchmarks, and compares each figure with its target.",
+  flags: {},
+  hidden: commandFlags,
+  takesWords: true,
+};
+
+/** @throws {UsageError} */
+export function parseBenchOptions(args: readonly string[]) {
+  const given = new Arguments(args, syntax);
+  return { ...given.values(commandFlags), areas: given.words };
+}
 
 /** Cheap to import: an area's code is loaded when its turn has come. */
 const areas: Record<
@@ -108,7 +127,7 @@ async function* measure(
 
 const names = Object.keys(areas).join(", ");
 
-const help = () => `${usage(commands.bench)}\n\nAreas: ${names}`;
+const help = () => `${usage(syntax)}\n\nAreas: ${names}`;
 
 async function main(signal: AbortSignal): Promise<number> {
   const { areas: given, json } = parseBenchOptions(Deno.args);
@@ -148,4 +167,4 @@ async function main(signal: AbortSignal): Promise<number> {
   return 0;
 }
 
-await runCommand("bench", help, main);
+if (import.meta.main) await runCommand("bench", help, main);

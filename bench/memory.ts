@@ -6,7 +6,7 @@
  */
 import { fileURLToPath } from "node:url";
 import { type Program } from "../lib/maelstrom.ts";
-import { parseTestOptions } from "../workbench/cli/options.ts";
+import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { simulate } from "../workbench/run/run.ts";
 import { atMost, noTarget, type Row } from "./row.ts";
 

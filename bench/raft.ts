@@ -8,7 +8,7 @@
 import linKv from "../beyond/lin_kv.ts";
 import { type Program, workloads } from "../lib/maelstrom.ts";
 import { median } from "../checkers/result.ts";
-import { parseTestOptions } from "../workbench/cli/options.ts";
+import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { type FaultStep } from "../workbench/cluster/nemeses/fault_script.ts";
 import { involvesClient } from "../workbench/cluster/network/journal.ts";
 import { type History, type Op, pairs } from "../checkers/history.ts";

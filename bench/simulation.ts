@@ -11,7 +11,7 @@ import {
   type Challenge,
   challenges,
 } from "../workbench/workloads/challenges.ts";
-import { parseTestOptions } from "../workbench/cli/options.ts";
+import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { simulate } from "../workbench/run/run.ts";
 import { atLeast, atMost, type Row } from "./row.ts";
 import { valid } from "./runs.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import txn from "../txn.ts";
-import { parseTestOptions } from "../workbench/cli/options.ts";
+import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { runTest, simulate } from "../workbench/run/run.ts";
 import { published, quote } from "../workbench/workloads/published.ts";
 import { atMost, noTarget, type Row } from "./row.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import broadcast from "../broadcast.ts";
 import { canonicalJson, type Node } from "../lib/maelstrom.ts";
-import { parseTestOptions } from "../workbench/cli/options.ts";
+import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { simulate } from "../workbench/run/run.ts";
 import { type Answer, TestCluster } from "../workbench/testing.ts";
 import { trials, triedOf } from "./support/tries.ts";

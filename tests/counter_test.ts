@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import counter from "../counter.ts";
-import { parseTestOptions } from "../workbench/cli/options.ts";
+import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { simulate } from "../workbench/run/run.ts";
 import { TestCluster } from "../workbench/testing.ts";
 import { tries } from "./support/tries.ts";

@@ -15,22 +15,23 @@ import {
 import { fileURLToPath } from "node:url";
 import { pagesWithParts } from "../workbench/cli/commands/doc.ts";
 import {
-  commands as known,
-  parseDocOptions,
-  parseLadderOptions,
-  parseLimitsOptions,
-  parseMergeOptions,
-  parseMutantsOptions,
-  parseScenariosOptions,
   parseSimulateOptions,
-  parseSoakOptions,
-  parseTestOptions,
-} from "../workbench/cli/options.ts";
-import { flagsOfWorkloads } from "../workbench/run/run_flags.ts";
+  simulateSyntax,
+} from "../workbench/cli/commands/simulate/options.ts";
 import {
-  parse as parseChallenges,
-  table,
-} from "../workbench/cli/run_challenges.ts";
+  command as testCommand,
+  parseTestOptions,
+} from "../workbench/cli/commands/test.ts";
+import { parseLadderOptions } from "../tools/ladder.ts";
+import { parseLimitsOptions } from "../tools/limits.ts";
+import { parseMutantsOptions } from "../tools/mutants.ts";
+import { parseScenariosOptions } from "../tools/scenarios.ts";
+import { parseSoakOptions } from "../tools/soak.ts";
+import { acceptedNames, Arguments } from "../workbench/run/arguments.ts";
+import { allSyntaxes } from "./support/command_syntaxes.ts";
+import { workloadFlags } from "../workbench/run/run_flags.ts";
+import { parse as parseChallenges } from "../workbench/cli/commands/challenges/options.ts";
+import { table } from "../workbench/cli/commands/challenges/table.ts";
 import { createServices } from "../workbench/cluster/network/services.ts";
 import { Random } from "../workbench/cluster/clock/random.ts";
 import { codeOf } from "./support/page_code.ts";
@@ -136,9 +137,9 @@ Deno.test("docs: flags and workloads stand in the pages as in their tables and f
   assert.deepEqual(stale, [], "deno task workbench doc --update mends that");
   // Each flag of test and simulate has its line.
   const told = found.map(({ text }) => text).join("");
-  for (const { flags } of [known.test, known.simulate]) {
-    for (const name of Object.keys(flags)) {
-      if (name === "help") continue;
+  for (const { flags } of [testCommand.syntax, simulateSyntax]) {
+    for (const [key, { alias }] of Object.entries(flags)) {
+      const name = alias ?? key;
       assert.match(
         told,
         new RegExp(`^- \`(-\\w, )?--${name}( [^\`]+)?\`: `, "m"),
@@ -328,7 +329,7 @@ Deno.test("docs: runs that simulation's page repeats have its hashes and stories
   const [story] = /(?<=^invalid: .*\n)(?: .*\n)*/m.exec(search) ?? [];
   assertShown(`\n${story}...`, await storyOf(repeated[0]));
   const byHand = commandsOn(page).find((words) =>
-    words.includes("--script-of-faults")
+    words.includes("--fault-script")
   );
   assertShown(
     shown[3],
@@ -389,7 +390,7 @@ Deno.test("docs: lin_kv's command is valid on seeds that are not with --wipe", a
 /** Flags in which the script of faults is one that the page has. */
 function withScripts(page: string, flags: readonly string[]): string[] {
   return flags.map((flag, i) => {
-    if (flags[i - 1] !== "--script-of-faults") return flag;
+    if (flags[i - 1] !== "--fault-script") return flag;
     const file = Deno.makeTempFileSync({ suffix: ".jsonl" });
     Deno.writeTextFileSync(file, blocks(page, "jsonl")[0]);
     return file;
@@ -498,9 +499,12 @@ function checkCommand(page: string, line: readonly string[]): void {
     const [verb, ...flags] = args;
     if (verb === "test") return; // as a run
     if (verb === "simulate") return void parseSimulateOptions(flags);
-    if (verb === "merge") return void parseMergeOptions(flags);
-    if (verb === "doc") return void parseDocOptions(flags);
-    return assert.ok(Object.hasOwn(known, verb));
+    const syntax = allSyntaxes.find(({ name }) =>
+      name === verb || name === `workbench ${verb}`
+    );
+    assert.ok(syntax, verb);
+    if (verb === "merge" || verb === "doc") new Arguments(flags, syntax);
+    return;
   }
   if (command === "mutants") {
     const { names } = parseMutantsOptions(args);
@@ -646,10 +650,11 @@ Deno.test("docs: every flag that a page names is one", () => {
     ...pages.flatMap((page) => blocks(page, "ts").concat(prose(page))),
   ].join("\n");
   const flags = new Set([
-    ...Object.values(known).flatMap(({ flags, untold }) =>
-      Object.keys({ ...flags, ...untold })
-    ),
-    ...flagsOfWorkloads().keys(),
+    ...allSyntaxes.flatMap(({ flags, hidden }) => [
+      ...acceptedNames({ ...flags, ...hidden }).keys(),
+    ]),
+    "help",
+    ...workloadFlags.flatMap(({ name, flag }) => [name, flag.alias]),
     ...Object.keys(ownFlags), // of models
     "data-dir",
     "allow-read",

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import kafka from "../kafka.ts";
 import { type Body } from "../lib/maelstrom.ts";
 import { stringifyJson } from "../checkers/util/json.ts";
-import { parseTestOptions } from "../workbench/cli/options.ts";
+import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { simulate } from "../workbench/run/run.ts";
 import { TestCluster } from "../workbench/testing.ts";
 import { tries } from "./support/tries.ts";

@@ -13,7 +13,7 @@ import {
 } from "../lessons/lesson.ts";
 import { lessons } from "../lessons/lessons.ts";
 import { type Program } from "../lib/maelstrom.ts";
-import { parseSimulateOptions } from "../workbench/cli/options.ts";
+import { parseSimulateOptions } from "../workbench/cli/commands/simulate/options.ts";
 import { parseRun } from "../workbench/run/run_flags.ts";
 import { kindsOf, type TestResult } from "../workbench/store/test_result.ts";
 import { simulate } from "../workbench/run/run.ts";

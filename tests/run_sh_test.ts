@@ -1,6 +1,9 @@
 /** `run.sh` as a person runs it, with stand-ins for what it would download. */
 import assert from "node:assert/strict";
 import { join, resolve } from "node:path";
+import { maintainerCommands } from "../workbench/cli/command_table.ts";
+import { normalized } from "./support/command_output.ts";
+import { assertSnapshot } from "./support/snapshot.ts";
 import { lineIn } from "./support/processes.ts";
 
 const ROOT = resolve(import.meta.dirname ?? "", "..");
@@ -82,19 +85,20 @@ const runSh = (
 
 Deno.test("run.sh: what it does not know gets one sentence and exit 2", () =>
   withMachine(async (machine) => {
+    const messages: string[] = [];
     for (
-      const [args, words] of [
-        [["--frobnicate"], /no flag --frobnicate; .* after a bare --/],
-        [["soak", "--seedz", "3"], /no flag --seedz; did you mean --seed\?/],
-        [["workbench", "tset"], /no command tset/],
-      ] as const
+      const args of [
+        "--frobnicate",
+        "soak --seedz 3",
+        "workbench tset",
+        "workbench test --shrink",
+      ]
     ) {
-      const { code, out, err } = await runSh(machine, args);
-      assert.equal(code, 2, `${args}: ${out}${err}`);
-      assert.match(err, words);
-      assert.match(err, /^.*\n.* --help shows all flags\.\n$/);
-      assert.equal(out, "");
+      const { code, out, err } = await runSh(machine, args.split(" "));
+      assert.deepEqual({ code, out }, { code: 2, out: "" }, err);
+      messages.push(normalized(err));
     }
+    assertSnapshot("run_sh/errors", messages.join("\n"));
   }));
 
 Deno.test("run.sh: help names every challenge and exits 0", () =>
@@ -116,12 +120,9 @@ Deno.test("run.sh: help names every command that it has", () =>
         words.split(" | ").map((it) => it.split("\\")[0])
       ),
     );
-    for (const name of ["lab", "deno", "soak", "bench"]) {
-      assert.ok(names.has(name), [...names].join());
-    }
-    for (const name of [...names, "workbench report", "help"]) {
-      assert.match(out, new RegExp(`^       ./run.sh ${name}\\b`, "m"));
-    }
+    const listed = maintainerCommands.map(({ name }) => name);
+    assert.deepEqual(names, new Set([...listed, "workbench", "lab"]));
+    for (const name of names) assert.ok(out.includes(`/run.sh ${name} `), name);
   }));
 
 Deno.test("run.sh: what it prints to be typed again begins as it was called", () =>
@@ -136,10 +137,10 @@ Deno.test("run.sh: what it prints to be typed again begins as it was called", ()
       ...flags.split(" "),
     ]);
     assert.equal(code, 1, out + err);
-    assert.ok(out.includes(`\nreplay it:  ${run} workbench simulate -w `), out);
+    assert.ok(out.includes(` ${run} workbench simulate -w `), out);
     const wrong = await runSh(machine, ["workbench", "test", "--nodes-cuont"]);
     assert.ok(
-      wrong.err.endsWith(`\n${run} workbench --help shows all flags.\n`),
+      wrong.err.includes(` ${run} workbench test --help`),
     );
     const clean = await runSh(machine, ["workbench", "clean", "--help"]);
     assert.ok(
@@ -152,7 +153,6 @@ Deno.test("run.sh: a challenge is run for real, and a valid one exits 0", () =>
     const { code, out, err } = await runSh(machine, ["1", "--time-limit", "1"]);
     assert.equal(code, 0, out + err);
     assert.match(out, /^1 +Echo +valid +\d+ +0\.00/m);
-    assert.match(out, /^1 passed, 0 failed$/m);
     assert.ok(!out.includes("\x1b"), "colour is for terminals only");
   }));
 
@@ -162,14 +162,14 @@ Deno.test("run.sh: --bin judges another program, and says what is wrong", () =>
     const args = ["1", "--bin", bin, "--time-limit", "1"];
     const { code, out } = await runSh(machine, args);
     assert.equal(code, 1);
-    assert.match(out, /^1 +Echo +invalid/m);
-    const [, told] = /^1, Echo: invalid\n(.*?^ {2}See it: \S+\n)/ms.exec(out) ??
-      assert.fail(out);
-    assert.match(
-      told,
-      /^ {2}Node n0 ended by itself with exit status 7 before it had printed anything to stdout\.\n {4}Try it by hand: echo .+\n {2}All of its results: \S+\n {2}See it: \S+\/report\.html\n$/,
-    );
-    assert.match(out, /^0 passed, 1 failed$/m);
+    const text = normalized(out, machine.folder)
+      .replaceAll(/ +\d+ s\b/g, " N s")
+      .replace(/(seed +)\w+/, "$1SEED");
+    assertSnapshot("run_sh/failed_challenge", text);
+    const json = JSON.parse((await runSh(machine, [...args, "--json"])).out);
+    assert.deepEqual([json.valid, json.passed, json.failed], [false, 0, 1]);
+    assert.equal(json.stories[0].challenge, "1");
+    assert.equal(json.stories[0].id, json.challenges[0].stories[0].id);
   }));
 
 Deno.test("run.sh: a missing folder for temporary files is no fault of a node's", () =>

@@ -3,7 +3,7 @@ import { type RegisterOp } from "../lib/maelstrom.ts";
 import txn from "../txn.ts";
 import { faultCycles } from "../workbench/cluster/nemeses/by_name.ts";
 import { type Victim } from "../workbench/cluster/nemeses/nemesis.ts";
-import { parseTestOptions } from "../workbench/cli/options.ts";
+import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { Random } from "../workbench/cluster/clock/random.ts";
 import { simulate } from "../workbench/run/run.ts";
 import {

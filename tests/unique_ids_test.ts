@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import uniqueIds from "../unique_ids.ts";
-import { parseTestOptions } from "../workbench/cli/options.ts";
+import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { simulate } from "../workbench/run/run.ts";
 
 Deno.test("unique_ids: unique under every fault", async () => {

@@ -6,9 +6,10 @@
  * @module
  */
 import listAppend from "../beyond/list_append.ts";
+import { number } from "../checkers/util/flags.ts";
 import { runCommand } from "../workbench/cli/command.ts";
-import { usage } from "../workbench/run/arguments.ts";
-import { commands, parseLadderOptions } from "../workbench/cli/options.ts";
+import { Arguments, type Command, usage } from "../workbench/run/arguments.ts";
+import { seedPrefixFlag } from "./table_flags.ts";
 import { commandOnPage, parseRun } from "../workbench/run/run_flags.ts";
 import { Progress } from "../workbench/cli/terminal/progress.ts";
 import { simulate } from "../workbench/run/run.ts";
@@ -16,6 +17,30 @@ import { type SimulatedRun } from "../workbench/cluster/run_options.ts";
 import { type Answer, TestCluster } from "../workbench/testing.ts";
 import { SeedPool } from "../workbench/search/seed_pool.ts";
 import { type SeedJob, type Verdict } from "../workbench/search/verdict.ts";
+
+const commandFlags = {
+  "seeds": number("count", {
+    value: "N",
+    help: "runs per model and workload",
+    default: 1000,
+  }),
+  "seed": seedPrefixFlag("ladder"),
+};
+
+/** The command line. */
+export const syntax: Command = {
+  name: "ladder",
+  synopsis: "[--seeds N] [--seed BASE]",
+  description:
+    "Measures the cost of each consistency model, and checks that its " +
+    "solution satisfies it but not the next stronger one.",
+  flags: commandFlags,
+};
+
+/** @throws {UsageError} */
+export function parseLadderOptions(args: readonly string[]) {
+  return new Arguments(args, syntax).values(commandFlags);
+}
 
 /** From weak to strong: the script's name of a model, and the checkers'. */
 const models = [
@@ -337,7 +362,7 @@ async function ladder(
 }
 
 if (import.meta.main) {
-  await runCommand("ladder", () => usage(commands.ladder), async (signal) => {
+  await runCommand("ladder", () => usage(syntax), async (signal) => {
     const options = parseLadderOptions(Deno.args);
     await using pool = new SeedPool({
       programs: ["beyond/list_append.ts"],

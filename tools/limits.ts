@@ -7,14 +7,41 @@
  *
  * @module
  */
+import { number } from "../checkers/util/flags.ts";
 import { runCommand } from "../workbench/cli/command.ts";
-import { usage } from "../workbench/run/arguments.ts";
-import { commands, parseLimitsOptions } from "../workbench/cli/options.ts";
+import { Arguments, type Command, usage } from "../workbench/run/arguments.ts";
+import { onlyFlag, seedPrefixFlag } from "./table_flags.ts";
 import { commandOnPage, parseRun } from "../workbench/run/run_flags.ts";
 import { type SimulatedRun } from "../workbench/cluster/run_options.ts";
 import { SeedPool } from "../workbench/search/seed_pool.ts";
 import { type SeedJob } from "../workbench/search/verdict.ts";
 import { named, programsOf, type Subject } from "./subjects.ts";
+
+const commandFlags = {
+  "seeds": number("count", {
+    value: "N",
+    help: "runs per cell, or fewer if they are slow; the last passing cell " +
+      "of a row gets 300",
+    default: 20,
+  }),
+  "seed": seedPrefixFlag("limits"),
+  "only": onlyFlag,
+};
+
+/** The command line. */
+export const syntax: Command = {
+  name: "limits",
+  synopsis: "[--seeds N] [--seed BASE] [--only NAME]",
+  description:
+    "Raises loss, latency and load until the solutions' guarantees " +
+    "fail.",
+  flags: commandFlags,
+};
+
+/** @throws {UsageError} */
+export function parseLimitsOptions(args: readonly string[]) {
+  return new Arguments(args, syntax).values(commandFlags);
+}
 
 /** A script with a promise, on a cluster and under a load of usual size. */
 interface Promised extends Subject {
@@ -344,7 +371,7 @@ async function limits(
 }
 
 if (import.meta.main) {
-  await runCommand("limits", () => usage(commands.limits), async (signal) => {
+  await runCommand("limits", () => usage(syntax), async (signal) => {
     const options = parseLimitsOptions(Deno.args);
     const chosen = named(options.only ?? "", subjects);
     await using pool = new SeedPool({

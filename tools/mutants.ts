@@ -10,13 +10,37 @@ import { allMutants, type Mutant } from "./mutants/list.ts";
 import { plant, root } from "./mutants/planting.ts";
 import { huntWithTests, type TestCatch } from "./mutants/run_tests.ts";
 import { runCommand } from "../workbench/cli/command.ts";
-import { usage } from "../workbench/run/arguments.ts";
-import { UsageError } from "../checkers/util/flags.ts";
-import { commands, parseMutantsOptions } from "../workbench/cli/options.ts";
+import { Arguments, type Command, usage } from "../workbench/run/arguments.ts";
+import { number, toggle, UsageError } from "../checkers/util/flags.ts";
 import { parseRun } from "../workbench/run/run_flags.ts";
 import { SeedPool } from "../workbench/search/seed_pool.ts";
 import { type SeedJob, type Verdict } from "../workbench/search/verdict.ts";
 import { say } from "../workbench/cluster/terminal.ts";
+
+const commandFlags = {
+  "seeds": number("count", {
+    value: "N",
+    help: "maximum number of seeds per mutant",
+    default: 1000,
+  }),
+  "update": toggle("write the results to docs/data/mutants.md"),
+};
+
+/** The command line. */
+export const syntax: Command = {
+  name: "mutants",
+  synopsis: "[--seeds N] [--update] [NAME ...]",
+  description:
+    "Plants one-line bugs, and searches for a seed that detects each.",
+  flags: commandFlags,
+  takesWords: true,
+};
+
+/** @throws {UsageError} */
+export function parseMutantsOptions(args: readonly string[]) {
+  const given = new Arguments(args, syntax);
+  return { ...given.values(commandFlags), names: given.words };
+}
 
 /** The share of the simulated mutants that must be caught. Seeds are random. */
 const MUST_BE_CAUGHT = 0.95;
@@ -193,5 +217,5 @@ async function main(signal: AbortSignal): Promise<number> {
 }
 
 if (import.meta.main) {
-  await runCommand("mutants", () => usage(commands.mutants), main);
+  await runCommand("mutants", () => usage(syntax), main);
 }

@@ -5,9 +5,10 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
+import { number } from "../checkers/util/flags.ts";
 import { runCommand } from "../workbench/cli/command.ts";
-import { usage } from "../workbench/run/arguments.ts";
-import { commands, parseScenariosOptions } from "../workbench/cli/options.ts";
+import { Arguments, type Command, usage } from "../workbench/run/arguments.ts";
+import { onlyFlag, seedPrefixFlag } from "./table_flags.ts";
 import { Progress } from "../workbench/cli/terminal/progress.ts";
 import { measure, settingsOf, whole } from "./scenarios/grid.ts";
 import { type About, pageOf } from "./scenarios/page.ts";
@@ -16,6 +17,30 @@ import { scripts } from "./scenarios/scripts.ts";
 import { SeedPool } from "../workbench/search/seed_pool.ts";
 import { type Seeds } from "../workbench/search/seeds.ts";
 import { named, programsOf, type Subject } from "./subjects.ts";
+
+const commandFlags = {
+  "seeds": number("count", {
+    value: "N",
+    help: "runs per solution and setting",
+    default: 6,
+  }),
+  "seed": seedPrefixFlag("scenarios"),
+  "only": onlyFlag,
+};
+
+/** The command line. */
+export const syntax: Command = {
+  name: "scenarios",
+  synopsis: "[--seeds N] [--seed BASE] [--only NAME]",
+  description:
+    "Measures the solutions under other latencies, sizes and faults.",
+  flags: commandFlags,
+};
+
+/** @throws {UsageError} */
+export function parseScenariosOptions(args: readonly string[]) {
+  return new Arguments(args, syntax).values(commandFlags);
+}
 
 /** What scenarios came to. */
 export interface Scenarios {
@@ -66,7 +91,7 @@ async function write({ page, pictures }: Scenarios): Promise<void> {
 }
 
 if (import.meta.main) {
-  const help = () => usage(commands.scenarios);
+  const help = () => usage(syntax);
   await runCommand("scenarios", help, async (signal) => {
     const { only, seeds, seed: base } = parseScenariosOptions(Deno.args);
     const chosen = named(only ?? "", scripts);

@@ -4,9 +4,10 @@
  * @module
  */
 import { counted } from "../checkers/findings/words.ts";
+import { number, text } from "../checkers/util/flags.ts";
 import { runCommand } from "../workbench/cli/command.ts";
-import { usage } from "../workbench/run/arguments.ts";
-import { commands, parseSoakOptions } from "../workbench/cli/options.ts";
+import { Arguments, type Command, usage } from "../workbench/run/arguments.ts";
+import { checkShardFlags, shardFlags } from "../workbench/cli/shard_flags.ts";
 import { parseRun } from "../workbench/run/run_flags.ts";
 import { Progress } from "../workbench/cli/terminal/progress.ts";
 import { type SimulatedRun } from "../workbench/cluster/run_options.ts";
@@ -14,7 +15,7 @@ import { freshSeed } from "../workbench/cluster/clock/random.ts";
 import { SeedPool } from "../workbench/search/seed_pool.ts";
 import { type SeedRunner } from "../workbench/search/seeds.ts";
 import { type SeedJob } from "../workbench/search/verdict.ts";
-import { describeWithHash } from "../workbench/search/describe.ts";
+import { describeSeed } from "../workbench/search/describe.ts";
 import {
   inShard,
   type Shard,
@@ -23,6 +24,41 @@ import {
 } from "../workbench/search/shards/tally.ts";
 import { named, programsOf, type Subject } from "./subjects.ts";
 import { say } from "../workbench/cluster/terminal.ts";
+
+const commandFlags = {
+  ...shardFlags,
+  "seeds": number("count", {
+    value: "N",
+    help: "total number of runs",
+    default: 10_000,
+  }),
+  "seed": text({
+    value: "BASE",
+    help: "prefix of the seeds: BASE/1, BASE/2, ...",
+    defaultText: "random",
+  }),
+  "only": text({
+    value: "NAME",
+    help: "run only the solutions whose name contains this text, such as kafka",
+    defaultText: "all",
+  }),
+};
+
+/** The command line. */
+export const syntax: Command = {
+  name: "soak",
+  synopsis: "[--seeds N] [--seed BASE] [--only NAME] [--shard I/N]",
+  description: "Simulates every solution under every mix of faults that it " +
+    "tolerates.",
+  flags: commandFlags,
+};
+
+/** @throws {UsageError} */
+export function parseSoakOptions(args: readonly string[]) {
+  const given = new Arguments(args, syntax);
+  checkShardFlags(given);
+  return given.values(commandFlags);
+}
 
 /** Seconds until who asks nobody serves its clients again. */
 const ALONE = 2;
@@ -390,7 +426,7 @@ export async function soak(
       verdict,
       async () =>
         `\n${subject.name}, ${mix.name}:` +
-        await describeWithHash(job, verdict, pool),
+        (await describeSeed(job, verdict, pool)).text,
       [subject.name, mix.name],
     );
     if (text !== undefined) progress.say(text);
@@ -402,7 +438,7 @@ export async function soak(
 }
 
 if (import.meta.main) {
-  await runCommand("soak", () => usage(commands.soak), async (signal) => {
+  await runCommand("soak", () => usage(syntax), async (signal) => {
     const options = parseSoakOptions(Deno.args);
     const { seed = freshSeed(), only, ...rest } = options;
     const chosen = named(only ?? "", subjects);

@@ -13,6 +13,11 @@ export class UsageError extends Error {
 
 /** One flag. */
 export interface Flag<T> {
+  /**
+   * A clearer name, which the help and printed commands use. The flag's original
+   * name is still accepted, and names its value in options and stored runs.
+   */
+  readonly alias?: string;
   /** A letter that stands for its name. */
   readonly short?: string;
   /** What stands for its value in the help, such as `FILE`; none: a switch. */

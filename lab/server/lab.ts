@@ -7,14 +7,52 @@ import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
 import { calledAs } from "../../workbench/run/called_as.ts";
-import { UsageError } from "../../checkers/util/flags.ts";
-import { parseLabOptions } from "../../workbench/cli/options.ts";
+import { number, toggle, UsageError } from "../../checkers/util/flags.ts";
+import { type CommandModule } from "../../workbench/cli/command_module.ts";
+import { Arguments, type Command } from "../../workbench/run/arguments.ts";
 import { RunError } from "../../workbench/cluster/nodes/node_host.ts";
 import { bundle, isBundled } from "../../workbench/store/bundle.ts";
 import { authorOf } from "../../workbench/store/run_folder.ts";
 import { openInBrowser } from "./browser.ts";
 import { listen, type Listening } from "./listen.ts";
 import { type Handler, labOf } from "./server.ts";
+
+const MAX_PORT = 65535;
+const PORT_RANGE = `a port, from 0 to ${MAX_PORT}`;
+
+const flags = {
+  "port": number("natural", {
+    value: "N",
+    help: "port to listen on, for this machine only; 0 picks a free port",
+    default: 8400,
+  }, PORT_RANGE),
+  "no-open": toggle("print the address without opening a browser"),
+};
+
+const syntax: Command = {
+  name: "lab",
+  synopsis: "[STORE FOLDER] [--port N] [--no-open]",
+  description:
+    "Serves the lessons, live clusters and stored runs to a browser.",
+  flags,
+  takesWords: true,
+};
+
+export const command: CommandModule = { syntax, run: labCommand };
+
+/** @throws {UsageError} */
+function parseLabOptions(args: readonly string[]) {
+  const given = new Arguments(args, syntax);
+  const { port, noOpen } = given.values(flags);
+  const [folder, extra] = given.words;
+  if (extra !== undefined) {
+    throw new UsageError(`lab shows one folder, but ${extra} is another`);
+  }
+  if (port > MAX_PORT) {
+    throw new UsageError(`--port wants ${PORT_RANGE}, got "${port}"`);
+  }
+  return { folder, port, noOpen };
+}
 
 /** What there is to look at. */
 const pages = ["runs", "app", "editor", "worker"] as const;

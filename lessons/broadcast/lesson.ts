@@ -5,7 +5,8 @@ const five =
   "-w broadcast --node-count 5 --rate 10 --time-limit 10 --latency 20";
 const cut = `${five} --nemesis partition --nemesis-interval 3`;
 /** Killed nodes come back with empty hands; what died with all who knew it may be lost. */
-const killed = `${five} --nemesis kill --nemesis-interval 3 --forgive-victims`;
+const killed =
+  `${five} --nemesis kill --nemesis-interval 3 --allow-loss-on-kill`;
 /** fly.io's 3d and 3e, for half the time. */
 const many =
   "-w broadcast --node-count 25 --rate 100 --time-limit 10 --latency 100";
@@ -255,7 +256,7 @@ export const broadcast: Lesson = {
           flags: "-w broadcast --node-count 5 --rate 10 --time-limit 10 " +
             "--latency 20 --nemesis partition,kill,pause " +
             "--nemesis-interval 3 --p-loss 0.1 --p-duplicate 0.1 " +
-            "--forgive-victims",
+            "--allow-loss-on-kill",
           seed: "lesson",
           valid: 10,
         },

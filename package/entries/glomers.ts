@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import process from "node:process";
 import { runInDeno } from "../run_in_deno.ts";
-import { commandsOfWorkbench as names } from "../../workbench/cli/options.ts";
+import { workbenchCommands } from "../../workbench/cli/command_table.ts";
 import { closest } from "../../checkers/util/closest.ts";
 import { wantsHelp } from "../../workbench/run/arguments.ts";
 import { callAs, calledAs } from "../../workbench/run/called_as.ts";
@@ -25,6 +25,7 @@ if (first === "--version") {
   process.exit(0);
 }
 
+const names = workbenchCommands.map(({ name }) => name);
 const asksForHelp = wantsHelp(process.argv.slice(2));
 
 // Node.js has no sandbox in which programs of strangers could run.
@@ -39,7 +40,7 @@ if (
   console.error(
     `${calledAs("")}: ` +
       (near === undefined
-        ? "--bin is missing: the program that is to be judged"
+        ? "--bin is missing: name the node program to test"
         : `there is no command ${first}; did you mean ${near}?`),
   );
   process.exit(2);

@@ -9,7 +9,7 @@ import {
   type Program,
   workloads,
 } from "../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import { TestCluster } from "../../workbench/testing.ts";
 import { tries } from "../support/tries.ts";

@@ -16,7 +16,7 @@ import { toEdn } from "../../workbench/store/edn.ts";
 import { parseTestOptions } from "../../workbench/cli/options.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import { type Node } from "../../lib/maelstrom.ts";
-import { parse } from "../../workbench/cli/run_challenges.ts";
+import { parse } from "../../workbench/cli/commands/challenges/options.ts";
 import { textDraft } from "../../checkers/findings/build.ts";
 import { assertSnapshot } from "../support/snapshot.ts";
 import { history, op } from "../support/history.ts";

@@ -17,7 +17,7 @@ import {
   RpcError,
   string,
 } from "../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import { TestCluster } from "../../workbench/testing.ts";
 import { assertMentions } from "../support/mentions.ts";

@@ -9,7 +9,7 @@ import {
   string,
 } from "../../lib/maelstrom.ts";
 import { TestCluster } from "../../workbench/testing.ts";
-import { parseTestOptions } from "../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { simulate } from "../../workbench/run/run.ts";
 
 const weak = "--consistency-models read-uncommitted";

@@ -8,6 +8,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { planIn, runOf } from "../../lab/run/plan.ts";
+import { workbenchCommands } from "../../workbench/cli/command_table.ts";
 import { surfaceOf } from "../support/surface.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
@@ -45,7 +46,9 @@ const nameOf = (line: string): string =>
 
 const now = new Set([
   ...surfaceOf(modules),
-  ...helpOf("glomers.ts", "--help"),
+  ...workbenchCommands.flatMap(({ name }) =>
+    helpOf("glomers.ts", name, "--help")
+  ),
   ...helpOf("workbench/cli/run_challenges.ts", "help"),
 ]);
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { parseSimulateOptions } from "../../workbench/cli/options.ts";
+import { parseSimulateOptions } from "../../workbench/cli/commands/simulate/options.ts";
 import { soak } from "../../tools/soak.ts";
 import { type Subject } from "../../tools/subjects.ts";
 import { printed, SeedsHere } from "../support/seeds.ts";

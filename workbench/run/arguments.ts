@@ -1,10 +1,9 @@
 /**
- * What reads a command line by a table of flags, writes one, and tells of it in
- * the help and in the docs.
+ * Parses, writes and documents command lines, based on tables of flags.
  *
  * @module
  */
-// As node:util has it, and for browsers, too.
+// The same function as in node:util, but it also runs in browsers.
 import { parseArgs } from "@pkgjs/parseargs";
 import { meant } from "../../checkers/util/closest.ts";
 import { calledAs } from "./called_as.ts";
@@ -13,6 +12,7 @@ import {
   type Flag,
   type Flags,
   quoted,
+  toggle,
   UsageError,
   type Values,
 } from "../../checkers/util/flags.ts";
@@ -23,36 +23,69 @@ const LEADING_DASHES = /^[-\u2010-\u2015\u2212]+/;
 /** A typographic quote at the start of an argument or of an inline value. */
 const OPENING_QUOTE = /(?<=^|^--[\w-]+=)[\u2018-\u201f]/;
 
-/** What a command takes. */
+/** The syntax of a command. */
 export interface Command {
-  /** As one types it. */
+  /** The words that select the command, such as `workbench test`. */
   readonly name: string;
-  /** What follows the name, in short. */
+  /** A summary of its arguments. */
   readonly synopsis: string;
-  /** Flags, in the order in which they are told. */
+  /** A paragraph for the help that describes what the command does. */
+  readonly description?: string;
+  /** The flags, in the order of the help. `--help` is always accepted. */
   readonly flags: Flags;
-  /** Flags that it takes, but does not tell of. */
-  readonly untold?: Flags;
-  /** Whether words that belong to no flag are its own. @default false */
+  /** Flags that are accepted but not listed in the help. */
+  readonly hidden?: Flags;
+  /** Whether it accepts positional arguments. @default false */
   readonly takesWords?: boolean;
   /** Whether arguments for the node follow a bare `--`. @default false */
   readonly takesNodeArguments?: boolean;
-  /** What to say of a flag that it does not have, if there is more to say. */
+  /** Returns a specific error message for an unknown flag, if there is one. */
   instead?(name: string, words: readonly string[]): string | undefined;
 }
 
-/** A command line that was taken apart. */
+/** A flag that the command does not have. Another command may have it. */
+export class UnknownFlagError extends UsageError {
+  /** The name of the flag, without dashes. */
+  readonly flag: string;
+
+  /**
+   * @param rawName the flag as it was typed, with its dashes
+   * @param known the names that the command accepts, without dashes
+   */
+  constructor(rawName: string, known: readonly string[]) {
+    const flag = rawName.replace(/^-+/, "");
+    super(`there is no flag ${rawName}${meant(flag, known, "--")}`);
+    this.flag = flag;
+  }
+}
+
+const helpFlag: Flags = { help: { ...toggle("print this help"), short: "h" } };
+
+/** Maps each accepted name, including aliases, to the flag's key in the table. */
+export function acceptedNames(flags: Flags): Map<string, string> {
+  const names = new Map<string, string>();
+  for (const [name, { alias }] of Object.entries(flags)) {
+    if (alias !== undefined) names.set(alias, name);
+    names.set(name, name);
+  }
+  return names;
+}
+
+/** A parsed command line. */
 export class Arguments {
-  /** Words that belong to no flag. */
+  /** The positional arguments. */
   readonly words: readonly string[];
-  /** What follows a bare `--`. */
+  /** The arguments after a bare `--`. */
   readonly nodeArguments: readonly string[];
   readonly #given = new Map<string, string[]>();
+  /** The name or alias by which each flag was given, for error messages. */
+  readonly #typedNames = new Map<string, string>();
 
   /** @throws {UsageError} for flags that the command does not have */
   constructor(args: readonly string[], command: Command) {
     const { takesWords, takesNodeArguments, instead } = command;
-    const flags = { ...command.flags, ...command.untold };
+    const flags = { ...command.flags, ...command.hidden, ...helpFlag };
+    const names = acceptedNames(flags);
     refusePasted(args);
     const own = [...ownArguments(args)];
     const isCut = own.length < args.length;
@@ -65,10 +98,11 @@ export class Arguments {
     const { tokens } = parseArgs({
       args: own,
       options: Object.fromEntries(
-        Object.entries(flags).map(([name, { short, value }]) => [name, {
-          type: value === undefined ? "boolean" : "string",
-          ...(short === undefined ? {} : { short }),
-        }]),
+        Array.from(names, ([name, key]) => {
+          const { short, value } = flags[key];
+          const type = value === undefined ? "boolean" : "string";
+          return [name, short === undefined ? { type } : { type, short }];
+        }),
       ),
       strict: false,
       tokens: true,
@@ -87,20 +121,21 @@ export class Arguments {
         );
       }
       const { name, rawName, value, inlineValue } = token;
-      if (!Object.hasOwn(flags, name)) {
+      const key = names.get(name);
+      if (key === undefined) {
         const hint = instead?.(name, words);
         throw hint === undefined
-          ? noSuchFlag(rawName, Object.keys(flags))
+          ? new UnknownFlagError(rawName, [...names.keys()])
           : new UsageError(hint);
       }
-      const flag = flags[name];
+      const flag = flags[key];
       if (flag.value === undefined && value !== undefined) {
         throw new UsageError(`${rawName} takes no value, got "${value}"`);
       }
       if (flag.value !== undefined) {
         const isFlag = !inlineValue && /^-\D/.test(value ?? "");
         if (value === undefined || isFlag) {
-          flag.read("", name, flag.default); // may say better what it wants
+          flag.read("", name, flag.default); // may throw a more specific error
           const but = isFlag
             ? `, but ${value} follows. If that is the value, write ` +
               quoted([`--${name}=${value}`])
@@ -108,8 +143,9 @@ export class Arguments {
           throw new UsageError(`${rawName} wants ${flag.value}${but}`);
         }
       }
-      const texts = this.#given.get(name) ?? [];
-      this.#given.set(name, [...texts, value ?? ""]);
+      const texts = this.#given.get(key) ?? [];
+      this.#given.set(key, [...texts, value ?? ""]);
+      this.#typedNames.set(key, name);
     }
     this.words = words;
   }
@@ -118,25 +154,26 @@ export class Arguments {
     return this.#given.has(name);
   }
 
-  /** What was given for some of the command's flags. @throws {UsageError} */
+  /** Returns the values of some of the command's flags. @throws {UsageError} */
   values<F extends Flags>(flags: F): Values<F> {
     const entries = Object.entries(flags).map(([name, flag]) => {
       const texts = this.#given.get(name) ?? [];
+      const typedName = this.#typedNames.get(name) ?? name;
       const value = texts.reduce<unknown>(
-        (earlier, text) => flag.read(text, name, earlier),
+        (earlier, text) => flag.read(text, typedName, earlier),
         flag.default,
       );
       return [camel(name), value];
     });
-    // What the table's types say is what its functions have just returned.
+    // Each value came from its flag's `read`, so it has that flag's type.
     return Object.fromEntries(entries) as Values<F>;
   }
 }
 
-/** What a command takes that takes flags only. */
+/** Lists the flags of a command that has no positional arguments. */
 function onlyFlags({ name, flags }: Command): string {
-  const own = Object.keys(flags).filter((it) => it !== "help");
-  const shown = own.map((it) => spelled(it, flags[it]));
+  const own = Object.entries(flags);
+  const shown = own.map(([name, flag]) => spelled(name, flag));
   const count = own.length === 1 ? "one flag" : "flags";
   return `${name} has ${count}, ${shown.join(", ")}, and nothing else`;
 }
@@ -152,19 +189,20 @@ export function argumentsFor<F extends Flags>(
     const text = flag.write(value);
     const isDefault = JSON.stringify(value) === JSON.stringify(flag.default);
     if (isDefault) return [];
-    if (flag.value === undefined) return [`--${name}`];
-    if (LEADING_DASHES.test(text)) return [`--${name}=${text}`];
-    return [flag.short === undefined ? `--${name}` : `-${flag.short}`, text];
+    const long = `--${flag.alias ?? name}`;
+    if (flag.value === undefined) return [long];
+    if (LEADING_DASHES.test(text)) return [`${long}=${text}`];
+    return [flag.short === undefined ? long : `-${flag.short}`, text];
   });
 }
 
-/** What follows a bare `--` is for the node, whatever it looks like. */
+/** Returns the arguments before a bare `--`. The rest are for the node. */
 export function ownArguments(args: readonly string[]): readonly string[] {
   const end = args.indexOf("--");
   return end < 0 ? args : args.slice(0, end);
 }
 
-/** Whether a command line asks for help, be the rest of it right or wrong. */
+/** Whether a command line asks for help, even if it is otherwise invalid. */
 export function wantsHelp(args: readonly string[]): boolean {
   const own = ownArguments(args);
   return own.includes("--help") || own.includes("-h");
@@ -196,24 +234,14 @@ export function refusePasted(args: readonly string[]): void {
   }
 }
 
-/**
- * @param rawName as it was typed, with its dashes
- * @param known names without dashes
- */
-export function noSuchFlag(
-  rawName: string,
-  known: readonly string[],
-): UsageError {
-  const name = rawName.replace(/^-+/, "");
-  return new UsageError(
-    `there is no flag ${rawName}${meant(name, known, "--")}`,
-  );
-}
-
-/** A flag with its letter and its value: `-w, --workload NAME`. */
-const spelled = (name: string, { short, value }: Flag<unknown>) =>
-  `${short === undefined ? "" : `-${short}, `}--${name}` +
+/** Formats a flag with its short form and its value: `-w, --workload NAME`. */
+const spelled = (name: string, { alias, short, value }: Flag<unknown>) =>
+  `${short === undefined ? "" : `-${short}, `}--${alias ?? name}` +
   (value === undefined ? "" : ` ${value}`);
+
+/** Returns a flag's description, with its original name if it has an alias. */
+const helpOf = (name: string, { alias, help }: Flag<unknown>) =>
+  alias === undefined ? help : `${help}; also accepted as \`--${name}\``;
 
 const defaultOf = (flag: Flag<unknown>) =>
   flag.defaultText ??
@@ -221,44 +249,37 @@ const defaultOf = (flag: Flag<unknown>) =>
       ? ""
       : flag.write(flag.default));
 
-/** How wide the help's first column is, and the whole. */
-const [COLUMN, WIDTH] = [27, 80];
+/** The width of the help's first column. */
+const COLUMN = 27;
+/** The width of the help. */
+const WIDTH = 80;
 
-/**
- * What a command takes, for a terminal.
- *
- * @param told instead of all its flags
- * @param others what is to be said of the rest
- */
-export function usage(
-  { name, synopsis, flags }: Command,
-  told: Flags = flags,
-  others = "",
-): string {
-  const last = others === "" ? [] : [`      ${others}`];
+/** Formats the help of a command. */
+export function usage(command: Command): string {
+  const { name, synopsis, description, flags } = command;
   return [
     `Usage: ${calledAs(name)} ${synopsis}`,
+    ...description ? ["", ...wrap(plain(description), WIDTH)] : [],
     "",
-    ...rowsOf(Object.entries(told)),
-    ...last,
+    ...rowsOf(Object.entries({ ...flags, ...helpFlag })),
   ].join("\n");
 }
 
-/** Flags as lines for a terminal. */
+/** Formats flags as rows of the help. */
 export function rowsOf(
   flags: Iterable<readonly [name: string, flag: Flag<unknown>]>,
 ): string[] {
   return Array.from(flags, ([name, flag]) => {
-    const words = plain(flag.help);
+    const words = plain(helpOf(name, flag));
     const value = plain(defaultOf(flag));
     return rowOf(
       `${flag.short === undefined ? "      " : "  "}${spelled(name, flag)}`,
-      value === "" ? words : `${words} (${value})`,
+      value === "" ? words : `${words} (default: ${value})`,
     );
   });
 }
 
-/** A name and what is to be said of it, as lines for a terminal. */
+/** Formats a name and its description as a row of the help. */
 export function rowOf(left: string, text: string): string {
   const right = wrap(plain(text), WIDTH - COLUMN);
   const [first, ...others] = left.length >= COLUMN ? ["", ...right] : right;
@@ -281,21 +302,22 @@ function wrap(text: string, width: number): string[] {
   return lines;
 }
 
-/** Flags as a list in Markdown: flag, what it does, default. */
+/** Formats flags as a Markdown list, with descriptions and defaults. */
 export function listOf(flags: Flags): string {
-  return Object.entries(flags).filter(([name]) => name !== "help")
-    .map(([name, flag]) => {
-      const text = defaultOf(flag);
-      const isWords = flag.defaultText !== undefined || /^[\d.]*$/.test(text);
-      const see = flag.see === undefined ? "" : `; see ${flag.see}`;
-      const byDefault = text === ""
-        ? ""
-        : `. Default: ${isWords ? text : `\`${text}\``}`;
-      return `- \`${spelled(name, flag)}\`: ${flag.help}${see}${byDefault}`;
-    }).join("\n");
+  return Object.entries(flags).map(([name, flag]) => {
+    const text = defaultOf(flag);
+    const isWords = flag.defaultText !== undefined || /^[\d.]*$/.test(text);
+    const see = flag.see === undefined ? "" : `; see ${flag.see}`;
+    const byDefault = text === ""
+      ? ""
+      : `. Default: ${isWords ? text : `\`${text}\``}`;
+    return `- \`${spelled(name, flag)}\`: ${
+      helpOf(name, flag)
+    }${see}${byDefault}`;
+  }).join("\n");
 }
 
-/** What a command says of a wrong command line: one sentence, and where more is. */
+/** Formats a usage error, with a pointer to the help. */
 export function complaint(command: string, { message }: UsageError): string {
-  return `${command}: ${message}\n${command} --help shows all flags.`;
+  return `${command}: ${message}\nRun ${command} --help for usage.`;
 }

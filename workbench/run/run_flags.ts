@@ -1,6 +1,6 @@
 /**
- * The flags that say what a run is, from a command line to a run and back. A
- * page does that, too: nothing here is Deno's alone.
+ * The flags that define a run, and the conversions between a command line and a
+ * run. The lab uses this module too, so it must work in a browser.
  *
  * @module
  */
@@ -53,8 +53,8 @@ const MAX_QUOTED_ID = 40;
 const names = oneOf(Object.keys(workloadSpecs), {
   short: "w",
   value: "NAME",
-  help: `one of ${Object.keys(workloadSpecs).join(", ")}; or a file with ` +
-    "your own, such as `mine/workload.ts`",
+  help: `the workload: ${Object.keys(workloadSpecs).join(", ")}, or a file ` +
+    "with a custom workload, such as `mine/workload.ts`",
   see: "[requests](protocol.md#requests)",
   default: "lin-kv",
 });
@@ -67,11 +67,11 @@ export const workload = {
   } satisfies Flag<string>,
 };
 
-/** What a command line names as its workload, be the rest right or wrong. */
+/** Returns the value of `-w`, even if the command line is otherwise invalid. */
 export const workloadIn = (args: readonly string[]): string | undefined =>
   textIn(args, "workload", "w");
 
-/** A flag's text, be the rest of the command line right or wrong. */
+/** Returns a flag's text, even if the command line is otherwise invalid. */
 export function textIn(
   args: readonly string[],
   name: string,
@@ -106,7 +106,7 @@ export function workloadOf(args: readonly string[]): Workload | undefined {
 interface WorkloadFlag {
   readonly name: string;
   readonly flag: Flag<unknown>;
-  /** Who has it. */
+  /** The workloads that have it. */
   readonly workloads: readonly string[];
 }
 
@@ -122,7 +122,13 @@ export const workloadFlags: readonly WorkloadFlag[] = (() => {
   return [...found.values()];
 })();
 
-/** The names of these flags, each with the workloads that have it. */
+/** Finds a flag of a built-in workload by its name or alias. */
+export const workloadFlagNamed = (name: string): WorkloadFlag | undefined =>
+  workloadFlags.find((entry) =>
+    entry.name === name || entry.flag.alias === name
+  );
+
+/** Maps the name of each workload flag to the workloads that have it. */
 export function flagsOfWorkloads(): Map<string, readonly string[]> {
   const all = new Map<string, readonly string[]>();
   for (const { name, workloads } of workloadFlags) {
@@ -131,13 +137,13 @@ export function flagsOfWorkloads(): Map<string, readonly string[]> {
   return all;
 }
 
-/** Who has a flag: `broadcast and g-set`. */
+/** Lists the workloads that have a flag: `broadcast and g-set`. */
 export function ownersOf(name: string): string {
   const all = flagsOfWorkloads().get(name) ?? [];
   return all.length > 2 ? all.join(", ") : all.join(" and ");
 }
 
-/** Flags that mean nothing to a workload, but are taken as Maelstrom does. */
+/** Returns the flags that a workload ignores but accepts, as Maelstrom does. */
 export const ignoredBy = ({ flags = {} }: Workload): Flags =>
   Object.fromEntries(
     workloadFlags.filter(({ name, flag }) =>
@@ -145,7 +151,7 @@ export const ignoredBy = ({ flags = {} }: Workload): Flags =>
     ).map(({ name, flag }) => [name, flag]),
   );
 
-/** A command with the flags that are the workload's own. */
+/** Adds the flags of the selected workload to a command. */
 export function withWorkload(
   command: Command,
   args: readonly string[],
@@ -162,37 +168,35 @@ export function withWorkload(
   return {
     ...command,
     flags: { ...command.flags, ...own },
-    untold: { ...command.untold, ...ignoredBy(workload) },
+    hidden: { ...command.hidden, ...ignoredBy(workload) },
     instead(flag, words) {
-      const owners = ownersOf(flag);
-      if (owners === "") return command.instead?.(flag, words);
-      const { besides } = workloadFlags.find((it) => it.name === flag)?.flag ??
-        {};
-      return `--${flag} is for ${owners}, not for ${name}` +
+      const foreign = workloadFlagNamed(flag);
+      if (foreign === undefined) return command.instead?.(flag, words);
+      const { besides } = foreign.flag;
+      return `--${flag} is for ${ownersOf(foreign.name)}, not for ${name}` +
         (besides === undefined ? "" : `; ${besides}`);
     },
   };
 }
 
-/** Who the nodes and the clients are. */
+/** Flags that define the nodes and the clients. */
 export const nodeFlags = {
   "node-count": optional(number("count", {
     value: "N",
-    help: "N nodes, `n0` to `n(N-1)`; overrides other names",
+    help: "number of nodes, named `n0` to `n(N-1)`; overrides other names",
     default: 5,
   })),
   "node": {
     short: "n",
     value: "NAME",
-    help: "a node with this name; may be repeated",
+    help: "add a node with this name; may be repeated",
     default: [],
     read: (name, _, names) => [...names, name],
     write: (names) => names.join(),
   } satisfies Flag<readonly string[]>,
   "nodes": optional<readonly string[]>({
     value: "A,B",
-    help:
-      "nodes with these names, added to those of `--node` and `--nodes-file`",
+    help: "node names, in addition to those of `--node` and `--nodes-file`",
     default: [],
     defaultText: "`n1` to `n5`",
     read: list,
@@ -200,14 +204,14 @@ export const nodeFlags = {
   }),
   "nodes-file": optional<readonly string[]>({
     value: "FILE",
-    help: "nodes with the names in this file",
+    help: "read node names from this file",
     default: [],
     read: readNames,
     write: (names) => names.join(),
   }),
   "concurrency": {
     value: "N",
-    help: "number of clients; `2n` means two for each node",
+    help: "number of clients; `2n` means two per node",
     default: { clients: 1, each: true },
     read(text) {
       const [, n, unit] = /^([1-9]\d*)(n?)$/.exec(text) ?? [];
@@ -223,18 +227,18 @@ export const nodeFlags = {
 
 const distribution = oneOf<string>(latencies.names, {
   value: "NAME",
-  help:
-    "`constant`, `uniform` (0 to twice the mean), `exponential`; or a file " +
-    "with your own, such as `mine/latency.ts`",
+  help: "latency distribution: `constant`, `uniform` (0 to twice the " +
+    "mean), `exponential`, or a file with a custom one, such as " +
+    "`mine/latency.ts`",
   see: "[latencies](extending.md#a-latency)",
   default: "constant",
 });
 
 const kinds = someOf(faults, {
   value: "FAULTS",
-  help:
-    "faults: some of `partition,kill,pause,one-way,membership`, and files " +
-    "with your own, such as `kill,mine/nemesis.ts`",
+  help: "faults to inject, separated by commas: any of " +
+    "`partition,kill,pause,one-way,membership`, or files with custom " +
+    "faults, as in `kill,mine/nemesis.ts`",
   see: "[faults](extending.md#a-fault)",
   default: [],
   defaultText: "none",
@@ -251,14 +255,13 @@ export function shortest(name: string): string {
 export const maelstroms = {
   "time-limit": number("positive", {
     value: "S",
-    help: "seconds of load",
+    help: "duration of the load, in seconds",
     default: 60,
   }),
   "rate": number("notNegative", {
     value: "N",
-    help:
-      "operations per second, over all clients, at random intervals; with 0 " +
-      "there are only the final ones",
+    help: "operations per second across all clients, at random intervals; 0 " +
+      "runs only the final operations",
     default: 5,
   }),
   "latency": number("notNegative", {
@@ -282,141 +285,152 @@ export const maelstroms = {
   } satisfies Flag<readonly string[]>,
   "nemesis-interval": number("positive", {
     value: "S",
-    help: "mean seconds from a fault to its end, and from there to the next",
+    help: "mean duration of a fault, and of the pause between faults, in " +
+      "seconds",
     default: 10,
   }),
   "availability": optional(numberOr("total", "share", {
     value: "P",
-    help: "`total`, or the share of operations that must succeed",
+    help: "fraction of operations that must succeed, or `total`",
     default: 0,
   })),
-  "log-stderr": toggle("shows the nodes' stderr"),
-  "log-net-send": toggle("shows messages as they are sent"),
-  "log-net-recv": toggle("shows messages as they arrive"),
+  "log-stderr": toggle("print the nodes' stderr"),
+  "log-net-send": toggle("print messages as they are sent"),
+  "log-net-recv": toggle("print messages as they are received"),
 };
 
-/** What Maelstrom does not have. */
+/** The flag that all commands with a verdict share. */
+export const maelstromVerdictFlag = {
+  "as-maelstrom": {
+    ...toggle(
+      "also print the verdict that Maelstrom would give; the exit code does " +
+        "not change",
+      "[differences](differences.md)",
+    ),
+    alias: "show-maelstrom-verdict",
+  },
+};
+
+/** Flags that Maelstrom does not have. */
 export const ours = {
   "delivery": oneOf(["maelstrom", "independent"], {
     value: "NAME",
-    help:
-      "`maelstrom`: a message waits for earlier ones to the same receiver; " +
-      "`independent`: it does not",
+    help: "delivery order: with `maelstrom`, a message waits for earlier " +
+      "messages to the same receiver; with `independent`, it does not",
     see: "[the network](#the-network)",
     default: "maelstrom",
   }),
   "down-queue": numberOr("unbounded", "natural", {
     value: "N",
-    help:
-      "how many messages wait for a paused or dead node; further ones are " +
-      "lost. `unbounded`: all wait for a paused node, none for a dead one",
+    help: "number of messages queued for a paused or killed node; further " +
+      "messages are lost. `unbounded` queues all for a paused node and " +
+      "none for a killed one",
     see: "[the network](#the-network)",
     default: 10,
   }, 'a number of messages, or "unbounded"'),
   "p-loss": number("share", {
     value: "P",
-    help: "share of messages between servers, services included, that is lost",
+    help: "probability that a message between servers, including services, " +
+      "is lost",
     default: 0,
   }),
   "p-duplicate": number("share", {
     value: "P",
-    help: "share of these messages that arrives twice",
+    help: "probability that a message between servers is delivered twice",
     default: 0,
   }),
   "recovers-within": optional(number("positive", {
     value: "S",
-    help: "wants each node to serve its clients within S seconds after the " +
-      "last fault; the load goes on, to measure that",
+    help: "require every node to serve its clients within S seconds of the " +
+      "last fault; the load continues in order to measure this",
     see: "[recovery](#recovery)",
     default: 10,
   })),
   "disk": toggle(
-    "gives each node a disk: adds `--data-dir data` to its arguments, where " +
+    "give each node a disk, by adding `--data-dir data` to its arguments; " +
       "`data` is a folder of this run",
     "[disks](#disks)",
   ),
-  "wipe": toggle(
-    "a killed node loses its disk, too; wants `--disk`",
-  ),
-  "as-maelstrom": toggle(
-    "also prints what Maelstrom's verdict would be; the exit code stays ours",
-    "[differences](differences.md)",
-  ),
+  "wipe": toggle("erase a node's disk when it is killed; requires `--disk`"),
+  ...maelstromVerdictFlag,
   "seed": text({
     value: "TEXT",
-    help: "repeats the workbench's random choices of an earlier run, which " +
-      "printed its seed. Only a simulated run repeats exactly, because the " +
-      "timing of real processes varies",
+    help: "seed for the workbench's random choices; every run prints its " +
+      "seed. Only a simulated run repeats exactly, because the timing " +
+      "of real processes varies",
     defaultText: "random",
   }),
 };
 
-/** What only a run under virtual time can do. */
+/** Flags that require virtual time. */
 export const simulated = {
   "clock-skew": number("notNegative", {
     value: "MS",
-    help: "the nodes' clocks drift, and jump by up to this many ms",
+    help: "make the nodes' clocks drift, and jump by up to this many ms",
     default: 0,
   }, "a number of ms"),
   "disk-latency": number("notNegative", {
     value: "MS",
-    help: "mean time that a sync of a disk takes",
+    help: "mean duration of a disk sync",
     default: 1,
   }, "a number of ms"),
   "disk-size": numberOr("unbounded", "natural", {
     value: "BYTES",
-    help: "how much there is room for on each node's disk",
+    help: "capacity of each node's disk",
     default: "unbounded",
   }, 'a number of bytes, or "unbounded"'),
   "p-corrupt": number("share", {
     value: "P",
-    help: "share of kills after which one bit of the node's disk has flipped",
+    help: "probability that a kill flips one bit on the node's disk",
     default: 0,
   }),
-  "p-crash": optional(number("share", {
-    value: "P",
-    help:
-      "share of the nemesis's kills that are process crashes, after which " +
-      "unsynced data is still readable and still unsynced; the other kills " +
-      "are power failures",
-    see: "[disks](simulation.md#disks)",
-    default: 0,
-    defaultText: "0",
-  })),
+  "p-crash": {
+    alias: "p-process-crash",
+    ...optional(number("share", {
+      value: "P",
+      help:
+        "probability that a kill by the nemesis is a process crash, which " +
+        "leaves unsynced data readable but still unsynced; other kills " +
+        "are power failures",
+      see: "[disks](simulation.md#disks)",
+      default: 0,
+      defaultText: "0",
+    })),
+  },
   "keep-ops": ranges({
     value: "RANGES",
-    help: "sends only these requests, and the final ones, as in " +
-      "`3,7-9`; or `none`",
+    help: "send only these requests and the final ones, as in `3,7-9`, or " +
+      "`none`",
     defaultText: "all",
   }),
   "keep-faults": ranges({
     value: "RANGES",
-    help: "keeps only these faults, as in `0,2`; or `none`",
+    help: "inject only these faults, as in `0,2`, or `none`",
     defaultText: "all",
   }),
   "script-of-faults": optional<ScriptOfFaults>({
+    alias: "fault-script",
     value: "FILE",
-    help: "what to do by hand and when, one step a line, such as " +
+    help: "inject the faults in this file, one per line, such as " +
       '`{"at":1500,"do":"kill","node":"n1"}`',
-    see: "[by hand](simulation.md#by-hand)",
+    see: "[fault scripts](simulation.md#by-hand)",
     default: { file: "", steps: [] },
     read: (path) => ({ file: resolve(path), steps: readScript(path) }),
     write: ({ file }) => shortest(file),
   }),
   "journal-hash": text({
     value: "HASH",
-    help:
-      "the hash of this seed's journal in an earlier run; a run with another " +
-      "hash is reported, and fails",
+    help: "expected hash of the journal, from an earlier run of this seed; " +
+      "the run fails if its hash differs",
   }),
 };
 
 export const program = {
   "program": text({
     value: "FILE",
-    help:
-      "the node's program; required: TypeScript with a default export, a folder " +
-      "with one in Go or Rust, a .go, .rs or .c file, or a .wasm module",
+    help: "the node program (required): a TypeScript module with a default " +
+      "export, a Go or Rust project folder, a .go, .rs or .c file, or a " +
+      ".wasm module",
   }),
 };
 
@@ -456,7 +470,7 @@ export function runOptions(given: Arguments): RunOptions {
     refuseScript(shortest(file), () => checkNodes(steps, nodeIds));
   }
   const known = knownWorkload(settings.workload);
-  // What has no effect must be right all the same.
+  // Ignored flags must still have valid values.
   if (known !== undefined) given.values(ignoredBy(known));
   const { clients, each } = concurrency;
   return {
@@ -475,11 +489,36 @@ const DEFAULT_NODES: readonly string[] = ["n1", "n2", "n3", "n4", "n5"];
 export const numbered = (count: number) =>
   Array.from({ length: count }, (_, i) => `n${i}`);
 
-/** The shortest command that repeats a run, for people. */
+/** Returns the shortest command that repeats a simulated run. */
 export const commandFor = (run: SimulatedRun, runSh?: string): string =>
   `${calledAs("workbench simulate", runSh)} ${quoted(wordsFor(run))}`;
 
-/** The same for a page, which is there for those without a Deno too. */
+/** Returns the shortest command that runs a test of processes again. */
+export function testCommandFor(
+  run: RunOptions & { readonly bin: string },
+  extraFlags: readonly string[] = [],
+): string {
+  const words = wordsWith(run, [
+    "--bin",
+    programArgument(run.bin),
+    ...extraFlags,
+  ]);
+  return `${calledAs("workbench test")} ${quoted(words)}`;
+}
+
+/** Like {@linkcode commandFor}, with flags that are not part of the run. */
+export function simulateCommandFor(
+  run: SimulatedRun,
+  extraFlags: readonly string[],
+): string {
+  const words = wordsFor(run);
+  const end = ownArguments(words).length;
+  return `${calledAs("workbench simulate")} ${
+    quoted(words.toSpliced(end, 0, ...extraFlags))
+  }`;
+}
+
+/** Returns the command for a web page, whose readers may not have Deno. */
 export const commandOnPage = (run: SimulatedRun): string =>
   commandFor(run, "./run.sh");
 
@@ -504,20 +543,29 @@ export function parseRun(words: readonly string[]): SimulatedRun {
   return simulatedRun(new Arguments(words, withWorkload(command, words)));
 }
 
-/** The fewest words that say what a run is, as {@linkcode parseRun} reads them. */
+/** Returns the shortest argument list that {@linkcode parseRun} reads as a run. */
 export function wordsFor(run: SimulatedRun): string[] {
+  return wordsWith(run, ["--program", programArgument(run.program)]);
+}
+
+/** Shortens the absolute path of a program that is in the working directory. */
+function programArgument(absolute: string): string {
+  const path = relative("", absolute);
+  return path.startsWith("..") ? absolute : pathArgument(path);
+}
+
+/** @param programFlags the arguments that name the node program */
+function wordsWith(run: RunOptions, programFlags: readonly string[]): string[] {
   const { nodeIds, concurrency, args } = run;
-  const path = relative("", run.program);
   const isNumbered = nodeIds.join() === numbered(nodeIds.length).join();
   const isUsual = nodeIds.join() === DEFAULT_NODES.join();
-  // Not what stands in a list between commas.
+  // Some names cannot be written in a comma-separated list.
   const isOdd = list(nodeIds.join()).length !== nodeIds.length ||
     nodeIds.some((id) => id !== id.trim());
   const each = concurrency / nodeIds.length;
   return [
     ...argumentsFor(workload, run),
-    "--program",
-    path.startsWith("..") ? run.program : pathArgument(path),
+    ...programFlags,
     ...argumentsFor(nodeFlags, {
       nodeCount: isNumbered ? nodeIds.length : undefined,
       node: [],
@@ -535,7 +583,7 @@ export function wordsFor(run: SimulatedRun): string[] {
 }
 
 function readScript(file: string): FaultStep[] {
-  const text = textOf("script-of-faults", file, "do by hand what it does");
+  const text = textOf("fault-script", file, "inject the faults manually");
   return refuseScript(file, () => parseFaultScript(text));
 }
 
@@ -545,7 +593,7 @@ function refuseScript<T>(file: string, read: () => T): T {
     return read();
   } catch (error) {
     if (!(error instanceof FaultScriptError)) throw error;
-    throw new UsageError(`--script-of-faults ${file}, ${error.message}`);
+    throw new UsageError(`--fault-script ${file}, ${error.message}`);
   }
 }
 

@@ -1,74 +1,88 @@
 /**
- * A verdict in words, and how to see that run again.
+ * Describes a failed seed, with the command that replays it.
  *
  * @module
  */
-import { tellMaelstroms } from "../../checkers/result.ts";
-import { formatFindings } from "../../checkers/findings/text.ts";
+import { tellMaelstroms, wordOf } from "../../checkers/result.ts";
+import { type Finding } from "../../checkers/findings/finding.ts";
+import {
+  formatFindings,
+  type FormatOptions,
+} from "../../checkers/findings/text.ts";
 import { commandFor } from "../run/run_flags.ts";
 import { type SeedRunner } from "./seeds.ts";
 import { type SeedJob, shortHash, type Verdict } from "./verdict.ts";
 
-const WHY = "State outside of the program's function does that, which runs " +
-  "of one process share: keep it inside.";
+const SHARED_STATE =
+  "A common cause is state outside the program's function, " +
+  "which all runs in a process share. Move that state inside.";
 
-/** What a search says of a seed that goes otherwise when it is run again. */
+/** The warning for a seed whose second run differs from its first. */
 export const NOT_DETERMINISTIC =
-  "This run went otherwise than the one before, with " +
-  `the same seed: the program is not deterministic.\n${WHY}`;
+  "A second run with the same seed had a different " +
+  `result, so the program is not deterministic.\n${SHARED_STATE}`;
 
 /**
- * What a replay says whose journal is another one than the command's.
+ * Explains why a replay's journal does not match `--journal-hash`.
  *
- * @param program its file, or the module that was built of it
+ * @param program the program's file, or the module that was built from it
  */
-export const otherJournal = (program: string): string =>
-  "This run went otherwise than the one whose --journal-hash this is. " +
-  (program.endsWith(".wasm")
-    ? "That one had\nother flags, or a module of other source or of another " +
-      "compiler: leave out the hash."
-    : "If nothing was changed since,\n" +
-      `the program is not deterministic. ${WHY}\n` +
-      "If something was, leave out the hash.");
+export function otherJournal(program: string): string {
+  const reason = program.endsWith(".wasm")
+    ? "The flags, the source or the compiler have changed. Omit the hash."
+    : "If you changed the program or the flags, omit the hash.\n" +
+      `Otherwise the program is not deterministic. ${SHARED_STATE}`;
+  return `The journal of this run does not match --journal-hash. ${reason}`;
+}
+
+/** A failed seed, with the causes that its journal proves. */
+export interface SeedDescription {
+  readonly findings: readonly Finding[];
+  /** The command that replays the seed. */
+  readonly replay: string;
+  /** The findings and that command, for a terminal. */
+  readonly text: string;
+}
 
 /**
- * The same with the hash of its journal, for which it runs again: alone, which
- * shows whether it depends on the runs before it.
+ * Describes a failed seed. Runs it again in a fresh process, to record its
+ * journal and to detect a dependence on earlier runs.
  */
-export async function describeWithHash(
+export async function describeSeed(
   { run }: SeedJob,
   verdict: Verdict,
   pool: Pick<SeedRunner, "runAlone">,
-): Promise<string> {
-  // It took all time or memory: once is enough.
-  if (verdict.messages === 0) return describe({ run }, verdict);
-  const again = await pool.runAlone({ run, want: "hash" });
-  const text = describe(
-    { run: { ...run, journalHash: shortHash(again) } },
-    { ...verdict, findings: again.findings },
-  );
-  return told(again) === told(verdict) ? text : `${text}\n${NOT_DETERMINISTIC}`;
+  options: FormatOptions = {},
+): Promise<SeedDescription> {
+  // A run without messages exhausted its time or memory, and would do so again.
+  const rerun = verdict.messages === 0
+    ? undefined
+    : await pool.runAlone({ run, want: "hash" });
+  const isReproduced = rerun === undefined ||
+    fingerprint(rerun) === fingerprint(verdict);
+  const { findings } = isReproduced ? rerun ?? verdict : verdict;
+  const replay = commandFor({ ...run, journalHash: rerun && shortHash(rerun) });
+  const { valid, kinds, asMaelstrom } = verdict;
+  const lines = [
+    `\n${wordOf(valid)}: ${kinds.join(", ")}`,
+    ...formatFindings(findings, options).map(indent),
+    ...asMaelstrom ? [tellMaelstroms(asMaelstrom)] : [],
+    `replay it:  ${replay}`,
+    ...isReproduced ? [] : [NOT_DETERMINISTIC],
+  ];
+  return { findings, replay, text: lines.join("\n") };
 }
 
 /** Returns the parts of a verdict that a deterministic program reproduces. */
-const told = ({ valid, kinds, operations, messages }: Verdict): string =>
+const fingerprint = ({ valid, kinds, operations, messages }: Verdict): string =>
   JSON.stringify([valid, kinds, operations, messages]);
 
-/** A verdict in words, with the command that replays the run. */
-function describe({ run }: SeedJob, verdict: Verdict): string {
-  const { valid, asMaelstrom, kinds, findings } = verdict;
-  const what = valid === false ? "invalid" : "unknown";
-  const shown = formatFindings(findings).map(indent);
-  return [
-    `\n${what}: ${kinds.join(", ")}`,
-    ...shown,
-    ...(asMaelstrom ? [tellMaelstroms(asMaelstrom)] : []),
-    `replay it:  ${commandFor(run)}`,
-  ].join("\n");
+/** Indents every line of a text by two spaces. */
+export const indent = (text: string): string =>
+  `  ${text.replaceAll("\n", "\n  ")}`;
+
+/** Returns 0 for a valid verdict, 1 for an invalid one, and 2 for unknown. */
+export function exitCode({ valid }: Pick<Verdict, "valid">): number {
+  if (valid === "unknown") return 2;
+  return valid ? 0 : 1;
 }
-
-const indent = (text: string) => `  ${text.replaceAll("\n", "\n  ")}`;
-
-/** What a command exits with: 0, all valid; 1, one is not; 2, too little. */
-export const exitCode = ({ valid }: Pick<Verdict, "valid">) =>
-  valid === true ? 0 : valid === false ? 1 : 2;

@@ -8,7 +8,7 @@ import { textDraft } from "../../checkers/findings/build.ts";
 import { type Finding } from "../../checkers/findings/finding.ts";
 import { reported } from "../../checkers/findings/stories.ts";
 import { type MaelstromVerdict, type Validity } from "../../checkers/result.ts";
-import { kindsOf, type TestResult } from "../store/test_result.ts";
+import { kindsOf, succeededIn, type TestResult } from "../store/test_result.ts";
 import { type SimulatedRun } from "../cluster/run_options.ts";
 import { type Simulation } from "../run/simulation.ts";
 import { type RunFigures } from "./run_figures.ts";
@@ -40,6 +40,8 @@ export interface Verdict {
   readonly explanation: readonly string[];
   /** Operations that clients invoked, those at the end included. */
   readonly operations: number;
+  /** The types of operation that succeeded at least once. */
+  readonly succeeded?: readonly string[];
   /** Messages sent, those of clients included. */
   readonly messages: number;
   /** Operations that clients invoked before the final ones. */
@@ -69,6 +71,7 @@ export function verdictOf(run: Simulation): Verdict {
     kinds: kindsOf(run),
     explanation,
     operations,
+    succeeded: succeededIn(run),
     findings: run.findings,
     messages: net.all.msgCount,
     mainOperations: run.mainOperations,

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isObject } from "../../lib/shapes.ts";
 import { type Finding } from "../../checkers/findings/finding.ts";
 import { type NetStats } from "../cluster/network/journal.ts";
 import {
@@ -70,4 +71,12 @@ export function kindsOf(
   const kinds = [workload, availability].flatMap((it) => typesOf(it));
   if (kinds.length > 0) return kinds;
   return [valid === "unknown" ? "unknown" : "error"];
+}
+
+/** Returns the types of operation that succeeded at least once in a run. */
+export function succeededIn({ stats }: TestResult): string[] {
+  const byF = stats.details?.byF;
+  return Object.entries(isObject(byF) ? byF : {})
+    .filter(([, counts]) => isObject(counts) && counts.okCount !== 0)
+    .map(([name]) => name);
 }

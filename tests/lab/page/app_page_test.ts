@@ -52,7 +52,7 @@ testRun(
     await openSettings(page);
     await command(page).getByText("--program mine/broadcast.ts").waitFor();
     const told = await toldBy(page);
-    assert.match(told.text, /--script-of-faults/);
+    assert.match(told.text, /--fault-script/);
 
     await t.step(
       "saved where the page says, it is the same journal on the command line, byte by byte",
@@ -226,7 +226,7 @@ testRun(
         ["#play/-w+echo+--program+nothing.ts", /no program nothing\.ts/],
         [
           "#play/-w+echo+--program+echo.ts+--script-of-faults+x.jsonl",
-          /--script-of-faults: a page has no files; do by hand/,
+          /--fault-script: a page has no files/,
         ],
         ["#play/-w+mine%2Fw.ts+--program+echo.ts", /file of one's own/],
         [

@@ -108,7 +108,7 @@ testRun(
           const { code, out } = await repeat(words, folder);
           assert.equal(code, 1, out);
           assert.match(out, /lost/);
-          assert.doesNotMatch(out, /went otherwise/);
+          assert.doesNotMatch(out, /does not match --journal-hash/);
         } finally {
           Deno.removeSync(folder, { recursive: true });
         }

@@ -108,6 +108,6 @@ Deno.test("plan: the command has what a hand did in the order of time, as a file
   const cut = { at: 1, do: "cut", link: ["n0", "n1"] } as const;
   const done = withStep(withStep(plan, kill), cut);
   assert.deepEqual(done.steps, [cut, kill]);
-  assert.match(commandFor(runOf(done)), / --script-of-faults faults\.jsonl /);
+  assert.match(commandFor(runOf(done)), / --fault-script faults\.jsonl /);
   assert.equal(runOf(plan).program, resolve("broadcast.ts"));
 });

@@ -10,7 +10,7 @@ import {
   placeIn,
   ProgramError,
 } from "../../../lab/worker/program.ts";
-import { parseTestOptions } from "../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { journalLine } from "../../../workbench/cluster/network/journal.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { triedOf } from "../../support/tries.ts";

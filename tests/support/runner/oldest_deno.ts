@@ -10,7 +10,7 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { lessons } from "../../../lessons/lessons.ts";
-import { parseTestOptions } from "../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { runTest } from "../../../workbench/run/run.ts";
 import { kindsOf } from "../../../workbench/store/test_result.ts";
 import { beyond } from "../../../workbench/workloads/challenges.ts";

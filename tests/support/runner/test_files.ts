@@ -242,7 +242,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/workbench/cli/terminal/run_progress_test.ts": () => import("../../../tests/workbench/cli/terminal/run_progress_test.ts"),
   "tests/workbench/cli/terminal/standard_streams_test.ts": () => import("../../../tests/workbench/cli/terminal/standard_streams_test.ts"),
   "tests/workbench/cli/terminal/status_line_test.ts": () => import("../../../tests/workbench/cli/terminal/status_line_test.ts"),
-  "tests/workbench/cli/terminal/summary_test.ts": () => import("../../../tests/workbench/cli/terminal/summary_test.ts"),
+  "tests/workbench/cli/verdict_output_test.ts": () => import("../../../tests/workbench/cli/verdict_output_test.ts"),
   "tests/workbench/cluster/clock/scheduler_test.ts": () => import("../../../tests/workbench/cluster/clock/scheduler_test.ts"),
   "tests/workbench/cluster/clock/wrong_clocks_test.ts": () => import("../../../tests/workbench/cluster/clock/wrong_clocks_test.ts"),
   "tests/workbench/cluster/cluster_test.ts": () => import("../../../tests/workbench/cluster/cluster_test.ts"),

@@ -1,3 +1,4 @@
+import { UsageError } from "../../../checkers/util/flags.ts";
 import assert from "node:assert/strict";
 import { statSync } from "node:fs";
 import {
@@ -11,14 +12,17 @@ import {
 } from "../../../workbench/workloads/challenges.ts";
 import { workloads } from "../../../lib/maelstrom.ts";
 import { summarize } from "../../../workbench/store/maelstrom_results.ts";
-import { parseTestOptions } from "../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
+import { explain } from "../../../workbench/cli/commands/challenges/challenges.ts";
+import { parse } from "../../../workbench/cli/commands/challenges/options.ts";
 import {
   bounds,
   faults,
   judge,
-  parse,
   table,
-} from "../../../workbench/cli/run_challenges.ts";
+} from "../../../workbench/cli/commands/challenges/table.ts";
+import { rejections } from "../../support/command_output.ts";
+import { assertSnapshot } from "../../support/snapshot.ts";
 import { hasAllPermissions } from "../../support/runner/without_permissions.ts";
 
 const [echo] = select(["1"]);
@@ -38,7 +42,7 @@ Deno.test("challenges: the named ones run, in order, each once", () => {
   assert.deepEqual(ids("5c", "3e", "3d", "1"), ["1", "3d", "5c"]);
   assert.deepEqual(ids("3e"), ["3e"]);
   assert.deepEqual(ids("4pn"), ["4pn"]);
-  assert.throws(() => ids("1", "7"), /no challenge 7; there are 1, 2, /);
+  assert.throws(() => ids("1", "7"), RangeError);
 });
 
 Deno.test("challenges: the full pace is fly.io's own command", () => {
@@ -83,7 +87,10 @@ Deno.test("challenges: a valid run that misses fly.io's bounds is no pass", () =
 
   const chatty = judge(efficient, { ...good, msgsPerOp: 30 }, 1);
   assert.equal(chatty.passed, false);
-  assert.match(chatty.explanation.join(), /3d: 30.0 messages per operation/);
+  assert.deepEqual(chatty.comparisons.map(({ missed }) => missed.length), [
+    1,
+    1,
+  ]);
 
   // A figure that is missing has not been reached.
   for (const { missed } of compare(efficient, {})) {
@@ -112,15 +119,11 @@ Deno.test("challenges: 3d and 3e are judged by their own bounds, from one run", 
   const both = judge(efficient, frugal, 1);
   assert.equal(both.passed, false);
   assert.equal(both.verdict, "missed 3d");
-  assert.deepEqual(both.explanation, [
-    "3d: 815.0 ms median stable latency; fly.io asks for less than 400",
-    "3d: 1572.0 ms maximal stable latency; fly.io asks for less than 600",
-  ]);
-  assert.match(table([both]), /^3d 3e .* missed 3d /m);
-  assert.deepEqual(bounds([both]), [
-    "fly.io's 3d: below 30 msgs/op, 400 ms median, 600 max: missed",
-    "fly.io's 3e: below 20 msgs/op, 1000 ms median, 2000 max: kept",
-  ]);
+  assert.equal(both.explanation.length, 2);
+  assertSnapshot(
+    "cli_challenges/missed_target",
+    [table([both]), ...bounds([both]), explain(both, false)].join("\n"),
+  );
 
   // Twenty-five messages per operation are few enough for 3d.
   const star = { ...frugal, msgsPerOp: 25, median: 181, max: 207 };
@@ -129,10 +132,10 @@ Deno.test("challenges: 3d and 3e are judged by their own bounds, from one run", 
   assert.equal(judge(efficient, slow, 1).verdict, "missed");
 });
 
-Deno.test("challenges: the faults that a run bore are told", () => {
+Deno.test("challenges: injected faults are listed", () => {
   const faultCounts = ["2 kills", "1 partition"];
   const line = judge(efficient, { ...frugal, faultCounts }, 1);
-  assert.deepEqual(faults([line]), ["3d 3e bore 2 kills, 1 partition"]);
+  assertSnapshot("cli_challenges/faults", faults([line]).join("\n"));
   assert.deepEqual(faults([judge(efficient, frugal, 1)]), []);
 });
 
@@ -161,45 +164,39 @@ Deno.test("challenges: the table aligns the figures and marks absent ones", () =
       { ...ok, operations: 998, msgsPerOp: 2.789, median: 112.6, max: 240 },
       21,
     ),
+    judge(efficient, { ...frugal, valid: false, operations: 10 }, 21),
   ]);
-  assert.equal(
-    text,
-    [
-      "       challenge            verdict  ops  msgs/op  median  max  time",
-      "─".repeat(68),
-      "1      Echo                 valid     15     0.00     0.5    -   3 s",
-      "3d 3e  Efficient broadcast  valid    998     2.79     113  240  21 s",
-    ].join("\n"),
-  );
+  assertSnapshot("cli_challenges/table", text);
 });
 
 Deno.test("run_challenges: --bin wants to know which challenge to judge by", () => {
   const here = import.meta.filename ?? "";
-  assert.throws(() => parse(["--bin", here]), /1 3a/);
-  assert.throws(() => parse(["1", "--bin", "/no/such/file"]), /no file/);
+  assert.throws(() => parse(["--bin", here]), UsageError);
+  assert.throws(() => parse(["1", "--bin", "/no/such/file"]), UsageError);
   assert.equal(parse(["1", "--bin", here]).bin, here);
 });
 
-Deno.test("run_challenges: a wrong command line is told in a sentence", {
+Deno.test("run_challenges: a wrong command line is rejected with a reason", {
   ignore: !hasAllPermissions,
-}, () => {
-  for (
-    const [args, words] of [
-      ["3e --max-wait 9", /as in \.\/run\.sh 3e -- --max-wait/],
-      ["1 --node-count 3", /workbench test .*--node-count/],
-      ["--ful", /did you mean --full\?/],
-      [
-        "7",
-        /no challenge 7; there are 1, .*6c, and the commands beyond, test,/,
-      ],
-      ["test compile", /test is a command/],
-      ["--time-limit soon", /wants a number of seconds/],
-      ["--bin", /--bin wants FILE/],
-      ["--maelstrom /no/such/maelstrom", /no file \/no\/such/],
-    ] as const
-  ) {
-    assert.throws(() => parse(args.split(" ")), words, args);
-  }
+}, async () => {
+  const lines = [
+    "3e --max-wait 9",
+    "1 --node-count 3",
+    "1 --shrink",
+    "1 --allow-loss-on-kill",
+    "--ful",
+    "7",
+    "test compile",
+    "--time-limit soon",
+    "--bin",
+    "--maelstrom /no/such/maelstrom",
+    "beyond 3d",
+    "g-set",
+    "1 beyond",
+    "beyond --bin echo.ts",
+    "beyond --maelstrom",
+  ];
+  assertSnapshot("cli_challenges/errors", await rejections(lines, parse));
 });
 
 Deno.test("run_challenges: beyond is one script for each workload, as processes, under faults", () => {
@@ -226,17 +223,6 @@ Deno.test("run_challenges: beyond takes workloads, and none of fly.io's names", 
   assert.deepEqual(some.challenges.map(({ id }) => id), ["g-set", "kafka"]);
   assert.deepEqual([some.pace, some.nodeArguments], ["full", ["--dial"]]);
   assert.equal(parse(["1"]).isBeyond, false);
-  for (
-    const [args, words] of [
-      ["beyond 3d", /no workload 3d; there are echo, unique-ids, /],
-      ["g-set", /no challenge g-set/],
-      ["1 beyond", /beyond is a command: put it first/],
-      ["beyond --bin echo.ts", /names of workloads too, e\.g\. g-set/],
-      ["beyond --maelstrom", /it runs on the workbench only/],
-    ] as const
-  ) {
-    assert.throws(() => parse(args.split(" ")), words, args);
-  }
 });
 
 Deno.test(
@@ -332,18 +318,24 @@ Deno.test("challenges: a run is known as a challenge's by its settings", () => {
   }
 });
 
-Deno.test("challenges: notes are told where a figure is missed, and only there", () => {
-  const notes = ["7 took longest."];
-  const told = (max: number) =>
-    judge(efficient, {
-      ...frugal,
-      valid: true,
-      explanation: [],
-      notes,
-      median: 1,
-      max,
-    }, 1)
-      .explanation;
-  assert.equal(told(5000).at(-1), notes[0]);
-  assert.deepEqual(told(1), []);
+Deno.test("challenges: notes are printed for every verdict", () => {
+  const notes = ["FIRST NOTE", "SECOND NOTE"];
+  for (const valid of [true, false, "unknown"] as const) {
+    const text = explain(
+      judge(echo, { valid, explanation: [], notes }, 1),
+      false,
+    );
+    for (const note of notes) assert.ok(text.includes(note), text);
+  }
+  assert.equal(
+    explain(judge(echo, { valid: true, explanation: [] }, 1), false),
+    "",
+  );
+});
+
+Deno.test("challenges: an invalid run lists failed operations only with --verbose", () => {
+  const failures = ["FAILED OPERATIONS"];
+  const line = judge(echo, { valid: false, explanation: ["why"], failures }, 1);
+  assert.ok(!explain(line, false).includes(failures[0]));
+  assert.ok(explain(line, true).includes(failures[0]));
 });

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
-import { clean } from "../../../workbench/cli/commands/clean.ts";
-import { parseCleanOptions } from "../../../workbench/cli/options.ts";
+import {
+  clean,
+  parseCleanOptions,
+} from "../../../workbench/cli/commands/clean.ts";
 import { holdRun } from "../../../workbench/store/run_folder.ts";
 
 /** A process id that nobody has. */

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
+import { closing } from "../../../workbench/cli/terminal/summary.ts";
 import { Pages } from "../../../workbench/cli/draw_reports.ts";
 import { linesOf } from "../../../checkers/util/lines.ts";
 
@@ -45,7 +46,7 @@ Deno.test("pages: a run's verdict is told before its page is drawn, which Ctrl-C
       if (line.startsWith("Valid")) process.kill("SIGINT");
     }
     assert.equal((await process.status).code, 130);
-    assert.equal(last, "Valid: everything checked holds.");
+    assert.equal(last, closing(true, []));
     assert.match(page, /^store\/echo\/.*\/report\.html$/);
     assert.deepEqual(
       [...Deno.readDirSync(`${cwd}/${dirname(page)}`)]

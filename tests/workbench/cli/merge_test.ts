@@ -1,14 +1,16 @@
 /** Shares of the seeds on several machines, added up. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import {
-  parseMergeOptions,
-  parseSimulateOptions,
-  parseSoakOptions,
-} from "../../../workbench/cli/options.ts";
+import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
+import { normalized, rejection } from "../../support/command_output.ts";
+import { assertSnapshot } from "../../support/snapshot.ts";
 import { merge } from "../../../workbench/cli/commands/merge.ts";
 import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
-import { soak, type SoakOptions } from "../../../tools/soak.ts";
+import {
+  parseSoakOptions,
+  soak,
+  type SoakOptions,
+} from "../../../tools/soak.ts";
 import { type Subject } from "../../../tools/subjects.ts";
 import * as seeds from "../../support/seeds.ts";
 
@@ -98,34 +100,22 @@ Deno.test("merge: shares that are missing, twice there, or of another search are
       shard: { index: 3, count: 3 },
       base: "other",
     });
-    assert.throws(() => merge([one, two]), /of 3 shares there is no 3: /);
-    assert.throws(() => merge([one, two, two]), /are both share 2/);
-    assert.throws(() => merge([one, two, other]), /from different searches/);
-    assert.throws(() => merge([]), /nothing to merge/);
-    assert.throws(
-      () => merge(["/nowhere.json"]),
-      /nowhere\.json can't be read/,
-    );
     await Deno.writeTextFile(`${folder}/no.json`, "{}");
-    assert.throws(() => merge([`${folder}/no.json`]), /not written by/);
+    const messages: string[] = [];
+    for (
+      const paths of [[one, two], [one, two, two], [one, two, other], [], [
+        `${folder}/no.json`,
+      ]]
+    ) messages.push(await rejection(() => merge(paths)));
+    assertSnapshot("cli_merge/errors", normalized(messages.join("\n"), folder));
+    const unreadable = await rejection(() => merge(["/nowhere.json"]));
+    assert.ok(unreadable.includes("/nowhere.json"));
   }));
 
-Deno.test("options: a share wants the seeds that it is a share of", () => {
-  const parse = (more: string) => () =>
-    parseSimulateOptions(`-w echo --program x.ts ${more}`.split(" "));
-  const { shard } = parse("--seeds 9 --seed x --shard 3/16")();
-  assert.deepEqual(shard, { index: 3, count: 16 });
-  assert.throws(parse("--seeds 9 --shard 3/16"), /--shard wants --seed BASE/);
-  assert.throws(parse("--seed x --shard 3/16"), /want --seeds/);
-  assert.throws(
-    () => parseSoakOptions(["--shard", "1/2"]),
-    /wants --seed BASE/,
+Deno.test("options: --shard is parsed, and requires --seed", async () => {
+  const { shard } = parseSimulateOptions(
+    "-w echo --program x.ts --seeds 9 --seed x --shard 3/16".split(" "),
   );
-  for (const share of ["0/3", "4/3", "3", "a/b"]) {
-    assert.throws(
-      parse(`--seeds 9 --seed x --shard ${share}`),
-      /--shard wants a share such as 3\/16/,
-    );
-  }
-  assert.deepEqual(parseMergeOptions(["a.json", "b"]), ["a.json", "b"]);
+  assert.deepEqual(shard, { index: 3, count: 16 });
+  await rejection(() => parseSoakOptions(["--shard", "1/2"]));
 });

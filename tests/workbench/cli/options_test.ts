@@ -1,13 +1,15 @@
 import assert from "node:assert/strict";
+import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
 import {
   flagsWithoutEffect,
-  parseSimulateOptions,
   parseTestOptions,
-} from "../../../workbench/cli/options.ts";
+} from "../../../workbench/cli/commands/test.ts";
+import { rejection, rejections } from "../../support/command_output.ts";
+import { assertSnapshot } from "../../support/snapshot.ts";
 import { commandFor, parseRun } from "../../../workbench/run/run_flags.ts";
 import { wantsHelp } from "../../../workbench/run/arguments.ts";
 import { UsageError } from "../../../checkers/util/flags.ts";
-import { parse as parseChallenges } from "../../../workbench/cli/run_challenges.ts";
+import { parse as parseChallenges } from "../../../workbench/cli/commands/challenges/options.ts";
 import { workloadSpecs } from "../../../workbench/workloads/mod.ts";
 
 const parse = (flags: string) =>
@@ -52,6 +54,7 @@ Deno.test("options: Maelstrom's defaults", () => {
     scriptOfFaults: undefined,
     journalHash: undefined,
     json: false,
+    verbose: false,
   });
 });
 
@@ -101,38 +104,24 @@ Deno.test("options: as in Maelstrom, any workload takes the flags of the others,
     keyCount: 5,
     maxWritesPerKey: 7,
   });
-  assert.deepEqual(flagsWithoutEffect(["-w", "kafka", ...flags.split(" ")]), [
-    "--topology has no effect: it is for broadcast, not for kafka.",
-    "--consistency-models has no effect: it is for txn-list-append and " +
-    "txn-rw-register, not for kafka.",
-    "--max-txn-length has no effect: it is for txn-list-append and " +
-    "txn-rw-register, not for kafka.",
-  ]);
+  const warnings = flagsWithoutEffect(["-w", "kafka", ...flags.split(" ")]);
+  assert.equal(warnings.length, 3);
+  assertSnapshot("cli_options/without_effect", warnings.join("\n"));
 });
 
-Deno.test("options: a check that a workload does not have is refused", () => {
+Deno.test("options: an alias and the original name mean the same", () => {
+  const run = (flags: string) =>
+    parseRun(`-w broadcast --program x.ts --seed 1 ${flags}`.split(" "));
   for (
-    const [flags, message] of [
-      [
-        "-w echo --check-convergence",
-        "g-counter, pn-counter, kafka, " +
-        "txn-list-append, txn-rw-register, not for echo",
-      ],
-      [
-        "-w unique-ids --check-sessions",
-        "broadcast, g-counter, g-set, " +
-        "pn-counter, not for unique-ids; transactions have " +
-        "--consistency-models such as PRAM",
-      ],
-      ["-w lin-kv --forgive-victims", "broadcast and g-set, not for lin-kv"],
+    const [original, alias] of [
+      ["--forgive-victims", "--allow-loss-on-kill"],
+      ["--as-maelstrom", "--show-maelstrom-verdict"],
+      ["--p-crash 0.5", "--p-process-crash 0.5"],
+      ["--script-of-faults /dev/null", "--fault-script /dev/null"],
     ]
   ) {
-    assert.throws(
-      () => parse(flags),
-      (error) =>
-        error instanceof UsageError &&
-        error.message === `${flags.split(" ")[2]} is for ${message}`,
-    );
+    assert.deepEqual(run(alias), run(original));
+    assert.ok(commandFor(run(original)).includes(alias), alias);
   }
 });
 
@@ -213,85 +202,84 @@ Deno.test("options: Jepsen's flags for remote machines change nothing", () => {
   const flags = "--username root --password x --ssh-private-key f --no-ssh " +
     "--strict-host-key-checking --leave-db-running --logging-json --seed 1";
   assert.deepEqual(parse(flags), parse("--seed 1"));
-  assert.deepEqual(flagsWithoutEffect(["--leave-db-running", "--no-ssh"]), [
-    "--leave-db-running has no effect: nodes end with the run.",
-  ]);
+  assert.equal(flagsWithoutEffect(["--leave-db-running"]).length, 1);
+  assert.deepEqual(flagsWithoutEffect(["--no-ssh"]), []);
 });
 
-Deno.test("options: simulate refuses what only test has", () => {
-  const simulate = (flags: string) => () =>
-    parseSimulateOptions(["--program", "x.ts", ...flags.split(" ")]);
-  assert.throws(simulate("--bin x"), /simulate wants --program/);
-  assert.throws(simulate("--test-count 2"), /simulate has --seeds/);
+Deno.test("options: simulate rejects invalid combinations of flags", async () => {
+  const lines = [
+    "--bin x",
+    "--test-count 2",
+    "--seeds 0",
+    "--shrink",
+    "--seeds 9 --shard 3/16",
+    "--seed x --shard 3/16",
+    ...["0/3", "4/3", "3", "a/b"].map((shard) =>
+      `--seeds 9 --seed x --shard ${shard}`
+    ),
+    "--p-process-crash 2",
+  ];
+  const parse = (args: string[]) =>
+    parseSimulateOptions(["--program", "x.ts", ...args]);
+  assertSnapshot("cli_options/simulate_errors", await rejections(lines, parse));
+  await rejection(() => parseSimulateOptions(["-w", "echo"]));
 });
 
-for (
-  const [flags, message] of [
-    ["--rate fast", /--rate wants a number of at least 0, got "fast"/],
-    ["--nodes a,c1", /a node can't be called "c1"/],
-    ["--nodes a,../x", /a node can't be called "..\/x": .* no slash/],
-    ["--nodes a/b", /a node can't be called "a\/b"/],
-    ["--nodes a\\b", /a node can't be called "a\\\\b"/],
-    ["--node ..", /a node can't be called "..": .* more than dots/],
-    ["--node=", /a node can't be called "": a name needs at least one letter/],
-    ["--node a\0b", /a node can't be called "a\\u0000b"/],
-    [`--node ${"x".repeat(201)}`, /a node can't be called "x{40}…": .* 200 b/],
-    [`--node ${"ü".repeat(101)}`, /200 bytes at most/],
-    ["--nodes a,lin-kv", /a node can't be called "lin-kv"/],
-    ["--nodes a,b,a", /a node can't be called "a"/],
-    ["--nodes-file /nowhere", /--nodes-file \/nowhere can't be read/],
-    ["--test-count 0", /--test-count wants a positive integer/],
-    ["--node-count 0", /--node-count wants a positive integer/],
-    ["--concurrency n", /--concurrency wants a number of clients/],
-    ["--nemesis flood", /--nemesis wants some of partition,kill,pause/],
-    ["--consistency-models acid", /wants some of .*serializable.*"acid"$/],
-    [
-      "--consistency-models snapshot",
-      /"snapshot"; did you mean snapshot-isolation\?$/,
-    ],
-    [
-      "--latency-dist unifrm",
-      /got "unifrm"; did you mean uniform\?$/,
-    ],
-    ["--latency-dist normal", /--latency-dist wants one of constant/],
-    ["--p-loss 2", /--p-loss wants a number between 0 and 1/],
-    ["--colour red", /^there is no flag --colour$/],
-    ["--node-cout 3", /no flag --node-cout; did you mean --node-count\?/],
-    ["--nod 3", /no flag --nod; did you mean --node\?/],
-    ["--log-net", /no flag --log-net; did you mean --log-net-send\?/],
-    ["--seeds 3", /no flag --seeds of test; simulate has it/],
-    [
-      "--script-of-faults x",
-      /no flag --script-of-faults of test; simulate has it/,
-    ],
-    [
-      "--nemesis partition kill",
-      /"kill" belongs to no flag; .*after a bare --/,
-    ],
-    ["--rate", /--rate/],
-    ["--rate -1", /--rate/],
-    ["--nemesis-interval 1/0", /--nemesis-interval wants a positive number/],
-    ["--nemesis-interval 1/2/3", /--nemesis-interval wants a positive number/],
-    ["--nemesis-interval 1/", /--nemesis-interval wants a positive number/],
-    ["--node-count 1/2", /--node-count wants a positive integer, got "1\/2"/],
-    ["--time-limit 0", /--time-limit wants a positive number/],
-    ["--availability most", /--availability wants a number between 0 and 1/],
-    ["--topology ring", /--topology wants one of line, grid, tree/],
-    ["-w broadcast --topology ring", /--topology wants one of line, grid/],
-    ["--key-count many", /--key-count wants a positive integer, got "many"/],
-    ["--max-writes-per-key 0", /--max-writes-per-key wants a positive integer/],
-    ["--max-txn-length 0", /--max-txn-length wants a positive integer/],
-    ["-w nothing", /--workload wants one of broadcast, echo/],
-    ["--no-ssh=yes", /--no-ssh/],
-  ] as const
-) {
-  Deno.test(`options: ${flags} is refused with a reason`, () => {
-    assert.throws(
-      () => parse(flags),
-      (error) => error instanceof UsageError && message.test(error.message),
-    );
-  });
-}
+Deno.test("options: test rejects invalid flags with a reason", async () => {
+  const lines = [
+    "--rate fast",
+    "--nodes a,c1",
+    "--nodes a,../x",
+    "--nodes a/b",
+    "--nodes a\\b",
+    "--node ..",
+    "--node=",
+    "--node a\0b",
+    `--node ${"x".repeat(201)}`,
+    `--node ${"ü".repeat(101)}`,
+    "--nodes a,lin-kv",
+    "--nodes a,b,a",
+    "--test-count 0",
+    "--node-count 0",
+    "--concurrency n",
+    "--nemesis flood",
+    "--consistency-models acid",
+    "--consistency-models snapshot",
+    "--latency-dist unifrm",
+    "--latency-dist normal",
+    "--p-loss 2",
+    "--colour red",
+    "--node-cout 3",
+    "--nod 3",
+    "--log-net",
+    "--seeds 3",
+    "--script-of-faults x",
+    "--nemesis partition kill",
+    "--rate",
+    "--rate -1",
+    "--nemesis-interval 1/0",
+    "--nemesis-interval 1/2/3",
+    "--nemesis-interval 1/",
+    "--node-count 1/2",
+    "--time-limit 0",
+    "--availability most",
+    "--topology ring",
+    "-w broadcast --topology ring",
+    "--key-count many",
+    "--max-writes-per-key 0",
+    "--max-txn-length 0",
+    "-w nothing",
+    "--no-ssh=yes",
+    "-w echo --check-convergence",
+    "-w unique-ids --check-sessions",
+    "-w lin-kv --forgive-victims",
+    "-w lin-kv --allow-loss-on-kill",
+  ];
+  const text = await rejections(lines, (args) => parse(args.join(" ")));
+  assertSnapshot("cli_options/test_errors", text);
+  const unreadable = await rejection(() => parse("--nodes-file /nowhere"));
+  assert.ok(unreadable.includes("/nowhere"));
+});
 
 /** The arguments of a command as a shell would pass them on. */
 const argumentsIn = (command: string) =>
@@ -352,23 +340,22 @@ Deno.test("options: a script of faults is read, and the command names its file",
       ],
     });
     assert.deepEqual(parseRun(argumentsIn(commandFor(run))), run);
-    assert.throws(() => parse(`--node-count 1 --script-of-faults ${file}`), {
-      name: "UsageError",
-      message: `--script-of-faults ${file}, line 1: there is no node "n1"; ` +
-        "there are n0",
-    });
+    const unknownNode = await rejection(() =>
+      parse(`--node-count 1 --fault-script ${file}`)
+    );
     await Deno.writeTextFile(file, '{"at":1,"do":"burn"}');
-    assert.throws(() => parse(`--script-of-faults ${file}`), {
-      name: "UsageError",
-      message: /^--script-of-faults .*, line 1: "do" wants one of kill, start/,
-    });
+    const unknownAction = await rejection(() =>
+      parse(`--fault-script ${file}`)
+    );
+    assertSnapshot(
+      "cli_options/fault_script_errors",
+      `${unknownNode}\n${unknownAction}`.replaceAll(file, "FILE"),
+    );
   } finally {
     await Deno.remove(file);
   }
-  assert.throws(() => parse("--script-of-faults /nowhere"), {
-    name: "UsageError",
-    message: /^--script-of-faults \/nowhere can't be read: /,
-  });
+  const unreadable = await rejection(() => parse("--fault-script /nowhere"));
+  assert.ok(unreadable.includes("/nowhere"));
 });
 
 Deno.test("options: the command for a run leaves out what is the default", () => {
@@ -398,19 +385,19 @@ Deno.test("options: dashes and quotes from a page are refused by name", () => {
   ) {
     assert.throws(
       () => parseTestOptions([...flags, pasted]),
-      refused(pasted, `type ${typed}`),
+      refused(pasted, typed),
     );
   }
   assert.throws(
     () => parseChallenges(["1", "–-full"]),
-    refused("–-full", "type --full"),
+    refused("–-full", "--full"),
   );
   // The node would be told, and say that there is no such flag, if anything.
   for (const parse of [parseTestOptions, parseChallenges]) {
     const own = parse === parseTestOptions ? flags : ["3e"];
     assert.throws(
       () => parse([...own, "--", "–-max-wait", "1300"]),
-      refused("–-max-wait", "type --max-wait"),
+      refused("–-max-wait", "--max-wait"),
     );
     // What is no flag is the node's own business.
     parse([...own, "--", "– a text", "—", "“quoted”"]);

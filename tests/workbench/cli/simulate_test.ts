@@ -3,8 +3,13 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
+import {
+  NOT_DETERMINISTIC,
+  otherJournal,
+} from "../../../workbench/search/describe.ts";
 import { SeedPool } from "../../../workbench/search/seed_pool.ts";
-import { printed, SeedsHere } from "../../support/seeds.ts";
+import { captured } from "../../support/command_output.ts";
+import { SeedsHere } from "../../support/seeds.ts";
 import { TRIES_ALL } from "../../support/tries.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
@@ -31,18 +36,26 @@ async function inProcesses(args: string) {
   return { code, out: decoder.decode(stdout), err: decoder.decode(stderr) };
 }
 
-/** The same here; of a replay it tells what is wrong, and its folder. */
+/** Runs it in this process. A replay prints its findings' types and its folder. */
 async function simulate(args: string) {
-  const { code, text } = await printed(() =>
+  const { code, text } = await captured(() =>
     simulateCommand(
       args.split(" "),
       new AbortController().signal,
-      ({ explanation, storePath }) =>
-        console.log([...explanation, `results ${storePath}`].join("\n")),
+      ({ findings, storePath }) =>
+        console.log(
+          `${findings.map(({ type }) => type)}\nresults ${storePath}`,
+        ),
       () => new SeedsHere(),
     )
   );
   return { code, out: text };
+}
+
+/** Runs a search or a shrink with `--json`. */
+async function simulateJson(args: string) {
+  const { code, out } = await simulate(`--json ${args}`);
+  return { code, json: JSON.parse(out) };
 }
 
 /** The arguments of the last replay command. */
@@ -52,11 +65,11 @@ const replayOf = (out: string) =>
 
 Deno.test("simulate: seeds that pass end with 0", async () => {
   const { code, out } = await inProcesses(
-    "-w echo --program echo.ts --node-count 2 --time-limit 2 --seeds 6",
+    "-w echo --program echo.ts --node-count 2 --time-limit 2 --seeds 6 --json",
   );
   assert.equal(code, 0, out);
-  assert.match(out, /seed base \w+: 6 seeds/);
-  assert.match(out, /6\/6 seeds, 0 failed/);
+  const { valid, stories, cells: [{ seeds, failed }] } = JSON.parse(out);
+  assert.deepEqual([valid, stories, seeds, failed], [true, [], 6, 0]);
 });
 
 Deno.test("simulate: a nemesis that found nothing to do is told of once", async () => {
@@ -66,21 +79,18 @@ Deno.test("simulate: a nemesis that found nothing to do is told of once", async 
   );
   assert.equal(code, 0, out);
   assert.equal(
-    out.match(/^Note: n\d does not handle remove_member/gm)?.length,
+    out.match(/remove_member/g)?.length,
     1,
   );
-  assert.match(out, /4\/4 seeds, 0 failed/);
 });
 
-Deno.test("simulate: the first failure stops, is explained and comes back", async () => {
-  const { code, out } = await simulate(`${FAILING} --seeds 50 --seed base`);
-  assert.equal(code, 1, out);
-  assert.match(out, /set: \d+ is lost/);
-  const lost = /set: (\d+) is lost/.exec(out)?.[1];
-  const replay = await simulate(replayOf(out));
-  assert.equal(replay.code, 1);
-  assert.match(replay.out, new RegExp(`set: ${lost} is lost`));
-  await removeStore(replay.out);
+Deno.test("simulate: a search stops at the first failure", async () => {
+  const { code, json } = await simulateJson(
+    `${FAILING} --seeds 50 --seed base`,
+  );
+  assert.equal(code, 1);
+  assert.equal(json.cells[0].failed, 1);
+  assert.equal(json.stories[0].type, "lost");
 });
 
 Deno.test("simulate: a flag that the node does not take is the user's mistake, not the node's", async () => {
@@ -107,14 +117,13 @@ Deno.test("simulate: a program that is not deterministic is told as such", async
       "--time-limit 2 --seed base";
     const { code, out } = await inProcesses(`${flags} --seeds 40`);
     assert.equal(code, 1, out);
-    assert.match(out, /the program is not deterministic/);
-    assert.match(out, /add --shrink to the command that replays it\.$/m);
+    assert.ok(out.includes(NOT_DETERMINISTIC), out);
 
     const right = await simulate(`${flags} --seeds 1`);
-    assert.doesNotMatch(right.out, /not deterministic/);
+    assert.ok(!right.out.includes(NOT_DETERMINISTIC));
     const wrong = await simulate(`${flags}/1 --journal-hash 0123456789abcdef`);
     assert.equal(wrong.code, 1, wrong.out);
-    assert.match(wrong.out, /the program is not deterministic/);
+    assert.ok(wrong.out.includes(otherJournal(file)), wrong.out);
     await removeStore(wrong.out);
   } finally {
     await Deno.remove(file);
@@ -123,11 +132,11 @@ Deno.test("simulate: a program that is not deterministic is told as such", async
 
 Deno.test("simulate: a replay command knows what the journal came to", async () => {
   const { out } = await simulate(`${FAILING} --seeds 50 --seed base`);
-  assert.doesNotMatch(out, /not deterministic/);
+  assert.ok(!out.includes(NOT_DETERMINISTIC));
   assert.match(replayOf(out), /--journal-hash [0-9a-f]{16}/);
   const replay = await simulate(replayOf(out));
   assert.equal(replay.code, 1);
-  assert.doesNotMatch(replay.out, /not deterministic/);
+  assert.ok(!replay.out.includes(otherJournal("node.ts")));
   await removeStore(replay.out);
 });
 
@@ -140,14 +149,13 @@ const storeOf = (out: string): string =>
   /^results (\S+)$/m.exec(out)?.[1] ?? assert.fail(out);
 
 Deno.test("simulate: --keep-going counts by anomaly, with one example each", async () => {
-  const { code, out } = await simulate(`${FAILING} --seeds 12 --keep-going`);
-  assert.equal(code, 1, out);
-  assert.match(out, /12\/12 seeds, \d+ failed/);
-  const [, counts] = out.split("by what was found:\n");
-  const found = [...(counts ?? "").matchAll(/^ +(\d+) {2}(\S+)$/gm)];
-  assert.ok(found.some(([, n, kind]) => kind === "lost" && Number(n) > 2), out);
-  const examples = out.match(/^invalid: /gm) ?? [];
-  assert.ok(examples.length <= found.length, out);
+  const { code, json } = await simulateJson(
+    `${FAILING} --seeds 12 --keep-going`,
+  );
+  assert.equal(code, 1);
+  assert.equal(json.cells[0].seeds, 12);
+  assert.ok(json.anomalies.lost > 2);
+  assert.ok(json.examples.length <= Object.keys(json.anomalies).length);
 });
 
 Deno.test("simulate: a replay leaves a store folder as a real run does", async () => {
@@ -172,7 +180,7 @@ Deno.test("simulate: --shrink leaves little, and it still fails alike", async ()
   assert.match(small, /--keep-ops/);
   const replay = await simulate(small);
   assert.equal(replay.code, 1, replay.out);
-  assert.match(replay.out, /is lost/);
+  assert.match(replay.out, /^lost\b/);
   const kept = /--keep-ops (\S+)/.exec(small)?.[1] ?? "";
   assert.ok(kept.split(",").length <= 3, `kept ${kept}`);
   await removeStore(replay.out);
@@ -193,21 +201,18 @@ Deno.test("simulate: --shrink also leaves out steps by hand, and prints those th
 `,
   );
   try {
-    const { code, out } = await simulate(
+    const { code, json } = await simulateJson(
       `-w broadcast --program ${root}tests/nodes/forgetful.ts --node-count 3 ` +
-        `--rate 10 --time-limit 3 --seed hand --shrink --script-of-faults ${file}`,
+        `--rate 10 --time-limit 3 --seed hand --shrink --fault-script ${file}`,
     );
-    assert.equal(code, 1, out);
-    assert.match(out, /from 7 steps by hand to 1\.$/m);
-    const [, name, script] =
-      /^Before that, save as (\S+):\n\n((?:\{.*\n)+)/m.exec(out) ??
-        assert.fail(out);
+    assert.equal(code, 1);
+    const { file: name, text: script } = json.faultScript;
     assert.equal(name, `${folder}/faults.shrunk.jsonl`);
     assert.equal(script, '{"at":0,"do":"drop","message":23}\n');
     await Deno.writeTextFile(name, script);
-    const replay = await simulate(replayOf(out));
+    const replay = await simulate(json.replay.split("simulate ")[1]);
     assert.equal(replay.code, 1, replay.out);
-    assert.doesNotMatch(replay.out, /went otherwise/);
+    assert.doesNotMatch(replay.out, /--journal-hash/);
     await removeStore(replay.out);
   } finally {
     await Deno.remove(folder, { recursive: true });
@@ -216,16 +221,12 @@ Deno.test("simulate: --shrink also leaves out steps by hand, and prints those th
 
 Deno.test("simulate: --shrink never ends with more faults or operations than it began with", async () => {
   // Without the loss, and with another seed, it fails by a fault: that is no less.
-  const { code, out } = await simulate(
+  const { code, json: { before, after } } = await simulateJson(
     `${FAILING} --nemesis partition,pause --seed c --shrink`,
   );
-  assert.equal(code, 1, out);
-  const [, ops, opsLeft, faults, faultsLeft] =
-    /from (\d+) operations to (\d+), from (\d+) faults to (\d+)/.exec(out) ??
-      assert.fail(out);
-  assert.equal(faults, "0", "this seed has failed without any");
-  assert.equal(faultsLeft, "0");
-  assert.ok(Number(opsLeft) <= Number(ops), out);
+  assert.equal(code, 1);
+  assert.deepEqual([before.faults, after.faults], [0, 0]);
+  assert.ok(after.operations <= before.operations);
 });
 
 Deno.test("simulate: what can't be run at all is said once, exit code 2", async () => {
@@ -257,11 +258,10 @@ Deno.test("simulate: what a program prints is shown when a seed is replayed", as
         .replace("messages.push", 'console.error("here I am"); messages.push'),
     );
     const flags = `-w broadcast --program ${file} --time-limit 2 --rate 20`;
-    const replay = await inProcesses(`${flags} --seed print`);
+    const replay = await inProcesses(`${flags} --seed print --json`);
     assert.match(replay.err, /here I am/);
-    const [, store] = /results +(store\/\S+)/.exec(replay.out) ??
-      assert.fail(replay.out);
-    await Deno.remove(`${root}${store}`, { recursive: true });
+    const { results: store } = JSON.parse(replay.out);
+    await Deno.remove(store, { recursive: true });
     const many = await inProcesses(`${flags} --seeds 3`);
     assert.doesNotMatch(many.err, /here I/);
   } finally {
@@ -418,18 +418,6 @@ Deno.test({
   } finally {
     await Deno.remove(file);
   }
-});
-
-Deno.test("simulate: wrong flags are refused", async () => {
-  const program = `-w echo --program ${root}echo.ts`;
-  for (
-    const [args, message] of [
-      ["-w echo", /--program is missing/],
-      [`${program} --seeds 0`, /--seeds wants a positive/],
-      [`${program} --shrink`, /--seed SEED/],
-      [`${program} --bin echo.ts`, /simulate wants --program/],
-    ] as const
-  ) await assert.rejects(simulate(args), { name: "UsageError", message });
 });
 
 Deno.test("simulate: one seed, two processes, one journal", async (t) => {

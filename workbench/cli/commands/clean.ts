@@ -1,13 +1,47 @@
 /**
- * The command `clean`: removes runs from the store.
+ * The `clean` command, which deletes old runs from the store.
  *
  * @module
  */
 import { lstatSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
+import { number, type Values } from "../../../checkers/util/flags.ts";
+import { say } from "../../cluster/terminal.ts";
+import { Arguments, type Command } from "../../run/arguments.ts";
+import { type CommandModule } from "../command_module.ts";
 import { isUnderWay, RUN } from "../../store/run_folder.ts";
 import { pointTo, target } from "../../store/store.ts";
 import { workloadSpecs } from "../../workloads/mod.ts";
+
+const flags = {
+  "keep": number("natural", {
+    value: "N",
+    help: "number of recent runs to keep",
+    default: 10,
+  }, "a number of runs, from 0"),
+};
+
+const syntax: Command = {
+  name: "workbench clean",
+  synopsis: "[--keep N]",
+  description: "Deletes old runs from `store/`, except runs in progress.",
+  flags,
+};
+
+export const command: CommandModule = {
+  syntax,
+  run(args) {
+    say(clean(parseCleanOptions(args).keep));
+    return 0;
+  },
+};
+
+/** @throws {UsageError} */
+export function parseCleanOptions(
+  args: readonly string[],
+): Values<typeof flags> {
+  return new Arguments(args, syntax).values(flags);
+}
 
 interface Run {
   readonly path: string;

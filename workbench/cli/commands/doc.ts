@@ -1,6 +1,6 @@
 /**
- * The command `doc`: what workloads and flags are, in Markdown, and the parts
- * of the project's pages that say so.
+ * The `doc` command, which describes workloads in Markdown and updates the
+ * generated sections of the project's docs.
  *
  * @module
  */
@@ -14,17 +14,43 @@ import {
   weakerThan,
 } from "../../../checkers/dependencies/consistency_models.ts";
 import { anomalyNames } from "../../../checkers/findings/anomaly_names.ts";
-import { ownFlags } from "./check/options.ts";
+import { checkFlags, ownFlags } from "./check/options.ts";
 import { judges } from "../../../checkers/models/by_name.ts";
 import { models } from "../../../checkers/models/listing.ts";
 import { isOwnFile } from "../../cluster/own_file.ts";
 import { loadWorkload } from "../../workloads/load.ts";
 import { workloadSpecs } from "../../workloads/mod.ts";
 import { type Workload } from "../../workloads/workload.ts";
-import { listOf } from "../../run/arguments.ts";
-import { UsageError } from "../../../checkers/util/flags.ts";
-import { commands, flagGroups } from "../options.ts";
+import { Arguments, type Command, listOf } from "../../run/arguments.ts";
+import { toggle, UsageError } from "../../../checkers/util/flags.ts";
+import { type CommandModule } from "../command_module.ts";
+import { simulationFlags } from "./simulate/options.ts";
+import { additionalFlags, maelstromFlags } from "./test.ts";
 import { workloadFlags } from "../../run/run_flags.ts";
+
+const ROOT = resolve(import.meta.dirname ?? ".", "../../..");
+
+const docFlags = {
+  "update": toggle("rewrite the generated sections of this project's docs/"),
+};
+
+const syntax: Command = {
+  name: "workbench doc",
+  synopsis: "[WORKLOAD ...]",
+  description: "Describes workloads and their messages, in Markdown.",
+  flags: docFlags,
+  takesWords: true,
+};
+
+export const command: CommandModule = {
+  syntax,
+  async run(args) {
+    const given = new Arguments(args, syntax);
+    const { update } = given.values(docFlags);
+    console.log(update ? await updatePages(ROOT) : await doc(given.words));
+    return 0;
+  },
+};
 
 /**
  * Describes some workloads, by name or file; without any, Maelstrom's.
@@ -170,15 +196,15 @@ const parts: Readonly<Record<string, () => string | Promise<string>>> = {
   "workloads": workloadTable,
   "requests": requestTable,
   "workloads' flags": flagsByWorkload,
-  "Maelstrom's flags": () => listOf(flagGroups.maelstroms),
-  "our flags": () => listOf(flagGroups.ours),
-  "flags of simulate": () => listOf(flagGroups.simulate),
+  "Maelstrom's flags": () => listOf(maelstromFlags),
+  "our flags": () => listOf(additionalFlags),
+  "flags of simulate": () => listOf(simulationFlags),
   "findings": findingTable,
   "anomalies of transactions": anomalyTable,
   "models": modelTable,
   "flags of models": flagsByModel,
   "consistency models": consistencyModelTable,
-  "flags of check": () => listOf(commands.check.flags),
+  "flags of check": () => listOf(checkFlags),
 };
 
 const PART = /^<!-- workbench doc: (.*?) -->$.*?^<!-- until here -->$/gms;

@@ -12,6 +12,23 @@ import { differenceBetween } from "../../search/shards/compare_shards.ts";
 import { relocateReplay } from "../../search/shards/relocate_replay.ts";
 import { Tally, type TallyFile } from "../../search/shards/tally.ts";
 import { say } from "../../cluster/terminal.ts";
+import { Arguments, type Command } from "../../run/arguments.ts";
+import { type CommandModule } from "../command_module.ts";
+import { printResult } from "../terminal/output.ts";
+
+const syntax: Command = {
+  name: "workbench merge",
+  synopsis: "FILE OR FOLDER ...",
+  description: "Combines the files that `--results` wrote for the shards of " +
+    "one search, and prints the result of the whole search.",
+  flags: {},
+  takesWords: true,
+};
+
+export const command: CommandModule = {
+  syntax,
+  run: (args) => merge(new Arguments(args, syntax).words),
+};
 
 /**
  * Prints the report that an unsharded search would have printed.
@@ -36,8 +53,11 @@ export function merge(paths: readonly string[]): number {
     }`,
   );
   for (const text of tally.examples) say(text);
-  const summary = tally.summary();
-  if (summary !== "") say(summary);
+  printResult({ json: false }, {
+    title: "merge",
+    summary: { valid: tally.valid, findings: tally.examples },
+    text: tally.summary(),
+  });
   return tally.exitCode;
 }
 

@@ -4,6 +4,8 @@
  *
  * @module
  */
+import { type Finding } from "../../../checkers/findings/finding.ts";
+import { formatFindings } from "../../../checkers/findings/text.ts";
 import process from "node:process";
 import { toggle } from "../../../checkers/util/flags.ts";
 import { stringifyJson } from "../../../checkers/util/json.ts";
@@ -17,44 +19,63 @@ import {
   truncated,
 } from "../../cluster/terminal.ts";
 
+/** The flags of every command that prints a verdict. */
 export const outputFlags = {
-  "json": toggle(
-    "prints one JSON object to stdout, and text for people to stderr",
+  "verbose": toggle(
+    "print every finding with its definition and details, the failed " +
+      "operations, and all figures",
   ),
-  "quiet": toggle("prints nothing if all is valid"),
+  "json": toggle("print one JSON object to stdout, and other text to stderr"),
+  "quiet": toggle("print nothing if the result is valid"),
 };
 
-/** How a command tells what it has found. */
+/** The flags of the commands that also write a report. */
+export const reportFlags = {
+  ...outputFlags,
+  "no-report": toggle("do not write `report.html`"),
+};
+
+/** The values of {@linkcode outputFlags}. */
 export interface OutputOptions {
+  readonly verbose: boolean;
   readonly json: boolean;
   readonly quiet: boolean;
 }
 
-/** What a command came to, for programs: more fields depend on the command. */
+/** The values of {@linkcode reportFlags}. */
+export interface ReportOptions extends OutputOptions {
+  readonly noReport: boolean;
+}
+
+/** The object that `--json` prints. Further fields depend on the command. */
 export interface Summary {
   readonly valid: Validity;
-  /** What is wrong: a sentence or more each. */
+  /** The problems, one paragraph each. */
   readonly findings: readonly string[];
   readonly [more: string]: unknown;
 }
 
-/** To be called before anything is printed. */
+/** The result of a command, in each of its forms. */
+export interface Output {
+  /** A few words that name what was checked. */
+  readonly title: string;
+  readonly summary: Summary;
+  /** The result for people. */
+  readonly text: string;
+  /** The problems, for the annotation. Defaults to those of the summary. */
+  readonly findings?: readonly Finding[];
+}
+
+/** Redirects progress messages. Call it before printing anything. */
 export function prepareOutput({ json, quiet }: OutputOptions): void {
   if (json) divert("stderr");
   else if (quiet) divert("nowhere");
 }
 
-/**
- * Prints the result of a command.
- *
- * @param title a few words that name what was checked
- * @param text the summary for people
- */
-export function tellSummary(
-  { json }: OutputOptions,
-  title: string,
-  summary: Summary,
-  text: string,
+/** Prints the result of a command. */
+export function printResult(
+  { json }: Pick<OutputOptions, "json">,
+  { title, summary, text, findings = [] }: Output,
 ): void {
   if (json) print("stdout", stringifyJson(summary));
   else {
@@ -63,7 +84,10 @@ export function tellSummary(
   }
   if (summary.valid === true || !process.env.GITHUB_ACTIONS) return;
   const level = summary.valid === false ? "error" : "warning";
-  const [finding = "see the log"] = summary.findings;
+  const [finding = "see the log"] = [
+    ...formatFindings(findings.slice(0, 1)),
+    ...summary.findings,
+  ];
   printTrusted(
     json ? "stderr" : "stdout",
     `::${level} title=${property(title)}::${data(finding.trim())}`,

@@ -1,41 +1,33 @@
 /**
- * What a verdict ends with on a terminal.
+ * The rows and the closing line of a verdict.
  *
  * @module
  */
 import { type Quantiles, type Validity } from "../../../checkers/result.ts";
 
-/** Of times in ms: `5.8 ms median, 49.2 ms max`. */
-export const spanOf = (times: Quantiles): string =>
-  `${ms(times["0.5"])} median, ${ms(times["1"])} max`;
+const LABEL_WIDTH = 14;
 
-const ms = (x?: number) => x === undefined ? "-" : `${x.toFixed(1)} ms`;
+/** Formats a labeled row. Returns no row if the value is missing or empty. */
+export const row = (label: string, value: string | undefined): string[] =>
+  value ? [`${label.padEnd(LABEL_WIDTH - 1)} ${value}`] : [];
 
 /**
- * The last sentence.
- *
- * @param kinds of what is wrong
- * @param why nothing is known, if so
+ * Formats durations as `5.8 ms median, 49.2 ms max`. Returns undefined if nothing
+ * was measured.
  */
-export const closing = (
-  valid: Validity,
-  kinds: readonly string[],
-  why: string,
-): string =>
-  valid === true
-    ? "Valid: everything checked holds."
-    : valid === "unknown"
-    ? `Unknown: ${why}.`
-    : `Invalid: ${kinds.join(", ")}; see above.`;
+export function formatQuantiles(times: Quantiles = {}): string | undefined {
+  const { "0.5": median, "1": max } = times;
+  if (median === undefined || max === undefined) return undefined;
+  return `${median.toFixed(1)} ms median, ${max.toFixed(1)} ms max`;
+}
 
-/** What to try after a single run. */
-export function nextStep(valid: Validity, isSimulated: boolean): string {
-  if (valid === true) {
-    return isSimulated
-      ? "one run proves little: --seeds 1000 tries a thousand"
-      : "one run proves little: --test-count 10 makes ten";
-  }
-  return isSimulated && valid === false
-    ? "begin with the first finding: --shrink makes its run small"
-    : "begin with the first finding: --log-net-send --log-stderr show what nodes say";
+/**
+ * Formats the last line of a verdict.
+ *
+ * @param kinds the types of anomaly that make it invalid
+ */
+export function closing(valid: Validity, kinds: readonly string[]): string {
+  if (valid === true) return "Valid: all checks passed.";
+  if (valid === "unknown") return "Unknown: no verdict is possible; see above.";
+  return `Invalid: ${kinds.join(", ")}; see above.`;
 }

@@ -22,11 +22,6 @@ import { digestOf, type Input, type Origin } from "./origin.ts";
 const REPLAY =
   /(?<=^\S[^:\n]*: +)\S.*? simulate (?=-)((?:'[^']*'|\\'|[^'\n])*)/m;
 
-/** Returns the arguments of the replay command in a failed seed's description. */
-export function replayArguments(description: string): string[] {
-  return unquote(REPLAY.exec(description)?.[1] ?? "");
-}
-
 /**
  * Rewrites the replay command in the description of a failed seed.
  *

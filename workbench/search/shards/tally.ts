@@ -11,7 +11,6 @@ import { type Validity } from "../../../checkers/result.ts";
 import { aligned } from "../../store/table.ts";
 import { type Origin, originOf } from "./origin.ts";
 import { type Verdict } from "../verdict.ts";
-import { replayArguments } from "./relocate_replay.ts";
 
 /** One machine's share of the seeds: every `count`th from the `index`th on. */
 export interface Shard {
@@ -180,6 +179,12 @@ export class Tally {
     return this.hasFailed ? 1 : this.#sum("unknown") > 0 ? 2 : 0;
   }
 
+  /** The worst verdict of any seed. */
+  get valid(): Validity {
+    if (this.hasFailed) return false;
+    return this.#sum("unknown") > 0 ? "unknown" : true;
+  }
+
   get examples(): readonly string[] {
     return this.#examples.map(({ text }) => text);
   }
@@ -211,22 +216,7 @@ export class Tally {
       ...(unknown > 0
         ? [`${counted(unknown, "seed")} showed too little to tell.`]
         : []),
-      ...this.#howToShrink(),
     ].join("\n");
-  }
-
-  #howToShrink(): string[] {
-    // Of a run that does not end, each smaller one would take as long.
-    const failure = this.#examples.find(({ valid, kinds }) =>
-      valid === false && !kinds.includes("timeout")
-    );
-    if (failure === undefined) return [];
-    const hasArguments = replayArguments(failure.text).includes("--");
-    return [
-      "",
-      "To make a failure small, add --shrink to the command that replays it" +
-      (hasArguments ? ', before the "--".' : "."),
-    ];
   }
 
   #soaked(seconds?: number): string {

@@ -6,10 +6,13 @@ import { sessionFlags } from "./sessions.ts";
 /** Flags of the workloads whose clients add elements to a set. */
 export const setFlags = {
   ...sessionFlags,
-  "forgive-victims": toggle(
-    "an element may be lost if all nodes that had heard of it were killed",
-    "[victims](findings.md#what-only-killed-nodes-knew)",
-  ),
+  "forgive-victims": {
+    ...toggle(
+      "allow a value to be lost if every node that had received it was killed",
+      "[killed nodes](findings.md#what-only-killed-nodes-knew)",
+    ),
+    alias: "allow-loss-on-kill",
+  },
 };
 
 /** Makes up elements: 0, 1, 2, ..., unless they are to be recognisable. */

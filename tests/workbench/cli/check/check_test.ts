@@ -7,9 +7,10 @@ import { type Program } from "../../../../lib/maelstrom.ts";
 import linKv from "../../../../beyond/lin_kv.ts";
 import { Desk } from "../../../support/check_command.ts";
 import { keep } from "../../../support/browser/reports.ts";
-import { UsageError } from "../../../../checkers/util/flags.ts";
+import { normalized, rejection } from "../../../support/command_output.ts";
+import { assertSnapshot } from "../../../support/snapshot.ts";
+import { exitCode } from "../../../../workbench/search/describe.ts";
 import { checkCommand } from "../../../../workbench/cli/commands/check/check.ts";
-import { RunError } from "../../../../workbench/cluster/nodes/node_host.ts";
 
 /** A register that is written, and then read as something. */
 const register = (read: number) => [
@@ -35,9 +36,9 @@ for (const [name, program, flags] of runs) {
   Deno.test(`check: a run of ${name}.ts gives the same results again, byte for byte`, async () => {
     using kept = await keep(program, flags);
     using desk = new Desk();
-    const { code, out } = await desk.check(kept.folder, "--no-report");
+    const { code, out, err } = await desk.check(kept.folder, "--no-report");
     const { valid } = kept.result;
-    assert.equal(code, valid === true ? 0 : valid === false ? 1 : 2, out);
+    assert.equal(code, exitCode({ valid }), out + err);
     for (const file of ["results.json", "results.edn", "history.jsonl"]) {
       assert.equal(
         Deno.readTextFileSync(`${desk.path}/store/latest/${file}`),
@@ -53,9 +54,7 @@ Deno.test("check: says what is wrong, writes a report, and ends with 1; valid is
   desk.write("good.jsonl", ...register(1)).write("bad.jsonl", ...register(9));
   const good = await desk.check("good.jsonl", "--no-report");
   assert.equal(good.code, 0, good.out + good.err);
-  assert.match(good.out, /^checked +rw-register, strict-serializable$/m);
-  assert.match(good.out, /^Valid: everything checked holds\.$/m);
-  assert.doesNotMatch(good.out, /latency/, "the file has no times");
+  assertSnapshot("cli_check/valid", normalized(good.out));
   desk.write(
     "bad.jsonl",
     ...register(1),
@@ -64,11 +63,10 @@ Deno.test("check: says what is wrong, writes a report, and ends with 1; valid is
   );
   const bad = await desk.check("bad.jsonl");
   assert.equal(bad.code, 1, bad.out + bad.err);
-  assert.match(
-    bad.out,
-    /^Invalid: stale read \(G-single-item-realtime\); see above\.$/m,
-  );
-  const [, page] = /^report +(\S+)$/m.exec(bad.out) ?? [];
+  assertSnapshot("cli_check/invalid", normalized(bad.out));
+  const verbose = await desk.check("bad.jsonl", "--verbose");
+  assertSnapshot("cli_check/verbose", normalized(verbose.out));
+  const page = "store/latest/report.html";
   assert.match(
     Deno.readTextFileSync(`${desk.path}/${page}`),
     /^<!doctype html>/,
@@ -96,22 +94,8 @@ Deno.test("check: of many files it says a line each and a tally, and the worst i
     "none.jsonl",
   );
   assert.equal(code, 2, out);
-  assert.match(out, /^valid +good\.jsonl {2}rw-register, 2 operations$/m);
-  assert.match(out, /^unreadable +cut\.jsonl: line 5: /m);
-  assert.match(out, /^unreadable +two\.jsonl: line 5: /m);
-  assert.match(out, /^unreadable +none\.jsonl: there is no such file/m);
-  assert.match(out, /^unreadable +which\.jsonl: choose a model/m);
-  assert.match(out, /^5 histories: 1 valid, 4 unreadable$/m);
+  assertSnapshot("cli_check/many", normalized(out));
 });
-
-/** Of such an error a command prints the sentence, and ends with 2. */
-const refused = (args: readonly string[], message: RegExp) =>
-  assert.rejects(
-    checkCommand(args),
-    (error) =>
-      (error instanceof UsageError || error instanceof RunError) &&
-      message.test(error.message),
-  );
 
 Deno.test("check: what can't be judged is a sentence and exit code 2, never a stack", async () => {
   using desk = new Desk();
@@ -122,31 +106,29 @@ Deno.test("check: what can't be judged is a sentence and exit code 2, never a st
   desk.write("add.jsonl", ...invoke("add")).write("good.jsonl", ...register(1));
   const { code, out, err } = await desk.check("add.jsonl");
   assert.equal(code, 2, out);
-  assert.match(err, /choose a model with --model\. .* counter, /);
   assert.doesNotMatch(err + out, /\n {4}at /);
-  const [add, good] = ["add", "good"].map((it) => `${desk.path}/${it}.jsonl`);
-  const cases: [readonly string[], RegExp][] = [
-    [[], /check wants files with histories/],
-    [[add, "--model", "rw-register"], /rw-register has no function add/],
-    [[add, "--model", "bogus"], /there is no model bogus/],
-    [[add, "--model", "cas-registr"], /; did you mean cas-register\?$/],
-    [[good, "--model", "./none.ts"], /there is no file .*none\.ts/],
-    [[good, "-w", "echo", "--model", "kafka"], /give one/],
-    [
-      [
-        add,
-        "--model",
-        "set-full",
-        "--consistency-models",
-        "serializable",
-      ],
-      /there is no flag --consistency-models|--consistency-models is for/,
-    ],
-    [[desk.path], /is no run's folder with a history/],
-  ];
-  for (const [args, message] of cases) await refused(args, message);
+  const [add, good] = ["add", "good"].map((name) =>
+    `${desk.path}/${name}.jsonl`
+  );
+  const messages = [err];
+  for (
+    const args of [
+      [],
+      [add, "--model", "rw-register"],
+      [add, "--model", "bogus"],
+      [add, "--model", "cas-registr"],
+      [good, "--model", "./none.ts"],
+      [good, "-w", "echo", "--model", "kafka"],
+      [add, "--model", "set-full", "--consistency-models", "serializable"],
+      [desk.path],
+    ]
+  ) messages.push(await rejection(() => checkCommand(args)));
   desk.write("history.jsonl", ...register(1));
-  await refused([desk.path], /Name the history's file, \S+\/history\.jsonl$/);
+  messages.push(await rejection(() => checkCommand([desk.path])));
+  assertSnapshot(
+    "cli_check/errors",
+    normalized(messages.join("\n"), desk.path),
+  );
 });
 
 Deno.test("check: a workload's name is a model's, and refuses what it has not", async () => {
@@ -156,8 +138,6 @@ Deno.test("check: a workload's name is a model's, and refuses what it has not", 
     '{"process":0,"type":"invoke","f":"push","value":1}',
     '{"process":0,"type":"ok","f":"push","value":1}',
   );
-  await refused(
-    [`${desk.path}/stack.jsonl`, "--model", "lin-kv"],
-    /lin-kv has no function push/,
-  );
+  const args = [`${desk.path}/stack.jsonl`, "--model", "lin-kv"];
+  assert.match(await rejection(() => checkCommand(args)), /\bpush\b/);
 });

@@ -91,7 +91,6 @@ Deno.test("module: a node that never waits costs its seed, not the search", () =
       "1 s",
       whyLate(undefined, 1).split("\n")[0],
     );
-    assert.doesNotMatch(text, /--shrink/);
   }));
 
 Deno.test("module: the seed decides how long nodes have run when the load begins", async () => {
@@ -219,7 +218,7 @@ testGo("a panic is told with its reason", async () => {
     "-w echo --node-count 1 --time-limit 2 --seeds 1 -- panic",
   );
   assert.equal(code, 1, text);
-  assertMentions(text, 2, "assignment to entry in nil map", "--shrink", '"--"');
+  assertMentions(text, 2, "assignment to entry in nil map");
 });
 
 testGo("goroutines that race with a ticker do so in some seeds", async () => {

@@ -40,7 +40,7 @@ const mainsIn = (folder: string): string[] =>
     /^func main\(/m.test(readFileSync(file, "utf8"))
   );
 
-/** A sentence, and the command below it. */
+/** Returns a suggestion, with its command on the next line. */
 export function moreRuns(
   { bin, pace, nodeArguments }: {
     readonly bin: string;
@@ -68,10 +68,9 @@ export function moreRuns(
   const command = source === undefined
     ? "workbench test"
     : "workbench simulate";
-  const why = passed
-    ? "That was one run. Many more, each with other luck:"
-    : source === undefined
-    ? "Its report shows how it came to that. When the node is mended:"
-    : "The same from seeds: a failure can be repeated, and --shrink makes it small:";
+  const afterFailure = source === undefined
+    ? "After fixing the node, run the test again:"
+    : "Simulate it, to get a failure that can be replayed and shrunk:";
+  const why = passed ? "That was one run. Try many more:" : afterFailure;
   return `${why}\n  ${calledAs(command)} ${quoted(words)}`;
 }

@@ -1,6 +1,5 @@
 /**
- * The command `check`: judges histories that are there, wherever they come
- * from.
+ * The `check` command, which checks recorded histories and stored runs.
  *
  * @module
  */
@@ -23,10 +22,14 @@ import { list } from "../../../../checkers/util/flags.ts";
 import { Pages } from "../../draw_reports.ts";
 import {
   prepareOutput,
+  printResult,
   type Summary,
-  tellSummary,
 } from "../../terminal/output.ts";
-import { closing, spanOf } from "../../terminal/summary.ts";
+import { type CommandModule } from "../../command_module.ts";
+import { exitCode, indent } from "../../../search/describe.ts";
+import { formatNotes } from "../../terminal/run_text.ts";
+import { usageOfModels } from "./usage.ts";
+import { closing, formatQuantiles, row } from "../../terminal/summary.ts";
 import { StatusLine } from "../../terminal/status_line.ts";
 import { RunError } from "../../../cluster/nodes/node_host.ts";
 import { type History } from "../../../../checkers/history.ts";
@@ -41,6 +44,7 @@ import { chooseModel } from "./choose_model.ts";
 import { dryRun } from "./dry_run.ts";
 import {
   type CheckOptions,
+  checkSyntax,
   loadOwnFile,
   parseCheckOptions,
 } from "./options.ts";
@@ -49,7 +53,13 @@ import { namingFile, readSource, type Source } from "./source.ts";
 import { judgedAgain, type Verdict, verdictOn } from "./verdict.ts";
 import { say } from "../../../cluster/terminal.ts";
 
-/** @returns the exit code: 1 if one is invalid, 2 if one can't be told */
+export const command: CommandModule = {
+  syntax: checkSyntax,
+  moreHelp: usageOfModels,
+  run: checkCommand,
+};
+
+/** @returns the exit code: 1 if a history is invalid, 2 if one is unknown */
 export async function checkCommand(
   args: readonly string[],
 ): Promise<number> {
@@ -63,10 +73,10 @@ export async function checkCommand(
     ? await checkOne(name, options, pages)
     : await checkAll(options, pages);
   await pages.draw();
-  return verdict === true ? 0 : verdict === false ? 1 : 2;
+  return exitCode({ valid: verdict });
 }
 
-/** A single history: all that there is to be said. */
+/** Checks a single history and explains its findings. */
 async function checkOne(
   name: string,
   options: CheckOptions,
@@ -74,8 +84,12 @@ async function checkOne(
 ): Promise<Validity> {
   const checked = await check(name, options);
   const kept = keep(checked, options, pages);
-  const text = tell(checked, options, kept);
-  tellSummary(options, titleOf(checked), summaryOf(checked, kept), text);
+  printResult(options, {
+    title: titleOf(checked),
+    summary: summaryOf(checked, kept),
+    text: formatChecked(checked, options, kept),
+    findings: checked.verdict.findings,
+  });
   return checked.verdict.valid;
 }
 
@@ -122,6 +136,13 @@ async function checkAll(
       const path = valid === true ? undefined : keep(checked, options, pages);
       histories.push(summaryOf(checked, path));
       say(line(checked, path));
+      if (options.verbose) {
+        const { findings, notes } = checked.verdict;
+        const paragraphs = formatFindings(findings, options);
+        for (const text of [...paragraphs, ...formatNotes(notes)]) {
+          say(indent(text));
+        }
+      }
     } catch (error) {
       if (!(error instanceof RunError)) throw error;
       counts.unreadable++;
@@ -135,14 +156,13 @@ async function checkAll(
   const findings = histories.filter((it) => it.valid !== true)
     .map((it) => `${it.history}: ${it.findings[0]}`);
   const summary = { valid, counts, findings, histories };
-  tellSummary(
-    options,
-    `${verdicts.length} histories`,
+  printResult(options, {
+    title: `${verdicts.length} histories`,
     summary,
-    `\n${verdicts.length} histories: ` + Object.entries(counts)
+    text: `\n${verdicts.length} histories: ` + Object.entries(counts)
       .filter(([word, count]) => count > 0 || word === "valid")
       .map(([word, count]) => `${count} ${word}`).join(", "),
-  );
+  });
   return valid;
 }
 
@@ -262,29 +282,35 @@ const isTimed = ({ recording }: Source) =>
 
 const formatOf = ({ recording }: Source) => recording.file.format?.name;
 
-/** As the end of a run says it. */
-function tell(
+/** Formats the result for one history, in the same layout as for a run. */
+function formatChecked(
   { source, judge, own, verdict }: Checked,
-  { asMaelstrom }: CheckOptions,
+  { asMaelstrom, verbose }: CheckOptions,
   { folder, page }: Kept,
 ): string {
   const { valid, checked, findings, notes, operations, latencies } = verdict;
-  const asked = Object.values(own).flat().filter((it) =>
-    typeof it === "string"
+  const isDetailed = verbose || valid === true;
+  const requested = Object.values(own).flat().filter((value) =>
+    typeof value === "string"
   );
+  const figures = [
+    ...row("operations", `${operations}`),
+    ...row("latency", formatQuantiles(latencies)),
+  ];
+  const rows = [
+    ...row("history", `${source.name}, ${formatOf(source)}`),
+    ...row("checked", [judge.name, ...requested].join(", ")),
+    ...isDetailed ? figures : [],
+    ...isDetailed || page === undefined ? row("results", folder) : [],
+    ...row("report", page),
+    closing(valid, explainedTypes(checked)),
+    ...asMaelstrom ? [tellMaelstroms(verdict.asMaelstrom)] : [],
+  ];
   return [
-    ...formatFindings(findings).map((text) => `${text}\n`),
-    ...notes.map((text) => `Note: ${text}\n`),
-    `history       ${source.name}, ${formatOf(source)}`,
-    `checked       ${[judge.name, ...asked].join(", ")}`,
-    `operations    ${operations}`,
-    ...isTimed(source) ? [`latency       ${spanOf(latencies)}`] : [],
-    `results       ${folder}`,
-    ...(page === undefined ? [] : [`report        ${page}`]),
-    "",
-    closing(valid, explainedTypes(checked), "see above"),
-    ...(asMaelstrom ? [tellMaelstroms(verdict.asMaelstrom)] : []),
-  ].join("\n");
+    ...formatFindings(findings, { verbose }),
+    ...formatNotes(notes),
+    rows.join("\n"),
+  ].join("\n\n");
 }
 
 /** A history among many. */

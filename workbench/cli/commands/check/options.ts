@@ -5,11 +5,25 @@
  */
 import { meant } from "../../../../checkers/util/closest.ts";
 import { resolve } from "node:path";
-import { Arguments } from "../../../run/arguments.ts";
-import { type Flags, UsageError } from "../../../../checkers/util/flags.ts";
-import { checkFlags, commands } from "../../options.ts";
+import { Arguments, type Command } from "../../../run/arguments.ts";
+import {
+  type Flag,
+  type Flags,
+  oneOf,
+  optional,
+  text,
+  toggle,
+  UsageError,
+} from "../../../../checkers/util/flags.ts";
+import { formats } from "../../../../checkers/formats/read.ts";
+import { Mapping } from "../../../../checkers/normalize/mapping.ts";
+import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
 import { loadOwnWorkload } from "../../own_workload.ts";
-import { textIn, workloadIn } from "../../../run/run_flags.ts";
+import {
+  maelstromVerdictFlag,
+  textIn,
+  workloadIn,
+} from "../../../run/run_flags.ts";
 import { isOwnFile } from "../../../cluster/own_file.ts";
 import {
   type Judge,
@@ -20,8 +34,70 @@ import { judges, knownModel } from "../../../../checkers/models/by_name.ts";
 import { loadedModel, loadOwnModel } from "./own_model.ts";
 import { judgeNamed, judgeOfWorkload, modelNames } from "./workload_models.ts";
 
-/** What `check` is asked. */
-export interface CheckOptions {
+const mapFlag: Flag<readonly string[]> = {
+  value: "ENTRY",
+  help: "declare what a field or word of the file means, as in `f=kind` or " +
+    "`status.acked=ok`; may be repeated",
+  see: "[mapping](input.md#mapping)",
+  default: [],
+  read(entry, name, earlier) {
+    try {
+      new Mapping([entry]);
+    } catch (error) {
+      if (!(error instanceof TypeError)) throw error;
+      throw new UsageError(`--${name}: ${error.message}`);
+    }
+    return [...earlier, entry];
+  },
+  write: (entries) => entries.join(" "),
+};
+
+const formatNames = formats.map(({ name }) => name);
+
+/** The flags of `check`, apart from those of models. */
+export const checkFlags = {
+  "workload": text({
+    short: "w",
+    value: "NAME",
+    help: "apply the checks of one of Maelstrom's workloads, or of a file " +
+      "with a custom workload",
+    see: "[extending](extending.md#a-workload)",
+  }),
+  "model": text({
+    value: "NAME",
+    help: "the model to check against, or a file with a custom model; " +
+      "inferred from the history if neither this flag nor `-w` is given",
+    see: "[models](data/models.md#all-models)",
+  }),
+  "format": optional(oneOf(formatNames, {
+    value: "NAME",
+    help: `the file format: ${formatNames.join(", ")}; detected if omitted`,
+    default: formatNames[0],
+  })),
+  "map": mapFlag,
+  "strict": toggle(
+    "reject a file that needs any interpretation other than `--map`",
+    "[strict mode](input.md#strict-mode)",
+  ),
+  "dry-run": toggle(
+    "show how the file is read, without checking it",
+    "[dry run](input.md#dry-run)",
+  ),
+  ...maelstromVerdictFlag,
+  ...reportFlags,
+};
+
+/** The syntax of `check`, apart from the flags of models. */
+export const checkSyntax: Command = {
+  name: "workbench check",
+  synopsis: "FILE OR FOLDER ... [-w WORKLOAD | --model NAME] [FLAGS]",
+  description: "Checks recorded histories or stored runs. `-` reads stdin.",
+  flags: checkFlags,
+  takesWords: true,
+};
+
+/** The options of `check`. */
+export interface CheckOptions extends ReportOptions {
   /** Files, folders, or `-`. */
   readonly names: readonly string[];
   /** Undefined: as the history itself tells. */
@@ -32,9 +108,6 @@ export interface CheckOptions {
   readonly strict: boolean;
   readonly dryRun: boolean;
   readonly asMaelstrom: boolean;
-  readonly noReport: boolean;
-  readonly json: boolean;
-  readonly quiet: boolean;
   /** Whether one of the flags of a model was given. */
   has(flag: string): boolean;
   /**
@@ -84,8 +157,8 @@ export function parseCheckOptions(args: readonly string[]): CheckOptions {
     ? modelNamed(model)
     : undefined;
   const given = new Arguments(args, {
-    ...commands.check,
-    untold: { ...ownFlags, ...judge?.flags },
+    ...checkSyntax,
+    hidden: { ...ownFlags, ...judge?.flags },
   });
   const { format, ...output } = given.values(checkFlags);
   if (given.words.length === 0) {

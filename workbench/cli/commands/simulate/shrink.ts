@@ -1,58 +1,92 @@
 /**
- * The command `simulate --shrink`: makes a failing run smaller, and prints what is
- * left of it.
+ * `simulate --shrink`, which reduces a failing run to a minimal one.
  *
  * @module
  */
+import { findingToJson } from "../../../../checkers/findings/text.ts";
 import { shortest } from "../../../run/run_flags.ts";
 import {
   formatFaultScript,
   type ScriptOfFaults,
 } from "../../../cluster/nemeses/fault_script.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { describeWithHash } from "../../../search/describe.ts";
+import { describeSeed, exitCode } from "../../../search/describe.ts";
 import { type SeedRunner } from "../../../search/seeds.ts";
 import { type Failure, Shrinker } from "../../../search/shrinker.ts";
 import { say } from "../../../cluster/terminal.ts";
+import { type OutputOptions, printResult } from "../../terminal/output.ts";
 
-/** Shrinks a failing run and prints what is left of it. */
+/** Shrinks a failing run, prints the result, and returns the exit code. */
 export async function shrink(
-  run: SimulatedRun,
+  run: SimulatedRun & OutputOptions,
   pool: SeedRunner,
 ): Promise<number> {
+  const title = "simulate --shrink";
   const verdict = await pool.run({ run });
   if (verdict.valid === true) {
-    say("This run is valid: there is nothing to shrink.");
+    printResult(run, {
+      title,
+      summary: { valid: true, findings: [], stories: [] },
+      text: "This run is valid, so there is nothing to shrink.",
+    });
     return 0;
   }
-  say(await describeWithHash({ run }, verdict, pool));
+  say(`Shrinking seed ${run.seed} (${verdict.kinds.join(", ")})`);
+  if (run.verbose) say((await describeSeed({ run }, verdict, pool, run)).text);
   const shrinker = new Shrinker(pool, { run, verdict });
   await shrinker.shrink();
-  const script = run.scriptOfFaults;
-  const smallest = saved(shrinker.smallest, script);
-  const left = smallest.run.scriptOfFaults;
+  const original = run.scriptOfFaults;
+  const smallest = withRenamedScript(shrinker.smallest, original);
+  const script = smallest.run.scriptOfFaults;
   const { trace } = await pool.run({ run: smallest.run, want: "trace" });
-  say(await describeWithHash(smallest, smallest.verdict, pool));
-  if (left !== undefined && left.file !== script?.file) {
-    say(
-      `Before that, save as ${shortest(left.file)}:\n\n` +
-        formatFaultScript(left.steps).trimEnd(),
+  const { findings, replay, text } = await describeSeed(
+    smallest,
+    smallest.verdict,
+    pool,
+    run,
+  );
+  const newScript = script && script.file !== original?.file
+    ? { file: shortest(script.file), text: formatFaultScript(script.steps) }
+    : undefined;
+  const reductions = [
+    `from ${verdict.mainOperations} operations to ${shrinker.kept.ops}`,
+    `from ${verdict.faults} faults to ${shrinker.kept.faults}`,
+  ];
+  if (original !== undefined) {
+    const { length } = original.steps;
+    reductions.push(
+      `from ${length} scripted steps to ${script?.steps.length ?? 0}`,
     );
   }
-  say(`\n${trace}\n`);
-  say(
-    `Shrunk in ${shrinker.runs} runs, from ` +
-      `${verdict.mainOperations} operations to ${shrinker.kept.ops}, from ` +
-      `${verdict.faults} faults to ${shrinker.kept.faults}` +
-      (script === undefined ? "" : `, from ${script.steps.length} steps by ` +
-        `hand to ${left?.steps.length ?? 0}`) +
-      ".",
-  );
-  return verdict.valid === false ? 1 : 2;
+  printResult(run, {
+    title,
+    summary: {
+      valid: verdict.valid,
+      kinds: smallest.verdict.kinds,
+      findings: findings.flatMap(({ details }) => details),
+      stories: findings.map(findingToJson),
+      replay,
+      faultScript: newScript,
+      before: { operations: verdict.mainOperations, faults: verdict.faults },
+      after: { operations: shrinker.kept.ops, faults: shrinker.kept.faults },
+    },
+    text: [
+      text,
+      ...newScript
+        ? [
+          `Before that, save as ${newScript.file}:\n\n${newScript.text.trimEnd()}`,
+        ]
+        : [],
+      `\n${trace}\n`,
+      `Shrunk in ${shrinker.runs} runs, ${reductions.join(", ")}.`,
+    ].join("\n"),
+    findings,
+  });
+  return exitCode(verdict);
 }
 
-/** With a name of its own for a script of faults that has become shorter. */
-function saved(
+/** Gives the fault script a new file name if shrinking has shortened it. */
+function withRenamedScript(
   { run, verdict }: Failure,
   before: ScriptOfFaults | undefined,
 ): Failure {

@@ -1,0 +1,23 @@
+/**
+ * Flags of the tools that measure a table for the docs.
+ *
+ * @module
+ */
+import { type Flag, text } from "../checkers/util/flags.ts";
+
+/** Returns a `--seed` flag with a fixed default, so that a table is repeatable. */
+export const seedPrefixFlag = (prefix: string): Flag<string> => ({
+  value: "BASE",
+  help: "prefix of the seeds",
+  default: prefix,
+  read: (text) => text,
+  write: (value) => value,
+});
+
+/** The `--only` flag. */
+export const onlyFlag: Flag<string | undefined> = text({
+  value: "NAME",
+  help: "run only the solutions whose name contains this text, and print the " +
+    "result without writing the page",
+  defaultText: "all",
+});

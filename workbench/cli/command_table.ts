@@ -1,0 +1,79 @@
+/**
+ * The list of all commands. A command's module is imported only when it is
+ * needed, so that `test` and `check` start quickly and need few packages.
+ *
+ * @module
+ */
+import { type CommandLoader } from "./command_module.ts";
+
+/** A row of the list of commands. */
+export interface CommandEntry {
+  readonly name: string;
+  /** One line for `--help`. */
+  readonly summary: string;
+}
+
+/** A command that follows `./run.sh workbench` or `glomers`. */
+export interface WorkbenchCommand extends CommandEntry {
+  /** Absent for the lab, which is above the workbench: `glomers.ts` loads it. */
+  readonly load?: CommandLoader;
+  /** Whether it starts nothing, so that a signal can end it immediately. */
+  readonly needsNoCleanup?: boolean;
+}
+
+/** The commands for users. */
+export const workbenchCommands: readonly WorkbenchCommand[] = [
+  {
+    name: "test",
+    summary: "Test a node program as real processes",
+    load: () => import("./commands/test.ts"),
+  },
+  {
+    name: "simulate",
+    summary: "Test it on many seeds under virtual time",
+    load: () => import("./commands/simulate/simulate.ts"),
+  },
+  {
+    name: "check",
+    summary: "Check a recorded history",
+    load: () => import("./commands/check/check.ts"),
+    needsNoCleanup: true,
+  },
+  {
+    name: "report",
+    summary: "Write the HTML report of a stored run",
+    load: () => import("./commands/report.ts"),
+    needsNoCleanup: true,
+  },
+  { name: "lab", summary: "Open lessons, clusters and runs in a browser" },
+  {
+    name: "merge",
+    summary: "Combine the results of a sharded search",
+    load: () => import("./commands/merge.ts"),
+    needsNoCleanup: true,
+  },
+  {
+    name: "doc",
+    summary: "Describe workloads and their messages",
+    load: () => import("./commands/doc.ts"),
+    needsNoCleanup: true,
+  },
+  {
+    name: "clean",
+    summary: "Delete old runs from store/",
+    load: () => import("./commands/clean.ts"),
+  },
+];
+
+/** The commands that only `./run.sh` has. It starts each one directly. */
+export const maintainerCommands: readonly CommandEntry[] = [
+  { name: "test", summary: "Run this project's linters and tests" },
+  { name: "soak", summary: "Simulate the solutions on 10,000 seeds" },
+  { name: "mutants", summary: "Check that planted bugs are detected" },
+  { name: "limits", summary: "Find where the solutions stop working" },
+  { name: "ladder", summary: "Compare the consistency models" },
+  { name: "scenarios", summary: "Measure the solutions in other settings" },
+  { name: "bench", summary: "Run the benchmarks" },
+  { name: "compile", summary: "Compile the solutions into bin/" },
+  { name: "deno", summary: "Run this project's Deno" },
+];

@@ -1,0 +1,305 @@
+/**
+ * The challenge commands, which run fly.io's tests and print a table of verdicts.
+ *
+ * @module
+ */
+import { join, relative, resolve } from "node:path";
+import { counted } from "../../../../checkers/findings/words.ts";
+import {
+  findingToJson,
+  formatFindings,
+} from "../../../../checkers/findings/text.ts";
+import { tellMaelstroms, worst } from "../../../../checkers/result.ts";
+import { quoted } from "../../../../checkers/util/flags.ts";
+import { divert, printTrusted, say } from "../../../cluster/terminal.ts";
+import { calledAs } from "../../../run/called_as.ts";
+import { pathArgument } from "../../../run/path_argument.ts";
+import { runTest } from "../../../run/run.ts";
+import { indent } from "../../../search/describe.ts";
+import { runMaelstrom } from "../../../store/maelstrom_results.ts";
+import { notesOf } from "../../../store/test_result.ts";
+import {
+  beyond,
+  type Challenge,
+  challenges,
+  label,
+  testArguments,
+  timeLimit,
+} from "../../../workloads/challenges.ts";
+import { type CommandModule } from "../../command_module.ts";
+import { Pages } from "../../draw_reports.ts";
+import { prepareOutput, printResult } from "../../terminal/output.ts";
+import { formatNotes } from "../../terminal/run_text.ts";
+import { row } from "../../terminal/summary.ts";
+import { parseTestOptions } from "../test.ts";
+import { moreRuns } from "./more_runs.ts";
+import { challengeSyntax, parse, type Request } from "./options.ts";
+import { Progress } from "./progress.ts";
+import {
+  bounds,
+  type ChallengeResult,
+  faults,
+  judge,
+  type Line,
+  table,
+} from "./table.ts";
+
+const ROOT = resolve(import.meta.dirname ?? ".", "../../../..");
+
+const LEGEND =
+  "median, max: latency in ms; for broadcast and g-set, the time " +
+  "until every read contains a value";
+
+export const command: CommandModule = {
+  syntax: challengeSyntax,
+  moreHelp: listChallenges,
+  run: main,
+};
+
+function listChallenges(): string {
+  return [
+    "Challenges:",
+    ...challenges.map((challenge) =>
+      `  ${label(challenge).padEnd(7)}${challenge.title}${
+        challenge.onlyNamed ? " (only when named)" : ""
+      }`
+    ),
+    "",
+    `Workloads of beyond: ${beyond.map(({ id }) => id).join(", ")}.`,
+  ].join("\n");
+}
+
+/**
+ * Returns how many challenges run at a time. Two finish sooner with the same
+ * verdicts, but disturb each other's latencies. Maelstrom writes its results to
+ * one place, so it runs one at a time.
+ */
+const lanes = ({ pace, maelstrom }: Request) =>
+  pace === "full" || maelstrom ? 1 : 2;
+
+/** Runs one challenge, on the workbench or on Maelstrom. */
+async function run(
+  challenge: Challenge,
+  { pace, bin, maelstrom, asMaelstrom, nodeArguments }: Request,
+  signal: AbortSignal,
+): Promise<ChallengeResult> {
+  const path = bin ?? join(ROOT, challenge.script);
+  const args = testArguments(challenge, pace, path, nodeArguments);
+  if (maelstrom) return await runMaelstrom(maelstrom, args, Deno.cwd(), signal);
+  const result = await runTest({
+    ...parseTestOptions([
+      ...(bin === undefined && challenge.converges
+        ? ["--check-convergence"]
+        : []),
+      ...args,
+    ]),
+    asMaelstrom,
+  }, signal);
+  const { valid, operations, net, latencies, workload } = result;
+  const at = workload.stableLatencies ?? latencies;
+  return {
+    valid,
+    asMaelstrom: result.asMaelstrom,
+    operations,
+    msgsPerOp: net.servers.msgsPerOp,
+    median: at["0.5"],
+    max: at["1"],
+    faultCounts: result.faultCounts,
+    explanation: valid === true
+      ? result.explanation
+      : formatFindings(result.findings, { verbose: true }),
+    findings: result.findings,
+    failures: result.failures,
+    notes: notesOf(result),
+    seed: result.seed,
+    storePath: result.storePath,
+    command: `${calledAs("workbench test")} ${
+      quoted([
+        "--seed",
+        result.seed,
+        ...args.map((it) =>
+          it === path ? pathArgument(relative("", path)) : it
+        ),
+      ])
+    }`,
+  };
+}
+
+/** Formats the findings and notes of a run. Empty if there are none. */
+export function explain(
+  line: Line,
+  verbose: boolean,
+  report?: string,
+): string {
+  const { challenge, passed, verdict, asMaelstrom } = line;
+  const { findings = [], notes = [], failures = [] } = line;
+  // The explanation of a valid run lists the targets that it missed.
+  const problems = line.valid !== true && findings.length > 0
+    ? formatFindings(findings, { verbose })
+    : line.explanation;
+  const lines = [
+    ...problems,
+    ...formatNotes(notes),
+    ...verbose || line.valid === true ? failures : [],
+  ];
+  if (!passed) {
+    if (problems.length === 0) lines.unshift("No reason was given.");
+    if (asMaelstrom) lines.push(tellMaelstroms(asMaelstrom));
+    lines.push(...row("seed", line.seed), ...row("report", report));
+  }
+  if (lines.length === 0) return "";
+  const heading = `${label(challenge)}, ${challenge.title}: ${verdict}`;
+  return [heading, ...lines.map(indent)].join("\n");
+}
+
+/** Runs challenges, two at a time where that disturbs nothing. */
+async function runAll(request: Request, signal: AbortSignal): Promise<Line[]> {
+  const progress = new Progress(
+    request.pace,
+    request.challenges,
+    request.output,
+  );
+  const lines = new Map<Challenge, Line>();
+  const lane = async (queue: Challenge[]) => {
+    for (
+      let challenge = queue.shift();
+      challenge !== undefined && !signal.aborted;
+      challenge = queue.shift()
+    ) {
+      progress.begin(challenge);
+      const began = performance.now();
+      const summary = await run(challenge, request, signal);
+      if (signal.aborted) break;
+      const seconds = (performance.now() - began) / 1000;
+      const line = judge(challenge, summary, seconds);
+      lines.set(challenge, line);
+      progress.end(line);
+    }
+  };
+  const shared = request.challenges.filter((it) => !it.alone);
+  const length = lanes(request);
+  try {
+    await Promise.all(Array.from({ length }, () => lane(shared)));
+    await lane(request.challenges.filter((it) => it.alone));
+  } finally {
+    progress.stop();
+  }
+  return request.challenges.flatMap((it) => lines.get(it) ?? []);
+}
+
+/** Suggests what to try after a challenge. */
+function whatNext(
+  { bin, pace, nodeArguments }: Request,
+  { challenge, passed }: Line,
+): string | undefined {
+  if (bin !== undefined) {
+    return moreRuns({ bin, pace, nodeArguments }, challenge, passed);
+  }
+  if (!passed) return undefined;
+  return [
+    "What next? Watch a cluster, break it, and take the lessons:",
+    `  ${calledAs("lab")}`,
+    "Or read the first lesson:",
+    `  ${relative("", join(ROOT, "lessons/echo/1_no_answer.md"))}`,
+    "Or test your own node program, in any language:",
+    `  ${calledAs("")} 3b --bin mine/my_node`,
+  ].join("\n");
+}
+
+/** Describes what will run, and how long it will take. */
+function announce(request: Request): string {
+  const { pace, maelstrom, isBeyond, challenges: { length } } = request;
+  const seconds = (challenges: readonly Challenge[]) =>
+    challenges.reduce((n, it) => n + timeLimit(it, pace) + it.extraTime, 0);
+  const alone = request.challenges.filter((it) => it.alone);
+  const shared = request.challenges.filter((it) => !it.alone);
+  const total = seconds(alone) +
+    seconds(shared) / Math.max(1, Math.min(lanes(request), shared.length));
+  const what = isBeyond ? "workload" : "challenge";
+  return `Running ${counted(length, what)} on ` +
+    `${maelstrom ? "Maelstrom" : "the workbench"}, about ${
+      Math.ceil(total)
+    } s` +
+    `${
+      pace !== "short"
+        ? ""
+        : ` (--full: ${isBeyond ? "20 s each" : "fly.io's times"})`
+    }`;
+}
+
+/** Returns the object that `--json` prints for one challenge. */
+function summaryOf(line: Line) {
+  const { challenge, passed, findings = [], comparisons: _, ...rest } = line;
+  return {
+    challenge: label(challenge),
+    title: challenge.title,
+    passed,
+    ...rest,
+    stories: findings.map(findingToJson),
+  };
+}
+
+async function main(
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<number> {
+  const request = parse(args);
+  const { output } = request;
+  prepareOutput(output);
+  say(announce(request));
+  const lines = await runAll(request, signal);
+  const failed = lines.filter((it) => !it.passed);
+  if (output.quiet && failed.length > 0) divert("stdout");
+  if (lines.length > 0) {
+    // The table has colors, and contains no text from a node.
+    const shown = request.isBeyond
+      ? table(lines, ["workload", ""])
+      : table(lines);
+    if (output.json || !output.quiet || failed.length > 0) {
+      printTrusted(output.json ? "stderr" : "stdout", `\n${shown}`);
+    }
+  }
+  const hasFigures = lines.some(({ valid }) => valid === true);
+  for (
+    const section of [hasFigures ? [LEGEND] : [], bounds(lines), faults(lines)]
+  ) {
+    if (section.length > 0) say(`\n${section.join("\n")}`);
+  }
+  const pages = new Pages();
+  for (const line of lines) {
+    const report = line.passed || !line.storePath
+      ? undefined
+      : pages.want(line.storePath, line.command);
+    const text = explain(line, output.verbose, report);
+    if (text !== "") say(`\n${text}`);
+  }
+  if (signal.aborted) {
+    say("\nInterrupted. All nodes have been stopped.");
+    await pages.draw();
+    return 2;
+  }
+  const summaries = lines.map(summaryOf);
+  printResult(output, {
+    title: failed.map((line) => label(line.challenge)).join(" "),
+    summary: {
+      valid: worst(
+        lines.map(({ passed, valid }) =>
+          passed || valid === "unknown" ? valid : false
+        ),
+      ),
+      passed: lines.length - failed.length,
+      failed: failed.length,
+      findings: failed.map((line) => line.explanation[0] ?? line.verdict),
+      stories: summaries.flatMap(({ challenge, stories }) =>
+        stories.map((story) => ({ ...story, challenge }))
+      ),
+      challenges: summaries,
+    },
+    text: `\n${lines.length - failed.length} passed, ${failed.length} failed`,
+    findings: failed.at(0)?.findings,
+  });
+  const next = lines.length > 0 && whatNext(request, failed[0] ?? lines[0]);
+  if (next) say(`\n${next}`);
+  await pages.draw();
+  return failed.length > 0 ? 1 : 0;
+}

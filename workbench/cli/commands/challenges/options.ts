@@ -1,0 +1,220 @@
+/**
+ * The command line that runs challenges, such as `./run.sh 3a 3b`.
+ *
+ * @module
+ */
+import { delimiter, join } from "node:path";
+import {
+  number,
+  optional,
+  text,
+  toggle,
+  UsageError,
+} from "../../../../checkers/util/flags.ts";
+import {
+  acceptedNames,
+  Arguments,
+  type Command,
+  ownArguments,
+} from "../../../run/arguments.ts";
+import { closest } from "../../../../checkers/util/closest.ts";
+import { calledAs, isOneProgram } from "../../../run/called_as.ts";
+import {
+  maelstromVerdictFlag,
+  workloadFlagNamed,
+} from "../../../run/run_flags.ts";
+import {
+  beyond,
+  type Challenge,
+  challenges,
+  type Pace,
+  select,
+} from "../../../workloads/challenges.ts";
+import { maintainerCommands, workbenchCommands } from "../../command_table.ts";
+import { givenFile, givenProgram, isFile } from "../../given_file.ts";
+import { jepsenFlags } from "../../run_command_flags.ts";
+import { outputFlags, type OutputOptions } from "../../terminal/output.ts";
+import { simulationFlags } from "../simulate/options.ts";
+import { command as test } from "../test.ts";
+
+const flags = {
+  "bin": text({
+    value: "FILE",
+    help: "test this node program instead of the project's solution",
+  }),
+  "full": toggle(
+    "run each challenge for as long as fly.io specifies (20 s for `beyond`)",
+  ),
+  "time-limit": optional(number("positive", {
+    value: "S",
+    help: "run each challenge for S seconds",
+    default: 60,
+  }, "a number of seconds")),
+  ...outputFlags,
+  ...maelstromVerdictFlag,
+  "maelstrom": text({
+    value: "[FILE]",
+    help: "run on a real Maelstrom instead of the workbench: FILE, " +
+      "$MAELSTROM, or `maelstrom` on PATH",
+  }),
+};
+
+/** The syntax of the challenge commands. */
+export const challengeSyntax: Command = {
+  name: "",
+  synopsis: "[beyond] [CHALLENGE ...] [FLAGS] [-- NODE ARGUMENTS]",
+  description:
+    "Runs the named challenges, or all of them, and prints a table " +
+    "of verdicts. `beyond` runs Maelstrom's workloads instead, under every " +
+    "fault that the project's solutions tolerate.",
+  flags,
+  takesWords: true,
+  takesNodeArguments: true,
+  instead: explainUnknownFlag,
+};
+
+/** Returns undefined for a misspelled flag, so that the parser corrects it. */
+function explainUnknownFlag(
+  name: string,
+  [challenge = "CHALLENGE"]: readonly string[],
+): string | undefined {
+  const flag = name.length === 1 ? `-${name}` : `--${name}`;
+  const testFlags = acceptedNames({ ...test.syntax.flags, ...jepsenFlags });
+  if (testFlags.has(name) || workloadFlagNamed(name) !== undefined) {
+    return `a challenge runs with fly.io's flags; to set ${flag}, use ${
+      calledAs("workbench test")
+    } -w WORKLOAD --bin FILE ${flag} ...`;
+  }
+  if (acceptedNames(simulationFlags).has(name)) {
+    return `${flag} is a flag of ${calledAs("workbench simulate")}`;
+  }
+  const known = [...acceptedNames(flags).keys(), "help"];
+  if (closest(name, known) !== undefined) return undefined;
+  return `there is no flag ${flag}; flags of the node follow after a bare --, ` +
+    `as in ${calledAs("")} ${challenge} -- ${flag}`;
+}
+
+/** Returns the words that select a command instead of a challenge. */
+function commandNames(): string[] {
+  const names = isOneProgram() ? workbenchCommands.map(({ name }) => name) : [
+    ...maintainerCommands.map(({ name }) => name),
+    "workbench",
+    "lab",
+    "help",
+  ];
+  return ["beyond", ...names];
+}
+
+/** @throws {UsageError} */
+export function parseChallengeOptions(args: readonly string[]) {
+  // The value of --maelstrom is optional: the next word is one only if it is a path.
+  const end = ownArguments(args).length;
+  const given = new Arguments(
+    args.map((arg, i) =>
+      arg === "--maelstrom" && i < end &&
+        !(i + 1 < end && args[i + 1].includes("/"))
+        ? `${arg}=`
+        : arg
+    ),
+    challengeSyntax,
+  );
+  const { words, nodeArguments } = given;
+  return { ...given.values(flags), names: words, nodeArguments };
+}
+
+/** The challenges to run, and how to run them. */
+export interface Request {
+  /** Whether they are Maelstrom's workloads instead of fly.io's challenges. */
+  readonly isBeyond: boolean;
+  readonly challenges: readonly Challenge[];
+  readonly pace: Pace;
+  /** The absolute path of the program to test instead of the solutions. */
+  readonly bin: string | undefined;
+  /** Maelstrom's start script, if Maelstrom runs the tests. */
+  readonly maelstrom: string | undefined;
+  /** Whether to print what Maelstrom's verdict would be. */
+  readonly asMaelstrom: boolean;
+  readonly output: OutputOptions;
+  readonly nodeArguments: readonly string[];
+}
+
+/**
+ * @param variable the value of `$MAELSTROM`
+ * @throws {UsageError}
+ */
+export function parse(
+  args: readonly string[],
+  variable: string | undefined = Deno.env.get("MAELSTROM") || undefined,
+): Request {
+  const {
+    names: words,
+    nodeArguments,
+    asMaelstrom,
+    full,
+    timeLimit,
+    json,
+    quiet,
+    verbose,
+    ...given
+  } = parseChallengeOptions(args);
+  const isBeyond = words[0] === "beyond";
+  const names = isBeyond ? words.slice(1) : words;
+  const pace = timeLimit ?? (full ? "full" : "short");
+  const bin = given.bin === undefined ? undefined : givenProgram(given.bin);
+  const maelstrom = given.maelstrom === undefined
+    ? isBeyond ? undefined : variable
+    : given.maelstrom || variable || "maelstrom";
+  if (bin !== undefined && names.length === 0) {
+    throw new UsageError(
+      `--bin wants the names of ${
+        isBeyond ? "workloads too, e.g. g-set" : "challenges too, e.g. 1 3a"
+      }`,
+    );
+  }
+  if (isBeyond && given.maelstrom !== undefined) {
+    throw new UsageError(
+      "beyond has faults and checks that Maelstrom has not: it runs on the " +
+        "workbench only",
+    );
+  }
+  const commands = commandNames();
+  const command = names.find((name) => commands.includes(name));
+  if (command !== undefined) {
+    throw new UsageError(
+      `${command} is a command: put it first, and name no challenges`,
+    );
+  }
+  try {
+    return {
+      isBeyond,
+      challenges: select(names, isBeyond ? beyond : challenges),
+      pace,
+      bin,
+      maelstrom: maelstrom && findMaelstrom(maelstrom),
+      asMaelstrom,
+      output: { json, quiet, verbose },
+      nodeArguments,
+    };
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    throw new UsageError(
+      `${error.message}, and the commands ${commands.join(", ")}`,
+    );
+  }
+}
+
+/** @throws {UsageError} if Maelstrom is not found */
+function findMaelstrom(name: string): string {
+  if (name.includes("/")) {
+    const inFolder = join(name, "maelstrom");
+    return givenFile(isFile(inFolder) ? inFolder : name);
+  }
+  const found = (Deno.env.get("PATH") ?? "").split(delimiter)
+    .map((folder) => join(folder, name)).find(isFile);
+  if (found === undefined) {
+    throw new UsageError(
+      `${name} is not on PATH: give its path after --maelstrom`,
+    );
+  }
+  return found;
+}

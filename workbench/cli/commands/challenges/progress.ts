@@ -1,0 +1,88 @@
+/**
+ * The progress display of the challenge commands.
+ *
+ * @module
+ */
+import {
+  type Challenge,
+  label,
+  type Pace,
+  timeLimit,
+} from "../../../workloads/challenges.ts";
+import { type OutputOptions } from "../../terminal/output.ts";
+import { writeTrusted } from "../../terminal/standard_streams.ts";
+import { type Line, paint } from "./table.ts";
+
+/** Prints a line for each finished run and, on a terminal, each running one. */
+export class Progress {
+  readonly #live: boolean;
+  readonly #running = new Map<Challenge, { began: number; about: number }>();
+  #shown = 0;
+  #timer: ReturnType<typeof setInterval> | undefined;
+
+  /** The widths of a line's columns. */
+  readonly #widths: readonly [label: number, title: number];
+
+  constructor(
+    private readonly pace: Pace,
+    challenges: readonly Challenge[],
+    private readonly output: OutputOptions,
+  ) {
+    this.#live = Deno.stdout.isTerminal() && !output.json && !output.quiet;
+    const width = (names: readonly string[]) =>
+      Math.max(...names.map(({ length }) => length));
+    this.#widths = [
+      width(challenges.map(label)),
+      width(challenges.map(({ title }) => title)),
+    ];
+    if (this.#live) this.#timer = setInterval(() => this.#draw(), 200);
+  }
+
+  begin(challenge: Challenge): void {
+    const about = timeLimit(challenge, this.pace) + challenge.extraTime;
+    this.#running.set(challenge, { began: performance.now(), about });
+    this.#draw();
+  }
+
+  end({ challenge, passed, verdict, seconds }: Line): void {
+    this.#running.delete(challenge);
+    const mark = passed ? paint("green", "✓") : paint("red", "✗");
+    this.#draw(
+      `${mark} ${this.#name(challenge)} ${seconds.toFixed(0).padStart(3)} s` +
+        `${passed ? "" : `  ${verdict}`}\n`,
+    );
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+    this.#running.clear();
+    this.#draw();
+  }
+
+  #name(challenge: Challenge): string {
+    const [first, second] = this.#widths;
+    return `${label(challenge).padEnd(first)}  ${
+      challenge.title.padEnd(second)
+    }`;
+  }
+
+  /** Replaces the lines of running challenges, below a new permanent line. */
+  #draw(permanent = ""): void {
+    const up = this.#shown > 0 ? `\x1b[${this.#shown}A\x1b[J` : "";
+    const lines = this.#live
+      ? [...this.#running].map(([challenge, { began, about }]) => {
+        const seconds = (performance.now() - began) / 1000;
+        const done = Math.min(20, Math.floor(20 * seconds / about));
+        const bar = "━".repeat(done) + paint("dim", "━".repeat(20 - done));
+        const time = `${seconds.toFixed(0).padStart(3)} of ~${about} s`;
+        return `  ${this.#name(challenge)} ${time}  ${bar}\n`;
+      })
+      : [];
+    this.#shown = lines.length;
+    // A line that wrapped would count as two, so wrapping is disabled.
+    const live = lines.length > 0 ? `\x1b[?7l${lines.join("")}\x1b[?7h` : "";
+    const text = up + permanent + live;
+    if (text === "" || this.output.quiet) return;
+    writeTrusted(this.output.json ? "stderr" : "stdout", text);
+  }
+}

@@ -1,0 +1,132 @@
+/**
+ * The verdicts of challenges, and the table that shows them.
+ *
+ * @module
+ */
+import { wordOf } from "../../../../checkers/result.ts";
+import { styleText } from "node:util";
+import { type Finding } from "../../../../checkers/findings/finding.ts";
+import { aligned } from "../../../store/table.ts";
+import {
+  type Challenge,
+  compare,
+  type Comparison,
+  label,
+  type Summary,
+} from "../../../workloads/challenges.ts";
+
+/** The result of a challenge's run. Runs on Maelstrom have no findings. */
+export interface ChallengeResult extends Summary {
+  readonly findings?: readonly Finding[];
+  /** The table of operations that did not succeed. */
+  readonly failures?: readonly string[];
+  readonly seed?: string;
+}
+
+/** A finished run: a line of the table. */
+export interface Line extends ChallengeResult {
+  readonly challenge: Challenge;
+  readonly passed: boolean;
+  readonly verdict: string;
+  /** The comparison with fly.io's targets, for each variant. */
+  readonly comparisons: readonly Comparison[];
+  /** The duration of the run, in seconds. */
+  readonly seconds: number;
+}
+
+/** Combines a run's validity with fly.io's performance targets. */
+export function judge(
+  challenge: Challenge,
+  result: ChallengeResult,
+  seconds: number,
+): Line {
+  const comparisons = compare(challenge, result);
+  // The performance of an incorrect run is irrelevant.
+  const misses = result.valid === true
+    ? comparisons.filter(({ missed }) => missed.length > 0)
+    : [];
+  let verdict: string = wordOf(result.valid);
+  if (misses.length > 0) {
+    const variants = misses.length < comparisons.length ? misses : [];
+    verdict = ["missed", ...variants.map(({ variant }) => variant)].join(" ");
+  }
+  const explanation = [
+    ...result.explanation,
+    ...misses.flatMap(({ variant, missed }) =>
+      missed.map((text) => `${variant}: ${text}`)
+    ),
+  ];
+  return {
+    ...result,
+    challenge,
+    passed: result.valid === true && misses.length === 0,
+    verdict,
+    explanation,
+    comparisons,
+    seconds,
+  };
+}
+
+/** Lists fly.io's performance targets, and whether each valid run met them. */
+export function bounds(lines: readonly Line[]): string[] {
+  return lines.filter(({ valid }) => valid === true).flatMap((line) =>
+    line.comparisons.map(({ variant, missed, asked }) =>
+      `fly.io's ${variant}: ${asked}: ${
+        missed.length === 0 ? "kept" : "missed"
+      }`
+    )
+  );
+}
+
+/** Lists the injected faults, with a line for each run that had any. */
+export function faults(lines: readonly Line[]): string[] {
+  return lines.flatMap(({ challenge, faultCounts = [] }) =>
+    faultCounts.length === 0
+      ? []
+      : [`${label(challenge)}: ${faultCounts.join(", ")} injected`]
+  );
+}
+
+/** Formats the verdict and figures of each run as aligned columns. */
+export function table(
+  lines: readonly Line[],
+  heads: readonly [label: string, title: string] = ["", "challenge"],
+): string {
+  const fixed = (digits: number) => (n?: number) => n?.toFixed(digits) ?? "-";
+  const ms = (n?: number) => n === undefined ? "-" : fixed(n < 10 ? 1 : 0)(n);
+  const rows = lines.map((line) => {
+    // The figures leave out lost values and failed operations, so they would
+    // flatter a run that is not valid.
+    const figures: Partial<Summary> = line.valid === true ? line : {};
+    return [
+      label(line.challenge),
+      line.challenge.title,
+      line.verdict,
+      fixed(0)(line.operations),
+      fixed(2)(figures.msgsPerOp),
+      ms(figures.median),
+      ms(figures.max),
+      `${fixed(0)(line.seconds)} s`,
+    ];
+  });
+  const head = [...heads, "verdict"]
+    .concat("ops", "msgs/op", "median", "max", "time");
+  const [top, ...body] = aligned([head, ...rows], (column) => column < 3);
+  const rule = "─".repeat(top.length);
+  return [top, rule, ...body.map((text, i) => colorVerdict(lines[i], text))]
+    .join("\n");
+}
+
+function colorVerdict(line: Line, text: string): string {
+  const found = line.verdict;
+  return text.replace(
+    ` ${found} `,
+    ` ${paint(line.passed ? "green" : "red", found)} `,
+  );
+}
+
+/** Colors a text if stdout is a terminal. */
+export function paint(style: "green" | "red" | "dim", text: string): string {
+  const plain = !Deno.stdout.isTerminal() || Deno.noColor;
+  return plain ? text : styleText(style, text, { validateStream: false });
+}

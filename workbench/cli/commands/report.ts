@@ -1,0 +1,30 @@
+/**
+ * The `report` command, which writes the HTML reports of stored runs.
+ *
+ * @module
+ */
+import { relative } from "node:path";
+import { say } from "../../cluster/terminal.ts";
+import { Arguments, type Command } from "../../run/arguments.ts";
+import { type CommandModule } from "../command_module.ts";
+
+const syntax: Command = {
+  name: "workbench report",
+  synopsis: "[RUN FOLDER ...]",
+  description: "Writes `report.html` into each folder, or into `store/latest`.",
+  flags: {},
+  takesWords: true,
+};
+
+export const command: CommandModule = {
+  syntax,
+  async run(args) {
+    const { words: folders } = new Arguments(args, syntax);
+    // The renderer needs packages that the help and usage errors do not.
+    const { writeReport } = await import("../../store/write_report.ts");
+    for (const folder of folders.length > 0 ? folders : ["store/latest"]) {
+      say(relative("", await writeReport(folder)));
+    }
+    return 0;
+  },
+};

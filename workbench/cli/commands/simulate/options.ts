@@ -1,0 +1,115 @@
+/**
+ * The command line of `simulate`.
+ *
+ * @module
+ */
+import {
+  number,
+  optional,
+  toggle,
+  UsageError,
+} from "../../../../checkers/util/flags.ts";
+import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { Arguments, type Command } from "../../../run/arguments.ts";
+import {
+  maelstroms,
+  nodeFlags,
+  ours,
+  program,
+  simulated,
+  simulatedRun,
+  withWorkload,
+  workload,
+} from "../../../run/run_flags.ts";
+import { type Shard } from "../../../search/shards/tally.ts";
+import { jepsenFlags } from "../../run_command_flags.ts";
+import { checkShardFlags, shardFlags } from "../../shard_flags.ts";
+import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
+
+/** The options of `simulate`. */
+export interface SimulateOptions extends SimulatedRun, ReportOptions {
+  /** The number of seeds to run, or undefined to replay one seed. */
+  readonly seeds: number | undefined;
+  readonly keepGoing: boolean;
+  readonly shrink: boolean;
+  /** The CPU time that one seed may take, in seconds. */
+  readonly seedTimeout: number;
+  /** The part of the seeds to run, if not all. */
+  readonly shard: Shard | undefined;
+  /** A file or folder for the counts. */
+  readonly results: string | undefined;
+}
+
+/** The number of seeds if neither `--seed` nor `--seeds` is given. */
+export const DEFAULT_SEEDS = 1000;
+
+const searchFlags = {
+  "seeds": optional(number("count", {
+    value: "N",
+    help: "number of runs, whose seeds begin with `--seed`; " +
+      `${DEFAULT_SEEDS} if neither flag is given. \`--seed\` alone replays ` +
+      "one run and stores it",
+    default: DEFAULT_SEEDS,
+  })),
+  "keep-going": toggle(
+    "continue after a failure, and count failures by anomaly, with one " +
+      "example of each",
+  ),
+  "shrink": toggle("reduce the failing run of `--seed` to a minimal one"),
+  ...shardFlags,
+  "seed-timeout": number("count", {
+    value: "S",
+    help: "CPU time limit of one run, in seconds",
+    default: 60,
+  }),
+};
+
+/** The flags that `simulate` has and `test` does not. */
+export const simulationFlags = { ...program, ...searchFlags, ...simulated };
+
+const replacements: ReadonlyMap<string, string> = new Map([
+  ["bin", "--bin is a flag of test; simulate uses --program"],
+  ["test-count", "--test-count is a flag of test; simulate uses --seeds"],
+]);
+
+/** The syntax of `simulate`, apart from the flags of workloads. */
+export const simulateSyntax: Command = {
+  name: "workbench simulate",
+  synopsis: "-w WORKLOAD --program FILE [FLAGS] [-- NODE ARGUMENTS]",
+  description: "Runs a node program under virtual time, once for each seed. " +
+    "A failing seed can be replayed exactly and shrunk.",
+  flags: {
+    ...workload,
+    ...simulationFlags,
+    ...nodeFlags,
+    ...maelstroms,
+    ...ours,
+    ...reportFlags,
+  },
+  hidden: jepsenFlags,
+  takesNodeArguments: true,
+  instead: (name) => replacements.get(name),
+};
+
+/** @throws {UsageError} */
+export function parseSimulateOptions(args: readonly string[]): SimulateOptions {
+  const given = new Arguments(args, withWorkload(simulateSyntax, args));
+  const run = simulatedRun(given);
+  const search = given.values(searchFlags);
+  const isOneSeed = given.has("seed") && search.seeds === undefined;
+  if (search.shrink && !isOneSeed) {
+    throw new UsageError("--shrink requires one failing seed: --seed SEED");
+  }
+  if (isOneSeed && (given.has("shard") || given.has("results"))) {
+    throw new UsageError(
+      "--shard and --results require --seeds, the total number of seeds",
+    );
+  }
+  checkShardFlags(given);
+  return {
+    ...run,
+    ...search,
+    ...given.values(reportFlags),
+    seeds: isOneSeed ? undefined : search.seeds ?? DEFAULT_SEEDS,
+  };
+}

@@ -1,0 +1,122 @@
+/**
+ * `simulate --seeds`, which runs many seeds of one test.
+ *
+ * @module
+ */
+import { relative } from "node:path";
+import { type Finding } from "../../../../checkers/findings/finding.ts";
+import { findingToJson } from "../../../../checkers/findings/text.ts";
+import { counted } from "../../../../checkers/findings/words.ts";
+import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { say } from "../../../cluster/terminal.ts";
+import { describeSeed } from "../../../search/describe.ts";
+import { type SeedRunner } from "../../../search/seeds.ts";
+import { originOf } from "../../../search/shards/origin.ts";
+import { type Shard, sizeOf, Tally } from "../../../search/shards/tally.ts";
+import { type SeedJob, type Verdict } from "../../../search/verdict.ts";
+import { type WorkloadAdvice } from "../../missing_workload.ts";
+import { printResult } from "../../terminal/output.ts";
+import { Progress } from "../../terminal/progress.ts";
+import { formatNotes } from "../../terminal/run_text.ts";
+import { type SimulateOptions } from "./options.ts";
+
+/**
+ * Runs seeds until one fails, or counts the failures with `--keep-going`.
+ *
+ * @param advise detects from the first seed that `-w` is missing
+ * @returns the exit code
+ */
+export async function search(
+  options: SimulateOptions,
+  seeds: number,
+  pool: SeedRunner,
+  advise: (verdict: Verdict) => WorkloadAdvice | undefined,
+): Promise<number> {
+  const {
+    keepGoing,
+    shard = { index: 1, count: 1 },
+    results,
+    verbose,
+    shrink: _,
+    seedTimeout: __,
+    ...run
+  } = options;
+  const size = sizeOf(seeds, shard);
+  const { seed: base } = run;
+  const shardText = options.shard === undefined
+    ? ""
+    : `, of which share ${shard.index} of ${shard.count} has ${size},`;
+  say(
+    `seed base ${base}: ${counted(seeds, "seed")}${shardText} on ${
+      counted(pool.size, "core")
+    }`,
+  );
+  // The files are hashed now because they may be edited during a long search.
+  const origin = results === undefined ? undefined : originOf(options);
+  using progress = new Progress(size);
+  const tally = new Tally({
+    command: "simulate",
+    base,
+    seeds,
+    keepGoing,
+    run: { ...run, program: relative("", run.program) },
+    rows: [],
+    columns: [],
+  }, shard);
+  const examples: { seed: string; findings: readonly Finding[] }[] = [];
+  let advice: WorkloadAdvice | undefined;
+  let hasPrintedNotes = false;
+  for await (const [job, verdict] of pool.all(jobs(run, seeds, shard))) {
+    if (job.number === shard.index) {
+      advice = advise(verdict);
+      if (advice) progress.say(`${advice.hint}\n  ${advice.next}`);
+    }
+    const { inVain = [] } = verdict;
+    // These notes are usually the same for every seed.
+    if (inVain.length > 0 && !hasPrintedNotes) {
+      progress.say(formatNotes(inVain).join("\n"));
+      hasPrintedNotes = true;
+    }
+    progress.ended(verdict.valid === false);
+    const example = await tally.add(job.number, verdict, async () => {
+      const { findings, text } = await describeSeed(job, verdict, pool, {
+        verbose,
+      });
+      examples.push({ seed: job.run.seed, findings });
+      return text;
+    });
+    if (example !== undefined) progress.say(example);
+    if (tally.hasFailed && !keepGoing) break;
+  }
+  progress.stop();
+  if (results !== undefined) tally.write(results, origin);
+  // With --quiet, the examples above were not printed.
+  const withheld = options.quiet ? tally.examples : [];
+  printResult(options, {
+    title: "simulate",
+    summary: {
+      valid: tally.valid,
+      findings: tally.examples,
+      stories: examples.flatMap(({ seed, findings }) =>
+        findings.map((finding) => ({ ...findingToJson(finding), seed }))
+      ),
+      ...advice,
+      ...tally.toJSON(),
+    },
+    text: [...withheld, tally.summary()].join("\n").trim(),
+    findings: examples.at(0)?.findings,
+  });
+  return tally.exitCode;
+}
+
+/** Yields a job for each seed of a shard. */
+function* jobs(
+  base: SimulatedRun,
+  seeds: number,
+  { index, count }: Shard,
+): Generator<SeedJob & { readonly number: number }> {
+  for (let number = index; number <= seeds; number += count) {
+    const seed = `${base.seed}/${number}`;
+    yield { number, run: { ...base, seed, journalHash: undefined } };
+  }
+}

@@ -1,0 +1,170 @@
+/**
+ * The `test` command, which runs a node program as real processes.
+ *
+ * @module
+ */
+import { resolve } from "node:path";
+import { type History } from "../../../checkers/history.ts";
+import { number, text, UsageError } from "../../../checkers/util/flags.ts";
+import { type RunOptions } from "../../cluster/run_options.ts";
+import { say, warn } from "../../cluster/terminal.ts";
+import { Arguments, type Command } from "../../run/arguments.ts";
+import { runTest } from "../../run/run.ts";
+import {
+  ignoredBy,
+  maelstroms,
+  nodeFlags,
+  ours,
+  ownersOf,
+  runOptions,
+  testCommandFor,
+  withWorkload,
+  workload,
+  workloadOf,
+} from "../../run/run_flags.ts";
+import { exitCode } from "../../search/describe.ts";
+import { succeededIn, type TestResult } from "../../store/test_result.ts";
+import { type CommandModule } from "../command_module.ts";
+import { givenProgram } from "../given_file.ts";
+import { adviseWorkload } from "../missing_workload.ts";
+import { loadOwnWorkload } from "../own_workload.ts";
+import { printRun } from "../print_run.ts";
+import {
+  jepsenFlagReasons,
+  jepsenFlags,
+  workloadHelp,
+} from "../run_command_flags.ts";
+import {
+  prepareOutput,
+  reportFlags,
+  type ReportOptions,
+} from "../terminal/output.ts";
+import { showProgress } from "../terminal/run_progress.ts";
+
+/** The options of `test`. */
+export interface TestOptions extends RunOptions, ReportOptions {
+  /** The absolute path of the node's executable. */
+  readonly bin: string;
+  /** The maximum number of runs. */
+  readonly testCount: number;
+}
+
+/** The number of runs that is suggested after one valid run. */
+const SUGGESTED_RUNS = 10;
+
+const testFlags = {
+  "bin": text({
+    value: "FILE",
+    help: "the node program (required): any executable",
+  }),
+  "test-count": number("count", {
+    value: "N",
+    help: "number of runs; stops at the first run that is not valid",
+    default: 1,
+  }),
+};
+
+/** The flags of `test` that Maelstrom has too. */
+export const maelstromFlags = {
+  ...workload,
+  ...testFlags,
+  ...nodeFlags,
+  ...maelstroms,
+};
+
+/** The flags of `test` that Maelstrom does not have. */
+export const additionalFlags = { ...ours, ...reportFlags };
+
+const syntax: Command = {
+  name: "workbench test",
+  synopsis: "-w WORKLOAD --bin FILE [FLAGS] [-- NODE ARGUMENTS]",
+  description: "Starts a cluster of processes, sends it requests, injects " +
+    "faults and checks the replies. Accepts the flags of `maelstrom test`.",
+  flags: { ...maelstromFlags, ...additionalFlags },
+  hidden: jepsenFlags,
+  takesNodeArguments: true,
+};
+
+export const command: CommandModule = { syntax, moreHelp: workloadHelp, run };
+
+/** @throws {UsageError} */
+export function parseTestOptions(args: readonly string[]): TestOptions {
+  const given = new Arguments(args, withWorkload(syntax, args));
+  const { bin, testCount } = given.values(testFlags);
+  if (bin === undefined) {
+    throw new UsageError("--bin is missing: the path of the node's executable");
+  }
+  return {
+    ...runOptions(given),
+    ...given.values(reportFlags),
+    bin: resolve(bin),
+    testCount,
+  };
+}
+
+/** Returns a warning for each flag that is accepted only for compatibility. */
+export function flagsWithoutEffect(args: readonly string[]): string[] {
+  const given = new Arguments(args, withWorkload(syntax, args));
+  const workload = workloadOf(args);
+  const ignored = workload === undefined
+    ? []
+    : Object.keys(ignoredBy(workload)).map((name) => [
+      name,
+      `it is for ${ownersOf(name)}, not for ${workload.name}`,
+    ]);
+  return [...Object.entries(jepsenFlagReasons), ...ignored]
+    .filter(([name, reason]) => given.has(name) && reason !== "")
+    .map(([name, reason]) => `--${name} has no effect: ${reason}.`);
+}
+
+async function run(
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<number> {
+  await loadOwnWorkload(args);
+  const options = parseTestOptions(args);
+  prepareOutput(options);
+  givenProgram(options.bin);
+  for (const warning of flagsWithoutEffect(args)) warn(warning);
+  for (let number = 1;; number++) {
+    const seed = number === 1 ? options.seed : `${options.seed}/${number}`;
+    const result = await runWithProgress({ ...options, seed }, signal);
+    if (options.testCount > 1) say(`run ${number}:`);
+    const advice = adviseWorkload(syntax.name, args, options.bin, {
+      ...result,
+      succeeded: succeededIn(result),
+    }) ?? { next: nextCommand({ ...options, seed }, result) };
+    await printRun(result, options, signal.aborted ? {} : advice).draw();
+    if (signal.aborted || result.valid !== true) return exitCode(result);
+    if (number === options.testCount) return 0;
+    say("");
+  }
+}
+
+async function runWithProgress(
+  options: TestOptions,
+  signal: AbortSignal,
+): Promise<TestResult> {
+  let history: History | undefined;
+  const { timeLimit, logStderr, logNetSend, logNetRecv } = options;
+  const isLogging = logStderr || logNetSend || logNetRecv;
+  const stop = isLogging ? undefined : showProgress(timeLimit, () => history);
+  try {
+    return await runTest(options, signal, (growing) => history = growing);
+  } finally {
+    stop?.();
+  }
+}
+
+/** Suggests more runs after a valid run, and logging after any other. */
+function nextCommand(
+  options: TestOptions,
+  { valid }: TestResult,
+): string | undefined {
+  if (valid === true) {
+    if (options.testCount > 1) return undefined;
+    return testCommandFor(options, ["--test-count", `${SUGGESTED_RUNS}`]);
+  }
+  if (options.logStderr && options.logNetSend) return undefined;
+  return testCommandFor({ ...options, logStderr: true, logNetSend: true });
+}

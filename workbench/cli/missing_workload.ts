@@ -1,0 +1,70 @@
+/**
+ * Advice for a run that used the default workload by accident.
+ *
+ * @module
+ */
+import { readFileSync } from "node:fs";
+import { basename } from "node:path";
+import { quoted } from "../../checkers/util/flags.ts";
+import { calledAs } from "../run/called_as.ts";
+import { workloadIn } from "../run/run_flags.ts";
+import { type Verdict } from "../search/verdict.ts";
+import { workloadSpecs } from "../workloads/mod.ts";
+import { isFile } from "./given_file.ts";
+
+/** An explanation, and the command line with `-w`. */
+export interface WorkloadAdvice {
+  readonly hint: string;
+  readonly next: string;
+}
+
+/**
+ * Returns advice if `-w` is missing and the node accepted none of lin-kv's
+ * updates. Reads do not count, because other workloads have them too.
+ *
+ * @param command the command's name, such as `workbench test`
+ * @param args its arguments
+ * @param program the path of the node program
+ */
+export function adviseWorkload(
+  command: string,
+  args: readonly string[],
+  program: string,
+  run: Pick<Verdict, "valid" | "operations" | "succeeded">,
+): WorkloadAdvice | undefined {
+  const { valid, operations, succeeded = [] } = run;
+  if (workloadIn(args) !== undefined) return undefined;
+  if (valid === true || operations === 0) return undefined;
+  if (succeeded.some((name) => name !== "read")) return undefined;
+  const guess = guessWorkload(program);
+  const advice = guess === undefined
+    ? `If the node implements another workload, name it with -w: ${
+      Object.keys(workloadSpecs).join(", ")
+    }.`
+    : `The program appears to implement ${guess}; if so, add -w ${guess}.`;
+  return {
+    hint:
+      "-w is missing, so the default workload, lin-kv, was used. The node " +
+      `completed none of its writes.\n${advice}`,
+    next: `${calledAs(command)} ${
+      quoted(["-w", guess ?? "WORKLOAD", ...args])
+    }`,
+  };
+}
+
+/** Guesses a program's workload from the strings in its file, or from its name. */
+function guessWorkload(program: string): string | undefined {
+  const text = isFile(program) ? readFileSync(program, "latin1") : "";
+  const fileName = basename(program).replaceAll("_", "-");
+  const workloads = Object.values(workloadSpecs);
+  const served = workloads.filter(({ name }) =>
+    text.includes(`serve("${name}"`)
+  );
+  const answered = workloads.filter(({ rpcs }) =>
+    rpcs.every(({ message }) => text.includes(`${message.type}_ok`))
+  );
+  const candidates = [served, answered].find((found) => found.length > 0);
+  const guess = (candidates ?? workloads)
+    .find(({ name }) => fileName.includes(name)) ?? candidates?.[0];
+  return guess?.name === "lin-kv" ? undefined : guess?.name;
+}

@@ -1,0 +1,47 @@
+/**
+ * The list of commands with which `--help` begins.
+ *
+ * @module
+ */
+import { calledAs, isOneProgram } from "../run/called_as.ts";
+import { maintainerCommands, workbenchCommands } from "./command_table.ts";
+
+type Row = readonly [command: string, summary: string];
+
+/** Lists all commands, one line each, as the user would type them. */
+export function overview(): string {
+  const program = calledAs("");
+  const isPackage = isOneProgram();
+  const typed = (name: string) =>
+    isPackage || name === "lab"
+      ? `${program} ${name}`
+      : `${program} workbench ${name}`;
+  const forUsers: Row[] = [
+    [`${program} CHALLENGE ...`, "Run fly.io's challenges, such as 1 or 3b"],
+    [`${program} beyond`, "Run Maelstrom's workloads under faults"],
+    ...workbenchCommands.map((
+      { name, summary },
+    ): Row => [typed(name), summary]),
+    [`${program} help`, "Print this list and the challenges"],
+  ];
+  const forMaintainers = isPackage
+    ? []
+    : maintainerCommands.map(({ name, summary }): Row => [
+      `${program} ${name}`,
+      summary,
+    ]);
+  const width = Math.max(...forUsers.map(([command]) => command.length));
+  const section = (title: string, rows: readonly Row[]) =>
+    rows.length === 0 ? [] : [
+      title,
+      ...rows.map(([command, summary]) =>
+        `  ${command.padEnd(width)}  ${summary}`
+      ),
+      "",
+    ];
+  return [
+    ...section("Commands:", forUsers),
+    ...section("Commands for maintainers of this project:", forMaintainers),
+    `For the flags of a command, add --help, as in ${typed("test")} --help.`,
+  ].join("\n");
+}

@@ -1,0 +1,56 @@
+/**
+ * The flags and help that `test` and `simulate` share.
+ *
+ * @module
+ */
+import { type Flags, text, toggle } from "../../checkers/util/flags.ts";
+import { rowsOf } from "../run/arguments.ts";
+import { workloadFlags, workloadIn, workloadOf } from "../run/run_flags.ts";
+import { loadOwnWorkload } from "./own_workload.ts";
+
+/**
+ * Jepsen's flags that are accepted but have no effect, each with the reason. An
+ * empty reason means that no warning is needed.
+ */
+export const jepsenFlagReasons: Readonly<Record<string, string>> = {
+  "username": "nodes are processes of this machine",
+  "password": "nodes are processes of this machine",
+  "ssh-private-key": "nodes are processes of this machine",
+  "strict-host-key-checking": "nodes are processes of this machine",
+  "no-ssh": "",
+  "leave-db-running": "nodes end with the run",
+  "logging-json": "messages are in the store's journal.jsonl, one per line",
+};
+
+const takesValue = new Set(["username", "password", "ssh-private-key"]);
+
+/** The definitions of those flags. */
+export const jepsenFlags: Flags = Object.fromEntries(
+  Object.keys(jepsenFlagReasons).map((name) => [
+    name,
+    takesValue.has(name)
+      ? text({ value: "TEXT", help: "has no effect" })
+      : toggle("has no effect"),
+  ]),
+);
+
+/**
+ * Formats the flags of the workload that a command line names, or of all
+ * workloads if it names none.
+ *
+ * @throws {UsageError} if the workload does not exist
+ */
+export async function workloadHelp(args: readonly string[]): Promise<string> {
+  await loadOwnWorkload(args);
+  const named = workloadIn(args) === undefined ? undefined : workloadOf(args);
+  if (named === undefined) {
+    const rows = rowsOf(workloadFlags.map(({ name, flag, workloads }) => [
+      name,
+      { ...flag, help: `${workloads.join(", ")}: ${flag.help}` },
+    ]));
+    return ["Flags of workloads:", "", ...rows].join("\n");
+  }
+  const rows = rowsOf(Object.entries(named.flags ?? {}));
+  if (rows.length === 0) return `${named.name} has no flags of its own.`;
+  return [`Flags of ${named.name}:`, "", ...rows].join("\n");
+}

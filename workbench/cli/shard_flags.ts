@@ -1,0 +1,61 @@
+/**
+ * The flags that divide a search among several machines.
+ *
+ * @module
+ */
+import process from "node:process";
+import { optional, text, UsageError } from "../../checkers/util/flags.ts";
+import { type Arguments } from "../run/arguments.ts";
+import { schedulers, shareOf } from "../search/shards/auto_shard.ts";
+import { type Shard } from "../search/shards/tally.ts";
+
+/** @throws {UsageError} if no scheduler assigns a shard to this machine */
+function shardOfMachine(): Shard {
+  try {
+    const shard = shareOf((name) => process.env[name]);
+    if (shard !== undefined) return shard;
+  } catch (error) {
+    if (error instanceof RangeError) throw new UsageError(error.message);
+    throw error;
+  }
+  const known = schedulers.map(({ name }) => name).join(", ");
+  throw new UsageError(
+    `--shard auto found no supported scheduler (${known}). ` +
+      "Pass the shard explicitly, as in --shard 3/16.",
+  );
+}
+
+/** `--shard` and `--results`. */
+export const shardFlags = {
+  "shard": optional<Shard>({
+    value: "I/N",
+    help: "run every Nth seed, starting with the Ith, as in `3/16`; `auto` " +
+      "takes I and N from Slurm, GitLab, Kubernetes or GitHub. Requires the " +
+      "same `--seed` on all machines",
+    see: "[many machines](simulation.md#many-machines)",
+    default: { index: 1, count: 1 },
+    read(text, name) {
+      if (text === "auto") return shardOfMachine();
+      const [, index, count] = /^([1-9]\d*)\/([1-9]\d*)$/.exec(text) ?? [];
+      const shard = { index: Number(index), count: Number(count) };
+      if (shard.index <= shard.count) return shard;
+      throw new UsageError(
+        `--${name} requires a shard such as 3/16, the third of 16, got "${text}"`,
+      );
+    },
+    write: ({ index, count }) => `${index}/${count}`,
+  }),
+  "results": text({
+    value: "FILE",
+    help: "write the counts to a file, or into a folder, for `merge`",
+  }),
+};
+
+/** @throws {UsageError} if each machine would run different seeds */
+export function checkShardFlags(given: Arguments): void {
+  if (given.has("shard") && !given.has("seed")) {
+    throw new UsageError(
+      "--shard requires --seed BASE, the same on all machines",
+    );
+  }
+}

@@ -1,0 +1,76 @@
+/**
+ * The text that `test` and `simulate` print for a single run.
+ *
+ * @module
+ */
+import { relative } from "node:path";
+import { formatFindings } from "../../../checkers/findings/text.ts";
+import { explainedTypes, tellMaelstroms } from "../../../checkers/result.ts";
+import { kindsOf, notesOf, type TestResult } from "../../store/test_result.ts";
+import { closing, formatQuantiles, row } from "./summary.ts";
+
+/** The parts of a run's text that its result does not contain. */
+export interface RunTextOptions {
+  readonly verbose: boolean;
+  /** A paragraph to print before the findings. */
+  readonly hint?: string;
+  /** The path of the report, if there is one. */
+  readonly report?: string;
+  /** The command to run next. */
+  readonly next?: string;
+}
+
+/**
+ * Formats a run. Unless `verbose` is set, a run that is not valid shows its
+ * findings in place of its figures and failed operations.
+ */
+export function formatRun(
+  result: TestResult,
+  { verbose, hint, report, next }: RunTextOptions,
+): string {
+  const { valid, storePath, asMaelstrom } = result;
+  const isDetailed = verbose || valid === true;
+  const folder = storePath ? relative("", storePath) : "not stored";
+  const verdict = [
+    ...isDetailed ? figureRows(result) : [],
+    ...row("seed", result.seed),
+    ...isDetailed || report === undefined ? row("results", folder) : [],
+    ...row("report", report),
+    ...row("next", next),
+    closing(valid, kindsOf(result, explainedTypes)),
+    ...asMaelstrom ? [tellMaelstroms(asMaelstrom)] : [],
+  ];
+  return [
+    hint,
+    ...formatFindings(result.findings, { verbose }),
+    formatNotes(notesOf(result)).join("\n"),
+    isDetailed && result.failures.join("\n"),
+    verdict.join("\n"),
+  ].filter(Boolean).join("\n\n");
+}
+
+/** Formats observations that do not affect the verdict. */
+export const formatNotes = (notes: readonly string[]): string[] =>
+  notes.map((note) => `Note: ${note}`);
+
+function figureRows(result: TestResult): string[] {
+  const { valid, net, operations, faultCounts, workload } = result;
+  const latency = formatQuantiles(result.latencies);
+  const { msgsPerOp } = net.servers;
+  // Without a latency no operation succeeded, so the ratio means nothing.
+  const messages = latency === undefined || msgsPerOp === undefined
+    ? ""
+    : `, ${msgsPerOp.toFixed(2)} messages between servers each`;
+  // A workload's figures leave out lost values, so they flatter a failed run.
+  const workloadRows = valid !== true ? [] : [
+    ...row("stable after", formatQuantiles(workload.stableLatencies)),
+    ...Object.entries(workload.figures ?? {})
+      .flatMap(([name, text]) => row(name, text)),
+  ];
+  return [
+    ...row("operations", `${operations}${messages}`),
+    ...row("faults", faultCounts.join(", ")),
+    ...row("latency", latency),
+    ...workloadRows,
+  ];
+}
