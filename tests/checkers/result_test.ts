@@ -18,8 +18,10 @@ import { simulate } from "../../workbench/run/run.ts";
 import { type Node } from "../../lib/maelstrom.ts";
 import { parse } from "../../workbench/cli/commands/challenges/options.ts";
 import { textDraft } from "../../checkers/findings/build.ts";
-import { assertSnapshot } from "../support/snapshot.ts";
+import { loadWording } from "../support/wording.ts";
 import { history, op } from "../support/history.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const anomaly = (type: string, ...explanation: string[]) => ({
   type,
@@ -119,7 +121,7 @@ Deno.test("as Maelstrom: its invalid and unknown verdicts are kept", () => {
   assert.equal(asMaelstrom([open, { valid: true }]).valid, "unknown");
 });
 
-Deno.test("as Maelstrom: all ignored properties are listed", () => {
+Deno.test("as Maelstrom: all ignored properties are listed", (t) => {
   const once = withIgnored(
     { valid: true },
     anomaly("phantom", "x"),
@@ -129,7 +131,7 @@ Deno.test("as Maelstrom: all ignored properties are listed", () => {
   const verdict = asMaelstrom([twice]);
   assert.deepEqual(verdict, { valid: true, ignores: ["phantoms", "sessions"] });
   const texts = [verdict, { valid: false, ignores: [] }].map(tellMaelstroms);
-  assertSnapshot("result/as_maelstrom", texts.join("\n"));
+  wording.assert(t, texts.join("\n"));
 });
 
 Deno.test("as Maelstrom: each deliberate difference is marked", () => {

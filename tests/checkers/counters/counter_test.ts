@@ -5,7 +5,9 @@ import {
 } from "../../../checkers/counters/counter.ts";
 import { type Op } from "../../../checkers/history.ts";
 import { history, op } from "../../support/history.ts";
-import { assertSnapshot } from "../../support/snapshot.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 Deno.test("counter: a sum that no subset of the adds makes is found", () => {
   const read = (value: number) =>
@@ -27,7 +29,7 @@ Deno.test("counter: a sum that no subset of the adds makes is found", () => {
   assert.equal(checkCounter(early).valid, true);
 });
 
-Deno.test("counter: an out-of-bounds read is invalid, although Maelstrom passes it", () => {
+Deno.test("counter: an out-of-bounds read is invalid, although Maelstrom passes it", (t) => {
   const early = (value: number) =>
     checkCounter(history(
       ...op(0, "add", 5, 5, "info"),
@@ -47,18 +49,18 @@ Deno.test("counter: an out-of-bounds read is invalid, although Maelstrom passes 
     const { valid, asMaelstrom, anomalies = [], explanation } = early(value);
     assert.deepEqual([valid, asMaelstrom?.valid], [false, true]);
     assert.deepEqual(anomalies[0].operations, [7]);
-    assertSnapshot(`counter/out_of_bounds_${value}`, `${explanation}`);
+    wording.assert(t, `${explanation}`);
   }
 });
 
-Deno.test("counter: the result is unknown without a final read", () => {
+Deno.test("counter: the result is unknown without a final read", (t) => {
   const { valid, asMaelstrom, explanation } = checkCounter(history(
     ...op(0, "add", 5),
     ...op(1, "read", null, 5),
     ...op(1, "read", null, null, "fail", { final: true }),
   ));
   assert.deepEqual([valid, asMaelstrom?.valid], ["unknown", true]);
-  assertSnapshot("counter/no_final_read", `${explanation}`);
+  wording.assert(t, `${explanation}`);
 });
 
 Deno.test("counter: sums above 2^53 are exact", () => {

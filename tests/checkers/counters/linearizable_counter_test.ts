@@ -9,7 +9,9 @@ import {
   isLinearizable,
 } from "../../support/oracles/linear_orders.ts";
 import { trials, tries } from "../../support/tries.ts";
-import { assertSnapshot } from "../../support/snapshot.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const check = (...events: readonly Event[]) =>
   checkLinearizableCounter(history(...events));
@@ -75,7 +77,7 @@ Deno.test("counter: the verdicts of Jepsen's own tests", () => {
   assert.deepEqual(rolling.details?.errors, [[1, 5, 3]]);
 });
 
-Deno.test("counter: a read that misses an add that had ended is found, in the middle of a run", () => {
+Deno.test("counter: a read that misses an add that had ended is found, in the middle of a run", (t) => {
   const stale = check(
     ...op(0, "add", 2),
     ...op(1, "read", null, 0),
@@ -84,15 +86,15 @@ Deno.test("counter: a read that misses an add that had ended is found, in the mi
   assert.equal(stale.valid, false);
   assert.deepEqual(anomalyTypes(stale), ["out-of-bounds"]);
   assert.equal(stale.asMaelstrom, undefined);
-  assertSnapshot("linearizable_counter/stale", `${stale.explanation}`);
+  wording.assert(t, `${stale.explanation}`);
 });
 
-Deno.test("counter: a negative add may lower a read", () => {
+Deno.test("counter: a negative add may lower a read", (t) => {
   const crashed = [...op(0, "add", 5), ...op(1, "add", -3, -3, "info")];
   for (const [value, valid] of [[5, true], [2, true], [1, false]]) {
     const result = check(...crashed, ...op(2, "read", null, value));
     assert.equal(result.valid, valid);
-    assertSnapshot("linearizable_counter/mixed_deltas_note", `${result.notes}`);
+    wording.assert(t, `${result.notes}`);
   }
 });
 
@@ -107,7 +109,7 @@ Deno.test("counter: reads that go back are found, though each is within bounds",
   assert.equal(back.asMaelstrom?.valid, true);
 });
 
-Deno.test("counter: an add that fits between no two reads is found", () => {
+Deno.test("counter: an add that fits between no two reads is found", (t) => {
   // Both adds may be in the first read; but one is in neither.
   const crowded = check(
     { process: 0, type: "invoke", f: "add", value: 1 },
@@ -117,13 +119,13 @@ Deno.test("counter: an add that fits between no two reads is found", () => {
     { process: 0, type: "ok", f: "add", value: 1 },
   );
   assert.deepEqual(anomalyTypes(crowded), ["no-order"]);
-  assertSnapshot("linearizable_counter/no_order", `${crowded.explanation}`);
+  wording.assert(t, `${crowded.explanation}`);
 });
 
-Deno.test("counter: unknown if nothing was read", () => {
+Deno.test("counter: unknown if nothing was read", (t) => {
   const result = check(...op(0, "add", 1), ...op(1, "read", null, null));
   assert.equal(result.valid, "unknown");
-  assertSnapshot("linearizable_counter/nothing_read", `${result.explanation}`);
+  wording.assert(t, `${result.explanation}`);
   assert.equal(check(...op(0, "read", null, "7")).valid, false);
 });
 

@@ -3,7 +3,9 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { checkMonotonic } from "../../../checkers/counters/monotonic.ts";
 import { type Event, history, op } from "../../support/history.ts";
-import { assertSnapshot } from "../../support/snapshot.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 type Counts = Readonly<Record<string, number>>;
 interface Read {
@@ -86,10 +88,10 @@ for (const [name, events] of Object.entries(forms)) {
   });
 }
 
-Deno.test("monotonic: strings are not counters", () => {
+Deno.test("monotonic: strings are not counters", (t) => {
   const { valid, explanation } = checkMonotonic(
     history(...op(0, "read", null, { x: "5" })),
   );
   assert.equal(valid, "unknown");
-  assertSnapshot("monotonic/string", explanation?.[0] ?? "");
+  wording.assert(t, explanation?.[0] ?? "");
 });

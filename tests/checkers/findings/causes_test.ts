@@ -13,7 +13,9 @@ import { checkEcho } from "../../../checkers/workloads/echo.ts";
 import { checkUniqueIds } from "../../../checkers/workloads/unique_ids.ts";
 import { firstVerified, formatCases } from "../../support/findings.ts";
 import { type Event, history, op } from "../../support/history.ts";
-import { assertSnapshot } from "../../support/snapshot.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** A history, with the type of its first finding and of that finding's cause. */
 type Case = readonly [
@@ -70,11 +72,11 @@ function testCases(
       assert.deepEqual([finding.type, finding.cause?.type], [type, cause]);
     });
   }
-  Deno.test(`causes: ${name}: wording`, () => {
+  Deno.test(`causes: ${name}: wording`, (t) => {
     const findings = cases.map((testCase) =>
       [testCase[0], findingOf(testCase)] as const
     );
-    assertSnapshot(`causes/${name}`, formatCases(findings));
+    wording.assert(t, formatCases(findings));
   });
 }
 

@@ -11,7 +11,9 @@ import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
 import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { toEdn } from "../../../workbench/store/edn.ts";
 import { history, op, transactionHistory } from "../../support/history.ts";
-import { assertSnapshot } from "../../support/snapshot.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const models = (...consistencyModels: string[]) => ({ consistencyModels });
 
@@ -96,7 +98,7 @@ Deno.test("evidence: a long order by its end, and after ten keys less of value",
   assert.deepEqual([order.length, omitted, order[999]], [1000, 100, 2198]);
 });
 
-Deno.test("evidence: a cycle by its steps, with keys and values", () => {
+Deno.test("evidence: a cycle by its steps, with keys and values", (t) => {
   const { anomaly, steps } = first(wrong.cycle, "cycle");
   assert.equal(anomaly, "G2-item");
   assert.deepEqual(
@@ -104,7 +106,7 @@ Deno.test("evidence: a cycle by its steps, with keys and values", () => {
     [["rw", null, 1], ["rw", null, 1]],
   );
   assert.deepEqual(steps.map(({ key }) => key).toSorted(), ["x", "y"]);
-  assertSnapshot("diagrams/cycle", steps.map(({ why }) => why).join("\n"));
+  wording.assert(t, steps.map(({ why }) => why).join("\n"));
 });
 
 Deno.test("evidence: no more than five cycles of a type", () => {

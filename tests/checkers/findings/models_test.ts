@@ -6,7 +6,9 @@ import { checkLinearizableRegisters } from "../../../checkers/linearizability/re
 import { check, type CheckOptions } from "../../../checkers/mod.ts";
 import { firstVerified, formatCases } from "../../support/findings.ts";
 import { type Event, history, op } from "../../support/history.ts";
-import { assertSnapshot } from "../../support/snapshot.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 interface Case {
   readonly title: string;
@@ -60,11 +62,11 @@ function testCases(group: string, cases: readonly Case[]): void {
       assert.ok(finding.meaning !== undefined);
     });
   }
-  Deno.test(`findings: ${group}: wording`, () => {
+  Deno.test(`findings: ${group}: wording`, (t) => {
     const findings = cases.map((testCase) =>
       [testCase.title, findingOf(testCase)] as const
     );
-    assertSnapshot(`model_findings/${group}`, formatCases(findings));
+    wording.assert(t, formatCases(findings));
   });
 }
 
@@ -252,7 +254,7 @@ testCases("simple", [
   },
 ]);
 
-Deno.test("findings: a search that gives up is undecided", () => {
+Deno.test("findings: a search that gives up is undecided", (t) => {
   const values = Array.from({ length: 12 }, (_, i) => i);
   const events = of(
     ...values.map((value) => begin(10 + value, "write", value)),
@@ -264,8 +266,5 @@ Deno.test("findings: a search that gives up is undecided", () => {
   });
   const finding = firstVerified(result, events);
   assert.deepEqual([result.valid, finding.type], ["unknown", "undecided"]);
-  assertSnapshot(
-    "model_findings/undecided",
-    formatCases([["undecided", finding]]),
-  );
+  wording.assert(t, formatCases([["undecided", finding]]));
 });

@@ -8,7 +8,9 @@ import {
   isLinearizable,
 } from "../../support/oracles/linear_orders.ts";
 import { trials, tries } from "../../support/tries.ts";
-import { assertSnapshot } from "../../support/snapshot.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const total = (...events: readonly Event[]) =>
   checkTotalQueue(history(...events));
@@ -21,7 +23,7 @@ const begin = (process: number, f: string, value?: unknown): Event => ({
   value,
 });
 
-Deno.test("total-queue: the verdicts of Jepsen's own tests", () => {
+Deno.test("total-queue: the verdicts of Jepsen's own tests", (t) => {
   const sane = total(
     begin(1, "enqueue", 1),
     ...op(2, "enqueue", 2),
@@ -66,11 +68,11 @@ Deno.test("total-queue: the verdicts of Jepsen's own tests", () => {
     duplicated: ["dup"],
     recovered: [],
   });
-  assertSnapshot("queue/lost", `${pathological.explanation}`);
-  assertSnapshot("queue/duplicate_notes", `${pathological.notes}`);
+  wording.assert(t, `${pathological.explanation}`);
+  wording.assert(t, `${pathological.notes}`);
 });
 
-Deno.test("total-queue: a drain removes every message that it returns", () => {
+Deno.test("total-queue: a drain removes every message that it returns", (t) => {
   const sent = [...op(0, "enqueue", 1), ...op(0, "enqueue", 2)];
   assert.equal(total(...sent, ...op(1, "drain", null, [2, 1])).valid, true);
   const short = total(...sent, ...op(1, "drain", null, [2]));
@@ -78,37 +80,37 @@ Deno.test("total-queue: a drain removes every message that it returns", () => {
   // What it took before it crashed, nobody knows.
   const crashed = total(...sent, ...op(1, "drain", null, null, "info"));
   assert.equal(crashed.valid, "unknown");
-  assertSnapshot("queue/indeterminate_drain", `${crashed.explanation}`);
+  wording.assert(t, `${crashed.explanation}`);
 });
 
-Deno.test("total-queue: an indeterminate dequeue may remove only one message", () => {
+Deno.test("total-queue: an indeterminate dequeue may remove only one message", (t) => {
   const one = op(0, "enqueue", 1);
   const crashed = op(1, "dequeue", null, null, "info");
   const last = op(2, "dequeue", null, null, "fail");
   const open = total(...one, ...crashed, ...last);
   assert.deepEqual([open.valid, open.asMaelstrom?.valid], ["unknown", false]);
-  assertSnapshot("queue/indeterminate_dequeue", `${open.explanation}`);
+  wording.assert(t, `${open.explanation}`);
   const two = op(0, "enqueue", 2);
   assert.equal(total(...one, ...two, ...crashed, ...last).valid, false);
 });
 
-Deno.test("total-queue: a message acknowledged after the last dequeue is not lost", () => {
+Deno.test("total-queue: a message acknowledged after the last dequeue is not lost", (t) => {
   const late = total(...op(1, "dequeue", null, null), ...op(0, "enqueue", 1));
   assert.deepEqual([late.valid, late.asMaelstrom?.valid], [true, false]);
-  assertSnapshot("queue/late_note", `${late.notes}`);
+  wording.assert(t, `${late.notes}`);
 });
 
 Deno.test("total-queue: the result is unknown without a dequeue", () => {
   assert.equal(total(...op(0, "enqueue", 1)).valid, "unknown");
 });
 
-Deno.test("queue: a message whose enqueue failed does not come out", () => {
+Deno.test("queue: a message whose enqueue failed does not come out", (t) => {
   const failed = op(0, "enqueue", 1, 1, "fail");
   const taken = op(1, "dequeue", null, 1);
   for (const check of [total, bag]) {
     const { valid, asMaelstrom, explanation } = check(...failed, ...taken);
     assert.deepEqual([valid, asMaelstrom?.valid], [false, true]);
-    assertSnapshot("queue/aborted", `${explanation}`);
+    wording.assert(t, `${explanation}`);
   }
 });
 

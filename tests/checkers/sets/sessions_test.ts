@@ -16,7 +16,9 @@ import {
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { type Event, history, op } from "../../support/history.ts";
-import { assertSnapshot } from "../../support/snapshot.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const set = (...events: Event[]) => checkSetSessions(history(...events), "add");
 const sum = (...events: Event[]) => checkCounterSessions(history(...events));
@@ -28,7 +30,7 @@ const kill = (...nodes: string[]): Event => ({
   value: nodes,
 });
 
-Deno.test("sessions: a set contains the elements that the session added or read", () => {
+Deno.test("sessions: a set contains the elements that the session added or read", (t) => {
   const add = op(0, "add", 1);
   const read = (process: number, ...shown: number[]) =>
     op(process, "read", null, shown);
@@ -37,9 +39,9 @@ Deno.test("sessions: a set contains the elements that the session added or read"
   const missed = set(...add, ...read(0, 2));
   assert.equal(missed.valid, false);
   assert.equal(missed.asMaelstrom?.valid, true);
-  assertSnapshot("sessions/own_add", `${missed.explanation}`);
+  wording.assert(t, `${missed.explanation}`);
   const vanished = set(...read(0, 5), ...read(0));
-  assertSnapshot("sessions/earlier_read", `${vanished.explanation}`);
+  wording.assert(t, `${vanished.explanation}`);
 });
 
 Deno.test("sessions: a session ends only when its own node is killed", () => {
@@ -73,7 +75,7 @@ Deno.test("sessions: a reply delayed across a kill belongs to the earlier incarn
   assert.equal(set(...events(delay("n1"), kill("n0"))).valid, false);
 });
 
-Deno.test("sessions: a counter returns a possible sum", () => {
+Deno.test("sessions: a counter returns a possible sum", (t) => {
   const add = (process: number, delta: number) => op(process, "add", delta);
   const read = (process: number, value: number) =>
     op(process, "read", undefined, value);
@@ -85,14 +87,14 @@ Deno.test("sessions: a counter returns a possible sum", () => {
   const [begun] = add(0, 3);
   assert.equal(sum(begun, ...read(1, 3)).valid, true); // under way
   const back = sum(...add(0, 3), ...read(1, 3), ...read(1, 0));
-  assertSnapshot("sessions/counter_decreases", `${back.explanation}`);
+  wording.assert(t, `${back.explanation}`);
   // With negative adds a sum may fall.
   const mixed = [...add(0, 3), ...add(0, -2)];
   assert.equal(sum(...mixed, ...read(1, 3), ...read(1, -2)).valid, true);
   assert.equal(sum(...mixed, ...read(1, -3)).valid, false);
 });
 
-Deno.test("counter: final reads may differ by adds in flight unless convergence is checked", () => {
+Deno.test("counter: final reads may differ by adds in flight unless convergence is checked", (t) => {
   // What was under way has landed, or not, before a read is made again.
   const final = { final: true, again: true };
   const events = history(
@@ -105,7 +107,7 @@ Deno.test("counter: final reads may differ by adds in flight unless convergence 
     checkConvergence: true,
   });
   assert.equal(valid, false);
-  assertSnapshot("sessions/divergence", `${explanation}`);
+  wording.assert(t, `${explanation}`);
 });
 
 const news = message("element", { element: json });

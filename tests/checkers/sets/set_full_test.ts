@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { checkSetFull } from "../../../checkers/sets/set_full.ts";
 import { NEMESIS, type Op } from "../../../checkers/history.ts";
 import { type Event, history, op } from "../../support/history.ts";
-import { assertSnapshot } from "../../support/snapshot.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 Deno.test("set: every final read must contain the elements known before recovery", () => {
   const final = { final: true };
@@ -116,7 +118,7 @@ const added = { process: 0, node: "n0", f: "add", value: 14 } as const;
 const readBack = { process: 1, node: "n1", f: "read" } as const;
 
 /** 14 is acknowledged by n0 at 1 s, and a read of n1 misses it at the end. */
-function story(...faults: readonly ReturnType<typeof fault>[]): string {
+function explainLoss(...faults: readonly ReturnType<typeof fault>[]): string {
   const { valid, explanation } = checkSetFull(
     atSeconds(
       { ...added, type: "invoke" },
@@ -131,41 +133,38 @@ function story(...faults: readonly ReturnType<typeof fault>[]): string {
   return `${explanation}`;
 }
 
-Deno.test("set: the explanation of a loss names nodes and times", () => {
-  assertSnapshot("set_full/lost", story());
+Deno.test("set: the explanation of a loss names nodes and times", (t) => {
+  wording.assert(t, explainLoss());
 });
 
-Deno.test("set: the explanation of a loss names concurrent kills and partitions", () => {
-  assertSnapshot(
-    "set_full/kill",
-    story(fault("kill", ["n0", "n2"]), fault("start", null)),
+Deno.test("set: the explanation of a loss names concurrent kills and partitions", (t) => {
+  wording.assert(
+    t,
+    explainLoss(fault("kill", ["n0", "n2"]), fault("start", null)),
   );
-  assertSnapshot(
-    "set_full/partition",
-    story(fault("start-partition", { n0: ["n1"], n1: ["n0", "n2"] })),
+  wording.assert(
+    t,
+    explainLoss(fault("start-partition", { n0: ["n1"], n1: ["n0", "n2"] })),
   );
   // Nothing befell the two that it has to do with.
-  assertSnapshot("set_full/pause", story(fault("pause", ["n2"])));
+  wording.assert(t, explainLoss(fault("pause", ["n2"])));
 });
 
-Deno.test("set: the explanation of a loss pairs custom faults by their numbers", () => {
-  assertSnapshot(
-    "set_full/custom_fault",
-    story(fault("slow-node", ["n0"], 0), fault("heal-node", null, 0)),
+Deno.test("set: the explanation of a loss pairs custom faults by their numbers", (t) => {
+  wording.assert(
+    t,
+    explainLoss(fault("slow-node", ["n0"], 0), fault("heal-node", null, 0)),
   );
-  assertSnapshot(
-    "set_full/overlapping_faults",
-    story(fault("flood", null, 4), fault("slow-node", ["n2"], 5)),
+  wording.assert(
+    t,
+    explainLoss(fault("flood", null, 4), fault("slow-node", ["n2"], 5)),
   );
-  assertSnapshot(
-    "set_full/unfinished_fault",
-    story(fault("slow-node", ["n2"], 5)),
-  );
+  wording.assert(t, explainLoss(fault("slow-node", ["n2"], 5)));
   // The end of a fault that had not begun, as every run has at its own end.
-  assertSnapshot("set_full/unmatched_heal", story(fault("heal-node", null)));
+  wording.assert(t, explainLoss(fault("heal-node", null)));
 });
 
-Deno.test("set-full: an add that returns a count is identified by its request", () => {
+Deno.test("set-full: an add that returns a count is identified by its request", (t) => {
   const events = history(
     ...op(0, "add", 7, 1),
     ...op(0, "add", 8, 1),
@@ -173,5 +172,5 @@ Deno.test("set-full: an add that returns a count is identified by its request", 
   );
   const { valid, explanation } = checkSetFull(events, { add: "add" });
   assert.equal(valid, false);
-  assertSnapshot("set_full/count_as_result", `${explanation}`);
+  wording.assert(t, `${explanation}`);
 });

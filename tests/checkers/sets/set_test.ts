@@ -11,11 +11,13 @@ import {
   isLinearizable,
 } from "../../support/oracles/linear_orders.ts";
 import { trials, tries } from "../../support/tries.ts";
-import { assertSnapshot } from "../../support/snapshot.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const last = (...events: readonly Event[]) => checkSet(history(...events));
 
-Deno.test("set: Jepsen's test case has the same verdict, except for failed adds", () => {
+Deno.test("set: Jepsen's test case has the same verdict, except for failed adds", (t) => {
   const adds = [
     ...op(0, "add", 0),
     ...op(0, "add", 1),
@@ -45,14 +47,14 @@ Deno.test("set: Jepsen's test case has the same verdict, except for failed adds"
   const aborted = last(...adds, ...op(4, "read", null, [0, 1, 20]));
   assert.deepEqual(anomalyTypes(aborted), ["aborted"]);
   assert.deepEqual([aborted.valid, aborted.asMaelstrom?.valid], [false, true]);
-  assertSnapshot("set/aborted", `${aborted.explanation}`);
+  wording.assert(t, `${aborted.explanation}`);
 });
 
-Deno.test("set: an add acknowledged after the last read began may be absent", () => {
+Deno.test("set: an add acknowledged after the last read began may be absent", (t) => {
   const [begin, end] = op(1, "read", null, []);
   const { valid, asMaelstrom, notes } = last(begin, ...op(0, "add", 7), end);
   assert.deepEqual([valid, asMaelstrom?.valid], [true, false]);
-  assertSnapshot("set/late_note", `${notes}`);
+  wording.assert(t, `${notes}`);
 });
 
 Deno.test("set: an element that is added only after the last read is unexpected in it", () => {
@@ -61,21 +63,21 @@ Deno.test("set: an element that is added only after the last read is unexpected 
   assert.equal(early.valid, false);
 });
 
-Deno.test("set: the result is unknown without a successful read", () => {
+Deno.test("set: the result is unknown without a successful read", (t) => {
   assert.equal(last(...op(0, "add", 1)).valid, "unknown");
   const answer = last(...op(0, "add", 1), ...op(0, "read", null, null));
   assert.equal(answer.valid, "unknown");
-  assertSnapshot("set/no_list", `${answer.explanation}`);
+  wording.assert(t, `${answer.explanation}`);
 });
 
-Deno.test("set: only the last read counts, which a note says", () => {
+Deno.test("set: only the last read counts, which a note says", (t) => {
   const { valid, notes } = last(
     ...op(0, "add", [0, "a"]),
     ...op(1, "read", null, []),
     ...op(1, "read", null, [[0, "a"]]),
   );
   assert.equal(valid, true);
-  assertSnapshot("set/last_read_note", `${notes}`);
+  wording.assert(t, `${notes}`);
 });
 
 // --------------------------------------------------------------- of every read
@@ -111,7 +113,7 @@ Deno.test("set-full: a stale read is invalid only if the set is to be linearizab
   assert.deepEqual([result.valid, result.asMaelstrom?.valid], [false, true]);
 });
 
-Deno.test("set-full: incomparable reads are not linearizable", () => {
+Deno.test("set-full: incomparable reads are not linearizable", (t) => {
   const adds: Event[] = [7, 8].map((value, process) => ({
     process,
     type: "invoke",
@@ -127,7 +129,7 @@ Deno.test("set-full: incomparable reads are not linearizable", () => {
   assert.equal(full(fork).valid, true);
   const { valid, explanation, asMaelstrom } = full(fork, true);
   assert.deepEqual([valid, asMaelstrom?.valid], [false, true]);
-  assertSnapshot("set/long_fork", `${explanation}`);
+  wording.assert(t, `${explanation}`);
 });
 
 const readOf = (elements: number[]) =>
@@ -196,13 +198,13 @@ for (
   });
 }
 
-Deno.test("set-full: adding an element again does not excuse a stale read", () => {
+Deno.test("set-full: adding an element again does not excuse a stale read", (t) => {
   const missed = [...op(0, "add", 7), ...op(1, "read", null, [])];
   const again = [...op(0, "add", 7), ...op(1, "read", null, [7])];
   assert.equal(full([...missed, ...again]).valid, true);
   const { valid, asMaelstrom, explanation } = full([...missed, ...again], true);
   assert.deepEqual([valid, asMaelstrom?.valid], [false, true]);
-  assertSnapshot("set/added_again", `${explanation}`);
+  wording.assert(t, `${explanation}`);
 });
 
 Deno.test("set-full: a later add does not excuse an aborted read", () => {
@@ -218,7 +220,7 @@ Deno.test("set-full: a later add does not excuse an aborted read", () => {
 const reverse = (...events: readonly Event[]) =>
   checkCausalReverse(history(...events));
 
-Deno.test("causal-reverse: the verdicts of Jepsen's own tests", () => {
+Deno.test("causal-reverse: the verdicts of Jepsen's own tests", (t) => {
   const two = [...op(0, "write", 1), ...op(0, "write", 2)];
   assert.equal(reverse(...two, ...op(0, "read", null, [1, 2])).valid, true);
   assert.equal(reverse(...two, ...op(0, "read", null, [1])).valid, true);
@@ -235,7 +237,7 @@ Deno.test("causal-reverse: the verdicts of Jepsen's own tests", () => {
       expectedCount: 1,
     }],
   });
-  assertSnapshot("set/causal_reverse", `${bad.explanation}`);
+  wording.assert(t, `${bad.explanation}`);
 });
 
 Deno.test("causal-reverse: writes at the same time may be seen in any order", () => {
@@ -249,7 +251,7 @@ Deno.test("causal-reverse: writes at the same time may be seen in any order", ()
   }
 });
 
-Deno.test("causal-reverse: keys are checked separately", () => {
+Deno.test("causal-reverse: keys are checked separately", (t) => {
   const keyed = (k: number, process: number, f: string, value: unknown) =>
     op(process, f, [k, f === "read" ? null : value], [k, value]);
   const writes = [...keyed(0, 0, "write", 1), ...keyed(1, 0, "write", 2)];
@@ -267,15 +269,15 @@ Deno.test("causal-reverse: keys are checked separately", () => {
     false,
     "operations",
   ]);
-  assertSnapshot("set/keyed_reverse", `${bad.explanation}`);
+  wording.assert(t, `${bad.explanation}`);
 });
 
-Deno.test("causal-reverse: unwritten values produce a note, and no reads an unknown result", () => {
+Deno.test("causal-reverse: unwritten values produce a note, and no reads an unknown result", (t) => {
   const { valid, notes } = reverse(
     ...op(0, "write", 425),
     ...op(0, "read", null, [2, 10, 425]),
   );
   assert.equal(valid, true);
-  assertSnapshot("set/foreign_note", `${notes}`);
+  wording.assert(t, `${notes}`);
   assert.equal(reverse(...op(0, "write", 1)).valid, "unknown");
 });

@@ -6,7 +6,9 @@ import {
 } from "../../../checkers/workloads/bank.ts";
 import { anomalyTypes } from "../../../checkers/result.ts";
 import { type Event, history, op } from "../../support/history.ts";
-import { assertSnapshot } from "../../support/snapshot.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const read = (balances: unknown) => op(1, "read", null, balances);
 const move = (from: unknown, to: unknown, amount: number) =>
@@ -14,7 +16,7 @@ const move = (from: unknown, to: unknown, amount: number) =>
 const check = (events: readonly Event[], options?: BankOptions) =>
   checkBank(history(...events), options);
 
-Deno.test("bank: each kind of error has Jepsen's name", () => {
+Deno.test("bank: each kind of error has Jepsen's name", (t) => {
   const accounts = [0, 1, 2];
   const of = (balances: unknown, more: BankOptions = {}) =>
     check(read(balances), { accounts, totalAmount: 100, ...more });
@@ -32,20 +34,20 @@ Deno.test("bank: each kind of error has Jepsen's name", () => {
   for (const [i, [balances, type]] of wrong.entries()) {
     const result = of(balances);
     assert.deepEqual([result.valid, anomalyTypes(result)], [false, [type]]);
-    assertSnapshot(`bank/error_${i}`, `${result.explanation}`);
+    wording.assert(t, `${result.explanation}`);
   }
   const allowed = of({ 0: 90, 1: -1, 2: 11 }, { allowNegativeBalances: true });
   assert.equal(allowed.valid, true);
 });
 
-Deno.test("bank: missing options are inferred and noted", () => {
+Deno.test("bank: missing options are inferred and noted", (t) => {
   const good = check([
     ...read({ a: 10, b: 0 }),
     ...move("a", "c", 3),
     ...read({ a: 7, b: 0, c: 3 }),
   ]);
   assert.equal(good.valid, true);
-  assertSnapshot("bank/notes", `${good.notes}`);
+  wording.assert(t, `${good.notes}`);
   const foreign = check([...read({ a: 10 }), ...read({ a: 10, x: 0 })]);
   assert.deepEqual(anomalyTypes(foreign), ["unexpected-key"]);
   // Accounts in a form of the test's own are not known.
@@ -80,7 +82,7 @@ Deno.test("bank: errors are counted as Jepsen counts them", () => {
   });
 });
 
-Deno.test("bank: the first wrong total comes with the transfers that ended since the last right one", () => {
+Deno.test("bank: the first wrong total comes with the transfers that ended since the last right one", (t) => {
   const lost = { from: "a", to: "b", amount: 3 };
   const { explanation = [] } = check([
     ...move("a", "b", 1),
@@ -90,11 +92,11 @@ Deno.test("bank: the first wrong total comes with the transfers that ended since
     ...move("a", "b", 2),
     ...read({ a: 4, b: 3 }),
   ], { totalAmount: 10 });
-  assertSnapshot("bank/first_wrong_total", explanation[0]);
-  assertSnapshot("bank/second_wrong_total", explanation[1]);
+  wording.assert(t, explanation[0]);
+  wording.assert(t, explanation[1]);
 });
 
-Deno.test("bank: sums above 2^53 are exact, and fractions cannot be checked", () => {
+Deno.test("bank: sums above 2^53 are exact, and fractions cannot be checked", (t) => {
   const big = 2n ** 60n;
   const moved = [...read({ 0: big, 1: 1 }), ...read({ 0: big + 1n, 1: 0 })];
   assert.equal(check(moved).valid, true);
@@ -102,7 +104,7 @@ Deno.test("bank: sums above 2^53 are exact, and fractions cannot be checked", ()
   assert.equal(check(lost).valid, false);
   const odd = check(read({ 0: 1.5 }));
   assert.equal(odd.valid, "unknown");
-  assertSnapshot("bank/fraction", `${odd.explanation}`);
+  wording.assert(t, `${odd.explanation}`);
   assert.equal(check(move(0, 1, 2)).valid, "unknown");
 });
 

@@ -9,7 +9,9 @@ import {
   checkSequential,
 } from "../../../checkers/workloads/g2_and_sequential.ts";
 import { type Event, history, op } from "../../support/history.ts";
-import { assertSnapshot } from "../../support/snapshot.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 // ------------------------------------------------------------------- long fork
 
@@ -23,7 +25,7 @@ const reads = (process: number, seen: Readonly<Record<string, unknown>>) =>
 const write = (key: string, value = 1) => op(9, "write", [["w", key, value]]);
 const fork = (...events: readonly Event[]) => checkLongFork(history(...events));
 
-Deno.test("long-fork: the verdict of Jepsen's own test", () => {
+Deno.test("long-fork: the verdict of Jepsen's own test", (t) => {
   const { valid, details, explanation, evidence } = fork(
     ...reads(0, { 0: 1, 1: 1, 2: null }),
     ...reads(1, { 2: 1, 0: 1, 1: null }),
@@ -35,11 +37,11 @@ Deno.test("long-fork: the verdict of Jepsen's own test", () => {
     lateReadCount: 0,
     forks: [[1, 3]],
   });
-  assertSnapshot("jepsen_tests/long_fork", `${explanation}`);
+  wording.assert(t, `${explanation}`);
   assert.equal(evidence?.length, 1);
 });
 
-Deno.test("long-fork: growing reads are valid, and groups are independent", () => {
+Deno.test("long-fork: growing reads are valid, and groups are independent", (t) => {
   const { valid, details, notes } = fork(
     ...write("x"),
     ...write("y"),
@@ -50,10 +52,10 @@ Deno.test("long-fork: growing reads are valid, and groups are independent", () =
   );
   assert.equal(valid, true);
   assert.deepEqual([details?.earlyReadCount, details?.lateReadCount], [1, 1]);
-  assertSnapshot("jepsen_tests/group_size_note", `${notes}`);
+  wording.assert(t, `${notes}`);
 });
 
-Deno.test("long-fork: a history of another form has an unknown result", () => {
+Deno.test("long-fork: a history of another form has an unknown result", (t) => {
   const malformed: Event[][] = [
     [],
     [...write("x"), ...write("x", 2), ...reads(0, { x: 1 })],
@@ -63,7 +65,7 @@ Deno.test("long-fork: a history of another form has an unknown result", () => {
   for (const [i, events] of malformed.entries()) {
     const { valid, explanation } = fork(...events);
     assert.equal(valid, "unknown");
-    assertSnapshot(`jepsen_tests/uncheckable_${i}`, `${explanation}`);
+    wording.assert(t, `${explanation}`);
   }
   const size = checkLongFork(history(...reads(0, { x: 1 })), { groupSize: 2 });
   assert.equal(size.valid, "unknown");
@@ -105,7 +107,7 @@ const right = [
   ...op(0, "read", null, 2),
 ];
 
-Deno.test("causal: each client's operations happen in its order", () => {
+Deno.test("causal: each client's operations happen in its order", (t) => {
   assert.equal(causal(...right).valid, true);
   const wrong: [Event[], string][] = [
     [
@@ -124,11 +126,11 @@ Deno.test("causal: each client's operations happen in its order", () => {
   for (const [i, [events, type]] of wrong.entries()) {
     const result = causal(...events);
     assert.deepEqual([result.valid, anomalyTypes(result)], [false, [type]]);
-    assertSnapshot(`jepsen_tests/causal_${i}`, `${result.explanation}`);
+    wording.assert(t, `${result.explanation}`);
   }
 });
 
-Deno.test("causal: an operation links to the position of the one before", () => {
+Deno.test("causal: an operation links to the position of the one before", (t) => {
   const linked = (...links: [position: unknown, link: unknown][]) =>
     causal(
       ...links.flatMap(([position, link]) =>
@@ -138,10 +140,10 @@ Deno.test("causal: an operation links to the position of the one before", () => 
   assert.equal(linked([10, "init"], [11, 10], [12, 11]).valid, true);
   const { valid, explanation } = linked([10, "init"], [12, 11]);
   assert.equal(valid, false);
-  assertSnapshot("jepsen_tests/wrong_link", `${explanation}`);
+  wording.assert(t, `${explanation}`);
 });
 
-Deno.test("causal: each register is checked until its session ends", () => {
+Deno.test("causal: each register is checked until its session ends", (t) => {
   const keyed = right.map((op, i) => ({
     ...op,
     process: i % 2 && op.process,
@@ -155,7 +157,7 @@ Deno.test("causal: each register is checked until its session ends", () => {
   const bad = op(0, "read", ["b", null], ["b", 1]);
   const found = causal(...keyed, ...other, ...bad);
   assert.equal(found.valid, false);
-  assertSnapshot("jepsen_tests/causal_key", `${found.explanation}`);
+  wording.assert(t, `${found.explanation}`);
   // Who does not know whether it wrote can't know what it should read.
   const crashed = causal(
     ...right,
@@ -163,7 +165,7 @@ Deno.test("causal: each register is checked until its session ends", () => {
     ...op(4, "read", null, 3),
   );
   assert.equal(crashed.valid, true);
-  assertSnapshot("jepsen_tests/session_note", `${crashed.notes}`);
+  wording.assert(t, `${crashed.notes}`);
   const failed = causal(
     ...op(0, "read", null, 0),
     ...op(0, "write", 1, 1, "fail"),
@@ -176,7 +178,7 @@ Deno.test("causal: each register is checked until its session ends", () => {
 
 // ----------------------------------------------------------- G2 and sequential
 
-Deno.test("G2: of two inserts under a key one may succeed", () => {
+Deno.test("G2: of two inserts under a key one may succeed", (t) => {
   const insert = (process: number, key: number, type: Event["type"]) => {
     const value = [key, process === 0 ? [1, null] : [null, 2]];
     return op(process, "insert", value, value, type);
@@ -194,11 +196,11 @@ Deno.test("G2: of two inserts under a key one may succeed", () => {
   }]);
   const bad = checkG2(history(...insert(0, 1, "ok"), ...insert(1, 1, "ok")));
   assert.deepEqual([bad.valid, anomalyTypes(bad)], [false, ["G2"]]);
-  assertSnapshot("jepsen_tests/g2", `${bad.explanation}`);
+  wording.assert(t, `${bad.explanation}`);
   assert.equal(checkG2(history(...insert(0, 1, "fail"))).valid, "unknown");
 });
 
-Deno.test("sequential: no part is missing after one that was seen", () => {
+Deno.test("sequential: no part is missing after one that was seen", (t) => {
   const read = (...parts: unknown[]) =>
     checkSequential(history(...op(0, "read", 7, [7, parts])));
   for (const parts of [["c", "b", "a"], [null, "b", "a"], [null, null, null]]) {
@@ -206,6 +208,6 @@ Deno.test("sequential: no part is missing after one that was seen", () => {
   }
   const { valid, explanation } = read("c", null, "a");
   assert.equal(valid, false);
-  assertSnapshot("jepsen_tests/sequential", `${explanation}`);
+  wording.assert(t, `${explanation}`);
   assert.equal(checkSequential(history()).valid, "unknown");
 });
