@@ -31,7 +31,7 @@ Deno.test("bank: each kind of error has Jepsen's name", (t) => {
     [{ 0: 90, 1: 0, 2: 11 }, "wrong-total"],
     [{ 0: 90, 1: -1, 2: 11 }, "negative-value"],
   ];
-  for (const [i, [balances, type]] of wrong.entries()) {
+  for (const [balances, type] of wrong) {
     const result = of(balances);
     assert.deepEqual([result.valid, anomalyTypes(result)], [false, [type]]);
     wording.assert(t, `${result.explanation}`);

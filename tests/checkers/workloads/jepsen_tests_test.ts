@@ -62,7 +62,7 @@ Deno.test("long-fork: a history of another form has an unknown result", (t) => {
     [...reads(0, { x: 1, y: 1 }), ...reads(0, { x: 1 })],
     [...reads(0, { x: 1, y: 1 }), ...reads(0, { x: 2, y: 1 })],
   ];
-  for (const [i, events] of malformed.entries()) {
+  for (const events of malformed) {
     const { valid, explanation } = fork(...events);
     assert.equal(valid, "unknown");
     wording.assert(t, `${explanation}`);
@@ -123,7 +123,7 @@ Deno.test("causal: each client's operations happen in its order", (t) => {
       "wrong-write",
     ],
   ];
-  for (const [i, [events, type]] of wrong.entries()) {
+  for (const [events, type] of wrong) {
     const result = causal(...events);
     assert.deepEqual([result.valid, anomalyTypes(result)], [false, [type]]);
     wording.assert(t, `${result.explanation}`);
