@@ -56,6 +56,8 @@ interface PendingRpc {
 const MIN_TIMEOUT = 1000;
 const MAX_TIMEOUT = 4000;
 const MAX_GIVEN_UP = 1000;
+/** The number of message types for which a node logs that it ignores them. */
+const MAX_WARNINGS = 100;
 /** How late a client may get its reply, in ms: clients give up after 5 s. */
 const MAX_ANSWER_TIME = 4500;
 /** How long a request may wait for the node to be ready, in ms. */
@@ -180,6 +182,8 @@ export class Node implements RpcClient {
   /** Clients' requests that wait for these, and when they came, in ms. */
   #held: { message: Message; since: number }[] = [];
   #lastMsgId: number;
+  /** The types of the ignored messages that have been logged. */
+  readonly #warned = new Set<string>();
   #unfinished = 0;
   #idle: (() => void)[] = [];
 
@@ -697,7 +701,22 @@ export class Node implements RpcClient {
     };
     if (error instanceof RpcError) ({ code, message } = error);
     else this.#report(`handling ${describe(request.body)}`, error);
+    if (request.body.msg_id === undefined) {
+      this.#warnOnce(request, code, message);
+    }
     this.#reply(request, { type: "error", code, text: message });
+  }
+
+  /** Logs the first message of each type that the node could not handle. */
+  #warnOnce({ src, body }: Message, code: number, reason: string): void {
+    const isRefused = code === ErrorCode.notSupported ||
+      code === ErrorCode.malformedRequest;
+    if (!isRefused || this.#warned.has(body.type)) return;
+    if (this.#warned.size === MAX_WARNINGS) return;
+    this.#warned.add(body.type);
+    this.#runtime.warn?.(
+      `${this.id}: ignored a message from ${src}: ${reason}`,
+    );
   }
 
   #report(doing: string, error: unknown): void {
@@ -705,8 +724,7 @@ export class Node implements RpcClient {
       const where = `--data-dir ${this.#dataFolder}`;
       return this.#runtime.stop(`${this.id}: ${where}: ${error.message}`);
     }
-    const stack = error instanceof Error ? error.stack : String(error);
-    this.#runtime.log(`${this.id}: ${doing.slice(0, 200)}: ${stack}`);
+    this.#runtime.log(`${this.id}: ${doing.slice(0, 200)}: ${traceOf(error)}`);
   }
 
   #track(work: Promise<unknown>): void {
@@ -1181,6 +1199,13 @@ function checkTask(method: string, task: unknown): void {
 /** The same message, marked as one that expects no reply. */
 function withoutReply(message: Message): Message {
   return { ...message, body: { ...message.body, msg_id: undefined } };
+}
+
+/** Returns an error's message and stack. Only V8 puts the message in the stack. */
+function traceOf(error: unknown): string {
+  if (!(error instanceof Error) || !error.stack) return String(error);
+  const { stack, message } = error;
+  return stack.includes(message) ? stack : `${error}\n${stack}`;
 }
 
 /** A body as text for the log. */

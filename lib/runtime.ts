@@ -30,6 +30,8 @@ export interface Runtime {
   send(src: string, dest: string, body: string): void;
   /** Writes to the node's log. */
   log(text: string): void;
+  /** Reports a message that was ignored without an error reply to its sender. */
+  warn?(text: string): void;
   /**
    * Opens a node's disk in the folder of `--data-dir`.
    *

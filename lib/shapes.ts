@@ -12,6 +12,8 @@ export interface Shape<T> {
   test(value: unknown): value is T;
   /** The names of an object's fields. */
   readonly fields?: readonly string[];
+  /** The shape of each field, if this is the shape of an object. */
+  readonly fieldShapes?: Fields;
 }
 
 /** The type that a shape describes. */
@@ -323,6 +325,7 @@ export function object<F extends Fields>(fields: F): Shape<ObjectOf<F>> {
   return {
     expected: `{${keys.map((k) => `${k}: ${fields[k].expected}`).join(", ")}}`,
     fields: keys,
+    fieldShapes: fields,
     test: (v): v is ObjectOf<F> => {
       if (!isObject(v)) return false;
       for (let i = 0; i < keys.length; i++) {

@@ -231,6 +231,7 @@ export async function run(program: Program): Promise<void> {
         `{"src":${quote(src)},"dest":${quote(dest)},"body":${body}}\n`,
       ),
     log,
+    warn: log,
     openDisk: openFileDisk,
     stop(why) {
       log(why);

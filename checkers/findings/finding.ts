@@ -40,8 +40,17 @@ export interface Finding {
   readonly subject?: Token;
   /** Other values that have the same problem. */
   readonly others?: readonly Token[];
+  /** The line of the node's source code that is at fault, if it is known. */
+  readonly location?: SourceLocation;
   /** The checker's full description, in one or more paragraphs. */
   readonly details: readonly string[];
+}
+
+/** A position in a source file. Lines and columns start at 1. */
+export interface SourceLocation {
+  readonly file: string;
+  readonly line: number;
+  readonly column?: number;
 }
 
 /** An event in the timeline of a finding. */

@@ -1,11 +1,12 @@
 import { type History, NEMESIS } from "../history.ts";
 import { type CheckResult } from "../result.ts";
-import { tellUnavailable } from "./unanswered.ts";
+import { reported } from "../findings/stories.ts";
+import { unavailableDraft } from "./unanswered.ts";
 
-/** Whether the asked share of client operations ended ok. */
+/** Checks that the required fraction of client operations succeeded. */
 export function checkAvailability(
   history: History,
-  asked: "total" | number | undefined,
+  required: "total" | number | undefined,
 ): CheckResult {
   let invoked = 0;
   let ok = 0;
@@ -15,18 +16,17 @@ export function checkAvailability(
     if (type === "ok") ok++;
   }
   const okFraction = invoked === 0 ? 1 : ok / invoked;
-  const wanted = asked === "total" ? 1 : asked ?? 0;
-  const valid = okFraction >= wanted;
-  const exactly = `availability: ${ok} of ${invoked} operations succeeded; ` +
-    `asked were ${asked === "total" ? "all" : `${100 * wanted} %`}`;
+  const minimum = required === "total" ? 1 : required ?? 0;
+  const valid = okFraction >= minimum;
+  const details = `availability: ${ok} of ${invoked} operations succeeded, ` +
+    `but ${required === "total" ? "all" : `${100 * minimum}%`} must`;
   return {
     valid,
     ...(!valid && {
       anomalies: [{ type: "unavailable", count: invoked - ok }],
-      stories: [tellUnavailable(history, exactly)],
     }),
     details: { okFraction },
     forms: { okFraction: "float" },
-    explanation: valid ? [] : [exactly],
+    ...reported(valid ? [] : [unavailableDraft(history, details)]),
   };
 }

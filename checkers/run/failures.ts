@@ -4,43 +4,50 @@ import { type History, NEMESIS, type Op, pairs } from "../history.ts";
 import { stringifyJson } from "../util/json.ts";
 import { truncate } from "../util/truncate.ts";
 
-/** The protocol's code in an operation's error, if a node or client gave one. */
+/** Returns the protocol's error code of an operation, if it has one. */
 export function codeOf({ error }: Op): number | undefined {
   const [code] = Array.isArray(error) ? error : [];
   return typeof code === "number" ? code : undefined;
 }
 
-/** Whether the client waited in vain, as far as it was told. */
+/** Checks whether an operation ended with the error code for a timeout. */
 export const isTimeout = (op: Op): boolean => codeOf(op) === ErrorCode.timeout;
 
-/** Whether an error speaks of a timeout, in whatever words. */
+/** Checks whether an error's code or text mentions a timeout. */
 export const saysTimeout = (op: Op): boolean =>
   isTimeout(op) || /time[ds]?[\s_-]*out/i.test(stringifyJson(op.error ?? ""));
 
-/** Whether a node said that it did not do it, and why. */
+/** Checks whether an operation has an error code other than timeout or crash. */
 export function isRefused(op: Op): boolean {
   const code = codeOf(op);
   return code !== undefined && code !== ErrorCode.timeout &&
     code !== ErrorCode.crash;
 }
 
-/** An error by its code: `error 13, crash`. */
+/** Names an error code, as in `error 13, crash`. */
 export function errorTitle(code: number): string {
   if (code === ErrorCode.timeout) return "timeout";
-  if (Number.isNaN(code)) return "error whose code is no integer";
+  if (Number.isNaN(code)) return "error without an integer code";
   const name = errorName(code);
   return `error ${code}${name === undefined ? "" : `, ${name}`}`;
 }
 
-/** What kind of error it was. */
+/** Returns the class of an error that was recorded as `Class: message`. */
+const errorClass = ({ error }: Op): string =>
+  `${error ?? "no reason given"}`.split(/[:\n]/, 1)[0];
+
+/** Checks whether a client rejected the reply to an operation. */
+export const isMalformedReply = (op: Op): boolean =>
+  typeof op.error === "string" && errorClass(op) === "MalformedReply";
+
+/** Names the kind of an operation's error. */
 function kindOf(op: Op): string {
   const code = codeOf(op);
   if (code !== undefined) return errorTitle(code);
-  const [kind] = `${op.error ?? "no reason given"}`.split(/[:\n]/, 1);
-  return kind === "MalformedReply" ? "malformed reply" : kind;
+  return isMalformedReply(op) ? "malformed reply" : errorClass(op);
 }
 
-/** Why an operation did not end ok, in one line, as the node told it. */
+/** Describes an operation's error in one line. */
 export function errorWords(op: Op): string {
   const text = Array.isArray(op.error) ? `${op.error[1] ?? ""}` : "";
   const kind = kindOf(op);
@@ -53,17 +60,18 @@ export function errorWords(op: Op): string {
 const MAX_KINDS = 8;
 
 /**
- * How many operations did not end ok, and why: by kind of operation and of
- * error, the most frequent first, with one example each. Empty if all did.
+ * Summarizes the operations that did not succeed, grouped by type and error, with
+ * an example of each. The most frequent group comes first.
  *
- * @param neverOk kinds of operation that can't succeed, and so don't count
+ * @param neverOk the types of operation that are not expected to succeed
  */
 export function summarizeFailures(
   history: History,
   neverOk: readonly string[] = [],
 ): string[] {
   const groups = new Map<string, { count: number; invoke: Op; end: Op }>();
-  let [failed, all] = [0, 0];
+  let failed = 0;
+  let all = 0;
   for (const { invoke, complete } of pairs(history)) {
     if (neverOk.includes(invoke.f)) continue;
     all++;
@@ -88,8 +96,8 @@ export function summarizeFailures(
   ];
 }
 
-/** Why operations of one kind failed: `12 x timeout, 1 x error 13, crash`. */
-export function whyNone(history: History, f: string): string {
+/** Counts the errors of one type of operation: `12 x timeout, 1 x error 13, crash`. */
+export function countErrors(history: History, f: string): string {
   const counts = new Map<string, number>();
   for (const op of history) {
     if (op.process === NEMESIS || op.type === "invoke" || op.f !== f) continue;

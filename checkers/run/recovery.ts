@@ -1,11 +1,11 @@
 /**
- * Whether nodes serve their clients again once the faults are over. Who refuses
- * everything from then on never says anything wrong.
+ * Checks that nodes serve their clients again after the faults end. A node that
+ * refuses every request never violates safety, so no other checker notices it.
  *
  * @module
  */
 import { ErrorCode } from "../../lib/errors.ts";
-import { codeOf, errorWords } from "./failures.ts";
+import { codeOf } from "./failures.ts";
 import { faultPeriods, stopOf } from "./faults.ts";
 import {
   type History,
@@ -13,14 +13,16 @@ import {
   type Op,
   type Pair,
   pairs,
+  who,
 } from "../history.ts";
-import { type CheckResult, stricter } from "../result.ts";
+import { type CheckResult, withStricterFindings } from "../result.ts";
 import { type Step } from "../findings/finding.ts";
 import { and, list, plain, say, type Sentence } from "../findings/sentence.ts";
-import { meaningOf } from "../findings/build.ts";
+import { eventStep, meaningOf } from "../findings/build.ts";
+import { failureStep, requestStep } from "./unanswered.ts";
 import { capital, seconds } from "../findings/words.ts";
 
-/** Errors that say no for a reason: whoever gives one is at work. */
+/** Errors that only a working node returns. */
 const reasons: ReadonlySet<number | undefined> = new Set([
   ErrorCode.notSupported,
   ErrorCode.malformedRequest,
@@ -33,7 +35,7 @@ const reasons: ReadonlySet<number | undefined> = new Set([
 const isServed = (op: Op): boolean =>
   op.type === "ok" || reasons.has(codeOf(op));
 
-/** How a node took up one kind of request after the last fault. */
+/** How a node handled one type of request after the last fault. */
 interface Recovery {
   readonly node: string;
   readonly f: string;
@@ -90,7 +92,7 @@ export function aftermathOf(
 
 function calmSince(history: History): Op | undefined {
   const ends = faultPeriods(history)
-    // It is up to a node that it stops by itself.
+    // A node that stops by itself is not an injected fault.
     .filter(({ begin }) => stopOf(begin) === undefined)
     .map(({ end }) => end);
   return ends.length === 0
@@ -98,15 +100,15 @@ function calmSince(history: History): Op | undefined {
     : ends.reduce((a, b) => a && b && (a.index > b.index ? a : b));
 }
 
-/** So many seconds nodes have if nobody says how many. */
-const USUAL = 10;
+/** The default time to recover, in seconds. */
+const DEFAULT_LIMIT = 10;
 
 /**
- * Whether each node serves its clients soon after the last fault, with each kind
- * of request. Whoever is not asked for it later than that is not judged.
+ * Checks that each node serves each type of request soon after the last fault. A
+ * node is only judged on the types that it receives after that time.
  *
- * @param within seconds; undefined: who never recovers gets a note
- * @param neverOk kinds of operation that can't succeed, and so don't count
+ * @param within the limit in seconds. Without it, a stuck node only gets a note.
+ * @param neverOk the types of operation that are not expected to succeed
  */
 export function checkRecovery(
   history: History,
@@ -118,7 +120,7 @@ export function checkRecovery(
   if (aftermath === undefined) return right;
   const { since, recoveries } = aftermath;
   const isLong = (from: Op, to: Op | undefined) =>
-    to !== undefined && to.time - from.time > (within ?? USUAL) * 1e9;
+    to !== undefined && to.time - from.time > (within ?? DEFAULT_LIMIT) * 1e9;
   const stuck = recoveries.filter(({ served, last }) =>
     served === undefined && isLong(since, last)
   );
@@ -126,49 +128,48 @@ export function checkRecovery(
     const possible = new Set(
       history.filter(({ type }) => type === "ok").map(({ f }) => f),
     );
-    // Of what never succeeded at all, others tell.
+    // `checkStats` reports the types that never succeeded at all.
     const notable = stuck.filter(({ f }) => possible.has(f));
     if (notable.length === 0) return right;
     return {
       ...right,
-      notes: [`${capital(plain(tellStuck(since, notable)))}.`],
+      notes: [`${capital(plain(describeStuck(since, notable)))}.`],
     };
   }
   const late = recoveries.filter(({ asked, served }) => isLong(asked, served));
-  const asked = `--recovers-within asks for ${within} s`;
-  const findings = [
+  const violations = [
     {
       type: "stuck",
-      who: stuck,
-      headline: "never recovered",
-      told: tellStuck(since, stuck),
+      affected: stuck,
+      predicate: "never recovered",
+      description: describeStuck(since, stuck),
     },
     {
       type: "late-recovery",
-      who: late,
-      headline: "recovered too late",
-      told: tellLate(since, late),
+      affected: late,
+      predicate: "recovered too late",
+      description: describeLate(since, late),
     },
-  ].filter(({ who }) => who.length > 0);
-  return findings.reduce((result, { type, who, headline, told }) => {
-    const exactly = `recovery: ${plain(told)}; ${asked}`;
-    return stricter(
+  ].filter(({ affected }) => affected.length > 0);
+  return violations.reduce((result, violation) => {
+    const { type, affected, predicate, description } = violation;
+    const details = [
+      `recovery: ${plain(description)}; --recovers-within allows ${within} s`,
+    ];
+    const operations = affected.flatMap(({ served, last }) =>
+      (served ?? last)?.index ?? []
+    );
+    return withStricterFindings(
       result,
-      {
-        type,
-        count: who.length,
-        explanation: [exactly],
-        operations: who.flatMap(({ served, last }) =>
-          (served ?? last)?.index ?? []
-        ),
-      },
+      { type, count: affected.length, explanation: details, operations },
       "how soon nodes recover",
       [{
         type,
-        headline: say`${nodesOf(who)} ${headline}`,
-        exactly,
-        steps: stepsOf(since, who[0]),
+        headline: say`${nodesOf(affected)} ${predicate}`,
+        steps: stepsOf(since, affected[0]),
         meaning: meaningOf(type),
+        operations,
+        details,
       }],
     );
   }, right);
@@ -189,46 +190,32 @@ const whenCalm = (since: Op): string =>
     ? `after the last fault had ended at ${seconds(since)}`
     : `from the first request on, at ${seconds(since)}`;
 
-function tellStuck(since: Op, stuck: readonly Recovery[]): Sentence {
-  const kinds = [...Map.groupBy(stuck, ({ f }) => f)].map(([f, who]) =>
-    say`no \`${f}\` succeeded at ${nodesOf(who)}`
+function describeStuck(since: Op, stuck: readonly Recovery[]): Sentence {
+  const kinds = [...Map.groupBy(stuck, ({ f }) => f)].map(([f, group]) =>
+    say`no \`${f}\` succeeded at ${nodesOf(group)}`
   );
   return say`${whenCalm(since)}, ${and(kinds)} until the end`;
 }
 
-function tellLate(since: Op, late: readonly Recovery[]): Sentence {
-  const kinds = [...Map.groupBy(late, ({ f }) => f)].map(([f, who]) => {
-    const last = Math.max(...who.map(({ served }) => served?.time ?? 0));
+function describeLate(since: Op, late: readonly Recovery[]): Sentence {
+  const kinds = [...Map.groupBy(late, ({ f }) => f)].map(([f, group]) => {
+    const last = Math.max(...group.map(({ served }) => served?.time ?? 0));
     const time = seconds({ time: last - since.time });
-    return say`it took ${time} until a \`${f}\` succeeded at ${nodesOf(who)}`;
+    return say`it took ${time} until a \`${f}\` succeeded at ${nodesOf(group)}`;
   });
   return say`${whenCalm(since)}, ${and(kinds)}`;
 }
 
-function stepsOf(
-  since: Op,
-  { node, f, asked, served, last }: Recovery,
-): Step[] {
-  const step = (op: Op, text: string): Step => ({
-    at: op.time / 1e6,
-    text: [text],
-    operation: op.index,
-  });
-  const end = served ?? last;
-  return [
-    ...isFault(since) ? [step(since, "The last fault ends.")] : [],
-    step(asked, `A client asks ${node} for \`${f}\`.`),
-    ...end
-      ? [
-        step(
-          end,
-          end === served
-            ? `For the first time since then, ${node} serves a \`${f}\`.`
-            : `The last \`${f}\` at ${node} ends as all before: ${
-              errorWords(end)
-            }.`,
-        ),
-      ]
-      : [],
-  ];
+function stepsOf(since: Op, { f, asked, served, last }: Recovery): Step[] {
+  const steps = [requestStep(asked)];
+  if (isFault(since)) {
+    steps.unshift(eventStep(since, say`The last fault ended.`));
+  }
+  if (served !== undefined) {
+    const text = say`The node served its first \`${f}\` since then, for ${
+      who(served)
+    }.`;
+    steps.push(eventStep(served, text));
+  } else if (last !== undefined) steps.push(failureStep(last));
+  return steps;
 }

@@ -1,7 +1,8 @@
 import { type History, NEMESIS } from "../history.ts";
 import { type CheckResult } from "../result.ts";
-import { whyNone } from "./failures.ts";
-import { tellNever } from "./unanswered.ts";
+import { reported } from "../findings/stories.ts";
+import { countErrors } from "./failures.ts";
+import { neverOkDraft } from "./unanswered.ts";
 
 /** Counts of one kind of operation. */
 interface Counts {
@@ -12,10 +13,9 @@ interface Counts {
 }
 
 /**
- * Counts operations. Unknown unless each kind of operation succeeded at least
- * once: a check of nothing proves nothing. Jepsen's calls it invalid if a kind
- * never did, also where it was tried once and rightly refused, and valid if
- * there was no operation at all.
+ * Counts operations. The result is unknown unless each type of operation succeeded
+ * at least once, because there is nothing to check otherwise. Jepsen calls such a
+ * run invalid, and calls a run without any operations valid.
  */
 export function checkStats(
   history: History,
@@ -40,7 +40,7 @@ export function checkStats(
     okCount === 0 && !options.neverOk?.includes(f)
   ).map(([f]) => f);
   const explanation = never.map((f) =>
-    `stats: not one ${f} succeeded: ${whyNone(history, f)}; ` +
+    `stats: no ${f} succeeded: ${countErrors(history, f)}; ` +
     "Maelstrom calls that invalid"
   );
   return {
@@ -53,7 +53,8 @@ export function checkStats(
         asMaelstrom: { valid: true, ignores: ["whether anything happened"] },
       }),
     details: { ...all, byF: Object.fromEntries(byF) },
-    explanation,
-    ...never.length > 0 && { stories: tellNever(history, never, explanation) },
+    ...reported(
+      never.length > 0 ? [neverOkDraft(history, never, explanation)] : [],
+    ),
   };
 }

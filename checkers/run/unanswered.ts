@@ -1,124 +1,102 @@
 /**
- * Why requests were refused, or never answered, as a person would say it.
+ * Findings about requests that failed or were never answered. They state only
+ * what the history shows. `viewer/causes/protocol/` adds what the journal shows.
  *
  * @module
  */
 import { ErrorCode } from "../../lib/errors.ts";
-import { faultPeriods, meanwhile } from "./faults.ts";
-import { codeOf, errorWords, isTimeout } from "./failures.ts";
-import { type History, type Pair, pairs } from "../history.ts";
-import { type Cause } from "../findings/finding.ts";
+import { eventStep } from "../findings/build.ts";
+import { eventFact } from "../findings/facts.ts";
+import { type Draft, type Step } from "../findings/finding.ts";
 import { list, say, type Sentence } from "../findings/sentence.ts";
-import { type Story } from "../findings/stories.ts";
+import { capital } from "../findings/words.ts";
+import { type History, type Op, type Pair, pairs, who } from "../history.ts";
+import { codeOf, errorWords } from "./failures.ts";
 
-/** The most frequent of the ways in which requests did not succeed. */
-interface Way {
-  readonly code: number | undefined;
-  readonly requests: readonly Pair[];
-}
+/** An operation that completed without success. */
+type Failure = Required<Pair>;
 
-function mostFrequent(failed: readonly Pair[]): Way | undefined {
-  const ways = Map.groupBy(
-    failed,
-    ({ complete }) => complete && codeOf(complete),
+const failuresIn = (operations: readonly Pair[]): Failure[] =>
+  operations.flatMap(({ invoke, complete }) =>
+    complete === undefined || complete.type === "ok"
+      ? []
+      : [{ invoke, complete }]
   );
-  const [first] = [...ways].toSorted(([, a], [, b]) => b.length - a.length);
-  return first && { code: first[0], requests: first[1] };
-}
 
-/** Names of requests as they are sent: `send` and `poll`. */
-const named = (fs: Iterable<string>): Sentence =>
-  list([...new Set(fs)].map((f) => `\`${f}\``));
+/** Lists types of operation, as in "`send` or `poll`". */
+const listTypes = (types: readonly string[], word: string): Sentence =>
+  list([...new Set(types)].map((type) => `\`${type}\``), word);
 
-const HANDLED = "Does the node have a handler for that, and does each answer " +
-  "end with a line break?";
+/** Returns the step in which a client sends a request. */
+export const requestStep = (invoke: Op): Step =>
+  eventStep(invoke, say`${capital(who(invoke))} sent \`${invoke.f}\`.`);
 
-function causeOf({ code, requests }: Way, history: History): Cause {
-  const types = named(requests.map(({ invoke }) => invoke.f));
-  const nodes = list(
-    [...new Set(requests.flatMap(({ invoke }) => invoke.node ?? []))]
-      .toSorted().slice(0, 5),
-  );
-  if (code === ErrorCode.notSupported) {
-    return {
-      type: "not-understood",
-      text: say`${nodes} said that ${types} is not supported: add a handler.`,
-    };
-  }
-  const [{ invoke, complete }] = requests;
-  const isAnswered = history.some(({ f, type }) =>
-    f === invoke.f && type === "ok"
-  );
-  if (code === ErrorCode.timeout && !isAnswered) {
-    return {
-      type: "no-answer",
-      text: say`Nobody answered ${types} in time. ${HANDLED}`,
-    };
-  }
-  const then = meanwhile(
-    faultPeriods(history),
-    complete === undefined ? [invoke] : [invoke, complete],
-  );
-  return then !== "" ? { type: "during-a-fault", text: say`${then}` } : {
-    type: "refused",
-    text: say`Most often the answer was: ${
-      complete === undefined ? "none" : errorWords(complete)
+/** Returns the step in which a request ends without success. */
+export const failureStep = (complete: Op): Step =>
+  eventStep(
+    complete,
+    say`The \`${complete.f}\` of ${who(complete)} ended with ${
+      errorWords(complete)
     }.`,
+  );
+
+/** Describes the most frequent error, with its first occurrence as a timeline. */
+function describeFailures(
+  failures: readonly Failure[],
+): Pick<Draft, "steps" | "cause"> {
+  const [group] = [
+    ...Map.groupBy(failures, ({ complete }) => codeOf(complete)).values(),
+  ].toSorted((a, b) => b.length - a.length);
+  if (group === undefined) return {};
+  const [{ invoke, complete }] = group;
+  const steps = [requestStep(invoke), failureStep(complete)];
+  if (codeOf(complete) !== ErrorCode.notSupported) return { steps };
+  const types = listTypes(group.map(({ invoke }) => invoke.f), "and");
+  return {
+    steps,
+    cause: {
+      type: "not-understood",
+      text: say`Clients got error 10 (not supported) in reply to ${types}.`,
+      facts: [eventFact(complete)],
+    },
   };
 }
 
-const step = ({ invoke, complete }: Pair): Story["steps"][number] => ({
-  at: (complete ?? invoke).time / 1e6,
-  text: say`A client asked ${invoke.node ?? "a node"} for \`${invoke.f}\`: ${
-    complete === undefined ? "no answer" : errorWords(complete)
-  }.`,
-  operation: invoke.index,
-});
-
 /**
- * Tells that no request of some kinds succeeded.
+ * Builds the one finding for all types of operation that never succeeded.
  *
- * @param never their names
- * @param exactly the finding's own words, for each of them
+ * @param details a paragraph for each type
  */
-export function tellNever(
+export function neverOkDraft(
   history: History,
-  never: readonly string[],
-  exactly: readonly string[],
-): Story[] {
+  types: readonly string[],
+  details: readonly string[],
+): Draft {
   const all = pairs(history);
   const isTotal = all.every(({ complete }) => complete?.type !== "ok");
-  const isSilent = all.every(({ complete }) =>
-    !complete || isTimeout(complete)
+  const failures = failuresIn(
+    all.filter(({ invoke }) => types.includes(invoke.f)),
   );
-  return never.map((f, i): Story => {
-    const asked = all.filter(({ invoke }) => invoke.f === f);
-    const way = mostFrequent(isTotal ? all : asked);
-    return {
-      type: "never-ok",
-      headline: isSilent
-        ? say`No request was answered`
-        : isTotal
-        ? say`No request succeeded`
-        : say`Not one \`${f}\` succeeded`,
-      steps: asked.slice(0, 1).map(step),
-      ...way && { cause: causeOf(way, history) },
-      exactly: exactly[i],
-    };
-  });
+  return {
+    type: "never-ok",
+    headline: isTotal
+      ? say`No request succeeded`
+      : say`No ${listTypes(types, "or")} request succeeded`,
+    ...describeFailures(failures),
+    details,
+  };
 }
 
-/** Tells that more requests failed than may. */
-export function tellUnavailable(history: History, exactly: string): Story {
+/** Builds the finding for a run in which too few requests succeeded. */
+export function unavailableDraft(history: History, details: string): Draft {
   const all = pairs(history);
-  const failed = all.filter(({ complete }) => complete?.type !== "ok");
-  const told = failed.filter(({ complete }) => complete?.error !== undefined);
-  const way = mostFrequent(told);
+  const { length } = all.filter(({ complete }) => complete?.type !== "ok");
   return {
     type: "unavailable",
-    headline: say`${failed.length} of ${all.length} requests failed`,
-    steps: told.slice(0, 1).map(step),
-    ...way && { cause: causeOf(way, history) },
-    exactly,
+    headline: say`${length} of ${all.length} requests did not succeed`,
+    ...describeFailures(
+      failuresIn(all).filter(({ complete }) => complete.error !== undefined),
+    ),
+    details: [details],
   };
 }

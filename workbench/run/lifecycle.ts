@@ -20,6 +20,7 @@ import {
 import { Network } from "../cluster/network/network.ts";
 import {
   type NodeEvents,
+  NodeExited,
   type NodeHost,
   RunError,
   UnusableError,
@@ -35,6 +36,8 @@ import {
   type Workload,
   type WorkloadSpec,
 } from "../workloads/workload.ts";
+import { LogScanner } from "../cluster/nodes/log_scanner.ts";
+import { type LoggedProblem } from "../../checkers/run/logged.ts";
 import { print } from "../cluster/terminal.ts";
 
 /** Seconds between the end of the faults and the final operations. */
@@ -51,6 +54,8 @@ export interface World {
   readonly watch?: (history: History) => void;
   /** How long the clients wait before they begin, in ms. @default 0 */
   readonly idle?: number;
+  /** Returns the stack traces of errors that belong to no particular node. */
+  readonly uncaught?: () => readonly string[];
   host(id: string, events: NodeEvents): NodeHost;
 }
 
@@ -71,6 +76,8 @@ export interface Outcome extends Extent {
   /** What no client was waiting for, and what nodes printed but did not end. */
   readonly unexpected: UnexpectedReplies;
   readonly unheard: readonly string[];
+  /** The exceptions and refused messages in the nodes' logs. */
+  readonly logged: readonly LoggedProblem[];
   /** What a script of faults and the nemeses did not do, and why. */
   readonly inVain: readonly string[];
   /** Which nodes have stopped by themselves. */
@@ -163,11 +170,14 @@ export async function conduct(
     cluster.stopped(id);
     interpreter?.recordFault("kill", [id], { why });
   };
+  const scanner = new LogScanner();
   const hosts = new Map(
     options.nodeIds.map((id) => {
       const host = world.host(id, {
         ...events,
         stopped: (why) => stopped(id, why),
+        exited: (text) => fail(new NodeExited(text, id, scheduler.now())),
+        logged: (text) => scanner.add(text, { node: id, at: scheduler.now() }),
       });
       return [id, knowledge?.watch(id, host) ?? host];
     }),
@@ -242,6 +252,7 @@ export async function conduct(
     await cluster.stop();
   }
   const history = interpreter?.history ?? [];
+  for (const trace of world.uncaught?.() ?? []) scanner.add(trace);
   return {
     history,
     journal,
@@ -250,6 +261,7 @@ export async function conduct(
     error,
     unexpected,
     unheard,
+    logged: scanner.finish(),
     inVain: [...hand.notes, ...cycles.flatMap(({ notes }) => notes ?? [])],
     stops,
     ...extent,

@@ -128,7 +128,7 @@ export async function replay(
   storePath: string,
   log: (text: string) => void,
   onMessage?: JournalSink,
-  settings?: Pick<SimulationSettings, "onEvent" | "onEnd">,
+  settings?: Pick<SimulationSettings, "onEvent" | "onEnd" | "uncaught">,
 ): Promise<Simulation> {
   const store = new Store(storePath);
   const document = await newDocument();

@@ -47,6 +47,10 @@ export interface SimulationSettings {
   readonly onEvent?: (time: number) => void;
   /** Told when the run is over, and only the verdict is to come. */
   readonly onEnd?: () => void;
+  /** Returns the stack traces of the unhandled rejections during the run. */
+  readonly uncaught?: () => readonly string[];
+  /** Rewrites the paths in a stack trace to those that the user knows. */
+  readonly mapPaths?: (trace: string) => string;
   /** Where the results will be. */
   readonly storePath?: string;
 }
@@ -68,9 +72,10 @@ export async function simulateLoaded(
   workload: Workload,
   options: RunOptions,
   program: Program | WebAssembly.Module,
-  { keepJournal = false, onMessage, log, onEvent, onEnd, storePath = "" }:
-    SimulationSettings = {},
+  settings: SimulationSettings = {},
 ): Promise<Simulation> {
+  const { keepJournal = false, onMessage, log, onEvent, onEnd } = settings;
+  const { uncaught, mapPaths = (trace) => trace, storePath = "" } = settings;
   const scheduler = new VirtualScheduler();
   const random = new Random(options.seed);
   const invariants = new Invariants(() => scheduler.now());
@@ -83,11 +88,14 @@ export async function simulateLoaded(
   const outcome = await scheduler.run(conduct(workload, options, {
     scheduler,
     keepJournal,
+    uncaught: () => uncaught?.().map(mapPaths) ?? [],
     idle: program instanceof WebAssembly.Module
       ? MAX_IDLE * random.fork("idle").float()
       : 0,
     journalSinks: onMessage === undefined ? [] : [onMessage],
-    host: (id, events) => {
+    host: (id, runEvents) => {
+      const logged = (text: string) => runEvents.logged?.(mapPaths(text));
+      const events = { ...runEvents, logged };
       const own = {
         args: nodeArguments(options),
         random: random.fork(id),
@@ -95,6 +103,8 @@ export async function simulateLoaded(
         jumps: jumpsOf(options.scriptOfFaults?.steps ?? [], id),
         log: (text: string) => {
           log?.(id, text);
+          // An untyped program may log any value.
+          logged(`${text}`);
           if (options.logStderr) print("stderr", `${id}: ${text}`);
         },
       };
@@ -112,6 +122,7 @@ export async function simulateLoaded(
           ...own,
           program,
           log: limitedLog(id, logBudget, own.log, events.failed),
+          warn: own.log,
           disk,
           observer: invariants.observe(id),
         }, events);

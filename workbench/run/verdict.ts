@@ -1,12 +1,16 @@
 /**
- * The verdict on a run, and its figures.
+ * Assembles the verdict on a run.
  *
  * @module
  */
-import { type Draft } from "../../checkers/findings/finding.ts";
-import { findingsOf } from "../../checkers/findings/from_prose.ts";
-import { reported } from "../../checkers/findings/stories.ts";
 import { textDraft } from "../../checkers/findings/build.ts";
+import { type Draft } from "../../checkers/findings/finding.ts";
+import {
+  findingsOf,
+  replaceFindings,
+} from "../../checkers/findings/from_prose.ts";
+import { reported } from "../../checkers/findings/stories.ts";
+import { type History } from "../../checkers/history.ts";
 import {
   asMaelstrom,
   type CheckResult,
@@ -14,55 +18,45 @@ import {
   type Validity,
   withStricterFindings,
 } from "../../checkers/result.ts";
-import { type Broken } from "../cluster/invariants/invariants.ts";
-import { checkAvailability } from "../../checkers/run/availability.ts";
-import { countFaults } from "../../checkers/run/faults.ts";
-import { latenciesOf } from "../../checkers/run/latencies.ts";
 import { isTimeout, summarizeFailures } from "../../checkers/run/failures.ts";
-import { checkRecovery } from "../../checkers/run/recovery.ts";
-import { checkStats } from "../../checkers/run/stats.ts";
-import { Interrupted, type Outcome, type Stop } from "./lifecycle.ts";
-import { tellMildPartitions } from "./mild_partitions.ts";
-import { pairs } from "../../checkers/history.ts";
+import { countFaults } from "../../checkers/run/faults.ts";
+import { type Broken } from "../cluster/invariants/invariants.ts";
 import { type RunOptions } from "../cluster/run_options.ts";
 import { type TestResult } from "../store/test_result.ts";
+import { Interrupted, type Outcome } from "./lifecycle.ts";
+import { abortDraft, fatalProblem } from "./verdict/aborted.ts";
+import { checkRun, overall } from "./verdict/checks.ts";
+import { mildPartitionNotes } from "./verdict/mild_partitions.ts";
+import { noFaultNotes, stopNotes } from "./verdict/notes.ts";
+import { malformedDrafts, unmatchedDraft } from "./verdict/replies.ts";
 
-/** The verdict on what happened. */
+/** Returns the verdict on a run that has just ended. */
 export function judge(
   options: RunOptions,
   outcome: Outcome,
   storePath: string,
 ): TestResult {
   const { history, journal, spec, knowledge, error, broken = [] } = outcome;
-  const stats = checkStats(history, { neverOk: spec.neverOk });
-  const availability = checkAvailability(history, options.availability);
-  const workload = combine(
+  const checked = combine(
     ...broken.map(resultOf),
     spec.check(history, knowledge),
-    checkRecovery(history, options.recoversWithin, spec.neverOk),
   );
-  const operations = pairs(history);
-  const faultCounts = countFaults(history);
-  // Where nothing succeeded, why comes first.
-  const results = stats.details?.okCount === 0
-    ? [stats, availability, workload]
-    : [workload, availability, stats];
-  const all = combine(...results);
-  const malformed = history
-    .filter((op) => `${op.error}`.startsWith("MalformedReply"))
-    .slice(0, 1)
-    .map((op) => textDraft("malformed-reply", `${op.error}`));
-  // Next to what is proven wrong, a reply of another shape is a detail.
-  const isProven = (all.anomalies ?? []).length > 0;
-  const verdict = (valid: Validity) =>
-    error === undefined ? valid : error instanceof Interrupted && "unknown";
-  const maelstroms = asMaelstrom([all]);
+  const checks = checkRun(options, history, checked, spec.neverOk);
+  const all = overall(checks);
+  const verdict = (valid: Validity): Validity => {
+    if (error === undefined) return valid;
+    return error instanceof Interrupted ? "unknown" : false;
+  };
   const valid = verdict(all.valid);
-  const { causes, late, notes } = oddities(outcome, valid);
-  // A run without its end lacks what would have been read there, and of one
-  // without a beginning there is nothing to say but why.
+  const maelstroms = asMaelstrom([all]);
+  const faultCounts = countFaults(history);
+  // The checkers would report what such a run had no chance to read.
   const isUnfinished = error instanceof Interrupted ||
     error !== undefined && history.length === 0;
+  const fatal = fatalProblem(error, outcome.logged);
+  const logged = outcome.logged.filter((problem) => problem !== fatal);
+  const aborted = error === undefined ? [] : [abortDraft(error, fatal)];
+  const replies = classifyReplies(outcome, valid, all);
   return {
     valid,
     ...(options.asMaelstrom && {
@@ -70,102 +64,114 @@ export function judge(
     }),
     seed: options.seed,
     ...isUnfinished && { isUnfinished },
-    stats,
-    availability,
-    net: journal.stats(operations.length),
-    workload,
-    latencies: latenciesOf(history),
-    operations: operations.length,
+    stats: checks.stats,
+    availability: checks.availability,
+    net: journal.stats(checks.operations),
+    workload: checks.workload,
+    latencies: checks.latencies,
+    operations: checks.operations,
     faultCounts,
     ...reported([
-      ...(error === undefined ? [] : [textDraft("error", error.message)]),
-      ...isProven ? [] : malformed,
-      ...causes,
+      ...aborted,
+      ...replies.leading,
       ...isUnfinished ? [] : findingsOf(all),
-      ...isProven ? malformed : [],
-      ...late,
+      ...replies.trailing,
     ]),
     failures: summarizeFailures(history, spec.neverOk),
     notes: [
       ...outcome.inVain.length > 0
         ? outcome.inVain
-        : withoutFaults(options, faultCounts),
-      ...valid === true ? tellMildPartitions(history, options) : [],
-      ...told(outcome.stops),
-      ...notes,
+        : noFaultNotes(options, faultCounts),
+      ...valid === true ? mildPartitionNotes(history, options) : [],
+      ...stopNotes(outcome.stops),
+      ...replies.notes.flatMap(({ details }) => details),
     ],
+    ...logged.length > 0 && { logged },
     storePath,
   };
 }
 
-/** A run that ends before the first fault says nothing of faults. */
-function withoutFaults(
-  { nemesis, nemesisInterval, timeLimit, keepFaults }: RunOptions,
-  faultCounts: readonly string[],
-): readonly string[] {
-  const isAsked = nemesis.length > 0 && keepFaults === undefined;
-  if (!isAsked || faultCounts.length > 0) return [];
-  return [
-    `No fault happened, though --nemesis ${nemesis.join()} asks for some: ` +
-    `they come every ${nemesisInterval} s or so (--nemesis-interval), and the ` +
-    `run's time was ${timeLimit} s.`,
-  ];
+/**
+ * Returns the verdict on a stored run whose history was checked again. Findings
+ * that only the run itself could make are kept.
+ *
+ * @param neverOk the types of operation that are not expected to succeed
+ */
+export function judgeAgain(
+  { options, result }: { options: RunOptions; result: TestResult },
+  history: History,
+  checked: CheckResult,
+  neverOk?: readonly string[],
+): TestResult {
+  const checks = checkRun(options, history, checked, neverOk);
+  const all = overall(checks);
+  const before = overall(result);
+  const isCheckersVerdict = result.valid === before.valid;
+  return {
+    ...result,
+    valid: isCheckersVerdict ? all.valid : result.valid,
+    ...(result.asMaelstrom && isCheckersVerdict && {
+      asMaelstrom: asMaelstrom([all]),
+    }),
+    ...checks,
+    stories: undefined,
+    ...reported(replaceFindings(result, before, findingsOf(all))),
+  };
 }
 
-/** Maelstrom does not see what nodes know. */
+/** Converts a violated invariant, which Maelstrom cannot see, to a result. */
 function resultOf({ kind, at, text }: Broken): CheckResult {
-  const told = `At ${(at / 1000).toFixed(3)} s: ${text}`;
+  const paragraph = `At ${(at / 1000).toFixed(3)} s: ${text}`;
   const type = `invariant-${kind}`;
   return withStricterFindings(
     { valid: true },
-    { type, count: 1, explanation: [told] },
+    { type, count: 1, explanation: [paragraph] },
     "the state of the nodes",
-    [textDraft(type, told)],
+    [textDraft(type, paragraph)],
   );
 }
 
-/** More kinds of stops than this are a number. */
-const MAX_STOPS = 10;
-
-const more = (times: number) =>
-  times === 1 ? "once more" : `${times} more times`;
-
-/** A disk that is damaged stops its node whenever this is started again. */
-function told(stops: readonly Stop[]): readonly string[] {
-  const kinds = Map.groupBy(stops, ({ why }) => why).values().toArray();
-  const texts = kinds.map(([{ at, why }, ...again]) => {
-    const when = `at ${(at / 1000).toFixed(3)} s`;
-    const often = again.length === 0 ? "" : `, and ${more(again.length)}`;
-    return `A node has stopped, ${when}${often}. ${why}.`;
-  });
-  const left = kinds.slice(MAX_STOPS).flat().length;
-  return left === 0
-    ? texts
-    : [...texts.slice(0, MAX_STOPS), `So it was ${more(left)}.`];
+/** The findings about unusable replies, by their place in the result. */
+interface ReplyFindings {
+  /** Findings that go before those of the checkers. */
+  readonly leading: readonly Draft[];
+  /** Findings that go after them. */
+  readonly trailing: readonly Draft[];
+  /** Problems that did no harm. Maelstrom allows them. */
+  readonly notes: readonly Draft[];
 }
 
-/**
- * What is odd about nodes' output: where requests were not answered, it is the
- * likely cause, else only a note, since Maelstrom allows it.
- */
-function oddities(
+/** Unusable replies lead only if the run failed for lack of replies. */
+function classifyReplies(
   { history, unexpected, unheard, error }: Outcome,
   valid: Validity,
-): { causes: Draft[]; late: Draft[]; notes: string[] } {
-  const explains = valid !== true &&
+  all: CheckResult,
+): ReplyFindings {
+  const malformed = malformedDrafts(history, unexpected.malformed);
+  const unmatched = unexpected.unmatched("unaddressed", "misshapen", "unasked")
+    .map(unmatchedDraft);
+  const twice = unexpected.unmatched("twice").map(unmatchedDraft);
+  const hasTimeouts = valid !== true &&
     (error !== undefined || history.some(isTimeout));
-  const wrong = unexpected.describe(["unaddressed", "misshapen", "unasked"]);
-  const twice = unexpected.describe(["twice"]);
-  if (!explains) return { causes: [], late: [], notes: [...wrong, ...twice] };
-  return {
-    // With an error, what the nodes printed is part of it.
-    causes: [
-      ...(error === undefined ? unheard : [])
-        .map((text) => textDraft("unterminated-line", text)),
-      ...wrong.map((text) => textDraft("unexpected-reply", text)),
-    ],
-    late: unexpected.describe(["late"])
-      .map((text) => textDraft("late-reply", text)),
-    notes: twice,
-  };
+  // The message of an error already quotes the unterminated output.
+  const unterminated = (error === undefined ? unheard : [])
+    .map((text) => textDraft("unterminated-line", text));
+  const problems = [
+    ...malformed,
+    ...hasTimeouts ? [...unterminated, ...unmatched] : [],
+  ];
+  const late = hasTimeouts
+    ? unexpected.unmatched("late").map(unmatchedDraft)
+    : [];
+  const notes = hasTimeouts ? twice : [...unmatched, ...twice];
+  return problems.length > 0 && hasWrongResults(all, history)
+    ? { leading: [], trailing: [...problems, ...late], notes }
+    : { leading: problems, trailing: late, notes };
+}
+
+/** Checks whether an anomaly involves an operation that succeeded. */
+function hasWrongResults(all: CheckResult, history: History): boolean {
+  return findingsOf(all).some(({ operations }) =>
+    operations.some((index) => history[index]?.type === "ok")
+  );
 }

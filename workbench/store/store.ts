@@ -131,7 +131,7 @@ export class Store {
 
   /** Writes a run's verdict and history. */
   keep(options: RunOptions, result: TestResult, history: History): void {
-    const { storePath: _, valid, findings, stories, ...rest } = result;
+    const { storePath: _, valid, findings, stories, logged, ...rest } = result;
     const { stats, availability, workload } = rest;
     const whole = {
       ...rest,
@@ -145,7 +145,7 @@ export class Store {
     const { forms } = combine(stats, availability, workload);
     // Maelstrom's results have no room for what shows an anomaly.
     const { anomalies, evidence } = combine(workload, availability, stats);
-    const more = { ...whole, anomalies, evidence, findings, stories };
+    const more = { ...whole, anomalies, evidence, findings, stories, logged };
     this.#write("results.edn", [toEdn(whole, forms), "\n"]);
     this.write(options, more, history);
   }

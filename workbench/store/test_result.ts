@@ -5,6 +5,7 @@
  */
 import { isObject } from "../../lib/shapes.ts";
 import { type Finding } from "../../checkers/findings/finding.ts";
+import { type LoggedProblem } from "../../checkers/run/logged.ts";
 import { type NetStats } from "../cluster/network/journal.ts";
 import {
   anomalyTypes,
@@ -47,6 +48,8 @@ export interface TestResult {
   readonly failures: readonly string[];
   /** What is odd, but allowed. */
   readonly notes: readonly string[];
+  /** The exceptions and refused messages in the nodes' logs, if there are any. */
+  readonly logged?: readonly LoggedProblem[];
   readonly storePath: string;
 }
 

@@ -9,10 +9,10 @@ import {
   RpcError,
   type Shape,
 } from "../../../lib/maelstrom.ts";
-import { isInteger } from "../../../checkers/util/integers.ts";
 import { stringifyJson } from "../../../checkers/util/json.ts";
 import { type Packet } from "./journal.ts";
 import { type Network } from "./network.ts";
+import { extraField, hasValidId, mismatchOf } from "./reply_shape.ts";
 import { type Scheduler, type Timer } from "../clock/scheduler.ts";
 import { type Oddity, type UnexpectedReplies } from "./unexpected_replies.ts";
 
@@ -36,13 +36,6 @@ export class MalformedReply extends Error {
 
 /** How long a client waits for a reply, in ms, unless a workload says more. */
 export const CLIENT_TIMEOUT = 5000;
-
-/** Fields of every reply. */
-const ENVELOPE: ReadonlySet<string> = new Set([
-  "type",
-  "msg_id",
-  "in_reply_to",
-]);
 
 export class RpcClient {
   readonly id: string;
@@ -122,28 +115,31 @@ export class RpcClient {
     this.rpc(dest, { type, ...fields }, (result) => {
       if (result.error) return done(result);
       const { body } = result;
-      const unknown = Object.keys(body).find((field) =>
-        !ENVELOPE.has(field) && !reply.fields?.includes(field)
-      );
-      const isNumbered = body.msg_id === undefined || isInteger(body.msg_id);
+      const unknown = extraField(reply, body);
+      const isNumbered = hasValidId(body);
       if (
         body.type === wanted && unknown === undefined && isNumbered &&
         hasForm(reply, body)
       ) {
         return done({ body });
       }
-      done({
-        error: new MalformedReply(
-          dest,
-          { type, ...fields },
-          body,
-          `{type: "${wanted}", ${reply.expected.slice(1)}` +
-            (unknown === undefined ? "" : ` and no field "${unknown}"`) +
-            (isNumbered
-              ? ""
-              : "; a reply needs no msg_id: leave it out, or send an integer"),
-        ),
+      const error = new MalformedReply(
+        dest,
+        { type, ...fields },
+        body,
+        `{type: "${wanted}", ${reply.expected.slice(1)}` +
+          (unknown === undefined ? "" : ` and no field "${unknown}"`) +
+          (isNumbered
+            ? ""
+            : "; a reply needs no msg_id: leave it out, or send an integer"),
+      );
+      this.unexpected?.addMalformed({
+        node: dest,
+        type,
+        mismatch: mismatchOf(wanted, reply, body),
+        error: String(error),
       });
+      done({ error });
     }, timeout);
   }
 

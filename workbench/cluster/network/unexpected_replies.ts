@@ -1,63 +1,59 @@
 /**
- * Replies that no client was waiting for. Maelstrom's clients ignore them, and
- * so do ours; but where requests are not answered, they often say why.
+ * Replies that a client could not use. Like Maelstrom's clients, ours ignore a
+ * reply that they are not waiting for, but such replies often explain timeouts.
  *
  * @module
  */
-import { truncate } from "../../../checkers/util/truncate.ts";
 import { type Packet } from "./journal.ts";
+import { type Mismatch } from "./reply_shape.ts";
 
-const MAX_EXAMPLE_LENGTH = 400;
-
-/** What is odd about a reply. */
+/**
+ * The reason why a reply matches no pending request: its `in_reply_to` is missing
+ * (`unaddressed`), is not an integer (`misshapen`), was never sent (`unasked`),
+ * has been answered (`twice`), or has timed out (`late`).
+ */
 export type Oddity = "unaddressed" | "misshapen" | "unasked" | "twice" | "late";
 
-/** Why it is not the reply that somebody waits for, and what to do. */
-const meanings: Readonly<
-  Record<Oddity, readonly [what: string, todo: string]>
-> = {
-  unaddressed: [
-    'A message to a client has no "in_reply_to", so it answers no request',
-    `a reply carries the request's "msg_id" there`,
-  ],
-  misshapen: [
-    'A reply has an "in_reply_to" that is no integer',
-    `it must be the request's "msg_id" as it came, a number`,
-  ],
-  unasked: [
-    'A reply has an "in_reply_to" that its client never sent',
-    'it must be the "msg_id" of the request that it answers',
-  ],
-  twice: ["A request was answered twice", "only the first reply counts"],
-  late: [
-    "A reply came when its client had given up",
-    "it counts as none",
-  ],
-};
+/** The replies with one oddity. */
+export interface UnmatchedReplies {
+  readonly oddity: Oddity;
+  readonly count: number;
+  /** The first of them. */
+  readonly example: Packet;
+}
 
+/** The replies to one type of request that had the wrong type or fields. */
+export interface MalformedReplies {
+  /** The node that sent the first of them. */
+  readonly node: string;
+  /** The type of the request. */
+  readonly type: string;
+  /** The defect of the first of them. */
+  readonly mismatch: Mismatch;
+  /** The error that the history records for the first of them. */
+  readonly error: string;
+}
+
+/** Collects the unusable replies of a run. */
 export class UnexpectedReplies {
-  readonly #found = new Map<Oddity, { count: number; example: Packet }>();
+  readonly #unmatched = new Map<Oddity, UnmatchedReplies>();
+  readonly #malformed = new Map<string, MalformedReplies>();
 
   add(oddity: Oddity, packet: Packet): void {
-    const found = this.#found.get(oddity);
-    if (found === undefined) {
-      this.#found.set(oddity, { count: 1, example: packet });
-    } else found.count++;
+    const { count = 0, example = packet } = this.#unmatched.get(oddity) ?? {};
+    this.#unmatched.set(oddity, { oddity, count: count + 1, example });
   }
 
-  /** For each of these oddities that there was a sentence with an example. */
-  describe(oddities: readonly Oddity[]): string[] {
-    return oddities.flatMap((oddity) => {
-      const found = this.#found.get(oddity);
-      if (found === undefined) return [];
-      const { count, example } = found;
-      const [what, todo] = meanings[oddity];
-      const times = count === 1 ? "" : ` (${count} times)`;
-      return [
-        `${what}${times}: ${todo}.\n  For example: ${
-          truncate(example.line, MAX_EXAMPLE_LENGTH)
-        }`,
-      ];
-    });
+  addMalformed(replies: MalformedReplies): void {
+    this.#malformed.getOrInsert(replies.type, replies);
+  }
+
+  /** Returns the replies that have one of these oddities. */
+  unmatched(...oddities: readonly Oddity[]): UnmatchedReplies[] {
+    return oddities.flatMap((oddity) => this.#unmatched.get(oddity) ?? []);
+  }
+
+  get malformed(): MalformedReplies[] {
+    return [...this.#malformed.values()];
   }
 }

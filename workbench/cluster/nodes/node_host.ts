@@ -38,6 +38,10 @@ export interface NodeEvents {
   sent(src: string, dest: string, body?: Body, text?: string): void;
   /** It broke the protocol, or ended by itself. The text is for people. */
   failed(text: string): void;
+  /** It exited or crashed. @default failed */
+  exited?(text: string): void;
+  /** It wrote one or more complete lines to its log. */
+  logged?(text: string): void;
   /** It can't be run at all, whatever the seed: the run is no verdict on it. */
   refused?(text: string): void;
   /** It ended by itself, for a reason that is no fault of its program. */
@@ -47,6 +51,14 @@ export interface NodeEvents {
 /** The run can't go on. The message says why, and what to do. */
 export class RunError extends Error {
   override readonly name: string = "RunError";
+}
+
+/** A node exited or crashed during a run. */
+export class NodeExited extends RunError {
+  /** @param at the time of the exit, in ms */
+  constructor(message: string, readonly node: string, readonly at: number) {
+    super(message);
+  }
 }
 
 /** Nothing can be run as it was asked for, such as with a node's wrong flags. */

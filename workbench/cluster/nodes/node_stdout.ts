@@ -83,7 +83,13 @@ export class NodeStdout {
     // A client's request may be passed on in the client's name, as Maelstrom's
     // own raft.py does: the reply then goes straight to the client.
     if (src !== this.id && !src.startsWith("c")) {
-      return this.#refuse(`sent a message in the name of "${src}"`, line);
+      const hint = dest === this.id
+        ? '. Check whether "src" and "dest" are swapped'
+        : "";
+      return this.#refuse(
+        `sent a message in the name of "${src}"${hint}`,
+        line,
+      );
     }
     try {
       this.sent(src, dest, asBody(body), stringifyJson(body));

@@ -19,6 +19,7 @@ import {
 import { MAX_QUOTED_LINE, NodeStdout } from "./node_stdout.ts";
 import { signalGroup, type Watchdog } from "./watchdog.ts";
 import { type LogBudget } from "./log_limit.ts";
+import { LogLines } from "./log_lines.ts";
 import { print } from "../terminal.ts";
 
 /** A file of what a node says on stderr. */
@@ -140,7 +141,10 @@ export class ProcessNode implements NodeHost {
       const when = this.#output.hasPrinted
         ? ", while the run went on"
         : " before it had printed anything to stdout";
-      this.#fail(`ended by itself with ${how}${when}`);
+      const { failed, exited = failed } = this.events;
+      exited(
+        `Node ${this.id} ended by itself with ${how}${when}.${this.evidence}`,
+      );
     });
   }
 
@@ -191,10 +195,12 @@ export class ProcessNode implements NodeHost {
     const fail = (finding: string) =>
       this.events.failed(finding + this.evidence);
     const decoder = new TextDecoder();
+    const wholeLines = new LogLines();
     // Chunks are not joined into lines, so that a prompt appears immediately.
     for await (const chunk of child.stderr) {
       if (logBudget?.admit(this.id, chunk.length, fail) === false) continue;
       log.writeBytes(chunk);
+      for (const line of wholeLines.add(chunk)) this.events.logged?.(line);
       const text = decoder.decode(chunk, { stream: true });
       if (logStderr) {
         const prefix = `${this.id}: `;
@@ -206,6 +212,7 @@ export class ProcessNode implements NodeHost {
       const lines = text.split("\n").filter((line) => line !== "");
       this.#tail = [...this.#tail, ...lines.slice(-TAIL)].slice(-TAIL);
     }
+    for (const line of wholeLines.flush()) this.events.logged?.(line);
   }
 
   #fail(what: string, line?: string): void {

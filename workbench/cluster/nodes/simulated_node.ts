@@ -22,6 +22,8 @@ export interface SimulatedOptions extends ClockOptions {
   readonly args: readonly string[];
   readonly random: Random;
   readonly log: (text: string) => void;
+  /** Receives warnings about ignored messages. @default they are dropped */
+  readonly warn?: (text: string) => void;
   /** What its disk is like. @default at once, endless, and it does not rot */
   readonly disk?: Partial<DiskOptions>;
   /** Who looks at the state that the program reveals. @default nobody */
@@ -74,10 +76,13 @@ export class SimulatedNode implements NodeHost {
       const { message: text, cause } = error instanceof Error
         ? error
         : new Error(`${error}`);
-      const { failed, refused = failed } = this.events;
-      // A program or a command line that the library refuses is no finding.
-      const tell = isUsageError(cause) ? refused : failed;
-      tell(`The program ${text}`);
+      const { failed, refused = failed, exited = failed } = this.events;
+      // A program or a command line that the library refuses is not a finding.
+      if (isUsageError(cause)) return refused(`The program ${text}`);
+      if (cause instanceof Error) {
+        this.events.logged?.(`${cause}\n${cause.stack}`);
+      }
+      exited(`The program ${text}`);
     }
   }
 
@@ -85,7 +90,7 @@ export class SimulatedNode implements NodeHost {
   #runtime(incarnation: number): Runtime {
     const { scheduler } = this;
     const clock = this.#clock;
-    const { args, log } = this.options;
+    const { args, log, warn } = this.options;
     const random = this.options.random.fork(`${incarnation}`);
     const isAlive = () => this.#incarnation === incarnation && !!this.#node;
     const after = (ms: number, callback: () => void) =>
@@ -112,6 +117,7 @@ export class SimulatedNode implements NodeHost {
         }
       },
       log,
+      warn,
       reveal: (kind, state) => {
         if (isAlive()) this.options.observer?.revealed(kind, state);
       },

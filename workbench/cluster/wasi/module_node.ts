@@ -158,9 +158,11 @@ export class ModuleNode implements NodeHost {
     if (what === undefined || stopped === undefined) {
       const isOutOfMemory = [how, ...this.#tail]
         .some((text) => OUT_OF_MEMORY.test(text));
-      return isOutOfMemory
-        ? this.#abort(`Node ${this.id} ${how}. ${MEMORY_LIMIT}`)
-        : this.#fail(how);
+      if (isOutOfMemory) {
+        return this.#abort(`Node ${this.id} ${how}. ${MEMORY_LIMIT}`);
+      }
+      const { failed, exited = failed } = this.events;
+      return exited(`Node ${this.id} ${how}.${this.evidence}`);
     }
     const last = this.#tail.at(-1);
     const words = last === undefined

@@ -50,7 +50,8 @@ import {
 } from "./options.ts";
 import { tellRealTime } from "./real_time.ts";
 import { namingFile, readSource, type Source } from "./source.ts";
-import { judgedAgain, type Verdict, verdictOn } from "./verdict.ts";
+import { judgeAgain } from "../../../run/verdict.ts";
+import { type Verdict, verdictOn } from "./verdict.ts";
 import { say } from "../../../cluster/terminal.ts";
 
 export const command: CommandModule = {
@@ -203,7 +204,7 @@ export async function check(
   if (checked.valid === true && recording.hasRealTime) {
     notes.unshift(...tellRealTime(history, judge, own));
   }
-  const again = run?.result && judgedAgain(
+  const again = run?.result && judgeAgain(
     { options: run.options, result: run.result },
     history,
     checked,

@@ -1,5 +1,5 @@
 /**
- * Partitions that a node passes without doing anything about them.
+ * Detects partitions that a node survives without any fault tolerance.
  *
  * @module
  */
@@ -7,15 +7,15 @@ import {
   type FaultPeriod,
   faultPeriods,
   unheardBy,
-} from "../../checkers/run/faults.ts";
-import { type History, NEMESIS } from "../../checkers/history.ts";
-import { type RunOptions } from "../cluster/run_options.ts";
+} from "../../../checkers/run/faults.ts";
+import { type History, NEMESIS } from "../../../checkers/history.ts";
+import { type RunOptions } from "../../cluster/run_options.ts";
 
-/** Where any way between nodes will do; who needs a leader has it harder. */
+/** The workloads in which any path between two nodes is sufficient. */
 const spreading: ReadonlySet<string> = new Set(["broadcast", "g-set"]);
 
-/** A note if all faults were partitions, and none was a hard one. */
-export function tellMildPartitions(
+/** Returns a note if all faults were partitions and none of them mattered. */
+export function mildPartitionNotes(
   history: History,
   { workload, nodeIds }: RunOptions,
 ): string[] {
@@ -24,7 +24,7 @@ export function tellMildPartitions(
   if (faults.length === 0 || faults.some(({ f }) => f !== "start-partition")) {
     return [];
   }
-  const splits = faults.filter((it) => isSplit(it, nodeIds));
+  const splits = faults.filter((fault) => isSplit(fault, nodeIds));
   const isHard = splits.some(({ begin, end }) =>
     history.slice(begin.index, end?.index).some(({ process, f }) =>
       process !== NEMESIS && f !== "read"
@@ -35,12 +35,12 @@ export function tellMildPartitions(
     ? "all nodes could still reach each other through others"
     : "no client wrote while the cluster was split";
   return [
-    `The partitions of this seed were mild: ${why}. A node that never sends ` +
-    "anything again may pass this run, and fail with another seed.",
+    `The partitions of this seed were mild: ${why}. A node that never ` +
+    "retries may pass this run and fail with another seed.",
   ];
 }
 
-/** Whether some node can't hear the first one, not even through others. */
+/** Checks whether some node has no path from the first node. */
 function isSplit(partition: FaultPeriod, nodes: readonly string[]): boolean {
   const reached = new Set(nodes.slice(0, 1));
   const unheard = nodes.map((node) => new Set(unheardBy(node, partition)));

@@ -1,0 +1,40 @@
+/**
+ * Problems that nodes reported in their logs, as data.
+ *
+ * @module
+ */
+import { type SourceLocation } from "../findings/finding.ts";
+
+/** A problem in the nodes' logs, with all of its occurrences. */
+export interface LoggedProblem {
+  /**
+   * `exception` is a stack trace or a panic. `no-handler` and `malformed` are
+   * messages that a node library refused to handle.
+   */
+  readonly kind: "exception" | "no-handler" | "malformed";
+  /** The exception's class and message, or the line that was logged. */
+  readonly text: string;
+  /** The type of the refused message, if the log names it. */
+  readonly messageType?: string;
+  /** The innermost stack frame that belongs to the node's own code. */
+  readonly location?: SourceLocation;
+  /** The first occurrence as it was logged. */
+  readonly excerpt: string;
+  /** The number of occurrences. */
+  readonly count: number;
+  /** The first occurrences. Empty if the node and the time are unknown. */
+  readonly occurrences: readonly Occurrence[];
+}
+
+/** The node that logged a problem, and the time in ms. */
+export interface Occurrence {
+  readonly node: string;
+  readonly at: number;
+}
+
+/** Describes an exception as in `KeyError: 'id' (node.py:12)`. */
+export function describeException({ text, location }: LoggedProblem): string {
+  if (location === undefined) return text;
+  const name = location.file.split(/[\\/]/).at(-1);
+  return `${text} (${name}:${location.line})`;
+}

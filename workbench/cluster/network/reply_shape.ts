@@ -1,0 +1,76 @@
+/**
+ * Compares a reply with the shape that a workload requires.
+ *
+ * @module
+ */
+import { isInteger } from "../../../checkers/util/integers.ts";
+import { stringifyJson } from "../../../checkers/util/json.ts";
+import { truncate } from "../../../checkers/util/truncate.ts";
+import { type Body, type Shape } from "../../../lib/maelstrom.ts";
+
+/** The fields that every reply may have. */
+const ENVELOPE: ReadonlySet<string> = new Set([
+  "type",
+  "msg_id",
+  "in_reply_to",
+]);
+
+const MAX_VALUE_LENGTH = 60;
+
+/** The first way in which a reply differs from its shape. */
+export interface Mismatch {
+  /** The field that is wrong, unless the shape does not describe its fields. */
+  readonly field?: string;
+  /** A predicate for "the reply", such as "lacks the field `id`". */
+  readonly text: string;
+}
+
+/** Returns a field of a reply that its shape does not allow. */
+export const extraField = (
+  shape: Shape<unknown>,
+  body: Body,
+): string | undefined =>
+  Object.keys(body).find((field) =>
+    !ENVELOPE.has(field) && !shape.fields?.includes(field)
+  );
+
+/** Checks that a reply's optional `msg_id` is an integer. */
+export const hasValidId = ({ msg_id }: Body): boolean =>
+  msg_id === undefined || isInteger(msg_id);
+
+/** Describes what is wrong with a reply that does not have its type or shape. */
+export function mismatchOf(
+  type: string,
+  shape: Shape<unknown>,
+  body: Body,
+): Mismatch {
+  if (body.type !== type) {
+    return {
+      field: "type",
+      text: `has the type \`${body.type}\` instead of \`${type}\``,
+    };
+  }
+  const extra = extraField(shape, body);
+  for (const [field, expected] of Object.entries(shape.fieldShapes ?? {})) {
+    if (expected.test(body[field])) continue;
+    if (body[field] !== undefined) {
+      return mistyped(body, field, expected.expected);
+    }
+    const instead = extra === undefined ? "" : ` and has \`${extra}\` instead`;
+    return { field, text: `lacks the field \`${field}\`${instead}` };
+  }
+  if (extra !== undefined) {
+    return { field: extra, text: `has the unexpected field \`${extra}\`` };
+  }
+  return hasValidId(body)
+    ? { text: `does not have the form ${shape.expected}` }
+    : mistyped(body, "msg_id", "integer");
+}
+
+function mistyped(body: Body, field: string, expected: string): Mismatch {
+  const value = truncate(stringifyJson(body[field]), MAX_VALUE_LENGTH);
+  return {
+    field,
+    text: `has ${value} in the field \`${field}\` (expected: ${expected})`,
+  };
+}

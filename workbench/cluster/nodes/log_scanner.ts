@@ -1,0 +1,158 @@
+/**
+ * Finds exceptions and refused messages in the logs of a run's nodes.
+ *
+ * @module
+ */
+import {
+  type LoggedProblem,
+  type Occurrence,
+} from "../../../checkers/run/logged.ts";
+import { truncate } from "../../../checkers/util/truncate.ts";
+import { type TraceFormat, traceFormats } from "./stack_traces.ts";
+
+/** The number of distinct problems that are kept. */
+const MAX_PROBLEMS = 20;
+/** The number of occurrences that are kept of each problem. */
+const MAX_OCCURRENCES = 100;
+/** The number of lines that are read of a stack trace. */
+const MAX_TRACE_LINES = 200;
+/** The number of lines that are quoted of a stack trace. */
+const MAX_EXCERPT_LINES = 12;
+/** The number of lines before a trace that may contain its message. */
+const MAX_LINES_BEFORE = 8;
+/** The number of characters that are read of a line. */
+const MAX_LINE = 1000;
+/** The number of characters that are kept of an exception's message. */
+const MAX_TEXT = 200;
+
+/** The wording of this project's library, Maelstrom's libraries and others. */
+const NO_HANDLER =
+  /\b(?:no handler|don't know how to handle|(?:unknown|unhandled|unsupported) (?:message|msg|request)(?: type)?)\b(?<rest>.*)/i;
+/** The wording of this project's library. */
+const MALFORMED =
+  /: ignored a message from \S+: (?<text>malformed (?<type>\S+): .*)/;
+/** A message's type in JSON, or in a Python or Ruby dictionary. */
+const TYPE_FIELD = /\btype["']?\s*(?::|=>)\s*["']([^"']+)["']/;
+/** A message's type as the first word after the complaint. */
+const TYPE_WORD =
+  /^(?:\W+(?:for|messages?|msg|a|request|of|type)\b)*[\s:='"`]+([\w.-]*\w)/;
+// deno-lint-ignore no-control-regex
+const COLOR = /\x1b\[[\d;]*m/g;
+
+type Sighting = Omit<LoggedProblem, "count" | "occurrences">;
+
+/** The state of one node's log. */
+interface Log {
+  /** The last lines that were not part of a trace. */
+  before: string[];
+  /** The trace that is being read. */
+  trace?: {
+    readonly format: TraceFormat;
+    readonly lines: string[];
+    readonly occurrence?: Occurrence;
+  };
+}
+
+/** Collects the problems in the logs of a run, in bounded memory. */
+export class LogScanner {
+  readonly #logs = new Map<string | undefined, Log>();
+  readonly #problems = new Map<
+    string,
+    Sighting & { count: number; occurrences: Occurrence[] }
+  >();
+
+  /**
+   * Reads one or more complete lines.
+   *
+   * @param occurrence the node that logged them and the time, if they are known
+   */
+  add(text: string, occurrence?: Occurrence): void {
+    const log = this.#logs.getOrInsertComputed(
+      occurrence?.node,
+      () => ({ before: [] }),
+    );
+    for (const line of text.split("\n")) {
+      const plain = line.slice(0, MAX_LINE).replace(COLOR, "").trimEnd();
+      this.#addLine(log, plain, occurrence);
+    }
+  }
+
+  /** Ends all logs and returns their problems. */
+  finish(): LoggedProblem[] {
+    for (const log of this.#logs.values()) this.#endTrace(log);
+    return [...this.#problems.values()];
+  }
+
+  #addLine(log: Log, line: string, occurrence?: Occurrence): void {
+    const { trace } = log;
+    if (trace?.format.continues(line, trace.lines)) {
+      if (trace.lines.length < MAX_TRACE_LINES) trace.lines.push(line);
+      else if (!/^\s/.test(line)) trace.lines[MAX_TRACE_LINES] ??= line;
+      return;
+    }
+    this.#endTrace(log);
+    const format = traceFormats.find(({ start }) => start.test(line));
+    if (format !== undefined) {
+      log.trace = { format, lines: [line], occurrence };
+      return;
+    }
+    const refusal = refusalIn(line);
+    if (refusal !== undefined) this.#record(refusal, occurrence);
+    log.before.push(line);
+    if (log.before.length > MAX_LINES_BEFORE) log.before.shift();
+  }
+
+  #endTrace(log: Log): void {
+    if (log.trace === undefined) return;
+    const { format, lines, occurrence } = log.trace;
+    const trace = format.parse(lines, log.before);
+    log.trace = undefined;
+    log.before = [];
+    if (trace === undefined) return;
+    const { text, location, header } = trace;
+    const quoted = header === undefined ? lines : [header, ...lines];
+    this.#record({
+      kind: "exception",
+      text: truncate(text, MAX_TEXT),
+      ...location && { location },
+      excerpt: quoted.slice(0, MAX_EXCERPT_LINES).join("\n").trimEnd(),
+    }, occurrence);
+  }
+
+  #record(sighting: Sighting, occurrence?: Occurrence): void {
+    const { kind, messageType, location, text } = sighting;
+    const key = JSON.stringify([
+      kind,
+      messageType ?? location ?? text.replace(/\d+/g, ""),
+    ]);
+    if (!this.#problems.has(key) && this.#problems.size === MAX_PROBLEMS) {
+      return;
+    }
+    const problem = this.#problems.getOrInsertComputed(
+      key,
+      () => ({ ...sighting, count: 0, occurrences: [] }),
+    );
+    problem.count++;
+    if (occurrence && problem.occurrences.length < MAX_OCCURRENCES) {
+      problem.occurrences.push(occurrence);
+    }
+  }
+}
+
+/** Recognizes a line in which a node refuses a message of a named type. */
+function refusalIn(line: string): Sighting | undefined {
+  const malformed = MALFORMED.exec(line)?.groups;
+  if (malformed !== undefined) {
+    const { text, type } = malformed;
+    return { kind: "malformed", text, messageType: type, excerpt: line };
+  }
+  const match = NO_HANDLER.exec(line);
+  if (match === null) return undefined;
+  // Some libraries log every message, and an error reply has the same words.
+  if (line.slice(0, match.index).includes("{")) return undefined;
+  const rest = match.groups?.rest ?? "";
+  const messageType = (TYPE_FIELD.exec(rest) ?? TYPE_WORD.exec(rest))?.[1];
+  if (messageType === undefined) return undefined;
+  const text = truncate(match[0], MAX_TEXT);
+  return { kind: "no-handler", text, messageType, excerpt: line };
+}

@@ -1,0 +1,148 @@
+/**
+ * The formats in which JavaScript, Java, Python, Go, Rust and Ruby print an
+ * exception.
+ *
+ * @module
+ */
+import { type SourceLocation } from "../../../checkers/findings/finding.ts";
+
+/** The content of a stack trace. */
+export interface Trace {
+  /** The exception's class and message. */
+  readonly text: string;
+  /** The innermost frame that belongs to the node's own code. */
+  readonly location?: SourceLocation;
+  /** A line before the trace that belongs to it. */
+  readonly header?: string;
+}
+
+/** A language's format for stack traces. */
+export interface TraceFormat {
+  /** Matches the first line that identifies a trace. */
+  readonly start: RegExp;
+  /** Checks whether a line belongs to the trace that begins with `lines`. */
+  continues(line: string, lines: readonly string[]): boolean;
+  /** @param before the log's last lines before the trace */
+  parse(lines: readonly string[], before: readonly string[]): Trace | undefined;
+}
+
+/** Returns the locations of the lines that match a pattern with named groups. */
+function locationsIn(
+  lines: readonly string[],
+  pattern: RegExp,
+): SourceLocation[] {
+  return lines.flatMap((text) => {
+    const { file, line, column } = pattern.exec(text)?.groups ?? {};
+    if (file === undefined) return [];
+    return [{
+      file: file.replace(/^file:\/\//, ""),
+      line: Number(line),
+      ...column !== undefined && { column: Number(column) },
+    }];
+  });
+}
+
+/** A frame as V8 and the JVM print it, or as Firefox and Safari do. */
+const FRAME = /^\s+at \S|^[^\s@]*@\S+:\d+:\d+$/;
+const SCRIPT_LOCATION =
+  /(?:\(|@|at (?:async )?)(?<file>[^()@]+?):(?<line>\d+):(?<column>\d+)\)?(?: \{)?$/;
+const JVM_LOCATION = /\((?<file>[\w$]+\.\w+):(?<line>\d+)\)$/;
+const JVM_LIBRARY = /^\s+at (?:java|javax|jdk|sun|kotlin|scala|clojure|com)\./;
+const EXCEPTION =
+  /(?:^|\s)((?:[\w$]+\.)*[\w$]*(?:Error|Exception)(?: \[\w+\])?(?::.*)?)$/;
+/** The runtime's own modules, bundles, installed packages and this project. */
+const SCRIPT_LIBRARY =
+  /^[a-z]{2,}:|\/node_modules\/|\/workbench\/|\/lib\/(?:blocks\/\w+|node|kv|rpc|retry|stdio|shapes|json|messages|errors|command_line)\.ts$/;
+
+const javaScriptOrJvm: TraceFormat = {
+  start: FRAME,
+  continues: (line) =>
+    FRAME.test(line) || /^Caused by: |^\s+\.\.\. /.test(line),
+  parse(lines, before) {
+    const header = before.findLast((line) => EXCEPTION.test(line));
+    const text = EXCEPTION.exec(header ?? "")?.[1];
+    if (text === undefined) return undefined;
+    const scripts = locationsIn(lines, SCRIPT_LOCATION)
+      .filter(({ file }) => !SCRIPT_LIBRARY.test(file));
+    const classes = locationsIn(lines, JVM_LOCATION);
+    const ownClasses = locationsIn(
+      lines.filter((line) => !JVM_LIBRARY.test(line)),
+      JVM_LOCATION,
+    );
+    return {
+      text,
+      header,
+      location: scripts[0] ?? ownClasses[0] ?? classes[0],
+    };
+  },
+};
+
+const PYTHON_LOCATION = /^\s+File "(?<file>[^"]+)", line (?<line>\d+)/;
+const PYTHON_LIBRARY = /^<|\/lib\/python[\d.]*\/|-packages\/|\/maelstrom\.py$/;
+const isIndented = (line: string): boolean => /^\s/.test(line);
+
+const python: TraceFormat = {
+  start: /Traceback \(most recent call last\):$|^ {2}File ".+", line \d+$/,
+  // The first line without indentation names the exception and ends the trace.
+  continues: (_, lines) => lines.slice(1).every(isIndented),
+  parse(lines) {
+    const text = lines.slice(1).find((line) => !isIndented(line));
+    if (text === undefined) return undefined;
+    const location = locationsIn(lines, PYTHON_LOCATION)
+      .findLast(({ file }) => !PYTHON_LIBRARY.test(file));
+    return { text, location };
+  },
+};
+
+const GO_LOCATION = /^\t(?<file>.+\.go):(?<line>\d+)/;
+const GO_TRACE_LINE =
+  /^$|^\t|^goroutine |^\[signal |^created by |^runtime stack:|^\S+\(.*\)$/;
+
+const go: TraceFormat = {
+  start: /^(?:panic|fatal error): /,
+  continues: (line) => GO_TRACE_LINE.test(line),
+  parse(lines) {
+    // Each location follows the name of its function.
+    const inMain = lines.filter((_, i) => lines[i - 1]?.startsWith("main."));
+    return { text: lines[0], location: locationsIn(inMain, GO_LOCATION)[0] };
+  },
+};
+
+const RUST_LOCATION = / (?<file>\S+\.rs):(?<line>\d+):(?<column>\d+):?$/;
+
+const rust: TraceFormat = {
+  start: /^thread '.*' (?:\(\d+\) )?panicked at /,
+  continues: (_, lines) => lines.length === 1 && lines[0].endsWith(":"),
+  parse(lines) {
+    // Before Rust 1.73, the message was quoted in the first line.
+    const message = lines[1] ?? /panicked at '(.*)', /.exec(lines[0])?.[1];
+    return {
+      text: message === undefined ? "panic" : `panic: ${message}`,
+      location: locationsIn(lines, RUST_LOCATION)[0],
+    };
+  },
+};
+
+const RUBY_ERROR =
+  /^(?<file>\S+\.rb):(?<line>\d+):in .+?': (?<message>.*) \((?<name>[\w:]+)\)$/;
+
+const ruby: TraceFormat = {
+  start: RUBY_ERROR,
+  continues: (line) => line.startsWith("\tfrom "),
+  parse(lines) {
+    const { name, message } = RUBY_ERROR.exec(lines[0])?.groups ?? {};
+    return {
+      text: `${name}: ${message}`,
+      location: locationsIn(lines, RUBY_ERROR)[0],
+    };
+  },
+};
+
+/** All formats that are recognized. */
+export const traceFormats: readonly TraceFormat[] = [
+  javaScriptOrJvm,
+  python,
+  go,
+  rust,
+  ruby,
+];

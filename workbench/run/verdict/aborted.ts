@@ -1,0 +1,49 @@
+/**
+ * The finding for a run that could not continue.
+ *
+ * @module
+ */
+import { textDraft } from "../../../checkers/findings/build.ts";
+import { type Draft } from "../../../checkers/findings/finding.ts";
+import { say } from "../../../checkers/findings/sentence.ts";
+import {
+  describeException,
+  type LoggedProblem,
+} from "../../../checkers/run/logged.ts";
+import { NodeExited, type RunError } from "../../cluster/nodes/node_host.ts";
+
+/** The longest time between a node's last words and its exit, in ms. */
+const EXIT_DELAY = 1500;
+
+/** Returns the last problem that a node logged, if it exited right afterwards. */
+export function fatalProblem(
+  error: RunError | undefined,
+  logged: readonly LoggedProblem[],
+): LoggedProblem | undefined {
+  if (!(error instanceof NodeExited)) return undefined;
+  const lastTime = ({ occurrences }: LoggedProblem): number =>
+    occurrences.findLast(({ node }) => node === error.node)?.at ?? -Infinity;
+  return logged.filter((problem) => lastTime(problem) >= error.at - EXIT_DELAY)
+    .toSorted((a, b) => lastTime(a) - lastTime(b))
+    .at(-1);
+}
+
+/** Builds the finding for the error that ended a run. */
+export function abortDraft(error: RunError, fatal?: LoggedProblem): Draft {
+  const draft = textDraft("error", error.message);
+  if (!(error instanceof NodeExited)) return draft;
+  const { node } = error;
+  if (fatal === undefined) return { ...draft, called: "crash" };
+  const { kind, messageType = "", location } = fatal;
+  const reason = {
+    "exception": describeException(fatal),
+    "no-handler": `it has no handler for \`${messageType}\``,
+    "malformed": fatal.text,
+  }[kind];
+  return {
+    ...draft,
+    called: "crash",
+    headline: say`${node} crashed: ${reason}`,
+    ...location && { location },
+  };
+}

@@ -1,0 +1,59 @@
+/**
+ * The checks that every run gets, whether it has just ended or was stored.
+ *
+ * @module
+ */
+import { type History, NEMESIS } from "../../../checkers/history.ts";
+import { type CheckResult, combine } from "../../../checkers/result.ts";
+import { checkAvailability } from "../../../checkers/run/availability.ts";
+import { latenciesOf } from "../../../checkers/run/latencies.ts";
+import { checkRecovery } from "../../../checkers/run/recovery.ts";
+import { checkStats } from "../../../checkers/run/stats.ts";
+import { type RunOptions } from "../../cluster/run_options.ts";
+import { type TestResult } from "../../store/test_result.ts";
+
+/** The results of a run's three checkers. */
+type Results = Pick<TestResult, "stats" | "availability" | "workload">;
+
+/** The parts of a run's result that depend only on its history. */
+export type Checks = Results & Pick<TestResult, "latencies" | "operations">;
+
+/**
+ * Adds the checks of availability and recovery to a workload's own result.
+ *
+ * @param neverOk the types of operation that are not expected to succeed
+ */
+export function checkRun(
+  options: RunOptions,
+  history: History,
+  checked: CheckResult,
+  neverOk?: readonly string[],
+): Checks {
+  return {
+    stats: checkStats(history, { neverOk }),
+    availability: checkAvailability(history, options.availability),
+    workload: combine(
+      checked,
+      checkRecovery(history, options.recoversWithin, neverOk),
+    ),
+    latencies: latenciesOf(history),
+    operations: countOperations(history),
+  };
+}
+
+/** Combines the results. If nothing succeeded, that finding comes first. */
+export function overall(
+  { stats, availability, workload }: Results,
+): CheckResult {
+  return stats.details?.okCount === 0
+    ? combine(stats, availability, workload)
+    : combine(workload, availability, stats);
+}
+
+/** Counts the operations that clients invoked. */
+export const countOperations = (history: History): number =>
+  history.reduce(
+    (count, { type, process }) =>
+      count + Number(type === "invoke" && process !== NEMESIS),
+    0,
+  );

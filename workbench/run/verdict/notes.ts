@@ -1,0 +1,43 @@
+/**
+ * Notes about the faults of a run.
+ *
+ * @module
+ */
+import { counted } from "../../../checkers/findings/words.ts";
+import { type RunOptions } from "../../cluster/run_options.ts";
+import { type Stop } from "../lifecycle.ts";
+
+/** Returns a note if faults were requested but the run ended before the first. */
+export function noFaultNotes(
+  { nemesis, nemesisInterval, timeLimit, keepFaults }: RunOptions,
+  faultCounts: readonly string[],
+): string[] {
+  const isRequested = nemesis.length > 0 && keepFaults === undefined;
+  if (!isRequested || faultCounts.length > 0) return [];
+  return [
+    `No fault happened despite --nemesis ${nemesis.join()}. Faults occur ` +
+    `about every ${nemesisInterval} s (--nemesis-interval), and the run ` +
+    `lasted ${timeLimit} s.`,
+  ];
+}
+
+/** The number of distinct reasons for stopping that are listed. */
+const MAX_REASONS = 10;
+
+/**
+ * Returns a note for each reason why nodes stopped. A damaged disk stops its node
+ * after every restart, so repetitions are only counted.
+ */
+export function stopNotes(stops: readonly Stop[]): string[] {
+  const groups = [...Map.groupBy(stops, ({ why }) => why).values()];
+  const notes = groups.slice(0, MAX_REASONS).map(([{ at, why }, ...again]) => {
+    const repeats = again.length === 0
+      ? ""
+      : `, and ${counted(again.length, "more time")}`;
+    return `A node stopped at ${(at / 1000).toFixed(3)} s${repeats}. ${why}.`;
+  });
+  const omitted = groups.slice(MAX_REASONS).flat().length;
+  return omitted === 0
+    ? notes
+    : [...notes, `Nodes stopped ${counted(omitted, "more time")}.`];
+}
