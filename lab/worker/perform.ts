@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { plain } from "../../checkers/findings/sentence.ts";
 import { reported } from "../../checkers/findings/stories.ts";
 import { sha256 } from "@noble/hashes/sha2";
 import { bytesToHex } from "@noble/hashes/utils";
@@ -34,7 +35,7 @@ import {
 } from "../run/protocol.ts";
 import { compiledIn } from "./compiled.ts";
 import * as guard from "./guard.ts";
-import { loadProgram, placeIn } from "./program.ts";
+import { loadProgram, withProgramPaths } from "./program.ts";
 
 // Programs can't have it, but the page wants to know.
 const clock = performance.now.bind(performance);
@@ -84,7 +85,11 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
   const note = (node: string, text: string) => {
     if (log.length < MAX_LOG) log.push({ node, time, text });
   };
-  const deafen = hear((text) => note("program", text));
+  const uncaught: string[] = [];
+  const deafen = hear((text) => {
+    note("program", text);
+    if (uncaught.length < MAX_LOG) uncaught.push(text);
+  });
   let simulation: Simulation;
   try {
     simulation = await simulateLoaded(workload, run, program, {
@@ -92,6 +97,8 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
       onMessage,
       onEnd: () => listener.judging(time),
       log: note,
+      uncaught: () => uncaught,
+      mapPaths: withProgramPaths,
     });
     // What nobody caught in the last moment is told some turns later.
     for (let turn = 0; turn < 5; turn++) {
@@ -121,10 +128,7 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
     document: document?.finish(run, simulation),
     measured: measured(simulation),
     log,
-    thrown: thrownIn([
-      ...simulation.explanation,
-      ...log.map(({ text }) => text),
-    ]),
+    thrown: thrownIn(simulation),
     took,
   };
 }
@@ -151,18 +155,14 @@ function hear(tell: (text: string) => void): () => void {
   };
 }
 
-/** An error that a program threw, from what is told of it. */
-function thrownIn(texts: readonly string[]): Failure | undefined {
-  for (const text of texts) {
-    const place = placeIn(text);
-    if (place === undefined) continue;
-    const [message] = text.split("\n");
-    return { message: message.replace(/ \(at .*\)$/, ""), ...place };
+/** Returns the error that a program threw, for the editor to mark. */
+function thrownIn({ findings, logged = [] }: Simulation): Failure | undefined {
+  const crash = findings.find(({ called }) => called === "crash");
+  if (crash !== undefined) {
+    return { message: plain(crash.headline), ...crash.location };
   }
-  const [first] = texts;
-  return first?.startsWith("The program can't start")
-    ? { message: first }
-    : undefined;
+  const exception = logged.find(({ location }) => location !== undefined);
+  return exception && { message: exception.text, ...exception.location };
 }
 
 /** @throws {RunError} a file of one's own, which the page does not have */

@@ -325,13 +325,17 @@ const located = (error: unknown): Omit<Failure, "message"> | undefined =>
     ? placeIn(error.stack)
     : undefined;
 
-/** The first place in a program that a stack speaks of: Chromium's, Firefox's. */
+/** Replaces the blob URLs in a stack trace with the paths of the program's files. */
+export const withProgramPaths = (stack: string): string =>
+  stack.replaceAll(
+    /blob:[^\s()]*?(?=:\d+:\d+)/g,
+    (url) => paths.get(url) ?? url,
+  );
+
+/** Returns the first place in a program that a Chromium or Firefox stack names. */
 export function placeIn(stack: string): Omit<Failure, "message"> | undefined {
   // Programs are files such as mine/x.ts; all else is blob: or app.js.
-  const text = stack.replaceAll(
-    /blob:[^\s()]*?(?=:\d+:\d+)/g,
-    (it) => paths.get(it) ?? it,
-  );
+  const text = withProgramPaths(stack);
   const [, file, line, column] =
     /(?:^|[\s(@])((?!\w+:)(?:[\w.-]+\/)*[\w.-]+\.[cm]?[jt]s):(\d+):(\d+)/m
       .exec(text) ?? [];

@@ -1,5 +1,5 @@
 /**
- * Adds to a run's findings the causes that its messages and faults prove.
+ * Adds to a run's findings the bugs and causes that its journal and logs prove.
  *
  * @module
  */
@@ -8,6 +8,8 @@ import {
   type Draft,
   type Finding,
 } from "../../checkers/findings/finding.ts";
+import { type LoggedProblem } from "../../checkers/run/logged.ts";
+import { withProtocolBugs } from "./protocol/rank.ts";
 import { type RunDocument } from "../run/document.ts";
 import { tellCounters } from "./counters.ts";
 import { tellLogs } from "./kafka.ts";
@@ -29,19 +31,24 @@ const explainers: ReadonlyMap<string, Explainer> = new Map([
   ["txn-rw-register", tellTransactions],
 ]);
 
-/** Findings about missing replies. The explainers only cover wrong replies. */
-const RECOVERY_TYPES: ReadonlySet<string> = new Set(["stuck", "late-recovery"]);
+/** The findings of a run with their causes, and notes about other bugs. */
+export interface Diagnosis {
+  readonly findings: readonly Finding[];
+  readonly notes: readonly string[];
+}
 
-/** Returns the findings of a run with their causes. */
-export function diagnose(run: RunDocument): readonly Finding[] {
-  const { workload, findings } = run;
-  if (findings.length === 0) return findings;
-  const explain = explainers.get(workload)?.(run);
-  return completeFindings(
-    findings.map((finding) =>
-      explain === undefined || RECOVERY_TYPES.has(finding.type)
-        ? finding
-        : explain(finding)
-    ),
+/** Analyzes a run whose findings come straight from its verdict. */
+export function diagnose(
+  run: RunDocument,
+  logged: readonly LoggedProblem[] = [],
+): Diagnosis {
+  const explain = run.findings.length === 0
+    ? undefined
+    : explainers.get(run.workload)?.(run);
+  const { drafts, notes } = withProtocolBugs(
+    run,
+    logged,
+    explain ?? ((finding) => finding),
   );
+  return { findings: completeFindings(drafts), notes };
 }

@@ -23,6 +23,7 @@ import {
   victimsOf,
 } from "../../checkers/run/faults.ts";
 import { type Evidence, type Validity } from "../../checkers/result.ts";
+import { type LoggedProblem } from "../../checkers/run/logged.ts";
 import { type History } from "../../checkers/history.ts";
 import { tellEarlyRetries } from "../causes/early_retries.ts";
 import { diagnose } from "../causes/diagnose.ts";
@@ -36,6 +37,8 @@ export interface RunRemains {
   readonly forgiven?: Forgiven;
   /** The findings before their diagnosis. */
   readonly findings: readonly Finding[];
+  /** The problems in the nodes' logs. */
+  readonly logged?: readonly LoggedProblem[];
   /** Operations by their indices in the history. */
   readonly evidence?: readonly Evidence[];
   readonly notes: readonly string[];
@@ -54,7 +57,15 @@ export interface RunRemains {
   readonly end: number;
 }
 
+/** Builds the document of a run, with the diagnosis of its findings. */
 export function compose(remains: RunRemains): RunDocument {
+  const run = composeUndiagnosed(remains);
+  const { findings, notes } = diagnose(run, remains.logged);
+  return { ...run, findings, notes: [...new Set([...notes, ...run.notes])] };
+}
+
+/** Builds the document of a run, with the findings of its verdict. */
+export function composeUndiagnosed(remains: RunRemains): RunDocument {
   const { history, messages, findings } = remains;
   const operations = operationsOf(history);
   const omitted = omitAnswers(operations);
@@ -76,7 +87,7 @@ export function compose(remains: RunRemains): RunDocument {
     ),
   );
   const last = history.at(-1)?.time ?? 0;
-  const run: RunDocument = {
+  return {
     format: 1,
     workload: remains.workload,
     valid: remains.valid,
@@ -110,7 +121,6 @@ export function compose(remains: RunRemains): RunDocument {
     files: remains.files,
     evidence: (remains.evidence ?? []).map((it) => positioned(it, operations)),
   };
-  return { ...run, findings: diagnose(run) };
 }
 
 type Unassigned = Omit<Operation, "client">;
@@ -278,6 +288,9 @@ function laneName(processes: ReadonlySet<number>): string {
   return `client ${first}, ${second}${processes.size > 2 ? "…" : ""}`;
 }
 
+/** The types of the requests that precede all operations. */
+const SETUP_TYPES: ReadonlySet<string> = new Set(["init", "topology"]);
+
 /** The client in the network that each process is. */
 function matchIds(
   firsts: ReadonlyMap<number, Unassigned>,
@@ -292,6 +305,8 @@ function matchIds(
   for (let i = 0; i < messages.count; i++) {
     if (seen.has(from[i]) || !isClient(names[from[i]])) continue;
     seen.add(from[i]);
+    // These clients set up a node, possibly at the instant of the first operation.
+    if (SETUP_TYPES.has(messages.types[messages.type[i]])) continue;
     requests.getOrInsertComputed(names[to[i]], () => [])
       .push({ id: names[from[i]], at: sent[i] });
   }

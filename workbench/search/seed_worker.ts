@@ -62,6 +62,10 @@ function compiled(path: string): WebAssembly.Module {
 /** What a program asked for and was denied, last. */
 let denied: string | undefined;
 
+/** The stack traces of the first unhandled rejections in the current run. */
+const rejections: string[] = [];
+const MAX_REJECTIONS = 1000;
+
 /** Looks for an error that says what a program may not do. */
 function note(text: string): void {
   const [found] =
@@ -96,6 +100,7 @@ async function performGuarded(
   reporter: ReachReporter,
 ): Promise<Verdict | Unusable> {
   denied = undefined;
+  rejections.length = 0;
   let program: Program | WebAssembly.Module;
   try {
     await loadOwn(options);
@@ -117,7 +122,11 @@ async function performGuarded(
     sha.update(journalLine(event));
     if (storePath === undefined) document.onMessage(event);
   };
-  const settings = { onEvent: reporter.onEvent, onEnd: reporter.onEnd };
+  const settings = {
+    onEvent: reporter.onEvent,
+    onEnd: reporter.onEnd,
+    uncaught: () => rejections,
+  };
   let run: Simulation;
   try {
     run = storePath !== undefined
@@ -145,14 +154,18 @@ async function performGuarded(
   }
   // A stored run has been diagnosed already.
   const isUndiagnosed = want === "hash" && storePath === undefined;
+  const diagnosed = hasFailed && isUndiagnosed
+    ? { ...result, ...document.tell(options, result, history) }
+    : result;
   const { findings, explanation } = !hasFailed ? result : reported([
-    ...(isUndiagnosed ? document.finish(options, run) : result).findings,
+    ...diagnosed.findings,
     ...machineGuard.caught(result.explanation),
   ]);
   return {
     ...verdictOf(run),
     findings,
     explanation,
+    ...hasFailed && { notes: diagnosed.notes },
     result: storePath !== undefined ? result : undefined,
     trace: want === "trace" ? trace(history, journal) : undefined,
     hash: want === "hash" ? sha.digest("hex") : undefined,
@@ -185,6 +198,7 @@ export async function work(): Promise<void> {
     const { reason } = event;
     const text = `unhandled rejection: ${reason?.stack ?? reason}`;
     note(text);
+    if (rejections.length < MAX_REJECTIONS) rejections.push(text);
     console.error(text);
   });
   // What was denied is told when the run ends, not by the end of the process.

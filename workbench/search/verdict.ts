@@ -34,6 +34,8 @@ export interface Verdict {
   readonly asMaelstrom?: MaelstromVerdict;
   /** What kinds of anomaly there are: two failures alike share one. */
   readonly kinds: readonly string[];
+  /** The notes of a run that failed. */
+  readonly notes?: readonly string[];
   /** The problems. They have causes only if the journal was recorded. */
   readonly findings: readonly Finding[];
   /** The details of the findings, one paragraph each. */

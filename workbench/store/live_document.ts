@@ -1,17 +1,21 @@
 /**
- * A simulated run as a report shows it, without a folder between. It is the same
- * document that the run's folder would give, see stored_run.ts, and needs nothing
- * that only Deno has.
+ * Builds the report's document for a run in memory. It equals the one that
+ * stored_run.ts reads from the run's folder, and needs no Deno APIs.
  *
  * @module
  */
 import { counted } from "../../checkers/findings/words.ts";
-import { compose } from "../../viewer/run/compose.ts";
+import { diagnose } from "../../viewer/causes/diagnose.ts";
+import {
+  compose,
+  composeUndiagnosed,
+  type RunRemains,
+} from "../../viewer/run/compose.ts";
 import { type RunDocument, type Setting } from "../../viewer/run/document.ts";
 import { type NetworkEvent, Recording } from "../../viewer/run/recording.ts";
 import { tellEarlyRetries } from "../../viewer/causes/early_retries.ts";
 import { slowestStory } from "../../viewer/causes/slowest.ts";
-import { plain as inWords } from "../../checkers/findings/sentence.ts";
+import { plain as plainText } from "../../checkers/findings/sentence.ts";
 import { type Reported, reported } from "../../checkers/findings/stories.ts";
 import { combine } from "../../checkers/result.ts";
 import { type JournalEvent } from "../cluster/network/journal.ts";
@@ -25,52 +29,66 @@ import { figuresOf, forgivenIn, type Measured } from "./figures.ts";
 export class LiveDocument {
   readonly #recording = new Recording();
 
-  /** Takes an event of the network: for {@linkcode simulate}'s `onMessage`. */
+  /** Records an event of the network. Pass it as {@linkcode simulate}'s `onMessage`. */
   readonly onMessage = (event: JournalEvent): void =>
     this.#recording.add(networkEvent(event));
 
-  /** What the messages add: why something was wrong, slow or costly. */
+  /** Returns a result's findings and notes with what the messages add to them. */
   tell(
     options: RunOptions,
     result: TestResult,
     history: History,
   ): Partial<Reported> & Pick<TestResult, "notes"> {
-    const finish = () => this.finish(options, { ...result, history });
+    const run = composeUndiagnosed(this.#remains(options, result, history));
+    const { findings, notes } = diagnose(run, result.logged);
     const isSlow = figuresOf(measured(result), options).some((
       { unit, value, beside },
     ) =>
       unit === "ms" && beside.some(({ asked = Infinity }) => value >= asked)
     );
     const slowest = result.valid === true && isSlow
-      ? slowestStory(finish())
+      ? slowestStory(run)
       : undefined;
     return {
-      ...result.valid !== true && reported(finish().findings),
+      ...result.valid !== true && reported(findings),
       notes: [
+        ...notes,
         ...result.notes,
         slowest?.cause &&
-        `${inWords(slowest.headline)}. ${inWords(slowest.cause.text)}`,
+        `${plainText(slowest.headline)}. ${plainText(slowest.cause.text)}`,
         tellEarlyRetries(this.#recording.messages(), result.operations),
-      ].filter((it) => it !== undefined),
+      ].filter((note) => note !== undefined),
     };
   }
 
-  /** @param command how the run is repeated */
+  /**
+   * Builds the document from an undiagnosed result.
+   *
+   * @param command the command that repeats the run
+   */
   finish(
     options: RunOptions,
     { history, ...result }: TestResult & { readonly history: History },
     command?: string,
   ): RunDocument {
+    return compose({ ...this.#remains(options, result, history), command });
+  }
+
+  #remains(
+    options: RunOptions,
+    result: TestResult,
+    history: History,
+  ): RunRemains {
     const { stats, availability, workload } = result;
     const { evidence } = combine(workload, availability, stats);
     const recording = this.#recording;
-    return compose({
+    return {
       workload: options.workload,
       valid: result.valid,
       findings: result.findings,
+      logged: result.logged,
       evidence,
       notes: result.notes,
-      command,
       forgiven: forgivenIn(workload.details),
       figures: figuresOf(measured(result), options),
       settings: settingsOf(options),
@@ -79,11 +97,11 @@ export class LiveDocument {
       history: history.map((op) => parseOp(stringifyJson(op))),
       messages: recording.isEmpty ? undefined : recording.messages(),
       end: recording.end,
-    });
+    };
   }
 }
 
-/** As a journal on disk has it, whose times are whole ns. */
+/** Converts an event to its stored form, in which times are whole ns. */
 function networkEvent(event: JournalEvent): NetworkEvent {
   const { type, packet } = event;
   const { id, src, dest } = packet;
@@ -97,7 +115,7 @@ function networkEvent(event: JournalEvent): NetworkEvent {
   };
 }
 
-/** The figures of a result; of a history that was only checked, no messages. */
+/** Returns the figures of a result. A checked history has no message counts. */
 export function measured(
   { net, latencies, workload }: Pick<TestResult, "latencies"> & {
     readonly net?: TestResult["net"];
@@ -114,7 +132,7 @@ export function measured(
   };
 }
 
-/** What a run was told, by the names of the command line's flags. */
+/** Returns a run's options under the names of their flags. */
 export function settingsOf(options: RunOptions): Setting[] {
   return Object.entries(options).flatMap(([name, value]) =>
     value === undefined || value === false ||
@@ -125,22 +143,22 @@ export function settingsOf(options: RunOptions): Setting[] {
         value: typeof value === "string"
           ? value
           : name === "scriptOfFaults"
-          ? told(options)
+          ? describeScript(options)
           : JSON.stringify(value),
       }]
   );
 }
 
-/** The script of faults by its file: the steps are in the picture. */
-const told = ({ scriptOfFaults: script }: RunOptions): string =>
+/** Names the fault script. The report's timeline shows its steps. */
+const describeScript = ({ scriptOfFaults: script }: RunOptions): string =>
   script === undefined
     ? ""
     : `${script.file} (${counted(script.steps.length, "step")})`;
 
-/** An event of a history, from its line; long integers become texts. */
+/** Parses a line of a history. Long integers become strings. */
 export const parseOp = (line: string): Op => parseStored(line) as Op;
 
-/** JSON whose long integers stay what they are, as texts. */
+/** Parses JSON, keeping long integers exact as strings. */
 export function parseStored(text: string): unknown {
   return /\d{16}/.test(text) ? plain(parseNumbers(text)) : JSON.parse(text);
 }

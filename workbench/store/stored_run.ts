@@ -115,6 +115,7 @@ async function readRun(
     workload: options.workload,
     valid: result.valid,
     findings: findingsOf(result),
+    logged: result.logged,
     evidence: result.evidence,
     notes,
     forgiven: forgivenIn(result.workload),

@@ -64,4 +64,5 @@ export const snapshotFiles: Record<string, () => Promise<{ default: string }>> =
   "tests/snapshots/workbench/workloads/lin_kv_test.snap": () => import("../../../tests/snapshots/workbench/workloads/lin_kv_test.snap", { with: { type: "text" } }),
   "tests/snapshots/workbench/workloads/own_test.snap": () => import("../../../tests/snapshots/workbench/workloads/own_test.snap", { with: { type: "text" } }),
   "tests/snapshots/workbench/workloads/replies_test.snap": () => import("../../../tests/snapshots/workbench/workloads/replies_test.snap", { with: { type: "text" } }),
+  "tests/snapshots/viewer/causes/protocol/protocol_test.snap": () => import("../../../tests/snapshots/viewer/causes/protocol/protocol_test.snap", { with: { type: "text" } }),
 };

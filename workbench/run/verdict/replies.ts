@@ -104,7 +104,7 @@ function rejectedDraft(completion: Op): Draft {
 
 /** Shows the request, the reply and the expected form as the client saw them. */
 function rejection(completion: Op): Pick<Draft, "steps" | "remarks"> {
-  const exchange = `${completion.error}`.split("\n")
+  const exchange = `${completion.error}`.replace(/^\w+: /, "").split("\n")
     .map((line) => truncate(line.trim(), MAX_EXAMPLE_LENGTH));
   return {
     remarks: [[exchange.join(" ")]],

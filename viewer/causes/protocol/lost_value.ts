@@ -1,0 +1,29 @@
+/**
+ * Relates messages to the value that a broadcast or a set lost.
+ *
+ * @module
+ */
+import { type Finding } from "../../../checkers/findings/finding.ts";
+import { type RunDocument } from "../../run/document.ts";
+import { subjectOf } from "../../run/references.ts";
+import { type Message } from "../journal_view.ts";
+
+/** The workloads in which every value is unique, so that it can be traced. */
+const SETS: ReadonlySet<string> = new Set(["broadcast", "g-set"]);
+
+/** Returns the value that a finding is about, if messages can be searched for it. */
+export const lostValueOf = (
+  { workload }: RunDocument,
+  finding: Finding,
+): string | number | undefined =>
+  SETS.has(workload) ? subjectOf(finding) : undefined;
+
+/** Checks whether a value occurs in a message, apart from its IDs. */
+export const carries = (message: Message, value: string | number): boolean =>
+  contains(message.payload, value);
+
+function contains(data: unknown, value: string | number): boolean {
+  return typeof data === "object" && data !== null
+    ? Object.values(data).some((part) => contains(part, value))
+    : data === value;
+}
