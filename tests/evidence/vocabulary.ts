@@ -89,7 +89,8 @@ const CLAIMS: readonly Claim[] = [
     isSupported: anyOf(absence, fact("dropped", "missed")),
   },
   {
-    words: /\b(never|not) (acknowledged|succeed(ed)?|completed?)\b/gi,
+    words:
+      /\b(never|not) (acknowledged|succeed(ed)?|completed?)\b|\bno [_, or]*request succeeded\b/gi,
     needs: "an operation that did not succeed, or the absence of a message",
     isSupported: anyOf(outcome("fail", "info"), unfinished, absence),
   },

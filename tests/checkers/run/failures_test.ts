@@ -1,4 +1,4 @@
-/** The errors that beginners make are told for what they are. */
+/** How the verdict reports error replies and replies that match no request. */
 import assert from "node:assert/strict";
 import { summarizeFailures } from "../../../checkers/run/failures.ts";
 import { type Op } from "../../../checkers/history.ts";
@@ -11,15 +11,18 @@ import {
 } from "../../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { simulate } from "../../../workbench/run/run.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const echo = message("echo", { echo: json, msg_id: optional(integer) });
 
 type Request = { readonly echo?: unknown; readonly msg_id?: number };
 
 /**
- * One echo node: `answer` makes the bodies to send instead of a reply.
+ * Runs one echo node.
  *
- * @returns what a person reads, and the verdict
+ * @param answer returns the bodies to send instead of a reply
  */
 async function judge(
   answer: (request: Request, n: number) => readonly Record<string, unknown>[],
@@ -35,84 +38,74 @@ async function judge(
       return new Promise<never>(() => {}); // what was sent is all
     });
   };
-  const flags = "-w echo --bin - --node-count 1 --time-limit 2 --rate 5";
-  const result = await simulate(parseTestOptions(flags.split(" ")), program);
-  return { ...result, text: result.explanation.join("\n") };
+  const flags =
+    "-w echo --bin - --node-count 1 --time-limit 2 --rate 5 --seed a";
+  return await simulate(parseTestOptions(flags.split(" ")), program);
 }
 
-Deno.test("first errors: an error is told by its name, with its text", async () => {
-  const { valid, text, failures } = await judge(({ msg_id }, n) => [
+Deno.test("failures: errors are summarized with their name and text", async (t) => {
+  const { valid, failures } = await judge(({ msg_id }, n) => [
     n % 2 === 0
       ? { in_reply_to: msg_id }
       : { in_reply_to: msg_id, type: "error", code: 13, text: "no disk" },
   ]);
   assert.equal(valid, false);
-  assert.match(text, /error 13, crash: no disk/);
-  const [count, ...kinds] = failures;
-  assert.match(count, /^\d+ of \d+ operations did not succeed:$/);
-  assert.equal(kinds.length, 1);
-  assert.match(
-    kinds[0],
-    /^ {2}\d+ x echo: error 13, crash; for example echo "Please echo \d+" at n0, \d\.\d{3} s: no disk$/,
-  );
+  wording.assert(t, failures.join("\n"));
 });
 
 for (
-  const [name, error, words] of [
-    ["without a code", {}, /error whose code is no integer: \{.*"error"/],
-    ["with a string as its code", { code: "abort" }, /no integer: .*"abort"/],
-    ["with a code of its own", { code: 1234 }, /error 1234: why/],
+  const [name, error] of [
+    ["without a code", {}],
+    ["with a string as its code", { code: "abort" }],
+    ["with a code of its own", { code: 1234 }],
   ] as const
 ) {
-  Deno.test(`first errors: an error ${name} is shown as it is`, async () => {
-    const { valid, text } = await judge(({ msg_id }) => [
+  Deno.test(`failures: an error ${name} is quoted`, async (t) => {
+    const { valid, failures } = await judge(({ msg_id }) => [
       { in_reply_to: msg_id, type: "error", text: "why", ...error },
     ]);
     assert.equal(valid, false);
-    assert.match(text, words);
+    wording.assert(t, failures.join("\n"));
   });
 }
 
 for (
-  const [name, id, words] of [
-    ["no in_reply_to", () => undefined, /has no "in_reply_to".*\n.*"echo_ok"/],
-    ["a string", String, /is no integer.*\n.*"in_reply_to":"1"/],
-    ["another number", (id) => id + 7, /that its client never sent/],
-  ] as [string, (id: number) => unknown, RegExp][]
+  const [oddity, id] of [
+    ["unaddressed", () => undefined],
+    ["misshapen", String],
+    ["unasked", (id) => id + 7],
+  ] as [string, (id: number) => unknown][]
 ) {
-  Deno.test(`first errors: a reply with ${name} is told with the message`, async () => {
-    const { valid, text } = await judge(({ msg_id = 0 }) => {
+  Deno.test(`failures: a reply that is ${oddity} is the first finding`, async (t) => {
+    const { valid, findings: [first] } = await judge(({ msg_id = 0 }) => {
       const in_reply_to = id(msg_id);
       return [in_reply_to === undefined ? {} : { in_reply_to }];
     });
     assert.equal(valid, false);
-    assert.match(text.split("echo: client")[0], words);
-    assert.match(text, /not one echo succeeded: \d+ x timeout/);
+    assert.deepEqual([first.type, first.called], ["unexpected-reply", oddity]);
+    wording.assert(t, first.details[0]);
   });
 }
 
-Deno.test("first errors: a handler that never answers is named", async () => {
-  const { valid, text, failures } = await judge(() => []);
+Deno.test("failures: requests without a reply are summarized as timeouts", async (t) => {
+  const { valid, findings, failures } = await judge(() => []);
   assert.equal(valid, false);
-  assert.match(text, /timeout: n0 did not answer echo within 5000 ms/);
-  assert.match(failures.join("\n"), /1 x echo: timeout; .*"Please echo/);
+  assert.equal(findings[0].type, "never-ok");
+  wording.assert(t, failures.join("\n"));
 });
 
-Deno.test("first errors: a second reply is noted, and does no harm", async () => {
-  const { valid, text, notes, failures } = await judge(({ msg_id }) => [
+Deno.test("failures: a second reply is only a note", async (t) => {
+  const { valid, findings, notes, failures } = await judge(({ msg_id }) => [
     { in_reply_to: msg_id },
     { in_reply_to: msg_id },
   ]);
   assert.equal(valid, true);
-  assert.equal(text, "");
+  assert.deepEqual(findings, []);
   assert.deepEqual(failures, []);
-  assert.match(
-    notes.join(),
-    /answered twice \(\d+ times\): only the first.*\n.*"echo_ok"/,
-  );
+  wording.assert(t, notes.join("\n"));
 });
 
-Deno.test("first errors: a right node gets no notes", async () => {
+Deno.test("failures: a correct node gets no notes", async () => {
   const { valid, notes } = await judge(({ msg_id }) => [
     { in_reply_to: msg_id },
   ]);
@@ -120,7 +113,7 @@ Deno.test("first errors: a right node gets no notes", async () => {
   assert.deepEqual(notes, []);
 });
 
-Deno.test("first errors: operations that never succeed are not counted as failed", () => {
+Deno.test("failures: operations that cannot succeed are not counted", (t) => {
   const op = { index: 0, time: 0, process: 0, value: null };
   const history: Op[] = [
     { ...op, type: "invoke", f: "crash" },
@@ -129,7 +122,7 @@ Deno.test("first errors: operations that never succeed are not counted as failed
     { ...op, type: "fail", f: "poll", error: [11, "not now"] },
   ];
   const [count, ...kinds] = summarizeFailures(history, ["crash"]);
-  assert.equal(count, "1 of 1 operations did not succeed:");
+  wording.assert(t, count);
   assert.equal(kinds.length, 1);
   assert.deepEqual(summarizeFailures(history.slice(0, 2), ["crash"]), []);
 });

@@ -8,6 +8,9 @@ import { ErrorCode, type Program, RpcError } from "../../../lib/maelstrom.ts";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { notesOf } from "../../../workbench/store/test_result.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 type Step = Partial<Op> & { readonly at: number };
 
@@ -78,7 +81,7 @@ Deno.test("recovery: without faults the first request counts, and a node that en
   ]);
 });
 
-Deno.test("recovery: the story names the nodes, the note says when the last fault ended", () => {
+Deno.test("recovery: the finding names the nodes, and the note says when the last fault ended", (t) => {
   const steps = [
     ...asked(0, "send"),
     kill,
@@ -86,19 +89,15 @@ Deno.test("recovery: the story names the nodes, the note says when the last faul
     ...asked(3, "send", no),
     ...asked(13, "send", no),
   ];
-  const { stories: [story] = [], explanation } = checkRecovery(
+  const { findings: [finding] = [] } = checkRecovery(
     history(...steps),
     5,
   );
-  assert.equal(plain(story.headline), "n1 never recovered");
-  assert.deepEqual(story.steps.map(({ operation }) => operation), [3, 4, 7]);
-  assert.deepEqual(explanation, [story.exactly]);
+  wording.assert(t, plain(finding.headline));
+  assert.deepEqual(finding.steps.map(({ operation }) => operation), [3, 4, 7]);
   const { valid, notes } = checkRecovery(history(...steps), undefined);
   assert.equal(valid, true);
-  assert.deepEqual(notes, [
-    "After the last fault had ended at 2.000 s, no `send` succeeded at n1 " +
-    "until the end.",
-  ]);
+  wording.assert(t, notes?.join("\n"));
 });
 
 /** Nodes that give out ids until they are killed, and never again. */
@@ -150,10 +149,10 @@ Deno.test("recovery: --recovers-within fails nodes that refuse everything after 
   assert.equal((await run(uniqueIds, flags)).valid, true);
 });
 
-Deno.test("recovery: without the flag a note tells of it", async () => {
+Deno.test("recovery: without the flag a stuck node gets a note", async (t) => {
   const flags = "--time-limit 20 --keep-faults 0-3";
   const result = await run(stuck(), flags);
   assert.equal(result.valid, true);
-  assert.match(notesOf(result).join("\n"), /no `generate` succeeded at n\d/);
+  wording.assert(t, notesOf(result).join("\n"));
   assert.deepEqual(notesOf(await run(uniqueIds, flags)), []);
 });

@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
 import { checkStats } from "../../../checkers/run/stats.ts";
-import { plain } from "../../../checkers/findings/sentence.ts";
 import { written } from "../../../checkers/result.ts";
 import { stringifyJson } from "../../../checkers/util/json.ts";
 import { toEdn } from "../../../workbench/store/edn.ts";
 import { history, op } from "../../support/history.ts";
+import { loadWording } from "../../support/wording.ts";
 
-Deno.test("stats: unknown if some kind of operation never succeeded", () => {
+const wording = await loadWording(import.meta.url);
+
+Deno.test("stats: unknown if some kind of operation never succeeded", (t) => {
   const events = history(
     ...op(0, "send", 1),
     ...op(0, "crash", null, null, "info"),
@@ -14,23 +16,17 @@ Deno.test("stats: unknown if some kind of operation never succeeded", () => {
   const { valid, asMaelstrom, explanation } = checkStats(events);
   assert.equal(valid, "unknown");
   assert.equal(asMaelstrom?.valid, false);
-  assert.match(
-    `${explanation}`,
-    /not one crash succeeded: .*; Maelstrom calls that invalid/,
-  );
+  wording.assert(t, explanation?.join("\n"));
   assert.equal(checkStats(events, { neverOk: ["crash"] }).valid, true);
 });
 
-Deno.test("stats: silence is told apart from refusals", () => {
-  const headlineOf = (code: number) => {
-    const [invoke, end] = op(0, "echo", 1, 1, "info");
-    const { stories } = checkStats(
-      history(invoke, { ...end, error: [code, ""] }),
-    );
-    return plain(stories?.[0].headline ?? []);
-  };
-  assert.equal(headlineOf(0), "No request was answered");
-  assert.equal(headlineOf(13), "No request succeeded");
+Deno.test("stats: all types that never succeeded are one finding", () => {
+  const { findings = [] } = checkStats(history(
+    ...op(0, "send", 1, 1, "info"),
+    ...op(1, "poll", 1, 1, "fail"),
+  ));
+  assert.deepEqual(findings.map(({ type }) => type), ["never-ok"]);
+  assert.equal(findings[0].details.length, 2);
 });
 
 Deno.test("stats: unknown if nothing happened, which Maelstrom calls valid", () => {

@@ -267,6 +267,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/workbench/cluster/network/rpc_client_test.ts": () => import("../../../tests/workbench/cluster/network/rpc_client_test.ts"),
   "tests/workbench/cluster/network/services_test.ts": () => import("../../../tests/workbench/cluster/network/services_test.ts"),
   "tests/workbench/cluster/nodes/executable_test.ts": () => import("../../../tests/workbench/cluster/nodes/executable_test.ts"),
+  "tests/workbench/cluster/nodes/log_scanner_test.ts": () => import("../../../tests/workbench/cluster/nodes/log_scanner_test.ts"),
   "tests/workbench/cluster/nodes/node_output_test.ts": () => import("../../../tests/workbench/cluster/nodes/node_output_test.ts"),
   "tests/workbench/cluster/nodes/process_node_test.ts": () => import("../../../tests/workbench/cluster/nodes/process_node_test.ts"),
   "tests/workbench/cluster/nodes/processes_test.ts": () => import("../../../tests/workbench/cluster/nodes/processes_test.ts"),

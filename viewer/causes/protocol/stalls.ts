@@ -126,8 +126,11 @@ function deadlock(
       ],
       steps: inOrder(cycle.map(receiptStep)),
     },
-    failures: silences.filter(({ root: { message, deadline } }) =>
-      nodes.includes(message.to) && deadline >= cycle[0].sent
+    // Nodes that wait for the cycle are stuck too.
+    failures: silences.filter(({ root }) =>
+      root.deadline >= cycle[0].sent &&
+      (nodes.includes(root.message.to) ||
+        findCycle(traffic, root) !== undefined)
     ),
     unhandled: cycle,
     isNoteworthy: true,

@@ -43,7 +43,7 @@ function locationsIn(
 }
 
 /** A frame as V8 and the JVM print it, or as Firefox and Safari do. */
-const FRAME = /^\s+at \S|^[^\s@]*@\S+:\d+:\d+$/;
+const FRAME = /^\s+at .*(?:\)|:\d+)(?: \{)?$|^[^\s@]*@\S+:\d+:\d+$/;
 const SCRIPT_LOCATION =
   /(?:\(|@|at (?:async )?)(?<file>[^()@]+?):(?<line>\d+):(?<column>\d+)\)?(?: \{)?$/;
 const JVM_LOCATION = /\((?<file>[\w$]+\.\w+):(?<line>\d+)\)$/;

@@ -155,14 +155,19 @@ export const deadlocks: Program = (node) => {
     queue = result;
     return result;
   };
-  node.on(relay, () => locked(() => ({ type: "relay_ok" as const })));
-  broadcaster((_, value) =>
+  const spread = (_: Node, value: unknown) =>
     locked(async () => {
       for (const peer of node.peers) {
         await node.rpc(peer, relay({ value }), { timeout: 60_000 });
       }
-    })
-  )(node);
+    });
+  broadcaster(spread, (_, values) => {
+    node.on(relay, ({ value }) =>
+      locked(() => {
+        values.add(value);
+        return { type: "relay_ok" as const };
+      }));
+  })(node);
 };
 
 /** Waits for a reply in the loop that would have to read it. */

@@ -42,9 +42,9 @@ async function diagnosed(
 ): Promise<CompletedRun> {
   const run = await runCase(test.name, `${COMMON} ${flags}`, () => program)
     .run();
-  const { result: { findings, notes }, history, journal } = run;
+  const { result: { findings, notes }, history, events } = run;
   const own = findings.filter(({ type }) => OWN_TYPES.has(type));
-  const problems = verifyFindings(own, history, journal.events);
+  const problems = verifyFindings(own, history, events);
   const text = [...formatFindings(own), ...notes].join("\n");
   wording.assert(test, text, [SOURCE_LINE]);
   assert.deepEqual(problems.map(formatProblem), []);

@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
+import { plain } from "../../../../checkers/findings/sentence.ts";
 import { message, type Node } from "../../../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../../../workbench/cli/options.ts";
 import { simulate } from "../../../../workbench/run/run.ts";
-import { type Finding } from "../../../../checkers/findings/finding.ts";
-import { assertMentions } from "../../../support/mentions.ts";
+import { loadWording } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** One node that answers `read` with this. */
 async function judge(answer: Record<string, unknown>) {
@@ -15,33 +17,31 @@ async function judge(answer: Record<string, unknown>) {
       return { type: "add_ok" };
     });
   };
-  const flags = "-w g-set --bin - --node-count 1 --time-limit 1 --rate 20";
+  const flags =
+    "-w g-set --bin - --node-count 1 --time-limit 1 --rate 20 --seed a";
   return await simulate(parseTestOptions(flags.split(" ")), program);
 }
 
-const isMalformedReply = ({ type }: Finding): boolean =>
-  type === "malformed-reply";
-
 for (
-  const [name, answer, fact] of [
-    ["without its field", {}, '{type: "read_ok", value: [any]}'],
-    ["with a field of another form", { value: 3 }, '"value":3'],
-    ["with an unknown field", { value: [], n: 1 }, '"n"'],
-    ["whose msg_id is null", { value: [], msg_id: null }, '"msg_id":null'],
-    ["whose msg_id is a string", { value: [], msg_id: "7" }, '"msg_id":"7"'],
-    ["whose msg_id has a fraction", { value: [], msg_id: 0.5 }, '"msg_id":0.5'],
-    ["of another type", { type: "ok", value: [] }, '"type":"ok"'],
+  const [name, answer] of [
+    ["without its field", {}],
+    ["with a field of another form", { value: 3 }],
+    ["with an unknown field", { value: [], n: 1 }],
+    ["whose msg_id is null", { value: [], msg_id: null }],
+    ["whose msg_id is a string", { value: [], msg_id: "7" }],
+    ["whose msg_id has a fraction", { value: [], msg_id: 0.5 }],
+    ["of another type", { type: "ok", value: [] }],
   ] as const
 ) {
-  Deno.test(`replies: one ${name} is refused, as in Maelstrom`, async () => {
-    const { valid, findings, explanation } = await judge(answer);
+  Deno.test(`replies: a reply ${name} is rejected, as in Maelstrom`, async (t) => {
+    const { valid, findings: [first] } = await judge(answer);
     assert.notEqual(valid, true);
-    assert.ok(findings.some(isMalformedReply));
-    assertMentions(explanation.join("\n"), fact);
+    assert.equal(first.type, "malformed-reply");
+    wording.assert(t, `${plain(first.headline)}\n${first.details[0]}`);
   });
 }
 
-Deno.test("replies: a number of the reply's own does no harm", async () => {
+Deno.test("replies: a reply may have a msg_id of its own", async () => {
   const { findings } = await judge({ value: [], msg_id: 7 });
-  assert.deepEqual(findings.filter(isMalformedReply), []);
+  assert.ok(findings.every(({ type }) => type !== "malformed-reply"));
 });
