@@ -7,6 +7,7 @@
  */
 import listAppend from "../beyond/list_append.ts";
 import { number } from "../checkers/util/flags.ts";
+import { formatFindings } from "../checkers/findings/text.ts";
 import { runCommand } from "../workbench/cli/command.ts";
 import { Arguments, type Command, usage } from "../workbench/run/arguments.ts";
 import { seedPrefixFlag } from "./table_flags.ts";
@@ -186,10 +187,13 @@ interface Found {
   rejected?: { readonly run: SimulatedRun; readonly verdict: Verdict };
 }
 
-/** The first anomaly of an explanation: its sentence, and what shows it. */
-function anomalyOf({ explanation }: Verdict): string {
-  const [first = ""] = explanation;
-  return first.split("\n").slice(0, 12).join("\n").trim();
+/** The maximum number of lines that are quoted from a finding. */
+const MAX_FINDING_LINES = 12;
+
+/** Formats the first finding of a verdict. */
+function anomalyOf({ findings = [] }: Verdict): string {
+  const [text = ""] = formatFindings(findings.slice(0, 1));
+  return text.split("\n").slice(0, MAX_FINDING_LINES).join("\n").trim();
 }
 
 const percent = (share: number) => `${Math.round(100 * share)} %`;

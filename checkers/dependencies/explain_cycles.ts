@@ -1,5 +1,5 @@
 /**
- * Cycles as anomalies, told step by step.
+ * Reports dependency cycles as anomalies, with a reason for each edge.
  *
  * @module
  */
@@ -167,7 +167,7 @@ export function timeReason(
     const { process } = ops[before];
     return {
       process,
-      words: (a, b) => `process ${process} ran ${a} before ${b}`,
+      words: (a, b) => `client ${process} ran ${a} before ${b}`,
     };
   }
   if (rel !== "realtime") return undefined;

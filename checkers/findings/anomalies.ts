@@ -151,6 +151,11 @@ export class Anomalies {
     return this.#shown.get(type) ?? [];
   }
 
+  /** Returns an instance together with the fields that results omit. */
+  complete(instance: Instance): Instance {
+    return this.#whole.get(instance) ?? instance;
+  }
+
   // Transitional: for checkers that do not report findings yet.
   stories(type: string, count: number): Story[] {
     return [...reported(this.drafts(type, count)).stories ?? []];

@@ -10,7 +10,6 @@ import { operationAt, tellOperation } from "./operation_words.ts";
 import { type Focus } from "./transaction_words.ts";
 import { capital, drawn, nameOf } from "./words.ts";
 import { type Anomaly } from "../result.ts";
-import { tellCycle } from "./cycle_words.ts";
 import { eventStep } from "./steps.ts";
 import { abortedReadCause, timeoutCause } from "./timeouts.ts";
 import { type Description, type Draft, type Step } from "./finding.ts";
@@ -39,7 +38,6 @@ export function draftOf(
     ...instance.senders ?? [],
   ]);
   const custom = instance.tell?.() ??
-    tellCycle(history, instance, operations) ??
     {};
   const result = operations.length === 1
     ? operations[0].complete?.value

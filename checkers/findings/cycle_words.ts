@@ -1,241 +1,399 @@
 /**
- * Operations that each would have to come before the next one, as a person would
- * say it.
+ * Describes a dependency cycle. Its transactions are named T1, T2, ... in the
+ * order of the instance, as in its explanation and its picture.
  *
  * @module
  */
-import { type History, type Pair } from "../history.ts";
-import { sameJson } from "../util/json.ts";
+import { type History, type Op, type Pair, who } from "../history.ts";
+import { canonicalJson, sameJson } from "../util/json.ts";
+import { eventFact, type Fact } from "./facts.ts";
+import { type Description, type Step } from "./finding.ts";
 import { type Instance } from "./instance.ts";
-import { operationAt } from "./operation_words.ts";
-import { actor, capital, nameOf } from "./words.ts";
-import { type Description } from "./finding.ts";
-import { and, plain, say, type Sentence, token } from "./sentence.ts";
+import {
+  type Clause,
+  hasRead,
+  microOperationsOf,
+  missClause,
+  readClause,
+  readFact,
+  readsOf,
+  writeClause,
+} from "./micro_operations.ts";
+import { operationAt, outcome } from "./operation_words.ts";
+import { and, list, say, type Sentence, token } from "./sentence.ts";
+import { capital, nameOf } from "./words.ts";
 
-/** Why one transaction comes before another; these are called `T1`, `T2`, ... */
-interface Reason {
+/** The reason why one transaction must precede another. */
+interface Dependency {
+  /** `ww`, `wr`, `rw`, `process` or `realtime`. */
   readonly type: string;
+  /** The names of the two transactions. */
   readonly before: string;
   readonly after: string;
   readonly key?: unknown;
-  /** What the first one wrote or read. */
+  /** The value that the first transaction wrote or read. */
   readonly value?: unknown;
-  /** What the second one put in its place. */
+  /** The value that the second transaction wrote. */
   readonly next?: unknown;
-  /**
-   * Who had to see the first one's write, and read the second one's: so the
-   * second came later.
-   */
+  /** A transaction that had to see the first write, but read the second. */
   readonly witness?: number;
 }
 
-/** Of larger circles nobody reads all. */
-const MOST = 8;
+/** A named transaction. */
+interface Member {
+  readonly name: string;
+  readonly operation: Pair;
+  /** The completion, or the invocation if there is none. */
+  readonly end: Op;
+}
 
-/**
- * What a circle of transactions is about; undefined if the instance is none.
- *
- * @param operations its transactions
- */
-export function tellCycle(
+/** The maximum number of transactions in a timeline. */
+const MAX_MEMBERS = 8;
+
+/** Describes a cycle. Returns undefined if the instance is not a cycle. */
+export function describeCycle(
   history: History,
   instance: Instance,
-  operations: readonly Pair[],
 ): Description | undefined {
-  const reasons = reasonsIn(instance.steps);
-  const members = instance.cycle ?? instance.txns;
-  if (reasons === undefined || members === undefined) return undefined;
-  const names = new Map(
-    members.map((
-      it,
-      i,
-    ) => [typeof it === "number" ? it : it.index, `T${i + 1}`]),
-  );
-  const steps = operations.flatMap(({ invoke, complete = invoke }) => {
-    const name = names.get(complete.index) ?? names.get(invoke.index);
-    const deeds = name === undefined
-      ? []
-      : deedsOf(name, invoke.value, reasons);
-    if (name === undefined || deeds.length === 0) return [];
-    const text = say`${name}, of ${actor(invoke)}, ${and(deeds)}.`;
-    return [{ at: complete.time / 1e6, text, operation: complete.index }];
+  const dependencies = dependenciesOf(instance);
+  const members = membersOf(history, instance);
+  if (dependencies.length === 0 || members.length === 0) return undefined;
+  const shown = members.slice(0, MAX_MEMBERS);
+  const omitted = members.length - shown.length;
+  // A proof by cases lists `txns`. Its cycle rests on an assumed order of writes.
+  const isByCases = instance.cycle === undefined ||
+    dependencies.some(({ type, next }) => type === "ww" && next === undefined);
+  const steps = [
+    ...shown.map((member) =>
+      memberStep(member, [
+        ...timeClauses(member, shown, dependencies),
+        ...isByCases ? allClauses(member) : dataClauses(member, dependencies),
+      ])
+    ),
+    ...witnessSteps(history, shown, dependencies),
+  ].toSorted((a, b) => a.at - b.at || (a.operation ?? 0) - (b.operation ?? 0));
+  const remarks: Sentence[] = [];
+  if (isByCases) {
+    remarks.push(
+      say`The order of their writes is not recorded, but every possible order leads to a dependency cycle.`,
+    );
+  }
+  if (new Set(members.map(({ end }) => end)).size < members.length) {
+    remarks.push(
+      say`This model orders the parts of a transaction separately, so some of these names refer to the same transaction.`,
+    );
+  }
+  if (omitted > 0) {
+    remarks.push(say`The timeline omits ${omitted} of the transactions.`);
+  }
+  const summary = isByCases
+    ? {
+      headline:
+        say`No permitted order of these ${members.length} transactions explains their reads`,
+    }
+    : summarize(history, members, dependencies);
+  return { ...summary, steps, ...(remarks.length > 0 && { remarks }) };
+}
+
+function dependenciesOf({ steps }: Instance): Dependency[] {
+  if (!Array.isArray(steps)) return [];
+  return steps.map((step) => ({ ...step, next: step.next ?? step["value'"] }));
+}
+
+function membersOf(history: History, { cycle, txns }: Instance): Member[] {
+  return (cycle ?? txns ?? []).flatMap((member, i) => {
+    const index = typeof member === "number" ? member : member.index;
+    const operation = operationAt(history, index);
+    if (operation === undefined) return [];
+    const end = operation.complete ?? operation.invoke;
+    return [{ name: `T${i + 1}`, operation, end }];
   });
-  const seen = witnessesOf(history, reasons);
-  const headline = seen.length > 0 ? seen[0].headline : headlineOf(reasons);
+}
+
+function memberStep(
+  { name, operation, end }: Member,
+  clauses: readonly Clause[],
+): Step {
+  const actions = clauses.length > 0
+    ? and(clauses.map(({ text }) => text))
+    : say`ran`;
+  const client = who(operation.invoke);
   return {
-    ...(headline && { headline }),
-    ...atOneKey(reasons),
-    steps: [...steps, ...seen.map(({ step }) => step)]
-      .toSorted((a, b) => a.at - b.at).slice(-MOST),
+    at: end.time / 1e6,
+    text: say`${name}, by ${client}, ${actions}${outcome(operation)}.`,
+    operation: end.index,
+    facts: [
+      eventFact(end),
+      eventFact(operation.invoke),
+      ...clauses.flatMap(({ facts = [] }) => facts),
+    ],
   };
 }
 
-/** What reads say of the order of two writes. */
-function witnessesOf(history: History, reasons: readonly Reason[]) {
-  return reasons.flatMap(({ witness, key, value, next }) => {
-    const read = witness === undefined
-      ? undefined
-      : operationAt(history, witness);
-    if (read === undefined) return [];
-    const { invoke, complete = invoke } = read;
-    const who = capital(actor(invoke));
-    return [{
-      headline: say`${who} missed ${token(value)}, which it had to see`,
-      step: {
-        at: complete.time / 1e6,
-        text: say`${who} read ${token(next)} from ${nameOf(key)}, not ${
-          token(value)
-        }.`,
-        operation: complete.index,
-      },
-    }];
+/** Describes which transaction a member follows in time. */
+function timeClauses(
+  { name }: Member,
+  shown: readonly Member[],
+  dependencies: readonly Dependency[],
+): Clause[] {
+  return dependencies.flatMap(({ type, before, after }) => {
+    const earlier = shown.find((member) => member.name === before);
+    if (after !== name || earlier === undefined) return [];
+    const facts = [eventFact(earlier.end)];
+    if (type === "realtime") {
+      return [{ text: say`began after ${before} had ended`, facts }];
+    }
+    return type === "process" ? [{ text: say`followed ${before}`, facts }] : [];
   });
 }
 
-function reasonsIn(steps: unknown): readonly Reason[] | undefined {
-  if (!Array.isArray(steps) || steps.length === 0) return undefined;
-  return steps.map((
-    { type, before, after, key, value, next, "value'": later, witness },
-  ) => ({
-    type,
-    before,
-    after,
-    key,
-    value,
-    witness,
-    next: next ?? later,
-  }));
-}
-
-/** What one of them wrote, saw and missed, as far as it matters. */
-function deedsOf(
-  name: string,
-  asked: unknown,
-  reasons: readonly Reason[],
-): Sentence[] {
-  const wrote = new Deeds();
-  const saw = new Deeds();
-  const missed = new Deeds();
-  const began: string[] = [];
-  for (const { type, before, after, key, value, next } of reasons) {
-    if (after === name && type === "realtime") {
-      began.push(`began after ${before} had ended`);
-    } else if (after === name && type === "process") {
-      began.push(`came after ${before}`);
-    }
+/** Describes the reads and writes of a member that the cycle depends on. */
+function dataClauses(
+  member: Member,
+  dependencies: readonly Dependency[],
+): Clause[] {
+  const { name, operation: { invoke }, end } = member;
+  const reads = new Map<string, Clause>();
+  const writes = new Map<string, { key: unknown; values: unknown[] }>();
+  const addWrite = (key: unknown, value: unknown): void => {
+    const { values } = writes.getOrInsert(canonicalJson(key), {
+      key,
+      values: [],
+    });
+    if (!values.some((other) => sameJson(other, value))) values.push(value);
+  };
+  for (const { type, before, after, key, value, next } of dependencies) {
     if (key === undefined) continue;
-    if (before === name && type === "rw") missed.add(next, "in", key);
-    else if (before === name) wrote.add(value, "to", key);
-    if (after === name && type === "wr") saw.add(value, "in", key);
-    else if (after === name) wrote.add(next, "to", key);
-  }
-  const changed = saw.takeFrom(missed);
-  if ([wrote, saw, missed, changed].every((it) => it.isEmpty)) return [];
-  return [
-    ...began.slice(0, 1).map((it) => [it]),
-    ...wrote.told(verbOf(asked)),
-    ...saw.isEmpty || missed.isEmpty
-      ? [...saw.told("saw"), ...missed.told("missed")]
-      : [say`${saw.told("saw").flat()}, but not ${missed.all}`],
-    ...changed.told("once saw and once missed"),
-  ];
-}
-
-/** Values at keys, each once. */
-class Deeds {
-  readonly #told = new Map<string, Sentence>();
-
-  get isEmpty(): boolean {
-    return this.#told.size === 0;
-  }
-
-  get all(): Sentence {
-    return and([...this.#told.values()]);
-  }
-
-  add(value: unknown, word: string, key: unknown): void {
-    if (value === undefined) return;
-    const text = say`${token(value)} ${word} ${nameOf(key)}`;
-    this.#told.set(plain(text), text);
-  }
-
-  /** Takes out what is in both. */
-  takeFrom(other: Deeds): Deeds {
-    const both = new Deeds();
-    for (const [name, text] of [...this.#told]) {
-      if (!other.#told.delete(name)) continue;
-      this.#told.delete(name);
-      both.#told.set(name, text);
+    if (before === name && type === "rw") {
+      reads.set(canonicalJson(key), missClause(end, key, next));
+    } else if (before === name) addWrite(key, value);
+    if (after === name && type === "wr") {
+      reads.getOrInsert(canonicalJson(key), observeClause(end, key, value));
+    } else if (after === name) {
+      addWrite(key, next);
+      // A read of the previous value proves the order of the two writes.
+      if (
+        type === "rw" ? sameRead(end, key, value) : hasRead(end, key, value)
+      ) {
+        reads.getOrInsert(canonicalJson(key), readClause(end, key));
+      }
     }
-    return both;
   }
-
-  told(verb: string): Sentence[] {
-    return this.isEmpty ? [] : [say`${verb} ${this.all}`];
-  }
+  const parts = microOperationsOf(invoke);
+  const position = (isRead: boolean, key: string): number =>
+    parts.findIndex((part) =>
+      (part.f === "r") === isRead && canonicalJson(part.key ?? null) === key
+    );
+  return [
+    ...[...reads].map(([key, clause]) => ({ at: position(true, key), clause })),
+    ...[...writes].map(([id, { key, values }]) => ({
+      at: position(false, id),
+      clause: writeClause(invoke, end, key, list(values.map(token))),
+    })),
+  ].toSorted((a, b) => a.at - b.at).map(({ clause }) => clause);
 }
 
-/** What transactions call it to write. */
-function verbOf(asked: unknown): string {
-  const has = (f: string) =>
-    Array.isArray(asked) &&
-    asked.some((it) => Array.isArray(it) && it[0] === f);
-  return has("append") ? "appended" : has("send") ? "sent" : "wrote";
+/** Checks whether a transaction read exactly this value from a register. */
+function sameRead(event: Op, key: unknown, value: unknown): boolean {
+  return value !== null &&
+    readsOf(event, key).some((result) => sameJson(result, value));
 }
 
-/** What two say of each other at a single key: it has a name of its own. */
-function atOneKey(reasons: readonly Reason[]): Description | undefined {
-  const [first, second] = reasons;
-  const isOne = reasons.length === 2 && first.key !== undefined &&
-    sameJson(first.key, second.key ?? null);
-  const missed = reasons.find(({ type }) => type === "rw");
-  const seen = reasons.find(({ type }) => type === "wr");
-  if (!isOne || missed === undefined) return undefined;
-  const { before: a, after: b, key, next } = missed;
-  if (seen !== undefined && sameJson(seen.value, next)) {
+/** Describes the read or poll that returned another transaction's write. */
+function observeClause(event: Op, key: unknown, value: unknown): Clause {
+  if (readsOf(event, key).length > 0) return readClause(event, key);
+  const facts: Fact[] = event.type === "ok"
+    ? [{ kind: "observed", operation: event.index, key, value }]
+    : [];
+  return { text: say`polled ${token(value)} from ${nameOf(key)}`, facts };
+}
+
+/** Describes all writes of a transaction, and its reads if it succeeded. */
+function allClauses({ operation: { invoke }, end }: Member): Clause[] {
+  const readKeys = new Set<string>();
+  return microOperationsOf(invoke).flatMap(({ f, key, value }) => {
+    if (f !== "r") return [writeClause(invoke, end, key, [token(value)])];
+    if (end.type !== "ok" || readKeys.has(canonicalJson(key))) return [];
+    readKeys.add(canonicalJson(key));
+    return [readClause(end, key)];
+  });
+}
+
+/** Returns the reads by other transactions that prove the order of two writes. */
+function witnessSteps(
+  history: History,
+  shown: readonly Member[],
+  dependencies: readonly Dependency[],
+): Step[] {
+  const witnesses = new Map<Op, Map<string, Clause>>();
+  for (const dependency of dependencies) {
+    const { type, before, after, key, value, next, witness } = dependency;
+    const first = shown.find(({ name }) => name === before);
+    const second = shown.find(({ name }) => name === after);
+    if (type !== "ww" || !first || !second || next === undefined) continue;
+    if (witness === undefined && hasRead(second.end, key, value)) continue;
+    const event = witness === undefined
+      ? findListInOrder(history, dependency)
+      : operationAt(history, witness)?.complete;
+    if (event === undefined) continue;
+    const clauses = witnesses.getOrInsert(event, new Map());
+    if (witness === undefined) {
+      clauses.set(canonicalJson(key), readClause(event, key));
+      continue;
+    }
+    for (const write of microOperationsOf(first.operation.invoke)) {
+      if (write.f === "r" || !hasRead(event, write.key, write.value)) continue;
+      clauses.getOrInsert(
+        canonicalJson(write.key),
+        readClause(event, write.key),
+      );
+    }
+    clauses.set(canonicalJson(key), missClause(event, key, value));
+  }
+  return [...witnesses].map(([event, byKey]) => {
+    const clauses = [...byKey.values()];
+    const member = shown.find(({ end }) => end === event);
+    const actor = member ? `${member.name} also` : capital(who(event));
     return {
-      headline: say`${a} read ${nameOf(key)} twice, and ${b} came between`,
+      at: event.time / 1e6,
+      text: say`${actor} ${and(clauses.map(({ text }) => text))}.`,
+      operation: event.index,
+      facts: [eventFact(event), ...clauses.flatMap(({ facts = [] }) => facts)],
+    };
+  });
+}
+
+/**
+ * Finds a transaction that read a list in which `value` precedes `next`, or else
+ * one that contains only `value`.
+ */
+function findListInOrder(
+  history: History,
+  { key, value, next }: Dependency,
+): Op | undefined {
+  let withoutNext: Op | undefined;
+  for (const event of history) {
+    for (const elements of readsOf(event, key).filter(Array.isArray)) {
+      const first = elements.findIndex((element) => sameJson(element, value));
+      if (first < 0) continue;
+      const second = elements.findIndex((element) => sameJson(element, next));
+      if (second > first) return event;
+      if (second < 0) withoutNext ??= event;
+    }
+  }
+  return withoutNext;
+}
+
+/** Returns the headline of a cycle whose dependencies are all certain. */
+function summarize(
+  history: History,
+  members: readonly Member[],
+  dependencies: readonly Dependency[],
+): Description {
+  const cycle = {
+    headline:
+      say`${dependencies.length} transactions depend on each other in a cycle`,
+  };
+  const witnessed = dependencies.find(({ witness }) => witness !== undefined);
+  const witness = witnessed?.witness === undefined
+    ? undefined
+    : operationAt(history, witnessed.witness)?.complete;
+  if (witnessed !== undefined && witness !== undefined) {
+    const { before, key, value } = witnessed;
+    if (hasRead(witness, key, value)) return cycle;
+    return {
+      headline: say`${capital(who(witness))} missed ${before}'s write of ${
+        token(value)
+      } to ${nameOf(key)}, which it had to see`,
+      facts: [readFact(witness, key, value)],
+    };
+  }
+  const antiDependencies = dependencies.filter(({ type }) => type === "rw");
+  if (antiDependencies.some(({ key }) => key === undefined)) return cycle;
+  const [missed] = antiDependencies;
+  const endOf = (name: string): Op | undefined =>
+    members.find((member) => member.name === name)?.end;
+  const isMissed = ({ before, key, next }: Dependency): boolean => {
+    const reader = endOf(before);
+    return reader !== undefined && !hasRead(reader, key, next);
+  };
+  const isInTimeline = (name: string): boolean =>
+    members.slice(0, MAX_MEMBERS).some((member) => member.name === name);
+  if (!antiDependencies.every(isMissed)) {
+    // A transaction read the key both with and without the write.
+    if (dependencies.length > 2 || antiDependencies.length > 1) return cycle;
+    const { before, after, key } = missed;
+    return {
+      headline: say`${before} read ${
+        nameOf(key)
+      } both with and without a write of ${after}`,
       called: "internal",
     };
   }
-  return first.type !== second.type ? undefined : {
-    headline: say`${a} and ${b} both replaced the same value`,
-    called: "lost-update",
-  };
+  if (dependencies.length > 2) {
+    const isSingle = antiDependencies.length === 1 &&
+      isInTimeline(missed.before) && isInTimeline(missed.after);
+    if (!isSingle) return cycle;
+    return {
+      headline:
+        say`${missed.before} missed a write of ${missed.after}, although ${missed.after} must precede it`,
+    };
+  }
+  const [first, second] = dependencies;
+  const isLostUpdate = antiDependencies.length === 2 &&
+    sameJson(first.key, second.key) && sameJson(first.value, second.value) &&
+    members.every(({ end }) => readsFirst(end, first.key));
+  if (isLostUpdate) {
+    return {
+      headline:
+        say`${first.before} and ${first.after} both updated the same version of ${
+          nameOf(first.key)
+        }`,
+      called: "lost-update",
+    };
+  }
+  return { headline: pairHeadline(dependencies) ?? cycle.headline };
 }
 
-/** A headline for the circles that have a short one. */
-function headlineOf(reasons: readonly Reason[]): Sentence | undefined {
-  if (reasons.length !== 2) return undefined;
-  const kinds = ["rw", "ww", "wr"];
-  const [first, second] = reasons.toSorted((a, b) =>
-    kinds.indexOf(b.type) < 0 || kinds.indexOf(a.type) < 0
-      ? kinds.indexOf(b.type) - kinds.indexOf(a.type)
-      : kinds.indexOf(a.type) - kinds.indexOf(b.type)
+/** Checks whether a transaction's first access to a key is a read. */
+function readsFirst(event: Op, key: unknown): boolean {
+  return microOperationsOf(event)
+    .find((part) => sameJson(part.key, key))?.f === "r";
+}
+
+const TYPE_ORDER: readonly string[] = ["rw", "ww", "wr", "process", "realtime"];
+
+/** Returns the headline of a cycle of two transactions. */
+function pairHeadline(
+  dependencies: readonly Dependency[],
+): Sentence | undefined {
+  const [first, second] = dependencies.toSorted((a, b) =>
+    TYPE_ORDER.indexOf(a.type) - TYPE_ORDER.indexOf(b.type)
   );
   const { before: a, after: b } = first;
-  switch (`${first.type} ${second.type}`) {
+  switch (`${first.type} ${second?.type}`) {
     case "rw wr":
-      return say`${a} saw only half of ${b}`;
+      return say`${a} saw one write of ${b}, but missed another`;
     case "rw ww":
-      return say`${a} overwrote what ${b} wrote, without seeing it`;
+      return say`${a} missed a write of ${b}, although it wrote after ${b}`;
     case "rw rw":
       return say`${a} and ${b} missed each other's writes`;
     case "ww wr":
-      return say`${b} came after ${a}, but ${a} saw its write`;
+      return say`${a} saw a write of ${b}, although ${b} wrote after ${a}`;
     case "ww ww":
-      return say`${a} and ${b} overwrote each other's writes`;
+      return say`The writes of ${a} and ${b} took effect in contradictory orders`;
     case "wr wr":
       return say`${a} and ${b} saw each other's writes`;
     case "rw realtime":
+      return say`${a} missed a write of ${b}, which had ended before ${a} began`;
     case "rw process":
-      return say`${a} missed what ${b} had written before`;
+      return say`${a} missed a write that its own client had made earlier, in ${b}`;
     case "wr realtime":
     case "wr process":
-      return say`${b} saw what ${a} wrote only later`;
+      return say`${b} saw a write of ${a} before ${a} began`;
     case "ww realtime":
     case "ww process":
-      return say`${a} came later, but ${b} replaced its write`;
+      return say`${a} began after ${b} had ended, but its write took effect first`;
     default:
       return undefined;
   }

@@ -2,6 +2,10 @@ import { tableOf } from "../util/operation_table.ts";
 import { type History } from "../history.ts";
 import { type CheckResult } from "../result.ts";
 import { stringifyJson } from "../util/json.ts";
+import { describedDraft } from "../findings/build.ts";
+import { type Recheck } from "../findings/failed_writes.ts";
+import { reported } from "../findings/stories.ts";
+import { counted } from "../findings/words.ts";
 import { faultPeriods } from "../run/faults.ts";
 import { findCommitAnomalies, isFinal } from "./commits.ts";
 import {
@@ -11,11 +15,13 @@ import {
   findPrecommittedReads,
 } from "./contents.ts";
 import { findKafkaCycles } from "./cycles.ts";
+import { Describer } from "./descriptions.ts";
+import { kafkaFindings, paragraphOf } from "./findings.ts";
 import { findMissingAtNodes } from "./finals.ts";
 import { worstLag } from "./lag.ts";
 import { assigns, Logs } from "./logs.ts";
 import { findDisorder } from "./order.ts";
-import { meanings, Teller } from "./words.ts";
+import { Formatter, meanings } from "./words.ts";
 import {
   Anomalies,
   Status,
@@ -24,24 +30,23 @@ import {
 } from "../findings/anomalies.ts";
 
 export interface KafkaOptions {
-  /** Whether nodes owe each other's commits: see `kafka/commits.ts`. */
+  /** Whether every node must learn of every commit. See `kafka/commits.ts`. */
   readonly checkConvergence?: boolean;
 }
 
 /**
- * Anomalies that are reported, but break no promise: the messages of an
- * operation need not stand together, and who starts to consume from a lower
- * offset than was committed misses nothing.
+ * Anomalies that are noted but allowed. The messages of an operation need not be
+ * adjacent, and a client that starts below the committed offset misses nothing.
  */
 const allowed: ReadonlySet<string> = new Set(["int-send-skip", "stale-commit"]);
 
-/** What a consumer may meet whose partitions others may take over meanwhile. */
+/** Anomalies that are allowed with `subscribe`, because partitions may be reassigned. */
 const whereSubscribed: ReadonlySet<string> = new Set([
   "poll-skip",
   "nonmonotonic-poll",
 ]);
 
-/** Anomalies that Maelstrom does not look for, and what that leaves out. */
+/** Anomalies that Maelstrom does not look for, with the property that it ignores. */
 const ours: Readonly<Record<string, string>> = {
   "commit-skip": "committed offsets",
   "lost-commit": "committed offsets",
@@ -50,7 +55,7 @@ const ours: Readonly<Record<string, string>> = {
   "unseen-at-node": "what a single node shows in the end",
 };
 
-/** What leaves it open whether promises hold. Jepsen's checker says invalid. */
+/** Anomalies that make the verdict unknown. Jepsen's checker reports invalid. */
 const undecided: ReadonlySet<string> = new Set(["empty-transaction-graph"]);
 
 /**
@@ -65,6 +70,14 @@ export function checkKafka(
   history: History,
   options: KafkaOptions = {},
 ): CheckResult {
+  return check(history, options, (modified) => check(modified, options).valid);
+}
+
+function check(
+  history: History,
+  options: KafkaOptions,
+  recheck?: Recheck,
+): CheckResult {
   let logs: Logs;
   try {
     logs = new Logs(history);
@@ -73,17 +86,18 @@ export function checkKafka(
     throw error;
   }
   const checkConvergence = options.checkConvergence ?? false;
-  const teller = new Teller(logs, faultPeriods(history));
+  const format = new Formatter(logs, faultPeriods(history));
+  const describer = new Describer(history, logs, recheck);
   const anomalies = new Anomalies(history);
-  findConflicts(logs, teller, anomalies);
-  findPhantoms(logs, teller, anomalies);
-  findPrecommittedReads(logs, teller, anomalies);
-  const late = findMissing(logs, teller, anomalies);
-  findMissingAtNodes(logs, teller, anomalies);
-  findDisorder(logs, teller, anomalies);
-  findCommitAnomalies(logs, teller, anomalies, checkConvergence);
+  findConflicts(logs, format, describer, anomalies);
+  findPhantoms(logs, format, describer, anomalies);
+  findPrecommittedReads(logs, format, describer, anomalies);
+  const late = findMissing(logs, format, describer, anomalies);
+  findMissingAtNodes(logs, format, describer, anomalies);
+  const pollsAreIncomplete = findDisorder(logs, format, describer, anomalies);
+  findCommitAnomalies(logs, format, anomalies, checkConvergence);
   const hasRealTime = tableOf(history)?.hasRealTime ?? true;
-  findKafkaCycles(logs, teller, anomalies, hasRealTime);
+  findKafkaCycles(logs, format, anomalies, hasRealTime);
 
   const severity = Object.keys(meanings);
   const types = [...anomalies.counts.keys()].sort((a, b) =>
@@ -94,33 +108,28 @@ export function checkKafka(
     allowed.has(type) || subscribes && whereSubscribed.has(type);
   const bad = types.filter((type) => !isAllowed(type) && !undecided.has(type));
   const open = types.filter((type) => undecided.has(type));
-  const paragraph = (type: string) =>
-    `kafka, ${type} (${anomalies.counts.get(type)}): ${meanings[type]}.\n` +
-    anomalies.of(type)[0].explanation;
   const finalAssigns = logs.calls.filter((call) =>
     assigns(call.op.f) && isFinal(call)
   );
   // Whether offsets were asked for in the end, and no node answered.
-  const isUntold = checkConvergence && finalAssigns.length > 0 &&
+  const lacksFinalOffsets = checkConvergence && finalAssigns.length > 0 &&
     !finalAssigns.some(({ status }) => status === Status.ok);
   const stricter = bad.filter((type) => type in ours);
   return {
     valid: bad.length > 0
       ? false
-      : isUntold || open.length > 0
+      : lacksFinalOffsets || open.length > 0
       ? "unknown"
       : true,
-    ...(stricter.length + open.length + late + Number(isUntold) > 0 && {
-      asMaelstrom: {
-        valid: bad.length === stricter.length && open.length + late === 0,
-        ignores: [...new Set(stricter.map((type) => ours[type]))],
-      },
-    }),
+    ...(stricter.length + open.length + late + Number(lacksFinalOffsets) > 0 &&
+      {
+        asMaelstrom: {
+          valid: bad.length === stricter.length && open.length + late === 0,
+          ignores: [...new Set(stricter.map((type) => ours[type]))],
+        },
+      }),
     anomalies: anomalies.found(bad),
     evidence: anomalies.evidence(bad),
-    ...(bad.length > 0 && {
-      stories: bad.flatMap((type) => anomalies.stories(type, 1)),
-    }),
     details: {
       badErrorTypes: bad,
       errorTypes: types,
@@ -138,25 +147,39 @@ export function checkKafka(
       ],
     },
     forms: { badErrorTypes: "keywords", errorTypes: "keywords" },
-    explanation: [
-      ...[...bad, ...open].map(paragraph),
-      ...(isUntold
-        ? ["kafka: no node answered in the end which offsets are committed."]
+    ...reported([
+      ...kafkaFindings(
+        history,
+        anomalies,
+        [...bad, ...open],
+        pollsAreIncomplete,
+      ),
+      ...(lacksFinalOffsets
+        ? [describedDraft(
+          "too-few-final-reads",
+          {
+            headline: [
+              "No final query of the committed offsets was successful",
+            ],
+          },
+          "kafka: convergence cannot be checked, because no node reported " +
+            "its committed offsets in the final phase.",
+        )]
         : []),
-    ],
+    ]),
     notes: [
-      ...types.filter(isAllowed).map(paragraph),
+      ...types.filter(isAllowed).map((type) => paragraphOf(anomalies, type)),
       ...(late > 0
         ? [
-          `kafka: ${late} messages that nobody polled were acknowledged only ` +
-          "after the last poll had begun, so they need not be missing; " +
-          "Jepsen's checker calls them unseen.",
+          `kafka: no poll returned ${counted(late, "message")} that the node ` +
+          "acknowledged after the last poll had begun. That is allowed, " +
+          "although Jepsen's checker reports such messages as unseen.",
         ]
         : []),
       ...(bad.includes("unseen") && !logs.calls.some(isFinal)
         ? [
-          "kafka: no operation is marked as final. It is taken for granted " +
-          "that in the end clients polled all there was.",
+          "kafka: no operation is marked as final. The checker assumes " +
+          "that clients polled every log to its end.",
         ]
         : []),
     ],

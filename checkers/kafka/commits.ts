@@ -1,18 +1,16 @@
 /**
- * Whether committed offsets do what they are for: a client that begins to
- * consume a key is told of an offset from which it misses nothing, and that
- * repeats no more than it must. Jepsen does not look at them.
+ * Checks committed offsets, which Jepsen ignores. A client that starts consuming a
+ * key must get an offset from which it misses no message.
  *
- * What any node owes is little: in the end one that acknowledged commits knows
- * some offset that was committed. It may be the latest rather than the highest,
- * and need not come from another node: many programs keep offsets in seq-kv,
- * where they may be old, or overwrite them. If convergence is to be checked,
- * all nodes owe the highest in the end, and none may ever go back.
+ * By default the requirement is weak: in the end, a node that acknowledged commits
+ * must return some offset that was committed. It may be the latest instead of the
+ * highest, and need not come from another node, because many programs keep offsets
+ * in seq-kv or overwrite them. If convergence is checked, every node must return
+ * the highest offset in the end, and no node's offset may ever decrease.
  *
- * `assign` operations that ended well show in `committed` what the node said,
- * and polls that did not in `commit` what they tried to commit. Operations that
- * are `final` begin when the nodes have had time to recover from the faults:
- * then nothing that was acknowledged before may be missing.
+ * A successful `assign` records the node's reply in `committed`. An unsuccessful
+ * poll records the offsets that it tried to commit in `commit`. Operations marked
+ * `final` begin after the nodes have had time to recover from the faults.
  *
  * @module
  */
@@ -24,8 +22,9 @@ import { countLeading } from "../util/count_leading.ts";
 import { assigns, type Call, type Logs, NONE } from "./logs.ts";
 import { type Description } from "../findings/finding.ts";
 import { say } from "../findings/sentence.ts";
-import { actor, capital, nameOf } from "../findings/words.ts";
-import { type Teller } from "./words.ts";
+import { capital, nameOf } from "../findings/words.ts";
+import { inOrder, offsetStep } from "./steps.ts";
+import { type Formatter } from "./words.ts";
 
 /** The highest offset of a key that some call committed. */
 interface Commit {
@@ -36,17 +35,17 @@ interface Commit {
 /** By key. */
 type Commits = Commit[];
 
-/** What nodes are known to know when an assign begins. */
+/** The commits that precede the invocation of an assign. */
 interface Known {
-  /** What any had acknowledged, by key. */
+  /** The commits that any node had acknowledged, by key. */
   readonly acknowledged: ReadonlyMap<string, Commit>;
-  /** What the node that is asked had acknowledged or told. */
+  /** The commits that the queried node had acknowledged or reported. */
   readonly here: ReadonlyMap<string, Commit>;
 }
 
 export function findCommitAnomalies(
   logs: Logs,
-  teller: Teller,
+  format: Formatter,
   anomalies: Anomalies,
   checkConvergence: boolean,
 ): void {
@@ -54,11 +53,11 @@ export function findCommitAnomalies(
   // By key, the lowest offset that anyone tried to commit.
   const lowest: Integer[] = [];
   const acknowledged: Commits = [];
-  // What a node acknowledged, and what it acknowledged or told.
+  // The commits that each node acknowledged, and those that it also reported.
   const acknowledgedAt = new Map<string, Commits>();
   const knownAt = new Map<string, Commits>();
   const known = new Map<Call, Known>();
-  // What was acknowledged when the first of the final operations began.
+  // The commits that were acknowledged before the first final operation.
   let settled: readonly Commit[] | undefined;
   for (const event of logs.events.view()) {
     const call = logs.calls[event < 0 ? ~event : event];
@@ -116,7 +115,7 @@ export function findCommitAnomalies(
     }
   }
 
-  /** Of the node that was asked; of nobody, if that is not known. */
+  /** Returns the commits of an operation's node, or none if the node is unknown. */
   function at(nodes: Map<string, Commits>, op: Op): Commits {
     const { node } = op;
     return node === undefined
@@ -133,7 +132,7 @@ export function findCommitAnomalies(
     );
   }
 
-  /** What a node owes in the end, and why. */
+  /** Returns a commit, and the lowest offset that a final assign may report for it. */
   function dueOf(call: Call, key: number): [Commit, Integer] | undefined {
     if (!isFinal(call)) return undefined;
     const commit = checkConvergence
@@ -147,15 +146,15 @@ export function findCommitAnomalies(
     const { op } = call;
     const { committed } = op;
     if (typeof committed !== "object" || committed === null) return;
-    const told = new Map<string, unknown>(Object.entries(committed));
+    const offsets = new Map<string, unknown>(Object.entries(committed));
     const here = at(knownAt, op);
     for (const key of keysOf(op)) {
-      const offset = told.get(key) ?? NONE;
+      const offset = offsets.get(key) ?? NONE;
       if (!isInteger(offset)) continue;
       const number = logs.find(key);
       if (number !== NONE) raise(here, number, offset, call);
-      const said = `${capital(teller.whoAndWhen(op))}, was told ` +
-        (offset === NONE ? "of no committed offset" : `offset ${offset}`) +
+      const said = `${capital(format.whoAndWhen(op))}, got ` +
+        (offset === NONE ? "no committed offset" : `offset ${offset}`) +
         ` for key "${key}"`;
       const due = dueOf(call, number);
       const earlier = before?.acknowledged.get(key);
@@ -167,13 +166,13 @@ export function findCommitAnomalies(
           offset,
           committed: least,
           ops: [commit.call.op.index, op.index],
-          tell: () => tellOffsets(key, [commit, { call, offset }]),
-          explanation: `${said}, long after the last fault, though ` +
-            `${teller.whoAndWhen(commit.call.op)}, had committed ` +
+          tell: () => describeOffsets(key, commit, { call, offset }),
+          explanation: `${said} in the final phase, although ` +
+            `${format.whoAndWhen(commit.call.op)}, had committed ` +
             `${commit.offset}` +
             (checkConvergence
               ? "."
-              : `, and nobody any offset below ${least}.`),
+              : `, and no client had committed an offset below ${least}.`),
         }));
       } else if (checkConvergence && mine && mine.offset > offset) {
         anomalies.add("nonmonotonic-commit", () => ({
@@ -181,9 +180,10 @@ export function findCommitAnomalies(
           offset,
           committed: mine.offset,
           ops: [mine.call.op.index, op.index],
-          tell: () => tellOffsets(key, [mine, { call, offset }]),
-          explanation: `${said}, though ${teller.whoAndWhen(mine.call.op)}, ` +
-            (assigns(mine.call.op.f) ? "was told " : "had committed ") +
+          tell: () => describeOffsets(key, mine, { call, offset }),
+          explanation:
+            `${said}, although ${format.whoAndWhen(mine.call.op)}, ` +
+            (assigns(mine.call.op.f) ? "had got " : "had committed ") +
             `${mine.offset} there.`,
         }));
       } else if (earlier && earlier.offset > offset) {
@@ -192,9 +192,9 @@ export function findCommitAnomalies(
           offset,
           committed: earlier.offset,
           ops: [earlier.call.op.index, op.index],
-          tell: () => tellOffsets(key, [earlier, { call, offset }]),
-          explanation: `${said}, though ` +
-            `${teller.whoAndWhen(earlier.call.op)}, had ` +
+          tell: () => describeOffsets(key, earlier, { call, offset }),
+          explanation: `${said}, although ` +
+            `${format.whoAndWhen(earlier.call.op)}, had ` +
             `committed ${earlier.offset}.`,
         }));
       }
@@ -206,20 +206,25 @@ export function findCommitAnomalies(
         offset,
         committed: highest === NONE ? null : highest,
         op: op.index,
-        tell: () => tellOffsets(key, [{ call, offset }]),
-        explanation: `${said}, though ` +
+        tell: () => ({
+          headline: say`The committed offset of ${
+            nameOf(key)
+          } is ${`${offset}`}, but no client had committed that far`,
+          steps: [offsetStep(call, key, offset)],
+        }),
+        explanation: `${said}, although ` +
           (highest === NONE
-            ? "nobody had committed anything"
-            : `the highest that anyone had committed was ${highest}`) +
-          `. Who starts at ${offset} misses ` +
-          `${teller.message(logs.messageAt.at(skipped))} at offset ` +
+            ? "no client had committed an offset"
+            : `the highest committed offset was ${highest}`) +
+          `. A client that starts at ${offset} misses ` +
+          `${format.message(logs.messageAt.at(skipped))} at offset ` +
           `${logs.offsetAt[skipped]}.\n` +
-          teller.excerpt(number, [logs.rankAt(skipped)]),
+          format.excerpt(number, [logs.rankAt(skipped)]),
       }));
     }
   }
 
-  /** An entry after `committed` and before `start`. */
+  /** Finds an entry after `committed` and before `start`. */
   function missed(name: string, committed: Integer, start: Integer): number {
     const key = logs.find(name);
     if (key === NONE) return NONE;
@@ -233,20 +238,28 @@ export function findCommitAnomalies(
   }
 }
 
-/** Which offsets of a key were committed, and which were answered. */
-function tellOffsets(key: string, offsets: readonly Commit[]): Description {
-  const steps = offsets.map(({ call: { op }, offset }) => {
-    const answer = offset === NONE ? "none" : offset;
-    const deed = assigns(op.f)
-      ? `asked for the committed offset of ${nameOf(key)}, and got ${answer}`
-      : `committed offset ${offset} of ${nameOf(key)}`;
-    const text = say`${capital(actor(op))} ${deed}.`;
-    return { at: op.time / 1e6, text, operation: op.index };
-  });
-  return { steps };
+/** Describes a reported offset that is lower than an earlier one. */
+function describeOffsets(
+  key: string,
+  earlier: Commit,
+  reply: Commit,
+): Description {
+  const node = reply.call.op.node ?? "A node";
+  const offset = reply.offset === NONE
+    ? "no committed offset"
+    : `committed offset ${reply.offset}`;
+  const verb = assigns(earlier.call.op.f) ? "reported" : "committed";
+  return {
+    headline: say`${node} reported ${offset} for ${
+      nameOf(key)
+    }, after offset ${`${earlier.offset}`} had been ${verb}`,
+    steps: inOrder(
+      [earlier, reply].map(({ call, offset }) => offsetStep(call, key, offset)),
+    ),
+  };
 }
 
-/** Whether a call begins only when the nodes have recovered. */
+/** Checks whether a call began after the nodes had time to recover. */
 export function isFinal({ invocation }: Call): boolean {
   return invocation.final === true;
 }

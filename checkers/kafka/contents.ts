@@ -1,5 +1,5 @@
 /**
- * What logs hold that they should not, or lack.
+ * Finds messages that are missing from the logs, or that should not be in them.
  *
  * @module
  */
@@ -7,18 +7,20 @@
 import { compare } from "../util/integers.ts";
 import { Anomalies, Status } from "../findings/anomalies.ts";
 import { type Call, type Logs, NONE } from "./logs.ts";
-import { capital } from "../findings/words.ts";
-import { type Teller } from "./words.ts";
+import { capital, counted } from "../findings/words.ts";
+import { type Describer } from "./descriptions.ts";
+import { type Formatter } from "./words.ts";
 
-/** How many of a key's unseen messages a result names. */
+/** The number of a key's unseen messages that a result lists. */
 const UNSEEN_SHOWN = 32;
-/** How many of a duplicate's offsets. */
+/** The number of a duplicate's offsets that a result lists. */
 const PLACES_SHOWN = 8;
 
-/** Several messages at an offset, and messages at several offsets. */
+/** Finds offsets with several messages, and messages with several offsets. */
 export function findConflicts(
   logs: Logs,
-  teller: Teller,
+  format: Formatter,
+  describer: Describer,
   anomalies: Anomalies,
 ): void {
   logs.keys.forEach((name, key) => {
@@ -27,19 +29,21 @@ export function findConflicts(
       const rank = logs.rankAt(log[i]);
       while (end < log.length && logs.rankAt(log[end]) === rank) end++;
       if (end - i < 2) continue;
+      const entries = [...log.subarray(i, end)];
       anomalies.add("inconsistent-offsets", () => {
         const offset = logs.offsetAt[log[i]];
-        const messages = [...log.subarray(i, end)]
-          .map((e) => logs.messageAt.at(e));
+        const messages = entries.map((e) => logs.messageAt.at(e));
         return {
           key: name,
           offset,
           index: rank,
           values: messages.map((m) => logs.values[m]),
-          senders: messages.flatMap((m) => logs.senderOf(m)),
-          explanation: `Offset ${offset} of ${teller.key(key)} is said to ` +
-            `hold ${messages.map((m) => teller.message(m)).join(" and ")}.\n` +
-            teller.excerpt(key, [rank]),
+          tell: () => describer.conflict(entries),
+          explanation: `Offset ${offset} of ${format.key(key)} was reported ` +
+            `to hold ${
+              messages.map((m) => format.message(m)).join(" and ")
+            }.\n` +
+            format.excerpt(key, [rank]),
         };
       });
     }
@@ -47,34 +51,33 @@ export function findConflicts(
   for (const [m, places] of logs.moved) {
     anomalies.add("duplicate", () => {
       const key = logs.keyOf.at(m);
-      const shown = [...places].sort(([a], [b]) => compare(a, b)).slice(
-        0,
-        PLACES_SHOWN,
-      );
+      const sorted = [...places].sort(([a], [b]) => compare(a, b));
+      const shown = sorted.slice(0, PLACES_SHOWN);
       return {
         key: logs.keys[key],
         value: logs.values[m],
         count: places.size,
         offsets: shown.map(([offset]) => offset),
-        senders: logs.senderOf(m),
-        explanation:
-          `${capital(teller.message(m))} was sent once, and stands ` +
-          `at ${places.size} offsets of ${teller.key(key)}: ` +
+        tell: () => describer.duplicate(m, sorted.map(([, entry]) => entry)),
+        explanation: `${capital(format.message(m))} appears ` +
+          `at ${places.size} offsets of ${format.key(key)}: ` +
           `${shown.map(([offset]) => offset).join(", ")}.\n` +
-          teller.excerpt(key, shown.map(([, e]) => logs.rankAt(e))),
+          format.excerpt(key, shown.map(([, e]) => logs.rankAt(e))),
       };
     });
   }
 }
 
-/** Polls of messages that are not there: their send failed, or never was. */
+/** Finds polls of messages whose send failed, or that were never sent. */
 export function findPhantoms(
   logs: Logs,
-  teller: Teller,
+  format: Formatter,
+  describer: Describer,
   anomalies: Anomalies,
 ): void {
   const { calls, messages, runIsSend, runStart, writer } = logs;
-  for (const { op, status, firstRun, endRun } of calls) {
+  for (const call of calls) {
+    const { op, status, firstRun, endRun } = call;
     for (let r = firstRun; r < endRun; r++) {
       if (runIsSend.at(r)) continue;
       for (let i = runStart.at(r); i < runStart.at(r + 1); i++) {
@@ -90,12 +93,16 @@ export function findPhantoms(
             value: logs.values[m],
             writer: isFailed ? calls[writer[m]].op.index : null,
             reader: op.index,
+            tell: () =>
+              isFailed
+                ? describer.abortedRead(call, m, entry)
+                : describer.garbageRead(call, m, entry),
             explanation:
-              `${capital(teller.message(m))} of ${teller.key(key)}, ` +
-              `${teller.sending(m)}, was polled by ${teller.whoAndWhen(op)}.` +
+              `${capital(format.message(m))} of ${format.key(key)}, ` +
+              `${format.sending(m)}, was polled by ${format.whoAndWhen(op)}.` +
               (entry === NONE
                 ? ""
-                : `\n${teller.excerpt(key, [logs.rankAt(entry)])}`),
+                : `\n${format.excerpt(key, [logs.rankAt(entry)])}`),
           };
         });
       }
@@ -103,10 +110,11 @@ export function findPhantoms(
   }
 }
 
-/** Transactions that polled what they sent themselves. */
+/** Finds transactions that polled their own messages. */
 export function findPrecommittedReads(
   logs: Logs,
-  teller: Teller,
+  format: Formatter,
+  describer: Describer,
   anomalies: Anomalies,
 ): void {
   const { calls, messages, runIsSend, runStart, writer } = logs;
@@ -121,9 +129,10 @@ export function findPrecommittedReads(
           key: logs.keys[logs.keyOf.at(m)],
           value: logs.values[m],
           op: op.index,
-          explanation: `${capital(teller.whoAndWhen(op))}, both sent and ` +
-            `polled ${teller.message(m)} of ` +
-            `${teller.key(logs.keyOf.at(m))}.`,
+          tell: () => describer.precommittedRead(calls[c], m),
+          explanation: `${capital(format.whoAndWhen(op))}, both sent and ` +
+            `polled ${format.message(m)} of ` +
+            `${format.key(logs.keyOf.at(m))}.`,
         }));
       }
     }
@@ -131,18 +140,20 @@ export function findPrecommittedReads(
 }
 
 /**
- * Messages that must have happened and that nobody polled. If a later message
- * of the key was polled, they are *lost*; all acknowledged ones are *unseen*.
+ * Finds messages that must be in a log, but that no successful poll returned. Such
+ * a message is *lost* if a later message of its key was polled, and *unseen* if it
+ * was acknowledged.
  *
- * One that was acknowledged only after the last poll had begun need not be in
- * any; how many of these there are is returned.
+ * If a message has several offsets, the first determines how far the log was
+ * polled, and the last whether the message should have been seen.
  *
- * Where a message stands at several offsets, the first is taken for how far
- * the log was polled, and the last for whether it should have been seen.
+ * @returns the number of messages that are excused because they were acknowledged
+ * after the last poll had begun
  */
 export function findMissing(
   logs: Logs,
-  teller: Teller,
+  format: Formatter,
+  describer: Describer,
   anomalies: Anomalies,
 ): number {
   const { calls, reader, writer } = logs;
@@ -174,12 +185,17 @@ export function findMissing(
         maxReadIndex: bound,
         writer: calls[writer[m]].op.index,
         maxRead: calls[reader[last]].op.index,
-        explanation: `${capital(teller.message(m))} of ${teller.key(key)}, ` +
-          `${teller.sending(m)}, got offset ${teller.offset(m)}. Nobody ` +
-          `ever polled it, though offset ${teller.offset(last)} was polled ` +
-          `by ${teller.whoAndWhen(calls[reader[last]].op)}.` +
-          `${teller.meanwhile(calls[writer[m]].op, calls[reader[last]].op)}\n` +
-          teller.excerpt(key, [rank]),
+        tell: () => describer.neverPolled(m, last),
+        explanation: `${capital(format.message(m))} of ${format.key(key)}, ` +
+          `${format.sending(m)}, got offset ${
+            format.offset(m)
+          }. No successful ` +
+          `poll returned it, although offset ${
+            format.offset(last)
+          } was polled ` +
+          `by ${format.whoAndWhen(calls[reader[last]].op)}.` +
+          `${format.meanwhile(calls[writer[m]].op, calls[reader[last]].op)}\n` +
+          format.excerpt(key, [rank]),
       }));
     }
   });
@@ -197,7 +213,7 @@ export function findMissing(
     }
     unseen.getOrInsertComputed(logs.keyOf.at(m), () => []).push(m);
   });
-  // What is lost was explained already.
+  // Lost messages have their own finding, so prefer others as examples.
   const byKey = [...unseen].map(([key, messages]) => ({
     key,
     messages,
@@ -210,19 +226,20 @@ export function findMissing(
       key: logs.keys[key],
       count: messages.length,
       messages: messages.slice(0, UNSEEN_SHOWN).map((m) => logs.values[m]),
-      senders: logs.senderOf(messages[0]),
-      explanation: `${messages.length} of ${teller.key(key)}` +
+      tell: () => describer.neverPolled(first ?? messages[0]),
+      explanation:
+        `${counted(messages.length, "message")} of ${format.key(key)}` +
         (first === undefined
           ? ", all of them lost."
-          : `. ${capital(teller.message(first))}, ${teller.sending(first)}, ` +
-            `got offset ${teller.offset(first)}.\n` +
-            teller.excerpt(key, [logs.firstRank(first)])),
+          : `. ${capital(format.message(first))}, ${format.sending(first)}, ` +
+            `got offset ${format.offset(first)}.\n` +
+            format.excerpt(key, [logs.firstRank(first)])),
     }));
   }
   return late;
 }
 
-/** Whether a call asks for messages. */
+/** Checks whether a call polls. */
 function polls({ invocation: { f, value } }: Call): boolean {
   return f === "poll" || f === "txn" && Array.isArray(value) &&
       value.some((mop) => Array.isArray(mop) && mop[0] === "poll");

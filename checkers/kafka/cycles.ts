@@ -1,8 +1,7 @@
 /**
- * Cycles between operations, as Jepsen looks for them here: of the edges wr
- * (one operation polled what the other sent) and real time. Where messages
- * stand in a log orders no operations: sends are never isolated from one
- * another.
+ * Finds dependency cycles between operations, as Jepsen does. The edges are wr (one
+ * operation polled a message of another) and real time. Offsets do not order
+ * operations, because sends are never isolated from each other.
  *
  * @module
  */
@@ -13,19 +12,18 @@ import { addRealtimeOrder } from "../dependencies/order_of_time.ts";
 import { addCycles } from "../dependencies/explain_cycles.ts";
 import { type Anomalies, Status } from "../findings/anomalies.ts";
 import { type Logs, NONE, touchesMessages } from "./logs.ts";
-import { type Teller } from "./words.ts";
+import { type Formatter } from "./words.ts";
 
 export function findKafkaCycles(
   logs: Logs,
-  teller: Teller,
+  format: Formatter,
   anomalies: Anomalies,
   hasRealTime: boolean,
 ): void {
   const { calls, messages, runStart, writer } = logs;
   if (!hasEdges(logs)) {
     anomalies.add("empty-transaction-graph", () => ({
-      explanation: "There are not even two operations of which one came " +
-        "after the other.",
+      explanation: "No two operations are ordered by time or by a message.",
     }));
     return;
   }
@@ -53,12 +51,12 @@ export function findKafkaCycles(
       key: logs.keys[key],
       value: logs.values[m],
       words: (a, b) =>
-        `${a} sent ${teller.message(m)} to ${teller.key(key)}, which ${b} ` +
+        `${a} sent ${format.message(m)} to ${format.key(key)}, which ${b} ` +
         "polled",
     };
   });
 
-  /** A message that one call sent and the other polled. */
+  /** Finds a message that one call sent and the other polled. */
   function polledOf(sender: number, poller: number): number {
     const { firstRun, endRun } = calls[poller];
     for (let i = runStart.at(firstRun); i < runStart.at(endRun); i++) {
@@ -68,7 +66,7 @@ export function findKafkaCycles(
   }
 }
 
-/** Pairs of calls of which one polled what another sent. */
+/** Yields each pair of calls in which the second polled a message of the first. */
 function* writersAndReaders(
   { calls, messages, runIsSend, runStart, writer }: Logs,
 ): Iterable<readonly [writer: number, reader: number]> {

@@ -1,7 +1,7 @@
 /**
- * Whether each node shows everything in the end. Jepsen is content if anybody
- * was ever given a message: it finds neither a node that hides what others tell
- * nor a log that lost what it once told.
+ * Checks that every node eventually returns every message. Jepsen only requires
+ * that some client polled each message, so it detects neither a node that lacks
+ * the messages of others nor a log that loses messages after returning them.
  *
  * @module
  */
@@ -18,37 +18,39 @@ import {
   seeksToBeginning,
 } from "./logs.ts";
 import { capital, counted, seconds } from "../findings/words.ts";
-import { type Teller } from "./words.ts";
+import { type Describer } from "./descriptions.ts";
+import { type Formatter } from "./words.ts";
 
-/** So many polls, one after the other, must have brought nothing, */
-const MOST_EMPTY_POLLS = 5;
-/** for so long, in ns. A node may be behind, or have a turn for each key. */
-const LONGEST_WAIT = 3e9;
+/** The number of consecutive empty polls after which a node has no more messages. */
+const MIN_EMPTY_POLLS = 5;
+/** The time in ns that those polls must span. A node may lag or rotate among keys. */
+const MIN_WAIT = 3e9;
 
-/** How far a process of the final phase came. */
+/** The progress of a client in the final phase. */
 interface Reader {
-  /** By key: the offset from which it polls next. */
+  /** The offset of the next poll of each key. */
   readonly positions: Map<number, Integer>;
-  /** Its last polls, as far as they brought nothing. */
+  /** The polls since the last one that returned a message. */
   empty: Call[];
 }
 
 export function findMissingAtNodes(
   logs: Logs,
-  teller: Teller,
+  format: Formatter,
+  describer: Describer,
   anomalies: Anomalies,
 ): void {
   const readers = new Map<Op["process"], Reader>();
-  /** When the first final operation began. */
+  /** The index of the first final invocation. */
   let settled = Infinity;
   for (const event of logs.events.view()) {
     const call = logs.calls[event < 0 ? ~event : event];
     if (isFinal(call)) settled = Math.min(settled, call.invocation.index);
-    // Another process follows, and begins anew.
+    // The client is replaced by a new one, which starts again.
     if (call.status === Status.info) readers.delete(call.op.process);
     if (event >= 0 || call.status !== Status.ok) continue;
     if (assigns(call.op.f)) {
-      // Who only asks for committed offsets goes on where it was.
+      // A final assign only queries committed offsets and keeps the positions.
       if (!isFinal(call)) assign(call);
     } else if (isFinal(call)) poll(call);
   }
@@ -80,9 +82,10 @@ export function findMissingAtNodes(
   }
 
   function judge({ positions, empty }: Reader): void {
-    const [first, last] = [empty[0], empty[empty.length - 1]];
-    if (empty.length < MOST_EMPTY_POLLS) return;
-    if (last.op.time - first.invocation.time < LONGEST_WAIT) return;
+    const first = empty[0];
+    const last = empty[empty.length - 1];
+    if (empty.length < MIN_EMPTY_POLLS) return;
+    if (last.op.time - first.invocation.time < MIN_WAIT) return;
     for (const [key, position] of positions) {
       if (key === NONE) continue;
       const missing = [...logs.log(key).subarray(logs.placeOf(key, position))]
@@ -93,18 +96,19 @@ export function findMissingAtNodes(
         position,
         count: missing.length,
         op: last.op.index,
+        tell: () => describer.missingAtNode(missing[0], empty),
         explanation: `${capital(who(last.op))} polled ` +
-          `${teller.key(key)} from offset ${position} and got nothing, ` +
+          `${format.key(key)} from offset ${position} and got nothing, ` +
           `${empty.length} times from ${seconds(first.invocation)} to ` +
           `${seconds(last.op)}, op ${last.op.index}. ` +
-          `${counted(missing.length, "message")} that others had ` +
-          `been given stood there.\n` +
-          teller.excerpt(key, [logs.rankAt(missing[0])]),
+          `${counted(missing.length, "message")} from that offset on ` +
+          `had been polled earlier.\n` +
+          format.excerpt(key, [logs.rankAt(missing[0])]),
       }));
     }
   }
 
-  /** What nobody was given is unseen everywhere: see {@linkcode findMissing}. */
+  /** Checks whether a message was polled before the final phase. */
   function wasKnown(message: number): boolean {
     const reader = logs.reader[message];
     return reader !== NONE && logs.calls[reader].op.index < settled;

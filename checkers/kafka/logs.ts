@@ -338,17 +338,52 @@ export class Logs {
     return this.moved.get(message)?.get(offset) ?? this.#entryOf[message];
   }
 
-  /** The operation that sent a message, if there is one: its index. */
-  senderOf(message: number): number[] {
-    const writer = this.writer[message];
-    return writer === NONE ? [] : [this.calls[writer].op.index];
-  }
-
   /** The call that sent or polled what is at place `i` of `messages`. */
   callAt(i: number): Call {
     const { runCall, runStart } = this;
     const run = countLeading(runCall.length, (r) => runStart.at(r + 1) <= i);
     return this.calls[runCall.at(run)];
+  }
+
+  /** Returns the entries that a call polled, for each key in order. */
+  polledBy({ firstRun, endRun }: Call): { key: number; entries: number[] }[] {
+    const polls = [];
+    for (let r = firstRun; r < endRun; r++) {
+      if (this.runIsSend.at(r)) continue;
+      const entries: number[] = [];
+      for (let i = this.runStart.at(r); i < this.runStart.at(r + 1); i++) {
+        if (Number.isNaN(this.offsets[i])) continue;
+        entries.push(this.entryOf(this.messages.at(i), this.offsets[i]));
+      }
+      polls.push({ key: this.runKey.at(r), entries });
+    }
+    return polls;
+  }
+
+  /** Finds the first call that polled an entry, in linear time. */
+  firstPollOf(entry: number): Call | undefined {
+    return this.calls.find((call) =>
+      this.polledBy(call).some(({ entries }) => entries.includes(entry))
+    );
+  }
+
+  /** Returns the offset with which a message's send was acknowledged, if any. */
+  acknowledgedOffset(message: number): Integer | undefined {
+    if (this.writer[message] === NONE) return undefined;
+    const { status, firstRun, endRun } = this.calls[this.writer[message]];
+    if (status !== Status.ok) return undefined;
+    for (let r = firstRun; r < endRun; r++) {
+      const i = this.runStart.at(r);
+      if (!this.runIsSend.at(r) || this.messages.at(i) !== message) continue;
+      return Number.isNaN(this.offsets[i]) ? undefined : this.offsets[i];
+    }
+    return undefined;
+  }
+
+  /** Returns all entries that share an entry's key and offset. */
+  entriesAt(entry: number): Int32Array {
+    return this.log(this.keyOf.at(this.messageAt.at(entry)))
+      .filter((other) => this.offsetAt[other] === this.offsetAt[entry]);
   }
 
   rankAt(entry: number): number {

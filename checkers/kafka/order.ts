@@ -1,6 +1,6 @@
 /**
- * Whether clients met the messages of a log in its order: within an operation,
- * and from one operation to the next.
+ * Checks that clients send and poll messages in the order of the log, both within
+ * an operation and from one operation to the next.
  *
  * @module
  */
@@ -16,26 +16,34 @@ import {
   seeksToBeginning,
   wasRebalanced,
 } from "./logs.ts";
-import { capital, seconds } from "../findings/words.ts";
-import { type Teller } from "./words.ts";
+import { capital, counted, seconds } from "../findings/words.ts";
+import { type Describer } from "./descriptions.ts";
+import { type Formatter } from "./words.ts";
 
-/** How many skipped messages a result names. */
+/** The number of skipped messages that a result lists. */
 const SKIPPED_SHOWN = 8;
 
 /**
- * What each process polled last, or sent, by key: a place in the list of all
- * that was.
+ * The last message that each client polled or sent for each key, as an index in
+ * `Logs.messages`.
  */
 type Positions = Map<Op["process"], Map<number, number>>;
 
-/** The least offset from which a process first polls a key, by key. */
+/** The offset at which each client's first poll of each key must start. */
 type Starts = Map<Op["process"], Map<number, Integer>>;
 
+/**
+ * Finds sends and polls that skip messages or go backward.
+ *
+ * @returns whether a poll skipped a message that another poll returned
+ */
 export function findDisorder(
   logs: Logs,
-  teller: Teller,
+  format: Formatter,
+  describer: Describer,
   anomalies: Anomalies,
-): void {
+): boolean {
+  let pollsAreIncomplete = false;
   const polls: Positions = new Map();
   const sends: Positions = new Map();
   const starts: Starts = new Map();
@@ -49,10 +57,15 @@ export function findDisorder(
       reassign(sends, logs, call.op, false);
     }
   }
+  return pollsAreIncomplete;
+
+  function wasPolled(entry: number): boolean {
+    return logs.reader[logs.messageAt.at(entry)] !== NONE;
+  }
 
   function follow(call: Call): void {
     const { op: { process }, status } = call;
-    // Where polls lead that did not move the process on.
+    // An unsuccessful poll does not advance the client's position.
     const passing = status === Status.ok ? undefined : new Map();
     for (let r = call.firstRun; r < call.endRun; r++) {
       const isSend = logs.runIsSend.at(r) === 1;
@@ -80,7 +93,7 @@ export function findDisorder(
     }
   }
 
-  /** The first messages that a process polls of a key begin at place `i`. */
+  /** Checks a client's first poll of a key, which begins at index `i`. */
   function begin(call: Call, key: number, i: number): void {
     const position = starts.get(call.op.process)?.get(key);
     const to = entryAt(i);
@@ -90,6 +103,7 @@ export function findDisorder(
     const first = log[place];
     const delta = logs.rankAt(to) - logs.rankAt(first);
     if (!(delta > 0)) return;
+    pollsAreIncomplete ||= wasPolled(first);
     anomalies.add("start-skip", () => {
       const skipped = [first, ...between(key, first, to)]
         .slice(0, SKIPPED_SHOWN);
@@ -100,10 +114,12 @@ export function findDisorder(
         value: logs.values[logs.messages.at(i)],
         skipped: skipped.map((e) => logs.values[logs.messageAt.at(e)]),
         op: call.op.index,
-        explanation: `${capital(teller.whoAndWhen(call.op))}, polled ` +
-          `${teller.key(key)}, was to begin at offset ${position}, and got ` +
-          `offset ${logs.offsetAt[to]} first, past ${delta} before it.\n` +
-          teller.excerpt(key, skipped.map((e) => logs.rankAt(e))),
+        tell: () => describer.lateStart(call, first, to),
+        explanation: `${capital(format.whoAndWhen(call.op))}, polled ` +
+          `${format.key(key)}. It had to start at offset ${position}, but ` +
+          `started at offset ${logs.offsetAt[to]}, skipping ` +
+          `${counted(delta, "message")}.\n` +
+          format.excerpt(key, skipped.map((e) => logs.rankAt(e))),
       };
     });
   }
@@ -112,26 +128,30 @@ export function findDisorder(
     return logs.entryOf(logs.messages.at(i), logs.offsets[i]);
   }
 
-  /** What was at place `i` is followed `delta` ranks later by what was at `j`. */
+  /** Reports that the message at index `j` is `delta` ranks after the one at `i`. */
   function report(isSend: boolean, i: number, j: number, delta: number): void {
     const before = logs.callAt(i);
     const call = logs.callAt(j);
-    const [from, to] = [entryAt(i), entryAt(j)];
+    const from = entryAt(i);
+    const to = entryAt(j);
     const key = logs.keyOf.at(logs.messages.at(j));
     const isInternal = before === call;
     if (delta > 1 && isSend && !isInternal) return;
     if (isInternal && !isSend && wasRebalanced(call, logs.keys[key])) return;
+    if (!isSend && delta > 1) {
+      pollsAreIncomplete ||= between(key, from, to).some(wasPolled);
+    }
     const kind = isSend ? "send" : "poll";
     const type = (isInternal ? "int-" : "") +
       (delta > 1 ? `${kind}-skip` : `nonmonotonic-${kind}`);
     anomalies.add(type, () => {
       const place = (e: number) =>
-        `offset ${logs.offsetAt[e]} (${teller.message(logs.messageAt.at(e))})`;
+        `offset ${logs.offsetAt[e]} (${format.message(logs.messageAt.at(e))})`;
       const did = isSend ? "sent to" : "polled";
       const where = isInternal
-        ? `${capital(teller.whoAndWhen(call.op))}, ${did} ` +
-          `${teller.key(key)}: after ${place(from)} came ${place(to)}`
-        : `${capital(who(call.op))} ${did} ${teller.key(key)}: ` +
+        ? `${capital(format.whoAndWhen(call.op))}, ${did} ` +
+          `${format.key(key)}: after ${place(from)} came ${place(to)}`
+        : `${capital(who(call.op))} ${did} ${format.key(key)}: ` +
           `after ${place(from)} (${seconds(before.op)}, op ` +
           `${before.op.index}) came ${place(to)} (${seconds(call.op)}, op ` +
           `${call.op.index})`;
@@ -143,18 +163,20 @@ export function findDisorder(
         values: [from, to].map((e) => logs.values[logs.messageAt.at(e)]),
         skipped: skipped.map((e) => logs.values[logs.messageAt.at(e)]),
         ops: [before.op.index, call.op.index],
-        explanation: where +
-          (delta > 1
-            ? `, past ${delta - 1} in between.\n`
-            : delta === 0
-            ? ", the same again.\n"
-            : ", which stands before it.\n") +
-          teller.excerpt(key, marked.map((e) => logs.rankAt(e))),
+        tell: () =>
+          describer.succession({
+            isSend,
+            earlier: { call: before, entry: from },
+            later: { call, entry: to },
+            skipped,
+          }),
+        explanation: `${where}, ${describeJump(delta)}.\n` +
+          format.excerpt(key, marked.map((e) => logs.rankAt(e))),
       };
     });
   }
 
-  /** Some entries between two. */
+  /** Returns the first few entries between two others. */
   function between(key: number, from: number, to: number): number[] {
     const log = logs.log(key);
     const result: number[] = [];
@@ -168,10 +190,16 @@ export function findDisorder(
   }
 }
 
+/** @param delta the difference between the ranks of two entries */
+function describeJump(delta: number): string {
+  if (delta > 1) return `skipping ${counted(delta - 1, "message")}`;
+  return delta === 0 ? "which is the same offset" : "which is a lower offset";
+}
+
 /**
- * Who seeks to the beginning polls from 0; others go on from the committed
- * offset that they were told, where they had no position yet. The message that
- * stands there was processed: some begin with it, and some after it.
+ * Records where a client must start after an assignment. Seeking to the beginning
+ * starts at 0. Otherwise a key without a position starts at its committed offset.
+ * The message at that offset was processed, so a poll may include or omit it.
  */
 function restart(
   starts: Starts,
@@ -180,19 +208,19 @@ function restart(
   op: Op,
 ): void {
   const { process, value, committed } = op;
-  const isAnew = seeksToBeginning(op);
+  const isSeek = seeksToBeginning(op);
   const old = starts.get(process);
-  const told = typeof committed === "object" && committed !== null
+  const offsets = typeof committed === "object" && committed !== null
     ? new Map<string, unknown>(Object.entries(committed))
     : undefined;
   const mine = new Map<number, Integer>();
   for (const name of Array.isArray(value) ? value.map(String) : []) {
     const key = logs.find(name);
     const isKept = (polls.get(process)?.get(key) ?? NONE) !== NONE;
-    if (key === NONE || isKept && !isAnew) continue;
-    const offset = isAnew
+    if (key === NONE || isKept && !isSeek) continue;
+    const offset = isSeek
       ? 0
-      : old?.get(key) ?? (told && startAfter(told.get(name)));
+      : old?.get(key) ?? (offsets && startAfter(offsets.get(name)));
     if (offset !== undefined) mine.set(key, offset);
   }
   starts.set(process, mine);
@@ -201,7 +229,7 @@ function restart(
 const startAfter = (committed: unknown): Integer =>
   isInteger(committed) ? successor(committed) : 0;
 
-/** Positions of keys that stay assigned are kept. */
+/** Forgets the positions of keys that are no longer assigned. */
 function reassign(
   positions: Positions,
   logs: Logs,

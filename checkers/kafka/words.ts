@@ -1,6 +1,5 @@
 /**
- * Words for what happened to messages, so that someone who sees a failure need
- * not look it up in the history.
+ * Formats the details of Kafka anomalies, including excerpts of logs.
  *
  * @module
  */
@@ -14,23 +13,23 @@ import { seconds, shorten } from "../findings/words.ts";
 import { countLeading } from "../util/count_leading.ts";
 import { type Logs, NONE } from "./logs.ts";
 
-/** How many places of a log are shown on either side of the one at issue. */
+/** The number of offsets that an excerpt shows on each side of a marked one. */
 const AROUND = 2;
-/** How many entries an excerpt has at most. */
-const MOST_LINES = 12;
+/** The maximum number of entries in an excerpt. */
+const MAX_LINES = 12;
 
-export class Teller {
+export class Formatter {
   constructor(
     private readonly logs: Logs,
     private readonly faults: readonly FaultPeriod[],
   ) {}
 
-  /** The faults between some operations, as a sentence with a blank before. */
+  /** Describes the faults between some operations, with a leading space. */
   meanwhile(...ops: readonly Op[]): string {
     return ` ${meanwhile(this.faults, ops)}`.trimEnd();
   }
 
-  /** Such as `process 3 (node n0) at 1.250 s, op 17`. */
+  /** Returns a phrase such as `client 3 (n0) at 1.250 s, op 17`. */
   whoAndWhen(op: Op): string {
     return `${who(op)} at ${seconds(op)}, op ${op.index}`;
   }
@@ -43,10 +42,10 @@ export class Teller {
     return `message ${shorten(stringifyJson(this.logs.values[message]))}`;
   }
 
-  /** Who sent a message, and how that ended. */
+  /** Describes the send of a message and its outcome. */
   sending(message: number): string {
     const writer = this.logs.writer[message];
-    if (writer === NONE) return "sent by nobody";
+    if (writer === NONE) return "sent by no client";
     const { op, status } = this.logs.calls[writer];
     const end = status === Status.ok
       ? ""
@@ -56,20 +55,20 @@ export class Teller {
     return `sent by ${this.whoAndWhen(op)}${end}`;
   }
 
-  /** Who polled a message first. */
+  /** Describes the first successful poll of a message. */
   polling(message: number): string {
     const reader = this.logs.reader[message];
     if (reader === NONE) return "never polled";
     return `first polled by ${this.whoAndWhen(this.logs.calls[reader].op)}`;
   }
 
-  /** The first offset of a message that has one. */
+  /** Returns the first offset of a message, which must have one. */
   offset(message: number): Integer {
     const [entry] = this.logs.entriesOf(message);
     return this.logs.offsetAt[entry];
   }
 
-  /** A log around some ranks, which are marked, one entry a line. */
+  /** Formats the entries of a log around some ranks, which are marked. */
   excerpt(key: number, ranks: readonly number[]): string {
     const { logs } = this;
     const log = logs.log(key);
@@ -79,7 +78,7 @@ export class Teller {
     const lines: string[] = [];
     const from = Math.max(0, Math.min(...ranks) - AROUND);
     let hidden = false;
-    // Ranks are not places if an offset holds several messages.
+    // A rank is not an index if an offset holds several messages.
     const first = countLeading(log.length, (i) => logs.rankAt(log[i]) < from);
     const end = Math.max(...ranks) + AROUND;
     for (let i = first; i < log.length; i++) {
@@ -97,53 +96,53 @@ export class Teller {
           `${this.message(message)}, ${this.sending(message)}, ` +
           this.polling(message),
       );
-      if (lines.length >= MOST_LINES) {
+      if (lines.length >= MAX_LINES) {
         lines.push("    ...");
         break;
       }
     }
-    return `The log of ${this.key(key)} there:\n${lines.join("\n")}`;
+    return `Excerpt of the log of ${this.key(key)}:\n${lines.join("\n")}`;
   }
 }
 
-/** What each anomaly is, most telling first. */
+/** The definition of each anomaly, in the order in which results list them. */
 export const meanings: Readonly<Record<string, string>> = {
-  "lost-write": "a message that must be in its log was never polled, though " +
-    "later ones of the same key were",
-  "G1a": "a message was polled whose send had failed",
-  "garbage-read": "a message was polled that nobody sent",
+  "lost-write": "no successful poll returned a message, although polls " +
+    "reached its offset or a later one",
+  "G1a": "a poll returned a message whose send had failed",
+  "garbage-read": "a poll returned a message that no client sent",
   "inconsistent-offsets": "one offset of a log holds different messages",
-  "duplicate": "one message stands at several offsets of its log",
-  "int-poll-skip": "a poll left out messages in its midst",
+  "duplicate": "one message appears at several offsets of its log",
+  "int-poll-skip": "a poll omitted messages between two that it returned",
   "int-nonmonotonic-poll": "a poll returned messages out of order, or twice",
-  "poll-skip": "a client's polls went past messages without returning them",
-  "start-skip": "a client's first poll of a key went past messages that " +
-    "stand where it was to begin",
-  "nonmonotonic-poll": "a client's polls went back to messages that it had " +
-    "been given already, or before these",
-  "int-nonmonotonic-send": "messages that one operation sent stand in the " +
-    "log in another order",
-  "nonmonotonic-send": "messages that one client sent, one after the other, " +
-    "stand in the log in another order",
-  "int-send-skip": "messages of others stand between those that one " +
-    "operation sent",
-  "precommitted-read": "a transaction polled what it sent itself, before it " +
-    "was committed",
-  "G1c": "information flowed between operations in a circle",
-  "G1c-realtime": "information flowed between operations in a circle, given " +
-    "their real time: a message was polled before it was sent",
-  "commit-skip": "a committed offset is beyond what any client committed: " +
-    "a client that starts there misses messages that nobody processed",
-  "lost-commit": "an acknowledged commit was unknown to a node in the end, " +
-    "when all could talk to each other",
-  "nonmonotonic-commit": "a node told a lower committed offset than it had " +
-    "told or acknowledged before",
-  "unseen": "acknowledged messages were never polled, not even at the end, " +
-    "when clients polled every key from its beginning",
-  "unseen-at-node": "in the end a node's polls brought nothing more for " +
-    "seconds, though others had been given messages after those that it told",
-  "empty-transaction-graph": "too little happened to say anything: no " +
+  "poll-skip": "a client's poll omitted messages that follow those of its " +
+    "previous poll",
+  "start-skip":
+    "a client's first poll of a key omitted the messages at which " +
+    "it had to start",
+  "nonmonotonic-poll": "a client's poll returned an offset that its previous " +
+    "poll had already reached",
+  "int-nonmonotonic-send": "the offsets of one operation's messages are not " +
+    "in the order of its sends",
+  "nonmonotonic-send": "the offsets of one client's messages are not in the " +
+    "order of its sends",
+  "int-send-skip": "other messages lie between those that one operation sent",
+  "precommitted-read": "a transaction polled its own message before it " +
+    "committed",
+  "G1c": "information flowed between operations in a cycle",
+  "G1c-realtime": "information flowed between operations in a cycle, given " +
+    "their real-time order",
+  "commit-skip": "a committed offset is higher than any that a client " +
+    "committed, so a client that starts there misses messages",
+  "lost-commit": "after the faults had ended, a node reported an offset " +
+    "below an acknowledged commit, or none",
+  "nonmonotonic-commit": "a node reported a lower committed offset than it " +
+    "had reported or acknowledged before",
+  "unseen": "no successful poll returned some acknowledged messages",
+  "unseen-at-node": "a client's final polls returned nothing for seconds, " +
+    "although later messages had been polled before",
+  "empty-transaction-graph": "the history proves nothing, because no " +
     "operation depends on another",
-  "stale-commit": "a committed offset is lower than one that was " +
-    "acknowledged before: messages would be processed again",
+  "stale-commit": "a committed offset is lower than an acknowledged commit, " +
+    "so messages would be processed again",
 };

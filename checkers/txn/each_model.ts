@@ -1,71 +1,79 @@
 /**
- * Several consistency models at once: all of them must hold.
+ * Checks a history against several consistency models.
  *
- * Each is judged by itself. They ask for different orders of time, and a cycle
- * that needs more of them than a model has would hide one that it rules out.
+ * Each model is checked separately. The models require different orders of time,
+ * and a cycle that needs a stronger order could hide one that a model forbids.
  *
  * @module
  */
 import { isObject } from "../../lib/shapes.ts";
 import { canonical, weakerThan } from "../dependencies/consistency_models.ts";
-import { asMaelstrom, type CheckResult, combine, worst } from "../result.ts";
-import { type History } from "../history.ts";
 import { uncheckable, UncheckableError } from "../findings/anomalies.ts";
+import { type Recheck } from "../findings/failed_writes.ts";
+import { reported } from "../findings/stories.ts";
+import { type History } from "../history.ts";
+import { asMaelstrom, type CheckResult, combine, worst } from "../result.ts";
 import { modelsOf, type TxnOptions } from "./result.ts";
 import { type Transactions, transactions } from "./transactions.ts";
 
+/** Checks transactions against a single model. */
+type Judge = (
+  txns: Transactions,
+  model: string,
+  recheck?: Recheck,
+) => CheckResult;
+
 /**
- * Judges a history by each model that is asked for.
+ * Checks a history against each requested model.
  *
- * @param write what a writing operation is called
- * @param judge judges the transactions by a single model
+ * @param write the name of the writing micro-operation
  */
 export function judgeHistory(
   history: History,
   write: "append" | "w",
   options: TxnOptions,
-  judge: (txns: Transactions, model: string) => CheckResult,
+  judge: Judge,
 ): CheckResult {
-  try {
-    const txns = transactions(history, write);
-    return judgeEach(options, (model) => judge(txns, model));
-  } catch (error) {
-    if (error instanceof UncheckableError) return uncheckable(error);
-    throw error;
-  }
+  const check = (history: History, recheck?: Recheck): CheckResult => {
+    try {
+      const txns = transactions(history, write);
+      return judgeEach(options, (model) => judge(txns, model, recheck));
+    } catch (error) {
+      if (error instanceof UncheckableError) return uncheckable(error);
+      throw error;
+    }
+  };
+  return check(history, (modified) => check(modified).valid);
 }
 
-/**
- * The worst of the verdicts on all models asked for, with all that explains it.
- *
- * @param judge judges a single one
- */
+/** Returns the worst verdict of all models, with the findings that explain it. */
 function judgeEach(
   options: TxnOptions,
   judge: (model: string) => CheckResult,
 ): CheckResult {
   const all = withoutImplied(modelsOf(options)).map(judge);
-  // An order of time that one model asks for may be all that depends.
-  const related = all.filter((result) => !isUnrelated(result));
+  // The only dependencies may come from an order of time that one model requires.
+  const related = all.filter((result) => !hasNoDependencies(result));
   const results = related.length > 0 ? related : all;
   if (results.length === 1) return results[0];
   const valid = worst(results.map((result) => result.valid));
-  const telling = results.filter((result) => result.valid === valid);
+  const decisive = results.filter((result) => result.valid === valid);
   const maelstroms = asMaelstrom(results);
   const differs = results.some((result) => result.asMaelstrom !== undefined);
   return {
-    ...combine(...telling.map(onlyNew)),
+    ...combine(...decisive.map(withoutRepetitions)),
     ...(differs && { asMaelstrom: maelstroms }),
-    details: telling.map((it) => it.details ?? {}).reduce(joined),
+    details: decisive.map(({ details = {} }) => details).reduce(mergeDetails),
   };
 }
 
-/** Whether it is open only since no transaction depends on another. */
-const isUnrelated = ({ anomalies = [] }: CheckResult) =>
-  anomalies.length > 0 &&
-  anomalies.every(({ type }) => type === "empty-transaction-graph");
+/** Checks whether a verdict is unknown only for lack of dependencies. */
+function hasNoDependencies({ anomalies = [] }: CheckResult): boolean {
+  return anomalies.length > 0 &&
+    anomalies.every(({ type }) => type === "empty-transaction-graph");
+}
 
-/** Each once, and none that another one implies. */
+/** Removes duplicate models and those that another one implies. */
 function withoutImplied(models: readonly string[]): string[] {
   const names = new Map(models.map((model) => [canonical(model), model]));
   return [...names].filter(([name]) =>
@@ -75,33 +83,38 @@ function withoutImplied(models: readonly string[]): string[] {
   ).map(([, model]) => model);
 }
 
-/** A result without what those before it tell already. */
-function onlyNew(
+/** Removes the types of anomalies that earlier results already report. */
+function withoutRepetitions(
   result: CheckResult,
-  place: number,
+  position: number,
   results: readonly CheckResult[],
 ): CheckResult {
-  const before = results.slice(0, place);
-  const types = new Set(
-    before.flatMap(({ anomalies = [] }) => anomalies.map(({ type }) => type)),
+  const known = new Set(
+    results.slice(0, position)
+      .flatMap(({ anomalies = [], findings = [] }) => [
+        ...anomalies,
+        ...findings,
+      ])
+      .map(({ type }) => type),
   );
-  const told = new Set(before.flatMap((it) => it.explanation ?? []));
-  const { anomalies = [], evidence = [], explanation = [], stories } = result;
+  const { anomalies = [], evidence = [], findings = [] } = result;
   return {
     ...result,
-    anomalies: anomalies.filter(({ type }) => !types.has(type)),
-    evidence: evidence.filter((it) =>
-      it.kind === "linearization" || !types.has(it.anomaly)
+    anomalies: anomalies.filter(({ type }) => !known.has(type)),
+    evidence: evidence.filter((item) =>
+      item.kind === "linearization" || !known.has(item.anomaly)
     ),
-    explanation: explanation.filter((it) => !told.has(it)),
-    ...(stories && { stories: stories.filter(({ type }) => !types.has(type)) }),
+    // Each `undecided` finding is about a different model.
+    ...reported(
+      findings.filter(({ type }) => type === "undecided" || !known.has(type)),
+    ),
   };
 }
 
 type Details = NonNullable<CheckResult["details"]>;
 
-/** Lists and records of both, each item once. */
-function joined(a: Details, b: Details): Details {
+/** Merges the lists and records of two results, without duplicates. */
+function mergeDetails(a: Details, b: Details): Details {
   const all: Record<string, unknown> = { ...b, ...a };
   for (const [key, more] of Object.entries(b)) {
     const known = a[key];

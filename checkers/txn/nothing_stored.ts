@@ -1,62 +1,102 @@
 /**
+ * Detects a store that acknowledges writes but never returns them.
+ *
  * @module
  */
+import { describedDraft, operationsIn } from "../findings/build.ts";
+import { microOperationsOf, readFact } from "../findings/micro_operations.ts";
+import { say, token } from "../findings/sentence.ts";
+import { reported } from "../findings/stories.ts";
+import { isNothing } from "../findings/words.ts";
 import { type History, type Op, who } from "../history.ts";
 import { type CheckResult } from "../result.ts";
-import { stringifyJson } from "../util/json.ts";
-import { toldStory } from "../findings/build.ts";
+import { sameJson, stringifyJson } from "../util/json.ts";
+import { transactionStep } from "./descriptions.ts";
+import { isZeroValue } from "./register/versions.ts";
 import { named } from "./result.ts";
 
-/** So many reads that find nothing are no chance. */
-const ENOUGH = 50;
+/** The number of missed writes that cannot be explained by a slow store. */
+const MIN_MISSED_WRITES = 50;
+
+/** A client's latest acknowledged write to a key. */
+interface Write {
+  readonly writer: Op;
+  readonly key: unknown;
+  readonly value: unknown;
+}
+
+/** A write that a later read by the same client did not return. */
+interface MissedWrite extends Write {
+  readonly reader: Op;
+}
+
+/** Checks for the values that nodes return for a key that was never written. */
+export function isEmptyValue(value: unknown): boolean {
+  return isNothing(value) || isZeroValue(value);
+}
 
 /**
- * Whether anybody ever saw anything. A database that answers every read with
- * `null` satisfies read committed to the letter: no write is seen that must not
- * be. But no store is so late that of many reads that followed an acknowledged
- * write of their session to the same key not one shows it, or any other write.
+ * Checks that reads depend on writes at all.
+ *
+ * A store that returns the initial state for every read technically satisfies
+ * read committed. The history is therefore rejected if all reads return an empty
+ * value or all return the same constant, although many of them follow their own
+ * client's write to the key. Reads of a key that the same transaction has written
+ * are ignored, because a node can answer them without storing anything.
  */
 export function checkNothingStored(history: History): CheckResult {
-  const written = new Map<Op["process"], Set<unknown>>();
-  let followed = 0;
-  let example: string | undefined;
-  for (const op of history) {
-    const { type, f, process, value } = op;
-    if (type !== "ok" || f !== "txn" || !Array.isArray(value)) continue;
-    const before = written.getOrInsertComputed(process, () => new Set());
-    const own = new Set<unknown>();
-    for (const mop of value) {
-      if (!Array.isArray(mop)) continue;
-      const [f, key, read] = mop;
+  const writes = new Map<Op["process"], Map<unknown, Write>>();
+  const missed: MissedWrite[] = [];
+  let first: { readonly value: unknown } | undefined;
+  let isConstant = true;
+  let isEmpty = true;
+  for (const event of history) {
+    if (event.type !== "ok" || event.f !== "txn") continue;
+    const latest = writes.getOrInsertComputed(event.process, () => new Map());
+    for (const { f, key, value } of microOperationsOf(event)) {
       if (f !== "r") {
-        own.add(key);
+        latest.set(key, { writer: event, key, value });
         continue;
       }
-      if (own.has(key)) continue; // its own write, stored or not
-      const isNothing = (read ?? null) === null ||
-        (Array.isArray(read) && read.length === 0);
-      if (!isNothing) return { valid: true };
-      if (!before.has(key)) continue;
-      followed++;
-      example ??= `op ${op.index} of ${who(op)} found nothing at key ` +
-        stringifyJson(key);
+      const write: Write | undefined = latest.get(key);
+      if (write?.writer === event) continue;
+      first ??= { value };
+      isConstant &&= sameJson(value, first.value);
+      isEmpty &&= isEmptyValue(value);
+      if (!isConstant && !isEmpty) return { valid: true };
+      if (write !== undefined && !sameJson(value, write.value)) {
+        missed.push({ ...write, reader: event });
+      }
     }
-    for (const key of own) before.add(key);
   }
-  if (followed < ENOUGH) return { valid: true };
-  const explanation = [
-    `nothing-stored: of ${followed} reads of keys that their own session had ` +
-    `written before, not one found anything, nor did any other read. First ` +
-    `${example}.`,
-  ];
+  if (missed.length < MIN_MISSED_WRITES) return { valid: true };
+  const result = isConstant ? [token(first?.value)] : say`an empty value`;
+  const [{ writer, reader, key, value }] = missed;
+  const explanation = `nothing-stored: no read depended on the writes of ` +
+    `earlier transactions, although ${missed.length} reads followed their ` +
+    `own client's write to the key. The first is op ${reader.index} of ` +
+    `${who(reader)}, which read key ${stringifyJson(key)}.`;
+  const finding = describedDraft("nothing-stored", {
+    headline:
+      say`Nothing is stored: reads return ${result}, whatever earlier transactions wrote`,
+    remarks: [
+      say`${missed.length} of these reads followed an acknowledged write to the same key by the same client.`,
+    ],
+    steps: operationsIn(history, [writer.index, reader.index])
+      .map((operation) => transactionStep(operation, [key])),
+    facts: [readFact(reader, key, value)],
+  }, explanation);
   return {
     valid: false,
     asMaelstrom: {
       valid: true,
       ignores: ["whether anything is stored at all"],
     },
-    ...named([{ type: "nothing-stored", count: followed, explanation }]),
-    explanation,
-    stories: [toldStory("nothing-stored", {}, explanation[0])],
+    ...named([{
+      type: "nothing-stored",
+      count: missed.length,
+      explanation: [explanation],
+    }]),
+    ...reported([{ ...finding, key }]),
   };
 }

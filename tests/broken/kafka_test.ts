@@ -1,6 +1,6 @@
 /**
- * Kafka nodes with a flaw each, and the anomaly that gives them away; and sound
- * ones that must pass.
+ * Correct Kafka nodes, which must pass, and broken ones, which must be reported
+ * with the right anomaly.
  *
  * @module
  */
@@ -9,8 +9,16 @@ import kafka from "../../kafka.ts";
 import { type Program } from "../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../workbench/cli/options.ts";
 import { simulate } from "../../workbench/run/run.ts";
+import {
+  assertVerified,
+  describeFindings,
+  findingTypes,
+} from "../support/verified_findings.ts";
+import { loadWording } from "../support/wording.ts";
 import { brokenNodes, localCommits, long } from "./kafka_cases.ts";
 import { node, type Pair } from "./kafka_nodes.ts";
+
+const wording = await loadWording(import.meta.url);
 
 function run(program: Program, flags = "") {
   const all = "-w kafka --bin - --seed broken --node-count 2 --concurrency 2n" +
@@ -92,7 +100,7 @@ for (const [name, program] of Object.entries(sound)) {
   });
 }
 
-Deno.test("kafka: who reads a long log one message at a time is given time to: valid", async () => {
+Deno.test("kafka: the final phase is long enough to poll a long log one message at a time", async () => {
   const program = sound["polls of one message"];
   const { valid, explanation } = await run(program, long);
   assert.equal(valid, true, explanation.join("\n"));
@@ -106,13 +114,45 @@ for (
   )
 ) {
   Deno.test(`kafka: ${name}: ${anomaly}`, async () => {
-    const { valid, workload, explanation } = await run(
+    const { valid, workload, explanation, history } = await run(
       program,
       `--time-limit 5 ${flags}`.trimEnd(),
     );
     assert.ok(`${workload.details?.errorTypes}`.split(",").includes(anomaly));
     assert.equal(valid, isAllowed === true, explanation.join("\n"));
-    if (isAllowed) assert.match(`${workload.notes}`, new RegExp(anomaly));
-    else assert.match(explanation.join(), new RegExp(`kafka, ${anomaly} \\(`));
+    if (isAllowed) assert.ok(workload.notes?.length);
+    else assert.ok(findingTypes(workload).includes(anomaly));
+    assertVerified(workload, history);
   });
 }
+
+// -------------------------------------------------------------- beginners' bugs
+
+const beginnerBugs: Record<string, Program> = {
+  "poll-ignores-offset": node((logs) => ({ read: (key) => logs.read(key, 0) })),
+  "poll-starts-early": brokenNodes["polls begin one too early"].program,
+  "poll-starts-late": node((logs) => ({
+    read: (key, from) => logs.read(key, from + 1),
+  })),
+  "offsets-shifted": node((logs) => ({
+    append: async (key, message) => await logs.append(key, message) + 1,
+  })),
+  "changed-types": brokenNodes["numbers become strings"].program,
+  "definite-error-took-effect":
+    brokenNodes["a send is refused, but happens"].program,
+};
+
+for (const [cause, program] of Object.entries(beginnerBugs)) {
+  Deno.test(`kafka: the first finding has the cause ${cause}`, async (t) => {
+    const { workload, history } = await run(program, "--time-limit 3");
+    assert.equal(workload.findings?.[0].cause?.type, cause);
+    wording.assert(t, describeFindings(workload, history));
+  });
+}
+
+Deno.test("kafka: polls that skip only sometimes are not called off by one", async () => {
+  const { program } = brokenNodes["polls return the newest messages only"];
+  const { workload } = await run(program, "--time-limit 3");
+  assert.equal(findingTypes(workload)[0], "poll-skip");
+  assert.equal(workload.findings?.[0].cause, undefined);
+});

@@ -1,11 +1,19 @@
 import assert from "node:assert/strict";
-import { type Program } from "../../lib/maelstrom.ts";
+import { type Program, type RegisterOp } from "../../lib/maelstrom.ts";
 import { checkListAppend } from "../../checkers/txn/list/list_append.ts";
 import { checkRwRegister } from "../../checkers/txn/register/rw_register.ts";
 import { parseTestOptions } from "../../workbench/cli/options.ts";
 import { simulate } from "../../workbench/run/run.ts";
+import {
+  assertVerified,
+  describeFindings,
+  findingTypes,
+} from "../support/verified_findings.ts";
+import { loadWording } from "../support/wording.ts";
 import { brokenNodesOf, type Workload } from "./txn_cases.ts";
 import * as nodes from "./txn_nodes.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const workloads = {
   "txn-list-append": checkListAppend,
@@ -44,22 +52,19 @@ for (const workload of ["txn-list-append", "txn-rw-register"] as const) {
       assert.equal(result.valid, false);
       const check = (model: string) =>
         workloads[workload](result.history, { consistencyModels: [model] });
-      const { valid, explanation, details: { anomalyTypes } = {} } = check(
-        breaks,
-      );
-      assert.equal(valid, false);
-      const found = [anomalyTypes].flat();
+      const broken = check(breaks);
+      assert.equal(broken.valid, false);
+      const found = [broken.details?.anomalyTypes].flat();
       assert.ok(found.includes(anomaly), `${anomaly} is not in ${found}`);
-      const words = explanation?.join("\n") ?? "";
-      assert.match(words, new RegExp(`\\b${anomaly} \\(\\d+\\)`));
-      assert.match(words, /\bops? \d+ /i);
+      assert.ok(broken.findings?.[0].steps.length);
+      assertVerified(broken, result.history);
       if (keeps === undefined) return;
       const weaker = check(keeps);
       assert.equal(weaker.valid, true, weaker.explanation?.join("\n"));
     });
   }
 
-  Deno.test(`${workload}: a node that keeps all in one register of lin-kv is right`, async () => {
+  Deno.test(`${workload}: a node that keeps its state in one lin-kv register is valid`, async () => {
     const result = await run(
       nodes.oneRegister(),
       workload,
@@ -74,13 +79,47 @@ for (const workload of ["txn-list-append", "txn-rw-register"] as const) {
   });
 }
 
-Deno.test("txn-list-append: a reply that is no list is shown beside what was expected", async () => {
-  const { explanation } = await run(
+Deno.test("txn-list-append: a read that returns no list is invalid", async (t) => {
+  const { valid, workload, history } = await run(
     nodes.scalars(),
     "txn-list-append",
     "--rate 50 --time-limit 5",
   );
-  const words = explanation.join("\n");
-  assert.match(words, /with .*\["r",\d+,0\]/);
-  assert.match(words, /expected .*\["r", any, \[any\]\]/);
+  assert.equal(valid, false);
+  assert.deepEqual(findingTypes(workload), ["malformed-answer"]);
+  wording.assert(t, describeFindings(workload, history));
+});
+
+/** Returns a node that stores nothing and rewrites each micro-operation. */
+function stateless(answer: (operation: RegisterOp) => RegisterOp): Program {
+  return (node) =>
+    node.serve("txn-rw-register", {
+      txn: ({ txn }) => ({ type: "txn_ok", txn: txn.map(answer) }),
+    });
+}
+
+for (const constant of [null, 0, "", false, [], 1, -1]) {
+  const name = JSON.stringify(constant);
+  Deno.test(`txn-rw-register: a node that always reads ${name} stores nothing`, async (t) => {
+    const { valid, workload, history } = await run(
+      stateless(([f, key, value]) =>
+        f === "r" ? [f, key, constant] : [f, key, value]
+      ),
+      "txn-rw-register",
+      "--rate 500 --time-limit 2 --consistency-models read-uncommitted",
+    );
+    assert.equal(valid, false);
+    assert.equal(findingTypes(workload)[0], "nothing-stored");
+    wording.assert(t, describeFindings(workload, history));
+  });
+}
+
+Deno.test("txn-rw-register: keys that come back as strings are named as the cause", async (t) => {
+  const { workload, history } = await run(
+    stateless(([f, key, value]) => [f, `${key}`, value]),
+    "txn-rw-register",
+    "--rate 50 --time-limit 1",
+  );
+  assert.equal(workload.findings?.[0].cause?.type, "changed-types");
+  wording.assert(t, describeFindings(workload, history));
 });

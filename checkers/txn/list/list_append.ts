@@ -9,6 +9,7 @@
 import { type History } from "../../history.ts";
 import { stringifyJson } from "../../util/json.ts";
 import { Anomalies, Status } from "../../findings/anomalies.ts";
+import { type Recheck } from "../../findings/failed_writes.ts";
 import { canonical, friendly } from "../../dependencies/consistency_models.ts";
 import { Rel, type RelName } from "../../dependencies/cycles.ts";
 import { EdgeList, groups, IntList } from "../../dependencies/graph.ts";
@@ -68,13 +69,13 @@ export function checkListAppend(
     history,
     "append",
     options,
-    (txns, model) => judge(txns, model).result,
+    (txns, model, recheck) => judge(txns, model, recheck).result,
   );
 }
 
-function judge(txns: Transactions, model: string) {
+function judge(txns: Transactions, model: string, recheck?: Recheck) {
   const checker = new ListAppend(new ListVersions(txns));
-  const result = checker.check({ consistencyModels: [model] });
+  const result = checker.check({ consistencyModels: [model] }, recheck);
   return { result, anomalies: checker.found };
 }
 
@@ -89,7 +90,7 @@ class ListAppend {
     return this.#anomalies;
   }
 
-  check(options: TxnOptions): CheckResult {
+  check(options: TxnOptions, recheck?: Recheck): CheckResult {
     const { txns } = this.lists;
     const prohibited = prohibitedBy(options);
     checkLists(this.lists, this.#anomalies, showsUndone(prohibited));
@@ -111,7 +112,7 @@ class ListAppend {
     const unseen = added.map((type) => [type, "appends that nobody saw"]);
     const result = verdict(
       this.#anomalies,
-      options,
+      { history: txns.history, options, recheck },
       {
         ...doubts,
         isEmpty: doubts.isEmpty && choice === undefined,

@@ -1,13 +1,16 @@
 import { type History, NEMESIS, type Op, who } from "../../history.ts";
-import { type CheckResult } from "../../result.ts";
+import { type Anomaly, type CheckResult } from "../../result.ts";
 import { parseJson, stringifyJson } from "../../util/json.ts";
-import { actor, capital, nameOf } from "../../findings/words.ts";
-import { type Description } from "../../findings/finding.ts";
-import { say, token } from "../../findings/sentence.ts";
-import { toldStory } from "../../findings/build.ts";
+import { capital, drawn, nameOf } from "../../findings/words.ts";
+import { type Draft, type Step } from "../../findings/finding.ts";
+import { say } from "../../findings/sentence.ts";
+import { describedDraft, eventStep } from "../../findings/build.ts";
+import { readFact } from "../../findings/micro_operations.ts";
+import { reported } from "../../findings/stories.ts";
+import { isEmptyValue } from "../nothing_stored.ts";
 import { named } from "../result.ts";
 
-/** How many keys are shown. */
+/** The number of keys that an explanation lists. */
 const SHOWN = 3;
 
 /** A value of a key, and the first final read that found it. */
@@ -17,29 +20,37 @@ interface Found {
   readonly text: string;
 }
 
-/** What final reads found: at first, or when they were asked again. */
+/** The results of the first round of final reads, or of the second. */
 interface Round {
-  /** How many were asked, and how many answered. */
+  /** The number of events in the round, and of successful reads. */
   readonly asked: number;
   readonly answered: number;
-  /** By key, each value once. */
+  /** The distinct values of each key. */
   readonly found: ReadonlyMap<string, readonly Found[]>;
-  /** By key, two values of which no late write explains the difference. */
+  /** For each divergent key, two values whose difference no late write explains. */
   readonly divergent: ReadonlyMap<string, readonly [Found, Found]>;
 }
 
+/** An acknowledged write to a key that a final read found empty. */
+interface Forgotten {
+  readonly key: unknown;
+  readonly value: unknown;
+  readonly writer: Op;
+  readonly read: Found;
+}
+
 /**
- * Whether the last transactions, which begin after the faults have ended and
- * the nodes had time to exchange what they know, all read the same, and
- * something where something was written. Where nodes were killed the latter is
- * not asked: whether a write survives that is another promise.
+ * Checks that the final reads agree, and that they find a value in every key that
+ * was written. They begin after the faults have ended and the nodes have had time
+ * to replicate. If nodes were killed, empty keys are accepted, because durability
+ * is a separate guarantee.
  *
- * A write of unknown fate may still land between two of them. So they may differ
- * by such writes, if nobody had read these before; who asks again later
- * ({@linkcode isLanding}) sees whether they reach all.
+ * An indeterminate write may still take effect between two final reads. They may
+ * therefore differ by such writes, unless a client had read them before. A second
+ * round ({@linkcode isLanding}) shows whether those writes reach every node.
  *
- * Consistency models say what may be seen together, not that anybody sees
- * anything soon: a node that keeps its writes to itself satisfies most of them.
+ * Consistency models restrict which writes are seen together, not how soon. A node
+ * that never replicates its writes satisfies most of them.
  */
 export function checkConvergence(history: History): CheckResult {
   const first = roundOf(history, false);
@@ -50,7 +61,7 @@ export function checkConvergence(history: History): CheckResult {
       name,
       `Key ${name} was ${one.text} at op ${one.op.index} of ` +
       `${who(one.op)} and ${other.text} at op ${other.op.index} of ` +
-      `${who(other.op)}, long after the last write and the last fault.`,
+      `${who(other.op)}, both of them final reads.`,
     ]),
   );
   const asMaelstrom = {
@@ -64,55 +75,52 @@ export function checkConvergence(history: History): CheckResult {
       valid: "unknown",
       asMaelstrom,
       ...named([{ type: "too-few-final-reads", count: 1 }]),
-      explanation: [
-        "Convergence: fewer than two clients were answered in the end.",
-      ],
+      ...reported([describedDraft(
+        "too-few-final-reads",
+        { headline: say`Fewer than two final reads succeeded` },
+        "Convergence cannot be checked, because fewer than two final reads " +
+          "succeeded.",
+      )]),
     };
   }
   const forgotten = findForgotten(
     history,
     (key) =>
-      !divergent.has(key) &&
-      [first, second].some(({ found }) =>
-        found.get(key)?.some(({ text }) => text === "null")
-      ),
+      divergent.has(key) ? undefined : [first, second]
+        .flatMap(({ found }) => found.get(key) ?? [])
+        .find(({ value }) => isEmptyValue(value)),
   );
   if (divergent.size + forgotten.length === 0) return { valid: true };
-  const anomalies = [
-    ...tell(
-      "divergence",
-      "nodes that could talk to each other did not agree " +
-        "in the end",
-      [...divergent.values()],
+  const divergence = anomalyOf(
+    "divergence",
+    "the nodes did not converge after the faults had ended",
+    [...divergent.values()],
+  );
+  const losses = anomalyOf(
+    "forgotten",
+    "final reads found a key empty although a write to it had been acknowledged",
+    forgotten.map(({ key, value, writer }) =>
+      `Key ${stringifyJson(key)} was empty, but op ${writer.index} of ` +
+      `${who(writer)} had written ${stringifyJson(value)} to it.`
     ),
-    ...tell(
-      "forgotten",
-      "in the end nodes read nothing where a write had " +
-        "been acknowledged",
-      forgotten,
-    ),
-  ];
+  );
   return {
     valid: false,
     asMaelstrom,
-    ...named(anomalies, {
+    ...named([...divergence, ...losses], {
       divergentKeyCount: divergent.size,
       forgottenKeyCount: forgotten.length,
     }),
-    explanation: anomalies.flatMap(({ explanation }) => explanation),
-    stories: anomalies.map(({ type, explanation: [exactly] }) =>
-      toldStory(
-        type,
-        type === "divergence" ? tellDifference(differences) : {},
-        exactly,
-      )
-    ),
+    ...reported([
+      ...divergence.map((anomaly) => divergenceFinding(anomaly, differences)),
+      ...losses.map((anomaly) => forgottenFinding(anomaly, forgotten[0])),
+    ]),
   };
 }
 
 /**
- * Whether final reads differ, but only by writes of unknown fate that may have
- * landed in between: then they are to be made once more, marked as `again`.
+ * Checks whether the final reads differ only by indeterminate writes that may have
+ * taken effect between them. If so, the reads must be repeated, marked `again`.
  */
 export function isLanding(history: History): boolean {
   const { found, divergent } = roundOf(history, false);
@@ -120,20 +128,45 @@ export function isLanding(history: History): boolean {
     [...found.values()].some(({ length }) => length > 1);
 }
 
-/** Of which key nodes read different values in the end. */
-function tellDifference(
+function divergenceFinding(
+  { type, explanation = [] }: Anomaly,
   differences: ReadonlyMap<string, readonly [Found, Found]>,
-): Description {
-  const [[key, pair]] = differences;
-  const name = nameOf(parseJson(key));
-  return {
-    headline: say`In the end, nodes disagree about ${name}`,
-    steps: pair.map(({ op, value }) => ({
-      at: op.time / 1e6,
-      text: say`${capital(actor(op))} read ${token(value)} from ${name}.`,
-      operation: op.index,
-    })),
+): Draft {
+  const [[name, reads]] = differences;
+  const key = parseJson(name);
+  const description = {
+    headline: say`The final reads of ${nameOf(key)} disagree`,
+    steps: reads.map((read) => finalReadStep(read, key)),
   };
+  return { ...describedDraft(type, description, ...explanation), key };
+}
+
+function forgottenFinding(
+  { type, explanation = [] }: Anomaly,
+  { key, value, writer, read }: Forgotten,
+): Draft {
+  const client = capital(who(writer));
+  const description = {
+    headline: say`A final read found ${
+      nameOf(key)
+    } empty, although a write to it had been acknowledged`,
+    steps: [
+      eventStep(
+        writer,
+        say`${client} wrote ${drawn(value)} to ${nameOf(key)}.`,
+      ),
+      finalReadStep(read, key),
+    ].toSorted((a, b) => a.at - b.at),
+    facts: [readFact(read.op, key, value)],
+  };
+  return { ...describedDraft(type, description, ...explanation), key };
+}
+
+function finalReadStep({ op, value }: Found, key: unknown): Step {
+  const text = say`${capital(who(op))} read ${drawn(value)} from ${
+    nameOf(key)
+  }.`;
+  return eventStep(op, text);
 }
 
 function roundOf(history: History, isAgain: boolean): Round {
@@ -145,10 +178,10 @@ function roundOf(history: History, isAgain: boolean): Round {
   for (const op of reads) {
     for (const [, key, value] of op.value as [string, unknown, unknown][]) {
       const values = found.getOrInsertComputed(stringifyJson(key), () => []);
-      // A list that nobody appended to may be empty or not be there.
+      // A list without appends may be read as empty or as missing.
       const isEmpty = Array.isArray(value) && value.length === 0;
       const text = stringifyJson(isEmpty ? null : value);
-      if (values.some((it) => it.text === text)) continue;
+      if (values.some((other) => other.text === text)) continue;
       values.push({ op, value, text });
     }
   }
@@ -169,7 +202,7 @@ function roundOf(history: History, isAgain: boolean): Round {
   };
 }
 
-/** By key, what was written with unknown fate, and not read before an event. */
+/** Returns the indeterminate writes of each key that were not read before an event. */
 function lateWrites(history: History, start: number): Map<string, Set<string>> {
   const late = new Map<string, Set<string>>();
   const open = new Map<Op["process"], Op>();
@@ -202,7 +235,7 @@ function lateWrites(history: History, start: number): Map<string, Set<string>> {
   return late;
 }
 
-/** Two values of a key that differ by more than late writes. */
+/** Finds two values of a key that differ by more than late writes. */
 function findDifference(
   values: readonly Found[],
   late: ReadonlySet<string>,
@@ -215,7 +248,7 @@ function findDifference(
   return undefined;
 }
 
-/** Whether lists are the same but for late appends that one of them lacks. */
+/** Checks whether two lists are equal except for late appends that one lacks. */
 function isSame(a: Found, b: Found, late: ReadonlySet<string>): boolean {
   if (late.size === 0) return false; // their texts differ
   const [one, other] = [a, b].map(({ value }) =>
@@ -227,37 +260,43 @@ function isSame(a: Found, b: Found, late: ReadonlySet<string>): boolean {
   return common(one, new Set(other)) === common(other, new Set(one));
 }
 
-/** A sentence for each such key with an acknowledged write. */
+/**
+ * Returns the last acknowledged write of each key that a final read found empty.
+ *
+ * @param emptyRead returns that read for a key in JSON
+ */
 function findForgotten(
   history: History,
-  isEmpty: (key: string) => boolean,
-): string[] {
+  emptyRead: (key: string) => Found | undefined,
+): Forgotten[] {
   const isKill = ({ process, f, value }: Op) =>
     process === NEMESIS && f === "kill" &&
     Array.isArray(value) && value.length > 0;
   if (history.some(isKill)) return [];
-  const found = new Map<string, string>();
+  const found = new Map<string, Forgotten>();
   for (const op of history) {
     const { type, f, value } = op;
     if (type !== "ok" || f !== "txn" || !Array.isArray(value)) continue;
     for (const [f, key, written] of value) {
       const name = stringifyJson(key);
-      if (f === "r" || !isEmpty(name)) continue;
-      found.set(
-        name,
-        `Key ${name} was empty, but ${stringifyJson(written)} had been ` +
-          `written to it at op ${op.index} of ${who(op)}.`,
-      );
+      const read = f === "r" ? undefined : emptyRead(name);
+      if (read === undefined) continue;
+      found.set(name, { key, value: written, writer: op, read });
     }
   }
   return [...found.values()];
 }
 
-function tell(type: string, what: string, keys: readonly string[]) {
+/** @param keys a sentence for each affected key */
+function anomalyOf(
+  type: string,
+  definition: string,
+  keys: readonly string[],
+): Anomaly[] {
   if (keys.length === 0) return [];
   const more = keys.length - SHOWN;
   const paragraph = [
-    `${type} (${keys.length}): ${what}.`,
+    `${type} (${keys.length}): ${definition}.`,
     ...keys.slice(0, SHOWN),
     ...(more > 0 ? [`... and ${more} more keys`] : []),
   ].join("\n");

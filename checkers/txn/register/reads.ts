@@ -9,10 +9,7 @@ import {
   Status,
   UncheckableError,
 } from "../../findings/anomalies.ts";
-import { type Op } from "../../history.ts";
-import { type Description } from "../../findings/finding.ts";
-import { say, token } from "../../findings/sentence.ts";
-import { brief, nameOf, show } from "../../findings/words.ts";
+import { brief, show } from "../../findings/words.ts";
 import { NOBODY, type RegisterVersions } from "./versions.ts";
 import { NIL, type Transactions } from "../transactions.ts";
 
@@ -32,21 +29,6 @@ export function checkRegisters(
   const check = new Check(versions, anomalies);
   check.checkReads();
   if (isOwnAsked) check.findMissedOwnWrites();
-}
-
-/** What is taken for granted where no other transaction wrote what was read. */
-function tellUnwritten(
-  { node }: Op,
-  key: unknown,
-  value: unknown,
-): Description {
-  const [it, where] = [token(value), nameOf(key)];
-  const assumed =
-    say`Keys begin empty, and no other transaction wrote ${it} to ${where}.`;
-  const advice =
-    say`If it was there before, begin the history with a transaction that writes it, and write no value twice.`;
-  // The workbench, which names nodes, records all from the beginning.
-  return { remarks: node === undefined ? [assumed, advice] : [assumed] };
 }
 
 class Check {
@@ -113,13 +95,21 @@ class Check {
     if (writer !== NOBODY) this.versions.happened[writer] = 1;
     const isOwn = writer === t || overwriter === t;
     if (isOwn && !this.#hasWritten(t, m)) {
-      this.#bad("future-read", t, m, t, "which it was to write later");
+      this.#bad("future-read", t, m, t, "which it wrote only later");
     }
     if (writer === NOBODY && overwriter === NOBODY && aborted === NOBODY) {
       if (this.versions.canBeInitial(this.txns.values[v])) {
         this.versions.zeros.add(v);
-      } else this.#bad("garbage-read", t, m, NOBODY, "which nobody wrote");
+      } else {this.#bad(
+          "garbage-read",
+          t,
+          m,
+          NOBODY,
+          "which no transaction wrote",
+        );}
     }
+    // A transaction that read its own write observed no other transaction.
+    if (this.#hasWritten(t, m)) return;
     if (aborted !== NOBODY) {
       this.#bad("G1a", t, m, aborted, "which failed");
     }
@@ -156,7 +146,6 @@ class Check {
         explanation: `Op ${op.index} ${show(op.value)} read ` +
           `${stringifyJson(value)} of key ${stringifyJson(keys[key[m]])}` +
           `${by === "" ? "," : by} ${why}.`,
-        ...by === "" && { tell: () => tellUnwritten(op, keys[key[m]], value) },
       };
     });
   }

@@ -30,7 +30,8 @@ import {
 } from "../../dependencies/graph.ts";
 import { addCycles, type Reason } from "../../dependencies/explain_cycles.ts";
 import { type CheckResult } from "../../result.ts";
-import { meaningOf } from "../../findings/build.ts";
+import { type Recheck } from "../../findings/failed_writes.ts";
+import { reported } from "../../findings/stories.ts";
 import { brief, show } from "../../findings/words.ts";
 import { Accesses } from "./accesses.ts";
 import { disorders, findDisorder } from "../single_objects.ts";
@@ -48,13 +49,12 @@ import { registersOf } from "./registers.ts";
 import {
   addTimeOrders,
   asksTimeOfKeys,
-  forbidden,
   modelsOf,
   prohibitedBy,
   type TxnOptions,
   verdict,
 } from "../result.ts";
-import { tellStaleRead } from "./stale_read.ts";
+import { findStaleRead } from "./stale_read.ts";
 import { NIL, type Transactions } from "../transactions.ts";
 import { asks, findInvisible, invisible } from "../visibility.ts";
 import { inferredAnomalies } from "./weak_models.ts";
@@ -84,13 +84,18 @@ export function checkRwRegister(
     history,
     "w",
     options,
-    (txns, model) => judge(txns, model, canBeInitial).result,
+    (txns, model, recheck) => judge(txns, model, canBeInitial, recheck).result,
   );
 }
 
-function judge(txns: Transactions, model: string, canBeInitial: CanBeInitial) {
+function judge(
+  txns: Transactions,
+  model: string,
+  canBeInitial: CanBeInitial,
+  recheck?: Recheck,
+) {
   const checker = new RwRegister(new RegisterVersions(txns, canBeInitial));
-  const result = checker.check({ consistencyModels: [model] });
+  const result = checker.check({ consistencyModels: [model] }, recheck);
   return { result, anomalies: checker.found };
 }
 
@@ -116,7 +121,7 @@ class RwRegister {
     return this.#anomalies;
   }
 
-  check(options: TxnOptions): CheckResult {
+  check(options: TxnOptions, recheck?: Recheck): CheckResult {
     const { txns, versions } = this;
     const prohibited = prohibitedBy(options);
     checkRegisters(
@@ -152,35 +157,32 @@ class RwRegister {
       !(isCausal && !prohibited.has("G-single-item"));
     const result = verdict(
       this.#anomalies,
-      options,
+      { history: txns.history, options, recheck },
       { ...doubts, isIncomplete, undecided },
       { ...ours, ...dirty, ...ofOrders(inferred) },
     );
-    const told = this.#inShort(result, options);
-    return versions.zeros.size > 0 ? { ...told, notes: this.#notes() } : told;
+    const explained = this.#withStaleRead(result, options);
+    if (versions.zeros.size === 0) return explained;
+    return { ...explained, notes: this.#notes() };
   }
 
-  /** Where time counts, a plain stale read is told instead of a long proof. */
-  #inShort(result: CheckResult, options: TxnOptions): CheckResult {
+  /** Puts a stale read, which is easier to follow, before a long cycle. */
+  #withStaleRead(result: CheckResult, options: TxnOptions): CheckResult {
     const prohibited = prohibitedBy(options);
-    const [first, ...others] = result.stories ?? [];
+    const { findings = [] } = result;
     const isTimed = ["G-single-item-realtime", "realtime-order-violation"]
       .some((type) => prohibited.has(type));
-    if (first === undefined || first.steps.length <= 2 || !isTimed) {
-      return result;
-    }
-    const told = tellStaleRead(
+    const [first] = findings;
+    const isLongCycle = result.evidence?.some(({ kind }) => kind === "cycle") &&
+      first.key === undefined && first.steps.length > 2;
+    if (!isTimed || !isLongCycle) return result;
+    const stale = findStaleRead(
       this.txns,
       (key) => this.versions.isInitial(key),
+      modelsOf(options),
     );
-    return told === undefined ? result : {
-      ...result,
-      stories: [{
-        ...first,
-        ...told,
-        meaning: forbidden(meaningOf("stale", "") ?? [], modelsOf(options)),
-      }, ...others],
-    };
+    if (stale === undefined) return result;
+    return { ...result, ...reported([stale, ...findings]) };
   }
 
   /**
@@ -207,8 +209,8 @@ class RwRegister {
     );
     if (!registers.isAmbiguous) return { undecided, ...decision };
     const key = this.txns.keys[this.versions.hasNulls.indexOf(1)];
-    const why = `null was written to key ${stringifyJson(key)}: to read it ` +
-      `there may show that, or that nothing was written`;
+    const why = `null was written to key ${stringifyJson(key)}, so a ` +
+      "read of null may return either that write or the initial state";
     const doubtful = decision.holding.map((model) => `${model} (${why})`);
     return { ...decision, undecided: [...undecided, ...doubtful] };
   }
@@ -216,16 +218,12 @@ class RwRegister {
   #notes(): string[] {
     const { keyOf, keys, values } = this.txns;
     const [first] = this.versions.zeros;
+    const { size } = this.versions.zeros;
     return [
-      `Nobody ever wrote ${stringifyJson(values[first])} to key ` +
-      `${
-        stringifyJson(keys[keyOf[first]])
-      }, and it was read: it is taken for ` +
-      `the initial state of a key, as null is${
-        this.versions.zeros.size > 1
-          ? `; so it is at ${this.versions.zeros.size} keys`
-          : ""
-      }.`,
+      `Key ${stringifyJson(keys[keyOf[first]])} was read as ` +
+      `${stringifyJson(values[first])}, which no transaction wrote to it. ` +
+      "That value is treated as the initial state, like null." +
+      (size > 1 ? ` The same applies to ${size} values in all.` : ""),
     ];
   }
 

@@ -1,18 +1,22 @@
 /**
- * Registers that show what had been replaced before they were read: the plainest
- * proof that transactions do not follow real time.
+ * Finds a read of a register that had already been overwritten, which is the
+ * simplest proof that transactions do not respect real time.
  *
  * @module
  */
 import { countLeading } from "../../util/count_leading.ts";
 import { Status } from "../../findings/anomalies.ts";
-import { actor, capital, nameOf } from "../../findings/words.ts";
-import { stepsOf } from "../../findings/build.ts";
-import { type Description } from "../../findings/finding.ts";
-import { say, token } from "../../findings/sentence.ts";
+import { capital, nameOf } from "../../findings/words.ts";
+import { describedDraft, eventStep, meaningOf } from "../../findings/build.ts";
+import { type Draft, type Step } from "../../findings/finding.ts";
+import { readFact } from "../../findings/micro_operations.ts";
+import { plain, say, token } from "../../findings/sentence.ts";
+import { who } from "../../history.ts";
+import { transactionStep } from "../descriptions.ts";
+import { forbidden } from "../findings.ts";
 import { NIL, type Transactions } from "../transactions.ts";
 
-/** A committed write, by when its transaction began and ended. */
+/** A committed write, with the indices of its transaction's two events. */
 interface Write {
   readonly txn: number;
   readonly version: number;
@@ -21,26 +25,28 @@ interface Write {
 }
 
 /**
- * The first read of a value that was replaced before the reader began, by a
- * transaction that began only after the value's writer had ended; undefined if
- * there is none. Time: m log m for m reads and writes.
+ * Returns a finding for the first read of a value that was replaced before the
+ * reader began, by a transaction that began after the value's writer had ended.
+ * Takes O(m log m) time for m reads and writes.
  *
- * @param isInitial whether reading nothing of a key tells that it had its first
- * state
+ * @param isInitial whether a read of null from a key returns its initial state
+ * @param models the requested consistency models
  */
-export function tellStaleRead(
+export function findStaleRead(
   txns: Transactions,
   isInitial: (key: number) => boolean,
-): Description | undefined {
+  models: readonly string[],
+): Draft | undefined {
   const { count, start, status, isWrite, key, version } = txns;
-  const { ops, invocations, keys, values, history } = txns;
+  const { ops, invocations, keys } = txns;
   const writes = keys.map((): Write[] => []);
   const writeOf = new Map<number, Write>();
   for (let t = 0; t < count; t++) {
     if (status[t] !== Status.ok) continue;
     for (let m = start[t]; m < start[t + 1]; m++) {
       if (isWrite[m] === 0 || version[m] === NIL) continue;
-      const [begin, end] = [invocations[t].index, ops[t].index];
+      const begin = invocations[t].index;
+      const end = ops[t].index;
       const write = { txn: t, version: version[m], begin, end };
       writes[key[m]].push(write);
       writeOf.set(version[m], write);
@@ -61,27 +67,62 @@ export function tellStaleRead(
       );
       const other = latest[k][ended - 1]?.last;
       if (other === undefined || other.begin < (writer?.end ?? -1)) continue;
-      const value = token(values[other.version]);
-      const reader = capital(actor(ops[t]));
-      const involved = [writer?.txn, other.txn, t].flatMap((it) =>
-        it === undefined ? [] : [ops[it].index]
-      );
-      return {
-        headline: isNothing
-          ? say`${reader} found ${
-            nameOf(keys[k])
-          } empty, though ${value} was there`
-          : say`${reader} read ${
-            token(values[version[m]])
-          }, which ${value} had replaced`,
-        steps: stepsOf(history, involved, { key: keys[k], values: [] }),
-      };
+      return staleReadFinding(txns, t, m, writer, other, models);
     }
   }
   return undefined;
 }
 
-/** In the order of their ends, with the one up to there that began last. */
+/**
+ * @param read the micro-operation with which the reader returned the old value
+ * @param old the write of that value, or undefined for the initial state
+ */
+function staleReadFinding(
+  { ops, invocations, keys, key: keyOf, values }: Transactions,
+  reader: number,
+  read: number,
+  old: Write | undefined,
+  newer: Write,
+  models: readonly string[],
+): Draft {
+  const key = keys[keyOf[read]];
+  const oldValue = old === undefined ? null : values[old.version];
+  const newValue = values[newer.version];
+  const begin = (txn: number): Step =>
+    eventStep(
+      invocations[txn],
+      say`${capital(who(invocations[txn]))} began a transaction.`,
+    );
+  const end = (txn: number): Step =>
+    transactionStep({ invoke: invocations[txn], complete: ops[txn] }, [key]);
+  const client = capital(who(ops[reader]));
+  const headline = say`${client} read ${token(oldValue)} from ${
+    nameOf(key)
+  } after ${token(newValue)} had replaced it`;
+  const draft = describedDraft(
+    "stale",
+    {
+      headline,
+      steps: [
+        ...old === undefined ? [] : [end(old.txn), begin(newer.txn)],
+        end(newer.txn),
+        begin(reader),
+        end(reader),
+      ],
+      facts: [readFact(ops[reader], key, oldValue)],
+    },
+    `stale: ${plain(headline)}. Op ${newer.end} ended before op ${
+      invocations[reader].index
+    } began.`,
+  );
+  return {
+    ...draft,
+    key,
+    meaning: forbidden(meaningOf("stale", "") ?? [], models),
+  };
+}
+
+/** Sorts writes by their ends, each with the one so far that began last. */
 function latestOf(
   writes: readonly Write[],
 ): { readonly end: number; readonly last: Write }[] {

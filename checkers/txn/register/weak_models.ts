@@ -209,7 +209,7 @@ class Telling {
         `${stringifyJson(this.txns.keys[readKey[r]])} from ${a}`;
     }
     if (hasSessions && sessionOf[t] === sessionOf[other]) {
-      return `process ${this.#op(t).process} ran after ${a}`;
+      return `client ${this.#op(t).process} ran after ${a}`;
     }
     this.#ways ??= certainWays(
       this.registers,

@@ -4,6 +4,13 @@ import { plain } from "../../../checkers/findings/sentence.ts";
 import { toEdn } from "../../../workbench/store/edn.ts";
 import { NEMESIS, type Op } from "../../../checkers/history.ts";
 import { atNodes, type Event, history, op } from "../../support/history.ts";
+import {
+  describeFindings,
+  findingTypes,
+} from "../../support/verified_findings.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 type Pairs = readonly (readonly [offset: number, message: unknown])[];
 
@@ -45,13 +52,16 @@ function assertValid(...events: Event[]) {
   return result;
 }
 
-/** Exactly these anomalies, and all of them count. */
+/** Asserts exactly these violations, and returns the text of their findings. */
 function assertFound(anomalies: readonly string[], ...events: Event[]) {
   const result = check(...events);
   assert.deepEqual(result.details?.badErrorTypes, anomalies);
   assert.equal(result.valid, false);
-  assert.equal(result.explanation?.length, anomalies.length);
-  return result.explanation?.join("\n") ?? "";
+  assert.deepEqual(findingTypes(result).toSorted(), anomalies.toSorted());
+  return [
+    describeFindings(result, history(...events)),
+    ...result.explanation ?? [],
+  ].join("\n");
 }
 
 // ------------------------------------------------------------------ sound logs
@@ -111,7 +121,7 @@ Deno.test("kafka: a new process, as after a crash, begins where it likes", () =>
   );
 });
 
-Deno.test("kafka: a send of unknown fate may be polled or not", () => {
+Deno.test("kafka: a send with an unknown outcome may be polled or not", () => {
   assertValid(
     ...sendNot(0, "info", "k", "a"),
     ...sendNot(1, "info", "k", "b"),
@@ -161,14 +171,13 @@ Deno.test("kafka: clients that are behind one another are fine", () => {
 
 // ------------------------------------------------------------------- anomalies
 
-Deno.test("kafka: an acknowledged message before a polled one is lost", () => {
+Deno.test("kafka: an acknowledged message before a polled one is lost", (t) => {
   const text = assertFound(
     ["lost-write", "int-poll-skip", "unseen"],
     ...sends("a", "b", "c"),
     ...poll(1, { k: [[0, "a"], [2, "c"]] }),
   );
-  assert.match(text, /Message "b" of key "k", sent by process 9 at 0.003 s/);
-  assert.match(text, /> offset 1: message "b".*never polled/);
+  wording.assert(t, text);
 });
 
 Deno.test("kafka: an acknowledged message after all polled ones is unseen, not lost", () => {
@@ -179,7 +188,7 @@ Deno.test("kafka: an acknowledged message after all polled ones is unseen, not l
   );
 });
 
-Deno.test("kafka: a message that only a poll of unknown fate returned is lost", () => {
+Deno.test("kafka: a message that only a poll with an unknown outcome returned is lost", () => {
   assertFound(
     ["lost-write", "unseen"],
     ...sends("a", "b"),
@@ -198,7 +207,7 @@ Deno.test("kafka: a message that another one has replaced is lost", () => {
   );
 });
 
-Deno.test("kafka: of an operation of unknown fate all is lost that was not polled, if some was", () => {
+Deno.test("kafka: of an operation with an unknown outcome all is lost that was not polled, if some was", () => {
   const unsure = [
     ...op(0, "txn", [["send", "k", "a"], ["send", "l", "b"]], [
       ["send", "k", "a"],
@@ -215,7 +224,7 @@ Deno.test("kafka: of an operation of unknown fate all is lost that was not polle
   );
 });
 
-Deno.test("kafka: a send of unknown fate takes no offset unless it was polled", () => {
+Deno.test("kafka: a send with an unknown outcome takes no offset unless it was polled", () => {
   const unsure = [
     ...op(0, "txn", [["send", "k", 1], ["send", "l", 1]], [
       ["send", "k", [0, 1]],
@@ -232,13 +241,13 @@ Deno.test("kafka: a send of unknown fate takes no offset unless it was polled", 
   );
 });
 
-Deno.test("kafka: G1a, a failed send is polled", () => {
+Deno.test("kafka: G1a, a failed send is polled", (t) => {
   const text = assertFound(
     ["G1a"],
     ...sendNot(0, "fail", "k", "a"),
     ...poll(1, { k: [[0, "a"]] }),
   );
-  assert.match(text, /"a" of key "k", sent by process 0 .*which failed, was/);
+  wording.assert(t, text);
 });
 
 Deno.test("kafka: a message that nobody sent is polled", () => {
@@ -249,14 +258,14 @@ Deno.test("kafka: a message that nobody sent is polled", () => {
   );
 });
 
-Deno.test("kafka: a message at two offsets is a duplicate, and nothing else", () => {
+Deno.test("kafka: a message at two offsets is a duplicate, and nothing else", (t) => {
   const text = assertFound(
     ["duplicate"],
     ...send(0, "k", 1, "a"),
     ...send(0, "k", 2, "b"),
     ...poll(1, { k: [[1, "a"], [2, "b"], [3, "a"]] }),
   );
-  assert.match(text, /"a" was sent once, and stands at 2 offsets.*: 1, 3\./);
+  wording.assert(t, text);
 });
 
 Deno.test("kafka: a duplicate that a failed poll shows is one", () => {
@@ -276,7 +285,7 @@ Deno.test("kafka: one offset twice in a poll is out of order, no duplicate", () 
   );
 });
 
-Deno.test("kafka: two messages at one offset are inconsistent", () => {
+Deno.test("kafka: two messages at one offset are inconsistent", (t) => {
   const text = assertFound(
     ["inconsistent-offsets"],
     ...send(0, "k", 4, "a"),
@@ -284,18 +293,17 @@ Deno.test("kafka: two messages at one offset are inconsistent", () => {
     ...send(2, "k", 4, "b"),
     ...poll(3, { k: [[4, "b"]] }),
   );
-  assert.match(text, /Offset 4 of key "k".* message "a" and message "b"/);
+  wording.assert(t, text);
 });
 
-Deno.test("kafka: a poll that leaves out a message", () => {
+Deno.test("kafka: a poll that leaves out a message", (t) => {
   const text = assertFound(
     ["int-poll-skip"],
     ...sends("a", "b", "c"),
     ...poll(1, { k: [[0, "a"], [1, "b"], [2, "c"]] }),
     ...poll(2, { k: [[0, "a"], [2, "c"]] }),
   );
-  assert.match(text, /after offset 0 \(message "a"\) came offset 2.*past 1/);
-  assert.match(text, /> offset 1: message "b"/);
+  wording.assert(t, text);
 });
 
 Deno.test("kafka: a poll that leaves out a message which another sent only later", () => {
@@ -325,11 +333,11 @@ for (
     "after an assign that keeps the key": assign(1, ["l", "k"]),
     "after an assign that failed": op(1, "assign", ["l"], ["l"], "fail"),
     "after an empty poll": poll(1, { k: [] }),
-    "after a poll of unknown fate": poll(1, { k: [[1, "b"]] }, "fail"),
+    "after a poll with an unknown outcome": poll(1, { k: [[1, "b"]] }, "fail"),
     "after another process's assign": assign(2, ["l"]),
   })
 ) {
-  Deno.test(`kafka: a poll that skips a message ${how}`, () => {
+  Deno.test(`kafka: a poll that skips a message ${how}`, (t) => {
     const text = assertFound(
       ["poll-skip"],
       ...sends("a", "b", "c"),
@@ -338,10 +346,10 @@ for (
       ...between,
       ...poll(1, { k: [[2, "c"]] }),
     );
-    assert.match(text, /Process 1 polled key "k": after offset 0/);
+    wording.assert(t, text);
   });
 
-  Deno.test(`kafka: a poll that goes back ${how}`, () => {
+  Deno.test(`kafka: a poll that goes back ${how}`, (t) => {
     const text = assertFound(
       ["nonmonotonic-poll"],
       ...sends("a", "b", "c"),
@@ -349,11 +357,11 @@ for (
       ...between,
       ...poll(1, { k: [[0, "a"], [1, "b"], [2, "c"]] }),
     );
-    assert.match(text, /the same again/);
+    wording.assert(t, text);
   });
 }
 
-Deno.test("kafka: a poll of unknown fate can be the one that skips", () => {
+Deno.test("kafka: a poll with an unknown outcome can be the one that skips", () => {
   assertFound(
     ["poll-skip"],
     ...sends("a", "b", "c"),
@@ -363,17 +371,17 @@ Deno.test("kafka: a poll of unknown fate can be the one that skips", () => {
   );
 });
 
-Deno.test("kafka: one client's sends out of order", () => {
+Deno.test("kafka: one client's sends out of order", (t) => {
   const text = assertFound(
     ["nonmonotonic-send"],
     ...send(0, "k", 1, "b"),
     ...send(0, "k", 0, "a"),
     ...poll(1, { k: [[0, "a"], [1, "b"]] }),
   );
-  assert.match(text, /Process 0 sent to key "k": after offset 1/);
+  wording.assert(t, text);
 });
 
-Deno.test("kafka: where a send of unknown fate stands, polls tell", () => {
+Deno.test("kafka: where a send with an unknown outcome stands, polls tell", () => {
   assertFound(
     ["nonmonotonic-send"],
     ...send(0, "k", 7, "b"),
@@ -425,7 +433,7 @@ Deno.test("kafka: a transaction that polls what it sends", () => {
   );
 });
 
-Deno.test("kafka: G1c, two transactions that poll what the other sends", () => {
+Deno.test("kafka: G1c, two transactions that poll what the other sends", (t) => {
   const [begin, end] = txn(0, [["send", "k", "a"], ["poll"]], [
     ["send", "k", [0, "a"]],
     ["poll", { l: [[0, "b"]] }],
@@ -439,7 +447,7 @@ Deno.test("kafka: G1c, two transactions that poll what the other sends", () => {
     ]),
     end,
   );
-  assert.match(text, /T\d sent message "a" to key "k", which T\d polled/);
+  wording.assert(t, text);
 });
 
 Deno.test("kafka: G1c-realtime, a message is polled before it is sent", () => {
@@ -458,20 +466,20 @@ Deno.test("kafka: sends in another order than that of time, between clients, are
   );
 });
 
-Deno.test("kafka: a run in which nothing was sent or polled proves nothing", () => {
+Deno.test("kafka: a run in which nothing was sent or polled proves nothing", (t) => {
   for (const events of [[], assign(0, ["k"])]) {
     const { valid, explanation, details: { errorTypes } = {} } = checkKafka(
       history(...events),
     );
     assert.equal(valid, "unknown");
     assert.deepEqual(errorTypes, ["empty-transaction-graph"]);
-    assert.match(`${explanation}`, /too little happened/);
+    wording.assert(t, `${explanation}`);
   }
 });
 
 // ------------------------------------------------------------ from the beginning
 
-Deno.test("kafka: start-skip, a first poll that does not begin where it was to", () => {
+Deno.test("kafka: start-skip, a first poll that does not begin where it was to", (t) => {
   const log: Pairs = [[0, "a"], [1, "b"], [2, "c"]];
   const events = (extra: object, from: number) => [
     ...sends("a", "b", "c"),
@@ -485,10 +493,7 @@ Deno.test("kafka: start-skip, a first poll that does not begin where it was to",
     ["start-skip"],
     ...events({ seek_to_beginning: true }, 2),
   );
-  assert.match(
-    text,
-    /was to begin at offset 0, and got offset 2 first, past 2/,
-  );
+  wording.assert(t, text);
   const { asMaelstrom } = check(...events({ seek_to_beginning: true }, 2));
   assert.deepEqual(asMaelstrom, {
     valid: true,
@@ -518,7 +523,7 @@ Deno.test("kafka: where a first poll begins is forgotten with the key, and kept 
   assertFound(["start-skip"], ...events(["k", "l"]));
 });
 
-Deno.test("kafka: unseen-at-node, who polls from the beginning in the end and gets nothing more for seconds", () => {
+Deno.test("kafka: unseen-at-node, who polls from the beginning in the end and gets nothing more for seconds", (t) => {
   const last = (polls: number, gap: number, seen: boolean) => {
     const events = [
       ...sends("a", "b", "c"),
@@ -542,10 +547,9 @@ Deno.test("kafka: unseen-at-node, who polls from the beginning in the end and ge
   };
   const { explanation, details: { badErrorTypes } = {} } = last(10, 1e9, true);
   assert.deepEqual(badErrorTypes, ["unseen-at-node"]);
-  assert.match(`${explanation}`, /from offset 1 and got nothing, 10 times/);
-  assert.match(`${explanation}`, /2 messages that others had been given/);
+  wording.assert(t, `${explanation}`);
   // Messages that others see only later may come later here too.
-  assert.match(`${last(10, 1e9, false).explanation}`, /\. 1 message/);
+  wording.assert(t, `${last(10, 1e9, false).explanation}`);
   assert.deepEqual(last(4, 1e9, true).details?.badErrorTypes, []);
   assert.deepEqual(last(10, 1e8, true).details?.badErrorTypes, []);
 });
@@ -565,7 +569,7 @@ Deno.test("kafka: committed offsets, or the ones after them, are where clients g
   }
 });
 
-Deno.test("kafka: commit-skip, a committed offset that nobody committed", () => {
+Deno.test("kafka: commit-skip, a committed offset that nobody committed", (t) => {
   const text = assertFound(
     ["commit-skip"],
     ...sends("a", "b", "c"),
@@ -573,7 +577,7 @@ Deno.test("kafka: commit-skip, a committed offset that nobody committed", () => 
     ...assign(2, ["k"], { committed: { k: 2 } }),
     ...poll(3, { k: [[0, "a"], [1, "b"], [2, "c"]] }),
   );
-  assert.match(text, /committed was 0. Who starts at 2 misses message "b"/);
+  wording.assert(t, text);
 });
 
 Deno.test("kafka: offsets that someone tried to commit may be committed", () => {
@@ -590,7 +594,7 @@ Deno.test("kafka: offsets that someone tried to commit may be committed", () => 
   assert.deepEqual(result.details?.errorTypes, []);
 });
 
-Deno.test("kafka: a committed offset that went back is allowed, and reported", () => {
+Deno.test("kafka: a committed offset that went back is allowed, and reported", (t) => {
   const events = (k?: number) => [
     ...sends("a", "b", "c"),
     ...poll(1, { k: [[0, "a"], [1, "b"], [2, "c"]] }),
@@ -601,11 +605,11 @@ Deno.test("kafka: a committed offset that went back is allowed, and reported", (
   for (const k of [1, undefined]) {
     const { notes, details: { errorTypes } = {} } = assertValid(...events(k));
     assert.deepEqual(errorTypes, ["stale-commit"]);
-    assert.match(`${notes}`, /though process 1 .* had committed 2/);
+    wording.assert(t, `${notes}`);
   }
 });
 
-Deno.test("kafka: lost-commit, a commit that a node does not know in the end, if convergence is checked", () => {
+Deno.test("kafka: lost-commit, a commit that a node does not know in the end, if convergence is checked", (t) => {
   const events = (committed: Record<string, number>, final = true) => [
     ...sends("a", "b", "c"),
     ...poll(1, { k: [[0, "a"], [1, "b"]] }),
@@ -619,10 +623,7 @@ Deno.test("kafka: lost-commit, a commit that a node does not know in the end, if
   for (const committed of [{ k: 0 }, {} as Record<string, number>]) {
     const { explanation, details: { badErrorTypes } = {} } = found(committed);
     assert.deepEqual(badErrorTypes, ["lost-commit"]);
-    assert.match(
-      `${explanation}`,
-      /long after the last fault, though process 1 .*, had/,
-    );
+    wording.assert(t, `${explanation}`);
     assert.deepEqual(
       assertValid(...events(committed)).details?.errorTypes,
       ["stale-commit"],
@@ -654,18 +655,17 @@ Deno.test("kafka: lost-commit, a node that in the end knows no offset that was c
   assert.deepEqual(found(2, {}), []);
 });
 
-Deno.test("kafka: the story of a lost commit has the commit, and the answer", () => {
-  const told = (committed: Record<string, number>) =>
+Deno.test("kafka: the timeline of a lost commit has the commit and the reply", (t) => {
+  const stepsOf = (committed: Record<string, number>) =>
     checkKafka(onTwo(
       ...sends("a", "b"),
       ...poll(3, { k: [[0, "a"], [1, "b"]] }),
       ...assign(1, ["k"], { final: true, committed }),
-    )).stories?.[0].steps.map(({ text }) => plain(text));
-  assert.deepEqual(told({ k: 0 }), [
-    "Client 3 (n1) committed offset 1 of k.",
-    "Client 1 (n1) asked for the committed offset of k, and got 0.",
-  ]);
-  assert.match(`${told({})}`, /and got none\.$/);
+    )).findings?.[0].steps ?? [];
+  for (const steps of [stepsOf({ k: 0 }), stepsOf({})]) {
+    assert.deepEqual(steps.map(({ operation }) => operation), [5, 7]);
+    wording.assert(t, steps.map(({ text }) => plain(text)).join("\n"));
+  }
 });
 
 Deno.test("kafka: nonmonotonic-commit, a node that tells less than it told or acknowledged, if convergence is checked", () => {
@@ -694,7 +694,7 @@ Deno.test("kafka: nonmonotonic-commit, a node that tells less than it told or ac
   assert.deepEqual(found(4, 2, 1), ["nonmonotonic-commit"]);
 });
 
-Deno.test("kafka: unknown, if nobody tells the committed offsets in the end, and convergence is checked", () => {
+Deno.test("kafka: unknown, if nobody tells the committed offsets in the end, and convergence is checked", (t) => {
   const value = ["k"];
   const events = [
     ...sends("a"),
@@ -703,7 +703,7 @@ Deno.test("kafka: unknown, if nobody tells the committed offsets in the end, and
   ];
   const { valid, explanation } = checkKafka(onTwo(...events), converging);
   assert.equal(valid, "unknown");
-  assert.match(`${explanation}`, /no node answered in the end/);
+  wording.assert(t, `${explanation}`);
   assertValid(...events);
 });
 
@@ -734,17 +734,17 @@ Deno.test("kafka: the result counts all and shows some, under the anomaly's name
   assert.match(toEdn({ "G1c-realtime": { count: 1 } }), /:G1c-realtime /);
 });
 
-Deno.test("kafka: explanations name the node of a process", () => {
+Deno.test("kafka: explanations name the node of a process", (t) => {
   const { explanation } = checkKafka(
     atNodes(
       (process) => `n${process}`,
       history(...sends("a", "b"), ...poll(1, { k: [[1, "b"]] })),
     ),
   );
-  assert.match(`${explanation}`, /sent by process 9 \(node n9\) at 0.001 s/);
+  wording.assert(t, `${explanation}`);
 });
 
-Deno.test("kafka: a lost message's story names the kills around it", () => {
+Deno.test("kafka: the details of a lost message name the kills around it", (t) => {
   const kill = (f: string, value: unknown): Event => (
     { process: NEMESIS, type: "info", f, value }
   );
@@ -756,10 +756,7 @@ Deno.test("kafka: a lost message's story names the kills around it", () => {
       ...poll(2, { k: [[1, "b"]] }),
     ),
   );
-  assert.match(
-    `${explanation}`,
-    /Meanwhile n1 was killed, and down from 0\.\d+/,
-  );
+  wording.assert(t, `${explanation}`);
 });
 
 Deno.test("kafka: the worst lag, from when a message was known to when a poll without it began", () => {
@@ -799,10 +796,10 @@ Deno.test("kafka: the worst lag, from when a message was known to when a poll wi
   );
 });
 
-Deno.test("kafka: what is no history of sends and polls can't be checked", () => {
+Deno.test("kafka: what is no history of sends and polls can't be checked", (t) => {
   const result = check(...op(0, "poll", [["poll"]], [["poll", { k: 1 }]]));
   assert.equal(result.valid, "unknown");
-  assert.match(`${result.explanation}`, /op 1 is no list of/);
+  wording.assert(t, `${result.explanation}`);
 });
 
 // ---------------------------------------------------- as Jepsen's clients tell
@@ -821,7 +818,7 @@ Deno.test("kafka: an acknowledged send may tell no offset", () => {
   );
 });
 
-Deno.test("kafka: who subscribes may be sent back or on between polls, not within one", () => {
+Deno.test("kafka: who subscribes may be sent back or on between polls, not within one", (t) => {
   const back: Event[] = [
     ...sends("a", "b", "c"),
     ...poll(1, { k: [[0, "a"], [1, "b"], [2, "c"]] }),
@@ -830,7 +827,7 @@ Deno.test("kafka: who subscribes may be sent back or on between polls, not withi
   ];
   assertFound(["poll-skip", "nonmonotonic-poll"], ...back);
   const { notes } = assertValid(...op(1, "subscribe", ["k"]), ...back);
-  assert.match(`${notes}`, /kafka, poll-skip/);
+  wording.assert(t, `${notes}`);
   const within = (extra: Partial<Op>) => [
     ...op(1, "subscribe", ["k"]),
     ...sends("a", "b"),
@@ -861,14 +858,14 @@ Deno.test("kafka: Jepsen's name for seeking to the beginning counts as ours", ()
   assertValid(...again({ "seek-to-beginning?": true }));
 });
 
-Deno.test("kafka: what was acknowledged after the last poll had begun need not be in any", () => {
+Deno.test("kafka: what was acknowledged after the last poll had begun need not be in any", (t) => {
   const { notes, asMaelstrom } = assertValid(
     ...sends("a"),
     ...poll(1, { k: [[0, "a"]] }),
     ...send(9, "k", 1, "b"),
   );
   assert.equal(asMaelstrom?.valid, false);
-  assert.match(`${notes}`, /1 messages that nobody polled/);
+  wording.assert(t, `${notes}`);
 });
 
 Deno.test("kafka: an indeterminate send that only an indeterminate poll returned is not lost", () => {

@@ -8,6 +8,10 @@ import {
 import { type History, type Op } from "../../../checkers/history.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { simulate } from "../../../workbench/run/run.ts";
+import { findingTypes } from "../../support/verified_findings.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** Transactions that ended ok, one a process. */
 function history(
@@ -33,7 +37,7 @@ Deno.test("convergence: equal final reads pass, whatever was read before", () =>
   assert.deepEqual(result, { valid: true });
 });
 
-Deno.test("convergence: one key that differs is named with both values", () => {
+Deno.test("convergence: one key that differs is named with both values", (t) => {
   const { valid, explanation, details: { anomalyTypes } = {} } =
     checkConvergence(history(
       [true, [["r", 1, 7], ["r", 2, [1, 2]]]],
@@ -42,13 +46,10 @@ Deno.test("convergence: one key that differs is named with both values", () => {
     ));
   assert.equal(valid, false);
   assert.deepEqual(anomalyTypes, ["divergence"]);
-  assert.match(
-    `${explanation}`,
-    /Key 2 was \[1,2\] at op 0 of process 0 and \[1\] at op 1 of process 1/,
-  );
+  wording.assert(t, `${explanation}`);
 });
 
-Deno.test("convergence: nothing may not stand where something was written", () => {
+Deno.test("convergence: a key that was written must not be empty", (t) => {
   const writes = [false, [["w", 1, 5]]] as const;
   const empty = [true, [["r", 1, null], ["r", 2, null]]] as const;
   const { valid, explanation, details: { anomalyTypes } = {} } =
@@ -57,7 +58,7 @@ Deno.test("convergence: nothing may not stand where something was written", () =
     );
   assert.equal(valid, false);
   assert.deepEqual(anomalyTypes, ["forgotten"]);
-  assert.match(`${explanation}`, /Key 1 was empty, but 5 .* op 0 of process 0/);
+  wording.assert(t, `${explanation}`);
 });
 
 Deno.test("convergence: what a kill may have taken is not asked for", () => {
@@ -208,10 +209,10 @@ function oblivion(node: Node): void {
   });
 }
 
-Deno.test("nothing stored: who answers every read with null is caught, by default", async () => {
-  const { valid, explanation, workload } = await run(oblivion);
+Deno.test("nothing stored: a node that reads null for every key is rejected by default", async () => {
+  const { valid, workload } = await run(oblivion);
   assert.equal(valid, false);
-  assert.match(`${explanation}`, /nothing-stored: of \d+ reads/);
+  assert.deepEqual(findingTypes(workload), ["nothing-stored"]);
   assert.equal(workload.asMaelstrom?.valid, true);
 });
 
@@ -229,15 +230,15 @@ Deno.test("nothing stored: a store that shows its own writes late passes", async
       }),
     });
   };
-  const { explanation } = await run(late);
-  assert.doesNotMatch(`${explanation}`, /nothing-stored/);
+  const { workload } = await run(late);
+  assert.ok(!findingTypes(workload).includes("nothing-stored"));
 });
 
 Deno.test("convergence: nodes that never talk pass only if nobody asks", async () => {
   assert.equal((await run(hermit)).valid, true);
-  const { valid, explanation } = await run(hermit, "--check-convergence");
+  const { valid, workload } = await run(hermit, "--check-convergence");
   assert.equal(valid, false);
-  assert.match(`${explanation}`, /divergence/);
+  assert.deepEqual(findingTypes(workload), ["divergence"]);
 });
 
 /**

@@ -3,6 +3,13 @@ import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { type History } from "../../../checkers/history.ts";
 import { history, op, transactionHistory } from "../../support/history.ts";
+import {
+  describeFindings,
+  findingTypes,
+} from "../../support/verified_findings.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const check = (model: string, text: string) =>
   checkListAppend(transactionHistory(text), { consistencyModels: [model] });
@@ -521,7 +528,7 @@ const examples: Readonly<Record<string, Example>> = {
 
 for (const [name, example] of Object.entries(examples)) {
   const { history, anomalies, breaks, keeps, not } = example;
-  Deno.test(`list-append: ${name}: ${anomalies.join(", ") || "valid"}`, () => {
+  Deno.test(`list-append: ${name}: ${anomalies.join(", ") || "valid"}`, (t) => {
     if (breaks !== "") {
       const result = check(breaks, history);
       assert.equal(result.valid, false);
@@ -530,8 +537,7 @@ for (const [name, example] of Object.entries(examples)) {
         assert.ok(found.includes(anomaly), `${anomaly} is not in ${found}`);
       }
       if (not) assert.deepEqual(result.details?.not, not);
-      assert.match(result.explanation?.[0] ?? "", /ops? \d+/i);
-      assert.match(result.explanation?.at(-1) ?? "", /^This rules out/);
+      wording.assert(t, describeFindings(result, transactionHistory(history)));
     }
     if (keeps) {
       const result = check(keeps, history);
@@ -540,7 +546,7 @@ for (const [name, example] of Object.entries(examples)) {
   });
 }
 
-Deno.test("list-append: a cycle is a chain of transactions, each with a reason", () => {
+Deno.test("list-append: a cycle is a chain of transactions, each with a reason", (t) => {
   const result = check(
     "snapshot-isolation",
     `
@@ -549,32 +555,21 @@ Deno.test("list-append: a cycle is a chain of transactions, each with a reason",
 
     r x [1 2]`,
   );
-  assert.deepEqual(result.explanation, [
-    "G-single-item (1): transactions depend on each other in a circle, one " +
-    "of them did not see a write that it must have seen.\n" +
-    "Let\n" +
-    '  T1 = op 3 of process 1, ok: [["append","x",2],["r","y",null]]\n' +
-    '  T2 = op 2 of process 0, ok: [["append","x",1],["append","y",1]]\n' +
-    "Then\n" +
-    '  - T1 < T2, because T1 read key "y" empty, and T2 appended 1\n' +
-    '  - but T2 < T1, because T1 appended 2 to key "x", after T2 appended 1: ' +
-    "a cycle.",
-    "This rules out consistent-view and repeatable-read, and whatever is " +
-    "stronger; snapshot-isolation was asked for.",
-  ]);
+  assert.deepEqual(result.findings?.[0].operations, [3, 2]);
+  wording.assert(t, result.explanation?.join("\n"));
 });
 
-Deno.test("list-append: a history that can't be checked is unknown, and says why", () => {
+Deno.test("list-append: a history that can't be checked is unknown, and says why", (t) => {
   for (
-    const [history, reason] of [
-      ["append x 1\nappend x 1", /both append 1 to key "x"/],
-      ["append x 1\nw x 2", /op 1 is no transaction of|op 3 is no/],
-      ["append x 1\nr x 1", /is no transaction of/],
-    ] as const
+    const history of [
+      "append x 1\nappend x 1",
+      "append x 1\nw x 2",
+      "append x 1\nr x 1",
+    ]
   ) {
     const result = check("serializable", history);
     assert.equal(result.valid, "unknown");
-    assert.match(result.explanation?.join() ?? "", reason);
+    wording.assert(t, result.explanation?.join());
   }
 });
 
@@ -596,16 +591,13 @@ Deno.test('list-append: keys may be of several types, and 1 and "1" are differen
   assert.equal(result.valid, true);
 });
 
-Deno.test('list-append: a node that answers for "1" where 1 was asked leaves nothing to be told', () => {
+Deno.test('list-append: a reply for key "1" instead of key 1 cannot be checked', (t) => {
   const result = checkListAppend(
     txns([[["append", 1, 1]], [["append", "1", 1]]]),
     { consistencyModels: ["strict-serializable"] },
   );
   assert.equal(result.valid, "unknown");
-  assert.match(
-    result.explanation?.[0] ?? "",
-    /op 0 asks for the key 1, and op 1 answers for the key "1"/,
-  );
+  wording.assert(t, result.explanation?.[0]);
 });
 
 Deno.test("list-append: Maelstrom does not order appends that nobody saw", () => {
@@ -706,7 +698,7 @@ function isolatedNodes(seed: string, ended: "ok" | "info"): History {
   );
 }
 
-Deno.test("list-append: where many reads contradict each other, none of them shows only what was undone", () => {
+Deno.test("list-append: where many reads contradict each other, none of them shows only what was undone", (t) => {
   for (let seed = 0; seed < 10; seed++) {
     for (const ended of ["ok", "info"] as const) {
       const { valid, notes, details } = checkListAppend(
@@ -715,7 +707,8 @@ Deno.test("list-append: where many reads contradict each other, none of them sho
       );
       assert.equal(valid, false, `${seed} ${ended}`);
       assert.deepEqual(details?.anomalyTypes, ["G0"]);
-      assert.match(`${notes}`, /6 keys contradict each other/);
+      assert.equal(notes?.length, 1);
+      if (seed === 0) wording.assert(t, `${notes}`);
     }
   }
 });
@@ -736,7 +729,7 @@ Deno.test("list-append: at read uncommitted others see what was undone, and perh
   assert.equal(check("read-committed", part).valid, false);
 });
 
-Deno.test("list-append: a stale read is proved by two transactions before it is by a long cycle", () => {
+Deno.test("list-append: a stale read is proved by two transactions before it is by a long cycle", (t) => {
   const stale = `
     1: append x 1
 
@@ -755,21 +748,14 @@ Deno.test("list-append: a stale read is proved by two transactions before it is 
       ["serializable", ["G-single-item"]],
     ] as const
   ) {
-    const { details, explanation = [] } = check(model, stale);
-    assert.deepEqual(details?.anomalyTypes, types);
-    const isShort = explanation[0].endsWith(
-      'In short, T1 read key "x" empty, and T2 appended 1 before T1 began.',
-    );
-    assert.equal(isShort, types.length > 1);
+    const result = check(model, stale);
+    assert.deepEqual(result.details?.anomalyTypes, types);
+    assert.deepEqual(findingTypes(result), types);
+    wording.assert(t, result.explanation?.[0]);
   }
 });
 
-Deno.test("list-append: a violation of causality is told step by step, with or without sessions", () => {
-  const told = [
-    'T1 read key "x" empty, without 1, which T2 appended',
-    'T3 read T2\'s append of 1 to key "x"',
-    'T1 read T3\'s append of 1 to key "y"',
-  ];
+Deno.test("list-append: a violation of causality is explained step by step, with or without sessions", (t) => {
   const cyclicSessions = `
     7: r v [1]
     7: append v 1`;
@@ -789,16 +775,12 @@ Deno.test("list-append: a violation of causality is told step by step, with or w
       r y [1], r x _${more}`,
     );
     assert.deepEqual(result.details?.anomalyTypes, ["causality-violation"]);
-    for (const step of told) {
-      assert.ok(
-        result.explanation?.[0].includes(step),
-        result.explanation?.[0],
-      );
-    }
+    assert.equal(result.findings?.[0].steps.length, 3);
+    wording.assert(t, result.explanation?.[0]);
   }
 });
 
-Deno.test("list-append: reads in different orders are told apart", () => {
+Deno.test("list-append: reads in different orders are compared", (t) => {
   const result = check(
     "read-committed",
     `
@@ -807,15 +789,11 @@ Deno.test("list-append: reads in different orders are told apart", () => {
     r x [1 2 3]
     r x [1 3]`,
   );
-  assert.equal(
-    result.explanation?.[0],
-    "incompatible-order (1): reads showed appends in different orders.\n" +
-      'Op 7 read [1,3] of key "x", and op 6 read [1,2,3]: element 2 is 3 in ' +
-      "the one and 2 in the other.",
-  );
+  assert.deepEqual(result.findings?.[0].operations, [7, 6]);
+  wording.assert(t, result.explanation?.[0]);
 });
 
-Deno.test("list-append: one wrong read at the end of a thousand appends, told in a few lines", () => {
+Deno.test("list-append: one wrong read at the end of a thousand appends, explained in a few lines", () => {
   const count = 1000;
   const appends = Array.from({ length: count }, (_, i) => {
     if (i === 0) return "append ring 0, append other 1";

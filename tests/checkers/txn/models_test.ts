@@ -53,12 +53,12 @@ for (const kind of ["append", "w"] as const) {
     assert.equal(verdictOn(kind, text, ...models).valid, true);
   });
 
-  Deno.test(`consistency models: what rules out several is told once, ${kind}`, () => {
+  Deno.test(`consistency models: an anomaly that violates several is reported once, ${kind}`, () => {
     const models = ["strong-session-serializable", "strong-snapshot-isolation"];
     const text = `
       0: append x 1, append y 1
       1: r x [1], r y _`;
-    const { valid, anomalies, explanation, details } = verdictOn(
+    const { valid, anomalies, findings, details } = verdictOn(
       kind,
       text,
       ...models,
@@ -66,11 +66,7 @@ for (const kind of ["append", "w"] as const) {
     assert.equal(valid, false);
     assert.equal(anomalies?.length, 1);
     assert.deepEqual(details?.anomalyTypes, ["G-single-item"]);
-    const words = explanation?.join("\n") ?? "";
-    assert.equal(words.match(/a cycle\./g)?.length, 1, words);
-    for (const model of models) {
-      assert.match(words, new RegExp(`${model} was asked for`));
-    }
+    assert.deepEqual(findings?.map(({ type }) => type), ["G-single-item"]);
   });
 }
 
@@ -206,10 +202,10 @@ for (const kind of ["append", "w"] as const) {
         return names(open).includes(canonical(model)) ? "unknown" : true;
       };
       for (const model of consistencyModelNames) {
-        const { valid, explanation } = verdictOn(kind, text, model);
+        const { valid, findings } = verdictOn(kind, text, model);
         assert.equal(valid, expected(model), model);
         if (valid === "unknown") {
-          assert.match(explanation?.join() ?? "", /does not decide whether/);
+          assert.ok(findings?.some(({ type }) => type === "undecided"));
         }
       }
       for (const [i, model] of distinct.entries()) {

@@ -8,6 +8,13 @@ import {
   op,
   transactionHistory,
 } from "../../support/history.ts";
+import {
+  describeFindings,
+  findingTypes,
+} from "../../support/verified_findings.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const check = (model: string, text: string) =>
   checkRwRegister(transactionHistory(text), { consistencyModels: [model] });
@@ -316,7 +323,7 @@ const examples: Readonly<Record<string, Example>> = {
 
 for (const [name, example] of Object.entries(examples)) {
   const { history, anomalies, breaks, keeps, not } = example;
-  Deno.test(`rw-register: ${name}: ${anomalies.join(", ") || "valid"}`, () => {
+  Deno.test(`rw-register: ${name}: ${anomalies.join(", ") || "valid"}`, (t) => {
     if (breaks !== "") {
       const result = check(breaks, history);
       assert.equal(result.valid, false);
@@ -328,8 +335,7 @@ for (const [name, example] of Object.entries(examples)) {
         assert.ok(found.includes(anomaly), `${anomaly} is not in ${found}`);
       }
       if (not) assert.deepEqual(result.details?.not, not);
-      assert.match(result.explanation?.[0] ?? "", /ops? \d+/i);
-      assert.match(result.explanation?.at(-1) ?? "", /^This rules out/);
+      wording.assert(t, describeFindings(result, transactionHistory(history)));
     }
     if (keeps) {
       const result = check(keeps, history);
@@ -338,7 +344,7 @@ for (const [name, example] of Object.entries(examples)) {
   });
 }
 
-Deno.test("rw-register: Maelstrom finds no write cycle of overwritten writes, and this says so", () => {
+Deno.test("rw-register: Maelstrom finds no write cycle of overwritten writes, and this says so", (t) => {
   const dirty = check(
     "read-uncommitted",
     `
@@ -350,10 +356,7 @@ Deno.test("rw-register: Maelstrom finds no write cycle of overwritten writes, an
     valid: true,
     ignores: ["cycles of writes that were then overwritten"],
   });
-  assert.match(
-    dirty.explanation?.[0] ?? "",
-    /T2 read 1|wrote 1 of key "x", and T\d, which read that, replaced it by 2/,
-  );
+  wording.assert(t, dirty.explanation?.[0]);
   const also = check(
     "read-uncommitted",
     `
@@ -364,48 +367,39 @@ Deno.test("rw-register: Maelstrom finds no write cycle of overwritten writes, an
   assert.equal(also.asMaelstrom, undefined);
 });
 
-Deno.test("rw-register: a cycle is a chain of transactions, each with a reason", () => {
+Deno.test("rw-register: a cycle is a chain of transactions, each with a reason", (t) => {
   const result = check(
     "read-committed",
     `
     w x 1, r y 1
     w y 1, r x 1`,
   );
-  assert.deepEqual(result.explanation, [
-    "G1c (1): information flowed between transactions in a circle.\n" +
-    "Let\n" +
-    '  T1 = op 2 of process 0, ok: [["w","x",1],["r","y",1]]\n' +
-    '  T2 = op 3 of process 1, ok: [["w","y",1],["r","x",1]]\n' +
-    "Then\n" +
-    '  - T1 < T2, because T2 read 1 of key "x", which T1 wrote\n' +
-    '  - but T2 < T1, because T1 read 1 of key "y", which T2 wrote: a cycle.',
-    "This rules out read-committed, and whatever is " +
-    "stronger; read-committed was asked for.",
-  ]);
+  assert.deepEqual(result.findings?.[0].operations, [2, 3]);
+  wording.assert(t, result.explanation?.join("\n"));
 });
 
 Deno.test("rw-register: nothing is known if no transaction depends on another", () => {
   assert.equal(check("read-uncommitted", "w x 1").valid, "unknown");
 });
 
-Deno.test("rw-register: who writes a value twice may have left it", () => {
+Deno.test("rw-register: a transaction may restore a value that it overwrote", () => {
   const history = "w x 1, r x 1, w x 2, w x 1\nr x 1";
   assert.equal(check("strict-serializable", history).valid, true);
 });
 
-Deno.test("rw-register: a history that can't be checked is unknown, and says why", () => {
+Deno.test("rw-register: a history that can't be checked is unknown, and says why", (t) => {
   for (
-    const [history, reason] of [
-      ["w x 1\nw x 1\nr x 1", /both wrote 1 to key "x"/],
-      ["info: w x 1\nw x 1\nr x 1", /both wrote 1 to key "x"/],
-      ["fail: w x 1\nw x 1\nr x 1", /both wrote 1 to key "x"/],
-      ["w x 1, w x 2\nw x 1\nr x 1", /both wrote 1 to key "x"/],
-      ["w x 1\nappend x 2", /op 3 is no transaction of/],
-    ] as const
+    const history of [
+      "w x 1\nw x 1\nr x 1",
+      "info: w x 1\nw x 1\nr x 1",
+      "fail: w x 1\nw x 1\nr x 1",
+      "w x 1, w x 2\nw x 1\nr x 1",
+      "w x 1\nappend x 2",
+    ]
   ) {
     const result = check("serializable", history);
     assert.equal(result.valid, "unknown");
-    assert.match(result.explanation?.join() ?? "", reason);
+    wording.assert(t, result.explanation?.join());
   }
 });
 
@@ -433,7 +427,7 @@ Deno.test("rw-register: keys and values may be any JSON", () => {
 });
 
 Deno.test("rw-register: a stale read is proved by two transactions before it is by a long cycle", () => {
-  const { explanation = [] } = check(
+  const result = check(
     "strict-serializable",
     `
     w x 1
@@ -444,8 +438,11 @@ Deno.test("rw-register: a stale read is proved by two transactions before it is 
 
     r z 1, r x 1`,
   );
-  assert.match(explanation[0], /replaced it by 2 before T1 began\.$/);
-  assert.match(explanation[1], /^G-single-item \(1\)/);
+  assert.deepEqual(findingTypes(result), [
+    "G-single-item-realtime",
+    "G-single-item",
+  ]);
+  assert.equal(result.findings?.[0].operations.length, 2);
 });
 
 Deno.test("rw-register: a result names as wrong only what it explains", () => {

@@ -5,6 +5,9 @@ import { type History, pairs } from "../../../checkers/history.ts";
 import { transactionHistory } from "../../support/history.ts";
 import { randomTransactions } from "../../support/oracles/txn_histories.ts";
 import { trials, tries } from "../../support/tries.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const check = (model: string, history: History) =>
   checkRwRegister(history, { consistencyModels: [model] });
@@ -94,39 +97,27 @@ const examples: Readonly<Record<string, [string, ...unknown[]]>> = {
 };
 
 for (const [name, [text, ...expected]] of Object.entries(examples)) {
-  Deno.test(`session guarantees: ${name}`, () => {
+  Deno.test(`session guarantees: ${name}`, (t) => {
     const results = models.map((model) =>
       check(model, transactionHistory(text))
     );
     assert.deepEqual(results.map(({ valid }) => valid), expected);
-    for (const { valid, asMaelstrom, explanation } of results) {
+    for (const { valid, asMaelstrom, findings } of results) {
       if (valid === true) continue;
       assert.equal(asMaelstrom?.valid, true);
-      assert.match(
-        explanation?.[0] ?? "",
-        valid === false
-          ? /Of key "x":\n.*process \d (wrote|read) \d in op \d .*, and then/
-          : /does not decide whether it holds/,
-      );
+      assert.equal(findings?.[0].type === "undecided", valid === "unknown");
+      if (valid === false) wording.assert(t, findings?.[0].details[0]);
     }
   });
 }
 
-Deno.test("session guarantees: a circle of versions is told", () => {
+Deno.test("session guarantees: a cycle of versions is explained", (t) => {
   const { explanation, details } = check(
     "PRAM",
     transactionHistory("1: w x 1\n1: w x 2\n2: r x 2\n2: r x 1"),
   );
   assert.deepEqual(details?.anomalyTypes, ["session-order-violation"]);
-  assert.deepEqual(explanation, [
-    "session-order-violation (1): what sessions wrote and read puts the " +
-    'versions of a key in a circle.\nOf key "x":\n' +
-    '  - process 1 wrote 1 in op 1 [["w","x",1]], and then wrote 2 in op 4 ' +
-    '[["w","x",2]]: 1 comes before 2.\n' +
-    '  - process 2 read 2 in op 5 [["r","x",2]], and then read 1 in op 7 ' +
-    '[["r","x",1]]: 2 comes before 1.',
-    "This rules out PRAM, and whatever is stronger; PRAM was asked for.",
-  ]);
+  wording.assert(t, explanation?.join("\n"));
 });
 
 type Order = readonly (readonly [before: unknown, after: unknown])[];

@@ -24,6 +24,9 @@ import { decideOrder } from "../../../checkers/txn/register/strong.ts";
 import { transactions } from "../../../checkers/txn/transactions.ts";
 import { transactionHistory } from "../../support/history.ts";
 import { tries } from "../../support/tries.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const levels: readonly Level[] = ["serializable", "snapshot-isolation"];
 
@@ -200,14 +203,13 @@ const eitherWay = `
   r x 2, r c 1
   r y 2, r a 1`;
 
-Deno.test("solver: where it takes two cases, both are told", () => {
+Deno.test("solver: where it takes two cases, both are explained", (t) => {
   for (const model of ["serializable", "snapshot-isolation"]) {
     const { valid, anomalies = [], ...result } = check(model, eitherWay);
     assert.equal(valid, false);
     assert.deepEqual(anomalies.map(({ type }) => type), ["G-nonadjacent-item"]);
     const text = result.explanation?.[0] ?? "";
-    assert.match(text, /- either T1 wrote key "x" before T2 did:/);
-    assert.match(text, /- or after it:/);
+    wording.assert(t, text);
   }
 });
 
@@ -223,7 +225,7 @@ Deno.test("solver: what takes two cases is minimal, and all else is left out", (
   assert.equal(anomaly.operations?.length, lines.length);
 });
 
-Deno.test("solver: a search that is given up says so, and is not called valid", () => {
+Deno.test("solver: a search that is given up says so, and is not called valid", (t) => {
   const txns = transactions(transactionHistory(eitherWay), "w");
   const happened = new Uint8Array(txns.count).fill(1);
   const registers = registersOf(
@@ -248,10 +250,8 @@ Deno.test("solver: a search that is given up says so, and is not called valid", 
     1,
   );
   assert.deepEqual(holding, []);
-  assert.match(
-    undecided.join(),
-    /^serializable \(1 order of the 12 transactions was tried/,
-  );
+  assert.equal(undecided.length, 1);
+  wording.assert(t, undecided[0]);
 });
 
 const violations: Readonly<Record<string, string>> = {
@@ -277,19 +277,19 @@ const violations: Readonly<Record<string, string>> = {
 };
 
 for (const [model, text] of Object.entries(violations)) {
-  Deno.test(`solver: ${model}: what Elle misses is found, and all is told`, () => {
+  Deno.test(`solver: ${model}: what Elle misses is found, and explained`, (t) => {
     const { valid, asMaelstrom, explanation = [], evidence = [] } = check(
       model,
       text,
     );
     assert.equal(valid, false);
     assert.equal(asMaelstrom?.valid, true);
-    assert.match(explanation[0], /were it the other way round:\n/);
+    wording.assert(t, explanation[0]);
     assert.equal(evidence[0].kind, "cycle");
   });
 }
 
-Deno.test("solver: null that was written can't be told from nothing", () => {
+Deno.test("solver: null that was written cannot be distinguished from the initial state", (t) => {
   const { valid, explanation } = check(
     "strict-serializable",
     `
@@ -300,5 +300,5 @@ Deno.test("solver: null that was written can't be told from nothing", () => {
     r x _, r y 1`,
   );
   assert.equal(valid, "unknown");
-  assert.match(explanation?.join("\n") ?? "", /null was written to key "x"/);
+  wording.assert(t, explanation?.join("\n"));
 });

@@ -2,6 +2,9 @@ import assert from "node:assert/strict";
 import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
 import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { transactionHistory } from "../../support/history.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 interface Example {
   readonly history: string;
@@ -300,12 +303,9 @@ for (const [name, example] of Object.entries(examples)) {
   });
 }
 
-Deno.test("visibility: both transactions and the session are told", () => {
+Deno.test("visibility: both transactions and the session are named", (t) => {
   const { explanation } = check(
     examples["a session sees what it replaced"],
   );
-  assert.match(
-    explanation?.[0] ?? "",
-    /Op 5 of process 0 .* read 1 of key "x" and missed 2, but process 0 had written 2 before, in op 3/,
-  );
+  wording.assert(t, explanation?.[0]);
 });

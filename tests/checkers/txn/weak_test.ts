@@ -8,6 +8,10 @@ import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { type Level, violations } from "../../../checkers/txn/register/weak.ts";
 import { transactionHistory } from "../../support/history.ts";
 import { trials } from "../../support/tries.ts";
+import { describeFindings } from "../../support/verified_findings.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const check = (model: string, text: string) =>
   checkRwRegister(transactionHistory(text), { consistencyModels: [model] });
@@ -17,8 +21,6 @@ interface Example {
   readonly breaks: string;
   readonly keeps: string;
   readonly anomaly: string;
-  /** A line of the explanation. */
-  readonly why: RegExp;
 }
 
 const examples: Readonly<Record<string, Example>> = {
@@ -30,8 +32,6 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "read-atomic",
     keeps: "monotonic-atomic-view",
     anomaly: "fractured-read",
-    why:
-      /T\d < T\d, because op \d of process 2 .*, which read 2 of key "y" from T\d, read 1 of key "x", which T\d wrote, and not 2, which T\d wrote/,
   },
   "what was seen is gone, twice": {
     history: `
@@ -42,7 +42,6 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "monotonic-atomic-view",
     keeps: "read-committed",
     anomaly: "observed-transaction-vanishes",
-    why: /which before that had read 2 of key "y" from T\d, read 1 of key "x"/,
   },
   "effects without their causes, for a version that is not the first": {
     history: `
@@ -55,7 +54,6 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "causal-cerone",
     keeps: "read-atomic",
     anomaly: "causality-violation",
-    why: /which depends on T\d by way of op \d/,
   },
   "a session that goes back behind its own write": {
     history: `
@@ -65,7 +63,6 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "strong-session-read-atomic",
     keeps: "causal-cerone",
     anomaly: "fractured-read-process",
-    why: /which process 1 ran after T\d, read 1 of key "x"/,
   },
   "a session that sees another one go back": {
     history: `
@@ -76,7 +73,6 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "causal",
     keeps: "strong-session-read-atomic",
     anomaly: "causality-violation-process",
-    why: /which depends on T\d by way of op \d/,
   },
   "a transaction that does not see its own write": {
     history: `
@@ -85,7 +81,6 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "strong-session-monotonic-atomic-view",
     keeps: "monotonic-atomic-view",
     anomaly: "missed-own-write",
-    why: /had just read or written as 2/,
   },
   "a session whose order says what came first": {
     history: `
@@ -95,36 +90,34 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "strong-session-monotonic-atomic-view",
     keeps: "causal-cerone",
     anomaly: "observed-transaction-vanishes-process",
-    why: /process 1 ran T\d before T\d/,
   },
 };
 
 for (const [name, example] of Object.entries(examples)) {
-  Deno.test(`weak models: ${name}: ${example.anomaly}`, () => {
+  Deno.test(`weak models: ${name}: ${example.anomaly}`, (t) => {
     const kept = check(example.keeps, example.history);
     assert.equal(kept.valid, true, kept.explanation?.join("\n"));
     const broken = check(example.breaks, example.history);
     assert.equal(broken.valid, false);
     assert.deepEqual(broken.details?.anomalyTypes, [example.anomaly]);
-    const [told] = broken.explanation ?? [];
-    assert.match(told, example.why);
+    wording.assert(
+      t,
+      describeFindings(broken, transactionHistory(example.history)),
+    );
+    wording.assert(t, broken.explanation?.[0]);
     assert.equal(broken.asMaelstrom?.valid, true);
     if (example.anomaly === "missed-own-write") return;
-    assert.match(told, /: a cycle\.$/);
     assert.equal(broken.evidence?.[0].kind, "cycle");
   });
 }
 
-Deno.test("weak models: a value that stands for the initial one is taken for it, and a note says so", () => {
+Deno.test("weak models: a value that stands for the initial one is taken for it, and a note says so", (t) => {
   const history = `
     w x 1, w y 1
     r x 1, r y 0`;
   const result = check("read-atomic", history);
   assert.equal(result.valid, false);
-  assert.match(
-    result.notes?.join() ?? "",
-    /wrote 0 to key "y".* initial state/,
-  );
+  wording.assert(t, result.notes?.join());
   assert.equal(check("read-committed", history).valid, true);
   const written = check("read-atomic", `${history}\n w y 0`);
   assert.equal(written.valid, true);
@@ -310,7 +303,7 @@ for (const level of ["monotonic", "atomic", "causal"] as const) {
 
 // ---- models that nothing decides
 
-Deno.test("weak models: one that nothing decides holds where a stronger one does, and is unknown else", () => {
+Deno.test("weak models: one that nothing decides holds where a stronger one does, and is unknown else", (t) => {
   const longFork = `
     w x 1
     w y 1
@@ -323,10 +316,7 @@ Deno.test("weak models: one that nothing decides holds where a stronger one does
     const open = check(model, longFork);
     assert.equal(open.valid, "unknown", model);
     assert.equal(open.asMaelstrom?.valid, true, model);
-    assert.match(
-      open.explanation?.join() ?? "",
-      new RegExp(`does not decide whether it holds: ${model}\\.$`),
-    );
+    wording.assert(t, open.explanation?.join());
     const broken = check(model, "w x 1, w y 1\nr x 1, r y _");
     assert.equal(broken.valid, false, model);
   }

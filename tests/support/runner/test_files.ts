@@ -73,6 +73,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/txn/brute_force_test.ts": () => import("../../../tests/checkers/txn/brute_force_test.ts"),
   "tests/checkers/txn/convergence_test.ts": () => import("../../../tests/checkers/txn/convergence_test.ts"),
   "tests/checkers/txn/databases_test.ts": () => import("../../../tests/checkers/txn/databases_test.ts"),
+  "tests/checkers/txn/findings_test.ts": () => import("../../../tests/checkers/txn/findings_test.ts"),
   "tests/checkers/txn/list_append_test.ts": () => import("../../../tests/checkers/txn/list_append_test.ts"),
   "tests/checkers/txn/models_test.ts": () => import("../../../tests/checkers/txn/models_test.ts"),
   "tests/checkers/txn/oracle_test.ts": () => import("../../../tests/checkers/txn/oracle_test.ts"),

@@ -1,0 +1,51 @@
+/**
+ * Explains why a read returned a write that is recorded as failed (G1a).
+ *
+ * @module
+ */
+import { type History, type Op } from "../history.ts";
+import { type Validity } from "../result.ts";
+import { codeOf, isRefused, saysTimeout } from "../run/failures.ts";
+import { eventFact } from "./facts.ts";
+import { type Cause } from "./finding.ts";
+import { operationAt } from "./operation_words.ts";
+import { say } from "./sentence.ts";
+import { timeoutCause } from "./timeouts.ts";
+
+/** Returns the verdict on a modified history. */
+export type Recheck = (history: History) => Validity;
+
+/**
+ * Returns the cause, if the history proves one.
+ *
+ * @param writer the completion of the failed operation
+ * @param reader the completion of the operation that returned its value
+ */
+export function failedWriteCause(
+  history: History,
+  writer: Op,
+  reader: Op,
+  recheck: Recheck | undefined,
+): Cause | undefined {
+  // A value that was read before the write began has another source.
+  const invocation = operationAt(history, writer.index)?.invoke ?? writer;
+  if (reader.index < invocation.index) return undefined;
+  const facts = [eventFact(writer), eventFact(reader)];
+  if (isRefused(writer)) {
+    return {
+      type: "definite-error-took-effect",
+      text: say`The operation took effect although the reply was error ${`${
+        codeOf(writer)
+      }`}. Reply with a definite error only if an operation has had no effect and never will.`,
+      facts,
+    };
+  }
+  if (recheck === undefined || !saysTimeout(writer)) return undefined;
+  const indeterminate = history.map((event): Op =>
+    event.type === "fail" && saysTimeout(event)
+      ? { ...event, type: "info" }
+      : event
+  );
+  if (recheck(indeterminate) !== true) return undefined;
+  return timeoutCause([{ invoke: invocation, complete: writer }]);
+}

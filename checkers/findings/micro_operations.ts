@@ -1,0 +1,109 @@
+/**
+ * Looks up what a recorded transaction read and wrote, and describes it together
+ * with the facts that support the description.
+ *
+ * @module
+ */
+import { type Op } from "../history.ts";
+import { sameJson } from "../util/json.ts";
+import { type Fact } from "./facts.ts";
+import { say, type Sentence, token } from "./sentence.ts";
+import { drawn, nameOf } from "./words.ts";
+
+/** A read, write or append of a transaction. */
+export interface MicroOperation {
+  readonly f: string;
+  readonly key: unknown;
+  readonly value: unknown;
+}
+
+/** A verb phrase and its evidence. */
+export interface Clause {
+  readonly text: Sentence;
+  readonly facts?: readonly Fact[];
+}
+
+/** Returns the micro-operations in the value of an event. */
+export function microOperationsOf({ value }: Op): MicroOperation[] {
+  if (!Array.isArray(value)) return [];
+  return value.filter(Array.isArray)
+    .map(([f, key, value = null]) => ({ f, key, value }));
+}
+
+/** Returns the results of a successful transaction's reads of a key, in order. */
+export function readsOf(event: Op, key: unknown): unknown[] {
+  if (event.type !== "ok") return [];
+  return microOperationsOf(event)
+    .filter((part) => part.f === "r" && sameJson(part.key, key))
+    .map(({ value }) => value);
+}
+
+/** Checks whether the result of a read is a value, or a list that contains it. */
+export function shows(result: unknown, value: unknown): boolean {
+  return sameJson(result, value) ||
+    Array.isArray(result) && result.some((element) => sameJson(element, value));
+}
+
+/** Checks whether any of a transaction's reads of a key shows a value. */
+export function hasRead(event: Op, key: unknown, value: unknown): boolean {
+  return readsOf(event, key).some((result) => shows(result, value));
+}
+
+/** Returns the fact that a transaction observed a value, or that it missed it. */
+export function readFact(event: Op, key: unknown, value: unknown): Fact {
+  const kind = hasRead(event, key, value) ? "observed" : "missed";
+  return { kind, operation: event.index, key, value };
+}
+
+/** The maximum number of results of one key that a clause lists. */
+const MAX_RESULTS = 3;
+
+/** Describes a transaction's reads of a key: `read 1 and then 2 from x`. */
+export function readClause(event: Op, key: unknown): Clause {
+  const results = readsOf(event, key)
+    .filter((result, i, all) => i === 0 || !sameJson(result, all[i - 1]))
+    .slice(0, MAX_RESULTS);
+  const values = results.flatMap((result, i) =>
+    i === 0 ? [drawn(result)] : [" and then ", drawn(result)]
+  );
+  return {
+    text: say`read ${values} from ${nameOf(key)}`,
+    facts: results.filter((result) => result !== null)
+      .map((result) => readFact(event, key, result)),
+  };
+}
+
+/** Describes a transaction's reads of a key that lack another one's write. */
+export function missClause(event: Op, key: unknown, value: unknown): Clause {
+  const read = readClause(event, key);
+  if (hasRead(event, key, value)) return read;
+  return {
+    text: say`${read.text} (missing ${token(value)})`,
+    facts: [...read.facts ?? [], readFact(event, key, value)],
+  };
+}
+
+const WRITE_VERBS = {
+  w: { past: "wrote", attempt: "tried to write" },
+  append: { past: "appended", attempt: "tried to append" },
+  send: { past: "sent", attempt: "tried to send" },
+} as const;
+
+/**
+ * Describes a write. It is only an attempt unless the transaction succeeded.
+ *
+ * @param invocation the event that states the kind of write
+ * @param end the completion, or the invocation if there is none
+ */
+export function writeClause(
+  invocation: Op,
+  end: Op,
+  key: unknown,
+  values: Sentence,
+): Clause {
+  const functions = microOperationsOf(invocation).map(({ f }) => f);
+  const kind = (["append", "send"] as const).find((f) => functions.includes(f));
+  const { past, attempt } = WRITE_VERBS[kind ?? "w"];
+  const verb = end.type === "ok" ? past : attempt;
+  return { text: say`${verb} ${values} to ${nameOf(key)}` };
+}

@@ -1,0 +1,102 @@
+/**
+ * Recognizes systematic mistakes with offsets. A mistake is reported only if every
+ * comparable operation of the history shows it.
+ *
+ * @module
+ */
+import { Status } from "../findings/anomalies.ts";
+import { type Op } from "../history.ts";
+import { assigns, type Call, type Logs, seeksToBeginning } from "./logs.ts";
+
+/** The number of operations that distinguishes a pattern from an accident. */
+const MIN_SAMPLES = 3;
+
+/** The ways in which polls can misinterpret the requested offset. */
+export type PollMistake = "ignores-offset" | "starts-early" | "starts-late";
+
+/** A mistake, and the polls that show it. */
+export interface PollPattern {
+  readonly mistake: PollMistake;
+  /** The indices of the polls' completions. */
+  readonly polls: ReadonlySet<number>;
+}
+
+/** A poll that continues an earlier one. Ranks are positions in the log. */
+interface Continuation {
+  readonly call: Call;
+  /** The rank of the highest message that the client had polled. */
+  readonly previous: number;
+  /** The rank of the first message that the poll returned. */
+  readonly first: number;
+}
+
+/** Returns the mistake that all polls make when they continue earlier ones. */
+export function findPollPattern(logs: Logs): PollPattern | undefined {
+  const all = [...continuations(logs)];
+  const polls = new Set(all.map(({ call }) => call.op.index));
+  // After only the first message, starting early looks like ignoring the offset.
+  const decisive = all.filter(({ previous }) => previous > 0);
+  if (decisive.length < MIN_SAMPLES) return undefined;
+  if (all.every(({ first }) => first === 0)) {
+    return { mistake: "ignores-offset", polls };
+  }
+  if (all.every(({ previous, first }) => first === previous)) {
+    return { mistake: "starts-early", polls };
+  }
+  if (all.every(({ previous, first }) => first === previous + 2)) {
+    return { mistake: "starts-late", polls };
+  }
+  return undefined;
+}
+
+function* continuations(logs: Logs): Iterable<Continuation> {
+  const positions = new Map<Op["process"], Map<number, number>>();
+  for (const event of logs.events.view()) {
+    if (event >= 0) continue;
+    const call = logs.calls[~event];
+    const { op, status } = call;
+    if (status === Status.fail) continue;
+    const ranks = positions.getOrInsertComputed(op.process, () => new Map());
+    if (assigns(op.f)) {
+      const isKept = status === Status.ok && op.f === "assign" &&
+        !seeksToBeginning(op);
+      const kept = isKept && Array.isArray(op.value)
+        ? op.value.map(String)
+        : [];
+      for (const key of ranks.keys()) {
+        if (!kept.includes(logs.keys[key])) ranks.delete(key);
+      }
+      continue;
+    }
+    if (status !== Status.ok) continue;
+    for (const { key, entries } of logs.polledBy(call)) {
+      if (entries.length === 0) continue;
+      const polled = entries.map((entry) => logs.rankAt(entry));
+      const previous: number | undefined = ranks.get(key);
+      if (previous !== undefined) yield { call, previous, first: polled[0] };
+      ranks.set(key, polled.reduce((a, b) => Math.max(a, b), previous ?? 0));
+    }
+  }
+}
+
+/**
+ * Returns the constant by which polls report a higher offset than the send did,
+ * if it is the same for all acknowledged messages and is not zero.
+ */
+export function findOffsetShift(logs: Logs): number | undefined {
+  const shifts = new Set<number>();
+  let samples = 0;
+  for (const call of logs.calls) {
+    for (const { entries } of logs.polledBy(call)) {
+      for (const entry of entries) {
+        const acknowledged = logs.acknowledgedOffset(logs.messageAt.at(entry));
+        if (acknowledged === undefined) continue;
+        shifts.add(Number(logs.offsetAt[entry]) - Number(acknowledged));
+        if (shifts.size > 1) return undefined;
+        samples++;
+      }
+    }
+  }
+  const [shift] = shifts;
+  return samples >= MIN_SAMPLES && shift !== 0 ? shift : undefined;
+}

@@ -1,0 +1,364 @@
+/**
+ * The headlines, timelines and causes of anomalies in the contents and order of
+ * logs. Messages and entries are given by their numbers in {@linkcode Logs}.
+ *
+ * @module
+ */
+import { eventFact } from "../findings/facts.ts";
+import { failedWriteCause, type Recheck } from "../findings/failed_writes.ts";
+import {
+  type Cause,
+  type Description,
+  type Step,
+} from "../findings/finding.ts";
+import { list, say, type Sentence, token } from "../findings/sentence.ts";
+import { withoutType } from "../findings/types_differ.ts";
+import { capital, drawn, nameOf } from "../findings/words.ts";
+import { type History, who } from "../history.ts";
+import { canonicalJson } from "../util/json.ts";
+import {
+  findOffsetShift,
+  findPollPattern,
+  type PollMistake,
+} from "./beginner_bugs.ts";
+import { type Call, type Logs, NONE } from "./logs.ts";
+import { callStep, inOrder, pollStep, sendSteps } from "./steps.ts";
+
+/** The maximum number of messages or offsets that a finding compares. */
+const MAX_COMPARED = 3;
+
+/** The behavior of all polls that make a mistake. */
+const POLL_MISTAKES: Readonly<Record<PollMistake, string>> = {
+  "ignores-offset": "ignore the requested offset: each one starts at the " +
+    "beginning of the log",
+  "starts-early": "are off by one: each one starts one message before the " +
+    "requested offset",
+  "starts-late": "are off by one: each one skips the message at the " +
+    "requested offset",
+};
+
+/** Two entries that a client sent or polled one after the other. */
+export interface Succession {
+  readonly isSend: boolean;
+  readonly earlier: { readonly call: Call; readonly entry: number };
+  readonly later: { readonly call: Call; readonly entry: number };
+  /** Some of the entries between the two, if the client skipped any. */
+  readonly skipped: readonly number[];
+}
+
+/** Describes the anomalies of one history. */
+export class Describer {
+  constructor(
+    private readonly history: History,
+    private readonly logs: Logs,
+    private readonly recheck?: Recheck,
+  ) {}
+
+  /** Describes an offset that holds several messages. */
+  conflict(entries: readonly number[]): Description {
+    const { logs } = this;
+    const shown = entries.slice(0, MAX_COMPARED);
+    const messages = shown.map((entry) => logs.messageAt.at(entry));
+    const offset = logs.offsetAt[shown[0]];
+    const place = say`offset ${`${offset}`} of ${this.#key(messages[0])}`;
+    const steps = inOrder(shown.flatMap((entry) => this.#source(entry)));
+    const senders = messages
+      .filter((message) => logs.acknowledgedOffset(message) === offset)
+      .map((message) => logs.calls[logs.writer[message]].op.node);
+    if (senders.length < 2) {
+      const values = list(messages.map((message) => this.#value(message)));
+      return {
+        headline: say`Different messages appear at ${place}: ${values}`,
+        steps,
+      };
+    }
+    const nodes = [...new Set(senders)].filter((node) => node !== undefined);
+    return {
+      headline: nodes.length === 0
+        ? say`Several sends were acknowledged with ${place}`
+        : say`${
+          list(nodes.toSorted())
+        } acknowledged different messages with ${place}`,
+      steps,
+    };
+  }
+
+  /** Describes a message that appears at several offsets. */
+  duplicate(message: number, entries: readonly number[]): Description {
+    const { logs } = this;
+    const shown = entries.slice(0, MAX_COMPARED);
+    const value = this.#value(message);
+    const key = this.#key(message);
+    const offsets = list(shown.map((entry) => `${logs.offsetAt[entry]}`));
+    const polls = Map.groupBy(shown, (entry) => logs.firstPollOf(entry));
+    const steps = inOrder([
+      ...sendSteps(logs, message),
+      ...[...polls].flatMap(([call, polled]) =>
+        call === undefined ? [] : [pollStep(logs, call, polled)]
+      ),
+    ]);
+    const subject = token(logs.values[message]);
+    // Polls that number messages inconsistently also put others at these offsets.
+    const isAppliedAgain = logs.writer[message] !== NONE &&
+      !polls.has(undefined) &&
+      shown.every((entry) => logs.entriesAt(entry).length === 1);
+    if (isAppliedAgain) {
+      const times = entries.length === 2 ? "twice" : `${entries.length} times`;
+      return {
+        subject,
+        headline:
+          say`The send of ${value} to ${key} was applied ${times}, at offsets ${offsets}`,
+        steps,
+      };
+    }
+    const isAcknowledged = logs.acknowledgedOffset(message) !== undefined;
+    const shift = isAcknowledged ? findOffsetShift(logs) : undefined;
+    return {
+      subject,
+      headline: say`Message ${value} of ${key} appears at offsets ${offsets}`,
+      steps,
+      ...(shift !== undefined && { cause: shiftCause(shift, steps) }),
+    };
+  }
+
+  /** Describes a poll of a message whose send failed. */
+  abortedRead(reader: Call, message: number, entry: number): Description {
+    const { history, logs, recheck } = this;
+    const writer = logs.calls[logs.writer[message]];
+    const cause = failedWriteCause(history, writer.op, reader.op, recheck);
+    return {
+      subject: token(logs.values[message]),
+      headline: say`${
+        this.#polled(reader, message)
+      }, although its send had failed`,
+      steps: inOrder([
+        ...sendSteps(logs, message),
+        this.#poll(reader, message, entry),
+      ]),
+      ...(cause && { cause }),
+    };
+  }
+
+  /** Describes a poll of a message that no client sent. */
+  garbageRead(reader: Call, message: number, entry: number): Description {
+    const { logs } = this;
+    const untyped = (m: number): string =>
+      withoutType(canonicalJson(logs.values[m] ?? null));
+    const original = logs.writer.findIndex((writer, m) =>
+      writer !== NONE && logs.keyOf.at(m) === logs.keyOf.at(message) &&
+      logs.calls[writer].invocation.index < reader.op.index &&
+      untyped(m) === untyped(message)
+    );
+    const subject = token(logs.values[message]);
+    const polled = this.#polled(reader, message);
+    const poll = this.#poll(reader, message, entry);
+    if (original < 0) {
+      return {
+        subject,
+        headline: say`${polled}, but no send to that key had this value`,
+        steps: [poll],
+      };
+    }
+    const steps = inOrder([...sendSteps(logs, original), poll]);
+    return {
+      subject,
+      headline: say`${polled}, but the message sent was ${
+        this.#value(original)
+      }`,
+      cause: {
+        type: "changed-types",
+        text:
+          say`The message changed its type between the send and the poll. Store and return messages unchanged.`,
+        facts: steps.flatMap(({ facts = [] }) => facts),
+      },
+      steps,
+    };
+  }
+
+  /** Describes a transaction that polled its own message. */
+  precommittedRead(call: Call, message: number): Description {
+    const value = this.#value(message);
+    const key = this.#key(message);
+    return {
+      subject: token(this.logs.values[message]),
+      headline:
+        say`A transaction polled its own message ${value} before it committed`,
+      steps: [
+        callStep(
+          call,
+          say`both sent and polled ${value} of ${key} in one transaction`,
+        ),
+      ],
+    };
+  }
+
+  /**
+   * Describes a message that no successful poll returned.
+   *
+   * @param highest the message of the key with the highest offset that was polled
+   */
+  neverPolled(message: number, highest = NONE): Description {
+    const { logs } = this;
+    const steps = sendSteps(logs, message);
+    if (highest !== NONE) {
+      const reader = logs.calls[logs.reader[highest]];
+      const entry = logs.polledBy(reader).flatMap(({ entries }) => entries)
+        .find((entry) => logs.messageAt.at(entry) === highest);
+      steps.push(this.#poll(reader, highest, entry ?? NONE));
+    }
+    const name = say`${this.#value(message)} of ${this.#key(message)}`;
+    const isAcknowledged = logs.calls[logs.writer[message]].op.type === "ok";
+    return {
+      subject: token(logs.values[message]),
+      headline: isAcknowledged
+        ? say`Message ${name} was acknowledged, but no successful poll returned it`
+        : say`No successful poll returned message ${name}, although its operation took effect`,
+      steps: inOrder(steps),
+    };
+  }
+
+  /** Describes two entries that are not consecutive in their log. */
+  succession({ isSend, earlier, later, skipped }: Succession): Description {
+    const { logs } = this;
+    const first = logs.messageAt.at(earlier.entry);
+    const second = logs.messageAt.at(later.entry);
+    const client = capital(who(later.call.op));
+    const key = this.#key(first);
+    const from = `${logs.offsetAt[earlier.entry]}`;
+    const to = `${logs.offsetAt[later.entry]}`;
+    if (isSend) {
+      return {
+        headline: say`${client} sent ${this.#value(first)} and then ${
+          this.#value(second)
+        } to ${key}, but their offsets are ${from} and ${to}`,
+        steps: inOrder([...sendSteps(logs, first), ...sendSteps(logs, second)]),
+      };
+    }
+    const isOnePoll = earlier.call === later.call;
+    const polls = isOnePoll
+      ? [pollStep(logs, later.call, [earlier.entry, later.entry])]
+      : [
+        pollStep(logs, earlier.call, [earlier.entry]),
+        pollStep(logs, later.call, [later.entry]),
+      ];
+    const isSkip = skipped.length > 0;
+    const cause = isOnePoll ? undefined : this.#pollCause(later.call, isSkip);
+    const actor = isOnePoll
+      ? `A poll of ${who(later.call.op)}`
+      : `The polls of ${who(later.call.op)}`;
+    if (isSkip) {
+      const [gap] = skipped;
+      return {
+        subject: token(logs.values[logs.messageAt.at(gap)]),
+        headline: say`${actor} skipped offset ${`${
+          logs.offsetAt[gap]
+        }`} of ${key}`,
+        steps: inOrder([...this.#source(gap), ...polls]),
+        ...(cause && { cause }),
+      };
+    }
+    return {
+      headline: from === to
+        ? say`${actor} returned offset ${to} of ${key} twice`
+        : say`${actor} went back from offset ${from} to offset ${to} of ${key}`,
+      steps: polls,
+      ...(cause && { cause }),
+    };
+  }
+
+  /** Describes a client's first poll of a key, which began too late in the log. */
+  lateStart(call: Call, skipped: number, first: number): Description {
+    const { logs } = this;
+    const message = logs.messageAt.at(skipped);
+    return {
+      subject: token(logs.values[message]),
+      headline: say`${capital(who(call.op))} skipped offset ${`${
+        logs.offsetAt[skipped]
+      }`} when it started to poll ${this.#key(message)}`,
+      steps: inOrder([...this.#source(skipped), pollStep(logs, call, [first])]),
+    };
+  }
+
+  /** Describes final polls that never returned an entry which others had polled. */
+  missingAtNode(entry: number, emptyPolls: readonly Call[]): Description {
+    const { logs } = this;
+    const message = logs.messageAt.at(entry);
+    const key = this.#key(message);
+    const reader = logs.calls[logs.reader[message]];
+    const ends = [emptyPolls[0], emptyPolls[emptyPolls.length - 1]];
+    const polledAs = logs.polledBy(reader).flatMap(({ entries }) => entries)
+      .find((other) => logs.messageAt.at(other) === message);
+    return {
+      subject: token(logs.values[message]),
+      headline: say`The final polls of ${
+        who(ends[0].op)
+      } stopped before offset ${`${
+        logs.offsetAt[entry]
+      }`} of ${key}, whose message had been polled earlier`,
+      steps: inOrder([
+        this.#poll(reader, message, polledAs ?? NONE),
+        callStep(ends[0], say`polled and got no messages`),
+        callStep(
+          ends[1],
+          say`still got no messages after ${emptyPolls.length} polls`,
+        ),
+      ]),
+    };
+  }
+
+  /** Returns the systematic mistake that explains a skip or a repetition. */
+  #pollCause({ op }: Call, isSkip: boolean): Cause | undefined {
+    const pattern = findPollPattern(this.logs);
+    if (pattern === undefined || !pattern.polls.has(op.index)) return undefined;
+    const { mistake } = pattern;
+    if (isSkip !== (mistake === "starts-late")) return undefined;
+    return {
+      type: `poll-${mistake}`,
+      text: say`Polls ${
+        POLL_MISTAKES[mistake]
+      }. A poll must start at the first message whose offset is at least the requested one.`,
+      facts: [eventFact(op)],
+    };
+  }
+
+  /** Returns the send or poll that places a message at an entry. */
+  #source(entry: number): Step[] {
+    const { logs } = this;
+    const message = logs.messageAt.at(entry);
+    const isAcknowledged =
+      logs.acknowledgedOffset(message) === logs.offsetAt[entry];
+    const poll = isAcknowledged ? undefined : logs.firstPollOf(entry);
+    return poll ? [pollStep(logs, poll, [entry])] : sendSteps(logs, message);
+  }
+
+  /** @param entry NONE if the poll reported no offset */
+  #poll(call: Call, message: number, entry: number): Step {
+    if (entry !== NONE) return pollStep(this.logs, call, [entry]);
+    const value = this.#value(message);
+    return callStep(call, say`polled ${this.#key(message)} and got ${value}`);
+  }
+
+  #polled({ op }: Call, message: number): Sentence {
+    const value = this.#value(message);
+    return say`${capital(who(op))} polled ${value} from ${this.#key(message)}`;
+  }
+
+  #key(message: number): string {
+    return nameOf(this.logs.keys[this.logs.keyOf.at(message)]);
+  }
+
+  #value(message: number): ReturnType<typeof drawn> {
+    return drawn(this.logs.values[message]);
+  }
+}
+
+function shiftCause(shift: number, steps: readonly Step[]): Cause {
+  const direction = shift > 0 ? "higher" : "lower";
+  return {
+    type: "offsets-shifted",
+    text: say`Every poll reports offsets that are ${
+      Math.abs(shift)
+    } ${direction} than those in the replies to the sends. Both must number messages in the same way.`,
+    facts: steps.flatMap(({ facts = [] }) => facts),
+  };
+}

@@ -1,0 +1,88 @@
+/**
+ * Builds the findings of a Kafka check, with the root problem first.
+ *
+ * @module
+ */
+import { type Anomalies } from "../findings/anomalies.ts";
+import { describedDraft } from "../findings/build.ts";
+import { describeCycle } from "../findings/cycle_words.ts";
+import { bothNames } from "../findings/anomaly_names.ts";
+import { type Draft } from "../findings/finding.ts";
+import { type Instance, operationsOf } from "../findings/instance.ts";
+import { say } from "../findings/sentence.ts";
+import { capital } from "../findings/words.ts";
+import { type History } from "../history.ts";
+import { meanings } from "./words.ts";
+
+/**
+ * Anomalies that cause others. For example, a message that is overwritten at its
+ * offset is also lost, and a poll in reverse order also skips messages.
+ */
+const ROOT_ANOMALIES: readonly string[] = [
+  "garbage-read",
+  "inconsistent-offsets",
+  "duplicate",
+  "G1a",
+  "int-nonmonotonic-poll",
+  "nonmonotonic-send",
+];
+
+/** Returns the paragraph about the first instance of an anomaly. */
+export function paragraphOf(anomalies: Anomalies, type: string): string {
+  return `kafka, ${type} (${anomalies.counts.get(type)}): ${
+    meanings[type]
+  }.\n` +
+    anomalies.of(type)[0].explanation;
+}
+
+/**
+ * Returns one finding for each type.
+ *
+ * @param pollsAreIncomplete whether polls skip messages that other polls return,
+ * in which case skipping explains why a message was never polled
+ */
+export function kafkaFindings(
+  history: History,
+  anomalies: Anomalies,
+  types: readonly string[],
+  pollsAreIncomplete: boolean,
+): Draft[] {
+  const order = [
+    ...ROOT_ANOMALIES,
+    ...pollsAreIncomplete ? ["int-poll-skip", "poll-skip", "start-skip"] : [],
+    ...types,
+  ];
+  const drafts = types
+    .toSorted((a, b) => order.indexOf(a) - order.indexOf(b))
+    .map((type) => {
+      const instance = anomalies.complete(anomalies.of(type)[0]);
+      return findingOf(history, type, instance, paragraphOf(anomalies, type));
+    });
+  // A failed send that took effect does not explain the anomalies before it.
+  const isSystematic = ({ type, cause }: Draft): boolean =>
+    cause !== undefined && type !== "G1a";
+  return [
+    ...drafts.filter(isSystematic),
+    ...drafts.filter((draft) => !isSystematic(draft)),
+  ];
+}
+
+function findingOf(
+  history: History,
+  type: string,
+  instance: Instance,
+  paragraph: string,
+): Draft {
+  const description = instance.tell?.() ?? describeCycle(history, instance) ??
+    { headline: say`${capital(meanings[type])}` };
+  const { steps = [] } = description;
+  return {
+    ...describedDraft(type, description, paragraph),
+    meaning: say`${capital(bothNames(type))}: ${meanings[type]}.`,
+    operations: [
+      ...operationsOf(instance),
+      ...steps.flatMap(({ operation }) => operation ?? []),
+    ],
+    ...(instance.key !== undefined && { key: instance.key }),
+  };
+}

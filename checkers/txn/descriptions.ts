@@ -1,0 +1,314 @@
+/**
+ * The headlines, timelines and causes of transactional anomalies.
+ *
+ * @module
+ */
+import { eventStep, operationsIn } from "../findings/build.ts";
+import { describeCycle } from "../findings/cycle_words.ts";
+import { eventFact } from "../findings/facts.ts";
+import { failedWriteCause, type Recheck } from "../findings/failed_writes.ts";
+import { type Description, type Step } from "../findings/finding.ts";
+import { type Instance, operationsOf } from "../findings/instance.ts";
+import {
+  hasRead,
+  microOperationsOf,
+  readFact,
+  readsOf,
+  writeClause,
+} from "../findings/micro_operations.ts";
+import { operationAt, outcome } from "../findings/operation_words.ts";
+import { and, say, type Sentence, token } from "../findings/sentence.ts";
+import { withoutType } from "../findings/types_differ.ts";
+import { capital, drawn, nameOf } from "../findings/words.ts";
+import { type History, type Op, type Pair, who } from "../history.ts";
+import { canonicalJson, sameJson } from "../util/json.ts";
+
+/** The maximum number of transactions in a timeline. */
+const MAX_STEPS = 6;
+/** The maximum number of reads and writes in a step. */
+const MAX_CLAUSES = 6;
+
+/** An anomaly that one read demonstrates. */
+interface BadRead {
+  readonly history: History;
+  readonly instance: Instance;
+  /** The completion of the reading transaction. */
+  readonly reader: Op;
+  readonly key: unknown;
+  /** The register value or list element in question. */
+  readonly value: unknown;
+}
+
+/** Describes one instance of an anomaly. */
+export function describeAnomaly(
+  history: History,
+  type: string,
+  instance: Instance,
+  recheck?: Recheck,
+): Description {
+  const cycle = describeCycle(history, instance);
+  if (cycle !== undefined) return cycle;
+  // Anomalies of visibility name the key and the missed value in their evidence.
+  const evidence = instance.evidence?.kind === "operations"
+    ? instance.evidence
+    : undefined;
+  const { key = evidence?.key, keys = [key] } = instance;
+  const steps = operationsIn(history, operationsOf(instance))
+    .slice(0, MAX_STEPS)
+    .map((operation) => transactionStep(operation, keys));
+  const reader = endOf(history, instance.op);
+  if (reader === undefined) {
+    return { headline: keyHeadline(type, instance), steps };
+  }
+  const [value = "element" in instance ? instance.element : instance.value] =
+    evidence?.values ?? [];
+  const read = { history, instance, reader, key, value };
+  return { steps, ...describeRead(type, read, recheck) };
+}
+
+/** Returns the step that lists a transaction's reads and writes of some keys. */
+export function transactionStep(
+  operation: Pair,
+  keys: readonly unknown[],
+): Step {
+  const { invoke, complete: end = invoke } = operation;
+  const isOk = end.type === "ok";
+  const clauses = microOperationsOf(isOk ? end : invoke)
+    .filter((part) => keys.some((key) => sameJson(key, part.key)))
+    .filter(({ f }) => isOk || f !== "r")
+    .map(({ f, key, value }) =>
+      f === "r"
+        ? say`read ${drawn(value)} from ${nameOf(key)}`
+        : writeClause(invoke, end, key, [drawn(value)]).text
+    );
+  const omitted = clauses.length - MAX_CLAUSES;
+  const shown = omitted > 0
+    ? [...clauses.slice(0, MAX_CLAUSES), say`made ${omitted} more accesses`]
+    : clauses;
+  const client = capital(who(invoke));
+  return {
+    ...eventStep(end, say`${client} ${and(shown)}${outcome(operation)}.`),
+    facts: [eventFact(end), eventFact(invoke)],
+  };
+}
+
+function endOf(history: History, shown: Instance["writer"]): Op | undefined {
+  if (shown === undefined || shown === null) return undefined;
+  const index = typeof shown === "number" ? shown : shown.index;
+  const operation = operationAt(history, index);
+  return operation?.complete ?? operation?.invoke;
+}
+
+/** Returns the headline of an anomaly that has no single guilty read. */
+function keyHeadline(type: string, instance: Instance): Sentence {
+  const key = nameOf(instance.key);
+  switch (type) {
+    case "incompatible-order":
+      return say`Two reads of ${key} disagree: neither list is a prefix of the other`;
+    case "dirty-update":
+      return say`A list of ${key} contains a failed append, followed by a successful one`;
+    case "lost-update":
+      return say`Several transactions read ${
+        drawn(instance.value)
+      } from ${key}, and each then updated it`;
+    case "missing-your-writes":
+    case "non-monotonic-reads":
+    case "session-order-violation":
+      return say`Clients wrote and read the values of ${key} in contradictory orders`;
+    default:
+      return say`The operations on ${key} have no possible order`;
+  }
+}
+
+function describeRead(
+  type: string,
+  read: BadRead,
+  recheck: Recheck | undefined,
+): Description {
+  const { history, instance, reader, value } = read;
+  const client = capital(who(reader));
+  const key = nameOf(read.key);
+  const subject = token(value);
+  const observed = { subject, facts: [readFact(reader, read.key, value)] };
+  switch (type) {
+    case "garbage-read":
+      return { ...observed, ...describeUnwritten(read) };
+    case "duplicate-elements":
+      return { ...observed, ...describeDuplicate(read) };
+    case "G1a": {
+      const writer = endOf(history, instance.writer);
+      const cause = writer &&
+        failedWriteCause(history, writer, reader, recheck);
+      return {
+        ...observed,
+        headline:
+          say`${client} read ${subject} from ${key}, although its write had failed`,
+        ...(cause && { cause }),
+      };
+    }
+    case "G1b":
+      return {
+        ...observed,
+        headline:
+          say`${client} read an intermediate state of ${key}: ${subject} was not its writer's final write`,
+      };
+    case "future-read":
+      return {
+        ...observed,
+        headline:
+          say`${client} read ${subject} from ${key} before writing it in the same transaction`,
+        remarks: "element" in instance
+          ? [
+            say`If the node replies with the list that it stores, return a copy, because later appends change that list.`,
+          ]
+          : initialStateRemarks(read),
+      };
+    case "reordered-appends":
+      return {
+        ...observed,
+        headline:
+          say`${client} read ${subject} from ${key}, but not after the element that its transaction appended first`,
+      };
+    case "internal":
+    case "missed-own-write":
+      return {
+        headline:
+          say`${client} read ${key} inconsistently with its own transaction`,
+        remarks: [expectationRemark(instance)],
+      };
+    case "missing-your-writes":
+      return describeMissed(read, "it had written that value earlier");
+    case "non-monotonic-reads":
+      return describeMissed(read, "it had read that value earlier");
+    case "fractured-read":
+    case "observed-transaction-vanishes":
+      return describeMissed(
+        read,
+        "it saw another write of the same transaction",
+      );
+    default:
+      return { headline: keyHeadline(type, instance) };
+  }
+}
+
+function expectationRemark({ value, expected, element }: Instance): Sentence {
+  const returned = say`The read returned ${drawn(value)}`;
+  if (expected === undefined) {
+    return say`${returned}, which lacks its own append of ${token(element)}.`;
+  }
+  return say`${returned}, but the transaction's earlier reads and writes require ${
+    drawn(expected)
+  }.`;
+}
+
+/** Describes a read that lacks a write which it had to see. */
+function describeMissed(
+  { reader, key, value }: BadRead,
+  reason: string,
+): Description {
+  const subject = token(value);
+  // Another read of the same transaction may have shown the value.
+  const verb = hasRead(reader, key, value) ? "did not always see" : "missed";
+  return {
+    subject,
+    headline: say`${capital(who(reader))} ${verb} ${subject} in ${
+      nameOf(key)
+    }, although ${reason}`,
+    facts: [readFact(reader, key, value)],
+  };
+}
+
+/** Finds the first transaction with a write to a key that passes a test. */
+function findWrite(
+  history: History,
+  key: unknown,
+  matches: (value: unknown) => boolean,
+): { readonly operation: Pair; readonly value: unknown } | undefined {
+  for (const event of history) {
+    const write = microOperationsOf(event).find((part) =>
+      part.f !== "r" && sameJson(part.key, key) && matches(part.value)
+    );
+    const operation = write && operationAt(history, event.index);
+    if (write && operation) return { operation, value: write.value };
+  }
+  return undefined;
+}
+
+/** Returns the timeline of a write and the read that returned it. */
+function writeAndRead(
+  writer: Pair,
+  { history, reader, key }: BadRead,
+): Step[] {
+  return operationsIn(history, [writer.invoke.index, reader.index])
+    .map((operation) => transactionStep(operation, [key]));
+}
+
+function describeUnwritten(read: BadRead): Description {
+  const { history, reader, key, value } = read;
+  const untyped = withoutType(canonicalJson(value));
+  const write = findWrite(
+    history,
+    key,
+    (written) => withoutType(canonicalJson(written)) === untyped,
+  );
+  const returned = say`${capital(who(reader))} read ${token(value)} from ${
+    nameOf(key)
+  }`;
+  if (write === undefined || write.operation.invoke.index > reader.index) {
+    return {
+      headline: say`${returned}, but no transaction wrote that value to it`,
+      remarks: initialStateRemarks(read),
+    };
+  }
+  return {
+    headline: say`${returned}, but the value written was ${token(write.value)}`,
+    cause: {
+      type: "changed-types",
+      text:
+        say`The value changed its type between the write and the read. Store and return values unchanged.`,
+      facts: [eventFact(write.operation.invoke), readFact(reader, key, value)],
+    },
+    steps: writeAndRead(write.operation, read),
+  };
+}
+
+/** States the assumption under which a value cannot be the initial state. */
+function initialStateRemarks({ reader }: BadRead): Sentence[] {
+  // The workbench, which names nodes, records a run from its beginning.
+  if (reader.node !== undefined) return [];
+  return [
+    say`Keys are assumed to begin empty. If the value was there before, begin the history with a transaction that writes it, and write no value twice.`,
+  ];
+}
+
+function describeDuplicate(read: BadRead): Description {
+  const { history, instance: { count }, reader, key, value } = read;
+  const times = count === 2 ? "twice" : `${count} times`;
+  const element = token(value);
+  const write = findWrite(history, key, (written) => sameJson(written, value));
+  // The writer's own read may merely combine its buffer with the stored list.
+  const isStored = write !== undefined &&
+    history.some((event) =>
+      event !== write.operation.complete &&
+      readsOf(event, key).some((elements) =>
+        Array.isArray(elements) &&
+        elements.filter((other) => sameJson(other, value)).length > 1
+      )
+    );
+  if (!isStored) {
+    return {
+      headline: say`${capital(who(reader))} read a list of ${
+        nameOf(key)
+      } that contains ${element} ${times}`,
+    };
+  }
+  return {
+    headline: say`The append of ${element} to ${
+      nameOf(key)
+    } was applied ${times}`,
+    remarks: [
+      say`If the node retries a request after a timeout, it must detect that the first attempt took effect.`,
+    ],
+    steps: writeAndRead(write.operation, read),
+  };
+}

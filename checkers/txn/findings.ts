@@ -1,0 +1,146 @@
+/**
+ * Selects and builds the findings of a transactional check.
+ *
+ * @module
+ */
+import { type Anomalies } from "../findings/anomalies.ts";
+import { describedDraft } from "../findings/build.ts";
+import { bothNames } from "../findings/anomaly_names.ts";
+import { type Recheck } from "../findings/failed_writes.ts";
+import { type Draft } from "../findings/finding.ts";
+import { operationsOf } from "../findings/instance.ts";
+import { say, type Sentence } from "../findings/sentence.ts";
+import { capital } from "../findings/words.ts";
+import { type History } from "../history.ts";
+import { definitionOf } from "./definitions.ts";
+import { describeAnomaly } from "./descriptions.ts";
+import { invisible } from "./visibility.ts";
+
+/** The maximum number of types that get a finding. The rest are only listed. */
+const MAX_FINDINGS = 3;
+
+/** Anomalies that cause others, and are therefore reported first. */
+const ROOT_ANOMALIES: readonly string[] = [
+  "garbage-read",
+  "duplicate-elements",
+  "G1a",
+  "future-read",
+];
+
+/** Anomalies that make the order of versions, and whatever follows from it, a guess. */
+const UNORDERED: ReadonlySet<string> = new Set([
+  "duplicate-elements",
+  "garbage-read",
+  "future-read",
+  "reordered-appends",
+  "incompatible-order",
+]);
+
+/** Checks whether an anomaly is inferred from the order of versions. */
+function dependsOnOrder(type: string): boolean {
+  return /^(G0|G1c|G2|G-|causality)/.test(type) ||
+    Object.hasOwn(invisible, type);
+}
+
+/** The circumstances in which anomalies were found. */
+export interface FindingContext {
+  readonly history: History;
+  /** The requested consistency models. */
+  readonly models: readonly string[];
+  /** The weakest models that the anomalies rule out. */
+  readonly ruledOut: readonly string[];
+  readonly recheck?: Recheck;
+}
+
+/** Returns findings for the most important of the prohibited types. */
+export function anomalyFindings(
+  types: readonly string[],
+  anomalies: Anomalies,
+  { history, models, ruledOut, recheck }: FindingContext,
+): Draft[] {
+  const isUnordered = types.some((type) => UNORDERED.has(type));
+  const roots = ROOT_ANOMALIES.filter((type) => types.includes(type));
+  const explained = [...new Set([...roots, ...types])]
+    .filter((type) => !(isUnordered && dependsOnOrder(type)))
+    .slice(0, MAX_FINDINGS);
+  const title = (type: string): string =>
+    `${type} (${anomalies.counts.get(type)})`;
+  const others = types.filter((type) => !explained.includes(type));
+  const conclusion = [
+    ...(others.length > 0 ? [`Also: ${others.map(title).join(", ")}.`] : []),
+    `This rules out ${ruledOut.join(" and ")}, and every stronger model. ` +
+    `The history was checked against ${models.join(" and ")}.`,
+  ];
+  return explained.map((type) => {
+    const instance = anomalies.complete(anomalies.of(type)[0]);
+    const description = describeAnomaly(history, type, instance, recheck);
+    const { called = type } = description;
+    return {
+      ...describedDraft(
+        type,
+        description,
+        `${title(type)}: ${definitionOf(type)}.\n${instance.explanation}`,
+        ...(type === explained.at(-1) ? conclusion : []),
+      ),
+      meaning: forbidden(
+        say`${capital(bothNames(called, type))}: ${definitionOf(called)}.`,
+        models,
+      ),
+      operations: operationsOf(instance),
+      ...(instance.key !== undefined && { key: instance.key }),
+    };
+  });
+}
+
+/** Appends the models that forbid an anomaly to its definition. */
+export function forbidden(
+  definition: Sentence,
+  models: readonly string[],
+): Sentence {
+  const names = capital(models.map(modelInWords).join(" and "));
+  const verb = models.length === 1 ? "forbids" : "forbid";
+  return say`${definition} ${names} ${verb} it.`;
+}
+
+/** Spells `snapshot-isolation` with a space, but leaves `PL-2` unchanged. */
+function modelInWords(model: string): string {
+  return /^[a-z-]+$/.test(model) ? model.replaceAll("-", " ") : model;
+}
+
+/**
+ * Returns the finding for a reason why the verdict is unknown.
+ *
+ * @param undecided the models that could be neither proven nor refuted
+ */
+export function doubtFinding(
+  type: string,
+  undecided: readonly string[],
+): Draft {
+  switch (type) {
+    case "empty-transaction-graph":
+      return describedDraft(
+        type,
+        { headline: say`No transaction depends on another` },
+        "No transaction depends on another, so the history proves nothing " +
+          "about their isolation.",
+      );
+    case "cycle-search-timeout":
+      return describedDraft(
+        type,
+        { headline: say`The search for dependency cycles reached its limit` },
+        "The transactions form too many dependency cycles to determine " +
+          "whether the consistency model forbids one of them.",
+      );
+    default: {
+      const models = undecided.join(" and ");
+      return describedDraft(
+        type,
+        {
+          headline:
+            say`No anomaly was found, but that does not prove ${models}`,
+        },
+        `No anomaly was found, but that does not prove ${models}.`,
+      );
+    }
+  }
+}
