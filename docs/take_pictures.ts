@@ -96,7 +96,7 @@ async function lab(): Promise<void> {
   );
   const { page } = shown;
   await page.setViewportSize({ width: 1360, height: 800 });
-  await page.getByText("numbers got lost").first().waitFor();
+  await page.getByText("values lost").first().waitFor();
   await page.locator(".text a[href^='#at=']").first().click();
   await take(page, "lab");
 }

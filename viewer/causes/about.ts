@@ -10,7 +10,7 @@ import {
 import { say, token } from "../../checkers/findings/sentence.ts";
 import { type RunDocument } from "../run/document.ts";
 import { ValuesNow } from "../ring/values_now.ts";
-import { tellLostValues } from "./lost_values.ts";
+import { explainLostValue } from "./values/lost_values.ts";
 
 /** Returns the finding about one of the {@linkcode lostValues} of a run. */
 export function findingAbout(
@@ -20,14 +20,17 @@ export function findingAbout(
   const listed = run.findings.find(({ subject }) => subject?.value === value);
   if (listed !== undefined) return listed;
   const subject = token(value);
-  const [finding] = completeFindings([
+  const [bare] = completeFindings([
     { type: "lost", headline: say`${subject} was lost`, subject, details: [] },
   ]);
-  return tellLostValues(run)(finding);
+  const { steps, ...explained } = explainLostValue(run, bare);
+  const operations = steps.flatMap(({ operation }) => operation ?? []);
+  return completeFindings([{ ...explained, steps, operations }])[0];
 }
 
-/** All values that somebody lacks in the end, though others have them. */
-export const lostValues = (run: RunDocument): readonly (string | number)[] =>
-  (ValuesNow.of(run)?.spread.values ?? []).filter(({ fate }) =>
-    fate === "lost" || fate === "missing"
-  ).map(({ value }) => value);
+/** Returns the values that at least one node lacks at the end of a run. */
+export function lostValues(run: RunDocument): readonly (string | number)[] {
+  return (ValuesNow.of(run)?.spread.values ?? [])
+    .filter(({ fate }) => fate === "lost" || fate === "missing")
+    .map(({ value }) => value);
+}

@@ -1,93 +1,274 @@
 /**
- * Why a log has gaps, two messages in one place, or one in two.
+ * Explains why a log has gaps, two messages at one offset, or one message at two.
  *
  * @module
  */
-import { type Finding } from "../../checkers/findings/finding.ts";
-import { type Cause } from "../../checkers/findings/finding.ts";
-import { list, say } from "../../checkers/findings/sentence.ts";
-import { type Operation, type RunDocument } from "../run/document.ts";
-import { answeredBy, requestsFor } from "./asked.ts";
-import { storeRequests } from "./store_requests.ts";
+import { type Cause, type Finding } from "../../checkers/findings/finding.ts";
+import { say, token } from "../../checkers/findings/sentence.ts";
+import { nameOf } from "../../checkers/findings/words.ts";
+import { type Operation, ROUNDING, type RunDocument } from "../run/document.ts";
+import { operationPositions } from "../run/references.ts";
+import {
+  mentions,
+  neverCommunicated,
+  neverDelivered,
+  serversOf,
+} from "./absence.ts";
+import { type Issue, issueOf, requestsDuring } from "./issuer.ts";
+import { JournalView, type Message } from "./journal_view.ts";
+import { killsOf, wasKilled } from "./kills.ts";
+import { distinctNodes, named } from "./named.ts";
+import { repeatedRequest } from "./repeated_requests.ts";
+import { faultFact, operationsOf, outcomeFact, sentFact } from "./steps.ts";
+import { raceInStore } from "./store_races.ts";
+import { isUpdate, storeFacts, StoreLog } from "./store_requests.ts";
+import { shown } from "./store_steps.ts";
 
-/** Adds to the story of a log what happened to those who keep it. */
-export function tellLogs(run: RunDocument): (story: Finding) => Finding {
-  // Where nodes use a store, nothing shows that the log is in their memory.
-  const usesStore = run.messages !== undefined &&
-    storeRequests(run.messages).length > 0;
-  return (story) => {
-    if (story.cause !== undefined) return story;
-    const operations = story.steps
-      .flatMap(({ operation = -1 }) => run.operations[operation] ?? []);
-    const sends = operations.filter(({ f }) => f === "send");
-    const cause = story.type === "duplicate"
-      ? sends.map((it) => doneTwice(run, it)).find((it) => it !== undefined)
-      : usesStore
-      ? undefined
-      : forgotten(run, operations, sends) ?? eachItsOwn(run, sends);
-    return { ...story, cause };
-  };
+/** A `send` operation. It has an offset if it was acknowledged. */
+interface Send {
+  readonly operation: Operation;
+  readonly key: unknown;
+  readonly message: unknown;
+  readonly offset?: number;
 }
 
-/** Who keeps the log was killed meanwhile. */
-function forgotten(
+/** Anomalies that follow if nodes do not know of each other's operations. */
+const DIVERGENCE_TYPES: ReadonlySet<string> = new Set([
+  "inconsistent-offsets",
+  "lost-write",
+  "unseen",
+  "unseen-at-node",
+  "lost-commit",
+  "stale-commit",
+  "nonmonotonic-commit",
+]);
+
+/** Anomalies that follow if a log starts again from an earlier offset. */
+const RESET_TYPES: ReadonlySet<string> = new Set([
+  "inconsistent-offsets",
+  "lost-write",
+  "nonmonotonic-send",
+]);
+
+/** Adds a cause to a finding about a log, if one is proven. */
+export function explainLog(run: RunDocument, finding: Finding): Finding {
+  if (finding.cause !== undefined) return finding;
+  const sends = operationsOf(run, finding).flatMap(sendOf);
+  const cause = finding.type === "duplicate"
+    ? appendedTwice(run, finding, sends)
+    : sameOffset(run, finding, sends) ?? logReset(run, finding, sends) ??
+      notReplicated(run, finding);
+  return cause === undefined ? finding : { ...finding, cause };
+}
+
+function sendOf(operation: Operation): Send[] {
+  const { f, type, value, result } = operation;
+  const [, key, message] = firstStep(value);
+  if (f !== "send" || key === undefined) return [];
+  const [, , record] = firstStep(result);
+  const offset = type === "ok" && Array.isArray(record) ? record[0] : undefined;
+  return [{
+    operation,
+    key,
+    message,
+    offset: typeof offset === "number" ? offset : undefined,
+  }];
+}
+
+/** Returns the micro-operation in a value such as `[["send", key, message]]`. */
+function firstStep(value: unknown): readonly unknown[] {
+  return Array.isArray(value) && Array.isArray(value[0]) ? value[0] : [];
+}
+
+function carries({ payload }: Message, { key, message }: Send): boolean {
+  return mentions(payload, key) && mentions(payload, message);
+}
+
+/** Returns the node that assigned the offset of an acknowledged send. */
+function assignmentOf(run: RunDocument, send: Send): Issue | undefined {
+  if (send.offset === undefined) return undefined;
+  const isFor = (request: Message): boolean => carries(request, send);
+  return issueOf(run, send.operation, send.offset, isFor);
+}
+
+/** Two sends got the same offset from different nodes, or from a racy store. */
+function sameOffset(
   run: RunDocument,
-  operations: readonly Operation[],
-  sends: readonly Operation[],
+  { type }: Finding,
+  sends: readonly Send[],
 ): Cause | undefined {
-  const keepers = new Set(sends.map((it) => answeredBy(run, it)));
-  const from = Math.min(...operations.map(({ start }) => start));
-  const to = Math.max(...operations.map(({ start, end = start }) => end));
-  const kill = run.faults.find(({ kind, nodes, start }) =>
-    kind === "kill" && from <= start && start <= to &&
-    nodes.some((node) => keepers.has(node))
+  if (type !== "inconsistent-offsets") return undefined;
+  const acknowledged = sends.filter(({ offset }) => offset !== undefined);
+  const [first, second] = Map.groupBy(
+    acknowledged,
+    ({ key, offset }) => `${key} ${offset}`,
+  ).values().find(({ length }) => length > 1) ?? [];
+  if (first?.offset === undefined || second === undefined) return undefined;
+  const operations = [first.operation, second.operation] as const;
+  return raceInStore(run, operations, first.offset) ??
+    assignedAlone(run, first, second);
+}
+
+function assignedAlone(
+  run: RunDocument,
+  first: Send,
+  second: Send,
+): Cause | undefined {
+  const issues = [first, second].flatMap((send) =>
+    assignmentOf(run, send) ?? []
   );
-  const keeper = kill?.nodes.find((node) => keepers.has(node));
-  return keeper === undefined ? undefined : {
-    type: "forgotten",
-    text:
-      say`${keeper} keeps the log in its memory. It was killed, forgot the log, and began a new one.`,
-    lesson: "kafka/2_one_node_for_all",
-  };
-}
-
-/** Nodes that ask nobody gave out the same place. */
-function eachItsOwn(
-  run: RunDocument,
-  sends: readonly Operation[],
-): Cause | undefined {
-  const keepers = [...new Set(sends.map((it) => answeredBy(run, it)))];
-  return keepers.length < 2 ? undefined : {
+  const nodes = distinctNodes(issues.map(({ node }) => node));
+  if (nodes.length < 2) return undefined;
+  const silence = neverCommunicated(run);
+  const absences = silence
+    ? [silence]
+    : issues.flatMap((issue) =>
+      neverDelivered(run, {
+        from: serversOf(run),
+        to: [issue.node],
+        after: issue.start -
+          (issue.node === issue.operation.node ? ROUNDING : 0),
+        until: issue.end,
+      }) ?? []
+    );
+  if (silence === undefined && absences.length < issues.length) {
+    return undefined;
+  }
+  const assigned = say`${named(nodes)} each assigned offset ${
+    token(first.offset)
+  } of ${nameOf(first.key)}`;
+  return {
     type: "same-everywhere",
-    text: say`${
-      list(keepers.toSorted())
-    } each keep a log of their own, and count for themselves.`,
+    text: silence === undefined
+      ? say`${assigned} without waiting for another node or a store.`
+      : say`${assigned}. The nodes never sent any message to each other or to a store.`,
     lesson: "kafka/1_each_its_own",
+    facts: [...absences, ...issues.flatMap(({ facts }) => facts)],
   };
 }
 
-/** What a node asked another one for came more than once, and was done so. */
-function doneTwice(run: RunDocument, send: Operation): Cause | undefined {
-  const { messages } = run;
-  if (messages === undefined) return undefined;
-  const { names, from, to, bodies, duplicates } = messages;
-  const requests = requestsFor(run, send);
-  const copied = requests.find((i) =>
-    duplicates.some(({ message }) => message === i)
+/**
+ * A node restarted and assigned offsets that it had assigned before, and one of
+ * those went to a send of the finding.
+ */
+function logReset(
+  run: RunDocument,
+  { type }: Finding,
+  sends: readonly Send[],
+): Cause | undefined {
+  if (!RESET_TYPES.has(type)) return undefined;
+  const hasKills = run.faults.some(({ kind }) => kind === "kill");
+  // With a store, the offsets need not come from the node's own state.
+  if (!hasKills || run.services.length > 0) return undefined;
+  for (const send of sends.slice(0, MAX_SENDS)) {
+    const cause = resetBefore(run, send);
+    if (cause !== undefined) return cause;
+  }
+  return undefined;
+}
+
+/** The number of a finding's sends that are compared with all earlier ones. */
+const MAX_SENDS = 10;
+
+function resetBefore(run: RunDocument, send: Send): Cause | undefined {
+  const { key, offset = NaN } = send;
+  const issue = assignmentOf(run, send);
+  const kill = issue && killsOf(run, issue.node, -Infinity, issue.start).at(-1);
+  if (issue === undefined || kill === undefined) return undefined;
+  const earlier = run.operations.flatMap(sendOf).findLast((other) =>
+    other.key === key && other.operation.start < kill.start &&
+    (other.offset ?? -Infinity) >= offset &&
+    assignmentOf(run, other)?.node === issue.node
   );
-  const seen = new Set<string>();
-  const again = requests.find((i) => {
-    const what = `${to[i]} ${bodies[i].replace(/"msg_id":\d+,?/, "")}`;
-    return seen.size === seen.add(what).size;
-  });
-  const request = copied ?? again;
-  if (request === undefined) return undefined;
-  const [asks, asked] = [names[from[request]], names[to[request]]];
+  if (earlier === undefined) return undefined;
+  return {
+    type: "forgotten",
+    text: say`${issue.node} ${wasKilled(kill)} and lost its position in ${
+      nameOf(key)
+    }: it had assigned offset ${token(earlier.offset)} before, and assigned ${
+      token(offset)
+    } after the restart.`,
+    lesson: "kafka/2_one_node_for_all",
+    facts: [
+      outcomeFact(earlier.operation),
+      faultFact(kill, [issue.node]),
+      ...issue.facts,
+    ],
+  };
+}
+
+/** The timeline involves several nodes that could not know of each other. */
+function notReplicated(run: RunDocument, finding: Finding): Cause | undefined {
+  if (!DIVERGENCE_TYPES.has(finding.type)) return undefined;
+  const indices = finding.steps.flatMap(({ operation }) => operation ?? []);
+  const operations = operationPositions(run, indices)
+    .map((position) => run.operations[position]);
+  const nodes = distinctNodes(operations.flatMap(({ node }) => node ?? []));
+  const silence = nodes.length > 1 ? neverCommunicated(run) : undefined;
+  return silence && {
+    type: "no-replication",
+    text:
+      say`The nodes never sent any message to each other or to a store, so ${
+        named(nodes)
+      } knew only of their own operations.`,
+    lesson: "kafka/1_each_its_own",
+    facts: [silence, ...operations.map(outcomeFact)],
+  };
+}
+
+function appendedTwice(
+  run: RunDocument,
+  { subject }: Finding,
+  sends: readonly Send[],
+): Cause | undefined {
+  const send = sends.find(({ message }) =>
+    subject === undefined || message === subject.value
+  );
+  if (send === undefined) return undefined;
+  const requests = requestsDuring(run, send.operation)
+    .filter((request) => carries(request, send));
+  const repeat = repeatedRequest(JournalView.of(run), requests);
+  if (!repeat?.repliesDiffer) return storedTwice(run, send);
   return {
     type: "done-twice",
-    text: request === copied
-      ? say`The network brought ${asks}'s request to ${asked} twice, and ${asked} did it twice.`
-      : say`${asks} asked ${asked} again, as no answer had come, and ${asked} did it twice.`,
+    text:
+      say`${repeat.description}, and ${repeat.recipient} executed it twice: its two replies differ.`,
     lesson: "kafka/4_one_log_of_all",
+    facts: repeat.facts,
   };
+}
+
+/** The node stored the message under the keys of two offsets. */
+function storedTwice(run: RunDocument, send: Send): Cause | undefined {
+  const updates = StoreLog.of(run).during(send.operation).filter((request) =>
+    isUpdate(request) && request.value === send.message &&
+    JSON.stringify(request.key).includes(`${send.key}`)
+  );
+  // Keys of the same kind differ only in their numbers.
+  const byKind = Map.groupBy(
+    updates,
+    ({ location }) => location.replaceAll(/\d+/g, ""),
+  );
+  for (const [first, ...others] of byKind.values()) {
+    const second = others.find(({ location }) => location !== first.location);
+    if (second === undefined) continue;
+    const replies = JournalView.of(run).repliesTo(first.request);
+    const reason = replies.some(({ type }) => type === "error")
+      ? ` The network duplicated the first request, and ${first.store} applied one copy and rejected the other.`
+      : "";
+    return {
+      type: "done-twice",
+      text: say`${first.node} stored ${
+        token(send.message)
+      } in ${first.store} under both ${shown(first.key)} and ${
+        shown(second.key)
+      }.${reason}`,
+      lesson: "kafka/3_a_key_for_each_message",
+      facts: [
+        ...storeFacts(first, second),
+        ...replies.map((reply) => sentFact(reply)),
+      ],
+    };
+  }
+  return undefined;
 }

@@ -1,9 +1,18 @@
-/** Names of nodes, for people. @module */
+/** Formats lists of nodes. @module */
 import { list, plain } from "../../checkers/findings/sentence.ts";
 
-/** More names than this are a number. */
-const MOST = 5;
+/** The length above which a list is replaced by a count. */
+const MAX_NAMES = 5;
 
-/** `n1`, `n1 and n2`, `23 nodes`. */
-export const named = (nodes: readonly string[]): string =>
-  nodes.length > MOST ? `${nodes.length} nodes` : plain(list(nodes));
+/** Formats nodes as `n1`, `n1 and n2` or `23 nodes`. */
+export function named(nodes: readonly string[]): string {
+  return nodes.length > MAX_NAMES
+    ? `${nodes.length} nodes`
+    : plain(list(nodes));
+}
+
+/** Returns the distinct names in natural order, so that n2 precedes n10. */
+export function distinctNodes(nodes: readonly string[]): string[] {
+  return [...new Set(nodes)]
+    .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+}

@@ -1,73 +1,93 @@
 /**
- * What a run without findings is told by: the value that took longest.
+ * Describes the value that took longest to spread. A report shows it for a run
+ * that has no findings.
  *
  * @module
  */
-import { type Finding } from "../../checkers/findings/finding.ts";
+import {
+  completeFindings,
+  type Finding,
+  type Step,
+} from "../../checkers/findings/finding.ts";
 import { say, token } from "../../checkers/findings/sentence.ts";
-import { slowest, type SpreadValue } from "../workloads/values/values.ts";
 import { type RunDocument } from "../run/document.ts";
 import { ValuesNow } from "../ring/values_now.ts";
-import { wayOf } from "../workloads/values/route.ts";
-import { tellHops } from "./hops.ts";
-import { named } from "./named.ts";
+import { slowest, type SpreadValue } from "../workloads/values/values.ts";
+import { Message } from "./journal_view.ts";
+import {
+  deliveredFact,
+  deliveredStep,
+  describeDrop,
+  droppedStep,
+  inOrder,
+} from "./steps.ts";
+import { hopsCause, pathTo } from "./values/hops.ts";
+import { originStep } from "./values/timeline.ts";
 
-/** @returns undefined if no value went from node to node */
+/** The number of hops that the timeline shows before the last one. */
+const MAX_EARLIER_HOPS = 3;
+
+/** Returns undefined unless the messages show how a value reached every node. */
 export function slowestStory(run: RunDocument): Finding | undefined {
-  const values = ValuesNow.of(run)?.spread.values ?? [];
-  // What only a read tells of may have been there for long.
-  const told = values.filter(({ onlyRead, had, fate }) =>
-    fate !== "lost" && onlyRead.size === 0 && had.length > 1 &&
-    had.every((at) => at >= 0)
+  const { values = [], words = [] } = ValuesNow.of(run)?.spread ?? {};
+  const { messages: columns } = run;
+  const traced = values.filter(isTraced);
+  if (traced.length === 0 || columns?.sampling !== 1) return undefined;
+  const spread = traced.reduce((a, b) => slowest(a) >= slowest(b) ? a : b);
+  const row = values.indexOf(spread);
+  const origin = run.operations[spread.operation];
+  const messages = words.flatMap((rows, position) =>
+    rows?.includes(row) ? [new Message(columns, position)] : []
   );
-  const last = told.reduce<SpreadValue | undefined>(
-    (worst, it) => worst && slowest(worst) >= slowest(it) ? worst : it,
-    undefined,
+  const firstDeliveries = new Map<string, Message>();
+  for (const message of messages.filter(({ isDelivered }) => isDelivered)) {
+    const first = firstDeliveries.getOrInsert(message.to, message);
+    if (message.ended < first.ended) firstDeliveries.set(message.to, message);
+  }
+  const last = run.nodes.filter((node) => node !== origin.node)
+    .flatMap((node) => firstDeliveries.get(node) ?? [])
+    .toSorted((a, b) => a.ended - b.ended)
+    .at(-1);
+  if (last === undefined) return undefined;
+
+  const path = pathTo(last.to, origin, firstDeliveries);
+  const subject = token(spread.value);
+  const drop = messages.find(({ to, isDropped, ended }) =>
+    to === last.to && isDropped && ended <= last.ended
   );
-  const way = last && wayOf(run, last.value);
-  if (last === undefined || way === undefined) return undefined;
-  const subject = token(last.value);
-  const lost = Map.groupBy(
-    way.tellings.filter(({ isLost }) => isLost),
-    ({ from }) => from,
+  // An untraced value may have been slower still.
+  const isSlowest = values.every((other) =>
+    isTraced(other) || other.fate === "refused"
   );
-  const others = run.nodes.map((node, i) => ({ node, since: last.had[i] }))
-    .filter(({ node }) => node !== way.source)
-    .toSorted((a, b) => a.since - b.since);
-  const late = others.at(-1);
-  const early = others.slice(0, -1);
-  return {
+  const total = Math.round(last.ended - origin.start);
+  const [finding] = completeFindings([{
     type: "slowest",
-    headline: say`${subject} took longest`,
+    headline: isSlowest
+      ? say`${subject} took longest`
+      : say`${subject} took ${total} ms to reach every node`,
     subject,
-    cause: late && tellHops(run, last, late.node),
-    steps: [
-      {
-        at: last.start,
-        text: say`A client gives ${subject} to ${way.source}.`,
-        operation: last.operation,
-      },
-      ...lost.entries().map(([from, all]) => ({
-        at: all[0].ended,
-        text: say`What ${from} sends to ${
-          named([...new Set(all.map(({ to }) => to))])
-        } gets lost.`,
-        message: all[0].message,
-      })),
-      ...early.length === 0 ? [] : [{
-        at: early[early.length - 1].since,
-        text: say`${named(early.map(({ node }) => node))} ${
-          early.length === 1 ? "has" : "have"
-        } it.`,
-      }],
-      ...late === undefined ? [] : [{
-        at: late.since,
-        text: say`${late.node} has it, too: everyone does.`,
-      }],
-    ].toSorted((a, b) => a.at - b.at),
-    id: "slowest",
-    operations: [],
-    messages: [],
+    cause: path && hopsCause(origin, path),
+    steps: inOrder([
+      originStep(origin),
+      ...drop === undefined ? [] : [droppedStep(drop, [describeDrop([drop])])],
+      ...(path ?? []).slice(0, -1).slice(-MAX_EARLIER_HOPS).map(hopStep),
+      deliveredStep(
+        last,
+        say`${last.to} received it from ${last.from}. Now it had reached every node.`,
+        ...firstDeliveries.values().map(deliveredFact),
+      ),
+    ]),
     details: [],
-  };
+  }]);
+  return finding;
+}
+
+/** Returns whether messages show when a value reached each node. */
+function isTraced({ onlyRead, had, fate }: SpreadValue): boolean {
+  return fate !== "lost" && onlyRead.size === 0 && had.length > 1 &&
+    had.every((at) => at >= 0);
+}
+
+function hopStep(hop: Message): Step {
+  return deliveredStep(hop, say`${hop.to} received it from ${hop.from}.`);
 }

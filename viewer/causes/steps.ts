@@ -19,6 +19,7 @@ import {
 } from "../run/document.ts";
 import { operationPositions } from "../run/references.ts";
 import { type Message } from "./journal_view.ts";
+import { distinctNodes, named } from "./named.ts";
 
 /** Returns the fact that a message was sent, with any further conditions. */
 export function sentFact(message: Message, pattern?: MessagePattern): Fact {
@@ -91,6 +92,24 @@ export function droppedStep(
     message: message.id,
     facts: [droppedFact(message), sentFact(message), ...facts],
   };
+}
+
+/** Describes the loss of simultaneous messages of one sender and fate. */
+export function describeDrop(group: readonly Message[]): string {
+  const [{ from, fate }] = group;
+  const noun = group.length === 1 ? "message" : "messages";
+  const recipients = named(distinctNodes(group.map(({ to }) => to)));
+  const subject = `${noun} from ${from} to ${recipients}`;
+  switch (fate) {
+    case "cut off":
+      return `A partition dropped the ${subject}.`;
+    case "lost":
+      return `The network dropped the ${subject}.`;
+    case "dropped by hand":
+      return `An injected fault dropped the ${subject}.`;
+    default:
+      return `The ${subject} found the recipient down.`;
+  }
 }
 
 export function invokedStep(

@@ -1,88 +1,127 @@
 /**
- * What nodes asked of the key-value stores, and were answered.
+ * The requests that the key-value services executed, and their results.
  *
  * @module
  */
-import { ARRIVED, type Messages } from "../run/document.ts";
+import { type Fact } from "../../checkers/findings/facts.ts";
+import { countLeading } from "../../checkers/util/count_leading.ts";
+import { type Operation, ROUNDING, type RunDocument } from "../run/document.ts";
+import { JournalView, type Message } from "./journal_view.ts";
+import { sentFact } from "./steps.ts";
 
-/** A request to a store, and what it did. */
+/** One execution of a request. A duplicated request is executed twice. */
 export interface StoreRequest {
   /** `seq-kv`, `lin-kv` or `lww-kv`. */
   readonly store: string;
   readonly node: string;
   readonly type: "read" | "write" | "cas";
-  /** As JSON. */
-  readonly key: string;
-  /** What a `cas` wanted to find. */
+  readonly key: unknown;
+  /** The store and the key as one string, for comparisons. */
+  readonly location: string;
+  /** Whether it succeeded. A read of a missing key counts as successful. */
+  readonly isOk: boolean;
+  /** The value that a `cas` expected. */
   readonly from?: unknown;
-  /** What was read, or is to be there afterwards. */
+  /** The value that was read or was to be written. Undefined for a missing key. */
   readonly value: unknown;
-  /** When the store did it. */
-  readonly at: number;
-  /** Position of the message that asked for this first; others may follow. */
-  readonly asked: number;
-  /** Whether the node got the answer. */
-  readonly isHeard: boolean;
+  /** The last successful `write` or `cas` of the key before this request. */
+  readonly previous?: StoreRequest;
+  readonly request: Message;
+  /** The reply, which was sent at the time of the execution. */
+  readonly reply: Message;
 }
 
 const STORES: readonly string[] = ["seq-kv", "lin-kv", "lww-kv"];
+/** The error code for a read or `cas` of a key that has no value. */
+export const KEY_DOES_NOT_EXIST = 20;
 
-/** All that succeeded, in the order in which the stores did them. */
-export function storeRequests(messages: Messages): readonly StoreRequest[] {
-  const { count, names, types, from, to, type, bodies, sent, fate } = messages;
-  const open = new Map<
-    string,
-    { readonly asked: number; readonly body: Body }
-  >();
-  const first = new Map<string, number>();
-  const done: StoreRequest[] = [];
-  for (let i = 0; i < count; i++) {
-    const [sender, receiver] = [names[from[i]], names[to[i]]];
-    if (STORES.includes(receiver)) {
-      const body = parseBody(bodies[i]);
-      const { msg_id: id, ...wanted } = body;
-      const what = `${sender} ${receiver} ${JSON.stringify(wanted)}`;
-      const asked = first.getOrInsert(what, i);
-      open.set(`${sender} ${receiver} ${id}`, { asked, body });
-      continue;
-    }
-    if (!STORES.includes(sender)) continue;
-    const kind = kinds.get(types[type[i]]);
-    if (kind === undefined) continue;
-    const answer = parseBody(bodies[i]);
-    const request = open.get(`${receiver} ${sender} ${answer.in_reply_to}`);
-    if (request === undefined) continue;
-    const { body } = request;
-    done.push({
-      store: sender,
-      node: receiver,
-      type: kind,
-      key: JSON.stringify(body.key),
-      ...kind === "cas" && { from: body.from },
-      value: kind === "read"
-        ? answer.value
-        : kind === "cas"
-        ? body.to
-        : body.value,
-      at: sent[i],
-      asked: request.asked,
-      isHeard: fate[i] === ARRIVED,
-    });
+const logs = new WeakMap<RunDocument, StoreLog>();
+
+/** The requests of a run. It is empty unless all of them are known. */
+export class StoreLog {
+  /** All requests, in the order of execution. */
+  readonly requests: readonly StoreRequest[];
+  /** The successful `write` and `cas` requests, in the order of execution. */
+  readonly updates: readonly StoreRequest[];
+  readonly #byNode: ReadonlyMap<string, readonly StoreRequest[]>;
+
+  static of(run: RunDocument): StoreLog {
+    return logs.getOrInsertComputed(run, () => new StoreLog(run));
   }
-  return done;
+
+  private constructor(run: RunDocument) {
+    this.requests = executedRequests(JournalView.of(run));
+    this.updates = this.requests.filter(isUpdate);
+    this.#byNode = Map.groupBy(
+      this.requests.toSorted((a, b) => a.request.id - b.request.id),
+      ({ node }) => node,
+    );
+  }
+
+  /** Returns the requests that an operation's node sent during the operation. */
+  during({ node = "", start, end = Infinity }: Operation): StoreRequest[] {
+    const requests = this.#byNode.get(node) ?? [];
+    const sentBefore = (time: number): number =>
+      countLeading(requests.length, (i) => requests[i].request.sent < time);
+    return requests.slice(
+      sentBefore(start - ROUNDING),
+      sentBefore(end + ROUNDING),
+    );
+  }
+
+  /** Returns the successful reads whose replies arrived during an operation. */
+  readsDuring(operation: Operation): StoreRequest[] {
+    const { end = Infinity } = operation;
+    return this.during(operation).filter(({ type, isOk, reply }) =>
+      type === "read" && isOk && reply.isDelivered &&
+      reply.ended <= end + ROUNDING
+    );
+  }
 }
 
-const kinds: ReadonlyMap<string, StoreRequest["type"]> = new Map([
-  ["read_ok", "read"],
-  ["write_ok", "write"],
-  ["cas_ok", "cas"],
-]);
+export function isUpdate({ type, isOk }: StoreRequest): boolean {
+  return isOk && type !== "read";
+}
 
-type Body = Readonly<Record<string, unknown>>;
+/** Returns the facts that some requests and their replies were sent. */
+export function storeFacts(...requests: readonly StoreRequest[]): Fact[] {
+  return requests.flatMap(({ request, reply }) => [
+    sentFact(request),
+    sentFact(reply, { replyTo: request.id }),
+  ]);
+}
 
-/** A body; one that was too long to be kept whole says nothing. */
-export function parseBody(text: string): Body {
-  if (!text.endsWith("}")) return {};
-  const body: unknown = JSON.parse(text);
-  return typeof body === "object" && body !== null ? { ...body } : {};
+function executedRequests(journal: JournalView): StoreRequest[] {
+  if (!journal.isComplete) return [];
+  const requests: StoreRequest[] = [];
+  const latest = new Map<string, StoreRequest>();
+  for (const reply of journal.messages) {
+    if (!STORES.includes(reply.from)) continue;
+    const request = journal.requestOf(reply);
+    if (request === undefined) {
+      if (reply.type === "error") continue;
+      // A truncated body hides a result, so the later states are unknown.
+      return [];
+    }
+    const { type, key, from, to, value } = request.body;
+    if (type !== "read" && type !== "write" && type !== "cas") continue;
+    const location = `${reply.from} ${JSON.stringify(key)}`;
+    const isMissing = type === "read" && reply.body.code === KEY_DOES_NOT_EXIST;
+    const executed: StoreRequest = {
+      store: reply.from,
+      node: reply.to,
+      type,
+      key,
+      location,
+      isOk: reply.type !== "error" || isMissing,
+      from,
+      value: { read: reply.body.value, write: value, cas: to }[type],
+      previous: latest.get(location),
+      request,
+      reply,
+    };
+    requests.push(executed);
+    if (isUpdate(executed)) latest.set(location, executed);
+  }
+  return requests;
 }

@@ -1,90 +1,141 @@
 /**
- * Why transactions fit in no order: one of them was sent twice.
+ * Explains anomalies of transactions and of `lin-kv` operations.
  *
  * @module
  */
-import { type Finding } from "../../checkers/findings/finding.ts";
+import { type Cause, type Finding } from "../../checkers/findings/finding.ts";
 import { say } from "../../checkers/findings/sentence.ts";
-import {
-  ARRIVED,
-  type Messages,
-  type Operation,
-  type RunDocument,
-} from "../run/document.ts";
-import { requestsFor } from "./asked.ts";
-import { parseBody } from "./store_requests.ts";
+import { nameOf } from "../../checkers/findings/words.ts";
+import { who } from "../../checkers/history.ts";
+import { type Operation, type RunDocument } from "../run/document.ts";
+import { neverCommunicated } from "./absence.ts";
+import { requestsDuring } from "./issuer.ts";
+import { JournalView } from "./journal_view.ts";
+import { killsOf, wasKilled } from "./kills.ts";
+import { isLocallyCorrect, microOperationsOf } from "./local_replay.ts";
+import { distinctNodes } from "./named.ts";
+import { type RepeatedRequest, repeatedRequest } from "./repeated_requests.ts";
+import { faultFact, operationsOf, outcomeFact } from "./steps.ts";
+import { storeFacts, StoreLog } from "./store_requests.ts";
+import { shown } from "./store_steps.ts";
 
-/** Adds to a story that one of its transactions was passed on twice. */
-export function tellTransactions(
-  run: RunDocument,
-): (story: Finding) => Finding {
-  return (story) => {
-    if (story.cause !== undefined) return story;
-    const repeats = story.steps
-      .flatMap(({ operation = -1 }) => run.operations[operation] ?? [])
-      .flatMap((it) => repeatOf(run, it) ?? []);
-    const repeat = repeats.find((it) => it.answersDiffer) ?? repeats.at(0);
-    if (repeat === undefined) return story;
-    const { transaction, asks, asked, answersDiffer } = repeat;
-    const sent =
-      `The transaction ${transaction} was sent twice from ${asks} to ${asked}`;
-    // Who remembers its requests answers twice, too, but the same.
-    if (answersDiffer) {
-      const text = say`${sent}, which did it twice: its two answers differ.`;
-      return { ...story, cause: { type: "done-twice", text } };
-    }
-    const remark = say`${sent}. Unless ${asked} noticed that, it wrote twice.`;
-    return { ...story, remarks: [remark, ...story.remarks ?? []] };
+/** Adds a cause to a finding, or a remark if a transaction may have run twice. */
+export function explainAnomaly(run: RunDocument, finding: Finding): Finding {
+  if (finding.cause !== undefined) return finding;
+  const operations = operationsOf(run, finding);
+  // Findings about errors and timeouts have other causes.
+  if (!operations.some(({ type }) => type === "ok")) return finding;
+  const cause = localStateOnly(run, operations) ?? staleStore(run, operations);
+  if (cause !== undefined) return { ...finding, cause };
+
+  const repeats = operations.flatMap((operation) =>
+    repeatOf(run, operation) ?? []
+  );
+  const repeat = repeats.find(({ repliesDiffer }) => repliesDiffer) ??
+    repeats.at(0);
+  if (repeat === undefined) return finding;
+  const { description, recipient, repliesDiffer, operation } = repeat;
+  const facts = [...repeat.facts, outcomeFact(operation)];
+  const event = `${description} for the transaction of ${who(operation)}`;
+  if (repliesDiffer) {
+    const text =
+      say`${event}, and ${recipient} executed it twice: its replies differ.`;
+    return { ...finding, cause: { type: "done-twice", text, facts } };
+  }
+  // A node that detects duplicates also sends the same reply twice.
+  const remark = say`${event}. Check that ${recipient} detects duplicates.`;
+  return {
+    ...finding,
+    remarks: [remark, ...finding.remarks ?? []],
+    facts: [...finding.facts ?? [], ...facts],
   };
 }
 
-/** A transaction that a node got, and answered, more than once. */
-interface Repeat {
-  /** As JSON. */
-  readonly transaction: string;
-  readonly asks: string;
-  readonly asked: string;
-  readonly answersDiffer: boolean;
+/** The nodes never communicate, and each is correct on its own. */
+function localStateOnly(
+  run: RunDocument,
+  operations: readonly Operation[],
+): Cause | undefined {
+  const silence = neverCommunicated(run);
+  if (silence === undefined) return undefined;
+  const nodes = distinctNodes(operations.flatMap(({ node }) => node ?? []));
+  const isCorrect = (forgets: boolean): boolean =>
+    nodes.every((node) => isLocallyCorrect(run, node, forgets));
+  const keepsState = isCorrect(false);
+  if (!keepsState && !isCorrect(true)) return undefined;
+  if (nodes.length > 1 || (keepsState && run.nodes.length > 1)) {
+    return {
+      type: "no-replication",
+      text:
+        say`The nodes never sent any message to each other or to a store, so each one returned only what had been written through it.`,
+      facts: [silence],
+    };
+  }
+  const [node] = nodes;
+  const start = Math.min(...operations.map((operation) => operation.start));
+  const end = Math.max(...operations.map(({ start, end = start }) => end));
+  const kill = killsOf(run, node, start, end).at(-1);
+  if (keepsState || kill === undefined) return undefined;
+  return {
+    type: "forgotten",
+    text: say`${node} ${
+      wasKilled(kill)
+    } and restarted with an empty store. After each restart, it returned only what had been written since.`,
+    facts: [faultFact(kill, [node]), ...operations.map(outcomeFact)],
+  };
 }
 
-function repeatOf(run: RunDocument, operation: Operation): Repeat | undefined {
-  const { messages } = run;
-  const { value, node: asks = "" } = operation;
-  if (messages === undefined || !Array.isArray(value)) return undefined;
-  // Each value is written once, so a write tells whose message it is.
-  const write: unknown = value.find((it) => Array.isArray(it) && it[0] !== "r");
-  if (write === undefined) return undefined;
-  const { names, to, bodies, fate } = messages;
-  const transaction = JSON.stringify(value);
-  const requests = requestsFor(run, operation)
-    .filter((i) => fate[i] === ARRIVED && bodies[i].includes(transaction));
-  for (const [asked, all] of Map.groupBy(requests, (i) => names[to[i]])) {
-    const answers = answersTo(messages, all).filter((it) =>
-      it.includes(JSON.stringify(write))
+/**
+ * A `lin-kv` read returned the value that a weaker store had served to its node,
+ * although that value had been replaced before the read began.
+ */
+function staleStore(
+  run: RunDocument,
+  operations: readonly Operation[],
+): Cause | undefined {
+  const log = StoreLog.of(run);
+  for (const operation of operations.filter(({ f }) => f === "read")) {
+    const [[, key, value] = []] = microOperationsOf(operation);
+    const read = log.readsDuring(operation).find((request) =>
+      `${request.key}` === `${key}` && (request.value ?? null) === value &&
+      request.previous !== undefined && request.previous.value !== value &&
+      request.previous.reply.ended < operation.start
     );
-    if (answers.length < 2) continue;
+    if (read?.previous === undefined) continue;
+    const { store, node, previous } = read;
     return {
-      transaction,
-      asks,
-      asked,
-      answersDiffer: new Set(answers).size > 1,
+      type: "old-answer",
+      text: say`${node} passed on a stale read from ${store}, which returned ${
+        shown(read.value)
+      } for ${nameOf(key)} after ${previous.node} had stored ${
+        shown(previous.value)
+      }. Only lin-kv guarantees the latest value.`,
+      facts: [outcomeFact(operation), ...storeFacts(previous, read)],
     };
   }
   return undefined;
 }
 
-/** What one node answered to another one's requests, as JSON without ids. */
-function answersTo(
-  { count, from, to, bodies }: Messages,
-  requests: readonly number[],
-): string[] {
-  const [first] = requests;
-  const ids = new Set(requests.map((i) => parseBody(bodies[i]).msg_id));
-  const answers: string[] = [];
-  for (let i = first; i < count; i++) {
-    if (from[i] !== to[first] || to[i] !== from[first]) continue;
-    const { in_reply_to: id, msg_id: _, ...answer } = parseBody(bodies[i]);
-    if (id !== undefined && ids.has(id)) answers.push(JSON.stringify(answer));
-  }
-  return answers;
+/** Returns the request for a writing transaction that was answered twice. */
+function repeatOf(
+  run: RunDocument,
+  operation: Operation,
+): (RepeatedRequest & { readonly operation: Operation }) | undefined {
+  const { f, value } = operation;
+  if (f !== "txn" || !Array.isArray(value)) return undefined;
+  // Each value is written only once, so a write identifies its transaction.
+  const write: unknown = value.find((step) =>
+    Array.isArray(step) && step[0] !== "r"
+  );
+  if (write === undefined) return undefined;
+  const journal = JournalView.of(run);
+  const transaction = JSON.stringify(value);
+  // Only a reply that contains the write reports an execution.
+  const requests = requestsDuring(run, operation).filter((request) =>
+    request.text.includes(transaction) &&
+    journal.repliesTo(request)
+      .some(({ text }) => text.includes(JSON.stringify(write)))
+  );
+  const repeat = repeatedRequest(journal, requests);
+  return repeat && { ...repeat, operation };
 }

@@ -1,76 +1,183 @@
 /**
- * Why an id was given out twice: what happened between the two times.
+ * Explains why an ID was issued twice.
  *
  * @module
  */
-import { type Finding } from "../../checkers/findings/finding.ts";
-import { type Cause } from "../../checkers/findings/finding.ts";
-import { list, say } from "../../checkers/findings/sentence.ts";
+import { type Cause, type Finding } from "../../checkers/findings/finding.ts";
+import { say } from "../../checkers/findings/sentence.ts";
 import { type Operation, type RunDocument } from "../run/document.ts";
-import { answeredBy } from "./asked.ts";
+import { neverDelivered, serversOf } from "./absence.ts";
+import { type Issue, issueOf } from "./issuer.ts";
+import { killsOf, wasKilled } from "./kills.ts";
+import { distinctNodes, named } from "./named.ts";
 import { isSet } from "./setting.ts";
+import { faultFact, faultStep, inOrder, operationsOf } from "./steps.ts";
+import { raceInStore } from "./store_races.ts";
 
-/** Adds to the story of an id why its nodes gave it twice. */
-export function tellIds(run: RunDocument): (story: Finding) => Finding {
-  return (story) => {
-    const [first, second] = story.steps
-      .flatMap(({ operation = -1 }) => run.operations[operation] ?? []);
-    const isExplained = story.cause !== undefined;
-    return isExplained || first === undefined || second === undefined
-      ? story
-      : { ...story, cause: causeOf(run, first, second) };
-  };
-}
-
-function causeOf(
+/** Adds a cause to a finding about a duplicate ID, if one is proven. */
+export function explainDuplicateId(
   run: RunDocument,
-  first: Operation,
-  second: Operation,
-): Cause | undefined {
-  const [node, other] = [first, second].map((it) => answeredBy(run, it));
-  if (node !== other) {
+  finding: Finding,
+): Finding {
+  // The history shows that different nodes collide, and the journal may show why.
+  const isOpen = finding.cause === undefined ||
+    finding.cause.type === "unique-per-node";
+  if (finding.type !== "duplicated" || !isOpen) return finding;
+  const [first, second] = operationsOf(run, finding)
+    .filter(({ type }) => type === "ok")
+    .sort((a, b) => a.index - b.index)
+    .flatMap((operation) => issueOf(run, operation, operation.result) ?? []);
+  if (second === undefined) return finding;
+  if (run.services.length > 0) {
+    const { result } = first.operation;
+    const operations = [first.operation, second.operation] as const;
+    const cause = raceInStore(run, operations, numberIn(result));
+    if (cause !== undefined) return { ...finding, cause };
+  }
+  if (first.node !== second.node) {
     return {
-      type: "same-everywhere",
-      text: say`Nothing in the id says which node gave it: ${
-        list([node, other])
-      } came to the same.`,
-      lesson: "unique_ids/2_name_and_count",
+      ...finding,
+      cause: independent(run, first, second) ?? finding.cause,
     };
   }
-  const between = run.faults.filter(({ start, nodes }) =>
-    nodes.includes(node) && first.start <= start && start <= second.start
-  );
-  const kill = between.findLast(({ kind }) => kind === "kill");
-  const forgotten: Cause | undefined = kill && {
-    type: "forgotten",
-    text:
-      say`${node} was killed in between, forgot what it had given out, and began again.`,
+  const cause = repeatedByOneNode(run, first, second);
+  const kill = killsOf(run, first.node, first.end, second.start).at(-1);
+  if (cause === undefined) return finding;
+  if (kill === undefined) return { ...finding, cause };
+  const text = say`${first.node} ${wasKilled(kill)}.`;
+  const steps = [...finding.steps, faultStep(kill, [first.node], text)];
+  return { ...finding, cause, steps: inOrder(steps) };
+}
+
+/** Two nodes chose the same ID without any information from elsewhere. */
+function independent(
+  run: RunDocument,
+  first: Issue,
+  second: Issue,
+): Cause | undefined {
+  const nodes = distinctNodes([first.node, second.node]);
+  const absence = neverDelivered(run, {
+    from: serversOf(run),
+    to: nodes,
+    until: Math.max(first.end, second.end),
+  });
+  return absence && {
+    type: "same-everywhere",
+    text: say`${
+      named(nodes)
+    } generated the same ID independently, without any message from another node. Make the node's name a distinct part of each ID.`,
     lesson: "unique_ids/2_name_and_count",
-  };
-  if (kill && beginsAlike(run, node, kill.start)) return forgotten;
-  const jump = between.find(({ f }) => f === "skew");
-  if (jump === undefined && !isSet(run, "clock-skew")) return forgotten;
-  const killed = kill
-    ? " It was killed in between, and forgot its last id."
-    : "";
-  return {
-    type: "clock-jumped",
-    text: jump
-      ? say`${node} takes ids from its clock, and that was set in between: ${jump.label}.`
-      : say`${node}'s clock can jump back (--clock-skew), and then ids made of the time come again.${killed}`,
-    lesson: "unique_ids/3_name_and_time",
+    facts: [absence, ...first.facts, ...second.facts],
   };
 }
 
-/** Whether a node's very first id came again after a kill: it counts. */
-function beginsAlike(
-  { operations }: RunDocument,
+/** The difference in ms below which two requests may see the same clock value. */
+const CLOCK_TICK = 1;
+
+function repeatedByOneNode(
+  run: RunDocument,
+  first: Issue,
+  second: Issue,
+): Cause | undefined {
+  const { node } = first;
+  const facts = [...first.facts, ...second.facts];
+  const issues = issuesBy(run, node);
+  const kill = killsOf(run, node, first.end, second.start).at(-1);
+  if (followsClock(issues)) {
+    if (kill === undefined && second.start - first.end < CLOCK_TICK) {
+      return {
+        type: "same-tick",
+        text:
+          say`${node}'s IDs follow its clock, and it handled both requests within a millisecond. Add a counter to the ID.`,
+        lesson: "unique_ids/3_name_and_time",
+        facts,
+      };
+    }
+    const jump = run.faults.find(({ f, nodes, start }) =>
+      f === "skew" && nodes.includes(node) && first.start <= start &&
+      start <= second.end
+    );
+    if (jump !== undefined || isSet(run, "clock-skew")) {
+      const reason = jump === undefined
+        ? "which can jump back under `--clock-skew`"
+        : "which was changed between the two requests";
+      return {
+        type: "clock-jumped",
+        text: say`${node}'s IDs follow its clock, ${reason}.`,
+        lesson: "unique_ids/3_name_and_time",
+        facts: jump === undefined ? facts : [...facts, faultFact(jump, [node])],
+      };
+    }
+  }
+  if (kill === undefined || repeatsWithoutKill(run, node, issues)) {
+    return undefined;
+  }
+  return {
+    type: "forgotten",
+    text: say`${node} ${
+      wasKilled(kill)
+    } and did not remember which IDs it had issued. It repeated IDs only across restarts.`,
+    lesson: "unique_ids/2_name_and_count",
+    facts: [...facts, faultFact(kill, [node])],
+  };
+}
+
+const issuesCache = new WeakMap<RunDocument, Map<string, Issue[]>>();
+
+/** Returns the IDs that a node issued, in order. */
+function issuesBy(run: RunDocument, node: string): readonly Issue[] {
+  const byNode = issuesCache.getOrInsertComputed(run, () => {
+    const issues = run.operations.filter(({ type }) => type === "ok")
+      .flatMap((operation) => issueOf(run, operation, operation.result) ?? [])
+      .sort((a, b) => a.end - b.end);
+    return Map.groupBy(issues, (issue) => issue.node);
+  });
+  return byNode.get(node) ?? [];
+}
+
+/** Returns whether one incarnation of a node issued an ID twice. */
+function repeatsWithoutKill(
+  run: RunDocument,
   node: string,
-  killed: number,
+  issues: readonly Issue[],
 ): boolean {
-  const ids = operations.filter(({ type }) => type === "ok");
-  const first = JSON.stringify(ids.find((it) => it.node === node)?.result);
-  return ids.some(({ start, result }) =>
-    start > killed && JSON.stringify(result) === first
-  );
+  const latest = new Map<string, Issue>();
+  return issues.some((issue) => {
+    const id = JSON.stringify(issue.operation.result);
+    const earlier = latest.get(id);
+    latest.set(id, issue);
+    return earlier !== undefined &&
+      killsOf(run, node, earlier.start, issue.end).length === 0;
+  });
+}
+
+/** Returns the longest run of digits in an ID, or the last of equally long ones. */
+function numberIn(id: Operation["result"]): number {
+  const runs: readonly string[] = JSON.stringify(id ?? null).match(/\d+/g) ??
+    [];
+  const longest = runs.toSorted((a, b) => a.length - b.length).at(-1);
+  return Number(longest);
+}
+
+/** The ticks per ms of clocks that count in ms, µs and ns. */
+const CLOCK_RATES: readonly number[] = [1, 1e3, 1e6];
+/** The shortest interval in ms in which a clock differs clearly from a counter. */
+const MIN_INTERVAL = 4;
+/** The number of intervals below which the IDs prove nothing. */
+const MIN_SAMPLES = 5;
+/** The share of intervals that must match. A node may count after a clock jump. */
+const MIN_MATCHES = 0.3;
+
+/** Returns whether consecutive IDs differ by the time that passed between them. */
+function followsClock(issues: readonly Issue[]): boolean {
+  const samples = issues.slice(1).map(({ operation, end }, i) => ({
+    elapsed: end - issues[i].end,
+    increase: numberIn(operation.result) - numberIn(issues[i].operation.result),
+  })).filter(({ elapsed }) => elapsed >= MIN_INTERVAL);
+  return samples.length >= MIN_SAMPLES &&
+    CLOCK_RATES.some((rate) =>
+      samples.filter(({ elapsed, increase }) =>
+        Math.abs(increase / rate - elapsed) <= elapsed / 2
+      ).length >= MIN_MATCHES * samples.length
+    );
 }

@@ -1,5 +1,5 @@
 /**
- * What came of a run, in a few words, and what it cost.
+ * The summary of a run: its verdict, its cost and its conditions.
  *
  * @module
  */
@@ -7,221 +7,224 @@ import { counted } from "../../checkers/findings/words.ts";
 import { type Validity } from "../../checkers/result.ts";
 import { list, plain } from "../../checkers/findings/sentence.ts";
 import { duration } from "../ui/scale.ts";
-import { type Figure, type RunDocument } from "../run/document.ts";
+import {
+  type Fault,
+  type Figure,
+  type FigureId,
+  type RunDocument,
+  type Standard,
+} from "../run/document.ts";
 import { ValuesNow } from "../ring/values_now.ts";
 import { longWords } from "../ring/token_text.ts";
 import { lostValues } from "../causes/about.ts";
 
-/** What holds if a run of a workload is valid. */
-const holds: Readonly<Record<string, string>> = {
-  "echo": "Every answer is right",
-  "unique-ids": "No id was given twice",
-  "broadcast": "Every number reached everyone",
-  "g-set": "Every element reached everyone",
-  "g-counter": "Every sum is right",
-  "pn-counter": "Every sum is right",
-  "kafka": "Every log is complete and in order",
-  "lin-kv": "Every answer is as if there were one node",
-  "txn-list-append": "Nobody saw half a transaction",
-  "txn-rw-register": "Nobody saw half a transaction",
-};
+const TRANSACTIONS = "The transactions satisfy the checked consistency models";
 
-/** What holds, as a headline. */
+/** What a valid run of each workload shows. */
+const GUARANTEES: ReadonlyMap<string, string> = new Map([
+  ["echo", "Every reply matches its request"],
+  ["unique-ids", "No ID was issued twice"],
+  ["broadcast", "No acknowledged value was lost"],
+  ["g-set", "No acknowledged element was lost"],
+  ["g-counter", "Every final read is a valid sum"],
+  ["pn-counter", "Every final read is a valid sum"],
+  ["kafka", "The logs passed every check"],
+  ["lin-kv", "The history is linearizable"],
+  ["txn-list-append", TRANSACTIONS],
+  ["txn-rw-register", TRANSACTIONS],
+]);
+
+/** Returns the headline of a run that has no findings. */
 export function whatHolds(
-  { workload, forgiven }: Pick<RunDocument, "workload" | "forgiven">,
+  { workload, forgiven, valid = "unknown" }:
+    & Pick<RunDocument, "workload" | "forgiven">
+    & Partial<Pick<RunDocument, "valid">>,
 ): string {
+  if (valid !== true) return wordsOf(valid);
   if (forgiven) {
-    const all = counted(forgiven.of, "number");
-    return `${forgiven.count} of ${all} got lost, which is forgiven`;
+    const all = counted(forgiven.of, "value");
+    return `The loss of ${forgiven.count} of ${all} was forgiven`;
   }
-  return Object.hasOwn(holds, workload) ? holds[workload] : "Nothing is wrong";
+  return GUARANTEES.get(workload) ?? "No anomalies were found";
 }
 
-/** Why losses don't count, if some don't. */
-export const whyForgiven = ({ forgiven }: RunDocument): string | undefined =>
-  forgiven &&
-  `--forgive-victims excuses ${forgiven.count} of ${forgiven.of}, which only killed nodes had`;
+/** Explains why some lost values do not count, if there are any. */
+export function whyForgiven({ forgiven }: RunDocument): string | undefined {
+  return forgiven &&
+    `--forgive-victims excuses ${forgiven.count} of ${
+      counted(forgiven.of, "value")
+    }, which only killed nodes had`;
+}
 
-/** A verdict without its reasons. */
-export const wordsOf = (valid: Validity): string =>
-  valid === true
-    ? "It holds"
-    : valid === false
-    ? "It does not hold"
-    : "Nobody can tell";
+/** Returns a verdict in one word. */
+export function wordsOf(valid: Validity): string {
+  if (valid === true) return "Passed";
+  return valid === false ? "Failed" : "Unknown";
+}
 
-/** The verdict, as it stands above the cluster: `15 numbers got lost`. */
+/** Returns the verdict that appears above the cluster: `Failed: 15 values lost`. */
 export function verdictOf(run: RunDocument): string {
   const { valid, findings, forgiven } = run;
+  const verdict = wordsOf(valid);
   if (valid === true && forgiven) {
-    return `It holds, ${forgiven.count}\u00a0excused`;
+    return `${verdict}, ${forgiven.count}\u00a0excused`;
   }
-  if (valid !== false) return wordsOf(valid);
+  if (valid !== false) return verdict;
   const lost = lostValues(run).length;
-  if (lost > 0) return `${counted(lost, "number")} got lost`;
+  if (lost > 0) return `${verdict}: ${counted(lost, "value")} lost`;
   return findings.length === 0
-    ? wordsOf(valid)
-    : `${counted(findings.length, "thing")} went wrong`;
+    ? verdict
+    : `${verdict}: ${counted(findings.length, "finding")}`;
 }
 
-/** What stands on the tokens of a run, where that is not a whole value. */
-export const tokensOf = (run: RunDocument): string | undefined =>
-  longWords(ValuesNow.of(run)?.spread.values.map(({ value }) => value) ?? []);
+/** Explains the labels of a run's tokens, if they abbreviate the values. */
+export function tokensOf(run: RunDocument): string | undefined {
+  const values = ValuesNow.of(run)?.spread.values ?? [];
+  return longWords(values.map(({ value }) => value));
+}
 
-/** What a run came to, beside what is asked for. */
+/** A measurement in words, with the limits that apply to it. */
 export interface Fact {
   readonly text: string;
   readonly beside: readonly Limit[];
 }
 
-/** What fly.io asks for in one of its challenges, or what anybody would. */
+/** A target of one of fly.io's challenges, or a warning. */
 export interface Limit {
-  /** `3d allows 30` */
+  /** For example, `3d requires under 30`. */
   readonly text: string;
   readonly isMissed: boolean;
 }
 
-const NO_TIME = duration(0);
+/** Returns the cost and the latencies of a run, as far as they are meaningful. */
+export function factsOf(run: RunDocument): Fact[] {
+  return [costOf(run), propagationOf(run), latencyOf(run)]
+    .filter((fact) => fact !== undefined);
+}
 
-const after = (time: string): string =>
-  time === NO_TIME ? "at once" : `after ${time}`;
+function figureOf({ figures }: RunDocument, id: FigureId): Figure | undefined {
+  return figures.find((figure) => figure.id === id);
+}
 
-const COST = "messages between servers";
+/** The messages per operation and node above which the summary warns. */
+const MAX_MESSAGES_PER_NODE = 5;
 
-/** Two figures of the same thing are one sentence. */
-const sentences: readonly {
-  readonly names: readonly string[];
-  readonly say: (...values: readonly string[]) => string;
-}[] = [
-  {
-    names: [COST],
-    say: (count) => `${count} messages a request`,
-  },
-  {
-    names: ["median until stable", "longest until stable"],
-    // What clients read says it: a number that was late may be missed by none.
-    say: (half, all) =>
-      all === NO_TIME
-        ? "No number was late for a read"
-        : `Half the numbers reached all readers ${
-          half === NO_TIME ? "without delay" : `within ${half}`
-        }, the slowest ${after(all)}`,
-  },
-  {
-    names: ["median latency", "highest latency"],
-    say: (half, all) =>
-      all === NO_TIME
-        ? "Every request was answered at once"
-        : `Half the requests were answered ${after(half)}, the slowest ${
-          after(all)
-        }`,
-  },
-];
+function costOf(run: RunDocument): Fact | undefined {
+  const cost = figureOf(run, "messages-per-operation");
+  if (cost === undefined) return undefined;
+  const { length } = run.nodes;
+  const isHigh = length > 0 && cost.value > MAX_MESSAGES_PER_NODE * length;
+  const warning = {
+    text: `high for ${counted(length, "node")}`,
+    isMissed: true,
+  };
+  return {
+    text: `${formatValue(cost)} messages per operation`,
+    beside: [...isHigh ? [warning] : [], ...limitsOf([cost])],
+  };
+}
 
-/** So many messages for each node are more than it takes to tell them all. */
-const MANY = 5;
-const spreads: ReadonlySet<string | undefined> = new Set([
-  "broadcast",
-  "g-set",
+/** Describes how long values took to become visible to all reads. */
+function propagationOf(run: RunDocument): Fact | undefined {
+  const median = figureOf(run, "median-stable-latency");
+  const max = figureOf(run, "max-stable-latency");
+  if (median === undefined || max === undefined) return undefined;
+  // The figures leave out lost values, so they would flatter a failed run.
+  if (run.valid !== true && lostValues(run).length > 0) return undefined;
+  const values = run.forgiven ? "surviving values" : "values";
+  return {
+    text: `Time until reads stopped missing ${values}: ${span(median, max)}`,
+    beside: limitsOf([median, max]),
+  };
+}
+
+/** Describes the latency, which is measured only for successful operations. */
+function latencyOf(run: RunDocument): Fact | undefined {
+  const median = figureOf(run, "median-latency");
+  const max = figureOf(run, "max-latency");
+  if (median === undefined || max === undefined) return undefined;
+  const { operations } = run;
+  const succeeded = operations.filter(({ type }) => type === "ok").length;
+  const scope = succeeded === operations.length
+    ? ""
+    : ` of successful operations (${succeeded} of ${operations.length})`;
+  return {
+    text: `Latency${scope}: ${span(median, max)}`,
+    beside: limitsOf([median, max]),
+  };
+}
+
+function span(median: Figure, max: Figure): string {
+  return `median ${formatValue(median)}, maximum ${formatValue(max)}`;
+}
+
+function formatValue({ value, unit }: Pick<Figure, "value" | "unit">): string {
+  return unit === "ms" ? duration(value) : String(+value.toFixed(1));
+}
+
+type Comparison = Standard & Pick<Figure, "value" | "unit">;
+
+function byChallenge(figures: readonly Figure[]): Map<string, Comparison[]> {
+  const comparisons = figures.flatMap(({ beside, value, unit }) =>
+    beside.map((standard) => ({ ...standard, value, unit }))
+  );
+  return Map.groupBy(comparisons, ({ challenge }) => challenge);
+}
+
+/** Returns each challenge's targets for some related figures. */
+function limitsOf(figures: readonly Figure[]): Limit[] {
+  return [...byChallenge(figures)].flatMap(([challenge, comparisons]) => {
+    const targets = comparisons.flatMap(({ asked, unit }) =>
+      asked === undefined ? [] : [formatValue({ value: asked, unit })]
+    );
+    if (targets.length === 0) return [];
+    const isMissed = comparisons.some(({ value, asked = Infinity }) =>
+      value >= asked
+    );
+    const text = `${challenge} requires under ${plain(list(targets))}`;
+    return [{ text: isMissed ? `${text} (missed)` : text, isMissed }];
+  });
+}
+
+/** Returns a line with the best published figures of each challenge. */
+export function bestOf({ figures }: Pick<RunDocument, "figures">): string[] {
+  return [...byChallenge(figures)].flatMap(([challenge, comparisons]) => {
+    const results = comparisons.flatMap(({ best, unit }) => {
+      if (best === undefined) return [];
+      const text = formatValue({ value: best, unit });
+      return [unit === "ms" ? text : `${text} messages per operation`];
+    });
+    return results.length === 0
+      ? []
+      : [`Best published result for ${challenge}: ${plain(list(results))}`];
+  });
+}
+
+const FAULT_NAMES: ReadonlyMap<Fault["kind"], string> = new Map([
+  ["partition", "partitions"],
+  ["kill", "kills"],
+  ["pause", "pauses"],
 ]);
 
-/** Why a request costs far more messages than there are nodes. */
-function wasteOf({ figures, nodes = [], workload }: Measured): Limit[] {
-  const { value = 0 } = figures.find(({ name }) => name === COST) ?? {};
-  if (nodes.length === 0 || value <= MANY * nodes.length) return [];
-  const text = spreads.has(workload)
-    ? "each value is sent again and again"
-    : `far more than the ${nodes.length} nodes there are`;
-  return [{ text, isMissed: true }];
-}
-
-type Measured =
-  & Pick<RunDocument, "figures">
-  & Partial<Pick<RunDocument, "nodes" | "workload">>;
-
-export function factsOf(run: Measured): Fact[] {
-  const { figures } = run;
-  const byName = new Map(figures.map((it) => [it.name, it]));
-  const told = new Set(sentences.flatMap(({ names }) => names));
-  const facts = sentences.flatMap(({ names, say }): Fact[] => {
-    const found = names.flatMap((name) => byName.get(name) ?? []);
-    if (found.length < names.length) return found.map(plainly);
-    return [{
-      text: say(...found.map(valueOf)),
-      beside: [
-        ...names.includes(COST) ? wasteOf(run) : [],
-        ...besideOf(found),
-      ],
-    }];
-  });
-  return [
-    ...facts,
-    ...figures.filter(({ name }) => !told.has(name)).map(plainly),
-  ];
-}
-
-const valueOf = ({ value, unit }: Pick<Figure, "value" | "unit">): string =>
-  unit === "ms" ? duration(value) : String(+value.toFixed(1));
-
-const plainly = (figure: Figure): Fact => ({
-  text: `${figure.name}: ${valueOf(figure)}`,
-  beside: besideOf([figure]),
-});
-
-/** Figures with what is beside them, by the challenges that have it. */
-function byChallenge(figures: readonly Figure[]) {
-  const all = figures.flatMap(({ beside, ...figure }) =>
-    beside.map((it) => ({ ...it, ...figure }))
-  );
-  return Map.groupBy(all, ({ challenge }) => challenge);
-}
-
-/** What is asked of figures of the same thing, for each challenge. */
-const besideOf = (figures: readonly Figure[]): Limit[] =>
-  [...byChallenge(figures)].flatMap(([name, its]): Limit[] => {
-    const asked = its.flatMap(({ asked, unit }) =>
-      asked === undefined ? [] : [valueOf({ value: asked, unit })]
-    );
-    if (asked.length === 0) return [];
-    const isMissed = its.some(({ value, asked = Infinity }) =>
-      !(value < asked)
-    );
-    const words = `${name} allows ${plain(list(asked))}`;
-    return [{ text: isMissed ? `${words}, missed` : words, isMissed }];
-  });
-
-/** What others reached, a line for each of fly.io's challenges. */
-export const bestOf = ({ figures }: Pick<RunDocument, "figures">): string[] =>
-  [...byChallenge(figures)].flatMap(([name, its]) => {
-    const best = its.flatMap(({ best, unit }) =>
-      best === undefined
-        ? []
-        : [valueOf({ value: best, unit }) + (unit === "ms" ? "" : " messages")]
-    );
-    return best.length === 0
-      ? []
-      : [`The best known of ${name} reached ${plain(list(best))}`];
-  });
-
-/** What was asked of the cluster, in a line: `5 nodes, 10 requests a second`. */
+/** Returns the conditions of a run: `5 nodes, 10 requests per second`. */
 export function termsOf({ nodes, settings, faults }: RunDocument): string {
   const setting = new Map(settings.map(({ name, value }) => [name, value]));
-  const [rate, latency] = ["rate", "latency"].map((it) => setting.get(it));
-  const dist = setting.get("latency-dist") ?? "constant";
-  const happened = [
-    ["partition", "links are cut"],
-    ["kill", "nodes are killed"],
-    ["pause", "nodes are paused"],
-  ].flatMap(([kind, words]) =>
-    faults.some((it) => it.kind === kind) ? [words] : []
-  );
+  const rate = setting.get("rate");
+  const latency = setting.get("latency");
+  const isConstant = (setting.get("latency-dist") ?? "constant") === "constant";
+  // A node that exited by itself is not an injected fault.
+  const injected = faults.filter(({ why }) => why === undefined);
   return [
     ...nodes.length > 0 ? [counted(nodes.length, "node")] : [],
-    ...rate === undefined ? [] : [`${rate} requests a second`],
+    ...rate === undefined
+      ? []
+      : [`${counted(Number(rate), "request")} per second`],
     ...latency === undefined
       ? []
-      : [`a message takes ${dist === "constant" ? "" : "about "}${latency} ms`],
-    ...happened,
+      : [`${latency} ms ${isConstant ? "" : "mean "}latency`],
+    ...FAULT_NAMES.entries()
+      .filter(([kind]) => injected.some((fault) => fault.kind === kind))
+      .map(([, name]) => name),
     ...mishapsOf({
       pLoss: Number(setting.get("p-loss")),
       pDuplicate: Number(setting.get("p-duplicate")),
@@ -230,21 +233,27 @@ export function termsOf({ nodes, settings, faults }: RunDocument): string {
   ].join(", ");
 }
 
-/** Trouble that lasts for the whole run: `2 messages in 100 get lost`. */
-export const mishapsOf = (
-  { pLoss = 0, pDuplicate = 0, clockSkew = 0 },
-): string[] => [
-  ...pLoss > 0 ? [`${share(pLoss)} get lost`] : [],
-  ...pDuplicate > 0 ? [`${share(pDuplicate)} arrive twice`] : [],
-  ...clockSkew > 0 ? ["clocks are wrong"] : [],
-];
+/** The settings of the faults that last for a whole run. */
+interface ConstantFaults {
+  readonly pLoss?: number;
+  readonly pDuplicate?: number;
+  readonly clockSkew?: number;
+}
 
-/** `2 messages in 100`, for a probability. */
-function share(p: number): string {
-  const of =
-    [100, 1000, 10_000, 1e5, 1e6].find((it) =>
-      Math.abs(p * it - Math.round(p * it)) < 1e-6
-    ) ?? 1e6;
-  const count = Math.round(p * of);
-  return `${counted(count, "message")} in ${of.toLocaleString("en")}`;
+/** Names the faults that last for a whole run, such as `2% message loss`. */
+export function mishapsOf(
+  { pLoss = 0, pDuplicate = 0, clockSkew = 0 }: ConstantFaults,
+): string[] {
+  return [
+    ...pLoss > 0 ? [`${percent(pLoss)} message loss`] : [],
+    ...pDuplicate > 0 ? [`${percent(pDuplicate)} message duplication`] : [],
+    ...clockSkew > 0 ? ["clock skew"] : [],
+  ];
+}
+
+function percent(probability: number): string {
+  return probability.toLocaleString("en", {
+    style: "percent",
+    maximumSignificantDigits: 4,
+  });
 }

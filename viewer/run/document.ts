@@ -52,8 +52,18 @@ export interface Setting {
   readonly value: string;
 }
 
-/** A number that a run came to, beside those of others. */
+/** The stable identifier of a figure. */
+export type FigureId =
+  | "messages-per-operation"
+  | "median-latency"
+  | "max-latency"
+  | "median-stable-latency"
+  | "max-stable-latency";
+
+/** A measurement of a run, with the targets that apply to it. */
 export interface Figure {
+  readonly id: FigureId;
+  /** The name for display. */
   readonly name: string;
   readonly value: number;
   /** `ms`, `msgs/op`, or empty. */

@@ -5,6 +5,7 @@
  */
 import {
   type Figure,
+  type FigureId,
   type Forgiven,
   type Standard,
 } from "../../viewer/run/document.ts";
@@ -47,27 +48,36 @@ export function figuresOf(
         : [{ challenge, asked, best: reached }];
     });
   const figure = (
+    id: FigureId,
     name: string,
     value: number | undefined,
     unit: string,
     beside: readonly Standard[] = [],
-  ) => value === undefined ? [] : [{ name, value, unit, beside }];
+  ) => value === undefined ? [] : [{ id, name, value, unit, beside }];
   return [
     ...figure(
+      "messages-per-operation",
       "messages between servers",
       msgsPerOp,
       "msgs/op",
       standards("msgsPerOp"),
     ),
-    ...figure("median latency", latency?.median, "ms"),
-    ...figure("highest latency", latency?.max, "ms"),
+    ...figure("median-latency", "median latency", latency?.median, "ms"),
+    ...figure("max-latency", "highest latency", latency?.max, "ms"),
     ...figure(
+      "median-stable-latency",
       "median until stable",
       stable?.median,
       "ms",
       standards("median"),
     ),
-    ...figure("longest until stable", stable?.max, "ms", standards("max")),
+    ...figure(
+      "max-stable-latency",
+      "longest until stable",
+      stable?.max,
+      "ms",
+      standards("max"),
+    ),
   ];
 }
 

@@ -144,7 +144,7 @@ testRun(
         await look();
         await page.getByRole("button", { name: "Undo my changes" }).click();
         await alert.waitFor({ state: "detached" });
-        await seeSaid(page, "It holds");
+        await seeSaid(page, "Passed");
       });
 
     await step("an error at its line", async () => {
@@ -241,7 +241,7 @@ testRun(
         (it) => location.hash = it,
         "#play/-w+echo+--program+echo.ts+--node-count+1+--time-limit+1+--seed+x",
       );
-      await seeSaid(page, "It holds");
+      await seeSaid(page, "Passed");
       await page.getByRole("alert").waitFor({ state: "detached" });
     }
   },
@@ -252,7 +252,7 @@ testRun(
   "lab: of two addresses that follow each other at once, the second counts",
   broadcast,
   async (page) => {
-    await seeSaid(page, "It holds");
+    await seeSaid(page, "Passed");
     const afterHunt = (hash: string) =>
       page.evaluate(`(async () => {
         const pause = (ms) => new Promise((it) => setTimeout(it, ms));
@@ -274,7 +274,7 @@ testRun(
   "lab: a worker that takes long to start is no fault of the program's",
   broadcast,
   async (page) => {
-    await seeSaid(page, "It holds");
+    await seeSaid(page, "Passed");
     assert.equal(await page.getByRole("alert").count(), 0);
     // Longer than a program may be silent.
   },

@@ -168,7 +168,7 @@ testRun(
     await page.getByRole("combobox", { name: "Program" })
       .selectOption("counter.ts");
     await page.getByText("All settings").waitFor();
-    await seeSaid(page, "It holds");
+    await seeSaid(page, "Passed");
     await page.getByRole("combobox", { name: "Program" })
       .selectOption("lessons/counter/1_read_then_write.ts");
     await seeSaid(page, /final count is too low/);

@@ -113,7 +113,7 @@ testRun(
           Deno.removeSync(folder, { recursive: true });
         }
         await smaller.getByRole("button", { name: "See the smallest" }).click();
-        await seeSaid(page, /1 number got lost/);
+        await seeSaid(page, /1 value lost/);
       },
     );
 

@@ -20,10 +20,10 @@ testRun(
     await t.step("a trial says what came of it once it was tried", async () => {
       await page.getByRole("link", { name: "Lessons" }).click();
       await page.getByRole("link", { name: step.title, exact: true }).click();
-      await seeSaid(page, "It holds");
+      await seeSaid(page, "Passed");
       assert.equal(await tried.innerText(), trial.trial);
       await tried.click();
-      await seeSaid(page, "15 numbers got lost");
+      await seeSaid(page, "15 values lost");
       await tried.getByText("fails", { exact: true }).waitFor();
       assert.match(page.url(), /#lesson\/broadcast\/1_tell_all&claim=2$/);
     });
@@ -150,7 +150,7 @@ testRun(
         await page.getByRole("link", { name: `6: ${last.title}` }).click();
         await page.getByRole("button", { name: "Now write your own" }).click();
         await page.getByText("so far each node keeps what it hears").waitFor();
-        await seeSaid(page, /numbers got lost/);
+        await seeSaid(page, /values lost/);
       },
     );
 

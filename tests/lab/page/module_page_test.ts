@@ -82,7 +82,7 @@ testRun(
         await seeSaid(page, /No request (was answered|succeeded)/);
         assert.equal(await program(page).inputValue(), NAME);
         await page.getByLabel("Test it as").selectOption("unique-ids");
-        await seeSaid(page, "It holds");
+        await seeSaid(page, "Passed");
       },
     );
 

@@ -21,7 +21,7 @@ testPage(
         const { page, complaints } = shown;
         const rows = page.getByRole("listitem");
         const own = rows.filter({ hasText: "my_echo.ts, 1 node" });
-        await own.getByText("Every answer is right").waitFor();
+        await own.getByText("Every reply matches its request").waitFor();
         assert.equal(await rows.count(), 2);
         assert.deepEqual(await paleWords(page), []);
         await page.getByRole("button", { name: "1 failed" }).click();

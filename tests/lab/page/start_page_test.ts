@@ -71,7 +71,7 @@ testPage(
       "who asks why numbers get lost sees some get lost",
       async () => {
         await page.getByRole("link", { name: "Why do they get lost?" }).click();
-        await page.locator(".say").getByText(/numbers got lost/).waitFor();
+        await page.locator(".say").getByText(/values lost/).waitFor();
         await page.goBack();
       },
     );

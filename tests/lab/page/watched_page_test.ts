@@ -41,7 +41,7 @@ testPage(
         ),
       );
       const { page } = shown;
-      await seeSaid(page, "It holds");
+      await seeSaid(page, "Passed");
       writeFileSync(path, program('{ type: "echo_ok", echo: `${echo}!` }'));
       await seeSaid(page, /came back as/);
       writeFileSync(path, program("{ type: "));
@@ -103,7 +103,7 @@ testPage(
         edits: { "echo.ts": burglar(lab) },
       });
       await using shown = await show(new URL(lab + address));
-      await seeSaid(shown.page, "It holds");
+      await seeSaid(shown.page, "Passed");
       // It was asked for last.
       await reached.promise;
       assert.deepEqual([...new Set(asked)], ["GET /playground/programs"]);

@@ -146,5 +146,5 @@ Deno.test("runs: forgiven losses and lost messages are listed", async () => {
     [`${OURS}/test.json`]: '{"pLoss":0.05}',
   });
   assert.deepEqual(run.forgiven, { count: 68, of: 77 });
-  assert.deepEqual(run.mishaps, ["5 messages in 100 get lost"]);
+  assert.deepEqual(run.mishaps, ["5% message loss"]);
 });

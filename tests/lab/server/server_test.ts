@@ -174,7 +174,7 @@ Deno.test("lab: a report is made when somebody wants to see it, and kept", async
       assert.equal(page.status, 200);
       assert.match(
         await page.text(),
-        /<title>(It holds: echo|.+: broadcast)/,
+        /<title>(Passed: echo|.+: broadcast)/,
       );
       assert.match(
         page.headers.get("Content-Security-Policy") ?? "",

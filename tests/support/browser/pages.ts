@@ -73,5 +73,5 @@ export async function seeReport(
   await page.getByRole("region", { name: "The cluster" }).waitFor();
   const title = await page.title();
   assert.ok(title.endsWith(`: ${workload}`), title);
-  return title.startsWith("It holds");
+  return title.startsWith("Passed");
 }

@@ -1,278 +1,296 @@
-/** What a run says of a broken node, and does not say of a right one. */
+/** The causes that are named for buggy nodes, and those that must not be. */
 import assert from "node:assert/strict";
-import broadcast from "../../../broadcast.ts";
-import counter from "../../../counter.ts";
-import uniqueIds from "../../../unique_ids.ts";
-import { plainStory, tellFindings } from "../../../checkers/findings/text.ts";
 import tellAll from "../../../lessons/broadcast/1_tell_all.ts";
 import readThenWrite from "../../../lessons/counter/1_read_then_write.ts";
-import compareAndSet from "../../../lessons/counter/2_compare_and_set.ts";
-import noAnswer from "../../../lessons/echo/1_no_answer.ts";
-import nameAndCount from "../../../lessons/unique_ids/2_name_and_count.ts";
-import nameAndTime from "../../../lessons/unique_ids/3_name_and_time.ts";
-import {
-  integer,
-  type Program,
-  RpcError,
-  workloads,
-} from "../../../lib/maelstrom.ts";
-import { parseSimulateOptions } from "../../../workbench/cli/options.ts";
-import { replay } from "../../../workbench/run/run.ts";
+import { type Program, RpcError } from "../../../lib/maelstrom.ts";
 import durableSet from "../../nodes/durable_set.ts";
-import { Desk } from "../../support/check_command.ts";
+import { loadWording } from "../../support/wording.ts";
+import {
+  asksTwice,
+  broadcaster,
+  cachesTheSum,
+  counterInMemory,
+  counterInStore,
+  idsFrom,
+  localRegisters,
+  localTransactions,
+  offsetsInStore,
+  overwrite,
+  registersInSeqKv,
+  setInStore,
+  sharesOneKey,
+  tryToAdd,
+} from "./buggy_nodes.ts";
+import { diagnosed } from "./diagnosed.ts";
 
-/** A run as the terminal and `--json` tell it. */
-async function told(program: Program, flags: string) {
-  using desk = new Desk();
-  const options = parseSimulateOptions(
-    `--program - --time-limit 5 ${flags}`.split(" "),
-  );
-  const { valid, history, explanation, notes, stories = [] } = await replay(
-    options,
-    program,
-    desk.path,
-    () => {},
-  );
-  const text = [...tellFindings(explanation, stories), ...notes].join("\n");
-  return { valid, history, text, stories: stories.map(plainStory) };
+const wording = await loadWording(import.meta.url);
+
+const BROADCAST = "-w broadcast --node-count 5 --rate 10 --latency 20";
+const COUNTER = "-w g-counter --node-count 3 --rate 30";
+const IDS = "-w unique-ids --node-count 3 --rate 100";
+const KAFKA = "-w kafka --node-count 2 --rate 100 --latency 20";
+const TXN = "-w txn-rw-register --node-count 3 --rate 50";
+const LIN_KV = "-w lin-kv --node-count 3 --concurrency 2n --rate 30";
+const KILLS = "--nemesis kill --nemesis-interval 1";
+const PARTITIONS = "--nemesis partition --nemesis-interval 1";
+const DISK =
+  `-w g-set --node-count 1 --rate 50 ${KILLS} --disk --disk-latency 50`;
+
+interface Case {
+  readonly name: string;
+  readonly program: Program;
+  readonly flags: string;
+  /** The cause of the first finding. Undefined if nothing proves one. */
+  readonly cause: string | undefined;
 }
 
-/** Passes each value on once, to all others or to its neighbours. */
-const flood = (toAll: boolean): Program => (node) => {
-  const messages: unknown[] = [];
-  let others: readonly string[] = [];
-  node.serve("broadcast", {
-    topology({ topology }) {
-      others = toAll
-        ? node.ids.filter((id) => id !== node.id)
-        : topology[node.id];
-      return { type: "topology_ok" };
-    },
-    read: () => ({ type: "read_ok", messages }),
-    broadcast({ message }) {
-      if (!messages.includes(message)) {
-        messages.push(message);
-        for (const id of others) node.send(id, { type: "broadcast", message });
-      }
-      return { type: "broadcast_ok" };
-    },
-  });
-};
-
-/** The first node runs all transactions; the others ask it twice for each. */
-const asksTwice = (remembers: boolean): Program => (node) => {
-  const store = new Map<unknown, unknown>();
-  const before = new Map<string, Map<unknown, unknown>>();
-  node.serve("txn-rw-register", {
-    async txn({ txn }) {
-      const [first] = node.ids;
-      if (node.id !== first) {
-        const request = workloads["txn-rw-register"].txn({ txn });
-        await node.rpc(first, request);
-        return await node.rpc(first, request);
-      }
-      const name = JSON.stringify(txn);
-      const values = before.get(name) ?? store;
-      if (remembers && name.includes("w")) before.set(name, new Map(values));
-      for (const op of txn) {
-        if (op[0] === "w") values.set(op[1], op[2]);
-        else op[2] = values.get(op[1]) ?? null;
-      }
-      return { type: "txn_ok", txn };
-    },
-  });
-};
-
-const spread = "-w broadcast --node-count 5 --rate 10 --latency 20";
-const kills = "--nemesis kill --nemesis-interval 1";
-const clocks =
-  `-w unique-ids --node-count 3 --rate 300 ${kills} --clock-skew 3000 --seed lesson/8`;
-const cuts = `${spread} --nemesis partition --nemesis-interval 3`;
-
-const causes: readonly (readonly [
-  name: string,
-  broken: Program,
-  right: Program,
-  flags: string,
-  words: RegExp,
-])[] = [
-  [
-    "a lost message",
-    tellAll,
-    broadcast,
-    `${spread} --p-loss 0.1 --seed 1`,
-    /once\. That got lost/,
-  ],
-  [
-    "an old answer of seq-kv, with its lesson,",
-    compareAndSet,
-    counter,
-    "-w g-counter --node-count 3 --rate 100 --seed 1",
-    /seq-kv told.*the lesson counter\/2_compare_and_set/s,
-  ],
-  [
-    "a clock that jumps",
-    nameAndTime,
-    uniqueIds,
-    clocks,
-    /clock can jump back/,
-  ],
-  [
-    "a restart, whatever clocks do,",
-    nameAndCount,
-    uniqueIds,
-    clocks,
-    /forgot what it had given out/,
-  ],
-  [
-    "a transaction that was sent twice",
-    asksTwice(false),
-    asksTwice(true),
-    "-w txn-rw-register --node-count 3 --rate 100 --latency 20 --seed 1",
-    /^.*\nThe transaction .* was sent twice from n\d to n0, which did it twice/,
-  ],
-  [
-    "the way of a value that is too slow",
-    flood(false),
-    broadcast,
-    "-w broadcast --node-count 25 --rate 100 --latency 100 --time-limit 2 --seed 1",
-    /took longest\. It made 8 hops, (n\d+ → ){8}n\d+: \d+ ms under way/,
-  ],
-  [
-    "one try by each of many",
-    flood(true),
-    broadcast,
-    `${cuts} --seed 3`,
-    /and n\d sent it to .* once\. That was cut off/,
-  ],
+const cases: readonly Case[] = [
+  {
+    name: "broadcast nodes that send nothing",
+    program: broadcaster({ recipients: () => [] }),
+    flags: BROADCAST,
+    cause: "never-sent",
+  },
+  {
+    name: "broadcast nodes that skip one peer",
+    program: broadcaster({
+      recipients: ({ peers }) => peers.filter((peer) => peer !== "n4"),
+      forwards: true,
+    }),
+    flags: BROADCAST,
+    cause: "never-sent",
+  },
+  {
+    name: "neighbors that do not forward",
+    program: broadcaster({ recipients: (_, neighbors) => [...neighbors] }),
+    flags: BROADCAST,
+    cause: "not-forwarded",
+  },
+  {
+    name: "a handler that stores nothing, even with partitions",
+    program: broadcaster({ store: () => {} }),
+    flags: `${BROADCAST} ${PARTITIONS}`,
+    cause: "not-kept",
+  },
+  {
+    name: "a handler that stores nothing, even with kills",
+    program: broadcaster({ store: () => {} }),
+    flags: `${BROADCAST} ${KILLS} --forgive-victims`,
+    cause: "not-kept",
+  },
+  {
+    name: "a handler that replaces the set",
+    program: broadcaster({
+      store(data, values) {
+        values.clear();
+        values.add(Number(data));
+      },
+    }),
+    flags: "-w broadcast --node-count 2 --rate 30 --latency 20",
+    cause: "discarded",
+  },
+  {
+    name: "a value that is sent once and lost",
+    program: tellAll,
+    flags: `${BROADCAST} --p-loss 0.1`,
+    cause: "never-repeated",
+  },
+  {
+    name: "a value that is lost on its way to a forwarding node",
+    program: broadcaster({
+      recipients: (_, neighbors) => [...neighbors],
+      forwards: true,
+    }),
+    flags: `${BROADCAST} --topology line --p-loss 0.1`,
+    cause: "never-repeated",
+  },
+  {
+    name: "values in an unknown encoding",
+    program: broadcaster({
+      encode: (value) => btoa(`${value}`),
+      store: (data, values) => values.add(Number(atob(`${data}`))),
+    }),
+    flags: `${BROADCAST} --p-loss 0.1`,
+    cause: undefined,
+  },
+  {
+    name: "values in an unknown encoding that no node decodes",
+    program: broadcaster({ encode: (value) => `<${value}>`, store: () => {} }),
+    flags: BROADCAST,
+    cause: undefined,
+  },
+  {
+    name: "a set that is overwritten in a store",
+    program: setInStore,
+    flags: "-w g-set --node-count 3 --rate 30 --latency 20",
+    cause: "lost-update",
+  },
+  {
+    name: "an acknowledgment before the disk is synced",
+    program: durableSet,
+    flags: `${DISK} -- --hasty`,
+    cause: "not-stored",
+  },
+  {
+    name: "a wiped disk",
+    program: durableSet,
+    flags: `${DISK} --wipe`,
+    cause: "no-copy",
+  },
+  {
+    name: "counters that do not replicate",
+    program: counterInMemory(false),
+    flags: COUNTER,
+    cause: "no-replication",
+  },
+  {
+    name: "a counter in the memory of a killed node",
+    program: counterInMemory(false),
+    flags: `-w g-counter --node-count 1 --rate 30 ${KILLS}`,
+    cause: "forgotten",
+  },
+  {
+    name: "increments that are dropped",
+    program: counterInMemory(true),
+    flags: `${COUNTER} --latency 10 ${PARTITIONS}`,
+    cause: "never-repeated",
+  },
+  {
+    name: "increments that are duplicated",
+    program: counterInMemory(true),
+    flags: `${COUNTER} --latency 10 --p-duplicate 0.1`,
+    cause: "done-twice",
+  },
+  {
+    name: "a failed compare-and-set that is ignored",
+    program: counterInStore(tryToAdd),
+    flags: `${COUNTER} --latency 20`,
+    cause: "cas-not-retried",
+  },
+  {
+    name: "an acknowledgment before the store replies",
+    program: counterInStore(tryToAdd, { isHasty: true }),
+    flags: `${COUNTER} --latency 20`,
+    cause: "acknowledged-early",
+  },
+  {
+    name: "lost updates",
+    program: counterInStore(overwrite),
+    flags: `${COUNTER} --latency 20`,
+    cause: "lost-update",
+  },
+  {
+    name: "lost updates that do not account for the error",
+    program: counterInStore(overwrite, { bias: -1000 }),
+    flags: `${COUNTER} --latency 20`,
+    cause: undefined,
+  },
+  {
+    name: "totals that are written to a shared key",
+    program: sharesOneKey,
+    flags: COUNTER,
+    cause: "lost-update",
+  },
+  {
+    name: "a sum that is read from a local copy",
+    program: cachesTheSum,
+    flags: COUNTER,
+    cause: "stale-copy",
+  },
+  {
+    name: "timestamps as IDs",
+    program: idsFrom((node) => `${node.id}-${Math.floor(node.now())}`),
+    flags: "-w unique-ids --node-count 1 --rate 200",
+    cause: "same-tick",
+  },
+  {
+    name: "random IDs that collide, whatever clocks and kills do",
+    program: idsFrom((node) => `${node.id}-${Math.floor(node.random() * 200)}`),
+    flags: `${IDS} ${KILLS} --clock-skew 3000`,
+    cause: undefined,
+  },
+  {
+    name: "IDs from a counter that is overwritten",
+    program: idsFrom((node) => overwrite(node, "id", 1)),
+    flags: `${IDS} --latency 10`,
+    cause: "lost-update",
+  },
+  {
+    name: "offsets from a counter that is overwritten",
+    program: offsetsInStore(overwrite),
+    flags: KAFKA,
+    cause: "lost-update",
+  },
+  {
+    name: "offsets from a compare-and-set that failed",
+    program: offsetsInStore(tryToAdd),
+    flags: KAFKA,
+    cause: "cas-not-retried",
+  },
+  {
+    name: "transactions that are not replicated",
+    program: localTransactions(),
+    flags: `${TXN} --consistency-models strict-serializable`,
+    cause: "no-replication",
+  },
+  {
+    name: "transactions that are wrong even on one node",
+    program: localTransactions(1000),
+    flags: `${TXN} --consistency-models strict-serializable`,
+    cause: undefined,
+  },
+  {
+    name: "a transaction that is executed twice",
+    program: asksTwice(false),
+    flags: "-w txn-rw-register --node-count 3 --rate 100 --latency 20",
+    cause: "done-twice",
+  },
+  {
+    name: "registers that are not replicated",
+    program: localRegisters,
+    flags: LIN_KV,
+    cause: "no-replication",
+  },
+  {
+    name: "registers in the memory of a killed node",
+    program: localRegisters,
+    flags: `-w lin-kv --node-count 1 --concurrency 2n --rate 30 ${KILLS}`,
+    cause: "forgotten",
+  },
+  {
+    name: "registers in seq-kv",
+    program: registersInSeqKv,
+    flags: LIN_KV,
+    cause: "old-answer",
+  },
 ];
 
-for (const [name, broken, right, flags, words] of causes) {
-  Deno.test(`told: ${name} is named, and nothing of a right node`, async () => {
-    assert.match((await told(broken, flags)).text, words);
-    assert.equal((await told(right, flags)).text, "");
+for (const { name, program, flags, cause } of cases) {
+  Deno.test(`causes: ${name}`, async (t) => {
+    const { run, text, cause: actual } = await diagnosed(
+      program,
+      `--time-limit 3 --seed 2 ${flags}`,
+    );
+    assert.equal(run.valid, false);
+    assert.equal(actual, cause, text);
+    wording.assert(t, text);
   });
 }
 
-Deno.test("told: who acknowledges before the disk has it is told so, unless the disk was wiped", async () => {
-  const flags =
-    `-w g-set --node-count 1 --rate 50 ${kills} --disk --disk-latency 50 --seed 2`;
-  assert.match(
-    (await told(durableSet, `${flags} -- --hasty`)).text,
-    /n0 acknowledged it before it was stored/,
-  );
-  assert.match(
-    (await told(durableSet, `${flags} --wipe`)).text,
-    /was killed, and none got it back/,
-  );
-  assert.equal((await told(durableSet, flags)).text, "");
-});
-
-Deno.test("told: a value that was sent to a killed node says so", async () => {
-  using desk = new Desk();
-  const file = `${desk.path}/faults.jsonl`;
-  Deno.writeTextFileSync(
-    file,
-    '{"at":1,"do":"kill","node":"n1"}\n{"at":3000,"do":"start","node":"n1"}',
-  );
-  const flags =
-    `${spread} --down-queue unbounded --script-of-faults ${file} --seed 1`;
-  assert.match((await told(tellAll, flags)).text, /found them down/);
-  assert.deepEqual((await told(broadcast, flags)).stories, []);
-});
-
-Deno.test("told: who passes because the partitions were mild is warned", async () => {
-  const { valid, text } = await told(flood(true), `${cuts} --seed 2`);
-  assert.equal(valid, true);
-  assert.match(text, /^The partitions of this seed were mild: all nodes/);
-});
-
-Deno.test("told: an answer with a part of its transaction stands beside its request", async () => {
-  const { text } = await told((node) => {
-    node.serve("txn-rw-register", {
-      txn: ({ txn }) => ({ type: "txn_ok", txn: txn.slice(0, 1) }),
-    });
-  }, "-w txn-rw-register --node-count 1 --seed 1");
-  assert.match(
-    text,
-    /^n0 answered another transaction.*\n.*Maelstrom.*\n.*, and got /,
-  );
-});
-
-Deno.test("told: steps name their events in the history", async () => {
-  const { stories: [{ steps }], history } = await told(
-    tellAll,
-    `${spread} --p-loss 0.1 --seed 1`,
-  );
-  const { operation = -1, at = NaN } = steps.at(-1) ?? {};
-  assert.equal(history[operation].time / 1e6, at);
-  assert(steps.some(({ message }) => message !== undefined));
-});
-
-Deno.test("told: a headline leaves out the error's own words", async () => {
-  const { stories } = await told(noAnswer, "-w echo --seed 1");
-  for (const { headline } of stories) {
-    assert(headline.split(" ").length <= 10, headline);
-  }
-});
-
-Deno.test("told: a value that arrived and was ignored is not said never to have been sent", async () => {
-  const { text } = await told((node) => {
-    const messages: unknown[] = [];
-    node.serve("broadcast", {
-      topology: () => ({ type: "topology_ok" }),
-      read: () => ({ type: "read_ok", messages }),
-      broadcast({ message }) {
-        if (node.id !== "n1") {
-          messages.push(message);
-          node.send("n1", { type: "broadcast", message });
-        }
-        return { type: "broadcast_ok" };
-      },
-    });
-  }, `${spread} --seed 1`);
-  assert.match(text, /or it came and was not kept/);
-});
-
-/** Counts offsets in lin-kv, by a read and a write that others may come between. */
-const racesInStore: Program = (node) =>
-  node.serve("kafka", {
-    async send({ key }) {
-      const offset = await node.linKv.readOr(key, 0, integer);
-      await node.linKv.write(key, offset + 1);
-      return { type: "send_ok", offset };
-    },
-    poll: () => ({ type: "poll_ok", msgs: {} }),
-    commit_offsets: () => ({ type: "commit_offsets_ok" }),
-    list_committed_offsets: () => ({
-      type: "list_committed_offsets_ok",
-      offsets: {},
-    }),
-  });
-
-Deno.test("told: nodes that share a store are not said to keep logs of their own", async () => {
-  const { valid, text } = await told(
-    racesInStore,
-    "-w kafka --node-count 2 --rate 100 --latency 20 --seed 1",
-  );
-  assert.equal(valid, false);
-  assert.doesNotMatch(text, /log of their own|in its memory/);
-});
-
-/** Loses updates until it is killed, and refuses everything afterwards. */
-const givesUp: Program = (node) => {
+/** Loses updates until it is killed, and refuses every request afterwards. */
+const neverRecovers: Program = (node) => {
   if (node.now() < 1) return readThenWrite(node);
   const refuse = () => Promise.reject(new RpcError(11, "not ready"));
   node.serve("g-counter", { add: refuse, read: refuse });
 };
 
-Deno.test("told: a node that never recovers gets no cause that belongs to wrong answers", async () => {
-  const { stories } = await told(
-    givesUp,
-    "-w g-counter --node-count 2 --rate 100 --latency 20 --nemesis kill " +
-      "--nemesis-interval 1 --recovers-within 1 --seed 1",
+Deno.test("causes: a node that never recovers is not blamed for lost updates", async () => {
+  const { run } = await diagnosed(
+    neverRecovers,
+    `-w g-counter --node-count 2 --rate 100 --latency 20 ${KILLS} ` +
+      "--recovers-within 1 --time-limit 5 --seed 1",
   );
-  const stuck = stories.filter(({ type }) => type === "stuck");
+  const stuck = run.findings.filter(({ type }) => type === "stuck");
   assert.ok(stuck.length > 0);
-  for (const { cause } of stuck) assert.equal(cause, undefined);
+  for (const { cause } of stuck) assert.notEqual(cause?.type, "lost-update");
 });

@@ -1,15 +1,15 @@
-/** What the lessons' programs do wrong is named as the cause, by its lesson. */
+/** The cause that is named for a lesson's program is the one that the lesson teaches. */
 import assert from "node:assert/strict";
 import { wordsOf } from "../../../lessons/lesson.ts";
 import { lessons } from "../../../lessons/lessons.ts";
-import { plain } from "../../../checkers/findings/sentence.ts";
-import { simulated } from "../simulated.ts";
+import { diagnosed } from "./diagnosed.ts";
 
-/** By the programs' names: of each failing claim in turn the first cause. */
+/** The first cause of each failing claim. */
 const expected: Readonly<Record<string, readonly string[]>> = {
   "echo/1_no_answer": ["no-answer"],
   "unique_ids/1_count": ["same-everywhere"],
   "unique_ids/2_name_and_count": ["forgotten"],
+  "unique_ids/3_name_and_time": ["clock-jumped", "forgotten"],
   "unique_ids/4_ask_one": ["during-a-fault", "forgotten"],
   "broadcast/1_tell_all": ["never-repeated", "never-repeated"],
   "broadcast/2_until_heard": ["forgotten"],
@@ -19,24 +19,22 @@ const expected: Readonly<Record<string, readonly string[]>> = {
   "counter/4_one_key_each": ["overtaken"],
   "kafka/1_each_its_own": ["same-everywhere"],
   "kafka/2_one_node_for_all": ["forgotten", "during-a-fault"],
+  "kafka/3_a_key_for_each_message": ["done-twice"],
   "kafka/4_one_log_of_all": ["done-twice", "during-a-fault"],
 };
 
 for (const [name, causes] of Object.entries(expected)) {
-  Deno.test(`story: ${name} fails for the reason that its lesson gives`, async () => {
+  Deno.test(`causes: ${name} fails for the reason that its lesson gives`, async () => {
     const [folder, id] = name.split("/");
-    const step = lessons.find((it) => it.id === folder)?.steps
-      .find((it) => it.id === id);
+    const step = lessons.find((lesson) => lesson.id === folder)?.steps
+      .find((step) => step.id === id);
     assert(step !== undefined);
     const { default: program } = await import(`../../../${step.program}`);
-    const failing = step.claims.filter((claim) => "fails" in claim);
     const found: (string | undefined)[] = [];
-    for (const claim of failing) {
-      const words = wordsOf(step, claim).slice(2); // without the program
-      const { run } = await simulated(program, words.join(" "));
-      const [story] = run.stories;
-      assert(plain(story.headline).length < 80, plain(story.headline));
-      found.push(story.cause?.type);
+    for (const claim of step.claims.filter((claim) => "fails" in claim)) {
+      const flags = wordsOf(step, claim).slice(2); // without the program
+      const { cause } = await diagnosed(program, flags.join(" "));
+      found.push(cause);
     }
     assert.deepEqual(found, causes);
   });

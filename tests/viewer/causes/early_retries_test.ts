@@ -1,28 +1,41 @@
+/** Requests that are repeated while their reply is still to come. */
 import assert from "node:assert/strict";
 import broadcast from "../../../broadcast.ts";
 import untilHeard from "../../../lessons/broadcast/2_until_heard.ts";
-import { simulated } from "../simulated.ts";
+import compareAndSet from "../../../lessons/counter/2_compare_and_set.ts";
+import { type Program } from "../../../lib/maelstrom.ts";
+import {
+  findEarlyRetries,
+  tellEarlyRetries,
+} from "../../../viewer/causes/early_retries.ts";
+import { type Messages } from "../../../viewer/run/document.ts";
+import { loadWording } from "../../support/wording.ts";
+import { diagnosed } from "./diagnosed.ts";
 
-const load = "-w broadcast --node-count 5 --rate 10 --time-limit 5 --seed 1";
+const wording = await loadWording(import.meta.url);
 
-const about =
-  /^(\d+) of (\d+) messages between servers repeat a request .*: ([\d.]+) messages a request/;
+const BROADCAST = "-w broadcast --node-count 5 --rate 10";
 
-Deno.test("early retries: a node that waits less than a round trip is told what that costs", async () => {
-  const { run } = await simulated(untilHeard, `${load} --latency 500`);
-  const note = run.notes.find((it) => about.test(it)) ?? assert.fail();
-  const [, early, all] = about.exec(note) ?? [];
-  assert(Number(early) > 0.2 * Number(all), note);
+async function messagesOf(program: Program, flags: string): Promise<Messages> {
+  const { run } = await diagnosed(program, `${flags} --time-limit 3 --seed 1`);
+  return run.messages ?? assert.fail();
+}
+
+Deno.test("early retries: a timeout below the round trip is reported", async (t) => {
+  const messages = await messagesOf(untilHeard, `${BROADCAST} --latency 500`);
+  const retries = findEarlyRetries(messages) ?? assert.fail();
+  assert(retries.count > 0.2 * retries.total);
+  assert(retries.roundTrip >= 1000);
+  wording.assert(t, tellEarlyRetries(messages, 30) ?? assert.fail());
 });
 
-Deno.test("early retries: who waits long enough, and who repeats what got lost, hears nothing", async () => {
-  for (
-    const [program, flags] of [
-      [untilHeard, "--latency 20 --p-loss 0.1"],
-      [broadcast, "--latency 100"],
-    ] as const
-  ) {
-    const { run } = await simulated(program, `${load} ${flags}`);
-    assert.deepEqual(run.notes.filter((it) => about.test(it)), []);
+Deno.test("early retries: retries after a loss and equal reads of a store are not counted", async () => {
+  const runs: readonly (readonly [Program, string])[] = [
+    [untilHeard, `${BROADCAST} --latency 20 --p-loss 0.1`],
+    [broadcast, `${BROADCAST} --latency 100`],
+    [compareAndSet, "-w g-counter --concurrency 4n --rate 100 --latency 50"],
+  ];
+  for (const [program, flags] of runs) {
+    assert.equal(findEarlyRetries(await messagesOf(program, flags)), undefined);
   }
 });

@@ -1,99 +1,137 @@
+/** The timelines and causes of lost values, and of the slowest value. */
 import assert from "node:assert/strict";
 import broadcast from "../../../broadcast.ts";
-import { plain } from "../../../checkers/findings/sentence.ts";
+import { type Finding } from "../../../checkers/findings/finding.ts";
+import { formatFindings } from "../../../checkers/findings/text.ts";
 import tellAll from "../../../lessons/broadcast/1_tell_all.ts";
 import untilHeard from "../../../lessons/broadcast/2_until_heard.ts";
-import { type Program } from "../../../lib/maelstrom.ts";
-import { verdictOf, whatHolds } from "../../../viewer/report/summary.ts";
+import { findingAbout, lostValues } from "../../../viewer/causes/about.ts";
+import { slowestStory } from "../../../viewer/causes/slowest.ts";
+import { type RunDocument } from "../../../viewer/run/document.ts";
 import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
-import { simulated } from "../simulated.ts";
+import { loadWording } from "../../support/wording.ts";
+import { runOf } from "../diagram/runs.ts";
+import { awaitsForever, broadcaster } from "./buggy_nodes.ts";
+import { diagnosed } from "./diagnosed.ts";
 
-const load = "-w broadcast --node-count 5 --rate 10 --latency 20 " +
-  "--time-limit 10 --seed lesson/1";
-const partition = `${load} --nemesis partition --nemesis-interval 4`;
+const wording = await loadWording(import.meta.url);
 
-async function storiesOf(program: Program, flags: string) {
-  const { run } = await simulated(program, flags);
-  return run.stories;
+const LOAD = "-w broadcast --node-count 5 --rate 10 --latency 20 " +
+  "--time-limit 5 --seed lesson/1";
+const PARTITIONS = `${LOAD} --nemesis partition --nemesis-interval 2`;
+
+const factsOf = ({ cause, steps, facts = [] }: Finding) => [
+  ...facts,
+  ...cause?.facts ?? [],
+  ...steps.flatMap((step) => step.facts ?? []),
+];
+
+/** Returns a finding about each lost value, without those of the checker. */
+function allFindings(run: RunDocument): Finding[] {
+  const bare = { ...run, findings: [] };
+  return lostValues(run).map((value, i) => ({
+    ...findingAbout(bare, value),
+    id: `lost-${i}`,
+  }));
 }
 
-Deno.test("story: a value that was sent once, and cut off, says so", async () => {
-  const [story] = await storiesOf(tellAll, partition);
-  assert.match(plain(story.headline), /^\d+ never reached n\d( and n\d)?$/);
-  assert.equal(story.cause?.type, "never-repeated");
-  assert.match(
-    plain(story.cause?.text ?? []),
-    /^n\d sent it to n\d and n\d once\. That was cut off, and nobody sent it again\.$/,
+Deno.test("lost values: a partition is blamed by the messages that it dropped", async (t) => {
+  const { run, text, verify } = await diagnosed(tellAll, PARTITIONS);
+  const findings = allFindings(run);
+  assert(findings.length > 1);
+  verify(findings);
+  for (const { cause } of findings) {
+    assert.equal(cause?.type, "never-repeated");
+    assert(
+      cause.facts?.some((fact) =>
+        fact.kind === "dropped" && fact.reason === "cut off"
+      ),
+    );
+  }
+  wording.assert(t, text);
+});
+
+Deno.test("lost values: a correct node gets no findings", async () => {
+  assert.deepEqual((await diagnosed(broadcast, PARTITIONS)).run.findings, []);
+});
+
+Deno.test("lost values: a broadcast that timed out is not called acknowledged", async (t) => {
+  const { run, verify } = await diagnosed(awaitsForever, LOAD);
+  const findings = allFindings(run);
+  verify(findings);
+  const [{ steps: [{ facts = [] }] }] = findings;
+  const outcomes = facts.flatMap((fact) =>
+    fact.kind === "completed" ? [fact.outcome] : []
   );
-  const times = story.steps.map(({ at }) => at);
-  assert.deepEqual(times, times.toSorted((a, b) => a - b));
-  assert(story.steps.some(({ message }) => message !== undefined));
+  assert.deepEqual(outcomes, ["info"]);
+  wording.assert(t, formatFindings(findings.slice(0, 1)).join("\n"));
 });
 
-Deno.test("story: who had a value and forgot it is not said never to have had it", async () => {
-  const [story] = await storiesOf(
-    untilHeard,
-    `${load} --nemesis kill --nemesis-interval 3`,
+Deno.test("lost values: an incomplete journal supports no claim of absence", async () => {
+  const silent = broadcaster({ recipients: () => [] });
+  const { run } = await diagnosed(silent, LOAD);
+  const messages = run.messages ?? assert.fail();
+  const hasAbsence = (document: RunDocument): boolean =>
+    allFindings(document).flatMap(factsOf)
+      .some(({ kind }) => kind === "never-sent");
+  assert(hasAbsence(run));
+  for (
+    const incomplete of [
+      undefined,
+      { ...messages, sampling: 2 },
+      { ...messages, ids: messages.ids?.map((id) => id + 1) },
+      { ...messages, count: Math.floor(messages.count / 2) },
+    ]
+  ) assert(!hasAbsence({ ...run, messages: incomplete }));
+});
+
+Deno.test("lost values: a message that finds its recipient down is not a delivery", async (t) => {
+  const { cause, text } = await diagnosed(
+    tellAll,
+    `${LOAD} --down-queue unbounded`,
+    [{ at: 1, do: "kill", node: "n1" }, { at: 3000, do: "start", node: "n1" }],
   );
-  assert.equal(plain(story.headline), "n0, n2 and n3 forgot 0");
-  assert.equal(story.cause?.type, "forgotten");
+  assert.equal(cause, "never-repeated");
+  wording.assert(t, text);
 });
 
-Deno.test("story: a value that nobody is told of says so", async () => {
-  const [story] = await storiesOf((node) => {
-    const messages: unknown[] = [];
-    node.serve("broadcast", {
-      topology: () => ({ type: "topology_ok" }),
-      read: () => ({ type: "read_ok", messages }),
-      broadcast({ message }) {
-        messages.push(message);
-        return { type: "broadcast_ok" };
-      },
-    });
-  }, load);
-  assert.equal(story.cause?.type, "never-sent");
-});
-
-Deno.test("story: of a right node there is none", async () => {
-  assert.deepEqual(await storiesOf(broadcast, partition), []);
-});
-
-Deno.test("story: a headline counts the nodes that are too many to name", async () => {
-  const [story] = await storiesOf(
+Deno.test("lost values: a headline counts nodes that are too many to name", async (t) => {
+  const { text } = await diagnosed(
     tellAll,
     "-w broadcast --node-count 25 --rate 10 --time-limit 1 --p-loss 0.7 --seed 1",
   );
-  assert.match(plain(story.headline), /^\d+ never reached \d+ nodes$/);
+  wording.assert(t, text);
 });
 
-/** From 5 s on each node is down for 100 ms, `gap` ms after the one before. */
-async function allKilled(gap: number, flags = load) {
-  const steps = [0, 1, 2, 3, 4].flatMap((i): FaultStep[] => [
-    { at: 5000 + i * gap, do: "kill", node: `n${i}` },
-    { at: 5100 + i * gap, do: "start", node: `n${i}` },
+/** Takes each node down for 100 ms, `gap` ms after the previous one. */
+function killAll(gap: number): FaultStep[] {
+  return [0, 1, 2, 3, 4].flatMap((i): FaultStep[] => [
+    { at: 2000 + i * gap, do: "kill", node: `n${i}` },
+    { at: 2100 + i * gap, do: "start", node: `n${i}` },
   ]).sort((a, b) => a.at - b.at);
-  return await simulated(untilHeard, flags, {
-    scriptOfFaults: { file: "faults.jsonl", steps },
-  });
 }
 
-Deno.test("story: where no copy was left, it says what would have helped", async () => {
-  const cause = async (gap: number) =>
-    plain((await allKilled(gap)).run.stories[0].cause?.text ?? []);
-  assert.match(
-    await cause(0),
-    /no copy was left\. Only a store or a disk helps, or `--forgive-victims`/,
+Deno.test("lost values: the advice depends on whether all nodes were down at once", async (t) => {
+  const together = await diagnosed(untilHeard, LOAD, killAll(0));
+  const inTurn = await diagnosed(untilHeard, LOAD, killAll(500));
+  assert.deepEqual([together.cause, inTurn.cause], ["no-copy", "no-copy"]);
+  assert.notDeepEqual(
+    together.run.findings[0].cause?.text,
+    inTurn.run.findings[0].cause?.text,
   );
-  assert.match(await cause(500), /no copy was left\. Pass it on sooner/);
+  wording.assert(t, `${together.text}\n${inTurn.text}`);
 });
 
-Deno.test("story: a run that holds because losses are forgiven says so", async () => {
-  const { run, result } = await allKilled(0, `${load} --forgive-victims`);
-  const { forgivenCount: lost, attemptCount: all } = result.workload.details ??
-    {};
-  assert.equal(verdictOf(run), `It holds, ${lost}\u00a0excused`);
-  assert.equal(
-    whatHolds(run),
-    `${lost} of ${all} numbers got lost, which is forgiven`,
-  );
+Deno.test("slowest value: its path is given hop by hop", async (t) => {
+  const flood = broadcaster({
+    recipients: (_, neighbors) => [...neighbors],
+    forwards: true,
+  });
+  const { run, verify } = await diagnosed(flood, `${LOAD} --topology line`);
+  const slowest = slowestStory(run) ?? assert.fail();
+  verify([slowest]);
+  assert.equal(slowest.cause?.type, "hops");
+  assert.equal(slowest.cause.facts?.length, run.nodes.length - 1);
+  wording.assert(t, formatFindings([slowest]).join("\n"));
+  assert.equal(slowestStory(runOf({ workload: "kafka" })), undefined);
 });

@@ -73,7 +73,7 @@ for (const colorScheme of triedOf(["light", "dark"] as const)) {
     await using shown = await show(await run.report(), { colorScheme });
     const { page, complaints } = shown;
     assert.equal(await seeReport(page, "broadcast"), false);
-    const verdict = page.getByText(/^\d+ numbers? got lost$/);
+    const verdict = page.getByText(/^Failed: \d+ values? lost$/);
     const [count] = (await verdict.innerText()).split(" ");
     await page.getByText(`, ${count} lost`).waitFor();
     const text = await headline(page).innerText();

@@ -13,7 +13,7 @@ import {
   spreadOfValues,
   type SpreadValue,
 } from "./values.ts";
-import { type RunDocument } from "../../run/document.ts";
+import { type FigureId, type RunDocument } from "../../run/document.ts";
 import { type TabProps } from "../../report/actions.ts";
 import { Behind } from "../parts/data_table.tsx";
 import { Go, Pages } from "../parts/operation_link.tsx";
@@ -196,8 +196,9 @@ function Lead({ run, values }: {
       fate === "stable" || fate === "stale" || fate === "missing"
     ).map(({ staleFor }) => staleFor),
   );
-  const limit = (name: string) => {
-    const { beside = [] } = run.figures.find((it) => it.name === name) ?? {};
+  const limit = (id: FigureId) => {
+    const { beside = [] } = run.figures.find((figure) => figure.id === id) ??
+      {};
     const asked = beside.flatMap(({ challenge, asked }) =>
       asked === undefined ? [] : [`${challenge} below ${asked} ms`]
     );
@@ -222,11 +223,11 @@ function Lead({ run, values }: {
         <>
           From “got it” until no read missed them:{" "}
           <b>{duration(stable["0.5"])}</b> in the median
-          {limit("median until stable")}, {duration(stable["0.95"])} for 95 %,
+          {limit("median-stable-latency")}, {duration(stable["0.95"])} for 95 %,
           {" "}
           {duration(stable["0.99"])} for 99 %, <b>{duration(stable["1"])}</b>
           {" "}
-          for the slowest{limit("longest until stable")}.
+          for the slowest{limit("max-stable-latency")}.
         </>
       )}
     </p>

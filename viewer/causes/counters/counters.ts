@@ -1,0 +1,40 @@
+/**
+ * Explains why a read of a counter is wrong.
+ *
+ * @module
+ */
+import { type Finding } from "../../../checkers/findings/finding.ts";
+import { type RunDocument } from "../../run/document.ts";
+import { inOrder } from "../steps.ts";
+import { explainFromPeers } from "./in_memory.ts";
+import { explainFromStore } from "./in_store.ts";
+import { wrongReadOf } from "./wrong_read.ts";
+
+/** The checker's causes that describe a symptom whose reason a journal may show. */
+const REFINABLE_CAUSES: ReadonlySet<string> = new Set([
+  "only-own-adds",
+  "applied-twice",
+]);
+
+/** Adds a cause to a finding if that cause accounts for the error of the read. */
+export function explainCounter(run: RunDocument, finding: Finding): Finding {
+  if (finding.cause && !REFINABLE_CAUSES.has(finding.cause.type)) {
+    return finding;
+  }
+  const wrong = wrongReadOf(run, finding);
+  if (wrong === undefined) return finding;
+  const explanation = run.services.length > 0
+    ? explainFromStore(wrong)
+    : explainFromPeers(wrong);
+  if (explanation === undefined) return finding;
+  const { cause, steps } = explanation;
+  // The checker's other steps and remarks support its own hypothesis.
+  const readSteps = finding.steps
+    .filter(({ operation }) => operation === wrong.read.completed);
+  return {
+    ...finding,
+    cause,
+    steps: inOrder([...steps, ...readSteps]),
+    remarks: undefined,
+  };
+}

@@ -1,0 +1,75 @@
+/**
+ * Tests whether nodes behave like independent, correct key-value stores, by
+ * replaying each node's own operations.
+ *
+ * @module
+ */
+import { type Operation, type RunDocument } from "../run/document.ts";
+import { killsOf } from "./kills.ts";
+import { KEY_DOES_NOT_EXIST } from "./store_requests.ts";
+
+/** A read, write or append of one key. */
+export type MicroOperation = readonly [f: string, key: unknown, value: unknown];
+
+/** Returns the reads and writes of a transaction or `lin-kv` operation. */
+export function microOperationsOf(
+  { f, type, value, result, error }: Operation,
+): readonly MicroOperation[] {
+  const isMissing = type === "fail" && Array.isArray(error) &&
+    error[0] === KEY_DOES_NOT_EXIST;
+  if (isMissing && f !== "txn" && Array.isArray(value)) {
+    return [["r", value[0], null]];
+  }
+  if (type !== "ok") return [];
+  if (f === "txn") {
+    return Array.isArray(result)
+      ? result.filter((step) => Array.isArray(step) && step.length === 3)
+      : [];
+  }
+  const pair = f === "read" ? result : value;
+  if (!Array.isArray(pair)) return [];
+  const [key, argument] = pair;
+  if (f !== "cas") return [[f === "read" ? "r" : "w", key, argument]];
+  const [from, to] = Array.isArray(argument) ? argument : [];
+  return [["r", key, from], ["w", key, to]];
+}
+
+/**
+ * Returns whether every read of a node follows from that node's earlier writes.
+ *
+ * @param forgets whether a kill empties the node's store
+ */
+export function isLocallyCorrect(
+  run: RunDocument,
+  node: string,
+  forgets: boolean,
+): boolean {
+  const kills = forgets ? killsOf(run, node) : [];
+  const operations = run.operations
+    .filter((operation) => operation.node === node)
+    .sort((a, b) => (a.completed ?? 0) - (b.completed ?? 0));
+  const store = new Map<string, unknown>();
+  let nextKill = 0;
+  for (const operation of operations) {
+    while (kills[nextKill]?.start < (operation.end ?? operation.start)) {
+      store.clear();
+      nextKill += 1;
+    }
+    for (const [f, key, value] of microOperationsOf(operation)) {
+      const name = JSON.stringify(key);
+      const stored = store.get(name);
+      if (f === "w") {
+        store.set(name, value);
+      } else if (f === "append") {
+        store.set(name, [...Array.isArray(stored) ? stored : [], value]);
+      } else if (textOf(stored) !== textOf(value)) return false;
+    }
+  }
+  return true;
+}
+
+/** Returns a value as JSON, with one form for a missing key and an empty list. */
+function textOf(value: unknown): string {
+  const isEmpty = Array.isArray(value) && value.length === 0;
+  return JSON.stringify(isEmpty ? null : value ?? null);
+}

@@ -1,0 +1,179 @@
+/**
+ * Finds the messages that carried a value of a `broadcast` or `g-set` run.
+ *
+ * A number in a message may be a value or something else, such as a sequence
+ * number. A field holds values only if its senders had always received the
+ * numbers that they put into it.
+ *
+ * @module
+ */
+import {
+  type Operation,
+  ROUNDING,
+  type RunDocument,
+} from "../../run/document.ts";
+import { isClient } from "../../run/recording.ts";
+import { JournalView, type Message } from "../journal_view.ts";
+
+/** A value as text, so that `5`, `"5"` and the object key `5` are equal. */
+type ValueText = string;
+
+/** The time at which each node or service first received each value. */
+type Arrivals = Map<string, Map<ValueText, number>>;
+
+/** A successful read whose result the document contains. */
+export type Read = Operation & {
+  readonly node: string;
+  readonly end: number;
+  readonly result: readonly unknown[];
+};
+
+export function isRead(operation: Operation): operation is Read {
+  const { f, type, node, result } = operation;
+  return f === "read" && type === "ok" && node !== undefined &&
+    Array.isArray(result);
+}
+
+const indexes = new WeakMap<RunDocument, Carriers>();
+
+/** What the journal shows about the way in which a program spreads values. */
+export class Carriers {
+  /** The first operation that gave each value to a node. */
+  readonly origins: ReadonlyMap<ValueText, Operation>;
+  /**
+   * Whether values travel literally: the journal is complete, and each value that
+   * a node returned occurs in a message that the node had received.
+   */
+  readonly isLiteral: boolean;
+  /** Whether any node returned a value that a client had given to another. */
+  readonly keepsRemoteValues: boolean;
+  /** Whether any node sent a value that a client had given to another. */
+  readonly forwards: boolean;
+  readonly #journal: JournalView;
+  readonly #messages: readonly Message[];
+  /** The fields that hold something other than values. */
+  readonly #otherFields = new Set<string>();
+
+  static of(run: RunDocument): Carriers {
+    return indexes.getOrInsertComputed(run, () => new Carriers(run));
+  }
+
+  private constructor(run: RunDocument) {
+    this.#journal = JournalView.of(run);
+    this.#messages = this.#journal.serverMessages()
+      .filter(({ type }) => type !== "error");
+    this.origins = originsOf(run);
+    const candidates = this.#arrivals(run);
+    for (const message of this.#messages) {
+      visitScalars(message, (value, field) => {
+        const arrival = candidates.get(message.from)?.get(value) ?? Infinity;
+        if (arrival > message.sent + ROUNDING) this.#otherFields.add(field);
+      });
+    }
+    const arrivals = this.#arrivals(run);
+    const reads = run.operations.filter(isRead);
+    this.keepsRemoteValues = reads.some(({ node, result }) =>
+      result.some((value) => this.#isRemote(`${value}`, node))
+    );
+    // An encoding that never worked leaves no contradiction in the reads.
+    const isDemonstrated = this.#messages.length === 0 ||
+      this.#messages.some((message) => this.#valuesIn(message).length > 0);
+    this.isLiteral = this.#journal.isComplete && isDemonstrated &&
+      this.#messages.every(({ isReadable }) => isReadable) &&
+      reads.every(({ node, end, result }) =>
+        result.every((value) =>
+          !this.origins.has(`${value}`) ||
+          (arrivals.get(node)?.get(`${value}`) ?? Infinity) <= end + ROUNDING
+        )
+      );
+    this.forwards = this.#messages.some((message) =>
+      this.#valuesIn(message).some((value) =>
+        this.#isRemote(value, message.from) && !this.#isEcho(message, value)
+      )
+    );
+  }
+
+  /** Returns the messages that carried a value, apart from acknowledgments. */
+  carrying(value: string | number): Message[] {
+    if (!this.#journal.isComplete) return [];
+    const text = `${value}`;
+    return this.#messages.filter((message) =>
+      message.text.includes(text) && this.#valuesIn(message).includes(text) &&
+      !this.#isEcho(message, text)
+    );
+  }
+
+  #isRemote(value: ValueText, node: string): boolean {
+    const origin = this.origins.get(value);
+    return origin !== undefined && origin.node !== node;
+  }
+
+  /** Returns whether a reply only repeats a value from its request. */
+  #isEcho(message: Message, value: ValueText): boolean {
+    const request = this.#journal.requestOf(message);
+    return request !== undefined && this.#valuesIn(request).includes(value);
+  }
+
+  #valuesIn(message: Message): ValueText[] {
+    const values: ValueText[] = [];
+    visitScalars(message, (value, field) => {
+      if (!this.#otherFields.has(field)) values.push(value);
+    });
+    return values;
+  }
+
+  /** Computes the arrivals, ignoring the known {@linkcode #otherFields}. */
+  #arrivals({ operations }: RunDocument): Arrivals {
+    const arrivals: Arrivals = new Map();
+    const record = (node: string, value: ValueText, time: number): void => {
+      const times = arrivals.getOrInsertComputed(node, () => new Map());
+      times.set(value, Math.min(time, times.get(value) ?? Infinity));
+    };
+    for (const { node = "", value, start } of operations.filter(isInsertion)) {
+      record(node, `${value}`, start);
+    }
+    for (const message of this.#messages) {
+      if (!message.isDelivered || isClient(message.to)) continue;
+      for (const value of this.#valuesIn(message)) {
+        if (this.origins.has(value)) record(message.to, value, message.ended);
+      }
+    }
+    return arrivals;
+  }
+}
+
+function isInsertion({ f }: Operation): boolean {
+  return f === "broadcast" || f === "add";
+}
+
+function originsOf({ operations }: RunDocument): Map<ValueText, Operation> {
+  const origins = new Map<ValueText, Operation>();
+  for (const operation of operations.filter(isInsertion)) {
+    origins.getOrInsert(`${operation.value}`, operation);
+  }
+  return origins;
+}
+
+const NUMERIC_KEY = /^-?\d+$/;
+
+/** Visits each scalar and numeric key of a payload, with the path of its field. */
+function visitScalars(
+  { type, payload }: Message,
+  visit: (value: ValueText, field: string) => void,
+): void {
+  const walk = (data: unknown, path: string): void => {
+    if (data === null) return;
+    if (typeof data !== "object") return visit(`${data}`, path);
+    if (Array.isArray(data)) {
+      const elementPath = `${path}[]`;
+      for (const element of data) walk(element, elementPath);
+      return;
+    }
+    for (const [key, field] of Object.entries(data)) {
+      const isNumeric = NUMERIC_KEY.test(key);
+      if (isNumeric) visit(key, `${path}{}`);
+      walk(field, isNumeric ? `${path}.*` : `${path}.${key}`);
+    }
+  };
+  walk(payload, type);
+}

@@ -1,0 +1,107 @@
+/**
+ * Explains why some nodes lack a value of a `broadcast` or `g-set` run.
+ *
+ * @module
+ */
+import { type Finding } from "../../../checkers/findings/finding.ts";
+import {
+  say,
+  type Sentence,
+  token,
+} from "../../../checkers/findings/sentence.ts";
+import { type RunDocument } from "../../run/document.ts";
+import { subjectOf } from "../../run/references.ts";
+import { named } from "../named.ts";
+import { operationsOf, readFact } from "../steps.ts";
+import { Carriers } from "./carriers.ts";
+import { allProven, causeOf, neverSentTo } from "./causes.ts";
+import { timelineOf } from "./timeline.ts";
+import { type Gap, gapsOf, type Trace, traceOf } from "./trace.ts";
+
+/** Adds the timeline of a lost value to its finding, and a cause if one is proven. */
+export function explainLostValue(run: RunDocument, finding: Finding): Finding {
+  const value = subjectOf(finding);
+  const isLoss = finding.type === "lost" || finding.type === "missing";
+  if (!isLoss || value === undefined || finding.cause !== undefined) {
+    return finding;
+  }
+  const trace = traceOf(run, value);
+  const focus = trace && focusOf(trace, finding);
+  if (trace === undefined || focus === undefined) return finding;
+  const kind = rootKind(trace, focus);
+  const cause = causeOf(trace, kind);
+  const remark = cause === undefined || kind !== focus.kind
+    ? neverSentRemark(trace)
+    : undefined;
+  return {
+    ...finding,
+    // The headline of `missing` is about a node and all the values that it lacks.
+    headline: finding.type === "lost" ? headlineOf(trace) : finding.headline,
+    cause,
+    steps: timelineOf(trace, kind, focus),
+    remarks: [...finding.remarks ?? [], ...remark?.remarks ?? []],
+    facts: [
+      ...finding.facts ?? [],
+      ...trace.gaps.map(({ read }) => readFact("missed", read, value)),
+      ...remark?.facts ?? [],
+    ],
+  };
+}
+
+/** Returns the gap at the node that the checker reported, or else the first. */
+function focusOf({ run, gaps }: Trace, finding: Finding): Gap | undefined {
+  const reads = operationsOf(run, finding).filter(({ f }) => f === "read");
+  return gaps.findLast(({ read }) => reads.includes(read)) ??
+    gaps.find(({ node }) => reads.some((read) => read.node === node)) ??
+    gaps.at(0);
+}
+
+/** The kinds of gap that keep a node from forwarding the value. */
+const UPSTREAM_KINDS: readonly Gap["kind"][] = ["dropped", "killed", "ignored"];
+
+/** Returns the kind of gap that explains the gap at the focus. */
+function rootKind(trace: Trace, focus: Gap): Gap["kind"] {
+  const { keepsRemoteValues, forwards } = Carriers.of(trace.run);
+  const isUnreached = focus.kind === "dropped" || focus.kind === "unsent";
+  const isIgnored = gapsOf(trace, "ignored").some(({ message }) => message);
+  // A delivery would not have helped if no node ever keeps what it receives.
+  if (isUnreached && isIgnored && !keepsRemoteValues) return "ignored";
+  if (focus.kind !== "unsent") return focus.kind;
+  const upstream = trace.gaps.filter(({ node }) =>
+    node === trace.source || forwards
+  );
+  // A source that was killed before it could send explains gaps elsewhere only
+  // if the program otherwise replicates.
+  return UPSTREAM_KINDS.find((kind) =>
+    keepsRemoteValues && upstream.some((gap) => gap.kind === kind)
+  ) ?? "unsent";
+}
+
+function headlineOf({ run, value, gaps }: Trace): Sentence {
+  const subject = token(value);
+  if (gaps.length === run.nodes.length) {
+    return say`${subject} is missing from every node`;
+  }
+  const nodes = named(gaps.map(({ node }) => node));
+  const neverArrived = Carriers.of(run).isLiteral &&
+    run.services.length === 0 &&
+    gaps.every(({ kind }) => kind === "dropped" || kind === "unsent");
+  return neverArrived
+    ? say`${subject} never reached ${nodes}`
+    : say`${subject} is missing from ${nodes}`;
+}
+
+/** States which nodes were not sent the value, if the cause does not. */
+function neverSentRemark(
+  trace: Trace,
+): Pick<Finding, "remarks" | "facts"> | undefined {
+  const nodes = gapsOf(trace, "unsent").map(({ node }) => node);
+  const facts = allProven(nodes.map((node) => neverSentTo(trace, node)));
+  if (nodes.length === 0 || facts === undefined) return undefined;
+  return {
+    remarks: [
+      say`No message to ${named(nodes)} contained ${token(trace.value)}.`,
+    ],
+    facts,
+  };
+}

@@ -1,0 +1,32 @@
+/**
+ * The cause analysis of each workload.
+ *
+ * @module
+ */
+import { type Finding } from "../../checkers/findings/finding.ts";
+import { type RunDocument } from "../run/document.ts";
+import { explainCounter } from "./counters/counters.ts";
+import { explainLog } from "./kafka.ts";
+import { explainAnomaly } from "./transactions.ts";
+import { explainDuplicateId } from "./unique_ids.ts";
+import { explainLostValue } from "./values/lost_values.ts";
+
+/** A function that adds a cause to a finding, or returns it unchanged. */
+type Explainer = (run: RunDocument, finding: Finding) => Finding;
+
+const explainers: ReadonlyMap<string, Explainer> = new Map([
+  ["broadcast", explainLostValue],
+  ["g-set", explainLostValue],
+  ["g-counter", explainCounter],
+  ["pn-counter", explainCounter],
+  ["unique-ids", explainDuplicateId],
+  ["kafka", explainLog],
+  ["lin-kv", explainAnomaly],
+  ["txn-list-append", explainAnomaly],
+  ["txn-rw-register", explainAnomaly],
+]);
+
+/** Adds to a finding about wrong replies the cause that the journal proves. */
+export function explainByWorkload(run: RunDocument, finding: Finding): Finding {
+  return explainers.get(run.workload)?.(run, finding) ?? finding;
+}
