@@ -66,7 +66,7 @@ const subjects: readonly Promised[] = [
   },
   {
     name: "broadcast.ts",
-    flags: "-w broadcast --program broadcast.ts --forgive-victims",
+    flags: "-w broadcast --program broadcast.ts --allow-loss-on-kill",
     nodes: 5,
     rate: 30,
     maxRate: 1000,

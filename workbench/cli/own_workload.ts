@@ -9,8 +9,8 @@ import { loadWorkload } from "../workloads/load.ts";
 import { workloadIn } from "../run/run_flags.ts";
 
 /**
- * Loads the workload that a command line names, if it is a file, so that its
- * flags are known.
+ * Loads the workload that a command line names, if it is a file. This must happen
+ * before parsing, because a workload defines flags of its own.
  *
  * @throws {RunError} saying what is wrong with the file
  */

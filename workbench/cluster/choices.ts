@@ -1,37 +1,50 @@
 /**
- * What a flag takes by name, or as a file of the user's own.
+ * The registry behind each flag that takes a built-in name or a file of the
+ * user's: workloads, models, faults and latency distributions. Files enter it
+ * only through `loadChoice` in `own_module.ts`.
  *
  * @module
  */
 import { type Wanted } from "./own_file.ts";
 
-/** Functions by their names; a file's default export joins them when loaded. */
-export class Choices<F> {
+/** The rules for a file that provides a choice of type `T`. */
+export interface FileRules<T, Export> extends Wanted<Export> {
+  /**
+   * Converts the file's default export to a choice.
+   *
+   * @throws {RunError} if the export cannot be used
+   */
+  adopt(exported: Export, path: string): T;
+}
+
+/** The built-in choices by name, and the loaded ones by absolute path. */
+export class Choices<T, Export = T> {
+  /** The names of the built-in choices. */
   readonly names: readonly string[];
-  readonly #known: Map<string, F>;
+  readonly #known: Map<string, T>;
 
   constructor(
-    ours: Readonly<Record<string, F>>,
-    /** What a file with one's own has to be. */
-    readonly wanted: Wanted<F>,
+    builtIn: Readonly<Record<string, T>>,
+    readonly rules: FileRules<T, Export>,
   ) {
-    this.names = Object.keys(ours);
-    this.#known = new Map(Object.entries(ours));
+    this.names = Object.keys(builtIn);
+    this.#known = new Map(Object.entries(builtIn));
   }
 
-  /** @throws {RangeError} it is neither ours nor loaded */
-  get(name: string): F {
-    const found = this.#known.get(name);
+  /** Returns a choice if it is built in or has been loaded. */
+  find(name: string): T | undefined {
+    return this.#known.get(name);
+  }
+
+  /** @throws {RangeError} if the choice is neither built in nor loaded */
+  get(name: string): T {
+    const found = this.find(name);
     if (found !== undefined) return found;
-    throw new RangeError(`--${this.wanted.flag}: ${name} was not loaded`);
+    throw new RangeError(`--${this.rules.flag}: ${name} was not loaded`);
   }
 
-  isKnown(name: string): boolean {
-    return this.#known.has(name);
-  }
-
-  /** Adds a user's own, by the absolute path of its file. */
-  add(name: string, own: F): void {
-    this.#known.set(name, own);
+  /** Registers the default export of the file at an absolute path. */
+  add(path: string, exported: Export): void {
+    this.#known.set(path, this.rules.adopt(exported, path));
   }
 }

@@ -6,6 +6,7 @@
 import { statSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { RunError } from "./nodes/node_host.ts";
+import { type Choices } from "./choices.ts";
 import { type Wanted } from "./own_file.ts";
 
 // Those of the machine, which programs under simulation can't have.
@@ -13,6 +14,21 @@ const { setTimeout, clearTimeout } = globalThis;
 
 /** How long a module may take to be imported, in ms. */
 const MAX_IMPORT = 10_000;
+
+/**
+ * Returns a choice by its name or absolute path, and loads the file if necessary.
+ *
+ * @throws {RunError} if the file cannot be used
+ */
+export async function loadChoice<T, Export>(
+  choices: Choices<T, Export>,
+  name: string,
+): Promise<T> {
+  if (choices.find(name) === undefined) {
+    choices.add(name, await loadOwnModule(name, choices.rules));
+  }
+  return choices.get(name);
+}
 
 /**
  * The default export of a module.

@@ -11,9 +11,8 @@ import { judge } from "./verdict.ts";
 import { type History } from "../../checkers/history.ts";
 import { type JournalSink } from "../cluster/network/journal.ts";
 import { nemeses } from "../cluster/nemeses/by_name.ts";
-import { type Choices } from "../cluster/choices.ts";
 import { checkedLatency, latencies } from "../cluster/latencies/by_name.ts";
-import { loadOwnModule } from "../cluster/own_module.ts";
+import { loadChoice } from "../cluster/own_module.ts";
 import {
   DATA_FOLDER,
   nodeArguments,
@@ -164,13 +163,4 @@ export async function loadOwn(options: RunOptions): Promise<Workload> {
   checkedLatency(options.latencyDist, options.latency);
   for (const nemesis of options.nemesis) await loadChoice(nemeses, nemesis);
   return await loadWorkload(options.workload);
-}
-
-/** Loads a file, if it is one. @throws {RunError} what is wrong with it */
-export async function loadChoice<F>(
-  choices: Choices<F>,
-  name: string,
-): Promise<void> {
-  if (choices.isKnown(name)) return;
-  choices.add(name, await loadOwnModule(name, choices.wanted));
 }

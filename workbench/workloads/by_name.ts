@@ -1,21 +1,43 @@
 /**
- * Workloads by name: Maelstrom's, and those of files that were loaded.
+ * The built-in workloads by name, and users' workloads by path.
  *
  * @module
  */
+import { Choices } from "../cluster/choices.ts";
+import { RunError } from "../cluster/nodes/node_host.ts";
+import { objectsWith } from "../cluster/own_file.ts";
 import { workloadSpecs } from "./mod.ts";
 import { type Workload } from "./workload.ts";
 
-const loaded = new Map<string, Workload>();
+const TEXT_FIELDS = ["name", "clients", "checked"] as const;
 
-/** A workload that was loaded, or is one of Maelstrom's. */
-export function knownWorkload(name: string): Workload | undefined {
-  return Object.hasOwn(workloadSpecs, name)
-    ? workloadSpecs[name]
-    : loaded.get(name);
-}
+/** The choices of `--workload`. */
+export const workloadChoices: Choices<Workload> = new Choices<Workload>(
+  workloadSpecs,
+  {
+    flag: "workload",
+    kind: "workload",
+    example:
+      "`export default workload({ name, clients, checked, rpcs, create })`, " +
+      "see docs/extending.md",
+    ...objectsWith<Workload>((fields) => {
+      const text = TEXT_FIELDS.find((name) => typeof fields[name] !== "string");
+      if (text !== undefined) return `the text \`${text}\``;
+      if (!Array.isArray(fields.rpcs)) return "the list `rpcs`";
+      if (typeof fields.create !== "function") return "the function `create`";
+      return undefined;
+    }),
+    adopt(workload, path) {
+      if (/^[a-z][a-z\d-]*$/.test(workload.name)) return workload;
+      throw new RunError(
+        `${path}: a workload's name has small letters, digits and hyphens, as ` +
+          `in "max-register", since its runs are in a folder of that name; got ` +
+          `"${workload.name}"`,
+      );
+    },
+  },
+);
 
-/** @param name the absolute path of its file */
-export function addWorkload(name: string, workload: Workload): void {
-  loaded.set(name, workload);
-}
+/** Returns a workload if it is built in or has been loaded. */
+export const knownWorkload = (name: string): Workload | undefined =>
+  workloadChoices.find(name);

@@ -263,13 +263,14 @@ export const beyond: readonly Challenge[] = [
   {
     title: "Broadcast",
     script: "broadcast.ts",
-    flags: "-w broadcast --node-count 5 --rate 100 --forgive-victims " +
+    flags: "-w broadcast --node-count 5 --rate 100 --allow-loss-on-kill " +
       mostFaults,
   },
   {
     title: "Grow-only set",
     script: "beyond/g_set.ts",
-    flags: `-w g-set --node-count 5 --rate 100 --forgive-victims ${mostFaults}`,
+    flags:
+      `-w g-set --node-count 5 --rate 100 --allow-loss-on-kill ${mostFaults}`,
   },
   {
     title: "Grow-only counter",

@@ -10,8 +10,10 @@ import {
 import { type Victim } from "../../../workbench/cluster/nemeses/nemesis.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { type Wanted } from "../../../workbench/cluster/own_file.ts";
-import { loadOwnModule } from "../../../workbench/cluster/own_module.ts";
-import { loadChoice } from "../../../workbench/run/run.ts";
+import {
+  loadChoice,
+  loadOwnModule,
+} from "../../../workbench/cluster/own_module.ts";
 import { loadWorkload } from "../../../workbench/workloads/load.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";

@@ -20,6 +20,7 @@ export const latencies = new Choices<LatencyDistribution>({
   kind: "function",
   example: EXAMPLE,
   is: (it): it is LatencyDistribution => typeof it === "function",
+  adopt: (distribution) => distribution,
 });
 
 /** How often a distribution is tried before a run. */

@@ -28,6 +28,7 @@ export const nemeses = new Choices<Nemesis>({
   kind: "function",
   example: EXAMPLE,
   is: (it): it is Nemesis => typeof it === "function",
+  adopt: (nemesis) => nemesis,
 });
 
 /** The names of the kinds. */

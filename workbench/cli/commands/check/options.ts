@@ -24,6 +24,7 @@ import {
   textIn,
   workloadIn,
 } from "../../../run/run_flags.ts";
+import { loadChoice } from "../../../cluster/own_module.ts";
 import { isOwnFile } from "../../../cluster/own_file.ts";
 import {
   type Judge,
@@ -31,7 +32,7 @@ import {
 } from "../../../../checkers/models/definition.ts";
 import { workloadSpecs } from "../../../workloads/mod.ts";
 import { judges, knownModel } from "../../../../checkers/models/by_name.ts";
-import { loadedModel, loadOwnModel } from "./own_model.ts";
+import { ownModels } from "./own_model.ts";
 import { judgeNamed, judgeOfWorkload, modelNames } from "./workload_models.ts";
 
 const mapFlag: Flag<readonly string[]> = {
@@ -140,7 +141,7 @@ export async function loadOwnFile(args: readonly string[]): Promise<void> {
   await loadOwnWorkload(args);
   const model = textIn(args, "model");
   if (model !== undefined && isOwnFile(model)) {
-    await loadOwnModel(resolve(model));
+    await loadChoice(ownModels, resolve(model));
   }
 }
 
@@ -222,7 +223,9 @@ export function workloadNamed(name: string): Judge {
 
 /** @throws {UsageError} there is no model of that name */
 function modelNamed(name: string): Judge {
-  const found = isOwnFile(name) ? loadedModel(resolve(name)) : judgeNamed(name);
+  const found = isOwnFile(name)
+    ? ownModels.find(resolve(name))
+    : judgeNamed(name);
   if (found !== undefined) return found;
   throw new UsageError(
     `there is no model ${name}: there are ${modelNames().join(", ")}, and ` +

@@ -10,44 +10,30 @@ import { looksKeyed } from "../../../../checkers/linearizability/calls.ts";
 import { checkLinearizability } from "../../../../checkers/linearizability/check.ts";
 import { type Model } from "../../../../checkers/linearizability/model.ts";
 import { RunError } from "../../../cluster/nodes/node_host.ts";
-import { objectsWith, type Wanted } from "../../../cluster/own_file.ts";
-import { loadOwnModule } from "../../../cluster/own_module.ts";
+import { objectsWith } from "../../../cluster/own_file.ts";
+import { Choices } from "../../../cluster/choices.ts";
 import { type Judge } from "../../../../checkers/models/definition.ts";
 
-const loaded = new Map<string, Judge>();
-
-/** A model that was loaded, by the absolute path of its file. */
-export const loadedModel = (path: string): Judge | undefined =>
-  loaded.get(path);
-
-const wanted: Wanted<Model<unknown>> = {
+/** The models that `--model` has loaded from files. */
+export const ownModels = new Choices<Judge, Model<unknown>>({}, {
   flag: "model",
   kind: "model",
   example: "`export default { name, init, step(state, call) }`, see " +
     "docs/extending.md",
-  ...objectsWith((fields) =>
-    typeof fields.name !== "string"
-      ? "the text `name`"
-      : !("init" in fields)
-      ? "the state `init`"
-      : typeof fields.step !== "function"
-      ? "the function `step`"
-      : !Array.isArray(fields.functions ?? [])
-      ? "the list `functions`"
-      : undefined
-  ),
-};
+  ...objectsWith<Model<unknown>>((fields) => {
+    if (typeof fields.name !== "string") return "the text `name`";
+    if (!("init" in fields)) return "the state `init`";
+    if (typeof fields.step !== "function") return "the function `step`";
+    if (!Array.isArray(fields.functions ?? [])) return "the list `functions`";
+    return undefined;
+  }),
+  adopt: linearizabilityCheck,
+});
 
-/**
- * Loads a model, so that {@linkcode loadedModel} has it.
- *
- * @param path absolute
- * @throws {RunError} saying what is wrong with the file
- */
-export async function loadOwnModel(path: string): Promise<void> {
-  const model = await loadOwnModule(path, wanted);
+/** Builds the check of a model that was loaded from a path. */
+function linearizabilityCheck(model: Model<unknown>, path: string): Judge {
   const isWhole = model.partition !== undefined;
-  loaded.set(path, {
+  return {
     name: model.name,
     about: "linearizable, as the model says",
     schema: "own-model",
@@ -62,7 +48,7 @@ export async function loadOwnModel(path: string): Promise<void> {
         );
       }
     },
-  });
+  };
 }
 
 /** What a file has thrown, and the lines in it that led there. */
