@@ -4,8 +4,14 @@ import { type Finding } from "../../../checkers/findings/finding.ts";
 import { type History } from "../../../checkers/history.ts";
 import { checkLinearizableRegisters } from "../../../checkers/linearizability/registers.ts";
 import { check, type CheckOptions } from "../../../checkers/mod.ts";
+import { anomalyTypes, explainedTypes } from "../../../checkers/result.ts";
 import { firstVerified, formatCases } from "../../support/findings.ts";
-import { type Event, history, op } from "../../support/history.ts";
+import {
+  type Event,
+  history,
+  op,
+  transactionHistory,
+} from "../../support/history.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
@@ -254,6 +260,124 @@ testCases("simple", [
   },
 ]);
 
+const transactions = (
+  title: string,
+  consistencyModel: string,
+  text: string,
+  type: string,
+  model = "rw-register",
+): Case => ({
+  title,
+  model,
+  history: transactionHistory(text),
+  options: { consistencyModels: [consistencyModel] },
+  type,
+});
+
+const poll = (process: number, records: unknown): Event[] =>
+  op(process, "poll", [["poll"]], [["poll", { k: records }]]);
+
+testCases("transactions", [
+  transactions(
+    "write skew",
+    "serializable",
+    "r x _, w y 1\nr y _, w x 1",
+    "G2-item",
+  ),
+  transactions(
+    "a lost update",
+    "serializable",
+    "w x 0\n\nr x 0, w x 1\nr x 0, w x 2",
+    "lost-update",
+  ),
+  transactions(
+    "a stale read",
+    "strict-serializable",
+    "w x 1\n\nr x _",
+    "G-single-item-realtime",
+  ),
+  transactions(
+    "a long fork",
+    "snapshot-isolation",
+    "w x 1\nw y 1\nr x 1, r y _\nr x _, r y 1",
+    "G-nonadjacent-item",
+  ),
+  transactions(
+    "a fractured read",
+    "read-atomic",
+    "w x 1, w y 1\nr x 1, r y _",
+    "fractured-read",
+  ),
+  transactions(
+    "a non-repeatable read",
+    "read-atomic",
+    "w x 1\nr x _, r x 1",
+    "internal",
+  ),
+  transactions(
+    "read skew",
+    "snapshot-isolation",
+    "append x 1, append y 1\nr y [], r x [1]\n\nr x [1], r y [1]",
+    "G-single-item",
+    "list-append",
+  ),
+  transactions(
+    "a cycle on one key",
+    "consistent-view",
+    "append x 1\nr x [], r x [1]",
+    "internal",
+    "list-append",
+  ),
+  transactions(
+    "a read of its own later write",
+    "strict-serializable",
+    "r x 2, w x 2",
+    "future-read",
+  ),
+  transactions(
+    "a value that was never written",
+    "strict-serializable",
+    "r x 2, w x 3",
+    "garbage-read",
+  ),
+  {
+    ...transactions(
+      "a stale read after many transactions",
+      "strict-serializable",
+      ["0: w x 1", "1: r x 1", "1: w y 2", "1: w x 3", "2: r x 3", "2: r x 1"]
+        .join("\n\n"),
+      "stale",
+    ),
+    // Three transactions, two of which also have a step for their invocation.
+    maxSteps: 5,
+  },
+  {
+    title: "a read of a transaction that timed out",
+    model: "rw-register",
+    history: transactionHistory("fail: w x 1\n\nr x 1").map((event) =>
+      event.type === "fail" ? { ...event, error: "Timed out" } : event
+    ),
+    options: { consistencyModels: ["read-committed"] },
+    type: "G1a",
+    cause: TIMEOUT,
+  },
+  {
+    title: "a skipped message",
+    model: "kafka",
+    history: of(
+      ...[7, 8, 9].map((value, offset) =>
+        op(0, "send", [["send", "k", value]], [["send", "k", [offset, value]]])
+      ),
+      op(2, "assign", ["k"]),
+      poll(2, [[0, 7], [1, 8]]),
+      op(1, "assign", ["k"]),
+      poll(1, [[0, 7]]),
+      poll(1, [[2, 9]]),
+    ),
+    type: "poll-skip",
+  },
+]);
+
 Deno.test("findings: a search that gives up is undecided", (t) => {
   const values = Array.from({ length: 12 }, (_, i) => i);
   const events = of(
@@ -267,4 +391,22 @@ Deno.test("findings: a search that gives up is undecided", (t) => {
   const finding = firstVerified(result, events);
   assert.deepEqual([result.valid, finding.type], ["unknown", "undecided"]);
   wording.assert(t, formatCases([["undecided", finding]]));
+});
+
+Deno.test("findings: the summary names only the anomalies that have a finding", () => {
+  const result = check(
+    transactionHistory(`
+      w x 1, w y 1, w z 1
+      fail: w v 5
+
+      r x 1, r x _
+      r x 1, r y _, w y 2
+      r z 1, r v 5, w x 4
+      r v 5, r u 9`),
+    "rw-register",
+  );
+  const types = new Set(result.findings?.map(({ type }) => type));
+  assert.ok(types.has("G1a"));
+  assert.equal(explainedTypes(result).length, types.size);
+  assert.ok(anomalyTypes(result).length > types.size);
 });
