@@ -1,5 +1,6 @@
 /** The causes that are named for buggy nodes, and those that must not be. */
 import assert from "node:assert/strict";
+import { formatFindings } from "../../../checkers/findings/text.ts";
 import tellAll from "../../../lessons/broadcast/1_tell_all.ts";
 import readThenWrite from "../../../lessons/counter/1_read_then_write.ts";
 import { type Program, RpcError } from "../../../lib/maelstrom.ts";
@@ -40,7 +41,9 @@ interface Case {
   readonly name: string;
   readonly program: Program;
   readonly flags: string;
-  /** The cause of the first finding. Undefined if nothing proves one. */
+  /** The type of the finding to examine. The default is the first finding. */
+  readonly type?: string;
+  /** The cause of that finding. Undefined if nothing proves one. */
   readonly cause: string | undefined;
 }
 
@@ -70,6 +73,7 @@ const cases: readonly Case[] = [
     name: "a handler that stores nothing, even with partitions",
     program: broadcaster({ store: () => {} }),
     flags: `${BROADCAST} ${PARTITIONS}`,
+    type: "lost",
     cause: "not-kept",
   },
   {
@@ -265,14 +269,18 @@ const cases: readonly Case[] = [
   },
 ];
 
-for (const { name, program, flags, cause } of cases) {
+for (const { name, program, flags, type, cause } of cases) {
   Deno.test(`causes: ${name}`, async (t) => {
-    const { run, text, cause: actual } = await diagnosed(
+    const { run } = await diagnosed(
       program,
       `--time-limit 3 --seed 2 ${flags}`,
     );
     assert.equal(run.valid, false);
-    assert.equal(actual, cause, text);
+    const finding = run.findings.find((candidate) =>
+      type === undefined || candidate.type === type
+    ) ?? assert.fail();
+    const text = formatFindings([finding]).join("\n");
+    assert.equal(finding.cause?.type, cause, text);
     wording.assert(t, text);
   });
 }

@@ -74,7 +74,7 @@ for (const colorScheme of triedOf(["light", "dark"] as const)) {
     const { page, complaints } = shown;
     assert.equal(await seeReport(page, "broadcast"), false);
     const verdict = page.getByText(/^Failed: \d+ values? lost$/);
-    const [count] = (await verdict.innerText()).split(" ");
+    const [, count] = (await verdict.innerText()).split(" ");
     await page.getByText(`, ${count} lost`).waitFor();
     const text = await headline(page).innerText();
     const [, value] = /^(\d+)\s+never reached/.exec(text) ?? [];

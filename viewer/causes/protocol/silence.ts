@@ -21,6 +21,7 @@ import {
   readFact,
   sentFact,
 } from "../steps.ts";
+import { Carriers } from "../values/carriers.ts";
 import {
   type Bug,
   describeReply,
@@ -124,6 +125,10 @@ function ignoredValue(
   const value = lostValueOf(run, finding);
   if (value === undefined) return undefined;
   if (run.faults.some(({ kind }) => kind === "kill")) return undefined;
+  // If values spread, and only this type can have carried them, it has a handler.
+  const isOnlyType = traffic.journal.serverMessages()
+    .every(({ type }) => type === messages[0]?.type);
+  if (isOnlyType && Carriers.of(run).keepsRemoteValues) return undefined;
   const lastReads = new Map(
     run.operations.filter(({ f, type }) => f === "read" && type === "ok")
       .map((read) => [read.node, read]),
