@@ -1,5 +1,5 @@
 /**
- * Whether all that clients were told is somewhere in a log of commands.
+ * Checks that every acknowledged write appears in a log of commands.
  *
  * @module
  */
@@ -11,9 +11,10 @@ import {
   string,
   tuple,
 } from "../../../lib/maelstrom.ts";
+import { counted } from "../../../checkers/findings/words.ts";
 import { type History, type Op } from "../../../checkers/history.ts";
 
-/** An entry that is neither a change of the members nor a term's first. */
+/** An entry that is neither a membership change nor the first of a term. */
 const commanded = object({ command: json });
 
 /** An entry of Raft's log whose command is a batch of writes. */
@@ -30,49 +31,51 @@ const entry = object({
   }),
 });
 
-/** A write as the log has it; undefined: it is none. */
+/** Returns a write in the format of the log, or undefined for other operations. */
 function writeOf({ f, value }: Op): string | undefined {
   if (!Array.isArray(value)) return undefined;
-  const [key, what] = value;
-  if (f === "write") return JSON.stringify([f, key, what, null]);
-  if (f === "cas" && Array.isArray(what)) {
-    return JSON.stringify([f, key, ...what]);
+  const [key, argument] = value;
+  if (f === "write") return JSON.stringify([f, key, argument, null]);
+  if (f === "cas" && Array.isArray(argument)) {
+    return JSON.stringify([f, key, ...argument]);
   }
   return undefined;
 }
 
 /**
- * Looks for a write of lin-kv that was acknowledged more often than it was done,
- * whether or not anybody reads it.
+ * Finds a lin-kv write that was acknowledged more often than it was committed, even
+ * if no client reads it.
  *
- * @param committed each entry as JSON, after something else; undefined: not known
+ * @param committed the JSON of `[previous term, entry]` for each entry, or undefined
+ * if the entry is unknown
  */
 export function lostWrite(
   history: History,
   committed: readonly (string | undefined)[],
 ): string | undefined {
-  const done = new Map<string, Set<string>>();
+  const applied = new Map<string, Set<string>>();
   for (const text of committed) {
     if (text === undefined) return undefined;
     const [, found]: unknown[] = JSON.parse(text);
     if (!commanded.test(found)) continue;
-    if (!entry.test(found)) return undefined; // another store's
+    if (!entry.test(found)) return undefined; // The log belongs to another store.
     const { by, life, writes } = found.command;
     for (const [number, op] of writes) {
-      // What is asked for again is done once.
-      done.getOrInsertComputed(JSON.stringify(op), () => new Set())
+      // A retried write is applied only once.
+      applied.getOrInsertComputed(JSON.stringify(op), () => new Set())
         .add(`${by} ${life} ${number}`);
     }
   }
-  const told = new Map<string, number>();
+  const acknowledged = new Map<string, number>();
   for (const op of history) {
     const write = op.type === "ok" ? writeOf(op) : undefined;
     if (write === undefined) continue;
-    const count = (told.get(write) ?? 0) + 1;
-    told.set(write, count);
-    if (count > (done.get(write)?.size ?? 0)) {
-      return `${write} was acknowledged ${count} times, and is not as often in ` +
-        "what was committed";
+    const count = (acknowledged.get(write) ?? 0) + 1;
+    acknowledged.set(write, count);
+    const commits = applied.get(write)?.size ?? 0;
+    if (count > commits) {
+      return `${write} was acknowledged ${counted(count, "time")}, but ` +
+        `committed ${counted(commits, "time")}`;
     }
   }
   return undefined;

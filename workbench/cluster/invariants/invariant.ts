@@ -1,26 +1,26 @@
 /**
- * What must hold of the nodes' own state at every moment of a simulation, even
- * where no client ever sees it.
+ * Invariants: properties of the nodes' internal state that must hold throughout a
+ * simulation, even if no client can observe a violation.
  *
  * @module
  */
 import { type History } from "../../../checkers/history.ts";
 
 /**
- * Looks at all nodes that have called `node.reveal` with one kind of state. A run
- * has its own. What does not hold is returned as a sentence that names the node;
- * the run is invalid then.
+ * Checks all nodes that have passed one kind of state to `node.reveal`. Each run has
+ * its own instance. A violation is returned as a sentence that names the node, and
+ * makes the run invalid.
  */
 export interface Invariant<S extends object> {
-  /** A node has revealed its state: at its start, and after each kill anew. */
+  /** Registers a node's state when the node starts or restarts. */
   revealed(id: string, state: S): void;
-  /** A node was killed: the state that it revealed is gone. */
+  /** Discards the state of a node that was killed. */
   killed?(id: string): void;
   /**
-   * The node has done something: handled a message, a timer, its disk. This is
-   * called some 100,000 times in a run, so look only at what is new.
+   * Checks a node after it has handled a message, a timer or a disk event. A run
+   * calls this about 100,000 times, so it should examine only new state.
    */
   check(id: string): string | undefined;
-  /** The run is over, and clients were told this. */
+  /** Checks the final state against the history. */
   end?(history: History): string | undefined;
 }

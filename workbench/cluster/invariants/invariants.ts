@@ -1,5 +1,5 @@
 /**
- * Holds a simulation's nodes against the invariants of what they reveal.
+ * Checks the state that simulated nodes reveal against its invariants.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import { StateMachineInvariant } from "./state_machine.ts";
 import { SumsInvariant } from "./sums.ts";
 import { TxnInvariant } from "./txn.ts";
 
-/** By the kind of state that programs give `node.reveal`. */
+/** The invariant for each kind of state that programs pass to `node.reveal`. */
 const kinds: Readonly<Record<string, () => Invariant<never>>> = {
   kafka: () => new KafkaInvariant(),
   lists: () => new ListsInvariant(),
@@ -26,19 +26,19 @@ const kinds: Readonly<Record<string, () => Invariant<never>>> = {
   txn: () => new TxnInvariant(),
 };
 
-/** An invariant that was broken, for the first time in a run. */
+/** The first violation of an invariant in a run. */
 export interface Broken {
   /** The kind of state. */
   readonly kind: string;
-  /** In ms since the run began. */
+  /** The time in ms since the start of the run. */
   readonly at: number;
   readonly text: string;
 }
 
-/** What a simulated node tells of itself. */
+/** The notifications that a simulated node sends to the invariants. */
 export interface Observer {
   revealed(kind: string, state: object): void;
-  /** It has handled something. */
+  /** Reports that the node has handled an event. */
   acted(): void;
   killed(): void;
 }
@@ -47,7 +47,7 @@ export interface Observer {
 export class Invariants {
   readonly #all = new Map<string, Invariant<never>>();
   readonly #broken = new Map<string, Broken>();
-  /** Who has acted since the last check. */
+  /** The nodes that have handled an event since the last check. */
   readonly #active = new Set<string>();
 
   constructor(
@@ -55,7 +55,7 @@ export class Invariants {
     private readonly known = kinds,
   ) {}
 
-  /** What was broken, each kind once. */
+  /** The first violation of each kind of invariant. */
   get broken(): readonly Broken[] {
     return [...this.#broken.values()];
   }
@@ -68,7 +68,7 @@ export class Invariants {
           kind,
           () => this.known[kind](),
         );
-        // The kind says what the state is.
+        // The kind determines the type of the state.
         invariant.revealed(id, state as never);
       },
       acted: () => void this.#active.add(id),
@@ -79,24 +79,26 @@ export class Invariants {
     };
   }
 
-  /** To be called when an event and all that it led to at once are over. */
+  /** Checks the active nodes. Call it after an event and its microtasks have run. */
   check(): void {
     if (this.#active.size === 0) return;
     for (const id of this.#active) {
-      this.#ask((invariant) => invariant.check(id));
+      this.#checkEach((invariant) => invariant.check(id));
     }
     this.#active.clear();
   }
 
-  /** To be called when the run is over. */
+  /** Checks the final state. Call it when the run has ended. */
   end(history: History): void {
-    this.#ask((invariant) => invariant.end?.(history));
+    this.#checkEach((invariant) => invariant.end?.(history));
   }
 
-  #ask(question: (invariant: Invariant<never>) => string | undefined): void {
+  #checkEach(
+    findViolation: (invariant: Invariant<never>) => string | undefined,
+  ): void {
     for (const [kind, invariant] of this.#all) {
       if (this.#broken.has(kind)) continue;
-      const text = question(invariant);
+      const text = findViolation(invariant);
       if (text === undefined) continue;
       this.#broken.set(kind, { kind, at: this.now(), text });
     }

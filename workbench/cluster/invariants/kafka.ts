@@ -1,5 +1,5 @@
 /**
- * What must hold of the logs and committed offsets of `kafka.ts`.
+ * The invariants of the logs and committed offsets of `kafka.ts`.
  *
  * @module
  */
@@ -32,27 +32,27 @@ interface Message {
   readonly message: unknown;
 }
 
-/** A node's log of one key, and how much of it was looked at. */
+/** A node's log of one key, and the number of messages that have been checked. */
 interface Log {
   readonly key: string;
   readonly messages: readonly unknown[];
-  /** What is in the logs of this key, by who had it first. */
+  /** The message at each offset, with the first node that had it. */
   readonly first: Message[];
   seen: number;
 }
 
 interface Copy {
   readonly state: RevealedKafka;
-  /** Of the node's last life that served clients, until this one does. */
+  /** The state of the last incarnation that served clients, until this one does. */
   before: RevealedKafka | undefined;
   position: number;
   isReady: boolean;
   readonly logs: Log[];
-  /** The last committed offsets, in the order in which keys came. */
+  /** The last committed offsets, in the order in which their keys appeared. */
   readonly offsets: number[];
 }
 
-/** What a copy came to at one position: few differences leave all sums alike. */
+/** A checksum of a copy at one position. */
 interface Sums {
   readonly by: string;
   readonly messages: number;
@@ -60,9 +60,9 @@ interface Sums {
 }
 
 /**
- * An offset means the same message on every node, copies at one position are
- * alike, no log and no committed offset goes back, not by a restart either, and
- * in the end somebody has what was acknowledged.
+ * Checks that an offset holds the same message on every node, that copies at the same
+ * position are equal, that no log or committed offset goes backward, even across a
+ * restart, and that some node has every acknowledged message and commit in the end.
  */
 export class KafkaInvariant implements Invariant<RevealedKafka> {
   readonly #copies = new Map<string, Copy>();
@@ -98,12 +98,12 @@ export class KafkaInvariant implements Invariant<RevealedKafka> {
     }
     Object.assign(copy, { position, isReady });
     const text = this.#findMoved(id, copy) ?? findLower(copy) ??
-      this.#findUnlike(id, copy);
+      this.#findDivergence(id, copy);
     if (text !== undefined) return `${id} ${text}`;
     if (!isReady || copy.before === undefined) return undefined;
     const lost = findLost(state, copy.before);
     copy.before = undefined;
-    return lost && `${id} was restarted and ${lost}`;
+    return lost && `${id} restarted with ${lost}`;
   }
 
   #findMoved(id: string, { state, logs }: Copy): string | undefined {
@@ -117,19 +117,19 @@ export class KafkaInvariant implements Invariant<RevealedKafka> {
       const { key, messages, first, seen } = log;
       if (messages.length === seen) continue;
       if (messages.length < seen) {
-        return `has ${messages.length} messages of key ${key}, and had ${seen}`;
+        return `shortened the log of key ${key} from length ${seen} to ${messages.length}`;
       }
       for (let i = seen; i < messages.length; i++) {
         const { by, message } = first[i] ??= { by: id, message: messages[i] };
         if (sameJson(message, messages[i])) continue;
-        return `has another message than ${by} at offset ${i} of key ${key}`;
+        return `has a different message than ${by} at offset ${i} of key ${key}`;
       }
       log.seen = messages.length;
     }
     return undefined;
   }
 
-  #findUnlike(id: string, copy: Copy): string | undefined {
+  #findDivergence(id: string, copy: Copy): string | undefined {
     let messages = 0;
     for (const { seen } of copy.logs) messages += seen;
     let offsets = 0;
@@ -142,15 +142,15 @@ export class KafkaInvariant implements Invariant<RevealedKafka> {
     if (messages === first.messages && offsets === first.offsets) {
       return undefined;
     }
-    return `has ${messages} messages and committed offsets of ${offsets} in ` +
-      `all after ${position} slots, ${first.by} had ${first.messages} and ` +
-      `${first.offsets}`;
+    return `differs from ${first.by} after ${position} slots: the total length ` +
+      `of its logs is ${messages} (${first.by}: ${first.messages}), and the sum of ` +
+      `its committed offsets is ${offsets} (${first.by}: ${first.offsets})`;
   }
 
   end(history: History): string | undefined {
     const ready = [...this.#copies.values().map(({ state }) => state)]
       .filter(({ machine }) => machine.isReady);
-    if (ready.length === 0) return undefined; // all is in lin-kv only
+    if (ready.length === 0) return undefined; // The state is only in lin-kv.
     for (const { f, key, offset, message } of acknowledged(history)) {
       const isThere = ready.some(({ logs, committed }) =>
         f === "send"
@@ -158,9 +158,9 @@ export class KafkaInvariant implements Invariant<RevealedKafka> {
           : (committed.get(key) ?? -1) >= offset
       );
       if (isThere) continue;
-      const what = f === "send" ? "message" : "commit";
-      return `the ${what} of offset ${offset} of key ${key} was ` +
-        "acknowledged, and no node has it in the end";
+      const kind = f === "send" ? "message" : "commit";
+      return `the ${kind} at offset ${offset} of key ${key} was ` +
+        "acknowledged, but no node has it at the end of the run";
     }
     return undefined;
   }
@@ -171,28 +171,30 @@ function findLower({ state, offsets }: Copy): string | undefined {
   for (const offset of state.committed.values()) {
     if (offset < offsets[i]) {
       const [key] = state.committed.keys().drop(i);
-      return `has committed offset ${offset} of key ${key}, and had ${
+      return `lowered the committed offset of key ${key} from ${
         offsets[i]
-      }`;
+      } to ${offset}`;
     }
     offsets[i++] = offset;
   }
   return undefined;
 }
 
-/** What a node's last life knew, and this one does not. */
+/** Describes state that a node's previous incarnation had and this one lacks. */
 function findLost(
   { logs, committed }: RevealedKafka,
   before: RevealedKafka,
 ): string | undefined {
   for (const [key, { length }] of before.logs) {
     const now = logs.get(key)?.length ?? 0;
-    if (now < length) return `has ${now} messages of key ${key}, not ${length}`;
+    if (now < length) return `${now} of its ${length} messages of key ${key}`;
   }
   for (const [key, offset] of before.committed) {
     const now = committed.get(key);
     if (now === undefined || now < offset) {
-      return `has committed offset ${now} of key ${key}, not ${offset}`;
+      return `committed offset ${
+        now ?? "none"
+      } instead of ${offset} for key ${key}`;
     }
   }
   return undefined;
@@ -209,7 +211,7 @@ interface Acknowledged {
 const entry = tuple<[offset: number, message: unknown]>(natural, json);
 const sent = tuple(literal("send"), string, entry);
 
-/** Operations of other forms, as workloads of one's own may have, don't matter. */
+/** Yields the acknowledged sends and commits, ignoring operations of other forms. */
 function* acknowledged(history: History): Iterable<Acknowledged> {
   for (const { type, f, value } of history) {
     if (type !== "ok" || !Array.isArray(value)) continue;

@@ -1,17 +1,18 @@
 /**
- * What nodes of `beyond/list_append.ts` show, on every rung of its ladder.
+ * The invariants of `beyond/list_append.ts` under all of its consistency models.
  *
- * - **Lists**: all nodes show beginnings of one list, and a node's only grows.
- *   In the end, what was acknowledged is in it or on its way, and nothing is in
- *   it more often than it was appended.
- * - **Registers**: a node's never goes back to an earlier write, and one place in
- *   the order of writes has one value everywhere.
+ * - **Lists**: every node's list is a prefix of one common list, and only grows. In
+ *   the end, every acknowledged append is in that list or in flight, and no element
+ *   appears more often than it was appended.
+ * - **Registers**: a node never returns to an earlier write, and each timestamp has
+ *   the same value on all nodes.
  *
- * Keys that are sometimes a list and sometimes a register are left out.
+ * Keys that are used both as a list and as a register are ignored.
  *
  * @module
  */
 import { canonicalJson } from "../../../lib/maelstrom.ts";
+import { counted } from "../../../checkers/findings/words.ts";
 import { sameJson } from "../../../checkers/util/json.ts";
 import { type History, pairs } from "../../../checkers/history.ts";
 import { type Invariant } from "./invariant.ts";
@@ -20,32 +21,32 @@ import { type Invariant } from "./invariant.ts";
 export type Op = [f: string, key: unknown, value: unknown];
 export type Stamp = [time: number, origin: string];
 
-/** What a node reveals; the program says what it means. */
+/** The state that a node reveals. The program documents its fields. */
 export interface Revealed {
   readonly isLasting: boolean;
   readonly unsettled: { readonly stamp: Stamp; readonly op: Op }[];
   came?(write: Op, shown: unknown, version?: Stamp): void;
 }
 
-/** A register's value, and the place of its write. */
+/** A register's value, and the timestamp of its write. */
 interface Version {
   readonly stamp: Stamp;
   readonly value: unknown;
 }
 
-/** Whether a place is before another: a program may be wrong about its own. */
+/** Compares timestamps independently of the program, whose own order may be wrong. */
 const isBefore = ([a, x]: Stamp, [b, y]: Stamp): boolean =>
   a < b || a === b && x < y;
 
 export class ListsInvariant implements Invariant<Revealed> {
   readonly #nodes = new Map<string, Revealed>();
-  /** By key: what writes to it are, or "mixed". */
+  /** The kind of writes to each key, or "mixed". */
   readonly #kinds = new Map<string, string>();
-  /** By key, the longest list that any node showed. */
+  /** The longest list of each key that any node has had. */
   readonly #lists = new Map<string, readonly unknown[]>();
-  /** By key, the latest write that any node showed. */
+  /** The latest write to each key that any node has had. */
   readonly #latest = new Map<string, Version>();
-  /** A killed node has forgotten appends that others may still wait for. */
+  /** Whether a killed node has lost appends that other nodes may still wait for. */
   #isForgotten = false;
   #problem: string | undefined;
 
@@ -85,19 +86,20 @@ export class ListsInvariant implements Invariant<Revealed> {
     lengths: Map<string, number>,
   ): string | undefined {
     if (this.#isForgotten) return undefined;
-    if (!Array.isArray(shown)) return `${id} shows no list for key ${name}`;
+    if (!Array.isArray(shown)) {
+      return `the value of key ${name} on ${id} is not a list`;
+    }
     const before = lengths.get(name) ?? 0;
     lengths.set(name, shown.length);
     if (shown.length < before) {
-      return `${id} shows ${shown.length} elements of key ${name}, after ` +
-        `${before}`;
+      return `${id} shortened the list of key ${name} from length ${before} to ${shown.length}`;
     }
     const longest = this.#lists.get(name) ?? [];
     const length = Math.min(shown.length, longest.length);
     for (let i = 0; i < length; i++) {
       if (sameJson(shown[i], longest[i])) continue;
-      return `${id} shows ${canonicalJson(shown[i])} as element ${i} of key ` +
-        `${name}, where ${canonicalJson(longest[i])} was shown before`;
+      return `${id} has ${canonicalJson(shown[i])} as element ${i} of key ` +
+        `${name}, but that element was ${canonicalJson(longest[i])} before`;
     }
     if (shown.length > longest.length) this.#lists.set(name, shown);
     return undefined;
@@ -113,8 +115,8 @@ export class ListsInvariant implements Invariant<Revealed> {
     const before = stamps.get(name);
     stamps.set(name, stamp);
     if (before && isBefore(stamp, before)) {
-      return `${id} shows the write at ${stamp} to key ${name}, after the one ` +
-        `at ${before}`;
+      return `${id} replaced the write at ${before} to key ${name} with the ` +
+        `earlier one at ${stamp}`;
     }
     const latest = this.#latest.get(name);
     if (latest === undefined || isBefore(latest.stamp, stamp)) {
@@ -124,8 +126,8 @@ export class ListsInvariant implements Invariant<Revealed> {
     if (isBefore(stamp, latest.stamp) || sameJson(value, latest.value)) {
       return undefined;
     }
-    return `${id} shows ${canonicalJson(value)} for the write at ${stamp} to ` +
-      `key ${name}, where ${canonicalJson(latest.value)} was shown before`;
+    return `${id} has ${canonicalJson(value)} for the write at ${stamp} to ` +
+      `key ${name}, but its value was ${canonicalJson(latest.value)} before`;
   }
 
   end(history: History): string | undefined {
@@ -145,7 +147,7 @@ export class ListsInvariant implements Invariant<Revealed> {
   }
 }
 
-/** How often each element was appended to each key. */
+/** Counts the appends of each element to each key. */
 class Appends {
   readonly #registers = new Set<string>();
   readonly #counts = new Map<
@@ -181,10 +183,12 @@ class Appends {
     for (const [name, { key, asked, acknowledged, shown }] of this.#counts) {
       if (this.#registers.has(key)) continue;
       if (shown > asked) {
-        return `${name} was appended ${asked} times, and is shown ${shown} times`;
+        return `${name} appears ${counted(shown, "time")}, but was appended ${
+          counted(asked, "time")
+        }`;
       }
       if (shown < acknowledged && !unsettled.has(name)) {
-        return `the append of ${name} was acknowledged, and no node has it`;
+        return `the append of ${name} was acknowledged, but no node has it`;
       }
     }
     return undefined;

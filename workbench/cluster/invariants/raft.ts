@@ -1,7 +1,7 @@
 /**
- * Raft's properties (Ongaro and Ousterhout, 2014, Figure 3), looked at after every
- * event, and what they rest on: votes, and what servers tell of their logs, are on
- * their disks.
+ * Checks Raft's safety properties (Ongaro and Ousterhout, 2014, Figure 3) after every
+ * event, together with their precondition that votes and acknowledged entries are
+ * on disk.
  *
  * @module
  */
@@ -10,52 +10,52 @@ import { type History } from "../../../checkers/history.ts";
 import { lostWrite } from "./acknowledged.ts";
 import { type Invariant } from "./invariant.ts";
 
-/** What {@linkcode Raft} reveals, whatever its commands are. */
+/** The state that {@linkcode Raft} reveals, for any type of command. */
 export type RaftState = Pick<
   Raft<unknown, unknown>,
   "applied" | "commit" | "followers" | "isLeader" | "lives" | "log" | "members"
 >;
 
-/** A server in one of its lives, as it was when it was last looked at. */
+/** An incarnation of a server, as of the last check. */
 interface Server {
   readonly raft: RaftState;
-  /** Entries up to here are in a snapshot, and so committed. */
+  /** The index up to which entries are in a snapshot, and therefore committed. */
   from: number;
-  /** The terms of those behind. */
+  /** The terms of the entries after `from`. */
   terms: number[];
   newest: unknown;
   committed: number;
   members: readonly string[];
-  /** The last entry that changes them, if one was seen. */
+  /** The index of the last membership change, or 0. */
   changed: number;
-  /** The term in which it leads; 0: it does not. */
+  /** The term in which the server is the leader, or 0. */
   leads: number;
-  /** What its disk has. */
+  /** The state that is on its disk. */
   safe: RaftState["log"]["safe"];
 }
 
 /**
- * Where two logs have an entry of one index and term, they are the same up to
- * there. That is looked at once an entry, together with the term of the one before;
- * all else compares terms.
+ * Two logs that have an entry with the same index and term are identical up to that
+ * entry. This is checked once for each entry, together with the term of its
+ * predecessor, so that all other checks need only compare terms.
  */
 export class RaftInvariant implements Invariant<RaftState> {
   readonly #servers = new Map<string, Server>();
-  /** The life before, if more was on its disk: rot may have taken that. */
+  /** The earlier incarnation with the most on disk, which corruption may have lost. */
   readonly #before = new Map<string, Server>();
   /** The last index that each server reported as synced when it was killed. */
   readonly #syncedAtKill = new Map<string, number>();
-  /** By term and index: the term of the entry before, and the entry. */
+  /** Each entry with the term of its predecessor, keyed by term and index. */
   readonly #entries = new Map<string, string>();
   /** The terms of committed entries, by their index. */
   readonly #committed: number[] = [0];
   readonly #leaders = new Map<number, string>();
-  /** Who has a vote on the disk for whom, by the term. */
+  /** The vote on each server's disk, for each term. */
   readonly #votes = new Map<number, Map<string, string>>();
-  /** A disk was lost whole, or there was none: nothing holds any more. */
+  /** Whether a server has lost its whole disk, which voids the guarantees. */
   #isForgotten = false;
 
-  /** How many entries were committed. */
+  /** The number of committed entries. */
   get committed(): number {
     return this.#committed.length - 1;
   }
@@ -122,7 +122,7 @@ export class RaftInvariant implements Invariant<RaftState> {
     return `${id} restarted without entry ${synced}, which it had reported as synced`;
   }
 
-  /** One vote a term, which a restart does not take back. */
+  /** Checks that a server votes once per term, even across restarts. */
   #checkBallot(id: string, server: Server): string | undefined {
     const { safe } = server.raft.log;
     const { term, vote } = safe;
@@ -131,19 +131,21 @@ export class RaftInvariant implements Invariant<RaftState> {
       this.#before.get(id)?.safe.term ?? 0,
     );
     server.safe = safe;
-    if (term < earlier) return `${id} has forgotten term ${earlier}`;
+    if (term < earlier) {
+      return `${id} went back from term ${earlier} to term ${term}`;
+    }
     if (vote === undefined) return undefined;
     const votes = this.#votes.getOrInsertComputed(term, () => new Map());
     const first = votes.getOrInsert(id, vote);
     if (first === vote) return undefined;
-    return `${id} votes for ${first} and ${vote} in term ${term}`;
+    return `${id} voted for both ${first} and ${vote} in term ${term}`;
   }
 
   #termAt({ from, terms }: Server, index: number): number | undefined {
     return index <= from ? this.#committed[index] : terms[index - from - 1];
   }
 
-  /** Log Matching, and that nothing is taken back which has to stay. */
+  /** Checks Log Matching, and that only uncommitted entries are removed. */
   #checkLog(id: string, server: Server): string | undefined {
     const { raft: { log, isLeader }, from, terms } = server;
     const [last] = log.last;
@@ -154,15 +156,16 @@ export class RaftInvariant implements Invariant<RaftState> {
     server.newest = newest;
     const [after, afterTerm] = log.after;
     if (after > from && this.#termAt(server, after) !== afterTerm) {
-      // It begins with another's snapshot, or has committed all of it at once.
+      // The log starts with another server's snapshot, or was committed at once.
       if (isLeader) this.#committed[after] ??= afterTerm;
       if (this.#committed[after] !== afterTerm) {
         return `${id} has a snapshot up to entry ${after} of term ${afterTerm}, ` +
-          "which nobody has committed";
+          "which no server has committed";
       }
-      [server.from, server.terms] = [after, []];
+      server.from = after;
+      server.terms = [];
       server.committed = Math.max(server.committed, after);
-      return this.#readOn(id, server);
+      return this.#checkNewEntries(id, server);
     }
     let kept = Math.min(terms.length, Math.max(0, last - from));
     while (from + kept > after && terms[kept - 1] !== log.termAt(from + kept)) {
@@ -171,40 +174,42 @@ export class RaftInvariant implements Invariant<RaftState> {
     const removed = from + kept + 1;
     if (kept < terms.length) {
       if (terms[kept] === this.#committed[removed]) {
-        return `${id} takes back entry ${removed}, which is committed`;
+        return `${id} removed entry ${removed}, which is committed`;
       }
       if (isLeader && server.leads === log.term) {
-        return `${id} takes back entry ${removed} while it leads`;
+        return `${id} removed entry ${removed} while it was the leader`;
       }
       terms.length = kept;
       if (server.changed >= removed) server.changed = 0;
     }
-    return this.#readOn(id, server);
+    return this.#checkNewEntries(id, server);
   }
 
-  /** Looks at entries that are new in a log. */
-  #readOn(id: string, server: Server): string | undefined {
+  /** Checks the entries that were added to a log. */
+  #checkNewEntries(id: string, server: Server): string | undefined {
     const { raft: { log }, from, terms } = server;
     const [last] = log.last;
     let before = this.#termAt(server, from + terms.length);
     for (let index = from + terms.length + 1; index <= last; index++) {
       const entry = log.at(index);
-      if (entry === undefined) return `${id} has no entry ${index} of ${last}`;
+      if (entry === undefined) {
+        return `${id} lacks entry ${index}, although its log ends at ${last}`;
+      }
       if (before !== undefined && entry.term < before) {
-        return `${id} has entry ${index} of term ${entry.term} behind one of ` +
+        return `${id} has entry ${index} of term ${entry.term} after one of ` +
           `term ${before}`;
       }
       const text = JSON.stringify([before, entry]);
       const name = `${entry.term}/${index}`;
       const maker = this.#leaders.get(entry.term) ?? id;
       if (maker !== id && !this.#entries.has(name)) {
-        return `${id} makes entry ${index} of term ${entry.term}, in which ` +
-          `${maker} leads`;
+        return `${id} created entry ${index} of term ${entry.term}, whose ` +
+          `leader is ${maker}`;
       }
       const known = this.#entries.getOrInsert(name, text);
       if (known !== text) {
         return `entry ${index} of term ${entry.term}, or the term before it, is ` +
-          `${text} at ${id}, and was ${known}`;
+          `${text} on ${id}, but was ${known} before`;
       }
       if (entry.members) {
         const broken = this.#checkChange(id, server, index);
@@ -216,59 +221,60 @@ export class RaftInvariant implements Invariant<RaftState> {
     return undefined;
   }
 
-  /** Members change one at a time, by a leader that knows what is committed. */
+  /** Checks that a leader changes members one at a time, after a commit in its term. */
   #checkChange(id: string, server: Server, index: number): string | undefined {
     const { raft: { commit, isLeader, log }, changed } = server;
     server.changed = index;
     if (!isLeader || log.at(index)?.term !== log.term) return undefined;
     if (changed > commit) {
-      return `${id} changes the members by entries ${changed} and ${index} at once`;
+      return `${id} began the membership change in entry ${index} before entry ${changed} was committed`;
     }
     if (log.termAt(commit) === log.term) return undefined;
-    return `${id} changes the members before an entry of its term is committed`;
+    return `${id} changed the membership before committing an entry of its term`;
   }
 
-  /** State Machine Safety, and that a majority has it on its disks. */
+  /** Checks State Machine Safety, and that a majority has committed entries on disk. */
   #checkCommitted(id: string, server: Server): string | undefined {
     const { raft } = server;
     const { applied, commit, isLeader, log } = raft;
-    if (applied > commit) return `${id} applies what is not committed`;
+    if (applied > commit) return `${id} applied an uncommitted entry`;
     if (commit <= server.committed) return undefined;
     const isNew = commit > this.committed;
     for (let index = server.committed + 1; index <= commit; index++) {
       const term = this.#termAt(server, index);
       if (term === undefined) {
-        return `${id} commits entry ${index}, which it does not have`;
+        return `${id} committed entry ${index}, which it does not have`;
       }
       const known = this.#committed[index] ??= term;
       if (term !== known) {
-        return `${id} commits entry ${index} of term ${term}, others that of ` +
-          `term ${known}`;
+        return `${id} committed entry ${index} of term ${term}, but another ` +
+          `server committed one of term ${known}`;
       }
     }
     server.committed = commit;
     const term = this.#committed[commit];
     if (!isNew) return undefined;
     if (isLeader && term !== log.term) {
-      return `${id} commits entry ${commit} of term ${term}, and none of its own`;
+      return `${id} committed entry ${commit} of term ${term} without an entry of its own term`;
     }
-    // With its own part in it the members may change at the same moment.
+    // The membership may have changed in the same event.
     const isKept = [raft.members, server.members].some((members) =>
-      2 * members.filter((it) => this.#has(it, commit, term)).length >
+      2 * members.filter((member) => this.#has(member, commit, term)).length >
         members.length
     );
     if (isKept) return undefined;
-    return `${id} commits entry ${commit}, which no majority has on its disks`;
+    return `${id} committed entry ${commit}, which is not on the disks of a majority`;
   }
 
-  /** Whether a server has an entry on its disk, or had until that rotted. */
+  /** Checks whether a server has an entry on disk, or had it before corruption. */
   #has(id: string, index: number, term: number): boolean {
-    return [this.#servers.get(id), this.#before.get(id)].some((it) =>
-      it && it.safe.last >= index && this.#termAt(it, index) === term
+    return [this.#servers.get(id), this.#before.get(id)].some((server) =>
+      server && server.safe.last >= index &&
+      this.#termAt(server, index) === term
     );
   }
 
-  /** Election Safety, Leader Completeness, and what it knows of the others. */
+  /** Checks Election Safety, Leader Completeness and the leader's match indices. */
   #checkLeader(id: string, server: Server): string | undefined {
     const { isLeader, log: { term }, followers, members } = server.raft;
     if (!isLeader) {
@@ -277,33 +283,35 @@ export class RaftInvariant implements Invariant<RaftState> {
     }
     for (const [other, { match }] of followers) {
       const follower = this.#servers.get(other);
-      if (follower?.safe.term !== term) continue; // it may follow another
+      if (follower?.safe.term !== term) continue; // It may follow another leader.
       const known = this.#termAt(server, match);
       if (known === undefined || this.#has(other, match, known)) continue;
-      return `${id} counts on entry ${match} at ${other}, whose disk lacks it`;
+      return `${id} assumes that ${other} has entry ${match}, which is not on its disk`;
     }
     if (server.leads === term) return undefined;
     server.leads = term;
     const first = this.#leaders.getOrInsert(term, id);
-    if (first !== id) return `${first} and ${id} lead in term ${term}`;
-    const voters = members.filter((it) => this.#hasVoted(it, id, term));
-    if (2 * voters.length <= members.length) {
-      return `${id} leads in term ${term}, and has the votes of ` +
-        `${voters.join(", ") || "nobody"} on disks`;
+    if (first !== id) {
+      return `${first} and ${id} are both leaders in term ${term}`;
     }
-    // Votes may come late: what a later term has committed, it need not have.
-    if (this.#leaders.keys().some((it) => it > term)) return undefined;
+    const voters = members.filter((member) => this.#hasVoted(member, id, term));
+    if (2 * voters.length <= members.length) {
+      return `${id} became the leader in term ${term} without a majority of ` +
+        `votes on disk (voters: ${voters.join(", ") || "none"})`;
+    }
+    // A leader elected by late votes may lack entries that a later term committed.
+    if (this.#leaders.keys().some((other) => other > term)) return undefined;
     const { committed } = this;
     if (this.#termAt(server, committed) === this.#committed[committed]) {
       return undefined;
     }
-    return `${id} leads in term ${term} without the committed entry ${committed}`;
+    return `${id} became the leader in term ${term} without the committed entry ${committed}`;
   }
 
   #hasVoted(id: string, candidate: string, term: number): boolean {
     const vote = this.#votes.get(term)?.get(id);
     if (vote !== undefined) return vote === candidate;
-    // It may have gone on to a later term before anybody looked.
+    // The server may have moved to a later term between two checks.
     const server = this.#servers.get(id) ?? this.#before.get(id);
     return server !== undefined && server.safe.term > term;
   }

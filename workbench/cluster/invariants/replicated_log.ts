@@ -1,5 +1,5 @@
 /**
- * What must hold of the copies of a log that all nodes apply in one order.
+ * The invariants of a log that all nodes apply in the same order.
  *
  * @module
  */
@@ -10,41 +10,41 @@ import { type Invariant } from "./invariant.ts";
 export interface RevealedLog {
   readonly name: string;
   readonly log: {
-    /** How many slots are applied. */
+    /** The number of applied slots. */
     readonly length: number;
     /** Whether clients are served. */
     readonly isReady: boolean;
   };
-  /** What was applied in the last segments, by their index. */
+  /** The entries that were applied in the latest segments, by segment index. */
   readonly unsaved: ReadonlyMap<number, readonly unknown[]>;
 }
 
-/** What all copies of a log have come to. */
+/** The combined state of all copies of a log. */
 interface Known {
-  /** The most slots that any has applied. */
+  /** The highest number of slots that any copy has applied. */
   length: number;
-  /** What was applied in each segment, by who was first. */
+  /** The entries of each segment, each with the first node that applied it. */
   readonly segments: Map<number, { by: string; entry: unknown }[]>;
 }
 
 interface Copy {
   readonly state: RevealedLog;
   readonly known: Known;
-  /** What had been applied anywhere when its node started. */
+  /** The number of slots that any copy had applied when this node started. */
   readonly owed: number;
   length: number;
   isReady: boolean;
-  /** How many entries of each segment were looked at. */
+  /** The number of entries of each segment that have been checked. */
   readonly seen: Map<number, number>;
 }
 
 /**
- * A copy only grows, each slot has the same effect on all nodes, and who serves
- * clients knows all that had been applied anywhere when it started.
+ * Checks that a copy only grows, that each slot has the same effect on all nodes, and
+ * that a node serves clients only after applying every slot that preceded its start.
  */
 export class ReplicatedLogInvariant implements Invariant<RevealedLog> {
   readonly #logs = new Map<string, Known>();
-  /** By node, which may have several logs. */
+  /** The copies on each node, which may have several logs. */
   readonly #copies = new Map<string, Copy[]>();
 
   revealed(id: string, state: RevealedLog): void {
@@ -82,10 +82,10 @@ export class ReplicatedLogInvariant implements Invariant<RevealedLog> {
 function findForgotten(copy: Copy): string | undefined {
   const { length, isReady } = copy.state.log;
   if (length < copy.length) {
-    return `has ${length} slots, and had ${copy.length}`;
+    return `shrank from ${copy.length} slots to ${length}`;
   }
   if (!isReady || copy.isReady || length >= copy.owed) return undefined;
-  return `is served with ${length} slots, though ${copy.owed} had been ` +
+  return `serves clients with ${length} slots, although ${copy.owed} had been ` +
     "applied when the node started";
 }
 
@@ -96,7 +96,7 @@ function findChanged(id: string, copy: Copy): string | undefined {
     for (let i = seen.get(segment) ?? 0; i < entries.length; i++) {
       const { by, entry } = first[i] ??= { by: id, entry: entries[i] };
       if (sameJson(entry, entries[i])) continue;
-      return `has another entry ${i} in segment ${segment} than ${by}`;
+      return `differs from that of ${by} at entry ${i} of segment ${segment}`;
     }
     seen.set(segment, entries.length);
   }

@@ -1,8 +1,9 @@
 /**
- * What nodes of `broadcast.ts` and `beyond/g_set.ts` show: sets that only grow.
+ * The invariants of the grow-only sets in `broadcast.ts` and `beyond/g_set.ts`.
  *
- * A node's set never shrinks while the node lives, and what was acknowledged is
- * in some node's. Without a store, a kill takes what no other node had.
+ * A running node's set never shrinks, and every acknowledged element is in some
+ * node's set. Without durable storage, a kill may lose the elements that no other
+ * node had.
  *
  * @module
  */
@@ -10,27 +11,27 @@ import { canonicalJson } from "../../../lib/maelstrom.ts";
 import { type History, pairs } from "../../../checkers/history.ts";
 import { type Invariant } from "./invariant.ts";
 
-/** What a node shows. */
+/** The state that a node reveals. */
 export interface RevealedSet {
-  /** By their texts. */
+  /** The elements, keyed by their canonical JSON. */
   readonly elements: ReadonlyMap<string, unknown>;
-  /** Whether a node that was killed finds its elements again. */
+  /** Whether the elements survive a restart. */
   readonly isLasting: boolean;
 }
 
-interface Life {
+interface Incarnation {
   readonly state: RevealedSet;
-  /** What the node has had, in the order in which it came. */
+  /** The elements that the node has had, in order of arrival. */
   readonly seen: string[];
-  /** Its elements from the first that is not in `seen`. */
+  /** An iterator over the elements that are not yet in `seen`. */
   readonly rest: Iterator<string>;
 }
 
 export class SetsInvariant implements Invariant<RevealedSet> {
-  readonly #nodes = new Map<string, Life>();
-  /** What a kill may have taken from all. */
+  readonly #nodes = new Map<string, Incarnation>();
+  /** The elements whose only copy a kill may have destroyed. */
   readonly #forgotten = new Set<string>();
-  /** What lasting nodes had before they were killed. */
+  /** The elements that durable nodes had when they were killed. */
   readonly #lasting = new Set<string>();
 
   revealed(id: string, state: RevealedSet): void {
@@ -39,10 +40,10 @@ export class SetsInvariant implements Invariant<RevealedSet> {
   }
 
   killed(id: string): void {
-    const life = this.#nodes.get(id);
-    if (life === undefined) return;
+    const incarnation = this.#nodes.get(id);
+    if (incarnation === undefined) return;
     this.#nodes.delete(id);
-    const { elements, isLasting } = life.state;
+    const { elements, isLasting } = incarnation.state;
     for (const text of elements.keys()) {
       if (isLasting) this.#lasting.add(text);
       else if (!this.#has(text)) this.#forgotten.add(text);
@@ -50,16 +51,16 @@ export class SetsInvariant implements Invariant<RevealedSet> {
   }
 
   check(id: string): string | undefined {
-    const life = this.#nodes.get(id);
-    if (life === undefined) return undefined;
-    const { state: { elements }, seen, rest } = life;
+    const incarnation = this.#nodes.get(id);
+    if (incarnation === undefined) return undefined;
+    const { state: { elements }, seen, rest } = incarnation;
     if (elements.size < seen.length) {
-      return `${id} shows ${elements.size} elements, after ${seen.length}`;
+      return `the set of ${id} shrank from size ${seen.length} to ${elements.size}`;
     }
-    // An iterator that has said that it is done never goes on.
+    // An exhausted iterator never resumes, so never read past the last element.
     while (seen.length < elements.size) {
       const { value, done } = rest.next();
-      if (done) return `${id} shows other elements than before`;
+      if (done) return `${id} replaced elements of its set`;
       seen.push(value);
     }
     return undefined;
@@ -68,16 +69,18 @@ export class SetsInvariant implements Invariant<RevealedSet> {
   end(history: History): string | undefined {
     for (const [id, { state: { elements }, seen }] of this.#nodes) {
       const lost = seen.find((text) => !elements.has(text));
-      if (lost !== undefined) return `${id} has had ${lost}, and lost it`;
+      if (lost !== undefined) return `${id} lost the element ${lost}`;
     }
     for (const text of this.#lasting) {
-      if (!this.#has(text)) return `${text} was shown, and no node has it`;
+      if (!this.#has(text)) {
+        return `a node had ${text} before it was killed, but no node has it now`;
+      }
     }
     for (const { invoke, complete } of pairs(history)) {
       if (invoke.f === "read" || complete?.type !== "ok") continue;
       const text = canonicalJson(invoke.value);
       if (this.#has(text) || this.#forgotten.has(text)) continue;
-      return `${text} was acknowledged, and no node has it`;
+      return `${text} was acknowledged, but no node has it`;
     }
     return undefined;
   }

@@ -1,5 +1,5 @@
 /**
- * What must hold of the batches that copies of a state machine have carried out.
+ * The invariants of the batches that the copies of a state machine apply.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { type Invariant } from "./invariant.ts";
 /** A node's `StateMachine`. */
 export interface RevealedMachine {
   readonly machine: {
-    /** How many slots of its log it has carried out. */
+    /** The number of slots of its log that it has applied. */
     readonly position: number;
   };
   /** The number of the last batch of each lane. */
@@ -21,16 +21,16 @@ interface Copy {
   readonly lanes: Map<string, number>;
 }
 
-/** Sums of remainders are exact, in any order. */
+/** The modulus that keeps checksums exact, whatever the order of the terms. */
 const PRIME = 2 ** 31 - 1;
 
 /**
- * No batch is carried out after a later one of its lane, since it may have been
- * before, and copies at one position know the same batches.
+ * Checks that no batch is applied after a later one of its lane, which could apply it
+ * twice, and that copies at the same position have applied the same batches.
  */
 export class StateMachineInvariant implements Invariant<RevealedMachine> {
   readonly #copies = new Map<string, Copy>();
-  /** What all numbers add up to, by position, and who was there first. */
+  /** The checksum at each position, with the first node that reached it. */
   readonly #sums = new Map<number, { by: string; sum: number }>();
 
   revealed(id: string, state: RevealedMachine): void {
@@ -51,13 +51,13 @@ export class StateMachineInvariant implements Invariant<RevealedMachine> {
     for (const [lane, number] of copy.state.lanes) {
       const last = copy.lanes.get(lane) ?? 0;
       if (number < last) {
-        return `${id} carried out batch ${number} of lane ${lane} after ${last}`;
+        return `${id} applied batch ${number} of lane ${lane} after batch ${last}`;
       }
       copy.lanes.set(lane, number);
       sum += number % PRIME;
     }
     const first = this.#sums.getOrInsert(position, { by: id, sum });
     if (first.sum === sum) return undefined;
-    return `${id} and ${first.by} know other batches after ${position} slots`;
+    return `${id} and ${first.by} have applied different batches after ${position} slots`;
   }
 }

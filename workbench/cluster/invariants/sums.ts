@@ -1,19 +1,19 @@
 /**
- * What nodes of `counter.ts` show: the newest sum of each node that they know.
+ * The invariants of `counter.ts`, whose nodes keep the newest sum of every node.
  *
- * No version of a sum is followed by an older one, and each version has one sum
- * everywhere. In the end somebody has the last one that was ever shown, and in it
- * is what its node acknowledged.
+ * A version of a sum is never replaced by an older one, and has the same value on
+ * all nodes. In the end, some node has the newest version, which includes every add
+ * that its owner acknowledged.
  *
  * @module
  */
 import { type History, pairs } from "../../../checkers/history.ts";
 import { type Invariant } from "./invariant.ts";
 
-/** How often a sum was written, and what it is. */
+/** A sum with its version number. */
 type Sum = readonly [version: number, total: number | bigint, ...unknown[]];
 
-/** By the node whose adds they are. */
+/** The sums, keyed by the node that accepted the adds. */
 export type RevealedSums = ReadonlyMap<string, Sum>;
 
 export class SumsInvariant implements Invariant<RevealedSums> {
@@ -21,7 +21,7 @@ export class SumsInvariant implements Invariant<RevealedSums> {
     string,
     { readonly sums: RevealedSums; readonly seen: Map<string, Sum> }
   >();
-  /** The newest of each node that anybody has shown. */
+  /** The newest version of each node's sum that any node has had. */
   readonly #newest = new Map<string, Sum>();
 
   revealed(id: string, sums: RevealedSums): void {
@@ -36,44 +36,45 @@ export class SumsInvariant implements Invariant<RevealedSums> {
     const node = this.#nodes.get(id);
     if (node === undefined) return undefined;
     const { sums, seen } = node;
-    if (sums.size < seen.size) return `${id} has forgotten a node's sum`;
-    for (const [of, sum] of sums) {
-      const before = seen.get(of);
+    if (sums.size < seen.size) return `${id} lost the sum of a node`;
+    for (const [owner, sum] of sums) {
+      const before = seen.get(owner);
       if (before === sum) continue;
-      seen.set(of, sum);
+      seen.set(owner, sum);
       if (before && sum[0] < before[0]) {
-        return `${id} shows version ${sum[0]} of ${of}'s sum, after ${
+        return `${id} replaced version ${
           before[0]
-        }`;
+        } of ${owner}'s sum with version ${sum[0]}`;
       }
-      const newest = this.#newest.get(of);
-      if (newest === undefined || sum[0] > newest[0]) this.#newest.set(of, sum);
-      else if (sum[0] === newest[0] && sum[1] !== newest[1]) {
-        return `${id} shows ${sum[1]} as version ${sum[0]} of ${of}'s sum, ` +
-          `which was ${newest[1]}`;
+      const newest = this.#newest.get(owner);
+      if (newest === undefined || sum[0] > newest[0]) {
+        this.#newest.set(owner, sum);
+      } else if (sum[0] === newest[0] && sum[1] !== newest[1]) {
+        return `${id} has ${sum[1]} as version ${sum[0]} of ${owner}'s sum, ` +
+          `but that version was ${newest[1]} before`;
       }
     }
     return undefined;
   }
 
   end(history: History): string | undefined {
-    for (const [of, [version]] of this.#newest) {
+    for (const [owner, [version]] of this.#newest) {
       const isKnown = this.#nodes.values().some(({ sums }) =>
-        (sums.get(of)?.[0] ?? 0) >= version
+        (sums.get(owner)?.[0] ?? 0) >= version
       );
-      if (!isKnown) return `no node has version ${version} of ${of}'s sum`;
+      if (!isKnown) return `no node has version ${version} of ${owner}'s sum`;
     }
-    for (const [of, { least, most }] of boundsOf(history)) {
-      const total = this.#newest.get(of)?.[1] ?? 0;
+    for (const [owner, { least, most }] of boundsOf(history)) {
+      const total = this.#newest.get(owner)?.[1] ?? 0;
       if (total >= least && total <= most) continue;
-      return `${of}'s sum is ${total}, but what it was told to add gives ` +
+      return `${owner}'s sum is ${total}, but its adds total ` +
         (least === most ? least : `${least} to ${most}`);
     }
     return undefined;
   }
 }
 
-/** What each node's sum may be: an add without an answer may count or not. */
+/** Returns the bounds of each node's sum. An indeterminate add may or may not count. */
 function boundsOf(history: History) {
   const bounds = new Map<string, { least: number; most: number }>();
   for (const { invoke, complete } of pairs(history)) {

@@ -1,6 +1,5 @@
 /**
- * Transactions of `txn.ts`: each node has a version of each key, and of two that
- * meet the later one stays.
+ * The invariants of `txn.ts`, whose nodes keep the latest version of each key.
  *
  * @module
  */
@@ -14,9 +13,9 @@ type Write = readonly [
   origin: string,
 ];
 
-/** What a node reveals. */
+/** The state that a node reveals. */
 export interface Versions {
-  /** The versions that came to the node, oldest first; replaced ones may lack. */
+  /** Returns the node's versions in order of arrival. Replaced ones may be absent. */
   changes(): readonly {
     readonly key: string;
     readonly value: unknown;
@@ -28,7 +27,7 @@ export interface Versions {
 interface Copy {
   readonly versions: Versions;
   readonly writes: Map<string, Write>;
-  /** The last change that was looked at. */
+  /** The number of the last change that has been checked. */
   last: number;
 }
 
@@ -36,17 +35,17 @@ const isOlder = (a: Write, b: Write) =>
   a[2] < b[2] || (a[2] === b[2] && a[3] < b[3]);
 
 /**
- * - While a node lives, no version is replaced by an older one.
- * - Of a transaction's writes a node has all or none. One that a later write
- *   replaced counts as had.
- * - What a node accepts is later than all that it accepted before, in former
- *   lives too. So nothing that others still know of these can undo it.
+ * - A running node never replaces a version with an older one.
+ * - A node has all writes of a transaction or none. A later write to the same key
+ *   counts in place of the one that it replaced.
+ * - Each write that a node accepts is later than all that it accepted before, even in
+ *   earlier incarnations, so that an old write from another node cannot undo it.
  */
 export class TxnInvariant implements Invariant<Versions> {
   readonly #copies = new Map<string, Copy>();
   /** The keys that a transaction wrote, by its time and origin. */
   readonly #keys = new Map<string, string[]>();
-  /** When each node last accepted a write, in any of its lives. */
+  /** The time of the last write that each node accepted, in any incarnation. */
   readonly #accepted = new Map<string, number>();
 
   revealed(id: string, versions: Versions): void {
@@ -65,50 +64,59 @@ export class TxnInvariant implements Invariant<Versions> {
     while (first > 0 && changes[first - 1].change > copy.last) first--;
     if (first === changes.length) return undefined;
     copy.last = changes[changes.length - 1].change;
-    const news = changes.slice(first)
+    const updates = changes.slice(first)
       .map(({ key, value, time }): Write => [key, value, ...time]);
-    return this.#replaced(id, copy, news) ?? this.#accept(id, news) ??
-      this.#torn(id, copy, news);
+    return this.#findRegression(id, copy, updates) ??
+      this.#accept(id, updates) ??
+      this.#findPartialTransaction(id, copy, updates);
   }
 
-  #replaced(id: string, { writes }: Copy, news: readonly Write[]) {
-    for (const write of news) {
+  #findRegression(id: string, { writes }: Copy, updates: readonly Write[]) {
+    for (const write of updates) {
       const [key] = write;
       const before = writes.get(key);
       if (before !== undefined && isOlder(write, before)) {
-        return `${id} replaced ${told(before)} by the older ${told(write)}`;
+        return `${id} replaced ${formatWrite(before)} with the older ${
+          formatWrite(write)
+        }`;
       }
       writes.set(key, write);
     }
     return undefined;
   }
 
-  /** Takes note of what clients wrote at this node. */
-  #accept(id: string, news: readonly Write[]) {
-    for (const write of news) {
+  /** Records and checks the writes that clients made at this node. */
+  #accept(id: string, updates: readonly Write[]) {
+    for (const write of updates) {
       const [, , time, origin] = write;
       const name = `${time} ${origin}`;
-      // All keys of a transaction come at once, and to its origin first.
+      // A transaction's writes arrive together, and reach their origin first.
       if (this.#keys.has(name) || !origin.startsWith(`${id}.`)) continue;
       const last = this.#accepted.get(id) ?? 0;
       if (time <= last) {
-        return `${id} accepted ${told(write)}, after others at time ${last}`;
+        return `${id} accepted ${
+          formatWrite(write)
+        } after accepting a write at time ${last}`;
       }
       this.#accepted.set(id, time);
-      const isSame = (it: Write) => it[2] === time && it[3] === origin;
-      this.#keys.set(name, news.filter(isSame).map(([key]) => key));
+      const isSame = (other: Write) => other[2] === time && other[3] === origin;
+      this.#keys.set(name, updates.filter(isSame).map(([key]) => key));
     }
     return undefined;
   }
 
-  #torn(id: string, { writes }: Copy, news: readonly Write[]) {
-    for (const write of news) {
+  #findPartialTransaction(
+    id: string,
+    { writes }: Copy,
+    updates: readonly Write[],
+  ) {
+    for (const write of updates) {
       const [, , time, origin] = write;
       for (const key of this.#keys.get(`${time} ${origin}`) ?? []) {
         const other = writes.get(key);
         if (other !== undefined && !isOlder(other, write)) continue;
         return `${id} has ${
-          told(write)
+          formatWrite(write)
         }, but not the same transaction's write ` +
           `of key ${key}`;
       }
@@ -117,5 +125,5 @@ export class TxnInvariant implements Invariant<Versions> {
   }
 }
 
-const told = ([key, value, time, origin]: Write) =>
+const formatWrite = ([key, value, time, origin]: Write) =>
   `${JSON.stringify(value)} for key ${key} (time ${time}, ${origin})`;

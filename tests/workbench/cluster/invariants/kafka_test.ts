@@ -4,6 +4,9 @@ import {
   type RevealedKafka,
 } from "../../../../workbench/cluster/invariants/kafka.ts";
 import { type Op } from "../../../../checkers/history.ts";
+import { loadWording } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 class Copy implements RevealedKafka {
   readonly logs = new Map<string, unknown[]>();
@@ -37,45 +40,36 @@ Deno.test("kafka's invariants: copies that are alike but for what they lack are 
   assert.equal(invariant.end([]), undefined);
 });
 
-Deno.test("kafka's invariants: an offset that means two messages is named", () => {
+Deno.test("kafka's invariants: an offset that means two messages is named", (t) => {
   const { invariant, n0, n1 } = two();
   n0.take("a").take("b");
   n1.take("a").take("c");
   assert.equal(invariant.check("n0"), undefined);
-  assert.equal(
-    invariant.check("n1"),
-    "n1 has another message than n0 at offset 1 of key k",
-  );
+  wording.assert(t, invariant.check("n1"));
 });
 
-Deno.test("kafka's invariants: what goes back on a living node is named", () => {
+Deno.test("kafka's invariants: what goes back on a living node is named", (t) => {
   const { invariant, n0, n1 } = two();
   n0.take("a", 5);
   assert.equal(invariant.check("n0"), undefined);
   n0.take("b", 4);
-  assert.equal(
-    invariant.check("n0"),
-    "n0 has committed offset 4 of key k, and had 5",
-  );
+  wording.assert(t, invariant.check("n0"));
   n1.take("a", 5).take("b");
   assert.equal(invariant.check("n1"), undefined);
   n1.logs.get("k")?.pop();
   n1.machine.position++;
-  assert.equal(
-    invariant.check("n1"),
-    "n1 has 1 messages of key k, and had 2",
-  );
+  wording.assert(t, invariant.check("n1"));
 });
 
-Deno.test("kafka's invariants: a commit that only one node knows is named", () => {
+Deno.test("kafka's invariants: a commit that only one node knows is named", (t) => {
   const { invariant, n0, n1 } = two();
   n0.take("a", 5);
   n1.take("a");
   assert.equal(invariant.check("n0"), undefined);
-  assert.match(invariant.check("n1") ?? "", /^n1 has .* n0 had 1 and 5$/);
+  wording.assert(t, invariant.check("n1"));
 });
 
-Deno.test("kafka's invariants: a restarted node may lack what it had until it serves clients", () => {
+Deno.test("kafka's invariants: a restarted node may lack what it had until it serves clients", (t) => {
   const { invariant, n0 } = two();
   n0.take("a").take("b", 1);
   assert.equal(invariant.check("n0"), undefined);
@@ -92,25 +86,22 @@ Deno.test("kafka's invariants: a restarted node may lack what it had until it se
   restart().take("b", 1).machine.isReady = true;
   assert.equal(invariant.check("n0"), undefined);
   restart().machine.isReady = true;
-  assert.equal(
-    invariant.check("n0"),
-    "n0 was restarted and has 1 messages of key k, not 2",
-  );
+  wording.assert(t, invariant.check("n0"));
 });
 
-Deno.test("kafka's invariants: what was acknowledged must be somewhere in the end", () => {
+Deno.test("kafka's invariants: what was acknowledged must be somewhere in the end", (t) => {
   const { invariant, n0, n1 } = two();
   const op = { index: 0, time: 0, process: 0, type: "ok" } as const;
   const send: Op = { ...op, f: "send", value: [["send", "k", [1, "b"]]] };
   const poll: Op = { ...op, f: "poll", value: [["poll", { k: [[0, "a"]] }]] };
   const odd: Op = { ...op, f: "send", value: [["send", "k"], 3] };
   n0.take("a");
-  assert.match(invariant.end([poll]) ?? "", /commit of offset 0 of key k was/);
-  assert.match(invariant.end([send]) ?? "", /message of offset 1 of key k was/);
+  wording.assert(t, invariant.end([poll]));
+  wording.assert(t, invariant.end([send]));
   n1.take("a", 0).take("b");
   assert.equal(invariant.end([send, poll, odd]), undefined);
   n1.machine.isReady = false;
-  assert.match(invariant.end([send]) ?? "", /no node has it in the end/);
+  wording.assert(t, invariant.end([send]));
   n0.machine.isReady = false; // both still read what is in lin-kv
   assert.equal(invariant.end([send]), undefined);
 });

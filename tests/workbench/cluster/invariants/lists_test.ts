@@ -7,6 +7,9 @@ import {
   type Stamp,
 } from "../../../../workbench/cluster/invariants/lists.ts";
 import { transactionHistory } from "../../../support/history.ts";
+import { loadWording } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** Nodes that tell an invariant what comes. */
 function nodes({ isLasting = true } = {}) {
@@ -29,7 +32,7 @@ function nodes({ isLasting = true } = {}) {
   return { lists, reveal };
 }
 
-Deno.test("lists: all nodes show beginnings of one list, which grows at its end", () => {
+Deno.test("lists: all nodes show beginnings of one list, which grows at its end", (t) => {
   const { reveal } = nodes();
   const [a, b] = [reveal("n0"), reveal("n1")];
   assert.equal(a.appended(1), undefined);
@@ -37,20 +40,17 @@ Deno.test("lists: all nodes show beginnings of one list, which grows at its end"
   assert.equal(b.appended(1), undefined);
   assert.equal(b.appended(1, 2, { three: 3 }), undefined);
   assert.equal(a.appended(1, 2, { three: 3 }), undefined);
-  assert.match(
-    `${a.appended(1, 2, 4)}`,
-    /^n0 shows 4 as element 2 of key "x", where {"three":3} was shown before$/,
-  );
+  wording.assert(t, a.appended(1, 2, 4));
 });
 
-Deno.test("lists: a list gets shorter only if its node was killed", () => {
+Deno.test("lists: a list gets shorter only if its node was killed", (t) => {
   const { lists, reveal } = nodes();
   reveal("n0").appended(1, 2);
   lists.killed("n0");
   const again = reveal("n0");
   assert.equal(again.appended(1), undefined);
   assert.equal(again.appended(1, 2), undefined);
-  assert.match(`${again.appended(1)}`, /1 elements of key "x", after 2/);
+  wording.assert(t, again.appended(1));
 });
 
 Deno.test("lists: where a kill takes them, nothing is asked of them after one", () => {
@@ -61,20 +61,17 @@ Deno.test("lists: where a kill takes them, nothing is asked of them after one", 
   assert.equal(lists.end(transactionHistory("append x 9")), undefined);
 });
 
-Deno.test("lists: registers never go back, and one write has one value", () => {
+Deno.test("lists: registers never go back, and one write has one value", (t) => {
   const { reveal } = nodes();
   const [a, b] = [reveal("n0"), reveal("n1")];
   assert.equal(a.wrote("a", [1, "n0"]), undefined);
   assert.equal(a.wrote("c", [2, "n1"]), undefined);
   assert.equal(b.wrote("b", [1, "n1"]), undefined);
   assert.equal(b.wrote("c", [2, "n1"]), undefined);
-  assert.match(`${b.wrote("b", [1, "n1"])}`, /^n1 .* 1,n1 .* after .* 2,n1$/);
+  wording.assert(t, b.wrote("b", [1, "n1"]));
   const other = nodes();
   other.reveal("n0").wrote("a", [1, ""]);
-  assert.match(
-    `${other.reveal("n1").wrote("b", [1, ""])}`,
-    /^n1 shows "b" .* where "a" was shown before$/,
-  );
+  wording.assert(t, other.reveal("n1").wrote("b", [1, ""]));
 });
 
 Deno.test("lists: a key that is a list and a register is not judged", () => {
@@ -86,7 +83,7 @@ Deno.test("lists: a key that is a list and a register is not judged", () => {
   assert.equal(a.appended(3), undefined);
 });
 
-Deno.test("lists: in the end all that was acknowledged is there or on its way, once", () => {
+Deno.test("lists: in the end all that was acknowledged is there or on its way, once", (t) => {
   const end = (text: string, ...shown: readonly unknown[]) => {
     const { lists, reveal } = nodes();
     const node = reveal("n0");
@@ -99,7 +96,7 @@ Deno.test("lists: in the end all that was acknowledged is there or on its way, o
   assert.equal(end("info: append x 1"), undefined);
   assert.equal(end("info: append x 1", 1), undefined);
   assert.equal(end("append x 1, w x 1"), undefined);
-  assert.match(`${end("append x 1, append x 2", 1)}`, /"x",2.*no node has it/);
-  assert.match(`${end("append x 1", 1, 1)}`, /appended 1 times, .* 2 times/);
-  assert.match(`${end("fail: append x 1", 1)}`, /appended 0 times, .* 1 times/);
+  wording.assert(t, end("append x 1, append x 2", 1));
+  wording.assert(t, end("append x 1", 1, 1));
+  wording.assert(t, end("fail: append x 1", 1));
 });

@@ -7,6 +7,9 @@ import {
   type RaftState,
 } from "../../../../workbench/cluster/invariants/raft.ts";
 import { type Op } from "../../../../checkers/history.ts";
+import { loadWording } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const members = ["n0", "n1", "n2"];
 
@@ -73,122 +76,90 @@ function begin(): { servers: Servers; check: () => string | undefined } {
 
 type Step = (...servers: Servers) => void;
 
-/** What is done, step by step, and what is said after the last. */
-const broken: Readonly<Record<string, [steps: Step[], text: string]>> = {
-  "two leaders of a term": [
-    [(_, one) => one.isLeader = true],
-    "n0 and n1 lead in term 1",
-  ],
-  "two votes in a term": [
-    [(_, one) => one.vote = "n2"],
-    "n1 votes for n0 and n2 in term 1",
-  ],
-  "a term that is forgotten": [
-    [(_, one) => one.term = 0],
-    "n1 has forgotten term 1",
-  ],
-  "a leader by votes that are on no disk": [
-    [(_, one) => {
-      [one.term, one.vote] = [2, undefined];
-      one.isLeader = true;
-    }],
-    "n1 leads in term 2, and has the votes of nobody on disks",
-  ],
+/** Sequences of steps, the last of which violates an invariant. */
+const broken: Readonly<Record<string, Step[]>> = {
+  "two leaders of a term": [(_, one) => one.isLeader = true],
+  "two votes in a term": [(_, one) => one.vote = "n2"],
+  "a term that is forgotten": [(_, one) => one.term = 0],
+  "a leader by votes that are on no disk": [(_, one) => {
+    [one.term, one.vote] = [2, undefined];
+    one.isLeader = true;
+  }],
   "a leader that takes entries back": [
-    [
-      (zero) => zero.add("c"),
-      (zero) => zero.entries = zero.entries.slice(0, 2),
-    ],
-    "n0 takes back entry 3 while it leads",
+    (zero) => zero.add("c"),
+    (zero) => zero.entries = zero.entries.slice(0, 2),
   ],
   "two entries of one index and term": [
-    [(zero) => zero.add("c"), (_, one) => one.add("d")],
-    'entry 3 of term 1, or the term before it, is [1,{"term":1,"command":"d"}] ' +
-    'at n1, and was [1,{"term":1,"command":"c"}]',
+    (zero) => zero.add("c"),
+    (_, one) => one.add("d"),
   ],
-  "an entry that is not its leader's": [
-    [(_, one) => one.add("c")],
-    "n1 makes entry 3 of term 1, in which n0 leads",
-  ],
+  "an entry that is not its leader's": [(_, one) => one.add("c")],
   "a change of the members beside another": [
-    [(zero) => zero.change(["n0", "n1"]), (zero) => zero.change(["n0"])],
-    "n0 changes the members by entries 3 and 4 at once",
+    (zero) => zero.change(["n0", "n1"]),
+    (zero) => zero.change(["n0"]),
   ],
   "a change of the members that comes too early": [
-    [
-      (_, one, two) => [one, two].forEach((it) => it.elect(2, "n1")),
-      (_, one) => {
-        one.isLeader = true;
-        one.change(["n1"]);
-      },
-    ],
-    "n1 changes the members before an entry of its term is committed",
+    (_, one, two) => [one, two].forEach((it) => it.elect(2, "n1")),
+    (_, one) => {
+      one.isLeader = true;
+      one.change(["n1"]);
+    },
   ],
   "terms that go back": [
-    [(_, one) => one.add("c", 3), (_, one) => one.add("d", 2)],
-    "n1 has entry 4 of term 2 behind one of term 3",
+    (_, one) => one.add("c", 3),
+    (_, one) => one.add("d", 2),
   ],
   "a committed entry that is taken back": [
-    [(_, one) => one.entries = one.entries.slice(0, 1)],
-    "n1 takes back entry 2, which is committed",
+    (_, one) => one.entries = one.entries.slice(0, 1),
   ],
-  "a commit that no majority has": [
-    [(zero) => zero.add("c"), (zero, one) => {
-      one.add("c");
-      one.saved = 2;
-      zero.commit = 3;
-    }],
-    "n0 commits entry 3, which no majority has on its disks",
-  ],
+  "a commit that no majority has": [(zero) => zero.add("c"), (zero, one) => {
+    one.add("c");
+    one.saved = 2;
+    zero.commit = 3;
+  }],
   "a commit of an earlier term's entry by counting": [
-    [
-      (zero) => zero.add("c"),
-      (_, one) => one.add("c"),
-      (_, one, two) => [one, two].forEach((it) => it.elect(2, "n1")),
-      (zero, one) => {
-        zero.isLeader = false;
-        one.isLeader = true;
-        one.commit = 3;
-      },
-    ],
-    "n1 commits entry 3 of term 1, and none of its own",
+    (zero) => zero.add("c"),
+    (_, one) => one.add("c"),
+    (_, one, two) => [one, two].forEach((it) => it.elect(2, "n1")),
+    (zero, one) => {
+      zero.isLeader = false;
+      one.isLeader = true;
+      one.commit = 3;
+    },
   ],
   "a match that is not on the follower's disk": [
-    [(zero) => zero.add("c"), (zero, one) => {
+    (zero) => zero.add("c"),
+    (zero, one) => {
       one.add("c");
       one.saved = 2;
       zero.followers.set("n1", { match: 3 });
-    }],
-    "n0 counts on entry 3 at n1, whose disk lacks it",
+    },
   ],
   "an entry that is applied before it is committed": [
-    [(_, one) => one.applied = 1],
-    "n1 applies what is not committed",
+    (_, one) => one.applied = 1,
   ],
   "a later leader without a committed entry": [
-    [
-      (_, one, two) => [one, two].forEach((it) => it.elect(2, "n2")),
-      (_, __, two) => two.isLeader = true,
-    ],
-    "n2 leads in term 2 without the committed entry 2",
+    (_, one, two) => [one, two].forEach((it) => it.elect(2, "n2")),
+    (_, __, two) => two.isLeader = true,
   ],
-  "another entry where one is committed": [
-    [(_, __, two) => {
-      two.add("x", 2);
-      two.commit = 2;
-    }],
-    "n2 commits entry 2 of term 2, others that of term 1",
-  ],
+  "another entry where one is committed": [(_, __, two) => {
+    two.add("x", 2);
+    two.commit = 2;
+  }],
 };
 
-for (const [name, [steps, text]] of Object.entries(broken)) {
-  Deno.test(`invariants of raft: they know ${name}`, () => {
+for (const [name, steps] of Object.entries(broken)) {
+  Deno.test(`invariants of raft: detects ${name}`, (t) => {
     const { servers, check } = begin();
-    const told = steps.map((step) => {
+    const violations = steps.map((step) => {
       step(...servers);
       return check();
     });
-    assert.deepEqual(told, [...steps.slice(1).map(() => undefined), text]);
+    assert.deepEqual(
+      violations.slice(0, -1),
+      steps.slice(1).map(() => undefined),
+    );
+    wording.assert(t, violations.at(-1));
   });
 }
 
@@ -205,17 +176,14 @@ const acknowledged = (...values: number[]): Op[] =>
     value: [7, value],
   }));
 
-Deno.test("invariants of raft: an acknowledged write is somewhere", () => {
+Deno.test("invariants of raft: an acknowledged write is somewhere", (t) => {
   const log = [{ term: 1 }, write(1, 5), write(2, 5), write(2, 5)]
     .map((it) => JSON.stringify([1, it]));
   assert.equal(lostWrite(acknowledged(5, 5), log), undefined);
   const others = JSON.stringify([1, { command: ["write", 7, 5] }]);
   assert.equal(lostWrite(acknowledged(5), [others]), undefined);
-  for (const [values, count] of [[[5, 6], 1], [[5, 5, 5], 3]] as const) {
-    const text =
-      `["write",7,${values.at(-1)},null] was acknowledged ${count} ` +
-      "times, and is not as often in what was committed";
-    assert.equal(lostWrite(acknowledged(...values), log), text);
+  for (const values of [[5, 6], [5, 5, 5]]) {
+    wording.assert(t, lostWrite(acknowledged(...values), log));
   }
 });
 

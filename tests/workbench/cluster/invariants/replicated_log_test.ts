@@ -7,6 +7,9 @@ import {
   type RevealedMachine,
   StateMachineInvariant,
 } from "../../../../workbench/cluster/invariants/state_machine.ts";
+import { loadWording } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** A copy that has applied these entries, in segments of two. */
 function copy(entries: readonly unknown[], isReady = true): RevealedLog {
@@ -17,7 +20,7 @@ function copy(entries: readonly unknown[], isReady = true): RevealedLog {
   return { name: "log", log: { length: entries.length, isReady }, unsaved };
 }
 
-Deno.test("replicated log's invariants: a slot that two nodes apply differently is named", () => {
+Deno.test("replicated log's invariants: a slot that two nodes apply differently is named", (t) => {
   const invariant = new ReplicatedLogInvariant();
   invariant.revealed("n0", copy([["a"], ["b"], ["c"], ["d"]]));
   invariant.revealed("n1", copy([["a"], ["b"], ["c"]]));
@@ -25,13 +28,10 @@ Deno.test("replicated log's invariants: a slot that two nodes apply differently 
   invariant.revealed("n2", { ...copy([["x"]]), name: "another log" });
   assert.equal(invariant.check("n0"), undefined);
   assert.equal(invariant.check("n1"), undefined);
-  assert.equal(
-    invariant.check("n2"),
-    "n2: log log has another entry 1 in segment 1 than n0",
-  );
+  wording.assert(t, invariant.check("n2"));
 });
 
-Deno.test("replicated log's invariants: who serves clients without what was there when it started is named", () => {
+Deno.test("replicated log's invariants: who serves clients without what was there when it started is named", (t) => {
   const invariant = new ReplicatedLogInvariant();
   invariant.revealed("n0", copy(["a", "b", "c"]));
   assert.equal(invariant.check("n0"), undefined);
@@ -41,23 +41,19 @@ Deno.test("replicated log's invariants: who serves clients without what was ther
   invariant.revealed("n1", copy(["a", "b", "c"]));
   assert.equal(invariant.check("n1"), undefined);
   invariant.revealed("n2", copy(["a", "b"]));
-  assert.equal(
-    invariant.check("n2"),
-    "n2: log log is served with 2 slots, though 3 had been applied when the " +
-      "node started",
-  );
+  wording.assert(t, invariant.check("n2"));
 });
 
-Deno.test("replicated log's invariants: a copy that gets shorter is named", () => {
+Deno.test("replicated log's invariants: a copy that gets shorter is named", (t) => {
   const invariant = new ReplicatedLogInvariant();
   const log = { length: 3, isReady: true };
   invariant.revealed("n0", { name: "log", log, unsaved: new Map() });
   assert.equal(invariant.check("n0"), undefined);
   log.length = 2;
-  assert.equal(invariant.check("n0"), "n0: log log has 2 slots, and had 3");
+  wording.assert(t, invariant.check("n0"));
 });
 
-Deno.test("state machine's invariants: a batch that comes after a later one of its lane is named", () => {
+Deno.test("state machine's invariants: a batch that comes after a later one of its lane is named", (t) => {
   const invariant = new StateMachineInvariant();
   const machine = { position: 1 };
   const lanes = new Map([["n1/0", 7], ["n1/1", 8]]);
@@ -65,13 +61,10 @@ Deno.test("state machine's invariants: a batch that comes after a later one of i
   assert.equal(invariant.check("n0"), undefined);
   lanes.set("n1/0", 5);
   machine.position++;
-  assert.equal(
-    invariant.check("n0"),
-    "n0 carried out batch 5 of lane n1/0 after 7",
-  );
+  wording.assert(t, invariant.check("n0"));
 });
 
-Deno.test("state machine's invariants: copies at one position must know the same batches", () => {
+Deno.test("state machine's invariants: copies at one position must know the same batches", (t) => {
   const invariant = new StateMachineInvariant();
   const at = (position: number, ...lanes: [string, number][]) => {
     const state: RevealedMachine = {
@@ -85,8 +78,5 @@ Deno.test("state machine's invariants: copies at one position must know the same
   invariant.revealed("n2", at(2, ["n1/0", 3]));
   assert.equal(invariant.check("n0"), undefined);
   assert.equal(invariant.check("n1"), undefined);
-  assert.equal(
-    invariant.check("n2"),
-    "n2 and n0 know other batches after 2 slots",
-  );
+  wording.assert(t, invariant.check("n2"));
 });

@@ -2,6 +2,9 @@
 import assert from "node:assert/strict";
 import { SetsInvariant } from "../../../../workbench/cluster/invariants/sets.ts";
 import { type History } from "../../../../checkers/history.ts";
+import { loadWording } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 function nodes({ isLasting = false } = {}) {
   const sets = new SetsInvariant();
@@ -25,25 +28,25 @@ const added = (value: number): History => [
   { index: 1, time: 1, type: "ok", process: 0, f: "add", value },
 ];
 
-Deno.test("sets: a node's set never shrinks while it lives", () => {
+Deno.test("sets: a node's set never shrinks while it lives", (t) => {
   const { sets, reveal } = nodes();
   const node = reveal("n0");
   assert.equal(node.adds(1, 2), undefined);
   assert.equal(node.adds(2, 3), undefined);
   node.elements.delete("1");
-  assert.equal(sets.check("n0"), "n0 shows 2 elements, after 3");
+  wording.assert(t, sets.check("n0"));
 });
 
-Deno.test("sets: an element that another took the place of is missed", () => {
+Deno.test("sets: an element that another took the place of is missed", (t) => {
   const { sets, reveal } = nodes();
   const node = reveal("n0");
   node.adds(1, 2);
   node.elements.delete("1");
   assert.equal(node.adds(3), undefined);
-  assert.equal(sets.end([]), "n0 has had 1, and lost it");
+  wording.assert(t, sets.end([]));
 });
 
-Deno.test("sets: a kill takes only what no other node had", () => {
+Deno.test("sets: a kill takes only what no other node had", (t) => {
   const { sets, reveal } = nodes();
   reveal("n0").adds(1, 2);
   const other = reveal("n1");
@@ -52,18 +55,15 @@ Deno.test("sets: a kill takes only what no other node had", () => {
   reveal("n0");
   assert.equal(sets.end(added(1)), undefined);
   assert.equal(sets.end(added(2)), undefined);
-  assert.equal(
-    sets.end(added(3)),
-    "3 was acknowledged, and no node has it",
-  );
+  wording.assert(t, sets.end(added(3)));
 });
 
-Deno.test("sets: where they last, a kill takes nothing", () => {
+Deno.test("sets: where they last, a kill takes nothing", (t) => {
   const { sets, reveal } = nodes({ isLasting: true });
   reveal("n0").adds(1);
   sets.killed("n0");
   const again = reveal("n0");
-  assert.equal(sets.end([]), "1 was shown, and no node has it");
+  wording.assert(t, sets.end([]));
   again.adds(1);
   assert.equal(sets.end(added(1)), undefined);
 });

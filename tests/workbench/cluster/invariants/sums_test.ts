@@ -2,6 +2,9 @@
 import assert from "node:assert/strict";
 import { SumsInvariant } from "../../../../workbench/cluster/invariants/sums.ts";
 import { type History, type Op } from "../../../../checkers/history.ts";
+import { loadWording } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 function nodes() {
   const sums = new SumsInvariant();
@@ -26,44 +29,35 @@ const adds = (...ends: readonly [number, Op["type"]][]): History =>
     ];
   });
 
-Deno.test("sums: no version is followed by an older one", () => {
+Deno.test("sums: no version is followed by an older one", (t) => {
   const { reveal } = nodes();
   const [show, other] = [reveal("n0"), reveal("n1")];
   assert.equal(show("n0", 2, 5), undefined);
   assert.equal(other("n0", 1, 3), undefined);
-  assert.equal(
-    show("n0", 1, 3),
-    "n0 shows version 1 of n0's sum, after 2",
-  );
+  wording.assert(t, show("n0", 1, 3));
 });
 
-Deno.test("sums: a version has one sum everywhere", () => {
+Deno.test("sums: a version has one sum everywhere", (t) => {
   const { reveal } = nodes();
   reveal("n0")("n0", 2, 5);
-  assert.equal(
-    reveal("n1")("n0", 2, 4),
-    "n1 shows 4 as version 2 of n0's sum, which was 5",
-  );
+  wording.assert(t, reveal("n1")("n0", 2, 4));
 });
 
-Deno.test("sums: the newest survives a kill", () => {
+Deno.test("sums: the newest survives a kill", (t) => {
   const { sums, reveal } = nodes();
   reveal("n0")("n0", 2, 5);
   sums.killed("n0");
   const again = reveal("n0");
   again("n0", 1, 3);
-  assert.equal(sums.end([]), "no node has version 2 of n0's sum");
+  wording.assert(t, sums.end([]));
   again("n0", 2, 5);
   assert.equal(sums.end([]), undefined);
 });
 
-Deno.test("sums: in a node's sum is what it acknowledged", () => {
+Deno.test("sums: in a node's sum is what it acknowledged", (t) => {
   const { sums, reveal } = nodes();
   reveal("n0")("n0", 2, 5);
   assert.equal(sums.end(adds([2, "ok"], [3, "info"], [9, "fail"])), undefined);
   assert.equal(sums.end(adds([7, "ok"], [-2, "info"])), undefined);
-  assert.equal(
-    sums.end(adds([7, "ok"], [-1, "info"])),
-    "n0's sum is 5, but what it was told to add gives 6 to 7",
-  );
+  wording.assert(t, sums.end(adds([7, "ok"], [-1, "info"])));
 });

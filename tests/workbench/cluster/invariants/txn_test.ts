@@ -1,6 +1,9 @@
 /** What `txn.ts` reveals is held against what must be true of it. */
 import assert from "node:assert/strict";
 import { Invariants } from "../../../../workbench/cluster/invariants/invariants.ts";
+import { loadWording } from "../../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 type Write = [key: string, value: unknown, time: number, origin: string];
 
@@ -26,30 +29,24 @@ function cluster() {
   return { start };
 }
 
-Deno.test("invariants of txn: a version is not replaced by an older one", () => {
+Deno.test("invariants of txn: a version is not replaced by an older one", (t) => {
   const n0 = cluster().start("n0");
   assert.equal(n0.has(["x", 1, 2, "n1.a"]), undefined);
   assert.equal(n0.has(["x", 2, 2, "n2.a"]), undefined);
-  assert.equal(
-    n0.has(["x", 3, 2, "n1.b"]),
-    "n0 replaced 2 for key x (time 2, n2.a) by the older 3 for key x (time 2, n1.b)",
-  );
+  wording.assert(t, n0.has(["x", 3, 2, "n1.b"]));
 });
 
-Deno.test("invariants of txn: a transaction is there as a whole, or was replaced", () => {
+Deno.test("invariants of txn: a transaction is there as a whole, or was replaced", (t) => {
   const { start } = cluster();
   const [n0, n1, n2] = ["n0", "n1", "n2"].map(start);
   const [x, y]: Write[] = [["x", 1, 1, "n0.a"], ["y", 1, 1, "n0.a"]];
   assert.equal(n0.has(x, y), undefined);
   assert.equal(n0.has(["x", 2, 2, "n0.a"]), undefined);
   assert.equal(n1.has(["x", 2, 2, "n0.a"], y), undefined);
-  assert.equal(
-    n2.has(y),
-    "n2 has 1 for key y (time 1, n0.a), but not the same transaction's write of key x",
-  );
+  wording.assert(t, n2.has(y));
 });
 
-Deno.test("invariants of txn: a new life accepts nothing that its last could undo", () => {
+Deno.test("invariants of txn: a new life accepts nothing that its last could undo", (t) => {
   const { start } = cluster();
   const dead = start("n0");
   assert.equal(dead.has(["x", 1, 5, "n0.a"]), undefined);
@@ -59,8 +56,5 @@ Deno.test("invariants of txn: a new life accepts nothing that its last could und
   assert.equal(n0.has(["y", 1, 3, "n1.a"], ["x", 1, 5, "n0.a"]), undefined);
   assert.equal(n0.has(["y", 2, 6, "n0.b"]), undefined);
   n0.kill();
-  assert.equal(
-    start("n0").has(["z", 1, 4, "n0.c"]),
-    "n0 accepted 1 for key z (time 4, n0.c), after others at time 6",
-  );
+  wording.assert(t, start("n0").has(["z", 1, 4, "n0.c"]));
 });
