@@ -36,7 +36,7 @@ export function isRead(operation: Operation): operation is Read {
 
 const indexes = new WeakMap<RunDocument, Carriers>();
 
-/** What the journal shows about the way in which a program spreads values. */
+/** An index of how a program's messages carry values. */
 export class Carriers {
   /** The first operation that gave each value to a node. */
   readonly origins: ReadonlyMap<ValueText, Operation>;

@@ -338,7 +338,8 @@ function notForwarded(trace: Trace): Cause | undefined {
   const nodes = nodesOf(gapsOf(trace, "unsent"));
   const absences = allProven(nodes.map((node) => neverSentTo(trace, node)));
   if (recipients.length === 0 || absences === undefined) return undefined;
-  const advice = Carriers.of(run).forwards
+  // A source whose request did not complete may have meant to send more.
+  const advice = Carriers.of(run).forwards || trace.origin.type !== "ok"
     ? ""
     : " Forward new values, or send them to every node.";
   return {
