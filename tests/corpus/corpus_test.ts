@@ -1,11 +1,16 @@
 /**
  * Compares the verdicts and data of the corpus with the files in `data/`. After
- * an intended change, run `deno task corpus` and review the diff.
+ * an intended change, run `deno task corpus` and review the diff. The same runs
+ * serve to verify the findings and to compare their wording with snapshots.
  */
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
+import { formatFindings } from "../../checkers/findings/text.ts";
 import { formats, models } from "../../checkers/mod.ts";
-import { cases, historyCases } from "./cases.ts";
+import { findingsIn, verifyOutcome } from "../evidence/outcome.ts";
+import { formatProblem } from "../evidence/verify.ts";
+import { assertSnapshot } from "../support/snapshot.ts";
+import { type Case, cases, historyCases } from "./cases.ts";
 import { extract, withoutProse } from "./extract.ts";
 import {
   dataFile,
@@ -19,15 +24,39 @@ import {
 
 const groups = Map.groupBy(cases, ({ name }) => groupOf(name));
 
+/** The parts of a case's outcome that the tests need. */
+interface Summary {
+  readonly name: string;
+  readonly sections: Sections;
+  readonly problems: readonly string[];
+  /** The short form of the findings, as the terminal prints it. */
+  readonly paragraphs: readonly string[];
+}
+
+async function summarize(members: readonly Case[]): Promise<Summary[]> {
+  const summaries: Summary[] = [];
+  for (const { name, run } of members) {
+    const outcome = await run();
+    summaries.push({
+      name,
+      sections: extract(outcome),
+      problems: verifyOutcome(outcome).map(formatProblem),
+      paragraphs: formatFindings(findingsIn(outcome)),
+    });
+  }
+  return summaries;
+}
+
 for (const [group, members] of groups) {
+  let cached: Promise<Summary[]> | undefined;
+  const summaries = (): Promise<Summary[]> => cached ??= summarize(members);
+
   Deno.test(`corpus: the data of ${group} is unchanged`, async () => {
     const frozen = parseCases(Deno.readTextFileSync(dataFile(group)));
     assert.deepEqual(members.map(({ name }) => name), [...frozen.keys()]);
     const differences: string[] = [];
-    for (const member of members) {
-      const actual = await extract(member);
-      const expected = frozen.get(member.name) ?? {};
-      differences.push(...compare(member.name, actual, expected));
+    for (const { name, sections } of await summaries()) {
+      differences.push(...compare(name, sections, frozen.get(name) ?? {}));
     }
     assert.ok(
       differences.length === 0,
@@ -35,6 +64,20 @@ for (const [group, members] of groups) {
         differences.join("\n")
       }\nIf this is intended, run \`deno task corpus\`.`,
     );
+  });
+
+  Deno.test(`corpus: the findings of ${group} are backed by evidence`, async () => {
+    const problems = (await summaries()).flatMap(({ name, problems }) =>
+      problems.map((problem) => `${name}: ${problem}`)
+    );
+    assert.ok(problems.length === 0, problems.join("\n"));
+  });
+
+  Deno.test(`corpus: the findings of ${group} match their snapshot`, async () => {
+    const texts = (await summaries())
+      .filter(({ paragraphs }) => paragraphs.length > 0)
+      .map(({ name, paragraphs }) => [`# ${name}`, ...paragraphs].join("\n"));
+    assertSnapshot(`corpus/${group}`, texts.join("\n\n"));
   });
 }
 

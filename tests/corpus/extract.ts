@@ -5,7 +5,7 @@
  */
 import { type CheckResult } from "../../checkers/mod.ts";
 import { type Messages } from "../../viewer/run/document.ts";
-import { type Case, type CheckedHistory, type CompletedRun } from "./cases.ts";
+import { type CheckedHistory, type CompletedRun } from "./cases.ts";
 import { isRecord, type Json, type Sections } from "./frozen.ts";
 
 /** The fields that contain only prose, at any depth. */
@@ -35,11 +35,11 @@ const CLIENT_DATA_FIELDS: ReadonlySet<string> = new Set([
 /** The replacement for prose whose position is part of the data. */
 const PROSE = "(prose)";
 
-/** Runs a case and returns its data. */
-export async function extract(corpusCase: Case): Promise<Sections> {
-  const sections = corpusCase.kind === "run"
-    ? runSections(await corpusCase.run())
-    : historySections(await corpusCase.run());
+/** Returns the data of a case that has been run. */
+export function extract(outcome: CompletedRun | CheckedHistory): Sections {
+  const sections = "document" in outcome
+    ? runSections(outcome)
+    : historySections(outcome);
   return withoutProse(sections) as Sections;
 }
 

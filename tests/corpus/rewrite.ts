@@ -9,7 +9,7 @@ import { dataFile, dataFolder, formatCase, groupOf } from "./frozen.ts";
 
 const blocksByGroup = new Map<string, string[]>();
 for (const corpusCase of cases) {
-  const block = formatCase(corpusCase.name, await extract(corpusCase));
+  const block = formatCase(corpusCase.name, extract(await corpusCase.run()));
   blocksByGroup.getOrInsert(groupOf(corpusCase.name), []).push(block);
 }
 for (const { name } of Deno.readDirSync(dataFolder)) {

@@ -5,7 +5,13 @@
  */
 import { type Fact } from "../../checkers/findings/facts.ts";
 import { type Op } from "../../checkers/history.ts";
-import { bothEnds, type Message, type Recorded } from "./recorded.ts";
+import {
+  bothEnds,
+  type Message,
+  type Recorded,
+  TIME_TOLERANCE,
+  timeOf,
+} from "./recorded.ts";
 
 /** The facts that support a statement, and the events that they refer to. */
 export interface Evidence {
@@ -29,5 +35,24 @@ export function collectEvidence(
   const messages = ids
     .filter((id) => id !== undefined)
     .flatMap((id) => recorded.messages?.get(id) ?? []);
-  return { facts, events, messages };
+  const answered = messages.flatMap((message) => answeredBy(message, recorded));
+  return { facts, events: [...events, ...answered], messages };
+}
+
+/** Returns both ends of the operation that a reply to a client belongs to. */
+function answeredBy(reply: Message, recorded: Recorded): Op[] {
+  if (!reply.dest.startsWith("c")) return [];
+  const request = recorded.messages?.values().find(({ src, dest, body }) =>
+    src === reply.dest && dest === reply.src &&
+    body.msg_id === reply.body.in_reply_to
+  );
+  if (request === undefined) return [];
+  const invocations = recorded.history.filter((event) =>
+    event.type === "invoke" && event.node === request.dest &&
+    timeOf(event) <= request.sent[0] + TIME_TOLERANCE
+  );
+  const latest = invocations.at(-1)?.time;
+  return invocations
+    .filter(({ time }) => time === latest)
+    .flatMap(({ index }) => bothEnds(recorded, index));
 }

@@ -130,12 +130,17 @@ const EXAMPLES: Readonly<Record<Fact["kind"], Examples>> = {
     false: [{ ...cutOff, message: 0 }, { ...cutOff, message: 2 }],
   },
   "never-sent": {
-    true: [unanswered, { kind: "never-sent", value: 7, after: 10 }],
+    true: [unanswered, { kind: "never-sent", value: 7, until: 9 }, {
+      kind: "never-sent",
+      value: 7,
+      after: 10,
+    }],
     false: [
       { kind: "never-sent", replyTo: 0 },
       { kind: "never-sent", replyTo: 99 },
       { kind: "never-sent", to: ["n2"], value: 7 },
       { kind: "never-sent", to: [] },
+      { kind: "never-sent", value: 7, until: 10 },
     ],
   },
   "never-delivered": {
