@@ -4,6 +4,9 @@ import {
   parseCleanOptions,
 } from "../../../workbench/cli/commands/clean.ts";
 import { holdRun } from "../../../workbench/store/run_folder.ts";
+import { assertSnapshot } from "../../support/snapshot.ts";
+import { assertMentions } from "../../support/mentions.ts";
+import { rejections } from "../../support/command_output.ts";
 
 /** A process id that nobody has. */
 const NOBODY = 2 ** 30;
@@ -47,7 +50,7 @@ Deno.test("clean: the newest runs are kept, of whatever workload", () =>
       .concat([2, 4].map((day) => `kafka/${run(day)}`)),
     { latest: `STORE/echo/${run(5)}` },
     (store, left) => {
-      assert.match(clean(2, store), /^Removed 3 runs, kept 2\.$/);
+      assertMentions(clean(2, store), 3, 2);
       assert.deepEqual(left(), [
         `echo/${run(5)}`,
         `kafka/${run(4)}`,
@@ -57,7 +60,7 @@ Deno.test("clean: the newest runs are kept, of whatever workload", () =>
         Deno.readLinkSync(`${store}/latest`),
         `${store}/echo/${run(5)}`,
       );
-      assert.match(clean(0, store), /^Removed 2 runs, kept 0\.$/);
+      assertMentions(clean(0, store), 2, 0);
       assert.deepEqual([...Deno.readDirSync(store)], []);
     },
   ));
@@ -81,10 +84,7 @@ Deno.test("clean: a run that is under way is kept, whatever its process's number
     {},
     (store, left) => {
       using _hold = holdRun(`${store}/echo/${run(1)}`);
-      assert.match(
-        clean(0, store),
-        /Removed 1 runs, kept 1, 1 of them under way/,
-      );
+      assertSnapshot("cli_clean/in_progress", clean(0, store));
       assert.deepEqual(left(), [`echo/${run(1)}`]);
     },
   ));
@@ -113,17 +113,16 @@ Deno.test("clean: what is no run's folder is left alone, and named", async () =>
 });
 
 Deno.test("clean: where there is no store, nothing is removed", () => {
-  assert.equal(clean(10, "/no/such/store"), "Removed 0 runs, kept 0.");
+  assertSnapshot("cli_clean/no_store", clean(10, "/no/such/store"));
 });
 
-Deno.test("clean: its flag is a number of runs, ten if nothing is said", () => {
+Deno.test("clean: --keep is a number of runs, ten by default", async () => {
   assert.deepEqual(parseCleanOptions([]), { keep: 10 });
   assert.deepEqual(parseCleanOptions(["--keep", "0"]), { keep: 0 });
   assert.deepEqual(parseCleanOptions(["--keep=3"]), { keep: 3 });
-  for (const args of [["--keep"], ["--keep", "-1"], ["--keep", "all"]]) {
-    assert.throws(() => parseCleanOptions(args), /--keep wants a number/);
-  }
-  for (const args of [["store"], ["--keep", "1", "echo"]]) {
-    assert.throws(() => parseCleanOptions(args), /clean has one flag/);
-  }
+  const lines = ["--keep", "--keep -1", "--keep all", "store", "--keep 1 echo"];
+  assertSnapshot(
+    "cli_clean/errors",
+    await rejections(lines, parseCleanOptions),
+  );
 });

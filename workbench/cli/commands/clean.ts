@@ -5,6 +5,7 @@
  */
 import { lstatSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
+import { counted } from "../../../checkers/findings/words.ts";
 import { number, type Values } from "../../../checkers/util/flags.ts";
 import { say } from "../../cluster/terminal.ts";
 import { Arguments, type Command } from "../../run/arguments.ts";
@@ -88,12 +89,12 @@ export function clean(keep: number, store: string = resolve("store")): string {
   for (const { path } of removed) removeRun(path, store, newest?.path);
   const left = runs.length - removed.length;
   return [
-    `Removed ${removed.length} runs, kept ${left}${
-      left > kept.length ? `, ${left - kept.length} of them under way` : ""
+    `Removed ${counted(removed.length, "run")}, kept ${left}${
+      left > kept.length ? `, ${left - kept.length} of them in progress` : ""
     }.`,
     ...(others.length > 0
       ? [
-        "No run's folder, so left alone:",
+        "Not removed, because these are not runs:",
         ...others.map((path) => `  ${relative("", path)}`),
       ]
       : []),

@@ -3,6 +3,9 @@ import assert from "node:assert/strict";
 import { ROLES } from "../../../../checkers/formats/field_names.ts";
 import { OUTCOME_WORDS } from "../../../../checkers/normalize/outcome_words.ts";
 import { Desk } from "../../../support/check_command.ts";
+import { assertSnapshot } from "../../../support/snapshot.ts";
+import { assertMentions } from "../../../support/mentions.ts";
+import { normalized } from "../../../support/command_output.ts";
 
 const page = Deno.readTextFileSync(
   new URL("../../../../docs/input.md", import.meta.url),
@@ -48,25 +51,22 @@ Deno.test("input: the flags in each refusal lead to the verdict", async () => {
     "--strict",
   );
   assert.equal(strict.code, 2);
-  assert.match(strict.err, /"field-names".*"client"/);
+  assertMentions(strict.err, "field-names", "client");
 });
 
 Deno.test("input: usage errors name their cause", async () => {
   using desk = deskWithExample();
-  const cases = [
-    [["--map", "verb=f"], /"verb" is not a role/],
-    [
-      ["--model", "register", "--consistency-models", "causal"],
-      /use --model rw-register/,
-    ],
-    [
-      ["--map", "f=verb", "--map", "status.*=ok", "--map", "f.put=stash"],
-      /no model has the functions stash/,
-    ],
-  ] as const;
-  for (const [flags, message] of cases) {
-    const { code, err } = await desk.check("kv.csv", ...flags);
+  const messages: string[] = [];
+  for (
+    const flags of [
+      "--map verb=f",
+      "--model register --consistency-models causal",
+      "--map f=verb --map status.*=ok --map f.put=stash",
+    ]
+  ) {
+    const { code, err } = await desk.check("kv.csv", ...flags.split(" "));
     assert.equal(code, 2);
-    assert.match(err, message);
+    messages.push(normalized(err));
   }
+  assertSnapshot("cli_check/input_errors", messages.join("\n"));
 });

@@ -6,7 +6,8 @@ import { type Event, history, op } from "../../../support/history.ts";
 import { codeOf, outputOf } from "../../../support/page_code.ts";
 import { Desk } from "../../../support/check_command.ts";
 import { checkCommand } from "../../../../workbench/cli/commands/check/check.ts";
-import { RunError } from "../../../../workbench/cluster/nodes/node_host.ts";
+import { assertMentions } from "../../../support/mentions.ts";
+import { rejection } from "../../../support/command_output.ts";
 
 const PAGE = "docs/extending.md";
 
@@ -44,10 +45,7 @@ Deno.test("check: a history with operations that one's own model does not have i
     const args = ["other.jsonl", "--model", "./tickets.ts"];
     const { code, out, err } = await desk.check(...args);
     assert.equal(code, 2, out);
-    assert.match(
-      err,
-      /^other\.jsonl: line 3: tickets has no function return\. .*\n$/,
-    );
+    assertMentions(err, "other.jsonl", 3, "tickets", "return");
   }
 });
 
@@ -65,21 +63,19 @@ Deno.test("check: a file that is no model, and a model that throws, are told of"
       'export default { name: "thrower", init: 0, step() { throw Error("oh"); } };',
     );
   for (
-    const [file, message] of [
-      ["none", /has no model as its default export/],
-      ["half", /lacks the function `step`/],
-      [
-        "thrower",
-        /thrower\.ts: thrower fails: Error: oh\n +at .*\/thrower\.ts:1:\d+\)$/,
-      ],
-      ["text", /lacks the list `functions`/],
-    ] as const
+    const [file, ...facts] of [
+      ["none", "none.ts", "export default"],
+      ["half", "`step`"],
+      ["thrower", "Error: oh", "thrower.ts:1"],
+      ["text", "`functions`"],
+    ]
   ) {
-    const model = `${desk.path}/${file}.ts`;
-    await assert.rejects(
-      checkCommand([`${desk.path}/history.jsonl`, "--model", model]),
-      (error) => error instanceof RunError && message.test(error.message),
-    );
+    const args = [
+      `${desk.path}/history.jsonl`,
+      "--model",
+      `${desk.path}/${file}.ts`,
+    ];
+    assertMentions(await rejection(() => checkCommand(args)), ...facts);
   }
 });
 

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { Desk } from "../../../support/check_command.ts";
 import { transactionHistory } from "../../../support/history.ts";
+import { assertSnapshot } from "../../../support/snapshot.ts";
 
 Deno.test("check: transactions that are valid only against real time say so", async () => {
   using desk = new Desk();
-  const told = async (read: number) => {
+  const notesFor = async (read: number): Promise<string[]> => {
     const file = `${desk.path}/history.json`;
     const events = transactionHistory(
       `0: r x _, w x 1\n1: w x 2\n\n2: r x ${read}`,
@@ -13,14 +14,13 @@ Deno.test("check: transactions that are valid only against real time say so", as
     const { code, out } = await desk.check(
       file,
       "--no-report",
+      "--json",
       "--consistency-models=serializable",
     );
     assert.equal(code, 0);
-    return out;
+    return JSON.parse(out).notes;
   };
-  assert.match(
-    await told(1),
-    /^Note: Real time is no part of serializable.*\nWith .* invalid/,
-  );
-  assert.doesNotMatch(await told(2), /Real time/);
+  const [note, ...others] = await notesFor(1);
+  assertSnapshot("cli_check/real_time", note);
+  assert.deepEqual(await notesFor(2), others);
 });

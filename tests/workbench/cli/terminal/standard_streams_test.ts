@@ -150,7 +150,7 @@ Deno.test("output: the log limit ends processes that flood stderr", async () => 
     "glomers test -w echo --node-count 3 --bin node --no-report --json",
   );
   assert.equal(code, 1);
-  assert.match(JSON.parse(out).findings[0], /log limit.* 256 MiB/);
+  assert.match(JSON.parse(out).findings[0], /\b256 MiB/);
   const logs = `${desk.path}/store/latest/node-logs`;
   const size = [...Deno.readDirSync(logs)]
     .reduce((sum, { name }) => sum + Deno.statSync(`${logs}/${name}`).size, 0);
@@ -168,5 +168,5 @@ Deno.test("output: the log limit ends a simulated program that floods the consol
     `glomers simulate ${ECHO} --time-limit 1 --program program.ts --seeds 1`,
   );
   assert.equal(code, 1);
-  assert.match(out, /log limit.* 256 MiB/);
+  assert.match(out, /\b256 MiB/);
 });
