@@ -8,6 +8,7 @@ import { ErrorCode } from "../../../lib/errors.ts";
 import { type Fault, type Operation, ROUNDING } from "../../run/document.ts";
 import { isClient } from "../../run/recording.ts";
 import { type Message, sentDuring } from "../journal_view.ts";
+import { reactionsTo } from "./reactions.ts";
 import { contentOf, isRequest, type Traffic } from "./traffic.ts";
 
 /** The place at which a chain of requests broke. */
@@ -137,7 +138,10 @@ export function rootOf(
   if (below?.kind === "silent") return below;
   // A fault is not the reason if the handler never replies without one either.
   const { isEverAnswered, delivered } = traffic.answersTo(request.type);
-  if (!isEverAnswered && delivered.length > 1 && below === undefined) {
+  if (
+    !isEverAnswered && delivered.length > 1 &&
+    (below?.kind ?? "unknown") === "unknown"
+  ) {
     return silent;
   }
   const lastActive = (lastReply ?? request).ended;
@@ -231,14 +235,14 @@ function requestsFor(
 ): Work {
   const pending: Message[] = [];
   const replies: Message[] = [];
-  const queue = [...traffic.reactionsTo(request)];
+  const queue = [...reactionsTo(traffic, request)];
   for (const child of queue.values().take(MAX_REQUESTS)) {
     if (child.sent > deadline) continue;
     const reply = deliveredReply(traffic, child, deadline);
     if (reply === undefined) pending.push(child);
     else {
       replies.push(reply);
-      queue.push(...traffic.reactionsTo(reply));
+      queue.push(...reactionsTo(traffic, reply));
     }
   }
   return { pending, replies };

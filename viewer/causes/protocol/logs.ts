@@ -22,10 +22,12 @@ import {
 } from "./bug.ts";
 import { failuresDueTo, type Rejection } from "./error_replies.ts";
 import { type Failure, failuresAt } from "./failures.ts";
-import { REACTION_TIME, type Traffic } from "./traffic.ts";
+import { type Traffic } from "./traffic.ts";
 
 /** The longest time that a process takes to print a stack trace, in ms. */
 const PRINTING_TIME = 500;
+/** The longest time between a delivery and an exception that it triggered, in ms. */
+const TRIGGER_TIME = 25;
 /** The share of an exception's occurrences that must follow its trigger. */
 const TRIGGER_SHARE = 0.7;
 
@@ -64,8 +66,8 @@ function exceptionBug(
     ...silencedBy(problem, failures),
   ];
   const preceding = occurrences.flatMap(({ node, at }) => {
-    const delivery = traffic.lastDelivery(node, at + ROUNDING);
-    return delivery && at - delivery.ended <= REACTION_TIME ? [delivery] : [];
+    const [delivery] = traffic.lastDeliveries(node, at + ROUNDING, 1);
+    return delivery && at - delivery.ended <= TRIGGER_TIME ? [delivery] : [];
   });
   const failure = affected.find(({ root }) => root.message.to === node);
   // A timer's exception follows a delivery only by chance.

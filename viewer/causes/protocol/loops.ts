@@ -32,7 +32,8 @@ export function findLoops(traffic: Traffic): Bug[] {
     .find(({ hops }) => hops !== undefined);
   const isAnswering = errors.some((error) =>
     traffic.journal.requestOf(error)?.type === "error" ||
-    traffic.lastDelivery(error.from, error.sent, error.id)?.type === "error"
+    traffic.lastDeliveries(error.from, error.sent, 1, error.id)[0]?.type ===
+      "error"
   );
   return [
     ...errorHops && isAnswering ? [errorLoop(errors, errorHops)] : [],

@@ -39,7 +39,7 @@ import { carries, lostValueOf } from "./lost_value.ts";
 import { contentOf, isRequest, type Traffic } from "./traffic.ts";
 
 /** The time after a delivery in which a misaddressed reply is expected, in ms. */
-const REPLY_TIME = 500;
+const REPLY_TIME = 5000;
 /** The number of times a request must be repeated to count as retried in vain. */
 const MANY_ATTEMPTS = 5;
 

@@ -10,7 +10,8 @@ import { type Message, sentDuring } from "../journal_view.ts";
 import { deliveredFact, inOrder, sentFact } from "../steps.ts";
 import { type Bug, receiptStep, sendingStep, typeOf } from "./bug.ts";
 import { type FailureAt } from "./failures.ts";
-import { isRequest, REACTION_TIME, type Traffic } from "./traffic.ts";
+import { REACTION_TIME } from "./reactions.ts";
+import { isRequest, type Traffic } from "./traffic.ts";
 
 /** The shortest time for which nodes must wait for each other, in ms. */
 const MIN_DEADLOCK = 400;
@@ -71,11 +72,11 @@ function findCycle(
     if (start >= 0) return path.slice(start);
     if (visited.has(last.to)) return undefined;
     visited.add(last.to);
-    // A node can only be held up by a request that it has already sent.
+    // Within a cycle, a node is held up by a request that it has already sent.
     const earlier = sentDuring(
       traffic.journal.sentBy(last.to),
       0,
-      last.ended + REACTION_TIME,
+      path.length === 0 ? deadline - MIN_DEADLOCK : last.ended + REACTION_TIME,
     );
     return earlier.slice(-MAX_CANDIDATES).filter(isWaiting).values()
       .map((next) => extend([...path, next], next))

@@ -1,21 +1,12 @@
 /**
- * Causal links between the messages of a run.
- *
- * A journal does not record why a node sent a message. Under virtual time, a
- * handler sends at the instant of the delivery that triggered it. A process needs
- * a moment, so its messages are linked only if their type nearly always follows
- * a delivery, which is not true of messages that a timer sends.
+ * Queries about deliveries and replies that the protocol analyses share.
  *
  * @module
  */
 import { countLeading } from "../../../checkers/util/count_leading.ts";
 import { type RunDocument } from "../../run/document.ts";
-import { JournalView, type Message, sentDuring } from "../journal_view.ts";
+import { JournalView, type Message } from "../journal_view.ts";
 
-/** The longest time in which a process is assumed to react, in ms. */
-export const REACTION_TIME = 25;
-/** The share of a type's messages that must follow a delivery to be linked. */
-const REACTIVE_SHARE = 0.8;
 /** The longest time to an answer that still counts as prompt, in ms. */
 const PROMPT = 250;
 
@@ -34,14 +25,32 @@ export const contentOf = ({ text }: Message): string =>
 export const isRequest = (message: Message): boolean =>
   !message.isReply && (message.body.msg_id ?? undefined) !== undefined;
 
-/** The messages of a run, with the links between them. */
+/** The messages from one sender to one recipient that may be replies. */
+interface Link {
+  /** The time of the last message whose body is truncated. */
+  readonly lastTruncated: number;
+  /** The time of the last message with each `in_reply_to`. */
+  readonly lastReplies: ReadonlyMap<unknown, number>;
+}
+
+function summarizeLink(messages: readonly Message[]): Link {
+  const truncated = messages.findLast(({ isReadable }) => !isReadable);
+  const replies = messages.filter(({ isReply }) => isReply);
+  return {
+    lastTruncated: truncated?.sent ?? -Infinity,
+    lastReplies: new Map(
+      replies.map(({ body, sent }) => [body.in_reply_to, sent]),
+    ),
+  };
+}
+
+/** The messages of a run, indexed by recipient and by type. */
 export class Traffic {
   readonly journal: JournalView;
   readonly #nodes: ReadonlySet<string>;
   readonly #deliveries = new Map<string, readonly Message[]>();
   readonly #answers = new Map<string, Answers>();
-  readonly #truncated = new Map<string, number>();
-  #reactions: ReadonlyMap<Message, readonly Message[]> | undefined;
+  readonly #links = new Map<string, Link>();
 
   constructor(readonly run: RunDocument) {
     this.journal = JournalView.of(run);
@@ -68,24 +77,19 @@ export class Traffic {
     );
   }
 
-  /** Returns the last delivery before a time, or before a message at that time. */
-  lastDelivery(
+  /** Returns the last deliveries up to a time, and before a message at that time. */
+  lastDeliveries(
     node: string,
     time: number,
+    limit: number,
     beforeId: number = Infinity,
-  ): Message | undefined {
+  ): readonly Message[] {
     const deliveries = this.deliveriesTo(node);
     const count = countLeading(deliveries.length, (i) => {
       const { ended, id } = deliveries[i];
       return ended < time || ended === time && id < beforeId;
     });
-    return deliveries[count - 1];
-  }
-
-  /** Returns the requests that the recipient of a message sent in reaction to it. */
-  reactionsTo(message: Message): readonly Message[] {
-    this.#reactions ??= this.#linkReactions();
-    return this.#reactions.get(message) ?? [];
+    return deliveries.slice(Math.max(0, count - limit), count);
   }
 
   /** Returns the first reply that was sent to a request. */
@@ -96,19 +100,16 @@ export class Traffic {
   /** Checks whether the journal proves that a request has no reply. */
   isUnanswered(request: Message): boolean {
     const { from, to, sent } = request;
-    const lastTruncated = this.#truncated.getOrInsertComputed(
+    if (!this.journal.isComplete || this.replyTo(request) !== undefined) {
+      return false;
+    }
+    const { lastTruncated, lastReplies } = this.#links.getOrInsertComputed(
       `${to} ${from}`,
-      () =>
-        this.journal.between(to, from)
-          .findLast(({ isReadable }) => !isReadable)?.sent ?? -Infinity,
+      () => summarizeLink(this.journal.between(to, from)),
     );
-    if (!this.journal.isComplete || lastTruncated >= sent) return false;
-    if (this.replyTo(request) !== undefined) return false;
     // A reply to a retry with the same `msg_id` answers this request too.
-    const id = request.body.msg_id;
-    return id === undefined ||
-      !sentDuring(this.journal.between(to, from), sent)
-        .some(({ body }) => body.in_reply_to === id);
+    const lastReply = lastReplies.get(request.body.msg_id) ?? -Infinity;
+    return Math.max(lastTruncated, lastReply) < sent;
   }
 
   /** Returns how the nodes answered the messages of a type. */
@@ -128,30 +129,5 @@ export class Traffic {
         isEverPrompt: delays.some((delay) => delay <= PROMPT),
       };
     });
-  }
-
-  #linkReactions(): ReadonlyMap<Message, readonly Message[]> {
-    const reactions = new Map<Message, Message[]>();
-    const requests = this.journal.messages
-      .filter((message) => this.isNode(message.from) && isRequest(message));
-    for (const group of Map.groupBy(requests, ({ type }) => type).values()) {
-      const links = group.flatMap((request) => {
-        const trigger = this.lastDelivery(
-          request.from,
-          request.sent,
-          request.id,
-        );
-        return trigger && request.sent - trigger.ended <= REACTION_TIME
-          ? [{ trigger, request }]
-          : [];
-      });
-      const isReactive = links.length >= REACTIVE_SHARE * group.length;
-      for (const { trigger, request } of links) {
-        if (isReactive || trigger.ended === request.sent) {
-          reactions.getOrInsert(trigger, []).push(request);
-        }
-      }
-    }
-    return reactions;
   }
 }
