@@ -60,12 +60,13 @@ export async function describeSeed(
     : await pool.runAlone({ run, want: "hash" });
   const isReproduced = rerun === undefined ||
     fingerprint(rerun) === fingerprint(verdict);
-  const { findings } = isReproduced ? rerun ?? verdict : verdict;
+  const { findings, notes = [] } = isReproduced ? rerun ?? verdict : verdict;
   const replay = commandFor({ ...run, journalHash: rerun && shortHash(rerun) });
   const { valid, kinds, asMaelstrom } = verdict;
   const lines = [
     `\n${wordOf(valid)}: ${kinds.join(", ")}`,
     ...formatFindings(findings, options).map(indent),
+    ...notes.map((note) => indent(`Note: ${note}`)),
     ...asMaelstrom ? [tellMaelstroms(asMaelstrom)] : [],
     `replay it:  ${replay}`,
     ...isReproduced ? [] : [NOT_DETERMINISTIC],

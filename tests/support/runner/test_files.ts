@@ -184,6 +184,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/viewer/causes/early_retries_test.ts": () => import("../../../tests/viewer/causes/early_retries_test.ts"),
   "tests/viewer/causes/lost_values_test.ts": () => import("../../../tests/viewer/causes/lost_values_test.ts"),
   "tests/viewer/causes/protocol/protocol_test.ts": () => import("../../../tests/viewer/causes/protocol/protocol_test.ts"),
+  "tests/viewer/causes/protocol/sources_test.ts": () => import("../../../tests/viewer/causes/protocol/sources_test.ts"),
   "tests/viewer/causes/summary_test.ts": () => import("../../../tests/viewer/causes/summary_test.ts"),
   "tests/viewer/diagram/bands_test.ts": () => import("../../../tests/viewer/diagram/bands_test.ts"),
   "tests/viewer/diagram/causality_test.ts": () => import("../../../tests/viewer/diagram/causality_test.ts"),

@@ -6,8 +6,15 @@
 import { type Draft, type Step } from "../../../checkers/findings/finding.ts";
 import { say } from "../../../checkers/findings/sentence.ts";
 import { capital } from "../../../checkers/findings/words.ts";
+import { who } from "../../../checkers/history.ts";
 import { isClient } from "../../run/recording.ts";
-import { droppedStep, faultStep, inOrder, sentStep } from "../steps.ts";
+import {
+  droppedStep,
+  faultStep,
+  inOrder,
+  outcomeFact,
+  sentStep,
+} from "../steps.ts";
 import { failureSteps, largestFirst, nameOf, typeOf } from "./bug.ts";
 import { type Failure } from "./failures.ts";
 
@@ -20,16 +27,25 @@ interface Effect {
 }
 
 function effectOn(failure: Failure): Effect | undefined {
-  const { root, request } = failure;
+  const { root, request, operation } = failure;
   const { message } = root;
-  const sender = isClient(message.from) ? "a client" : message.from;
+  const sender = isClient(message.from) && operation !== undefined
+    ? who(operation)
+    : nameOf(message.from);
   const route = `${typeOf(message)} from ${sender} to ${nameOf(message.to)}`;
+  const outcome = operation === undefined ? [] : [outcomeFact(operation)];
   if (root.kind === "dropped") {
     const agent = message.fate === "cut off" ? "a partition" : "the network";
     return {
       failure,
       clause: `that ${agent} dropped`,
-      steps: [droppedStep(message, say`${capital(agent)} dropped ${route}.`)],
+      steps: [
+        droppedStep(
+          message,
+          say`${capital(agent)} dropped ${route}.`,
+          ...outcome,
+        ),
+      ],
     };
   }
   if (root.kind !== "down") return undefined;
@@ -37,7 +53,7 @@ function effectOn(failure: Failure): Effect | undefined {
   const { fault } = root;
   const killed = fault.why === undefined ? "was killed" : "stopped";
   const verb = fault.kind === "pause" ? "was paused" : killed;
-  const subject = isClient(message.from) ? "A client" : message.from;
+  const subject = isClient(message.from) ? capital(sender) : sender;
   const sending = say`${subject} sent ${typeOf(message)} to ${to}.`;
   const isShown = message === request && request.isDelivered;
   return {
@@ -45,7 +61,7 @@ function effectOn(failure: Failure): Effect | undefined {
     clause: `to a node that ${verb}`,
     steps: [
       faultStep(fault, [to], say`${to} ${verb}.`),
-      ...isShown ? [] : [sentStep(message, sending)],
+      ...isShown ? [] : [sentStep(message, sending, ...outcome)],
     ],
   };
 }

@@ -63,12 +63,12 @@ export function withProtocolBugs(
     run.findings.some((finding) => isRelevant(traffic, bug, finding, failures))
   );
   const [first] = run.findings;
-  // A type of request that never works outranks everything but an aborted run.
-  const decisive = first?.type === "error"
-    ? [first]
-    : run.findings.filter((finding) =>
+  // Without a proven anomaly, the bug behind requests that never work leads.
+  const decisive = run.valid === "unknown"
+    ? run.findings.filter((finding) =>
       finding === first || finding.type === "never-ok"
-    );
+    )
+    : run.findings.slice(0, 1);
   const isUrgent = (bug: Bug): boolean =>
     decisive.some((finding) => isRelevant(traffic, bug, finding, failures));
   const isMisaddressed = leading.some(({ draft }) =>

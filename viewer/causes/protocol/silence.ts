@@ -1,27 +1,12 @@
 /**
- * Requests that were delivered and never answered, or whose answer could not be
- * matched with them.
+ * Requests that were delivered and never answered.
  *
  * @module
  */
-import { type Finding } from "../../../checkers/findings/finding.ts";
-import {
-  say,
-  type Sentence,
-  token,
-} from "../../../checkers/findings/sentence.ts";
-import { who } from "../../../checkers/history.ts";
-import { isClient } from "../../run/recording.ts";
-import { type Message, sentDuring } from "../journal_view.ts";
-import {
-  deliveredFact,
-  deliveredStep,
-  inOrder,
-  outcomeStep,
-  readFact,
-  sentFact,
-} from "../steps.ts";
-import { Carriers } from "../values/carriers.ts";
+import { type Step } from "../../../checkers/findings/finding.ts";
+import { say } from "../../../checkers/findings/sentence.ts";
+import { type Message } from "../journal_view.ts";
+import { deliveredFact, deliveredStep, inOrder } from "../steps.ts";
 import {
   type Bug,
   describeReply,
@@ -30,16 +15,14 @@ import {
   nameOf,
   noReplyFact,
   receiptStep,
-  sendingStep,
   times,
   typeOf,
 } from "./bug.ts";
 import { type FailureAt } from "./failures.ts";
-import { carries, lostValueOf } from "./lost_value.ts";
+import { ignoredValue } from "./ignored_value.ts";
+import { misaddressed } from "./misaddressed.ts";
 import { contentOf, isRequest, type Traffic } from "./traffic.ts";
 
-/** The time after a delivery in which a misaddressed reply is expected, in ms. */
-const REPLY_TIME = 5000;
 /** The number of times a request must be repeated to count as retried in vain. */
 const MANY_ATTEMPTS = 5;
 
@@ -52,7 +35,7 @@ export function findSilences(
   silences: readonly FailureAt<"silent">[],
 ): Bug[] {
   const unanswered = silences
-    .filter(({ root }) => traffic.isUnanswered(root.message));
+    .filter(({ root }) => isNeglected(traffic, root.message));
   return largestFirst(unanswered, ({ root }) => root.message.type)
     .flatMap((failures) => {
       const [failure] = failures;
@@ -77,7 +60,14 @@ export function findSilences(
     });
 }
 
-const lastReplyStep = (reply: Message) =>
+/** Checks that a request has no reply, and that faults do not account for that. */
+function isNeglected(traffic: Traffic, request: Message): boolean {
+  return traffic.isUnanswered(request) &&
+    !(traffic.answersTo(request.type).isEverAnswered &&
+      traffic.isDisturbed(request));
+}
+
+const lastReplyStep = (reply: Message): Step =>
   deliveredStep(
     reply,
     say`${reply.to} received ${describeReply(reply)} from ${reply.from}.`,
@@ -94,88 +84,47 @@ export function findIgnoredTypes(
     const [first] = messages;
     if (except.has(first.type)) return [];
     if (first.type.endsWith("_ok") || first.type === "error") return [];
-    if (messages.some((message) => traffic.replyTo(message))) return [];
-    if (!traffic.isUnanswered(first)) return [];
+    if (messages.some((message) => traffic.replyTo(message))) {
+      return neglectedRetries(traffic, messages);
+    }
+    if (!isRequest(first) || !traffic.isUnanswered(first)) return [];
     const ignored = traffic.run.findings.values()
       .map((finding) => ignoredValue(traffic, messages, finding))
       .find((bug) => bug !== undefined);
     if (ignored !== undefined) return [ignored];
-    if (!isRequest(first) || !isRetriedInVain(messages)) return [];
+    if (!isRetriedInVain(messages)) return [];
     return [misaddressed(traffic, first) ?? noReply(traffic, first)];
   });
 }
 
-/** Checks whether nodes kept sending the same requests to the same peers. */
-function isRetriedInVain(messages: readonly Message[]): boolean {
-  const distinct = new Set(
-    messages.map((message) =>
-      `${message.from} ${message.to} ${contentOf(message)}`
-    ),
-  );
-  return messages.length >= MANY_ATTEMPTS * distinct.size;
-}
-
-/** Recognizes a lost value that every recipient of a type of message ignored. */
-function ignoredValue(
+/** Finds a request that a handler ignores however often it is repeated. */
+function neglectedRetries(
   traffic: Traffic,
   messages: readonly Message[],
-  finding: Finding,
-): Bug | undefined {
-  const { run } = traffic;
-  const value = lostValueOf(run, finding);
-  if (value === undefined) return undefined;
-  if (run.faults.some(({ kind }) => kind === "kill")) return undefined;
-  // If values spread, and only this type can have carried them, it has a handler.
-  const isOnlyType = traffic.journal.serverMessages()
-    .every(({ type }) => type === messages[0]?.type);
-  if (isOnlyType && Carriers.of(run).keepsRemoteValues) return undefined;
-  const lastReads = new Map(
-    run.operations.filter(({ f, type }) => f === "read" && type === "ok")
-      .map((read) => [read.node, read]),
-  );
-  const carriers = messages.filter((message) => carries(message, value));
-  const misses = carriers.flatMap((message) => {
-    const read = lastReads.get(message.to);
-    const isMissed = read !== undefined && read.start > message.ended &&
-      Array.isArray(read.result) && !read.result.includes(value);
-    return isMissed ? [{ message, read }] : [];
-  });
-  const origins = new Set(carriers.map(({ from }) => from));
-  const others = carriers.filter(({ to }) => !origins.has(to));
-  if (misses.length === 0 || misses.length < others.length) return undefined;
-  const [{ message, read }] = misses;
-  const steps = [
-    deliveredStep(
-      message,
-      say`${message.to} received ${token(value)} in ${
-        typeOf(message)
-      } from ${message.from}.`,
-    ),
-    outcomeStep(
-      read,
-      say`A read by ${who(read)} missed ${token(value)}.`,
-      readFact("missed", read, value),
-    ),
-  ];
-  return {
-    draft: {
-      type: "ignored-message",
-      headline: say`${message.to} received ${token(value)} in ${
-        typeOf(message)
-      }, but its last read missed that value`,
-      remarks: [
-        say`${typeOf(message)} was delivered to peers ${
-          times(messages.length)
-        } and never answered. Check that this type has a handler, and that the handler stores what it receives.`,
-      ],
-      facts: [noReplyFact(message)],
-      subject: token(value),
-      steps,
-    },
-    failures: [],
-    unhandled: messages,
+): Bug[] {
+  const neglected = messages
+    .filter((message) => isRequest(message) && isNeglected(traffic, message));
+  const [attempts = []] = largestFirst(neglected, attemptKey);
+  if (attempts.length < MANY_ATTEMPTS) return [];
+  const bug = noReply(traffic, attempts[0]);
+  const repeats = say`One request was repeated at least ${
+    times(attempts.length - 1)
+  }.`;
+  return [{
+    ...bug,
+    draft: { ...bug.draft, remarks: [say`${repeats} ${ADVICE}`] },
     isNoteworthy: true,
-  };
+  }];
+}
+
+/** Returns a key that a request shares with its retries. */
+const attemptKey = (message: Message): string =>
+  `${message.from} ${message.to} ${contentOf(message)}`;
+
+/** Checks whether nodes kept sending the same requests to the same peers. */
+function isRetriedInVain(messages: readonly Message[]): boolean {
+  const distinct = new Set(messages.map(attemptKey));
+  return messages.length >= MANY_ATTEMPTS * distinct.size;
 }
 
 function noReply(traffic: Traffic, request: Message): Bug {
@@ -205,56 +154,4 @@ function noReply(traffic: Traffic, request: Message): Bug {
     failures: [],
     isNoteworthy: !isEverAnswered,
   };
-}
-
-/** Finds a message that was meant as the reply to a request but is not one. */
-function misaddressed(traffic: Traffic, request: Message): Bug | undefined {
-  const { journal } = traffic;
-  const { from, to, type, ended, body } = request;
-  const soonAfter = (messages: readonly Message[]): Message[] =>
-    sentDuring(messages, ended, ended + REPLY_TIME).filter((message) =>
-      message.id > request.id && message.type === `${type}_ok` &&
-      message.isReadable && journal.requestOf(message) === undefined
-    );
-  const hasItsId = (reply: Message): boolean =>
-    reply.body.in_reply_to === body.msg_id;
-  const slip = (called: string, reply: Message, problem: Sentence): Bug => ({
-    draft: {
-      type: "misaddressed-reply",
-      called,
-      headline: say`${to}'s reply to ${typeOf(request)} ${problem}`,
-      remarks: [
-        say`A reply goes to the request's \`src\`, with the request's \`msg_id\` as its \`in_reply_to\`.`,
-      ],
-      facts: [sentFact(reply)],
-      steps: [
-        receiptStep(request),
-        ...called === "swapped" ? [] : [sendingStep(reply)],
-      ],
-      messages: [reply.id],
-    },
-    failures: [],
-    isNoteworthy: true,
-  });
-  const swapped = soonAfter(journal.between(from, to)).find(hasItsId);
-  if (swapped !== undefined && isClient(from)) {
-    return slip("swapped", swapped, say`has \`src\` and \`dest\` swapped`);
-  }
-  const [unmatched] = soonAfter(journal.between(to, from));
-  if (unmatched !== undefined) {
-    const found = JSON.stringify(unmatched.body.in_reply_to);
-    const problem = unmatched.isReply
-      ? say`has ${found} as its \`in_reply_to\` instead of ${
-        JSON.stringify(body.msg_id)
-      }`
-      : say`has no \`in_reply_to\``;
-    return slip("in-reply-to", unmatched, problem);
-  }
-  const stray = soonAfter(journal.sentBy(to)).find(hasItsId);
-  return stray &&
-    slip(
-      "wrong-dest",
-      stray,
-      say`has the \`dest\` "${stray.to}" instead of "${from}"`,
-    );
 }

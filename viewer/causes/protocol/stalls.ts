@@ -15,6 +15,8 @@ import { isRequest, type Traffic } from "./traffic.ts";
 
 /** The shortest time for which nodes must wait for each other, in ms. */
 const MIN_DEADLOCK = 400;
+/** The time after which a stall counts as permanent, in ms. */
+const PERMANENT = 10_000;
 /** The number of unanswered requests that are searched for a cycle. */
 const MAX_CANDIDATES = 20;
 
@@ -42,11 +44,16 @@ const requestsAfter = (traffic: Traffic, message: Message): Message[] =>
 /**
  * Checks that a request is held up, and not merely of a type that its handler
  * never answers. Either the type is normally answered at once, or the recipient
- * stopped answering everything.
+ * stopped answering everything. Near a fault, only a permanent stall counts.
  */
 function isHeldUp(traffic: Traffic, request: Message): boolean {
-  if (traffic.answersTo(request.type).isEverPrompt) return true;
   const later = requestsAfter(traffic, request);
+  if (traffic.answersTo(request.type).isEverPrompt) {
+    return !traffic.isDisturbed(request) ||
+      later.every((message) =>
+          message.type !== request.type || traffic.isUnanswered(message)
+        ) && traffic.run.duration - request.ended >= PERMANENT;
+  }
   return later.some(({ type }) => type !== request.type) &&
     [request, ...later].every((message) => traffic.isUnanswered(message));
 }

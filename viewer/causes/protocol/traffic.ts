@@ -10,6 +10,9 @@ import { JournalView, type Message } from "../journal_view.ts";
 /** The longest time to an answer that still counts as prompt, in ms. */
 const PROMPT = 250;
 
+/** The time around a fault in which nodes may be unable to answer, in ms. */
+const AFTERMATH = 2000;
+
 /** How the delivered requests of one type were answered. */
 export interface Answers {
   readonly delivered: readonly Message[];
@@ -110,6 +113,21 @@ export class Traffic {
     // A reply to a retry with the same `msg_id` answers this request too.
     const lastReply = lastReplies.get(request.body.msg_id) ?? -Infinity;
     return Math.max(lastTruncated, lastReply) < sent;
+  }
+
+  /**
+   * Checks whether faults disturbed the cluster around a delivery. A correct node
+   * may then be unable to answer, for example because it has no leader.
+   */
+  isDisturbed({ to, ended }: Message): boolean {
+    const from = ended - AFTERMATH;
+    const until = ended + AFTERMATH;
+    const isCooperating = this.journal.sentBy(to)
+      .some((message) => this.isNode(message.to));
+    return isCooperating &&
+      this.run.faults.some(({ start, end = Infinity }) =>
+        start <= until && end >= from
+      );
   }
 
   /** Returns how the nodes answered the messages of a type. */

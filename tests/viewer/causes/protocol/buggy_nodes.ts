@@ -194,6 +194,21 @@ export const forwardsForever = broadcaster(sendToPeers, (node, values) => {
   });
 });
 
+/** Does not acknowledge a value that it already has, so its peers retry forever. */
+export const ignoresDuplicates: Program = (node) => {
+  const forward = (value: unknown): void => {
+    for (const peer of node.peers) void node.retry(peer, relay({ value }));
+  };
+  broadcaster((_, value) => forward(value), (_, values) => {
+    node.on(relay, ({ value }) => {
+      if (values.has(value)) return;
+      values.add(value);
+      forward(value);
+      return { type: "relay_ok" };
+    });
+  })(node);
+};
+
 export const passesOnServiceError: Program = (node) => {
   const read = () => node.rpc("seq-kv", { type: "read", key: "sum" });
   node.on(message("add", {}, {}), () => ({ type: "add_ok" }));

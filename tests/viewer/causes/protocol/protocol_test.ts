@@ -166,6 +166,7 @@ Deno.test("protocol: an unrelated exception is only a note", async (t) => {
 for (
   const [name, program] of [
     ["a loop of errors", nodes.answersErrors],
+    ["a retry that is never answered", nodes.ignoresDuplicates],
     ["a forwarding loop", nodes.forwardsForever],
   ] as const
 ) {
