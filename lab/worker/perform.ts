@@ -97,13 +97,15 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
       onMessage,
       onEnd: () => listener.judging(time),
       log: note,
-      uncaught: () => uncaught,
       mapPaths: withProgramPaths,
+      async uncaught() {
+        // The browser reports uncaught errors a few turns later.
+        for (let turn = 0; turn < 5; turn++) {
+          await new Promise<void>(eventLoopTurn);
+        }
+        return uncaught;
+      },
     });
-    // What nobody caught in the last moment is told some turns later.
-    for (let turn = 0; turn < 5; turn++) {
-      await new Promise<void>(eventLoopTurn);
-    }
   } finally {
     deafen();
   }

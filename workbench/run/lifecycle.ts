@@ -54,8 +54,6 @@ export interface World {
   readonly watch?: (history: History) => void;
   /** How long the clients wait before they begin, in ms. @default 0 */
   readonly idle?: number;
-  /** Returns the stack traces of errors that belong to no particular node. */
-  readonly uncaught?: () => readonly string[];
   host(id: string, events: NodeEvents): NodeHost;
 }
 
@@ -252,7 +250,6 @@ export async function conduct(
     await cluster.stop();
   }
   const history = interpreter?.history ?? [];
-  for (const trace of world.uncaught?.() ?? []) scanner.add(trace);
   return {
     history,
     journal,

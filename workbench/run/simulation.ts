@@ -24,6 +24,7 @@ import { type TestResult } from "../store/test_result.ts";
 import { type Workload } from "../workloads/workload.ts";
 import { print } from "../cluster/terminal.ts";
 import { limitedLog, LogBudget } from "../cluster/nodes/log_limit.ts";
+import { LogScanner } from "../cluster/nodes/log_scanner.ts";
 import { MemoryBudget } from "../cluster/wasi/memory_limit.ts";
 
 /** What a run under virtual time came to, and all that happened in it. */
@@ -47,8 +48,8 @@ export interface SimulationSettings {
   readonly onEvent?: (time: number) => void;
   /** Told when the run is over, and only the verdict is to come. */
   readonly onEnd?: () => void;
-  /** Returns the stack traces of the unhandled rejections during the run. */
-  readonly uncaught?: () => readonly string[];
+  /** Returns the stack traces of the run's unhandled rejections, after its verdict. */
+  readonly uncaught?: (result: TestResult) => Promise<readonly string[]>;
   /** Rewrites the paths in a stack trace to those that the user knows. */
   readonly mapPaths?: (trace: string) => string;
   /** Where the results will be. */
@@ -88,7 +89,6 @@ export async function simulateLoaded(
   const outcome = await scheduler.run(conduct(workload, options, {
     scheduler,
     keepJournal,
-    uncaught: () => uncaught?.().map(mapPaths) ?? [],
     idle: program instanceof WebAssembly.Module
       ? MAX_IDLE * random.fork("idle").float()
       : 0,
@@ -133,5 +133,18 @@ export async function simulateLoaded(
   invariants.end(history);
   const { broken } = invariants;
   const result = judge(options, { ...outcome, broken }, storePath);
-  return { ...result, journal, history, mainOperations, faults, inVain };
+  const scanner = new LogScanner();
+  for (const trace of await uncaught?.(result) ?? []) {
+    scanner.add(mapPaths(trace));
+  }
+  const logged = [...result.logged ?? [], ...scanner.finish()];
+  return {
+    ...result,
+    ...logged.length > 0 && { logged },
+    journal,
+    history,
+    mainOperations,
+    faults,
+    inVain,
+  };
 }

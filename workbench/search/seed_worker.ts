@@ -25,6 +25,7 @@ import { figuresOfRun } from "./run_figures.ts";
 import { loadOwn, replay, simulate, type Simulation } from "../run/run.ts";
 import * as machineGuard from "./machine_guard.ts";
 import { LiveDocument } from "../store/live_document.ts";
+import { type TestResult } from "../store/test_result.ts";
 import { trace } from "../store/trace.ts";
 import {
   brokenOff,
@@ -65,6 +66,7 @@ let denied: string | undefined;
 /** The stack traces of the first unhandled rejections in the current run. */
 const rejections: string[] = [];
 const MAX_REJECTIONS = 1000;
+const REJECTION_TURNS = 3;
 
 /** Looks for an error that says what a program may not do. */
 function note(text: string): void {
@@ -125,7 +127,15 @@ async function performGuarded(
   const settings = {
     onEvent: reporter.onEvent,
     onEnd: reporter.onEnd,
-    uncaught: () => rejections,
+    uncaught: async ({ valid }: TestResult) => {
+      // The engine reports rejections in a later turn of the event loop.
+      if (valid !== true || storePath !== undefined) {
+        for (let turn = 0; turn < REJECTION_TURNS; turn++) {
+          await new Promise((resolve) => setImmediate(resolve));
+        }
+      }
+      return rejections;
+    },
   };
   let run: Simulation;
   try {
