@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import {
-  faultOf,
   jsonLines,
   readText,
   refusalAt,
@@ -168,7 +167,7 @@ Deno.test("intervals: a function without a name is asked for one", async (t) => 
   await wording.rejects(t, readText(jsonLines([record])), refusalAt(1));
 });
 
-Deno.test("intervals: at the same time, an operation begins before another client's ends", async () => {
+Deno.test("intervals: at the same time, an operation begins before another client's ends", async (t) => {
   const op = (client: number, value: number, call: number, end: number) => ({
     client,
     f: "write",
@@ -197,10 +196,10 @@ Deno.test("intervals: at the same time, an operation begins before another clien
   const { notes } = await readText(
     jsonLines([op(0, 1, 0, 5), op(1, 2, 0, 5), op(0, 3, 5, 9), op(1, 4, 5, 9)]),
   );
-  assert.match(notes.join(), /start another at exactly the same time/);
+  wording.assert(t, notes.join("\n"));
 });
 
-Deno.test("intervals: events that have other times, too, stay events", async () => {
+Deno.test("intervals: events that have other times, too, stay events", async (t) => {
   const times = { start: 1, end: 2 };
   const records = [
     { type: "invoke", process: 0, f: "read", value: null, ...times },
@@ -210,8 +209,9 @@ Deno.test("intervals: events that have other times, too, stay events", async () 
     "0 invoke read null",
     "0 ok read 3",
   ]);
-  assert.match(
-    await faultOf(
+  await wording.rejects(
+    t,
+    readText(
       jsonLines(
         [{ process: 1, f: "read", ...times }, records[0]].map((
           { end: _, ...it },
@@ -219,7 +219,7 @@ Deno.test("intervals: events that have other times, too, stay events", async () 
         ) => i === 0 ? { ...it, end: 2 } : { ...it, start: null }),
       ),
     ),
-    /^line 2: the record is not a whole operation/,
+    refusalAt(2),
   );
 });
 

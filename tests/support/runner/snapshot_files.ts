@@ -83,6 +83,7 @@ export const snapshotFiles: Record<string, () => Promise<{ default: string }>> =
   "tests/snapshots/workbench/search/machine_guard_test.snap": () => import("../../../tests/snapshots/workbench/search/machine_guard_test.snap", { with: { type: "text" } }),
   "tests/snapshots/workbench/search/seed_progress_test.snap": () => import("../../../tests/snapshots/workbench/search/seed_progress_test.snap", { with: { type: "text" } }),
   "tests/snapshots/workbench/search/shards/auto_shard_test.snap": () => import("../../../tests/snapshots/workbench/search/shards/auto_shard_test.snap", { with: { type: "text" } }),
+  "tests/snapshots/workbench/store/figures_test.snap": () => import("../../../tests/snapshots/workbench/store/figures_test.snap", { with: { type: "text" } }),
   "tests/snapshots/workbench/store/jepsen_run_test.snap": () => import("../../../tests/snapshots/workbench/store/jepsen_run_test.snap", { with: { type: "text" } }),
   "tests/snapshots/workbench/store/store_test.snap": () => import("../../../tests/snapshots/workbench/store/store_test.snap", { with: { type: "text" } }),
   "tests/snapshots/workbench/store/trace_test.snap": () => import("../../../tests/snapshots/workbench/store/trace_test.snap", { with: { type: "text" } }),

@@ -208,8 +208,10 @@ Deno.test("machine guard: the machine's clocks, timers and chance are refused, h
       try {
         access();
         wrong.push(name + " is allowed");
-      } catch ({ message }) {
-        const isRefused = message.startsWith(name + " is the machine's");
+      } catch (error) {
+        const { message } = error;
+        const isRefused = error.name === "MachineAccess" &&
+          message.includes(name);
         if (!isRefused) wrong.push(name + ": " + message);
       }
     }

@@ -5,6 +5,9 @@ import {
   testArguments,
 } from "../../../workbench/workloads/challenges.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const measured = {
   msgsPerOp: 31.5,
@@ -15,21 +18,22 @@ const measured = {
 const settings = (challenge: string) =>
   parseTestOptions(testArguments(select([challenge])[0], "short", "x"));
 
-Deno.test("figures: those of 3d stand beside fly.io's limits and the best published", () => {
+Deno.test("figures: those of 3d stand beside fly.io's limits and the best published", (t) => {
   const figures = figuresOf(measured, settings("3d"));
   assert.deepEqual(
-    figures.map(({ name, beside }) => [
-      name,
+    figures.map(({ value, beside }) => [
+      value,
       ...beside.map((it) => `${it.challenge} ${it.asked} ${it.best}`),
     ]),
     [
-      ["messages between servers", "3d 30 14.73", "3e 20 1.92"],
-      ["median latency"],
-      ["highest latency"],
-      ["median until stable", "3d 400 78", "3e 1000 764"],
-      ["longest until stable", "3d 600 102", "3e 2000 1087"],
+      [31.5, "3d 30 14.73", "3e 20 1.92"],
+      [1],
+      [2],
+      [300, "3d 400 78", "3e 1000 764"],
+      [700, "3d 600 102", "3e 2000 1087"],
     ],
   );
+  wording.assert(t, figures.map(({ name }) => name).join("\n"));
 });
 
 Deno.test("figures: a run that is no challenge's is held against nothing", () => {

@@ -58,7 +58,7 @@ Deno.test("processes: a line that is no JSON is shown, with the node's name", as
 });
 
 Deno.test("processes: JSON that is no message is shown with what is expected", async () => {
-  assertMentions(errorOf(await bad("envelope")), "{src: string");
+  assertMentions(errorOf(await bad("envelope")), '{"src": "n0"}', "{src:");
 });
 
 for (const kind of ["extra", "blank"]) {
