@@ -448,7 +448,7 @@ for (
     assert.equal(valid, false);
     assert.ok(workload.asMaelstrom);
     const types = findings.map(({ type }) => type);
-    assert.deepEqual(types.filter((type) => type !== "never-ok"), [
+    assert.deepEqual(types.filter((type) => type !== "never-ok").toSorted(), [
       "malformed-answer",
       "malformed-reply",
     ]);
