@@ -11,9 +11,9 @@ import { findAgainstTime } from "./against_time.ts";
 import { type Cycle, findCycles, ofKeys, type RelName } from "./cycles.ts";
 import { type EdgeList, Graph } from "./graph.ts";
 
-/** Why one transaction comes before another, for a step of a cycle. */
+/** The reason for one dependency of a cycle. */
 export interface Reason {
-  /** Words, with the names of the two transactions. */
+  /** Formats the reason, given the names of the two transactions. */
   readonly words: (before: string, after: string) => string;
   readonly [detail: string]: unknown;
 }
@@ -28,10 +28,10 @@ interface Operations {
 /**
  * Adds the cycles of a graph to the anomalies.
  *
- * @param reason says why there is an edge of one of the relations ww, wr, rw
+ * @param reason returns the reason for a ww, wr or rw edge
  * @param asksCausality see {@linkcode findCycles}
  * @param isTimeOfKeys see {@linkcode findCycles}
- * @returns what is in doubt after that
+ * @returns the doubts that remain
  */
 export function addCycles(
   txns: Operations & { readonly count: number },
@@ -55,16 +55,16 @@ export function addCycles(
   return { isEmpty: edges.length === 0, isIncomplete };
 }
 
-/** Why a history without anomalies may be wrong all the same. */
+/** The reasons why a history without anomalies may still be invalid. */
 export interface Doubts {
   /** No dependency between transactions was found. */
   readonly isEmpty: boolean;
-  /** Whether a search was given up that might have found one more cycle. */
+  /** Whether a search was abandoned that might have found another cycle. */
   readonly isIncomplete: boolean;
 }
 
 /**
- * A cycle, told step by step.
+ * Returns the instance for a cycle, with the reason for each dependency.
  *
  * @param reason see {@linkcode addCycles}
  */
@@ -106,7 +106,7 @@ export function describe(
   };
 }
 
-/** What two transactions say of each other where one missed or foresaw it. */
+/** Summarizes a cycle of one read and one order of time. */
 function inShort(
   steps: readonly {
     readonly type: RelName;
@@ -120,13 +120,13 @@ function inShort(
   return isShort ? `\nIn short, ${why} before ${before} began.` : "";
 }
 
-/** A transaction, which is called `T1` if it is the first. */
+/** Returns the line that names a transaction, starting with `T1`. */
 export function introduce(op: ReturnType<typeof brief>, place: number): string {
   return `  T${place + 1} = op ${op.index} of ${who(op)}, ${op.type}: ` +
     show(op.value);
 }
 
-/** Of longer cycles nobody wants a picture. */
+/** The length of the longest cycle that gets a picture. */
 const PICTURED = 60;
 
 function pictured(
@@ -146,7 +146,7 @@ function pictured(
   };
 }
 
-/** Of many lines the first and the last ones. */
+/** Omits the middle of a long list of lines. */
 function elide(lines: readonly string[]): string[] {
   const most = 10;
   if (lines.length <= most) return [...lines];
@@ -156,7 +156,7 @@ function elide(lines: readonly string[]): string[] {
   );
 }
 
-/** Why an order of time holds; undefined of other relations. */
+/** Returns the reason for a session or real-time edge, and undefined for others. */
 export function timeReason(
   { ops, invocations }: Operations,
   before: number,

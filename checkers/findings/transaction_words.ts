@@ -1,5 +1,5 @@
 /**
- * What transactions did, as a person would say it.
+ * Describes the reads and writes, or sends and polls, of a transaction.
  *
  * @module
  */
@@ -7,7 +7,7 @@ import { sameJson } from "../util/json.ts";
 import { and, list, say, type Sentence } from "./sentence.ts";
 import { drawn, isNothing, nameOf } from "./words.ts";
 
-/** What a story is about: nothing else is said of long lists. */
+/** The keys and values that a finding is about. Long lists are reduced to them. */
 export interface Focus {
   readonly key?: unknown;
   /** @default the key */
@@ -18,7 +18,7 @@ export interface Focus {
 /** A read, a write, a send or a poll. */
 type MicroOperation = readonly [f: string, ...more: readonly unknown[]];
 
-/** Whether it is a list of reads and writes, or of sends and polls. */
+/** Checks whether a value is a list of reads and writes, or of sends and polls. */
 export const isTransaction = (
   value: unknown,
 ): value is readonly MicroOperation[] =>
@@ -27,10 +27,10 @@ export const isTransaction = (
     Array.isArray(it) && ["r", "w", "append", "send", "poll"].includes(it[0])
   );
 
-/** So many parts of a transaction are told, and so many messages of a poll. */
+/** The maximum number of parts of a transaction, or messages of a poll, to list. */
 const PARTS = 5;
 
-/** What a transaction did; if the story is about keys, what it did there. */
+/** Describes a transaction, limited to the keys in focus if it accesses any. */
 export function tellTransaction(
   all: readonly MicroOperation[],
   focus: Focus,
@@ -39,15 +39,15 @@ export function tellTransaction(
   const atKeys = all.filter(([f, name]) =>
     f === "poll" || keys.some((key) => sameJson(key, name))
   );
-  const parts = alike(atKeys.length > 0 ? atKeys : all)
+  const parts = groupAdjacent(atKeys.length > 0 ? atKeys : all)
     .map((some) => part(some, focus));
   return and(
     parts.length > PARTS ? [...parts.slice(0, PARTS), say`more`] : parts,
   );
 }
 
-/** Neighbours that do the same at the same key, together. */
-function alike(all: readonly MicroOperation[]): MicroOperation[][] {
+/** Groups adjacent micro-operations that have the same function and key. */
+function groupAdjacent(all: readonly MicroOperation[]): MicroOperation[][] {
   const groups: MicroOperation[][] = [];
   for (const it of all) {
     const [[f, key] = []] = groups.at(-1) ?? [];
@@ -81,7 +81,7 @@ function part(some: readonly MicroOperation[], focus: Focus): Sentence {
   }
 }
 
-/** @param answer by key, offsets and messages */
+/** @param answer the offsets and messages of each key */
 function polled(answer: unknown, { key, values }: Focus): Sentence {
   const logs = typeof answer === "object" && answer !== null
     ? Object.entries(answer)

@@ -1,8 +1,7 @@
 /**
- * A history of sends and polls as the kafka checker wants it: keys, messages
- * and operations as small integers, what was polled in flat lists. Time and
- * memory grow with the number of messages, never with their offsets: a log is
- * a sorted list of the offsets that are known to be in use.
+ * The compact form of a history of sends and polls. Keys, messages and operations are
+ * small integers, and polled messages are stored in flat lists. A log is a sorted
+ * list of the offsets in use, so time and memory do not depend on their size.
  *
  * @module
  */
@@ -15,10 +14,10 @@ import { IntList } from "../dependencies/graph.ts";
 import { Status, UncheckableError } from "../findings/anomalies.ts";
 import { shorten } from "../findings/words.ts";
 
-/** In place of the number of a message, operation or entry: there is none. */
+/** The placeholder for a missing message, operation or entry. */
 export const NONE = -1;
 
-/** What a client asked for, and how it ended. */
+/** A client's request and its outcome. */
 export interface Call {
   readonly invocation: Op;
   /** The completion; the invocation if there is none. */
@@ -30,21 +29,21 @@ export interface Call {
   endRun: number;
 }
 
-/** Calls that say something about messages. */
+/** Checks whether a function sends or polls messages. */
 export const touchesMessages = (f: string): boolean =>
   f === "send" || f === "poll" || f === "txn";
 
-/** Calls that change what a client polls. */
+/** Checks whether a function changes the keys that a client polls. */
 export const assigns = (f: string): boolean =>
   f === "assign" || f === "subscribe";
 
-/** Whether an assignment begins anew; Jepsen's name for it has a `?`. */
+/** Checks whether an assignment restarts at offset 0. Jepsen's field ends in `?`. */
 export const seeksToBeginning = (op: Op): boolean =>
   op.seek_to_beginning === true || op["seek-to-beginning?"] === true;
 
 /**
- * Whether a call's partitions changed while it ran, as Kafka's consumers tell:
- * then what it polled of them need not be in one piece.
+ * Checks whether Kafka reassigned a partition during a call, in which case the polled
+ * messages need not be contiguous.
  */
 export function wasRebalanced({ op }: Call, key: string): boolean {
   const log = op["rebalance-log"];
@@ -61,9 +60,9 @@ type Pair = readonly [offset: Integer | null, message: unknown];
  * The logs behind a history.
  *
  * A *message* is a value of one key; messages of all keys are numbered
- * together, as are *entries*, the places in a log where a message is known to
- * stand. In a sound log there is one entry for each message. A *run* is what
- * one micro-operation did to one key: one message sent, or some polled.
+ * together, as are *entries*, the offsets at which messages are known to be. A
+ * correct log has one entry for each message. A *run* is the part of a
+ * micro-operation that concerns one key: one sent message, or several polled ones.
  */
 export class Logs {
   /** In the order of their invocation. */
@@ -90,7 +89,7 @@ export class Logs {
   // By entry.
   readonly messageAt = new IntList();
   readonly offsetAt: Integer[] = [];
-  /** Its place in its log, from 0, without gaps. */
+  /** The position of each entry in its log, from 0 and without gaps. */
   #rankAt = new Int32Array(0);
 
   // By run.
@@ -162,7 +161,7 @@ export class Logs {
       if (!Array.isArray(mop)) throw malformed(op);
       if (mop[0] === "send") {
         const key = this.#keyNumber(`${mop[1]}`);
-        // Some clients are told no offset, and show the message alone.
+        // Some clients get no offset and record only the message.
         const [offset, value]: Pair = isPair(mop[2]) ? mop[2] : [null, mop[2]];
         const m = this.#messageNumber(key, value);
         this.writer[m] = c;
@@ -217,7 +216,7 @@ export class Logs {
     return key;
   }
 
-  /** The number of a key by its name, if there is a message of it. */
+  /** Returns the number of a key, or NONE if no operation used it. */
   find(key: string): number {
     return this.#keyNumbers.get(key) ?? NONE;
   }
@@ -237,9 +236,9 @@ export class Logs {
   }
 
   /**
-   * Where messages stand, as polls and acknowledged sends say. Polls count even
-   * if their operation failed. A send of unknown fate counts if something that
-   * the same operation sent was polled: then all of it happened.
+   * Records the offsets that polls and acknowledged sends report. A poll counts even
+   * if its operation failed. An indeterminate send counts if any message of its
+   * operation was polled, because the whole operation then took effect.
    */
   #noteOffsets(): void {
     const { calls, messages, offsets, runIsSend, runStart } = this;
@@ -314,18 +313,18 @@ export class Logs {
 
   // ---- questions
 
-  /** The entries of a key, sorted by offset. */
+  /** Returns the entries of a key, sorted by offset. */
   log(key: number): Int32Array {
     return this.#log.subarray(this.#logStart[key], this.#logStart[key + 1]);
   }
 
-  /** Place of the first entry of a log whose offset is not below this one. */
+  /** Returns the index of a log's first entry at or after an offset. */
   placeOf(key: number, offset: Integer): number {
     const log = this.log(key);
     return countLeading(log.length, (i) => this.offsetAt[log[i]] < offset);
   }
 
-  /** All entries of a message. */
+  /** Returns all entries of a message. */
   entriesOf(message: number): Iterable<number> {
     const moved = this.moved.get(message);
     if (moved !== undefined) return moved.values();
@@ -333,12 +332,12 @@ export class Logs {
     return entry === NONE ? [] : [entry];
   }
 
-  /** The entry of a message: at this offset, if it stands at several. */
+  /** Returns the entry of a message, using the offset if it has several. */
   entryOf(message: number, offset: Integer): number {
     return this.moved.get(message)?.get(offset) ?? this.#entryOf[message];
   }
 
-  /** The call that sent or polled what is at place `i` of `messages`. */
+  /** Returns the call that sent or polled `messages[i]`. */
   callAt(i: number): Call {
     const { runCall, runStart } = this;
     const run = countLeading(runCall.length, (r) => runStart.at(r + 1) <= i);
@@ -390,17 +389,17 @@ export class Logs {
     return this.#rankAt[entry];
   }
 
-  /** The rank of the first entry of a message that has one. */
+  /** Returns the rank of the first entry of a message that has one. */
   firstRank(message: number): number {
     return this.#ends.get(message)?.[0] ?? this.#rankAt[this.#entryOf[message]];
   }
 
-  /** The rank of the last entry of a message that has one. */
+  /** Returns the rank of the last entry of a message that has one. */
   lastRank(message: number): number {
     return this.#ends.get(message)?.[1] ?? this.#rankAt[this.#entryOf[message]];
   }
 
-  /** It ended well, or else something that it sent was polled. */
+  /** Checks whether a call succeeded, or is indeterminate with a polled message. */
   mustHaveHappened({ status, firstRun, endRun }: Call): boolean {
     if (status === Status.ok) return true;
     if (status === Status.fail) return false;
@@ -413,7 +412,7 @@ export class Logs {
   }
 }
 
-/** Numbers for a key's messages: any JSON, but most often 1, 2, 3, ... */
+/** The numbers of a key's messages, which may be any JSON but are usually 1, 2, 3, ... */
 class MessageNumbers {
   readonly #ofIntegers: number[] = [];
   #ofOthers: Map<unknown, number> | undefined;
@@ -441,7 +440,7 @@ class MessageNumbers {
   }
 }
 
-/** What is the same for equal values only. */
+/** Returns a map key that only equal values share. */
 function nameOf(value: unknown): unknown {
   return typeof value === "object" && value !== null
     ? `\u0000${stringifyJson(value)}`
@@ -456,7 +455,7 @@ function isPair(value: unknown): value is Pair {
 
 function malformed(op: Op): UncheckableError {
   return new UncheckableError(
-    `op ${op.index} is no list of ["send", key, [offset, message]] and ` +
+    `op ${op.index} is not a list of ["send", key, [offset, message]] and ` +
       `["poll", {key: [[offset, message], ...]}]: ` +
       shorten(stringifyJson(op.value)),
   );

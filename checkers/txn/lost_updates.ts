@@ -1,6 +1,6 @@
 /**
- * Updates that were lost: of several transactions that replaced the same version,
- * all but one might as well not have been.
+ * Finds lost updates: several transactions replace the same version, so the effects
+ * of all but one are lost.
  *
  * @module
  */
@@ -17,8 +17,7 @@ import { NIL, type Transactions } from "./transactions.ts";
 /**
  * Adds transactions that read the same version of a register and then wrote it.
  *
- * @param isInitial whether reading nothing of a key tells that it had its first
- * state
+ * @param isInitial whether a read of null from a key returns its initial state
  */
 export function findLostUpdates(
   txns: Transactions,
@@ -47,24 +46,24 @@ export function findLostUpdates(
       const isNil = name >= versions;
       const key = keys[isNil ? name - versions : txns.keyOf[name]];
       const value = isNil ? null : txns.values[name];
-      const did = `read ${stringifyJson(value)} of key ` +
+      const action = `read ${stringifyJson(value)} of key ` +
         `${stringifyJson(key)} and then wrote it`;
-      return lostUpdate(group.map((t) => ops[t]), key, value, did);
+      return lostUpdate(group.map((t) => ops[t]), key, value, action);
     });
   }
 }
 
 /**
- * An update that was lost, in words.
+ * Returns the instance for a lost update.
  *
- * @param ops those that made it
- * @param value what they all read of the key
+ * @param ops the transactions that made the updates
+ * @param value the value that they all read
  */
 export function lostUpdate(
   ops: readonly Op[],
   key: unknown,
   value: unknown,
-  did: string,
+  action: string,
 ): Instance {
   const shown = ops.slice(0, 8);
   const names = shown.map((op) => `${op.index} ${show(op.value)}`);
@@ -72,7 +71,7 @@ export function lostUpdate(
     key,
     value,
     txns: shown.map(brief),
-    explanation: `Ops ${names.join(" and ")} all ${did}.`,
+    explanation: `Ops ${names.join(" and ")} all ${action}.`,
   };
 }
 

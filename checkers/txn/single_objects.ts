@@ -1,7 +1,7 @@
 /**
- * Transactions taken apart, for models of single objects. These don't say what a
- * transaction of several operations is. But however they are read, what it did to
- * each key, and each of its operations, must fit in their order.
+ * Splits transactions into parts, for the models of single objects. These models do
+ * not define transactions, but under any interpretation a transaction's accesses to
+ * each key, and its individual operations, must fit their order.
  *
  * | model        | what must have an order                                     |
  * | ------------ | ----------------------------------------------------------- |
@@ -22,9 +22,9 @@ import { type Transactions } from "./transactions.ts";
 
 interface Reading {
   readonly parts: "keys" | "operations";
-  /** What must hold of the parts. */
+  /** The model that the parts must satisfy. */
   readonly model: string;
-  /** What is found if it does not. */
+  /** The anomaly that a violation is reported as. */
   readonly anomaly: string;
 }
 
@@ -41,16 +41,16 @@ const readings: Readonly<Record<string, Reading>> = {
   },
 };
 
-/** These anomalies, which Elle does not look for. */
+/** These anomalies, each with the property that Elle ignores. */
 export const disorders: Readonly<Record<string, string>> = {
   "realtime-order-violation": "single keys in real time",
   "program-order-violation": "single reads and writes in their order",
 };
 
 /**
- * Adds what is wrong with the parts of transactions, if that model is asked for.
+ * Adds the anomalies of the parts, if a model of single objects is requested.
  *
- * @param judge what is wrong with transactions under a model
+ * @param judge returns the anomalies of transactions under a model
  */
 export function findDisorder(
   txns: Transactions,
@@ -60,7 +60,7 @@ export function findDisorder(
 ): void {
   const reading = readings[canonical(model)];
   if (reading === undefined) return;
-  const found = judge(takeApart(txns, reading.parts), reading.model);
+  const found = judge(split(txns, reading.parts), reading.model);
   const type = reading.anomaly;
   const prohibited = prohibitedAnomalies([reading.model]);
   for (const name of found.counts.keys()) {
@@ -75,8 +75,8 @@ export function findDisorder(
   }
 }
 
-/** Each part is a transaction of its own, at the same time as the others. */
-function takeApart(txns: Transactions, by: Reading["parts"]): Transactions {
+/** Turns each part into a transaction that is concurrent with the other parts. */
+function split(txns: Transactions, by: Reading["parts"]): Transactions {
   const { count, key, list, elements } = txns;
   const wholes = new IntList();
   const start = new IntList();

@@ -1,6 +1,6 @@
 /**
- * A history of transactions as the checkers want it: keys and values as small
- * integers, micro-operations in typed arrays.
+ * The compact form of a transactional history. Keys and values are small integers,
+ * and micro-operations are stored in typed arrays.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { countLeading } from "../util/count_leading.ts";
 import { IntList } from "../dependencies/graph.ts";
 import { shorten } from "../findings/words.ts";
 
-/** In place of a version: the state before the first write, or unknown. */
+/** The placeholder for the initial state, or for an unknown version. */
 export const NIL = -1;
 
 /**
@@ -32,7 +32,7 @@ export interface Transactions {
   readonly events: Int32Array;
   /** The micro-operations of `t` are `start[t]` .. `start[t+1]`. */
   readonly start: Int32Array;
-  /** 1 for a write, 0 for a read. Reads of other than ok ones mean nothing. */
+  /** 1 for a write, 0 for a read. Only the reads of ok transactions count. */
   readonly isWrite: Uint8Array;
   readonly key: Int32Array;
   /**
@@ -43,17 +43,17 @@ export interface Transactions {
   readonly list: Int32Array;
   readonly elements: Int32Array;
   readonly keys: readonly unknown[];
-  /** What a version is a version of, and its value. */
+  /** The key and the value of each version. */
   readonly keyOf: Int32Array;
   readonly values: readonly unknown[];
 }
 
-/** Whose it is, if the items of `t` are `starts[t]` .. `starts[t+1]`. */
+/** Returns the owner of an item, where the items of `t` are `starts[t]` .. `starts[t+1]`. */
 export function transactionOf(starts: Int32Array, item: number): number {
   return countLeading(starts.length - 1, (t) => starts[t + 1] <= item);
 }
 
-/** Numbers for JSON values, the same for equal ones. */
+/** Assigns the same number to equal JSON values. */
 class Interner {
   readonly #numbers = new Map<unknown, number>();
   constructor(private readonly add: (value: unknown) => number) {}
@@ -75,7 +75,7 @@ class Interner {
  * Reads the transactions of a history. Their micro-operations are reads, `r`,
  * and writes, called `write`.
  *
- * @throws {UncheckableError} if a value is no such transaction
+ * @throws {UncheckableError} if a value is not such a transaction
  */
 export function transactions(
   history: History,
@@ -181,15 +181,15 @@ export function transactions(
 function malformed(op: Op, write: string): UncheckableError {
   const value = write === "w" ? "value" : "[element, ...]";
   return new UncheckableError(
-    `op ${op.index} is no transaction of reads ["r", key, ${value}] and ` +
+    `op ${op.index} is not a transaction of reads ["r", key, ${value}] and ` +
       `writes ["${write}", key, ${write === "w" ? "value" : "element"}]: ` +
       shorten(stringifyJson(op.value)),
   );
 }
 
 /**
- * A key that is answered for another one of the same looks: keys 1 and "1" are
- * different ones, and which of them a node keeps is then anybody's guess.
+ * Rejects a reply that changes the type of a key. The keys 1 and "1" differ, so it
+ * would be unclear which one the node accessed.
  */
 function checkKeyTypes(asked: Op, answered: Op): void {
   if (!Array.isArray(asked.value) || !Array.isArray(answered.value)) return;
@@ -204,9 +204,11 @@ function checkKeyTypes(asked: Op, answered: Op): void {
       (looks(key) !== "" && Number(looks(key)) === Number(looks(other)));
     if (!isSame || canonicalJson(key) === canonicalJson(other)) continue;
     throw new UncheckableError(
-      `op ${asked.index} asks for the key ${stringifyJson(key)}, and op ` +
-        `${answered.index} answers for the key ${stringifyJson(other)}: does ` +
-        `the node change the type of keys?`,
+      `op ${asked.index} requests key ${
+        stringifyJson(key)
+      }, but its reply, op ` +
+        `${answered.index}, has key ${stringifyJson(other)}, which has ` +
+        `another type`,
     );
   }
 }

@@ -1,15 +1,15 @@
 /**
- * What a transaction did not see though its models say that it must: the rest
- * of another one of which it saw a part (fractured reads: Bailis et al.,
- * Scalable Atomic Visibility with RAMP Transactions, SIGMOD 2014), in any order
- * or only after it had seen that part (Bailis et al., Highly Available
- * Transactions, VLDB 2014), and what its session had written or seen before
- * (Terry et al., Session Guarantees for Weakly Consistent Replicated Data, PDIS
- * 1994).
+ * Finds writes that a transaction missed although its model requires it to see them:
  *
- * Elle leaves these to cycles, which only stronger models rule out. A session is
- * a process: it talks to one node and ends when the fate of an operation is
- * unknown.
+ * - the other writes of a transaction that it saw in part, either in any order
+ *   (fractured reads: Bailis et al., Scalable Atomic Visibility with RAMP
+ *   Transactions, SIGMOD 2014) or after seeing that part (Bailis et al., Highly
+ *   Available Transactions, VLDB 2014);
+ * - writes that its session made or saw earlier (Terry et al., Session Guarantees for
+ *   Weakly Consistent Replicated Data, PDIS 1994).
+ *
+ * Elle finds these only as cycles, which weak models allow. A session is a client. It
+ * uses one node, and ends with its first indeterminate operation.
  *
  * @module
  */
@@ -23,7 +23,7 @@ import {
 import { brief, show } from "../findings/words.ts";
 import { NIL, type Transactions } from "./transactions.ts";
 
-/** These anomalies, and what Maelstrom leaves out without them. */
+/** These anomalies, each with the property that Maelstrom ignores. */
 export const invisible: Readonly<Record<string, string>> = {
   "fractured-read": "transactions of which only a part is seen",
   "observed-transaction-vanishes":
@@ -34,8 +34,8 @@ export const invisible: Readonly<Record<string, string>> = {
 };
 
 /**
- * Whether an anomaly is of interest. Where the other anomaly that always comes
- * with it is prohibited too, that tells the same.
+ * Checks whether an anomaly must be searched for. That is unnecessary if `other`,
+ * which always accompanies it, is forbidden too.
  */
 export function asks(
   prohibited: ReadonlySet<string>,
@@ -45,34 +45,34 @@ export function asks(
   return prohibited.has(type) && !prohibited.has(other);
 }
 
-/** What is known of versions. */
+/** The known order of versions. */
 export interface Versions {
-  /** Whether reads show all that was ever written, as those of lists do. */
+  /** Whether a read contains all earlier writes, as a list does. */
   readonly isCumulative?: boolean;
-  /** Who wrote a version that others may see, or a negative number. */
+  /** Returns the writer of a visible version, or a negative number. */
   writerOf(version: number): number;
-  /** What others may see of a read: its version, or a list's elements. */
+  /** Returns the version of a read, or the elements of a list. */
   shownBy(read: number): Iterable<number>;
-  /** Whether a read certainly shows its key as it was before a version. */
+  /** Checks whether a read certainly returned a state that precedes a version. */
   misses(read: number, version: number): boolean;
 }
 
-/** Where a version comes from: the transaction that wrote or read it. */
+/** A version, with the transaction that wrote or read it. */
 interface Source {
   readonly txn: number;
   readonly version: number;
 }
 
-/** By key, what a process wrote and saw last. */
+/** The last version of each key that a client wrote, and the last that it read. */
 interface Session {
   readonly wrote: Map<number, Source>;
   readonly saw: Map<number, Source>;
 }
 
 /**
- * Adds such anomalies.
+ * Adds the anomalies of visibility.
  *
- * @param prohibited which ones are of interest, see {@linkcode asks}
+ * @param prohibited the forbidden anomalies. See {@linkcode asks}
  */
 export function findInvisible(
   txns: Transactions,
@@ -127,8 +127,8 @@ class Search {
   }
 
   /**
-   * By key the first read of it, if that came before a write, or shows more
-   * than what was written.
+   * Returns the first read of each key. For a register, it must precede the
+   * transaction's own writes.
    */
   #externalReads(t: number): Map<number, number> {
     const { start, isWrite, key } = this.txns;
@@ -187,7 +187,7 @@ class Search {
     });
   }
 
-  /** What is missed only after something of its transaction was seen. */
+  /** Finds writes that are missed after another write of their transaction was seen. */
   #findVanished(t: number): void {
     const { start, isWrite, key } = this.txns;
     const own = new Set<number>();
@@ -199,7 +199,7 @@ class Search {
     this.#findUnseen("observed-transaction-vanishes", t, reads, true);
   }
 
-  /** A read that misses a part of a transaction of which another shows some. */
+  /** Finds a read that misses a write of a transaction that another read observed. */
   #findUnseen(
     type: string,
     t: number,
@@ -246,8 +246,8 @@ class Search {
         writer,
         read,
         written,
-        `though it saw ${this.#value(shown)} of key ` +
-          `${this.#key(keyOf[shown])}: both were written by op ` +
+        `although it saw ${this.#value(shown)} of key ` +
+          `${this.#key(keyOf[shown])}. Both were written by op ` +
           `${ops[writer].index} ${show(ops[writer].value)}, which it must ` +
           `see as a whole or not at all.`,
         [keyOf[shown], keyOf[written]],

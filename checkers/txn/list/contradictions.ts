@@ -235,23 +235,23 @@ function commonFront(orders: Orders): number[] {
   return first.slice(0, length < 0 ? first.length : length);
 }
 
-/** The result, with what was chosen, and what Maelstrom would say. */
-export function tellChoice(
+/** Adds the chosen orders to a result, and Maelstrom's verdict if it differs. */
+export function withChoice(
   result: CheckResult,
   { keys, isLongestRight }: Choice,
 ): CheckResult {
   const { ignores = [] } = result.asMaelstrom ?? {};
   if (result.valid !== false) {
     const why = keys > 0
-      ? "which of reads that contradict each other is right"
-      : "that what has an unknown outcome may have been undone";
+      ? "which of several contradictory reads is right"
+      : "that indeterminate transactions may have been aborted";
     return {
       ...result,
       asMaelstrom: { valid: false, ignores: [...ignores, why] },
     };
   }
   if (!isLongestRight) return result;
-  const note = `The reads of ${keys} keys contradict each other: the longest ` +
-    `of each is taken to be right.`;
+  const note = `The reads of ${keys} keys contradict each other. The longest ` +
+    `read of each key is assumed to be right.`;
   return { ...result, notes: [...result.notes ?? [], note] };
 }

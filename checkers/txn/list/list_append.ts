@@ -29,7 +29,7 @@ import {
   keepCertainOrders,
   perhapsUndone,
   showsUndone,
-  tellChoice,
+  withChoice,
 } from "./contradictions.ts";
 import { consistentViews, decidedAbove, isOpen } from "./decisions.ts";
 import { checkOrders } from "./orders.ts";
@@ -109,7 +109,7 @@ class ListAppend {
     );
     const [model] = modelsOf(options);
     const open = doubts.isEmpty ? [] : this.#open(model, prohibited, edges);
-    const unseen = added.map((type) => [type, "appends that nobody saw"]);
+    const unseen = added.map((type) => [type, "appends that no read returned"]);
     const result = verdict(
       this.#anomalies,
       { history: txns.history, options, recheck },
@@ -127,10 +127,10 @@ class ListAppend {
       },
       { ...ours, ...Object.fromEntries(unseen) },
     );
-    return choice === undefined ? result : tellChoice(result, choice);
+    return choice === undefined ? result : withChoice(result, choice);
   }
 
-  /** The model, if nothing tells whether it holds. Adds what rules it out. */
+  /** Adds any further violations of a model. Returns the model if it is undecided. */
   #open(
     model: string,
     prohibited: ReadonlySet<string>,
@@ -163,7 +163,7 @@ class ListAppend {
     return holds ? [] : [friendly(name)];
   }
 
-  /** Where lists contradict each other, the longest ones may be wrong. */
+  /** Finds cycles. If reads contradict each other, the longest may be the wrong one. */
   #findCycles(
     prohibited: ReadonlySet<string>,
   ): { edges: EdgeList; doubts: Doubts; choice?: Choice } {
@@ -197,7 +197,7 @@ class ListAppend {
     const { count, start, isWrite, key, version, keys, values, status } =
       this.lists.txns;
     const edges = new EdgeList();
-    // Readers by what they saw last; by the key, if they saw nothing.
+    // Group readers by the last element that they saw, or by key if the list was empty.
     const saw = new IntList();
     const reader = new IntList();
     for (let t = 0; t < count; t++) {
@@ -228,7 +228,7 @@ class ListAppend {
     return edges;
   }
 
-  /** Why one transaction comes before another. */
+  /** Returns the reason for a dependency. */
   #reason(before: number, after: number, rel: RelName): Reason {
     const { start, isWrite, key, keys, version, values } = this.lists.txns;
     const text = (v: number) => stringifyJson(values[v]);
@@ -256,7 +256,7 @@ class ListAppend {
         "value'": values[v],
       };
       const since = this.lists.place[v] === UNSEEN
-        ? `, which no read showed yet`
+        ? `, which the longest read lacks`
         : "";
       if (rel === "ww") {
         if (previous === NIL || this.lists.writer[previous] !== before) {

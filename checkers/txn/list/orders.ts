@@ -1,5 +1,5 @@
 /**
- * Reads that contradict each other, and updates that do not build on each other.
+ * Finds list reads that contradict each other, dirty updates and lost updates.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import { type ListVersions, NOBODY, startsWith } from "./versions.ts";
 import { eachUpdate, lostUpdate } from "../lost_updates.ts";
 import { NIL, transactionOf } from "../transactions.ts";
 
-/** Adds what is wrong with the orders of versions. */
+/** Adds the anomalies in the order of versions. */
 export function checkOrders(lists: ListVersions, anomalies: Anomalies): void {
   const orders = new Orders(lists, anomalies);
   orders.findIncompatible();
@@ -24,7 +24,7 @@ class Orders {
     private readonly anomalies: Anomalies,
   ) {}
 
-  /** Of each key, all reads must be beginnings of the longest. */
+  /** Finds reads that are not a prefix of the longest read of their key. */
   findIncompatible(): void {
     const { count, start, isWrite, key, keys, list, elements, values, ops } =
       this.lists.txns;
@@ -42,7 +42,7 @@ class Orders {
             [...this.lists.read(read)].map((v) => values[v])
           );
           const other = transactionOf(start, longest);
-          // No list is longer than the longest: they part within this one.
+          // This list is not the longer one, so the two diverge within it.
           const place = [...this.lists.read(m)]
             .findIndex((v, i) => v !== elements[list[longest] + i]);
           return {
@@ -53,14 +53,14 @@ class Orders {
               `${stringifyJson(keys[k])}, and op ${ops[other].index} read ` +
               `${show(b)}: element ${place + 1} is ${
                 stringifyJson(a[place])
-              } in the one and ${stringifyJson(b[place])} in the other.`,
+              } in the first and ${stringifyJson(b[place])} in the second.`,
           };
         });
       }
     }
   }
 
-  /** Aborted appends that a committed one follows in the order of versions. */
+  /** Finds aborted appends that are followed by a committed one. */
   findDirtyUpdates(): void {
     const { keys, ops, status, values } = this.lists.txns;
     this.lists.orders.forEach((order, k) => {
@@ -86,9 +86,7 @@ class Orders {
             explanation:
               `Op ${ops[by].index} ${
                 show(ops[by].value)
-              } failed, and yet its append of ${
-                stringifyJson(values[first])
-              } ` +
+              } failed, but its append of ${stringifyJson(values[first])} ` +
               `to key ${stringifyJson(keys[k])} is part of the list to which ` +
               `op ${ops[writer].index} ${show(ops[writer].value)} appended ${
                 stringifyJson(values[v])
@@ -100,7 +98,7 @@ class Orders {
     });
   }
 
-  /** Transactions that read the same list and then appended to it. */
+  /** Finds transactions that read the same list and then appended to it. */
   findLostUpdates(): void {
     const { key, version, list } = this.lists.txns;
     /** Reads by their key, length and last element. */

@@ -1,5 +1,5 @@
 /**
- * Reads that miss what their own transaction had appended before.
+ * Finds reads that lack an earlier append of their own transaction.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { type Anomalies, Status } from "../../findings/anomalies.ts";
 import { brief, show } from "../../findings/words.ts";
 import { type ListVersions } from "./versions.ts";
 
-/** Adds the first one of each transaction. */
+/** Adds the first such read of each transaction. */
 export function findMissedAppends(
   lists: ListVersions,
   anomalies: Anomalies,
@@ -51,7 +51,7 @@ function add(
       value,
       element: values[missed],
       explanation: `Op ${ops[t].index} ${show(ops[t].value)} read ` +
-        `${show(value)} of key ${name}: it missed ${element}, which it had ` +
+        `${show(value)} from key ${name}. It missed ${element}, which it had ` +
         `appended itself.`,
     };
   });

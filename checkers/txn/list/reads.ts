@@ -1,5 +1,5 @@
 /**
- * What is wrong with the reads of single transactions.
+ * Finds anomalies in the list reads of individual transactions.
  *
  * @module
  */
@@ -14,10 +14,10 @@ import { type ListVersions, NOBODY, startsWith } from "./versions.ts";
 import { NIL } from "../transactions.ts";
 
 /**
- * Adds what single transactions must not have read, whatever others did.
+ * Adds the anomalies that do not depend on the order of transactions.
  *
- * @param isUndoneShown whether they may have read what was undone, so that what
- * has an unknown fate may be gone in part
+ * @param isUndoneShown whether the model allows reads of aborted writes, so that part
+ * of an indeterminate transaction may be absent
  */
 export function checkLists(
   lists: ListVersions,
@@ -57,15 +57,21 @@ class Check {
       seenIn[v] = m;
       const writer = this.lists.writer[v];
       if (writer === NOBODY) {
-        this.#bad("garbage-read", t, m, v, () => "which nobody ever appended");
+        this.#report(
+          "garbage-read",
+          t,
+          m,
+          v,
+          () => "which no transaction appended",
+        );
       } else if (status[writer] === Status.fail) {
-        this.#bad(
+        this.#report(
           "G1a",
           t,
           m,
           v,
           () =>
-            `which op ${ops[writer].index} appended, that failed: ${
+            `which the failed op ${ops[writer].index} appended: ${
               show(ops[writer].value)
             }`,
           writer,
@@ -86,13 +92,13 @@ class Check {
     if (last === NIL || this.lists.isIntermediate[last] === 0) return;
     const writer = this.lists.writer[last];
     if (writer === t) return;
-    this.#bad(
+    this.#report(
       "G1b",
       t,
       m,
       last,
       () =>
-        `and not what op ${ops[writer].index} ${
+        `but not the element that op ${ops[writer].index} ${
           show(ops[writer].value)
         } appended after it`,
       writer,
@@ -100,8 +106,8 @@ class Check {
   }
 
   /**
-   * What its transaction appended before an element comes before it. Only of
-   * what was undone may a part be gone.
+   * Checks that an element follows its transaction's earlier appends. Only those of
+   * an aborted transaction may be absent.
    */
   #checkOwnOrder(t: number, m: number, v: number, seenIn: Int32Array): void {
     const { status, ops, values } = this.lists.txns;
@@ -117,7 +123,7 @@ class Check {
       }
       if (before === NIL || seenIn[before] === m) return;
     }
-    this.#bad(
+    this.#report(
       "reordered-appends",
       t,
       m,
@@ -135,12 +141,12 @@ class Check {
     for (let m = start[t]; m < write; m++) {
       if (isWrite[m] === 1 || key[m] !== key[write]) continue;
       if (this.lists.read(m).includes(v)) {
-        this.#bad(
+        this.#report(
           "future-read",
           t,
           m,
           v,
-          () => "which it was to append only later",
+          () => "which it appended only later",
           t,
         );
         return;
@@ -148,13 +154,13 @@ class Check {
     }
   }
 
-  /** Reads must show what the same transaction read or appended before. */
+  /** Checks that each read reflects its transaction's earlier reads and appends. */
   #checkInternal(t: number): void {
     const { start, isWrite, key, version, list, elements, values } =
       this.lists.txns;
     for (let m = start[t]; m < start[t + 1]; m++) {
       if (isWrite[m] === 1) continue;
-      // What was appended since the read before, and that read.
+      // Find the previous read of the key, and the appends since then.
       const tail: number[] = [];
       let before = m - 1;
       for (; before >= start[t]; before--) {
@@ -188,7 +194,7 @@ class Check {
     }
   }
 
-  #bad(
+  #report(
     type: string,
     t: number,
     m: number,
@@ -209,7 +215,7 @@ class Check {
   #describe(
     t: number,
     m: number,
-    what: string,
+    problem: string,
     detail: Readonly<Record<string, unknown>>,
   ): Instance {
     const { ops, keys, key, values } = this.lists.txns;
@@ -221,7 +227,7 @@ class Check {
       ...detail,
       explanation: `Op ${ops[t].index} ${show(ops[t].value)} read ${
         show(value)
-      } of key ${stringifyJson(keys[key[m]])}: it ${what}.`,
+      } of key ${stringifyJson(keys[key[m]])}. It ${problem}.`,
     };
   }
 }

@@ -1,12 +1,11 @@
 /**
- * Snapshot isolation where appends were never seen.
+ * Decides snapshot isolation for lists with appends that no read returned.
  *
- * They come after all others, but in which order among each other nobody can
- * tell. Models that forbid cycles only are decided without it: take any order
- * that the rest allows. Under snapshot isolation, of two transactions that
- * append to the same key one ends before the other begins, which can be
- * impossible either way. So that is decided as for registers, with the order
- * that the lists show.
+ * Such appends follow all others, but their mutual order is unknown. Models that only
+ * forbid cycles can pick any order that the other dependencies allow. Under snapshot
+ * isolation, however, one of two transactions that append to the same key must end
+ * before the other begins, and both orders may be impossible. This case is therefore
+ * decided as for registers, given the order that the lists show.
  *
  * @module
  */
@@ -19,19 +18,19 @@ import { registersOf } from "../register/registers.ts";
 import { decideOrder } from "../register/strong.ts";
 import { NIL } from "../transactions.ts";
 
-/** What came of it. */
+/** The outcome of {@linkcode decideUnseen}. */
 export interface SnapshotDecision {
-  /** Models for which there is no verdict, each with why. */
+  /** The models without a verdict, each with the reason. */
   readonly undecided: readonly string[];
   /** The types of anomalies that were added. */
   readonly added: readonly string[];
 }
 
 /**
- * Decides that for lists that are right otherwise.
+ * Decides snapshot isolation for a history without other violations.
  *
- * @param edges all that is certain, with the orders of time that are asked for
- * @param prohibited what the models asked for rule out
+ * @param edges the certain dependencies, including the required orders of time
+ * @param prohibited the anomalies that the requested models forbid
  */
 export function decideUnseen(
   lists: ListVersions,
@@ -48,7 +47,7 @@ export function decideUnseen(
   const { txns } = lists;
   const happened = happenedOf(lists);
   if (!hasFreeOrder(lists, happened)) return nothing;
-  // If no cycle at all is there, even an order of transactions is.
+  // Without any cycle, the history is even serializable.
   const { ww, wr, rw, process, realtime } = Rel;
   const graph = Graph.of(txns.count, edges);
   const { sizes } = components(graph, ww | wr | rw | process | realtime);
@@ -69,7 +68,7 @@ export function decideUnseen(
   };
 }
 
-/** 1 for transactions that were acknowledged, or seen. */
+/** Returns 1 for each transaction that was acknowledged or observed. */
 export function happenedOf(lists: ListVersions): Uint8Array {
   const { count, start, isWrite, key, version, status } = lists.txns;
   const happened = status.map((it) => it === Status.ok ? 1 : 0);
@@ -84,7 +83,7 @@ export function happenedOf(lists: ListVersions): Uint8Array {
   return happened;
 }
 
-/** Whether two transactions made appends to one key that nobody saw. */
+/** Checks whether two transactions made unobserved appends to the same key. */
 function hasFreeOrder(lists: ListVersions, happened: Uint8Array): boolean {
   const { keys, keyOf, values } = lists.txns;
   const first = new Int32Array(keys.length).fill(NOBODY);

@@ -1,9 +1,8 @@
 /**
- * The versions of lists, and what they are known to come after.
+ * The versions of lists, and their order.
  *
- * A list shows the order of the appends that made it. So the longest read of a
- * key gives the order of its versions; appends that it does not show come
- * after it.
+ * A list records the order of its appends, so the longest read of a key gives the
+ * order of its versions. Appends that this read lacks come after it.
  *
  * @module
  */
@@ -13,20 +12,20 @@ import { NIL, type Transactions } from "../transactions.ts";
 import { type Versions } from "../visibility.ts";
 
 export const NOBODY = -1;
-/** The place of an element that the longest read does not show. */
+/** The position of an element that the longest read lacks. */
 export const UNSEEN = -1;
 
 export class ListVersions implements Versions {
   readonly isCumulative = true;
-  /** Who appended an element, whatever became of it. */
+  /** The transaction that appended each element, whatever its outcome. */
   readonly writer: Int32Array;
-  /** What its transaction appended to the key before, or NIL. */
+  /** The same transaction's previous append to the key, or NIL. */
   readonly ownBefore: Int32Array;
-  /** 1 for elements that their transaction appended more to. */
+  /** 1 for elements that are not their transaction's last append to the key. */
   readonly isIntermediate: Uint8Array;
-  /** Of each key the read that shows the most elements, or NIL. */
+  /** The longest read of each key, or NIL. */
   readonly longest: Int32Array;
-  /** An element's place in the longest read of its key. */
+  /** Each element's position in the longest read of its key. */
   readonly place: Int32Array;
   /** Each key's elements in order, without repetitions. */
   readonly orders: readonly number[][];
@@ -108,7 +107,7 @@ export class ListVersions implements Versions {
     }
   }
 
-  /** The elements that a read shows. */
+  /** Returns the elements of a read. */
   read(m: number): Int32Array {
     const { list, elements } = this.txns;
     return elements.subarray(list[m], list[m + 1]);
@@ -125,20 +124,20 @@ export class ListVersions implements Versions {
   misses(read: number, version: number): boolean {
     const { list } = this.txns;
     const place = this.place[version];
-    // Reads are beginnings of the longest; if not, that is told by itself.
+    // Each read is a prefix of the longest. Exceptions are reported separately.
     return place === UNSEEN || place >= list[read + 1] - list[read];
   }
 
-  /** Who appended an element, if that happened or may have. */
+  /** Returns the transaction that appended an element, unless it was aborted. */
   possibleWriter(v: number): number {
     const writer = this.writer[v];
     return writer !== NOBODY && this.isPossible[writer] === 1 ? writer : NOBODY;
   }
 
   /**
-   * Leaves out what has an unknown fate, as if it had been undone.
+   * Treats all indeterminate transactions as aborted.
    *
-   * @returns whether there is any
+   * @returns whether there are any
    */
   forgetUnknown(): boolean {
     const { status } = this.txns;
@@ -146,14 +145,14 @@ export class ListVersions implements Versions {
     return status.includes(Status.info);
   }
 
-  /** Takes another order of a key's elements to be right. */
+  /** Replaces the assumed order of a key's elements. */
   reorder(k: number, order: readonly number[]): void {
     for (const v of this.orders[k]) this.place[v] = UNSEEN;
     this.orders[k].splice(0, Infinity, ...order);
     order.forEach((v, i) => this.place[v] = i);
   }
 
-  /** What comes right before an append, or NIL for the empty list. */
+  /** Returns the element that precedes an append, or NIL for the empty list. */
   previous(v: number): number {
     const order = this.orders[this.txns.keyOf[v]];
     const place = this.place[v];
@@ -161,7 +160,7 @@ export class ListVersions implements Versions {
     return order[place === UNSEEN ? order.length - 1 : place - 1];
   }
 
-  /** The last append before one that happened, or may have; or NIL. */
+  /** Returns the closest earlier append that was not aborted, or NIL. */
   previousPossible(v: number): number {
     let before = this.previous(v);
     while (before !== NIL && this.possibleWriter(before) === NOBODY) {
@@ -171,7 +170,7 @@ export class ListVersions implements Versions {
   }
 }
 
-/** Whether the elements from `a` on begin with the `length` ones from `b` on. */
+/** Checks whether the `length` elements at `a` equal those at `b`. */
 export function startsWith(
   elements: Int32Array,
   a: number,

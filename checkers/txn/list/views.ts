@@ -88,8 +88,8 @@ export function hasConsistentView(
       return {
         key,
         words: (a: string, b: string) =>
-          `both appended to key ${name} what nobody saw: let ${a} be first, ` +
-          `for if ${b} is, there is such a cycle, too`,
+          `both made unobserved appends to key ${name}, and ${a} is assumed to be ` +
+          `first (the order with ${b} first also has such a cycle)`,
       };
     };
     anomalies.add(type, () => describe(txns, { type, steps: cycle }, why));

@@ -1,5 +1,5 @@
 /**
- * What is wrong with single reads of registers.
+ * Finds anomalies in individual reads of registers.
  *
  * @module
  */
@@ -14,12 +14,12 @@ import { NOBODY, type RegisterVersions } from "./versions.ts";
 import { NIL, type Transactions } from "../transactions.ts";
 
 /**
- * Adds what single transactions must not have read, and notes what happened and
- * which versions stand for the initial state.
+ * Adds the anomalies that do not depend on the order of transactions. Also records
+ * which transactions took effect and which versions represent the initial state.
  *
- * @param isOwnAsked whether to look for own writes that were missed; where a
- * transaction's reads must agree, too, that tells the same
- * @throws {UncheckableError} if what was read was written twice
+ * @param isOwnAsked whether to look for missed own writes, which `internal` already
+ * covers if the model forbids it
+ * @throws {UncheckableError} if a value that was read was written twice
  */
 export function checkRegisters(
   versions: RegisterVersions,
@@ -41,7 +41,7 @@ class Check {
     this.txns = versions.txns;
   }
 
-  /** What is wrong with single reads; and which transactions happened. */
+  /** Checks each read, and records which transactions took effect. */
   checkReads(): void {
     const { count, start, isWrite, key, version, status, keys } = this.txns;
     const state = new Int32Array(keys.length);
@@ -66,7 +66,7 @@ class Check {
     }
   }
 
-  /** Reads of what others wrote to a key that their transaction had written. */
+  /** Finds reads that do not return their own transaction's latest write. */
   findMissedOwnWrites(): void {
     const { count, start, isWrite, key, version, status } = this.txns;
     const own = new Map<number, number>();
@@ -95,12 +95,12 @@ class Check {
     if (writer !== NOBODY) this.versions.happened[writer] = 1;
     const isOwn = writer === t || overwriter === t;
     if (isOwn && !this.#hasWritten(t, m)) {
-      this.#bad("future-read", t, m, t, "which it wrote only later");
+      this.#report("future-read", t, m, t, "which it wrote only later");
     }
     if (writer === NOBODY && overwriter === NOBODY && aborted === NOBODY) {
       if (this.versions.canBeInitial(this.txns.values[v])) {
         this.versions.zeros.add(v);
-      } else {this.#bad(
+      } else {this.#report(
           "garbage-read",
           t,
           m,
@@ -111,17 +111,17 @@ class Check {
     // A transaction that read its own write observed no other transaction.
     if (this.#hasWritten(t, m)) return;
     if (aborted !== NOBODY) {
-      this.#bad("G1a", t, m, aborted, "which failed");
+      this.#report("G1a", t, m, aborted, "which failed");
     }
     if (overwriter !== NOBODY && overwriter !== t && overwriter !== writer) {
       if (status[overwriter] === Status.info) {
         this.versions.happened[overwriter] = 1;
       }
-      this.#bad("G1b", t, m, overwriter, "which then overwrote it");
+      this.#report("G1b", t, m, overwriter, "which then overwrote it");
     }
   }
 
-  /** Whether a transaction had written what it read. */
+  /** Checks whether a transaction wrote a value before reading it. */
   #hasWritten(t: number, m: number): boolean {
     const { start, isWrite, version } = this.txns;
     for (let i = start[t]; i < m; i++) {
@@ -130,7 +130,13 @@ class Check {
     return false;
   }
 
-  #bad(type: string, t: number, m: number, writer: number, why: string): void {
+  #report(
+    type: string,
+    t: number,
+    m: number,
+    writer: number,
+    why: string,
+  ): void {
     this.anomalies.add(type, () => {
       const { ops, keys, key, values, version } = this.txns;
       const op = ops[t];

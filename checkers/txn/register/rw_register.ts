@@ -3,8 +3,8 @@
  * (Kingsbury and Alvaro, Elle: Inferring isolation anomalies from experimental
  * observations, VLDB 2020).
  *
- * A write that its transaction overwrites is a version too, as in lists: who
- * read it and then wrote comes between the two writes (Berenson et al., A
+ * A write that its transaction overwrites is a version too, as in lists. A
+ * transaction that read it and then wrote lies between the two writes (Berenson et al., A
  * Critique of ANSI SQL Isolation Levels, SIGMOD 1995: P0, dirty writes).
  *
  * The order of a key's versions is known in part: the initial `null` comes
@@ -59,7 +59,7 @@ import { NIL, type Transactions } from "../transactions.ts";
 import { asks, findInvisible, invisible } from "../visibility.ts";
 import { inferredAnomalies } from "./weak_models.ts";
 
-/** What Elle leaves out where writes are not read before they are replaced. */
+/** The property that Elle ignores if writes are replaced without being read. */
 const unordered = "orders of writes that follow from what else was seen";
 const ofOrders = (types: readonly string[]) =>
   Object.fromEntries(types.map((type) => [type, unordered]));
@@ -101,14 +101,14 @@ function judge(
 
 class RwRegister {
   readonly #anomalies: Anomalies;
-  /** What committed transactions read of others, and their final writes. */
+  /** The external reads and the final writes of committed transactions. */
   readonly #reads = new Accesses();
   readonly #writes = new Accesses();
   /** Versions that transactions read before they wrote the same key. */
   readonly #replaced = new Accesses();
-  /** What they wrote in the end, in the same order. */
+  /** The final writes that replaced those versions, in the same order. */
   readonly #replacing = new IntList();
-  /** Overwritten versions that others read and replaced: no end of Elle's ww. */
+  /** The ww edges from intermediate versions, which Elle omits. */
   readonly #dirtyWrites = new EdgeList();
   private readonly txns: Transactions;
 
@@ -186,9 +186,8 @@ class RwRegister {
   }
 
   /**
-   * Decides what is left open: the cycles above are made of what is certain of
-   * single keys, and a model may be impossible for what follows from all of them
-   * together.
+   * Decides the models that no cycle has refuted. The cycles use only the certain
+   * order of each key, but all keys together may still rule a model out.
    */
   #decide(options: TxnOptions, prohibited: ReadonlySet<string>): Decision {
     if (this.#anomalies.hasAny(prohibited)) {
@@ -340,7 +339,7 @@ class RwRegister {
     return edges;
   }
 
-  /** The keys whose versions are in a circle. */
+  /** Returns 1 for each key whose versions form a cycle. */
   #findCyclicVersions(): Uint8Array {
     const { keys, keyOf, ops, values } = this.txns;
     const order = new EdgeList();
@@ -349,14 +348,14 @@ class RwRegister {
     }
     const isCyclic = new Uint8Array(keys.length);
     const graph = Graph.of(values.length, order);
-    for (const circle of cyclicComponents(components(graph, 1))) {
-      const k = keyOf[circle[0]];
+    for (const cycle of cyclicComponents(components(graph, 1))) {
+      const k = keyOf[cycle[0]];
       isCyclic[k] = 1;
       this.#anomalies.add("cyclic-versions", () => {
-        const writers = [...circle].map((v) => ops[this.versions.writer[v]]);
+        const writers = [...cycle].map((v) => ops[this.versions.writer[v]]);
         return {
           key: keys[k],
-          values: [...circle].map((v) => values[v]),
+          values: [...cycle].map((v) => values[v]),
           txns: writers.map(brief),
           explanation:
             `Each of these read a value of key ${
@@ -381,7 +380,7 @@ class RwRegister {
     return result;
   }
 
-  /** Why one transaction comes before another. */
+  /** Returns the reason for a dependency. */
   #reason(before: number, after: number, rel: RelName): Reason {
     const { keys } = this.txns;
     const found = (
@@ -436,7 +435,7 @@ class RwRegister {
           v2,
           (a, b) =>
             `${a} ${did} ${text(v)} of key ${name(k)}, and ${b}, which read ` +
-            `that, replaced it by ${text(v2)}`,
+            `that, replaced it with ${text(v2)}`,
         );
       }
     }

@@ -17,7 +17,7 @@ import { minimalCore } from "../solver/core.ts";
 import { decide } from "../solver/decide.ts";
 import { type Level, type Problem } from "../solver/problem.ts";
 import { prove, typeOfProof } from "../solver/prove.ts";
-import { Teller } from "../solver/explain_proof.ts";
+import { ProofFormatter } from "../solver/explain_proof.ts";
 import { type Transactions } from "../transactions.ts";
 
 /** What an order must respect beside the data. */
@@ -110,8 +110,8 @@ export function decideOrder(
         }
         const ofProof = typeOfProof(proof);
         const type = time === "key-realtime" ? ofKeys(ofProof) : ofProof;
-        const teller = new Teller(txns, registers, numbers);
-        anomalies.add(type, () => teller.tell(type, proof));
+        const formatter = new ProofFormatter(txns, registers, numbers);
+        anomalies.add(type, () => formatter.instance(type, proof));
         return [type];
       };
       return { holding, undecided, tell };

@@ -1,5 +1,5 @@
 /**
- * The versions of registers: who wrote them, and what is known of their order.
+ * The versions of registers, with their writers and their known order.
  *
  * @module
  */
@@ -20,22 +20,22 @@ export function isZeroValue(value: unknown): boolean {
 }
 
 export class RegisterVersions implements Versions {
-  /** Who wrote a version, committed or perhaps, as its final write. */
+  /** The successful or indeterminate transaction whose final write a version is. */
   readonly writer: Int32Array;
-  /** Who wrote a version, committed or not, and then overwrote it. */
+  /** The transaction that wrote a version and then overwrote it itself. */
   readonly overwriter: Int32Array;
   readonly aborted: Int32Array;
-  /** Another one that wrote a version, unless all who did so failed. */
+  /** A second writer of a version, unless all of its writers failed. */
   readonly second: Int32Array;
-  /** Who was the first to write a version, whatever came of it. */
+  /** The first writer of a version, whatever its outcome. */
   readonly first: Int32Array;
-  /** By version those that it replaced, where that makes no circle. */
+  /** The versions that each version replaced, for keys without cyclic versions. */
   readonly before = new Map<number, number[]>();
-  /** 1 for transactions that certainly happened; `checkRegisters` tells. */
+  /** 1 for transactions that certainly took effect. Set by `checkRegisters`. */
   readonly happened: Uint8Array;
-  /** 1 for keys to which null was written: to read it there tells nothing. */
+  /** 1 for keys to which null was written, so that a read of null is ambiguous. */
   readonly hasNulls: Uint8Array;
-  /** Versions that were read, nobody wrote, and are the initial state. */
+  /** Versions without a writer that were read and represent the initial state. */
   readonly zeros = new Set<number>();
 
   constructor(
@@ -68,12 +68,12 @@ export class RegisterVersions implements Versions {
     return shown !== version && this.#isBefore(shown, version);
   }
 
-  /** Whether null at a key is what was there before all writes. */
+  /** Checks whether a read of null from a key returns its initial state. */
   isInitial(key: number): boolean {
     return this.hasNulls[key] === 0;
   }
 
-  /** Whether a version came from another one by reads and writes after them. */
+  /** Checks whether a chain of read-then-write updates leads from one version to another. */
   #isBefore(early: number, late: number): boolean {
     const seen = new Set([late]);
     for (const version of seen) {
@@ -89,13 +89,13 @@ export class RegisterVersions implements Versions {
     return version === NIL ? null : this.txns.values[version];
   }
 
-  /** Who wrote a version, if that is known and it was committed. */
+  /** Returns the writer of a version that others may read, if it is known. */
   seenWriter(version: number): number | undefined {
     if (this.writer[version] !== NOBODY) return this.writer[version];
     return this.zeros.has(version) ? INITIAL : undefined;
   }
 
-  /** What was replaced by what, as far as that is certain. */
+  /** Yields the pairs of writers of which one certainly replaced the other. */
   *replaced(): Generator<Replaced> {
     for (const [version, all] of this.before) {
       const after = this.writer[version];
@@ -138,7 +138,7 @@ export class RegisterVersions implements Versions {
     }
   }
 
-  /** Whether one of them failed or not: a read can't tell them apart. */
+  /** Records a writer. A read cannot distinguish two writers, even if one failed. */
   #noteWriter(v: number, t: number): void {
     const { status } = this.txns;
     const first = this.first[v];

@@ -1,5 +1,5 @@
 /**
- * Proofs that transactions have no order, in words.
+ * Formats a proof that transactions have no valid order.
  *
  * @module
  */
@@ -14,16 +14,16 @@ import { NIL, type Transactions } from "../transactions.ts";
 import { type Edge } from "./problem.ts";
 import { cyclesOf, type Proof, stepOf } from "./prove.ts";
 
-/** Tells a proof, as `T1`, `T2`, ... */
-export class Teller {
+/** Formats a proof, with transactions named `T1`, `T2`, ... */
+export class ProofFormatter {
   constructor(
     private readonly txns: Transactions,
     private readonly registers: Registers,
-    /** By number in the proof. */
+    /** The number in `registers` of each transaction in the proof. */
     private readonly numbers: readonly number[],
   ) {}
 
-  tell(type: string, proof: Proof): Instance {
+  instance(type: string, proof: Proof): Instance {
     const [cycle] = cyclesOf(proof).toSorted((a, b) => a.length - b.length);
     const ops = this.numbers.map((_, i) => this.#op(i));
     return {
@@ -51,7 +51,7 @@ export class Teller {
   #lines({ inferred, end }: Proof, indent: string): string[] {
     const lines = inferred.flatMap(({ pair: [a, b], otherwise }) => [
       `${indent}- ${this.#name(a)} wrote key ${this.#sharedKey(a, b)} before ` +
-      `${this.#name(b)} did; were it the other way round:`,
+      `${this.#name(b)} did, because otherwise:`,
       ...this.#cycle(otherwise, `${indent}  `),
     ]);
     if ("cycle" in end) return [...lines, ...this.#cycle(end.cycle, indent)];
@@ -97,7 +97,7 @@ export class Teller {
       ? `${a} wrote ${shown} to key ${name} before ${b} wrote ${replaced}`
       : value === null
       ? `${a} read the initial null of key ${name}, and ${b} wrote ${replaced}`
-      : `${a} read ${shown} of key ${name}, which ${b} replaced by ${replaced}`;
+      : `${a} read ${shown} of key ${name}, which ${b} replaced with ${replaced}`;
     return {
       operation,
       kind: rel,
@@ -108,7 +108,7 @@ export class Teller {
     };
   }
 
-  /** What a reader saw of a key that another one wrote after that. */
+  /** Returns the value that a reader saw of a key before another transaction wrote it. */
   #readBefore({ from, to, given }: Edge, key: number): unknown {
     const { readStart, readKey, readFrom } = this.registers;
     const t = this.numbers[from];
@@ -126,7 +126,7 @@ export class Teller {
     return this.#valueOf(this.#txn(t), key);
   }
 
-  /** What a transaction wrote to a key in the end. */
+  /** Returns a transaction's final write to a key. */
   #valueOf(t: number, k: number): unknown {
     const { start, isWrite, key, version, values } = this.txns;
     for (let m = start[t + 1] - 1; m >= start[t]; m--) {
@@ -137,7 +137,7 @@ export class Teller {
     return null;
   }
 
-  /** A key that both of two transactions wrote. */
+  /** Finds a key that both transactions wrote. */
   #shared(a: number, b: number): number {
     const { writeStart, writeKey } = this.registers;
     const keys = (t: number) =>

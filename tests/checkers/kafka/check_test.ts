@@ -495,10 +495,8 @@ Deno.test("kafka: start-skip, a first poll that does not begin where it was to",
   );
   wording.assert(t, text);
   const { asMaelstrom } = check(...events({ seek_to_beginning: true }, 2));
-  assert.deepEqual(asMaelstrom, {
-    valid: true,
-    ignores: ["where a client's first poll begins"],
-  });
+  assert.equal(asMaelstrom?.valid, true);
+  wording.assert(t, asMaelstrom?.ignores.join("\n"));
   assertFound(["start-skip"], ...events({ committed: {} }, 1));
   assertFound(["start-skip"], ...events({ committed: { k: 0 } }, 2));
   assertValid(...events({ seek_to_beginning: true }, 0));

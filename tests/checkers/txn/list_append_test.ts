@@ -600,17 +600,15 @@ Deno.test('list-append: a reply for key "1" instead of key 1 cannot be checked',
   wording.assert(t, result.explanation?.[0]);
 });
 
-Deno.test("list-append: Maelstrom does not order appends that nobody saw", () => {
+Deno.test("list-append: Maelstrom does not order appends that nobody saw", (t) => {
   const result = check(
     "snapshot-isolation",
     `
     append y 1, r x _
     r y _, r x _, append y 2, append x 1`,
   );
-  assert.deepEqual(result.asMaelstrom, {
-    valid: true,
-    ignores: ["appends that nobody saw"],
-  });
+  assert.equal(result.asMaelstrom?.valid, true);
+  wording.assert(t, result.asMaelstrom?.ignores.join("\n"));
 });
 
 /** Write cycles if the longest list of x is right, and none if the other is. */
@@ -623,16 +621,14 @@ const eitherList = `
     r x [2 1]
     r y [2 1]`;
 
-Deno.test("list-append: where reads contradict each other, Maelstrom takes the longest to be right", () => {
+Deno.test("list-append: where reads contradict each other, Maelstrom takes the longest to be right", (t) => {
   const longest = check(
     "read-uncommitted",
     eitherList,
   );
   assert.equal(longest.valid, true);
-  assert.deepEqual(longest.asMaelstrom, {
-    valid: false,
-    ignores: ["which of reads that contradict each other is right"],
-  });
+  assert.equal(longest.asMaelstrom?.valid, false);
+  wording.assert(t, longest.asMaelstrom?.ignores.join("\n"));
   const reordered = check(
     "read-uncommitted",
     `
@@ -640,10 +636,8 @@ Deno.test("list-append: where reads contradict each other, Maelstrom takes the l
     append x 3
     r x [2 1 3]`,
   );
-  assert.deepEqual(reordered.asMaelstrom, {
-    valid: true,
-    ignores: ["whether a transaction's own appends are in order"],
-  });
+  assert.equal(reordered.asMaelstrom?.valid, true);
+  wording.assert(t, reordered.asMaelstrom?.ignores.join("\n"));
 });
 
 Deno.test("list-append: reads that contradict each other do not rule out more than is certain", () => {

@@ -352,10 +352,8 @@ Deno.test("rw-register: Maelstrom finds no write cycle of overwritten writes, an
     r x 1, w x 2`,
   );
   assert.equal(dirty.valid, false);
-  assert.deepEqual(dirty.asMaelstrom, {
-    valid: true,
-    ignores: ["cycles of writes that were then overwritten"],
-  });
+  assert.equal(dirty.asMaelstrom?.valid, true);
+  wording.assert(t, dirty.asMaelstrom?.ignores.join("\n"));
   wording.assert(t, dirty.explanation?.[0]);
   const also = check(
     "read-uncommitted",
