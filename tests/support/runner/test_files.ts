@@ -94,6 +94,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/cycles_test.ts": () => import("../../../tests/cycles_test.ts"),
   "tests/docs_test.ts": () => import("../../../tests/docs_test.ts"),
   "tests/echo_test.ts": () => import("../../../tests/echo_test.ts"),
+  "tests/evidence/coincidences_test.ts": () => import("../../../tests/evidence/coincidences_test.ts"),
   "tests/evidence/slowest_test.ts": () => import("../../../tests/evidence/slowest_test.ts"),
   "tests/evidence/verify_test.ts": () => import("../../../tests/evidence/verify_test.ts"),
   "tests/golden_test.ts": () => import("../../../tests/golden_test.ts"),

@@ -65,7 +65,14 @@ export class Carriers {
     this.origins = originsOf(run);
     const candidates = this.#arrivals(run);
     for (const message of this.#messages) {
+      const seen = new Set<string>();
       visitScalars(message, (value, field) => {
+        // A map that repeats a number holds counters, as a version vector does.
+        const entry = `${field} ${value}`;
+        if (field.includes(ANY_KEY) && seen.has(entry)) {
+          this.#otherFields.add(field);
+        }
+        seen.add(entry);
         const arrival = candidates.get(message.from)?.get(value) ?? Infinity;
         if (arrival > message.sent + ROUNDING) this.#otherFields.add(field);
       });
@@ -155,6 +162,9 @@ function originsOf({ operations }: RunDocument): Map<ValueText, Operation> {
 }
 
 const NUMERIC_KEY = /^-?\d+$/;
+/** A key that is data, such as a node's name. All such keys count as one field. */
+const DATA_KEY = /\d/;
+const ANY_KEY = "*";
 
 /** Visits each scalar and numeric key of a payload, with the path of its field. */
 function visitScalars(
@@ -170,9 +180,8 @@ function visitScalars(
       return;
     }
     for (const [key, field] of Object.entries(data)) {
-      const isNumeric = NUMERIC_KEY.test(key);
-      if (isNumeric) visit(key, `${path}{}`);
-      walk(field, isNumeric ? `${path}.*` : `${path}.${key}`);
+      if (NUMERIC_KEY.test(key)) visit(key, `${path}{}`);
+      walk(field, DATA_KEY.test(key) ? `${path}.${ANY_KEY}` : `${path}.${key}`);
     }
   };
   walk(payload, type);
