@@ -209,7 +209,7 @@ function proveConflict<State, Operation>(
   const cases = explainByCases(subject, violation, conflict) ??
     explainByCases(subject, violation, involved);
   if (cases !== undefined) return cases;
-  const anyOthers = "whichever other operations took effect";
+  const anyOthers = "even with any other operations that may have taken effect";
   if (involved.length > MAX_NAMED) {
     const remark =
       say`No order allows all ${conflict.length} operations below, ${anyOthers}.`;

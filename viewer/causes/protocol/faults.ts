@@ -85,6 +85,6 @@ export function blameFaults(
       text: say`${requests} depended on a message ${clause}.`,
       facts: steps.flatMap(({ facts = [] }) => facts),
     },
-    steps: inOrder([...steps, ...failureSteps(failure)]),
+    steps: inOrder([...failureSteps(failure), ...steps]),
   };
 }

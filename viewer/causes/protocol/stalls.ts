@@ -69,7 +69,8 @@ function findCycle(
     (traffic.isUnanswered(request) ||
       (traffic.replyTo(request)?.sent ?? -Infinity) >=
         deadline - MIN_DEADLOCK / 2) &&
-    !wasDown(traffic, request, deadline) && isHeldUp(traffic, request);
+    !wasDown(traffic, request, deadline) &&
+    !lostExchange(traffic, request.to, deadline) && isHeldUp(traffic, request);
   const visited = new Set<string>();
   const extend = (
     path: readonly Message[],
@@ -90,6 +91,18 @@ function findCycle(
       .find((cycle) => cycle !== undefined);
   };
   return extend([], message);
+}
+
+/** Checks whether a node may be waiting because a request or its reply was dropped. */
+function lostExchange(
+  traffic: Traffic,
+  node: string,
+  deadline: number,
+): boolean {
+  return sentDuring(traffic.journal.sentBy(node), 0, deadline).some((message) =>
+    isRequest(message) &&
+    (message.isDropped || traffic.replyTo(message)?.isDropped)
+  );
 }
 
 function wasDown(
