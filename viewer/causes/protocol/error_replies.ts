@@ -100,7 +100,7 @@ export function rejectionBugs(
   });
 }
 
-/** What a node should do with an error of a key-value service. */
+/** The remedy for each error of a key-value service. */
 const ADVICE: ReadonlyMap<unknown, string> = new Map([
   [
     ErrorCode.keyDoesNotExist,

@@ -142,7 +142,9 @@ function isRelevant(
   if (concerned.some((failure) => affected.has(failure))) return true;
   const isLoop = type === "error-loop" || type === "forwarding-loop";
   if (finding.type === "error") {
-    return finding.called !== "crash" && isLoop && endsInFlood(traffic);
+    if (finding.called === "crash") return false;
+    const isAtStartup = type === "exception" && run.operations.length === 0;
+    return isAtStartup || isLoop && endsInFlood(traffic);
   }
   if (LIVENESS_TYPES.has(finding.type)) return isLoop;
   const value = lostValueOf(run, finding);

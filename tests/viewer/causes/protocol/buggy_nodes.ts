@@ -145,6 +145,11 @@ export const throwsHarmlessly = broadcaster(sendToPeers, (node, values) => {
   node.every(333, explode);
 });
 
+/** Answers `init` from a timer, which throws first. */
+export const throwsBeforeReady: Program = (node) => {
+  node.onInit(() => new Promise(() => node.after(2000, explode)));
+};
+
 export const throwsAtStart: Program = explode;
 
 /** Holds one lock both while it waits for its peers and while it serves them. */

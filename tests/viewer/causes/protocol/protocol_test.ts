@@ -146,6 +146,7 @@ for (
     ["a client's handler", nodes.throwsInHandler],
     ["a peer's handler", nodes.throwsInPeerHandler],
     ["a timer", nodes.throwsInTimer],
+    ["the initialization", nodes.throwsBeforeReady],
     ["the program's function", nodes.throwsAtStart],
   ] as const
 ) {
