@@ -184,6 +184,13 @@ const cases: readonly Case[] = [
     cause: "lost-update",
   },
   {
+    name: "lost updates among many concurrent adds",
+    program: readThenWrite,
+    flags:
+      "-w g-counter --node-count 3 --concurrency 5n --rate 600 --latency 5",
+    cause: "lost-update",
+  },
+  {
     name: "lost updates that do not account for the error",
     program: counterInStore(overwrite, { bias: -1000 }),
     flags: `${COUNTER} --latency 20`,

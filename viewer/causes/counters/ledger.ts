@@ -71,7 +71,36 @@ export function ledgerOf(
     const add = matcher.unappliedAdd(attempt);
     if (add !== undefined) omissions.set(add, { add, attempt });
   }
-  return { entries, omissions: [...omissions.values()] };
+  const matched = new Set([
+    ...entries.map(({ add }) => add),
+    ...omissions.keys(),
+  ]);
+  const unmatched = adds.filter((add) =>
+    isAcknowledged(add) && !matched.has(add)
+  );
+  return {
+    entries: withoutFalseRepeats(entries, unmatched),
+    omissions: [...omissions.values()],
+  };
+}
+
+/**
+ * Reassigns apparent repetitions to equal adds that no update was matched with.
+ * Concurrent adds of the same amount are easily mistaken for each other.
+ */
+function withoutFalseRepeats(
+  entries: readonly Entry[],
+  unmatched: readonly Add[],
+): Entry[] {
+  const spare = Map.groupBy(unmatched, nodeAndAmount);
+  return entries.map((entry) => {
+    const add = entry.repeats && spare.get(nodeAndAmount(entry.add))?.shift();
+    return add === undefined ? entry : { ...entry, add, repeats: undefined };
+  });
+}
+
+function nodeAndAmount({ node, value }: Pick<Add, "node" | "value">): string {
+  return `${node} ${value}`;
 }
 
 /** Returns the sum that a stored value stands for. A missing key counts as 0. */
@@ -84,10 +113,11 @@ class Matcher {
   readonly #adds: ReadonlyMap<string, readonly Add[]>;
   readonly #reads = new Map<string, StoreRequest[]>();
   readonly #applied = new Map<Add, Entry>();
+  readonly #usedReads = new Set<StoreRequest>();
   readonly #omitted = new Set<Add>();
 
   constructor(adds: readonly Add[]) {
-    this.#adds = Map.groupBy(adds, ({ node, value }) => `${node} ${value}`);
+    this.#adds = Map.groupBy(adds, nodeAndAmount);
   }
 
   addRead(read: StoreRequest): void {
@@ -98,22 +128,20 @@ class Matcher {
   /** Returns the entry for a successful update. */
   match(update: StoreRequest): Entry | undefined {
     const bases = update.type === "cas" ? [undefined] : this.#bases(update);
+    let best: Entry | undefined;
     for (const basis of bases) {
       const base = amountOf(basis === undefined ? update.from : basis.value);
-      const delta = amountOf(update.value) - base;
-      const add = this.#choose(basis ?? update, delta);
+      const add = this.#choose(basis ?? update, amountOf(update.value) - base);
       if (add === undefined) continue;
-      const entry: Entry = {
-        add,
-        update,
-        basis,
-        overwritten: amountOf(update.previous?.value) - base,
-        repeats: this.#applied.get(add),
-      };
-      this.#applied.set(add, entry);
-      return entry;
+      const repeats = this.#applied.get(add);
+      if (best !== undefined && repeats !== undefined) continue;
+      const overwritten = amountOf(update.previous?.value) - base;
+      best = { add, update, basis, overwritten, repeats };
+      if (repeats === undefined) break;
     }
-    return undefined;
+    if (best !== undefined) this.#applied.set(best.add, best);
+    if (best?.basis !== undefined) this.#usedReads.add(best.basis);
+    return best;
   }
 
   /** Returns the acknowledged, unapplied add that a rejected `cas` was for. */
@@ -128,17 +156,20 @@ class Matcher {
     return add;
   }
 
-  /** Returns the reads that a node had received before a write, latest first. */
+  /** Returns the reads that a node had received before a write, likeliest first. */
   #bases({ node, location, request }: StoreRequest): StoreRequest[] {
     return (this.#reads.get(`${node} ${location}`) ?? [])
       .slice(-MAX_CANDIDATES)
       .filter(({ reply }) => reply.ended <= request.sent + ROUNDING)
-      .sort((a, b) => b.reply.ended - a.reply.ended || b.reply.id - a.reply.id);
+      .sort((a, b) =>
+        Number(this.#usedReads.has(a)) - Number(this.#usedReads.has(b)) ||
+        b.reply.ended - a.reply.ended || b.reply.id - a.reply.id
+      );
   }
 
   /** Returns the latest adds of an amount that began before a request was sent. */
   #candidates({ node, request }: StoreRequest, delta: number): Add[] {
-    const adds = this.#adds.get(`${node} ${delta}`) ?? [];
+    const adds = this.#adds.get(nodeAndAmount({ node, value: delta })) ?? [];
     const count = countLeading(
       adds.length,
       (i) => adds[i].start <= request.sent + ROUNDING,
