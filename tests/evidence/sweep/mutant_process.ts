@@ -10,6 +10,11 @@ import { runCase } from "../../corpus/run_case.ts";
 import { addTally, emptyTally, verifyRun } from "./tally.ts";
 
 const [name, script, flags, ...seeds] = Deno.args;
+// As in `simulate`, a mutant's unhandled rejection does not end the process.
+addEventListener("unhandledrejection", (event) => {
+  event.preventDefault();
+  console.error(`${name}: unhandled rejection: ${event.reason}`);
+});
 const url = new URL(`../../../${script}`, import.meta.url);
 const subject = runCase(
   name,
