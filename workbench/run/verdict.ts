@@ -17,6 +17,7 @@ import {
   combine,
   type Validity,
   withStricterFindings,
+  worst,
 } from "../../checkers/result.ts";
 import { isTimeout, summarizeFailures } from "../../checkers/run/failures.ts";
 import { countFaults } from "../../checkers/run/faults.ts";
@@ -105,7 +106,12 @@ export function judgeAgain(
 ): TestResult {
   const checks = checkRun(options, history, checked, neverOk);
   const all = overall(checks);
-  const before = overall(result);
+  // Stored parts have Maelstrom's fields, so they cannot be passed to `combine`.
+  const stored = [result.workload, result.availability, result.stats];
+  const before = {
+    valid: worst(stored.map(({ valid }) => valid)),
+    explanation: stored.flatMap(({ explanation = [] }) => explanation),
+  };
   const isCheckersVerdict = result.valid === before.valid;
   return {
     ...result,
