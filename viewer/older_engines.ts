@@ -21,6 +21,7 @@ import "core-js/actual/json/raw-json.js";
 import "core-js/actual/map/get-or-insert.js";
 import "core-js/actual/map/get-or-insert-computed.js";
 import "core-js/actual/map/group-by.js";
+import "core-js/actual/object/group-by.js";
 import "core-js/actual/promise/with-resolvers.js";
 import "core-js/actual/regexp/escape.js";
 import "core-js/actual/set/difference.js";
