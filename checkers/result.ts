@@ -215,29 +215,6 @@ function join(
   return { ...a, ...Object.fromEntries(both) };
 }
 
-/**
- * A result with a finding that Maelstrom's checker would not have.
- *
- * @param anomaly it is nothing if there is no explanation
- * @param ignores what Maelstrom does not look at, as a noun
- * @param stories the anomaly, told
- */
-export function stricter(
-  result: CheckResult,
-  anomaly: Anomaly,
-  ignores: string,
-  stories?: readonly Story[],
-): CheckResult {
-  const { explanation = [] } = anomaly;
-  if (explanation.length === 0) return result;
-  return combine(result, {
-    valid: false,
-    asMaelstrom: { valid: true, ignores: [ignores] },
-    anomalies: [anomaly],
-    explanation,
-    ...(stories && { stories }),
-  });
-}
 
 /**
  * Adds a violation that Maelstrom's checker does not look for. Returns the result

@@ -8,7 +8,7 @@ import { type History } from "../history.ts";
 import { type Instance, operationsOf } from "./instance.ts";
 import { type Anomaly, type CheckResult, type Evidence } from "../result.ts";
 import { type Draft } from "./finding.ts";
-import { reported, type Story } from "./stories.ts";
+import { reported } from "./stories.ts";
 import { draftOf } from "./build.ts";
 
 export { type Instance } from "./instance.ts";
@@ -154,11 +154,6 @@ export class Anomalies {
   /** Returns an instance together with the fields that results omit. */
   complete(instance: Instance): Instance {
     return this.#whole.get(instance) ?? instance;
-  }
-
-  // Transitional: for checkers that do not report findings yet.
-  stories(type: string, count: number): Story[] {
-    return [...reported(this.drafts(type, count)).stories ?? []];
   }
 
   /** Returns the findings for the first instances of a type. */

@@ -9,14 +9,11 @@ import { type Instance, operationsOf } from "./instance.ts";
 import { operationAt, tellOperation } from "./operation_words.ts";
 import { type Focus } from "./transaction_words.ts";
 import { capital, drawn, nameOf } from "./words.ts";
-import { type Anomaly } from "../result.ts";
 import { eventStep } from "./steps.ts";
-import { abortedReadCause, timeoutCause } from "./timeouts.ts";
+import { abortedReadCause } from "./timeouts.ts";
 import { type Description, type Draft, type Step } from "./finding.ts";
 import { say, type Sentence, token } from "./sentence.ts";
-import { reported, type Story } from "./stories.ts";
 
-export { eventStep };
 
 /** The maximum number of operations in a timeline. */
 const MAX_STEPS = 8;
@@ -37,8 +34,7 @@ export function draftOf(
     ...operationsOf(instance),
     ...instance.senders ?? [],
   ]);
-  const custom = instance.tell?.() ??
-    {};
+  const custom = instance.describe?.() ?? {};
   const result = operations.length === 1
     ? operations[0].complete?.value
     : undefined;
@@ -71,25 +67,6 @@ export function draftOf(
   };
 }
 
-/**
- * Builds a finding for each paragraph of an anomaly whose instances involve one
- * operation each.
- *
- * @param describe returns the custom parts of the finding at a position
- */
-export const draftsOf = (
-  history: History,
-  { type, explanation = [], operations = [] }: Anomaly,
-  describe?: (position: number) => Description,
-): Draft[] =>
-  explanation.map((explanation, i) =>
-    draftOf(history, type, {
-      explanation,
-      ...(operations[i] !== undefined && { op: operations[i] }),
-      ...(describe && { tell: () => describe(i) }),
-    })
-  );
-
 /** Builds a finding from a checker's own description. */
 export function describedDraft(
   type: string,
@@ -111,17 +88,6 @@ export function textDraft(type: string, text: string): Draft {
   const [headline] = text.split("\n", 1);
   return { type, headline: [headline], details: [text] };
 }
-
-// Transitional: for checkers that do not report findings yet.
-const asStories = (drafts: readonly Draft[]): Story[] => [
-  ...reported(drafts).stories ?? [],
-];
-export const storyOf = (...args: Parameters<typeof draftOf>): Story =>
-  asStories([draftOf(...args)])[0];
-export const storiesOf = (...args: Parameters<typeof draftsOf>): Story[] =>
-  asStories(draftsOf(...args));
-export const toldStory = (...args: Parameters<typeof describedDraft>): Story =>
-  asStories([describedDraft(...args)])[0];
 
 /** Returns the distinct operations of some events, in order of completion. */
 export function operationsIn(
@@ -207,6 +173,3 @@ function headlineOf(
   }
   return say`${capital(name)}`;
 }
-
-// Transitional: import `timeoutCause` from timeouts.ts instead.
-export const causeIn = timeoutCause;

@@ -8,7 +8,8 @@ import { canonicalJson, floatText } from "../util/json.ts";
 import { type History, type Op, type Pair, pairs, who } from "../history.ts";
 import { looksKeyed, valueAtKey } from "../util/keyed.ts";
 import { type CheckResult } from "../result.ts";
-import { describedDraft, eventStep, stepOf } from "./build.ts";
+import { describedDraft, stepOf } from "./build.ts";
+import { eventStep } from "./steps.ts";
 import { eventFact, type Fact } from "./facts.ts";
 import { type Draft, type Step } from "./finding.ts";
 import { findingsOf } from "./from_prose.ts";
@@ -42,7 +43,9 @@ import { capital, counted, drawn } from "./words.ts";
  * ```
  */
 export function withTypes(history: History, result: CheckResult): CheckResult {
-  if (result.valid === true) return result;
+  const { valid, findings = [] } = result;
+  const isNamed = findings.some(({ cause }) => cause?.type === "changed-types");
+  if (valid === true || isNamed) return result;
   const finding = findChangedType(history);
   if (finding === undefined) return result;
   return { ...result, ...reported([finding, ...findingsOf(result)]) };

@@ -65,8 +65,6 @@ export function show(value: unknown): string {
   return shorten(text(value));
 }
 
-// Transitional: import `who` from history.ts instead.
-export const actor = who;
 
 export const capital = (text: string): string =>
   text.charAt(0).toUpperCase() + text.slice(1);

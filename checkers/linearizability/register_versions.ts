@@ -8,7 +8,7 @@ import { type History, NEMESIS, type Op, who } from "../history.ts";
 import { Anomalies, verdictOf } from "../findings/anomalies.ts";
 import { byKey } from "../util/keyed.ts";
 import { type CheckResult } from "../result.ts";
-import { eventStep } from "../findings/build.ts";
+import { eventStep } from "../findings/steps.ts";
 import { type Description } from "../findings/finding.ts";
 import { say } from "../findings/sentence.ts";
 import { reported } from "../findings/stories.ts";

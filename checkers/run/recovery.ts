@@ -18,7 +18,8 @@ import {
 import { type CheckResult, withStricterFindings } from "../result.ts";
 import { type Step } from "../findings/finding.ts";
 import { and, list, plain, say, type Sentence } from "../findings/sentence.ts";
-import { eventStep, meaningOf } from "../findings/build.ts";
+import { meaningOf } from "../findings/build.ts";
+import { eventStep } from "../findings/steps.ts";
 import { failureStep, requestStep } from "./unanswered.ts";
 import { capital, seconds } from "../findings/words.ts";
 

@@ -5,7 +5,7 @@
  * @module
  */
 import { ErrorCode } from "../../lib/errors.ts";
-import { eventStep } from "../findings/build.ts";
+import { eventStep } from "../findings/steps.ts";
 import { eventFact } from "../findings/facts.ts";
 import { type Draft, type Step } from "../findings/finding.ts";
 import { list, say, type Sentence } from "../findings/sentence.ts";

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { eventStep, operationsIn } from "../findings/build.ts";
+import { operationsIn } from "../findings/build.ts";
+import { eventStep } from "../findings/steps.ts";
 import { describeCycle } from "../findings/cycle_words.ts";
 import { eventFact } from "../findings/facts.ts";
 import { failedWriteCause, type Recheck } from "../findings/failed_writes.ts";

@@ -7,7 +7,8 @@
 import { countLeading } from "../../util/count_leading.ts";
 import { Status } from "../../findings/anomalies.ts";
 import { capital, nameOf } from "../../findings/words.ts";
-import { describedDraft, eventStep, meaningOf } from "../../findings/build.ts";
+import { describedDraft, meaningOf } from "../../findings/build.ts";
+import { eventStep } from "../../findings/steps.ts";
 import { type Draft, type Step } from "../../findings/finding.ts";
 import { readFact } from "../../findings/micro_operations.ts";
 import { plain, say, token } from "../../findings/sentence.ts";

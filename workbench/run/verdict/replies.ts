@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { eventStep } from "../../../checkers/findings/build.ts";
+import { eventStep } from "../../../checkers/findings/steps.ts";
 import { type Draft } from "../../../checkers/findings/finding.ts";
 import { say } from "../../../checkers/findings/sentence.ts";
 import { capital } from "../../../checkers/findings/words.ts";

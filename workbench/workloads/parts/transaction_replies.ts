@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { describedDraft, eventStep } from "../../../checkers/findings/build.ts";
+import { describedDraft } from "../../../checkers/findings/build.ts";
+import { eventStep } from "../../../checkers/findings/steps.ts";
 import { eventFact } from "../../../checkers/findings/facts.ts";
 import { type Description } from "../../../checkers/findings/finding.ts";
 import { say, token } from "../../../checkers/findings/sentence.ts";
