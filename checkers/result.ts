@@ -215,7 +215,6 @@ function join(
   return { ...a, ...Object.fromEntries(both) };
 }
 
-
 /**
  * Adds a violation that Maelstrom's checker does not look for. Returns the result
  * unchanged if there are no findings.

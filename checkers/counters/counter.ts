@@ -16,7 +16,7 @@ import { say, type Sentence, token } from "../findings/sentence.ts";
 import { describedDraft } from "../findings/build.ts";
 import { type Draft } from "../findings/finding.ts";
 import { reported } from "../findings/stories.ts";
-import { counted, drawn, tell } from "../findings/words.ts";
+import { counted, drawn, eventName } from "../findings/words.ts";
 import { type History, type Op, pairs } from "../history.ts";
 import { compare, integerOf, isInteger } from "../util/integers.ts";
 import { stringifyJson } from "../util/json.ts";
@@ -102,7 +102,7 @@ export function checkCounter(
     if (complete?.type !== "fail" && !isInteger(invoke.value)) {
       return uncheckable(
         new Error(
-          `${tell(invoke)} adds ${
+          `${eventName(invoke)} adds ${
             stringifyJson(invoke.value ?? null)
           }, which ` +
             "is not an integer",
@@ -169,7 +169,7 @@ export function checkCounter(
 function withDivergence(result: CheckResult, reads: [Op, Op]): CheckResult {
   const type = "divergence";
   const [first, second] = reads.map((read) =>
-    `${tell(read)} returned ${stringifyJson(read.value)}`
+    `${eventName(read)} returned ${stringifyJson(read.value)}`
   );
   const text = `counter: the final reads disagree: ${first}, but ${second}.`;
   const operations = reads.map(({ index }) => index);
@@ -185,7 +185,7 @@ function explainFinalRead(
   read: Op,
   { definite, acceptable, indeterminateCount }: Sums,
 ): string {
-  const text = `counter: the final read at ${tell(read)} returned ` +
+  const text = `counter: the final read at ${eventName(read)} returned ` +
     `${stringifyJson(read.value)}, but the acknowledged adds bring the ` +
     `counter to ${definite}.`;
   if (indeterminateCount === 0) return text;
@@ -317,7 +317,9 @@ function outOfBoundsDraft(
       subject,
       ...explainWrongRead(history, read, initial, isPossible),
     },
-    `counter: the read at ${tell(read)} returned ${read.value}, but the adds ` +
+    `counter: the read at ${
+      eventName(read)
+    } returned ${read.value}, but the adds ` +
       `that had begun and did not fail allow only ${range}.`,
   );
 }

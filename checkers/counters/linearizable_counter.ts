@@ -20,7 +20,7 @@ import { describedDraft, textDraft } from "../findings/build.ts";
 import { inHistoryOrder } from "../findings/steps.ts";
 import { reported } from "../findings/stories.ts";
 import { say, token } from "../findings/sentence.ts";
-import { counted, drawn, tell } from "../findings/words.ts";
+import { counted, drawn, eventName } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
 
@@ -110,9 +110,10 @@ export function checkLinearizableCounter(
       key: "counter",
       keys: [],
       value: integerOf(value),
-      explanation: `counter: the read at ${tell(op)} returned ${value}, but ` +
+      explanation:
+        `counter: the read at ${eventName(op)} returned ${value}, but ` +
         `the earlier and concurrent adds allow only ${least} to ${most}.`,
-      tell: () => ({
+      describe: () => ({
         headline: say`A read returned ${token(op.value)}, but the counter was ${
           value < least ? `at least ${least}` : `at most ${most}`
         }`,
@@ -183,9 +184,10 @@ function findOrder(
       key: "counter",
       keys: [],
       value: integerOf(value),
-      explanation: `counter: the read at ${tell(op)} returned ${value}, but ` +
+      explanation:
+        `counter: the read at ${eventName(op)} returned ${value}, but ` +
         `the counter starts at ${initial} and every add has the delta ${unit}.`,
-      tell: () => ({
+      describe: () => ({
         headline: say`A read returned ${
           token(op.value)
         }, which adds of ${`${unit}`} cannot produce`,
@@ -212,7 +214,7 @@ function findOrder(
     values: around.map(({ value }) => value),
     explanation: "counter: the reads and adds have no valid order. " +
       explainMisfit(misfit, unit, initial),
-    tell: () => ({
+    describe: () => ({
       steps: inHistoryOrder(around.map(readStep)),
       remarks: [[explainMisfit(misfit, unit, initial)]],
     }),
@@ -254,10 +256,12 @@ function findReturns(
       key: "counter",
       keys: [],
       values: [earlier, read].map(({ value }) => integerOf(value)),
-      explanation: `counter: the read at ${tell(read.op)} returned ` +
-        `${read.value}, but it began after ${tell(earlier.op)} had returned ` +
+      explanation: `counter: the read at ${eventName(read.op)} returned ` +
+        `${read.value}, but it began after ${
+          eventName(earlier.op)
+        } had returned ` +
         `${earlier.value}, and all deltas have the same sign.`,
-      tell: () => ({ steps: [earlier.op, read.op].map(readStep) }),
+      describe: () => ({ steps: [earlier.op, read.op].map(readStep) }),
     }));
   }
 }
@@ -415,12 +419,14 @@ function notIntegers(events: readonly Op[]): CheckResult {
   const [first] = events;
   const value = first.value ?? null;
   if (first.type !== "ok") {
-    const text = `The counter cannot be checked because ${tell(first)} adds ` +
+    const text =
+      `The counter cannot be checked because ${eventName(first)} adds ` +
       `${stringifyJson(value)}, which is not an integer.`;
     return { valid: "unknown", ...reported([textDraft("uncheckable", text)]) };
   }
   const type = "out-of-bounds";
-  const text = `counter: ${tell(first)} read ${stringifyJson(value)}, which ` +
+  const text =
+    `counter: ${eventName(first)} read ${stringifyJson(value)}, which ` +
     "is not an integer.";
   const operations = events.map(({ index }) => index);
   return {

@@ -21,7 +21,7 @@ import {
 import { type CheckResult } from "../result.ts";
 import { type Description } from "../findings/finding.ts";
 import { say } from "../findings/sentence.ts";
-import { nameOf as formatKey, tell } from "../findings/words.ts";
+import { eventName, nameOf as formatKey } from "../findings/words.ts";
 import { sameJson, stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
 
@@ -60,7 +60,7 @@ export function checkMonotonic(history: History): CheckResult {
     if (entries === undefined || invalid !== undefined) {
       return uncheckable(
         new Error(
-          `${tell(op)} returned ${stringifyJson(op.value ?? null)}, but ` +
+          `${eventName(op)} returned ${stringifyJson(op.value ?? null)}, but ` +
             'counters must be numbers, such as {"x":2}',
         ),
       );
@@ -78,7 +78,7 @@ export function checkMonotonic(history: History): CheckResult {
     anomalies.add("non-monotonic", () => ({
       ops: cycle.map(({ op }) => op.index),
       explanation: explain(cycle),
-      tell: () => describeDecrease(cycle),
+      describe: () => describeDecrease(cycle),
     }));
   }
   return {
@@ -242,7 +242,7 @@ function describeDecrease(cycle: readonly Observation[]): Description {
 function explain(cycle: readonly Observation[]): string {
   const steps = cycle.map((observation, i) => {
     const next = cycle[(i + 1) % cycle.length];
-    return `${tell(observation.op)} comes before ${tell(next.op)}, ` +
+    return `${eventName(observation.op)} comes before ${eventName(next.op)}, ` +
       whyBefore(observation, next);
   });
   return `monotonic: ${steps.slice(0, -1).join(", ")}, but ${steps.at(-1)}`;
@@ -259,5 +259,5 @@ function whyBefore(a: Observation, b: Observation): string {
     } is ${shown} in the first ` +
       `and ${later} in the second`;
   }
-  throw new Error(`nothing puts ${tell(a.op)} before ${tell(b.op)}`);
+  throw new Error(`nothing puts ${eventName(a.op)} before ${eventName(b.op)}`);
 }

@@ -125,7 +125,8 @@ export class Anomalies {
     this.counts.set(type, count + 1);
     if (count >= MAX_INSTANCES) return;
     const whole = describe();
-    const { evidence, tell: _, senders: __, keys: ___, ...instance } = whole;
+    const { evidence, describe: _, senders: __, keys: ___, ...instance } =
+      whole;
     this.#whole.set(instance, whole);
     this.#shown.getOrInsert(type, []).push(instance);
     const evidences = this.#evidence.getOrInsert(type, []);

@@ -6,14 +6,13 @@
 import { anomalyName, bothNames } from "./anomaly_names.ts";
 import { type History, type Op, type Pair, who } from "../history.ts";
 import { type Instance, operationsOf } from "./instance.ts";
-import { operationAt, tellOperation } from "./operation_words.ts";
+import { describeOperation, operationAt } from "./operation_words.ts";
 import { type Focus } from "./transaction_words.ts";
 import { capital, drawn, nameOf } from "./words.ts";
 import { eventStep } from "./steps.ts";
 import { abortedReadCause } from "./timeouts.ts";
 import { type Description, type Draft, type Step } from "./finding.ts";
 import { say, type Sentence, token } from "./sentence.ts";
-
 
 /** The maximum number of operations in a timeline. */
 const MAX_STEPS = 8;
@@ -52,7 +51,7 @@ export function draftOf(
       headlineOf(type, focus, operations.at(-1)?.invoke),
     steps: custom.steps ??
       operations.slice(-MAX_STEPS).map((operation) =>
-        stepOf(operation, tellOperation(operation, focus))
+        stepOf(operation, describeOperation(operation, focus))
       ),
     ...(custom.called && { called: custom.called }),
     ...(custom.remarks && { remarks: custom.remarks }),
@@ -111,7 +110,7 @@ export const stepsOf = (
   focus: Focus = { values: [] },
 ): Step[] =>
   operationsIn(history, indices)
-    .map((operation) => stepOf(operation, tellOperation(operation, focus)));
+    .map((operation) => stepOf(operation, describeOperation(operation, focus)));
 
 /** Returns the step for an operation's completion, or else its invocation. */
 export function stepOf(operation: Pair, text: Sentence): Step {

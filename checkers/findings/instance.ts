@@ -38,7 +38,7 @@ export interface Instance {
   /** Further operations for the timeline. */
   readonly senders?: readonly number[];
   /** Returns the custom parts of the finding. Called only if one is built. */
-  readonly tell?: () => Description;
+  readonly describe?: () => Description;
   readonly [detail: string]: unknown;
 }
 

@@ -12,9 +12,9 @@ import { countLeading } from "../util/count_leading.ts";
 import { sameJson } from "../util/json.ts";
 import { and, list, say, type Sentence } from "./sentence.ts";
 import {
+  describeTransaction,
   type Focus,
   isTransaction,
-  tellTransaction,
 } from "./transaction_words.ts";
 import { capital, drawn, isNothing, nameOf } from "./words.ts";
 
@@ -42,9 +42,11 @@ export function operationAt(history: History, index: number): Pair | undefined {
 }
 
 /** Returns a sentence such as `Client 3 tried to write 2, which failed.` */
-export function tellOperation(operation: Pair, focus: Focus): Sentence {
+export function describeOperation(operation: Pair, focus: Focus): Sentence {
   const client = capital(who(operation.invoke));
-  return say`${client} ${deedOf(operation, focus)}${outcome(operation)}.`;
+  return say`${client} ${describeAction(operation, focus)}${
+    outcome(operation)
+  }.`;
 }
 
 /** Returns a clause about the outcome, or nothing if the operation succeeded. */
@@ -64,7 +66,10 @@ function isMissingKey(complete: Op | undefined): boolean {
 }
 
 /** Returns a verb phrase such as `wrote 2` or `tried to write 2`. */
-export function deedOf({ invoke, complete }: Pair, focus: Focus): Sentence {
+export function describeAction(
+  { invoke, complete }: Pair,
+  focus: Focus,
+): Sentence {
   const valueOf = (op: Op): unknown =>
     focus.key === undefined ? op.value : valueAtKey(op, focus.key);
   if (isMissingKey(complete)) return say`found nothing`;
@@ -76,7 +81,10 @@ export function deedOf({ invoke, complete }: Pair, focus: Focus): Sentence {
   }
   if (isTransaction(invoke.value)) {
     const { value } = complete;
-    return tellTransaction(isTransaction(value) ? value : invoke.value, focus);
+    return describeTransaction(
+      isTransaction(value) ? value : invoke.value,
+      focus,
+    );
   }
   const phrase = verbOf(invoke.f)
     .success(valueOf(invoke), valueOf(complete), focus);

@@ -31,7 +31,7 @@ export const isTransaction = (
 const PARTS = 5;
 
 /** Describes a transaction, limited to the keys in focus if it accesses any. */
-export function tellTransaction(
+export function describeTransaction(
   all: readonly MicroOperation[],
   focus: Focus,
 ): Sentence {

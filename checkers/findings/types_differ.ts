@@ -13,7 +13,7 @@ import { eventStep } from "./steps.ts";
 import { eventFact, type Fact } from "./facts.ts";
 import { type Draft, type Step } from "./finding.ts";
 import { findingsOf } from "./from_prose.ts";
-import { tellOperation } from "./operation_words.ts";
+import { describeOperation } from "./operation_words.ts";
 import { say, token } from "./sentence.ts";
 import { reported } from "./stories.ts";
 import { capital, counted, drawn } from "./words.ts";
@@ -115,7 +115,7 @@ function describeChange(
   const share = `${changeCount} of ${counted(readCount, "nonempty read")}`;
   const writeStep = stepOf(
     write.operation,
-    tellOperation(write.operation, { key, values: [] }),
+    describeOperation(write.operation, { key, values: [] }),
   );
   const observed: Fact = { kind: "observed", operation: complete.index, value };
   const readStep: Step = {

@@ -10,7 +10,7 @@ import { type Op, who } from "../history.ts";
 import { type Token, token } from "./sentence.ts";
 
 /** Names an event and its client: `op 17 of client 3 (n0)`. */
-export function tell(op: Op): string {
+export function eventName(op: Op): string {
   return `op ${op.index} of ${who(op)}`;
 }
 
@@ -64,7 +64,6 @@ export function show(value: unknown): string {
   };
   return shorten(text(value));
 }
-
 
 export const capital = (text: string): string =>
   text.charAt(0).toUpperCase() + text.slice(1);

@@ -166,7 +166,7 @@ export function findCommitAnomalies(
           offset,
           committed: least,
           ops: [commit.call.op.index, op.index],
-          tell: () => describeOffsets(key, commit, { call, offset }),
+          describe: () => describeOffsets(key, commit, { call, offset }),
           explanation: `${said} in the final phase, although ` +
             `${format.whoAndWhen(commit.call.op)}, had committed ` +
             `${commit.offset}` +
@@ -180,7 +180,7 @@ export function findCommitAnomalies(
           offset,
           committed: mine.offset,
           ops: [mine.call.op.index, op.index],
-          tell: () => describeOffsets(key, mine, { call, offset }),
+          describe: () => describeOffsets(key, mine, { call, offset }),
           explanation:
             `${said}, although ${format.whoAndWhen(mine.call.op)}, ` +
             (assigns(mine.call.op.f) ? "had got " : "had committed ") +
@@ -192,7 +192,7 @@ export function findCommitAnomalies(
           offset,
           committed: earlier.offset,
           ops: [earlier.call.op.index, op.index],
-          tell: () => describeOffsets(key, earlier, { call, offset }),
+          describe: () => describeOffsets(key, earlier, { call, offset }),
           explanation: `${said}, although ` +
             `${format.whoAndWhen(earlier.call.op)}, had ` +
             `committed ${earlier.offset}.`,
@@ -206,7 +206,7 @@ export function findCommitAnomalies(
         offset,
         committed: highest === NONE ? null : highest,
         op: op.index,
-        tell: () => ({
+        describe: () => ({
           headline: say`The committed offset of ${
             nameOf(key)
           } is ${`${offset}`}, but no client had committed that far`,

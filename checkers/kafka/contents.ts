@@ -38,7 +38,7 @@ export function findConflicts(
           offset,
           index: rank,
           values: messages.map((m) => logs.values[m]),
-          tell: () => describer.conflict(entries),
+          describe: () => describer.conflict(entries),
           explanation: `Offset ${offset} of ${format.key(key)} was reported ` +
             `to hold ${
               messages.map((m) => format.message(m)).join(" and ")
@@ -58,7 +58,8 @@ export function findConflicts(
         value: logs.values[m],
         count: places.size,
         offsets: shown.map(([offset]) => offset),
-        tell: () => describer.duplicate(m, sorted.map(([, entry]) => entry)),
+        describe: () =>
+          describer.duplicate(m, sorted.map(([, entry]) => entry)),
         explanation: `${capital(format.message(m))} appears ` +
           `at ${places.size} offsets of ${format.key(key)}: ` +
           `${shown.map(([offset]) => offset).join(", ")}.\n` +
@@ -93,7 +94,7 @@ export function findPhantoms(
             value: logs.values[m],
             writer: isFailed ? calls[writer[m]].op.index : null,
             reader: op.index,
-            tell: () =>
+            describe: () =>
               isFailed
                 ? describer.abortedRead(call, m, entry)
                 : describer.garbageRead(call, m, entry),
@@ -129,7 +130,7 @@ export function findPrecommittedReads(
           key: logs.keys[logs.keyOf.at(m)],
           value: logs.values[m],
           op: op.index,
-          tell: () => describer.precommittedRead(calls[c], m),
+          describe: () => describer.precommittedRead(calls[c], m),
           explanation: `${capital(format.whoAndWhen(op))}, both sent and ` +
             `polled ${format.message(m)} of ` +
             `${format.key(logs.keyOf.at(m))}.`,
@@ -185,7 +186,7 @@ export function findMissing(
         maxReadIndex: bound,
         writer: calls[writer[m]].op.index,
         maxRead: calls[reader[last]].op.index,
-        tell: () => describer.neverPolled(m, last),
+        describe: () => describer.neverPolled(m, last),
         explanation: `${capital(format.message(m))} of ${format.key(key)}, ` +
           `${format.sending(m)}, got offset ${
             format.offset(m)
@@ -226,7 +227,7 @@ export function findMissing(
       key: logs.keys[key],
       count: messages.length,
       messages: messages.slice(0, UNSEEN_SHOWN).map((m) => logs.values[m]),
-      tell: () => describer.neverPolled(first ?? messages[0]),
+      describe: () => describer.neverPolled(first ?? messages[0]),
       explanation:
         `${counted(messages.length, "message")} of ${format.key(key)}` +
         (first === undefined

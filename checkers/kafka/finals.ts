@@ -96,7 +96,7 @@ export function findMissingAtNodes(
         position,
         count: missing.length,
         op: last.op.index,
-        tell: () => describer.missingAtNode(missing[0], empty),
+        describe: () => describer.missingAtNode(missing[0], empty),
         explanation: `${capital(who(last.op))} polled ` +
           `${format.key(key)} from offset ${position} and got nothing, ` +
           `${empty.length} times from ${seconds(first.invocation)} to ` +

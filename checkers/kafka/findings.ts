@@ -73,7 +73,8 @@ function findingOf(
   instance: Instance,
   paragraph: string,
 ): Draft {
-  const description = instance.tell?.() ?? describeCycle(history, instance) ??
+  const description = instance.describe?.() ??
+    describeCycle(history, instance) ??
     { headline: say`${capital(meanings[type])}` };
   const { steps = [] } = description;
   return {

@@ -114,7 +114,7 @@ export function findDisorder(
         value: logs.values[logs.messages.at(i)],
         skipped: skipped.map((e) => logs.values[logs.messageAt.at(e)]),
         op: call.op.index,
-        tell: () => describer.lateStart(call, first, to),
+        describe: () => describer.lateStart(call, first, to),
         explanation: `${capital(format.whoAndWhen(call.op))}, polled ` +
           `${format.key(key)}. It had to start at offset ${position}, but ` +
           `started at offset ${logs.offsetAt[to]}, skipping ` +
@@ -163,7 +163,7 @@ export function findDisorder(
         values: [from, to].map((e) => logs.values[logs.messageAt.at(e)]),
         skipped: skipped.map((e) => logs.values[logs.messageAt.at(e)]),
         ops: [before.op.index, call.op.index],
-        tell: () =>
+        describe: () =>
           describer.succession({
             isSend,
             earlier: { call: before, entry: from },

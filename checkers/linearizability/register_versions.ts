@@ -12,7 +12,7 @@ import { eventStep } from "../findings/steps.ts";
 import { type Description } from "../findings/finding.ts";
 import { say } from "../findings/sentence.ts";
 import { reported } from "../findings/stories.ts";
-import { capital, shorten, tell } from "../findings/words.ts";
+import { capital, eventName, shorten } from "../findings/words.ts";
 
 /** The field of an `ok` event that holds the version. */
 export const TOLD_VERSION = "toldVersion";
@@ -53,7 +53,7 @@ export function checkVersions(history: History, isKeyed: boolean): CheckResult {
         ops: [earlier.op.index, later.op.index],
         // The evidence needs a key even if the history has none.
         key: key ?? "register",
-        tell: () => describeVersions(type, earlier, later),
+        describe: () => describeVersions(type, earlier, later),
         explanation: `versions: ${at}${why}`,
       }));
     for (const op of ofKey) {
@@ -71,8 +71,10 @@ export function checkVersions(history: History, isKeyed: boolean): CheckResult {
           "old-version",
           last,
           now,
-          `${tell(op)}, a ${op.f}, has version ${version}, though ` +
-            `${tell(last.op)} had ended with version ${last.version} before ` +
+          `${eventName(op)}, a ${op.f}, has version ${version}, though ` +
+            `${
+              eventName(last.op)
+            } had ended with version ${last.version} before ` +
             "it began",
         );
       }
@@ -83,8 +85,8 @@ export function checkVersions(history: History, isKeyed: boolean): CheckResult {
           "ambiguous-version",
           same,
           now,
-          `version ${version} is ${same.value} to ${tell(same.op)}, a ` +
-            `${same.op.f}, and ${value} to ${tell(op)}, a ${op.f}`,
+          `version ${version} is ${same.value} to ${eventName(same.op)}, a ` +
+            `${same.op.f}, and ${value} to ${eventName(op)}, a ${op.f}`,
         );
       }
       if (same === undefined || !isRead) known.set(`${version}`, now);

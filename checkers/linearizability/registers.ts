@@ -35,7 +35,7 @@ import {
 import { type Limits } from "./search/search.ts";
 import { clauseOf, indicesOf, timelineOf } from "./explain/subject.ts";
 import { type Explanation } from "./part.ts";
-import { deedOf } from "../findings/operation_words.ts";
+import { describeAction } from "../findings/operation_words.ts";
 import { say } from "../findings/sentence.ts";
 import { reported } from "../findings/stories.ts";
 
@@ -263,7 +263,9 @@ function describeForgotten(
   const calls = witness === undefined ? [read] : [witness, read];
   const earlier = witness === undefined
     ? say`although there was an initial value`
-    : say`after ${who(witness.invoke)} ${deedOf(witness, { key, values: [] })}`;
+    : say`after ${who(witness.invoke)} ${
+      describeAction(witness, { key, values: [] })
+    }`;
   return withKey({
     headline: say`${clauseOf(read, key)} ${earlier}`,
     steps: timelineOf(calls, key),

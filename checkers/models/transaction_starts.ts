@@ -10,7 +10,7 @@ import { type CheckResult, combine } from "../result.ts";
 import { isZeroValue } from "../txn/register/versions.ts";
 import { type TxnOptions } from "../txn/result.ts";
 import { checkRwRegister } from "../txn/register/rw_register.ts";
-import { tell } from "../findings/words.ts";
+import { eventName } from "../findings/words.ts";
 import { ANY, statedValue } from "./initial_flag.ts";
 import { unconfirmedStart } from "./initial_values.ts";
 
@@ -54,7 +54,8 @@ export function checkRwRegisterFromInitial(
       op: op.index,
       key: parseJson(key),
       value: parseJson(value),
-      explanation: `The transaction that ended at ${tell(op)} read ${value} ` +
+      explanation:
+        `The transaction that ended at ${eventName(op)} read ${value} ` +
         `from key ${key}, but no transaction wrote that, and the key's ` +
         `initial value is ${start}.`,
     }));

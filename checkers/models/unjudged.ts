@@ -12,7 +12,7 @@ import { valueOf } from "../linearizability/calls.ts";
 import { fenceIn } from "../linearizability/models/mutex.ts";
 import { combine } from "../result.ts";
 import { keyOf, setElements } from "../sets/set_elements.ts";
-import { counted, tell } from "../findings/words.ts";
+import { counted, eventName } from "../findings/words.ts";
 import { type Judge } from "./definition.ts";
 import { unknownResult } from "./unknown_result.ts";
 
@@ -41,7 +41,7 @@ export function withGaps<F extends Flags>(
           counted(skipped.length, "completed operation")
         } could not be judged`;
         const text = `${judge.name}: ${headline}. The first is ` +
-          `${tell(skipped[0])}, which ${gap.reason}.`;
+          `${eventName(skipped[0])}, which ${gap.reason}.`;
         const unknown = unknownResult("unjudged-operation", headline, text, [
           skipped[0].index,
         ]);

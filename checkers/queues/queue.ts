@@ -24,7 +24,7 @@ import {
   differsOnlyInType,
   operationSteps,
 } from "../findings/value_findings.ts";
-import { counted, drawn, tell, times } from "../findings/words.ts";
+import { counted, drawn, eventName, times } from "../findings/words.ts";
 import { canonicalJson, stringifyJson } from "../util/json.ts";
 import { type History, type Op, type Pair, pairs } from "../history.ts";
 
@@ -206,10 +206,11 @@ export function checkTotalQueue(history: History): CheckResult {
         element: value,
         op: end.index,
         explanation: `queue: ${stringifyJson(value)} is lost. It was ` +
-          `acknowledged at ${tell(end)}, but ${
+          `acknowledged at ${eventName(end)}, but ${
             message.taken.length === 0 ? "no dequeue" : "too few dequeues"
           } returned it.`,
-        tell: () => describeLoss(history, message, [end, lastTry], messages),
+        describe: () =>
+          describeLoss(history, message, [end, lastTry], messages),
       }));
     }
   }
@@ -345,11 +346,12 @@ function originOf(
     keys: [],
     element: value,
     ops: [attempt, first].flatMap((op) => op?.index ?? []),
-    explanation: `queue: ${tell(first)} dequeued ${stringifyJson(value)}, ` +
+    explanation:
+      `queue: ${eventName(first)} dequeued ${stringifyJson(value)}, ` +
       (attempt
         ? `whose enqueue, op ${attempt.index}, failed.`
         : "which no client had tried to enqueue."),
-    tell: () => ({
+    describe: () => ({
       headline: say`${drawn(value)} was dequeued, although ${
         attempt ? "its enqueue failed" : "no client had tried to enqueue it"
       }`,
@@ -383,10 +385,10 @@ function addDuplicates(
       element: value,
       ops: taken.map(({ index }) => index),
       senders: begun.slice(0, enqueued).map(({ index }) => index),
-      explanation: `queue: ${tell(op)} dequeued ${stringifyJson(value)} ` +
+      explanation: `queue: ${eventName(op)} dequeued ${stringifyJson(value)} ` +
         `again. It had been enqueued at most ${times(enqueued)} and dequeued ` +
         `${times(before)}.`,
-      tell: () => ({
+      describe: () => ({
         headline: say`${drawn(value)} was dequeued ${
           times(before + 1)
         } after being enqueued at most ${times(enqueued)}`,

@@ -15,7 +15,7 @@ import { readStep } from "../counters/counter_causes.ts";
 import { MAX_FINDINGS } from "../findings/anomalies.ts";
 import { describedDraft } from "../findings/build.ts";
 import { type Draft } from "../findings/finding.ts";
-import { capital, drawn, tell } from "../findings/words.ts";
+import { capital, drawn, eventName } from "../findings/words.ts";
 import { isInteger } from "../util/integers.ts";
 import { parseJson, stringifyJson } from "../util/json.ts";
 import { say, token } from "../findings/sentence.ts";
@@ -100,7 +100,7 @@ export function checkSetSessions(
           subject: token(value),
           steps: [presenceStep(since, value), absenceStep(op, value)],
         },
-        `set: the read at ${tell(op)} lacks ${element}, which the same ` +
+        `set: the read at ${eventName(op)} lacks ${element}, which the same ` +
           `session had ${verb} at op ${since.index}${more}.`,
       );
     };
@@ -153,7 +153,7 @@ export function checkCounterSessions(history: History): CheckResult {
               steps: [...earlier, op].map(readStep),
             },
             `counter: the read at ${
-              tell(op)
+              eventName(op)
             } returned ${value}, but ${details}.`,
           );
         found.push({ read: op, describe });

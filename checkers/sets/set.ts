@@ -11,7 +11,7 @@ import { keyOf, setElements, whyImpossible } from "./set_elements.ts";
 import { SetFindings } from "./set_findings.ts";
 import { textDraft } from "../findings/build.ts";
 import { reported } from "../findings/stories.ts";
-import { counted, tell } from "../findings/words.ts";
+import { counted, eventName } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type History } from "../history.ts";
 
@@ -51,7 +51,7 @@ export function checkSet(history: History): CheckResult {
     return { valid: "unknown", ...reported([textDraft("nothing-read", text)]) };
   }
   const { invoke, complete, shown, values } = last;
-  const read = `the last read, ${tell(complete)},`;
+  const read = `the last read, ${eventName(complete)},`;
   const findings = new SetFindings(history, added);
   const anomalies = new Anomalies(history);
   const found = {
@@ -74,8 +74,8 @@ export function checkSet(history: History): CheckResult {
       element: value,
       ops: [end, complete].map(({ index }) => index),
       explanation: `set: ${stringifyJson(value)} is lost. It was ` +
-        `acknowledged at ${tell(end)}, but ${read} does not contain it.`,
-      tell: () => findings.lost({ value, known: end, read: complete }),
+        `acknowledged at ${eventName(end)}, but ${read} does not contain it.`,
+      describe: () => findings.lost({ value, known: end, read: complete }),
     }));
   }
   const seen = new Set<unknown>();
@@ -104,7 +104,7 @@ export function checkSet(history: History): CheckResult {
         (why === "aborted"
           ? "whose add failed."
           : "which no client had tried to add by then."),
-      tell: () =>
+      describe: () =>
         element && why === "aborted"
           ? findings.aborted(element, complete)
           : findings.unexpected(value, complete),

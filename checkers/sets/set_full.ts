@@ -209,7 +209,7 @@ function findAborted(
           `${
             stringifyJson(element)
           }, whose add, op ${add.first.index}, failed.`,
-        tell: () => findings.aborted(add, read),
+        describe: () => findings.aborted(add, read),
       }));
     }
   }
@@ -236,7 +236,8 @@ function findStale(
       explanation: `set: ${stringifyJson(value)} was known at ` +
         `${locate(everKnown)}, but the read that began at ` +
         `${locate(missedBy)} lacks it.`,
-      tell: () => findings.stale({ value, known: everKnown, read: missedBy }),
+      describe: () =>
+        findings.stale({ value, known: everKnown, read: missedBy }),
     }));
   }
 }

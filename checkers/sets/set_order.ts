@@ -24,7 +24,7 @@ import {
 import { partialReadStep, presenceStep } from "./set_findings.ts";
 import { say } from "../findings/sentence.ts";
 import { clientStep, inHistoryOrder } from "../findings/steps.ts";
-import { drawn, tell } from "../findings/words.ts";
+import { drawn, eventName } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type Op } from "../history.ts";
 
@@ -106,12 +106,12 @@ export function addReversals(
       values: [first.value, shown.value],
       ops: [first.end, shown.begin, read.complete]
         .flatMap((op) => op?.index ?? []),
-      explanation: `set: the read at ${tell(read.complete)} contains ` +
+      explanation: `set: the read at ${eventName(read.complete)} contains ` +
         `${stringifyJson(shown.value)}, whose add began at op ` +
         `${shown.begin.index}. It lacks ${stringifyJson(first.value)}, which ` +
         `was acknowledged earlier, at op ${first.end?.index}` +
         (missingCount > 1 ? `, and ${missingCount - 1} more.` : "."),
-      tell: () => ({
+      describe: () => ({
         steps: inHistoryOrder([
           ...first.end ? [presenceStep(first.end, first.value)] : [],
           clientStep(
@@ -144,13 +144,15 @@ export function addForks(
       keys: [],
       values: [extra, other],
       ops: [less, more].map(({ complete }) => complete.index),
-      explanation: `set: the read at ${tell(less.complete)} contains ` +
+      explanation: `set: the read at ${eventName(less.complete)} contains ` +
         `${stringifyJson(extra)} but not ${
           stringifyJson(other)
         }, and the read ` +
-        `at ${tell(more.complete)} contains ${stringifyJson(other)} but not ` +
+        `at ${eventName(more.complete)} contains ${
+          stringifyJson(other)
+        } but not ` +
         `${stringifyJson(extra)}.`,
-      tell: () => ({
+      describe: () => ({
         steps: inHistoryOrder([
           partialReadStep(less.complete, extra, other),
           partialReadStep(more.complete, other, extra),

@@ -20,7 +20,7 @@ import { say } from "../findings/sentence.ts";
 import { stepsOf } from "../findings/build.ts";
 import { eventFact } from "../findings/facts.ts";
 import { clientStep, inHistoryOrder } from "../findings/steps.ts";
-import { tell } from "../findings/words.ts";
+import { eventName } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
 
@@ -104,7 +104,7 @@ export function checkBank(
     if (invalid !== undefined) {
       return uncheckable(
         new Error(
-          `${tell(op)} read a balance of ${
+          `${eventName(op)} read a balance of ${
             stringifyJson(invalid[1])
           } on account ` +
             `${invalid[0]}, which is not an integer`,
@@ -146,9 +146,9 @@ export function checkBank(
       op: read.op.index,
       key: "bank",
       keys: [],
-      explanation: `bank: the read at ${tell(read.op)} ${why()}.` +
+      explanation: `bank: the read at ${eventName(read.op)} ${why()}.` +
         (isFirst ? suspectsOf(history, right, read.op) : ""),
-      tell: () =>
+      describe: () =>
         type === "wrong-total"
           ? describeWrongTotal(history, right, read, total)
           : { headline: say`A read ${why()}` },
@@ -157,7 +157,7 @@ export function checkBank(
   if (unreadable !== undefined && errorCount === 0) {
     return uncheckable(
       new Error(
-        `${tell(unreadable)} read ${
+        `${eventName(unreadable)} read ${
           stringifyJson(unreadable.value ?? null)
         }, ` +
           'but balances look like {"account": balance}',
@@ -236,7 +236,9 @@ function inferTotal(
   const read = reads.find(({ total }) => total !== undefined);
   if (read === undefined) return undefined;
   notes.push(
-    `bank: the total is assumed to be ${read.total}, from ${tell(read.op)}. ` +
+    `bank: the total is assumed to be ${read.total}, from ${
+      eventName(read.op)
+    }. ` +
       "To set another, use --total-amount (in code: `totalAmount`).",
   );
   return read.total;
@@ -268,7 +270,7 @@ function inferAccounts(
   }
   notes.push(
     `bank: the accounts are assumed to be the ${accounts.size} that ${
-      tell(op)
+      eventName(op)
     }` +
       " read and that transfers name. If there are others, list them all with " +
       "--accounts (in code: `accounts`).",

@@ -10,7 +10,7 @@
 import { Anomalies, nothingRead, verdictOf } from "../findings/anomalies.ts";
 import { byKey } from "../util/keyed.ts";
 import { type CheckResult } from "../result.ts";
-import { counted, tell } from "../findings/words.ts";
+import { counted, eventName } from "../findings/words.ts";
 import { sameJson, stringifyJson } from "../util/json.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
 
@@ -77,7 +77,7 @@ export function checkCausalRegister(history: History): CheckResult {
         keys: key === undefined ? [] : [key],
         senders: previous && [previous.index],
         value: op.value,
-        explanation: `causal: ${tell(op)}` +
+        explanation: `causal: ${eventName(op)}` +
           (key === undefined ? "" : `, on key ${stringifyJson(key)},`) +
           ` ${why}.`,
       }));

@@ -5,7 +5,7 @@
  */
 import { Anomalies, nothingRead, verdictOf } from "../findings/anomalies.ts";
 import { type CheckResult } from "../result.ts";
-import { tell } from "../findings/words.ts";
+import { eventName } from "../findings/words.ts";
 import { canonicalJson, stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
 
@@ -39,7 +39,8 @@ export function checkG2(history: History): CheckResult {
     anomalies.add("G2", () => ({
       key,
       ops: ok.map(({ index }) => index),
-      explanation: `G2: ${ok.map(tell).join(" and ")} inserted under key ` +
+      explanation:
+        `G2: ${ok.map(eventName).join(" and ")} inserted under key ` +
         `${stringifyJson(key)}, although only one insert may succeed.`,
     }));
   }
@@ -86,7 +87,7 @@ export function checkSequential(history: History): CheckResult {
       key,
       op: op.index,
       values: [parts[first]],
-      explanation: `sequential: ${tell(op)} read ` +
+      explanation: `sequential: ${eventName(op)} read ` +
         `${stringifyJson(parts[first])} of key ${stringifyJson(key)}, and ` +
         `then missed a part that was written earlier.`,
     }));

@@ -15,7 +15,7 @@ import {
 } from "../findings/anomalies.ts";
 import { type CheckResult } from "../result.ts";
 import { type ElementKey, keyOf } from "../sets/set_elements.ts";
-import { counted, tell } from "../findings/words.ts";
+import { counted, eventName } from "../findings/words.ts";
 import { sameJson, stringifyJson } from "../util/json.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
 
@@ -72,8 +72,10 @@ export function checkLongFork(
       if (earlier !== undefined) {
         return uncheckable(
           new Error(
-            `key ${stringifyJson(key)} is written by ${tell(earlier)} and by ` +
-              `${tell(op)}, but each key may be written only once`,
+            `key ${stringifyJson(key)} is written by ${
+              eventName(earlier)
+            } and by ` +
+              `${eventName(op)}, but each key may be written only once`,
           ),
         );
       }
@@ -86,13 +88,13 @@ export function checkLongFork(
       size = keys.size;
       notes.push(
         `long-fork: the group size is assumed to be ${size}, because ` +
-          `${tell(op)} read that many keys.`,
+          `${eventName(op)} read that many keys.`,
       );
     }
     if (keys.size !== size) {
       return uncheckable(
         new Error(
-          `${tell(op)} read ${
+          `${eventName(op)} read ${
             counted(keys.size, "key")
           }, but a group has ${size}`,
         ),
@@ -109,7 +111,9 @@ export function checkLongFork(
       return uncheckable(
         new Error(
           `key ${stringifyJson(key)} is ${stringifyJson(known.value)} in ` +
-            `${tell(known.op)}, and ${stringifyJson(value)} in ${tell(op)}, ` +
+            `${eventName(known.op)}, and ${stringifyJson(value)} in ${
+              eventName(op)
+            }, ` +
             "but each key may be written only once",
         ),
       );
@@ -183,8 +187,10 @@ function addFork(a: GroupRead, b: GroupRead, anomalies: Anomalies): void {
       key: keys[0],
       keys,
       explanation:
-        `long-fork: ${tell(a.op)} observed the write of key ${keyOfA} ` +
-        `but not of ${keyOfB}, and ${tell(b.op)} observed the opposite, so ` +
+        `long-fork: ${eventName(a.op)} observed the write of key ${keyOfA} ` +
+        `but not of ${keyOfB}, and ${
+          eventName(b.op)
+        } observed the opposite, so ` +
         "each read must precede the other.",
     };
   });

@@ -12,7 +12,7 @@ import { type Cause, type Draft } from "../findings/finding.ts";
 import { say, token } from "../findings/sentence.ts";
 import { describedDraft, stepsOf } from "../findings/build.ts";
 import { reported } from "../findings/stories.ts";
-import { drawn, tell, times } from "../findings/words.ts";
+import { drawn, eventName, times } from "../findings/words.ts";
 import { canonicalJson } from "../util/json.ts";
 
 /** The maximum number of occurrences of one ID that a finding lists. */
@@ -89,7 +89,7 @@ function duplicateDraft(
         ...(cause && { cause }),
       },
       `unique-ids: the ID ${canonicalJson(value)} was returned by ` +
-        `${shown.map(tell).join(" and ")}${more}.`,
+        `${shown.map(eventName).join(" and ")}${more}.`,
     ),
     operations: group.map(({ index }) => index),
     others: groups.filter((other) => other !== group)

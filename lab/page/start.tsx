@@ -69,7 +69,9 @@ function Alive({ live }: { readonly live: LiveCluster }) {
     else live.lose(target.message);
     player.seek(live.now);
   }, [live, player]);
-  const deed = useMemo(() => (target: Target) => deedOf(live, target), [live]);
+  const deed = useMemo(() => (target: Target) => describeAction(live, target), [
+    live,
+  ]);
   const now = useMemo(() => () => live.moment(), [live]);
   const step = useMemo(() => (time: number, direction: -1 | 1) => {
     if (direction < 0) return time;
@@ -162,7 +164,7 @@ function Alive({ live }: { readonly live: LiveCluster }) {
 }
 
 /** What a click does. */
-function deedOf(live: LiveCluster, target: Target): string {
+function describeAction(live: LiveCluster, target: Target): string {
   if (target.kind === "message") return "lose it";
   if (target.kind === "node") {
     const isDown = live.down.includes(target.node);

@@ -13,7 +13,7 @@ import {
   assertVerified,
   describeFindings,
   findingTypes,
-} from "../support/verified_findings.ts";
+} from "../support/findings.ts";
 import { loadWording } from "../support/wording.ts";
 import { brokenNodes, localCommits, long } from "./kafka_cases.ts";
 import { node, type Pair } from "./kafka_nodes.ts";

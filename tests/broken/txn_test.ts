@@ -8,7 +8,7 @@ import {
   assertVerified,
   describeFindings,
   findingTypes,
-} from "../support/verified_findings.ts";
+} from "../support/findings.ts";
 import { loadWording } from "../support/wording.ts";
 import { brokenNodesOf, type Workload } from "./txn_cases.ts";
 import * as nodes from "./txn_nodes.ts";

@@ -8,7 +8,7 @@ import { ErrorCode } from "../../../lib/errors.ts";
 import { eventFact } from "../../findings/facts.ts";
 import { type Cause } from "../../findings/finding.ts";
 import { say } from "../../findings/sentence.ts";
-import { counted, shorten, tell } from "../../findings/words.ts";
+import { counted, eventName, shorten } from "../../findings/words.ts";
 import { type Op } from "../../history.ts";
 import { type Validity } from "../../result.ts";
 import { codeOf, isRefused, saysTimeout } from "../../run/failures.ts";
@@ -166,7 +166,7 @@ function listFailures(writers: readonly Placeable<unknown>[]): string {
     const error = complete?.error === undefined
       ? ""
       : `, with the error ${shorten(stringifyJson(complete.error))}`;
-    return `  ${tell(invoke)}: ${request}${error}`;
+    return `  ${eventName(invoke)}: ${request}${error}`;
   });
   const omitted = writers.length - lines.length;
   return [

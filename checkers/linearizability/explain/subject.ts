@@ -6,7 +6,10 @@
 import { stepOf } from "../../findings/build.ts";
 import { type Fact } from "../../findings/facts.ts";
 import { type Step } from "../../findings/finding.ts";
-import { deedOf, tellOperation } from "../../findings/operation_words.ts";
+import {
+  describeAction,
+  describeOperation,
+} from "../../findings/operation_words.ts";
 import { say, type Sentence } from "../../findings/sentence.ts";
 import { capital, nameOf } from "../../findings/words.ts";
 import { type Op, who } from "../../history.ts";
@@ -46,7 +49,7 @@ export function clauseOf(
   isCapitalized = true,
 ): Sentence {
   const { invoke, complete } = call;
-  const action = deedOf(call, { key, values: [] });
+  const action = describeAction(call, { key, values: [] });
   const isRefusal = complete?.type === "fail" && invoke.f !== "read";
   const outcome = isRefusal ? " and was refused" : "";
   const client = isCapitalized ? capital(who(invoke)) : who(invoke);
@@ -62,7 +65,7 @@ export function timelineOf(
     (complete ?? invoke).index;
   return [...new Set(calls)].sort((a, b) => indexOf(a) - indexOf(b))
     .map((call) => {
-      const step = stepOf(call, tellOperation(call, { key, values: [] }));
+      const step = stepOf(call, describeOperation(call, { key, values: [] }));
       const facts = [...step.facts ?? [], ...observations(call, key)];
       return { ...step, facts };
     });

@@ -1,5 +1,5 @@
 import { type Op } from "../../../checkers/history.ts";
-import { tellOperation } from "../../../checkers/findings/operation_words.ts";
+import { describeOperation } from "../../../checkers/findings/operation_words.ts";
 import { plain } from "../../../checkers/findings/sentence.ts";
 import { assertSnapshot } from "../../support/snapshot.ts";
 
@@ -30,7 +30,7 @@ Deno.test("only a successful operation is described as having happened", () => {
       const invoke: Op = { ...event, type: "invoke" };
       const value = outcome.type === "ok" ? output : input;
       const complete: Op = { ...event, ...outcome, index: 1, value };
-      return plain(tellOperation({ invoke, complete }, { values: [] }));
+      return plain(describeOperation({ invoke, complete }, { values: [] }));
     })
   );
   assertSnapshot("operation_words/outcomes", lines.join("\n"));

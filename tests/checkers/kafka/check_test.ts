@@ -4,10 +4,7 @@ import { plain } from "../../../checkers/findings/sentence.ts";
 import { toEdn } from "../../../workbench/store/edn.ts";
 import { NEMESIS, type Op } from "../../../checkers/history.ts";
 import { atNodes, type Event, history, op } from "../../support/history.ts";
-import {
-  describeFindings,
-  findingTypes,
-} from "../../support/verified_findings.ts";
+import { describeFindings, findingTypes } from "../../support/findings.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);

@@ -8,7 +8,7 @@ import {
 import { type History, type Op } from "../../../checkers/history.ts";
 import { parseTestOptions } from "../../../workbench/cli/options.ts";
 import { simulate } from "../../../workbench/run/run.ts";
-import { findingTypes } from "../../support/verified_findings.ts";
+import { findingTypes } from "../../support/findings.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);

@@ -8,7 +8,7 @@ import {
   assertVerified,
   describeFindings,
   findingTypes,
-} from "../../support/verified_findings.ts";
+} from "../../support/findings.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);

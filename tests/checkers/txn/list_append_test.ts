@@ -3,10 +3,7 @@ import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { type History } from "../../../checkers/history.ts";
 import { history, op, transactionHistory } from "../../support/history.ts";
-import {
-  describeFindings,
-  findingTypes,
-} from "../../support/verified_findings.ts";
+import { describeFindings, findingTypes } from "../../support/findings.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);

@@ -8,10 +8,7 @@ import {
   op,
   transactionHistory,
 } from "../../support/history.ts";
-import {
-  describeFindings,
-  findingTypes,
-} from "../../support/verified_findings.ts";
+import { describeFindings, findingTypes } from "../../support/findings.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);

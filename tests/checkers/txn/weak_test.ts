@@ -8,7 +8,7 @@ import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { type Level, violations } from "../../../checkers/txn/register/weak.ts";
 import { transactionHistory } from "../../support/history.ts";
 import { trials } from "../../support/tries.ts";
-import { describeFindings } from "../../support/verified_findings.ts";
+import { describeFindings } from "../../support/findings.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
