@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { type Program } from "../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import { tries } from "../support/tries.ts";
 import { brokenNodes } from "./basic_nodes.ts";

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { type Program } from "../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import { proxy } from "../support/lin_kv_proxy.ts";
 import { brokenNodes, oneMemory } from "./lin_kv_nodes.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { type Program, type RegisterOp } from "../../lib/maelstrom.ts";
 import { checkListAppend } from "../../checkers/txn/list/list_append.ts";
 import { checkRwRegister } from "../../checkers/txn/register/rw_register.ts";
-import { parseTestOptions } from "../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import {
   assertVerified,

@@ -13,7 +13,7 @@ import { checkConvergence } from "../../checkers/txn/register/convergence.ts";
 import { checkSetFull } from "../../checkers/sets/set_full.ts";
 import { checkRwRegister } from "../../checkers/txn/register/rw_register.ts";
 import { toEdn } from "../../workbench/store/edn.ts";
-import { parseTestOptions } from "../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import { type Node } from "../../lib/maelstrom.ts";
 import { parse } from "../../workbench/cli/commands/challenges/options.ts";

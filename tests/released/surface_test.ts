@@ -44,6 +44,10 @@ const nameOf = (line: string): string =>
   line.replace(/(: |\.)(readonly|get|function|type) /, "$1")
     .replace(/^(\S+: [^(<:?= ]+).*/, "$1");
 
+/** Hides the names of positional parameters, which callers do not depend on. */
+const withoutParameterNames = (line: string): string =>
+  line.replace(/(?<=\(|, |\.\.\.)(\w+|\{[^{}]*\})(?=\??: )/g, "_");
+
 const now = new Set([
   ...surfaceOf(modules),
   ...workbenchCommands.flatMap(({ name }) =>
@@ -63,8 +67,9 @@ const wider: ReadonlySet<string> = new Set([
 
 for (const commit of ["9ad586c", "d4a792c"]) {
   Deno.test(`released: the API and flags of ${commit} keep their signatures`, () => {
+    const signatures = new Set([...now].map(withoutParameterNames));
     const gone = releasedBy(commit).filter((line) =>
-      !now.has(line) && !wider.has(line)
+      !signatures.has(withoutParameterNames(line)) && !wider.has(line)
     );
     assert.deepEqual(gone, []);
   });

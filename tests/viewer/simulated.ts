@@ -1,7 +1,7 @@
 /** A run under virtual time, as the page gets it. */
 import { type Program } from "../../lib/maelstrom.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
-import { parseTestOptions } from "../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { type RunOptions } from "../../workbench/cluster/run_options.ts";
 import { LiveDocument } from "../../workbench/store/live_document.ts";
 import { simulate } from "../../workbench/run/run.ts";

@@ -51,7 +51,7 @@ export function whatHolds(
 /** Explains why some lost values do not count, if there are any. */
 export function whyForgiven({ forgiven }: RunDocument): string | undefined {
   return forgiven &&
-    `--forgive-victims excuses ${forgiven.count} of ${
+    `--allow-loss-on-kill excuses ${forgiven.count} of ${
       counted(forgiven.of, "value")
     }, which only killed nodes had`;
 }

@@ -206,7 +206,7 @@ export interface Messages {
   readonly sampling: number;
 }
 
-/** Values that got lost, and by `--forgive-victims` don't count against a run. */
+/** Values that got lost, and by `--allow-loss-on-kill` don't count against a run. */
 export interface Forgiven {
   /** Above 0. */
   readonly count: number;

@@ -157,7 +157,10 @@ Deno.test("cycles: a search that takes too long leaves doubts, but no verdict", 
   assert.equal(isIncomplete, true);
 
   const validUnder = (model: string) =>
-    verdict(new Anomalies([]), { consistencyModels: [model] }, {
+    verdict(new Anomalies([]), {
+      history: [],
+      options: { consistencyModels: [model] },
+    }, {
       isEmpty: false,
       isIncomplete,
     }).valid;

@@ -9,7 +9,7 @@ import {
   type Node,
   optional,
 } from "../../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { loadWording } from "../../support/wording.ts";
 

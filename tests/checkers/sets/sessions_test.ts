@@ -13,7 +13,7 @@ import {
   checkCounterSessions,
   checkSetSessions,
 } from "../../../checkers/sets/sessions.ts";
-import { parseTestOptions } from "../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { type Event, history, op } from "../../support/history.ts";
 import { loadWording } from "../../support/wording.ts";

@@ -4,7 +4,7 @@ import { type Finding } from "../../../checkers/findings/finding.ts";
 import { formatFindings } from "../../../checkers/findings/text.ts";
 import { type Program } from "../../../lib/maelstrom.ts";
 import { type RunDocument } from "../../../viewer/run/document.ts";
-import { parseSimulateOptions } from "../../../workbench/cli/options.ts";
+import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
 import { type JournalEvent } from "../../../workbench/cluster/network/journal.ts";
 import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
 import { simulate } from "../../../workbench/run/run.ts";

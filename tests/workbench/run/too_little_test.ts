@@ -7,7 +7,7 @@ import kafka from "../../../kafka.ts";
 import { type Node, type Program } from "../../../lib/maelstrom.ts";
 import txn from "../../../txn.ts";
 import uniqueIds from "../../../unique_ids.ts";
-import { parseTestOptions } from "../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { proxy } from "../../support/lin_kv_proxy.ts";
 import { tries } from "../../support/tries.ts";

@@ -4,7 +4,7 @@ import {
   select,
   testArguments,
 } from "../../../workbench/workloads/challenges.ts";
-import { parseTestOptions } from "../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import kafka from "../../../kafka.ts";
 import { type Program } from "../../../lib/maelstrom.ts";
 import txn from "../../../txn.ts";
-import { parseTestOptions } from "../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { DROPPED_BY_HAND } from "../../../viewer/run/document.ts";
 import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
 import { LiveDocument } from "../../../workbench/store/live_document.ts";

@@ -5,7 +5,7 @@ import {
   type Program,
   RpcError,
 } from "../../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { kafka } from "../../../workbench/workloads/kafka.ts";

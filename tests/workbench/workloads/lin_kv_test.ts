@@ -1,7 +1,7 @@
 /** What clients of `lin-kv` ask for. */
 import assert from "node:assert/strict";
 import linKv from "../../../beyond/lin_kv.ts";
-import { parseTestOptions } from "../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";

@@ -13,7 +13,7 @@ import {
   type Random,
 } from "../../../workbench/workloads/own.ts";
 import { UsageError } from "../../../checkers/util/flags.ts";
-import { parseTestOptions } from "../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { loadOwnWorkload } from "../../../workbench/cli/own_workload.ts";
 import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
 import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";

@@ -15,7 +15,7 @@ import {
   type Workload,
   workloads,
 } from "../../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";

@@ -145,7 +145,7 @@ function noCopyLeft(trace: Trace): Cause | undefined {
     type: "no-copy",
     text: hasStorage
       ? victims
-      : say`${victims} ${remedy}, or use \`--forgive-victims\`.`,
+      : say`${victims} ${remedy}, or use \`--allow-loss-on-kill\`.`,
     facts: killFacts(trace),
   };
 }

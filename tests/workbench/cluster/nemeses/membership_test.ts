@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import broadcast from "../../../../broadcast.ts";
 import { type Program, RpcError } from "../../../../lib/maelstrom.ts";
 import { faultPeriods, meanwhile } from "../../../../checkers/run/faults.ts";
-import { parseTestOptions } from "../../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
 import { parseRun } from "../../../../workbench/run/run_flags.ts";
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
 import { membership } from "../../../../workbench/cluster/nemeses/membership.ts";

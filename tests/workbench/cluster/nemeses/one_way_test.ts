@@ -6,7 +6,7 @@ import {
   type Node,
   type Program,
 } from "../../../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
 import { type Grudge } from "../../../../workbench/cluster/network/network.ts";
 import { oneWay } from "../../../../workbench/cluster/nemeses/one_way.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { plain } from "../../../../checkers/findings/sentence.ts";
 import { message, type Node } from "../../../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
 import { simulate } from "../../../../workbench/run/run.ts";
 import { loadWording } from "../../../support/wording.ts";
 

@@ -4,7 +4,7 @@ import {
   faultOfFirstLine,
   howToBuild,
 } from "../../../../workbench/cluster/nodes/executable.ts";
-import { parseTestOptions } from "../../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
 import { runTest } from "../../../../workbench/run/run.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 import { loadWording } from "../../../support/wording.ts";

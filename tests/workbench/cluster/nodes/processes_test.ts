@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { parseTestOptions } from "../../../../workbench/cli/options.ts";
+import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
 import { type TestResult } from "../../../../workbench/store/test_result.ts";
 import { runTest } from "../../../../workbench/run/run.ts";
 import { isAlive, read, until } from "../../../support/processes.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { parseSimulateOptions } from "../../../../workbench/cli/options.ts";
+import { parseSimulateOptions } from "../../../../workbench/cli/commands/simulate/options.ts";
 import { simulateCommand } from "../../../../workbench/cli/commands/simulate/simulate.ts";
 import { type Habit, wasmNode } from "../../../nodes/wasm_node.ts";
 import { buildProgram } from "../../../../workbench/cli/build/build_program.ts";
