@@ -79,7 +79,7 @@ function Alive({ live }: { readonly live: LiveCluster }) {
     return time;
   }, [live, player]);
   const click = hasMouse() ? "Click" : "Tap";
-  const { title, next, button, mood } = wordsFor(live, click);
+  const { state, title, next, button, mood } = wordsFor(live, click);
   const { latest } = live;
   // What was offered once stays: the question does, too.
   const wasBad = useRef(false);
@@ -88,7 +88,7 @@ function Alive({ live }: { readonly live: LiveCluster }) {
     <main class="screen start">
       <section class="told">
         <div class="first" aria-live="polite">
-          <h1>{title}</h1>
+          <h1 data-state={state}>{title}</h1>
           <p class="next">
             {next}
             {button === "compare" && (

@@ -12,6 +12,15 @@ import {
 import { type LiveCluster } from "./live_cluster.ts";
 
 export interface LiveWords {
+  /** The condition of the cluster that the caption describes. */
+  readonly state:
+    | "healthy"
+    | "down"
+    | "partitioned"
+    | "catching-up"
+    | "forgotten"
+    | "missing"
+    | "converged";
   readonly title: string;
   /** What one can do now. */
   readonly next: string;
@@ -31,6 +40,7 @@ export function wordsFor(live: LiveCluster, click: string): LiveWords {
   if (down.length > 0) {
     const isOne = down.length === 1;
     return {
+      state: "down",
       title: `${words(list(down))} ${isOne ? "is" : "are"} down. ` +
         `What the others tell ${isOne ? "it" : "them"} is lost`,
       next: `${click} ${isOne ? "it" : "them"} again to bring ${
@@ -41,6 +51,7 @@ export function wordsFor(live: LiveCluster, click: string): LiveWords {
   }
   if (cuts.length > 0) {
     return {
+      state: "partitioned",
       title: `${words(list(cuts[0]))} can't hear each other`,
       next: `${click} the link again to mend it.`,
       mood,
@@ -49,6 +60,7 @@ export function wordsFor(live: LiveCluster, click: string): LiveWords {
   const numbers = counted(sum, "number");
   if (sum > 0 && compares) {
     return {
+      state: "catching-up",
       title: `${node} asks around for what it missed`,
       next: `${numbers} to catch up on.`,
       mood,
@@ -56,6 +68,7 @@ export function wordsFor(live: LiveCluster, click: string): LiveWords {
   }
   if (sum > 0) {
     return {
+      state: live.hasForgotten(node) ? "forgotten" : "missing",
       title: live.hasForgotten(node)
         ? `${node} is back, but it forgot everything`
         : count === 1
@@ -68,6 +81,7 @@ export function wordsFor(live: LiveCluster, click: string): LiveWords {
   }
   if (compares) {
     return {
+      state: "converged",
       title: "Everyone has caught up. That is gossip",
       next: "",
       button: "learn",
@@ -75,6 +89,7 @@ export function wordsFor(live: LiveCluster, click: string): LiveWords {
     };
   }
   return {
+    state: "healthy",
     title: "Five nodes tell each other every number they hear",
     next: `${click} a node to kill it.`,
   };

@@ -5,6 +5,7 @@
  */
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Verdict } from "../../workbench/search/verdict.ts";
+import { plain } from "../../checkers/findings/sentence.ts";
 
 /** What a search is to do. */
 export interface SearchOptions {
@@ -105,6 +106,10 @@ export const wordOf = ({ valid, kinds }: Verdict): string =>
   valid === true
     ? "holds"
     : kinds.join(", ") || (valid === false ? "fails" : "unknown");
+
+/** Returns the headline of the first finding, if there is one. */
+export const firstHeadline = ({ findings }: Verdict): string | undefined =>
+  findings.length > 0 ? plain(findings[0].headline) : undefined;
 
 /** What was found, the most frequent first. */
 export const kindsOf = (

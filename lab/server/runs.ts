@@ -10,7 +10,13 @@ import { messageOf } from "../../lib/errors.ts";
 import { type ListedRun } from "../../viewer/run/listing.ts";
 import { mishapsOf } from "../../viewer/report/summary.ts";
 import { forgivenIn } from "../../workbench/store/figures.ts";
-import { type Sentence } from "../../checkers/findings/sentence.ts";
+import { type Finding } from "../../checkers/findings/finding.ts";
+import {
+  type Described,
+  findingsOf,
+} from "../../checkers/findings/from_prose.ts";
+import { plain, type Sentence } from "../../checkers/findings/sentence.ts";
+import { truncate } from "../../checkers/util/truncate.ts";
 import { type Validity } from "../../checkers/result.ts";
 import {
   readJepsenResults,
@@ -192,7 +198,7 @@ async function readOurs(folder: string): Promise<Read> {
     ? latencies
     : objectOf(workload.stableLatencies);
   const { nodeIds, nemesis, seed, bin, program = bin } = options;
-  const [story] = Array.isArray(result.stories) ? result.stories : [];
+
   return {
     author,
     state: "judged",
@@ -200,6 +206,7 @@ async function readOurs(folder: string): Promise<Read> {
     workload: text(options.workload),
     nodes: Array.isArray(nodeIds) ? nodeIds.length : undefined,
     nemesis: Array.isArray(nemesis) ? nemesis.join(", ") : undefined,
+    faults: Array.isArray(nemesis) ? nemesis.map(String) : undefined,
     mishaps: mishapsOf({
       pLoss: numberOf(options.pLoss),
       pDuplicate: numberOf(options.pDuplicate),
@@ -210,13 +217,32 @@ async function readOurs(folder: string): Promise<Read> {
     msgsPerOp: numberOf(objectOf(objectOf(result.net).servers).msgsPerOp),
     median: numberOf(at["0.5"]),
     max: numberOf(at["1"]),
-    told: sentence(result.explanation),
-    headline: sentenceOf(objectOf(story).headline),
+    ...summarize(findingsOf(describedOf(result))),
     program: typeof program === "string" ? basename(program) : undefined,
   };
 }
 
-/** A headline, if it is one: a file may come from anywhere. */
+/** Returns the headline of the first finding, as a sentence and as plain text. */
+function summarize(
+  [first, ...others]: readonly Pick<Finding, "headline">[],
+): Pick<ListedRun, "headline" | "told"> {
+  const headline = sentenceOf(first?.headline);
+  if (headline === undefined) return { headline, told: undefined };
+  const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
+  return { headline, told: plain(headline) + more };
+}
+
+/** Returns the fields that describe problems, skipping any that is not a list. */
+function describedOf(result: Readonly<Record<string, unknown>>): Described {
+  const listOf = (value: unknown) => Array.isArray(value) ? value : undefined;
+  return {
+    findings: listOf(result.findings),
+    explanation: listOf(result.explanation),
+    stories: listOf(result.stories),
+  };
+}
+
+/** Validates a headline, because a stored file may contain anything. */
 function sentenceOf(value: unknown): Sentence | undefined {
   if (!Array.isArray(value)) return undefined;
   return value.map((part) =>
@@ -259,9 +285,19 @@ function readTheirs(folder: string): Read {
     msgsPerOp: msgsPerOp(results),
     median: numberOf(stable["0.5"]),
     max: numberOf(stable["1"]),
-    told: sentence(complaints(results).map(tell)),
+    ...summarize(
+      complaints(results).map((complaint) => ({
+        headline: [oneLine(tell(complaint))],
+      })),
+    ),
   };
 }
+
+/** The maximum length of the headline of a Maelstrom run, in characters. */
+const MAX_HEADLINE = 200;
+
+const oneLine = (text: string): string =>
+  truncate(text.replaceAll(/\s+/g, " "), MAX_HEADLINE);
 
 const objectOf = (value: unknown): Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null ? { ...value } : {};
@@ -270,20 +306,3 @@ const text = (value: unknown) => typeof value === "string" ? value : undefined;
 
 const validity = (value: unknown): Validity =>
   typeof value === "boolean" ? value : "unknown";
-
-/** So much of an explanation is shown, in characters. */
-const SENTENCE = 200;
-
-/** The first sentence of what was found, and how much more there is. */
-function sentence(explanation: unknown): string | undefined {
-  const [first, ...others]: unknown[] = Array.isArray(explanation)
-    ? explanation
-    : [];
-  if (typeof first !== "string") return undefined;
-  const line = first.replaceAll(/\s+/g, " ");
-  const [whole] = /^.*?[.](?= |$)/.exec(line) ?? [line];
-  const shown = whole.length > SENTENCE
-    ? `${whole.slice(0, SENTENCE)} …`
-    : whole;
-  return others.length === 0 ? shown : `${shown} (and ${others.length} more)`;
-}

@@ -13,6 +13,7 @@ import { Traffic } from "./messages/traffic.ts";
 import { nameOf } from "./selection_text.ts";
 import { type Actions } from "../report/actions.ts";
 import { clientName } from "../workloads/requests.ts";
+import { messageId } from "../run/references.ts";
 
 const seconds = (ms: number) => `${(ms / 1000).toFixed(4)} s`;
 
@@ -72,7 +73,7 @@ function Message({ scene, at, actions }: {
   );
   return (
     <>
-      <section>
+      <section data-message={messageId(events.messages, at)}>
         <h2>{name(at)}</h2>
         <dl>
           <dt>sent</dt>
@@ -130,9 +131,10 @@ function OperationText({ run, at }: {
 }) {
   const { f, value, result, omitted, error, type, start, end, node } =
     run.operations[at];
+  const { index, completed = index } = run.operations[at];
   const show = (it: unknown) => it === undefined ? "" : JSON.stringify(it);
   return (
-    <section>
+    <section data-f={f} data-events={`${index} ${completed}`}>
       <h2>{f}, by {clientName(run.operations[at])}{node && ` at ${node}`}</h2>
       <dl>
         <dt>from</dt>

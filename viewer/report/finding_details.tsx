@@ -8,9 +8,20 @@ import { type RunDocument } from "../run/document.ts";
 import { operationPosition } from "../run/references.ts";
 import { unbroken } from "../ui/number_format.ts";
 import { type Actions } from "./actions.ts";
+import { plain } from "../../checkers/findings/sentence.ts";
 
 /** The maximum number of operations that get a link. */
 const MAX_LINKS = 24;
+
+/** Returns the paragraphs of the description that do not repeat the headline. */
+function paragraphsOf({ details, headline }: Finding): string[] {
+  const title = plain(headline);
+  return details.filter((text) => text !== title && text !== `${title}.`);
+}
+
+/** Checks whether {@linkcode FindingDetails} has anything to show. */
+export const hasDetails = (finding: Finding): boolean =>
+  paragraphsOf(finding).length > 0 || finding.operations.length > 0;
 
 export function FindingDetails({ finding, run, actions }: {
   readonly finding: Finding;
@@ -25,6 +36,7 @@ export function FindingDetails({ finding, run, actions }: {
         key={index}
         type="button"
         class="link"
+        data-operation={index}
         onClick={() => actions.show({ kind: "operation", at })}
       >
         op {index}
@@ -33,7 +45,7 @@ export function FindingDetails({ finding, run, actions }: {
   });
   return (
     <>
-      {finding.details.map((text) => <p key={text}>{unbroken(text)}</p>)}
+      {paragraphsOf(finding).map((text) => <p key={text}>{unbroken(text)}</p>)}
       {links.length > 0 && <p>Operations:{links}</p>}
     </>
   );

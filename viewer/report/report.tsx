@@ -11,7 +11,7 @@ import { Report } from "./viewer.tsx";
 /** What is shown instead of a page that can't be. */
 function Broken({ error }: { readonly error: unknown }) {
   return (
-    <div class="broken">
+    <div class="broken" role="alert">
       <h1>This report can't be read.</h1>
       <p>
         It is damaged, or was cut off on its way:{" "}

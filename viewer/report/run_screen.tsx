@@ -38,14 +38,15 @@ import { pictures, type WorkloadPicture } from "../workloads/mod.tsx";
 import { Clock } from "../playback/controls.tsx";
 import { type Player } from "../playback/player.ts";
 import { Ring } from "../ring/ring.tsx";
-import { Said, TokenButton } from "./sentence.tsx";
-import { Steps } from "./story.tsx";
+import { headlineClass, Said, TokenButton } from "./sentence.tsx";
+import { type ShownStep, Steps } from "./story.tsx";
 import { WayOfValue } from "../workloads/values/route.tsx";
-import { FindingDetails } from "./finding_details.tsx";
+import { FindingDetails, hasDetails } from "./finding_details.tsx";
 import { whole } from "../diagram/view.ts";
 import { requestsOf } from "../workloads/requests.ts";
 import { Requests } from "../workloads/requests.tsx";
 import { unbroken } from "../ui/number_format.ts";
+import { verdictAttributes } from "./verdict_attributes.ts";
 
 /** So high is the way of a value at least, in pixels. */
 const WAY = 232;
@@ -120,7 +121,12 @@ export function RunScreen(props: RunScreenProps) {
   return (
     <div class={isBrief ? "run brief" : "run"}>
       <section class="told" aria-labelledby="headline">
-        <h1 id="headline">
+        <h1
+          id="headline"
+          class={finding && headlineClass(finding.headline)}
+          data-finding={finding?.type}
+          data-subject={subjectOf(finding)}
+        >
           {finding ? <Said text={finding.headline} /> : whatHolds(run)}
         </h1>
         {told && (
@@ -243,7 +249,7 @@ function Verdict({ run }: { readonly run: RunDocument }) {
   const tokens = tokensOf(run);
   return (
     <div class="say">
-      <p role="status">{verdictOf(run)}</p>
+      <p role="status" {...verdictAttributes(run)}>{verdictOf(run)}</p>
       {run.forgiven && <p class="caveat">{whyForgiven(run)}</p>}
       {cost && (
         <p>
@@ -293,7 +299,7 @@ function Told(
     readonly choose: (value: string | number) => void;
   },
 ) {
-  const { steps, cause, remarks = [], meaning, details } = finding;
+  const { steps, cause, remarks = [], meaning } = finding;
   const others = useMemo(
     () => isFinding ? lostValues(run).filter((it) => it !== about) : [],
     [run, about, isFinding],
@@ -355,7 +361,7 @@ function Told(
           )}
         </p>
       )}
-      {details.length > 0 && (
+      {hasDetails(finding) && (
         <details class="exactly">
           <summary>Details</summary>
           <FindingDetails finding={finding} run={run} actions={actions} />
@@ -374,7 +380,7 @@ function momentOf(run: RunDocument, finding: Finding | undefined): number {
   const steps = seenSteps(run, finding?.steps ?? []);
   const telling = steps.find(({ message }) => message !== undefined) ??
     steps[0];
-  return telling?.at ?? 0;
+  return telling?.playhead ?? 0;
 }
 
 /** More values than this are shown when asked for. */
@@ -383,21 +389,23 @@ const MOST_OTHERS = 24;
 /** How far a message is when one sees best that it is lost. */
 const SEEN = 0.62;
 
-/** Each at a moment at which the ring shows what it says. */
+/** Adds to each step the playhead position at which the ring shows its event. */
 function seenSteps(
   run: RunDocument,
   steps: readonly Step[],
-): readonly Step[] {
-  if (run.messages === undefined) return steps;
+): readonly ShownStep[] {
+  if (run.messages === undefined) {
+    return steps.map((step) => ({ ...step, playhead: step.at }));
+  }
   const { sent, ended } = run.messages;
   const { flight } = Recorded.of(run);
-  return steps.map((step): Step => {
+  return steps.map((step): ShownStep => {
     const message = messagePosition(run, step.message);
-    if (message === undefined) return step;
-    // One that is lost at once is seen on its way, too.
+    if (message === undefined) return { ...step, playhead: step.at };
+    // A message that is dropped at once is also drawn in flight.
     const took = Math.max(flight, ended[message] - sent[message] || 0);
-    return { ...step, at: sent[message] + SEEN * took };
-  }).toSorted((a, b) => a.at - b.at);
+    return { ...step, playhead: sent[message] + SEEN * took };
+  });
 }
 
 function Pager({ at, count, go }: {

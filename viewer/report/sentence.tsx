@@ -4,7 +4,7 @@
  * @module
  */
 import { stringifyJson } from "../../checkers/util/json.ts";
-import { type Sentence } from "../../checkers/findings/sentence.ts";
+import { plain, type Sentence } from "../../checkers/findings/sentence.ts";
 import { unbroken } from "../ui/number_format.ts";
 
 const textOf = (value: unknown): string =>
@@ -18,7 +18,14 @@ export function Said({ text }: { readonly text: Sentence }) {
   );
 }
 
-/** What stands between backticks is code. */
+/** The number of characters above which a headline uses a smaller font. */
+const LONG_HEADLINE = 60;
+
+/** Returns the CSS class that keeps a headline from crowding out the rest. */
+export const headlineClass = (headline: Sentence): string | undefined =>
+  plain(headline).length > LONG_HEADLINE ? "long" : undefined;
+
+/** Renders the text between backticks as code. */
 function Words({ text }: { readonly text: string }) {
   return text.split("`").map((part, i) =>
     i % 2 === 0 ? bound(part) : <code key={i}>{part}</code>

@@ -1,6 +1,6 @@
 /**
- * What happened, step by step: each step moves the playhead, and the playhead
- * lights the step it is at.
+ * The timeline of a finding. Clicking a step moves the playhead, and the step at
+ * the playhead is highlighted.
  *
  * @module
  */
@@ -15,31 +15,45 @@ import { Said } from "./sentence.tsx";
 /** Histories and journals round their times differently, in ms. */
 const ROUNDING = 0.01;
 
+export interface ShownStep extends Step {
+  /** The time at which the event is easiest to see, such as in mid-flight. */
+  readonly playhead: number;
+}
+
 export function Steps({ steps, player, choose }: {
-  readonly steps: readonly Step[];
+  readonly steps: readonly ShownStep[];
   readonly player: Player;
-  /** Told which step was clicked. */
+  /** Called with the step that was clicked. */
   readonly choose?: (step: Step) => void;
 }) {
-  /** Several may happen at once: this one was asked for. */
-  const asked = useRef<Step>();
+  /** The step that was clicked, which takes precedence over simultaneous ones. */
+  const asked = useRef<ShownStep>();
   const at = useCallback(({ time }: Player) => {
-    const isAsked = asked.current?.at === time;
-    return isAsked && asked.current && steps.includes(asked.current)
-      ? steps.indexOf(asked.current)
-      : steps.findLastIndex(({ at }) => at <= time + ROUNDING);
+    const clicked = asked.current;
+    if (clicked?.playhead === time && steps.includes(clicked)) {
+      return steps.indexOf(clicked);
+    }
+    const exact = steps.findIndex(({ playhead }) => playhead === time);
+    if (exact >= 0) return exact;
+    return steps.findLastIndex(({ playhead }) => playhead <= time + ROUNDING);
   }, [steps]);
   const now = usePlayhead(player, at);
   return (
     <>
       <ol class="story">
         {steps.map((step, i) => (
-          <li key={i} aria-current={i === now ? "step" : undefined}>
+          <li
+            key={i}
+            data-at={step.at}
+            data-operation={step.operation}
+            data-message={step.message}
+            aria-current={i === now ? "step" : undefined}
+          >
             <button
               type="button"
               onClick={() => {
                 asked.current = step;
-                player.show(step.at);
+                player.show(step.playhead);
                 choose?.(step);
               }}
             >

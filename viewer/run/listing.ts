@@ -24,16 +24,19 @@ export interface ListedRun {
   /** How many; absent if that is not known. */
   readonly nodes?: number;
   readonly seed?: string;
+  /** The kinds of fault that were injected, separated by commas. */
   readonly nemesis?: string;
+  /** The same kinds as a list. */
+  readonly faults?: readonly string[];
   /** Other trouble: `5 messages in 100 get lost`. */
   readonly mishaps?: readonly string[];
   readonly msgsPerOp?: number;
   /** Of operations in ms; for broadcast, until a value was on all nodes. */
   readonly median?: number;
   readonly max?: number;
-  /** What is wrong, in a sentence. */
+  /** The first problem, as plain text. */
   readonly told?: string;
-  /** The same as a person would say it. */
+  /** The headline of the first finding. */
   readonly headline?: Sentence;
   /** The file that the nodes ran. */
   readonly program?: string;

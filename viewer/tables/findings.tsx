@@ -11,10 +11,15 @@ export function FindingList({ run, actions }: TabProps) {
   return (
     <ol class="found">
       {run.findings.map((finding) => (
-        <li key={finding.id}>
+        <li key={finding.id} data-finding={finding.type}>
           <b class="wrong">
             <Said text={finding.headline} />
           </b>
+          {finding.cause && (
+            <p>
+              <Said text={finding.cause.text} />
+            </p>
+          )}
           <FindingDetails finding={finding} run={run} actions={actions} />
         </li>
       ))}

@@ -57,6 +57,9 @@ const ROW = 52;
 /** No letter is wider. */
 const LETTER = 9;
 const TOP = 22;
+const MIN_NAMES_WIDTH = 84;
+/** The average width of a character in a client's name, with some margin. */
+const NAME_LETTER = 7.5;
 
 const MISFIT = "✗ fits nowhere";
 
@@ -132,6 +135,13 @@ function Bars({ picture, run, actions }: {
     x(from) + LETTER * Math.max(text.length, MISFIT.length);
   const width = Math.max((steps + 1) * STEP, ...bars.map(endOf));
   const y = (row: number) => TOP + row * ROW + ROW / 2;
+  const nameLengths = clients.map((client) =>
+    run.clients[client]?.name.length ?? 0
+  );
+  const namesWidth = Math.max(
+    MIN_NAMES_WIDTH,
+    NAME_LETTER * Math.max(...nameLengths),
+  );
   const frame = useRef<HTMLDivElement>(null);
   // The fault is the first thing seen.
   useEffect(() => {
@@ -144,7 +154,7 @@ function Bars({ picture, run, actions }: {
   );
   return (
     <div class="bars" ref={frame}>
-      <svg class="names" width="84" height={height} aria-hidden="true">
+      <svg class="names" width={namesWidth} height={height} aria-hidden="true">
         {clients.map((client, row) => (
           <g key={client}>
             <text x="0" y={y(row)}>{run.clients[client]?.name}</text>

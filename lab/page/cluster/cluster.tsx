@@ -37,6 +37,8 @@ import {
   troubleOf,
 } from "../../run/run_summary.ts";
 import { Menu } from "./menu.tsx";
+import { verdictAttributes } from "../../../viewer/report/verdict_attributes.ts";
+import { headlineClass } from "../../../viewer/report/sentence.tsx";
 
 interface Props {
   readonly plan: Plan;
@@ -108,11 +110,12 @@ export function Cluster(props: Props) {
         {plan.steps.length > 0 && (
           <ul class="by-hand" aria-label="What you did">
             {plan.steps.map((it) => (
-              <li key={JSON.stringify(it)}>
+              <li key={JSON.stringify(it)} data-fault={it.do} data-at={it.at}>
                 You {told(it)} at{" "}
                 <button
                   type="button"
-                  onClick={() => player.show(it.at)}
+                  onClick={() =>
+                    player.show(it.at)}
                 >
                   {(it.at / 1000).toFixed(2)} s
                 </button>
@@ -201,7 +204,11 @@ function Verdict({ plan, run, explain }: {
   const missing = troubleMissing(plan.run, run);
   return (
     <>
-      <p role="status">
+      <p
+        role="status"
+        class={headlineClass([words])}
+        {...verdictAttributes(run)}
+      >
         <small>{spanOf(run)}</small>
         {run.findings.length > 0 && explain
           ? (

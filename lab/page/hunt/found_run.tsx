@@ -76,7 +76,7 @@ export function Outcome({ document }: { readonly document: RunDocument }) {
   }
   return (
     <>
-      <p class="headline">
+      <p class="headline" data-finding={finding.type}>
         <Said text={finding.headline} />
       </p>
       {finding.cause && <Why cause={finding.cause} isInLab />}

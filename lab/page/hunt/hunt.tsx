@@ -21,7 +21,13 @@ import {
 } from "../../run/plan.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
 import { troubleOf } from "../../run/run_summary.ts";
-import { isSame, kindsOf, Search, wordOf } from "../../run/search.ts";
+import {
+  firstHeadline,
+  isSame,
+  kindsOf,
+  Search,
+  wordOf,
+} from "../../run/search.ts";
 import { FoundRun, Outcome, useRun } from "./found_run.tsx";
 import { Smaller } from "./shrinking.tsx";
 import { Squares } from "./seed_grid.tsx";
@@ -166,7 +172,7 @@ function HuntWords(
               <dd>
                 <ul class="by-hand" aria-label="What you did">
                   {steps.map((it, i) => (
-                    <li key={i}>
+                    <li key={i} data-fault={it.do}>
                       You {told(it)} at {(it.at / 1000).toFixed(2)} s.
                     </li>
                   ))}
@@ -253,7 +259,12 @@ function Count({ search }: { readonly search: Search }) {
   );
   return (
     <>
-      <div class="tally">
+      <div
+        class="tally"
+        data-over={isOver}
+        data-valid={valid}
+        data-invalid={invalid}
+      >
         <p>
           <span class="big">{valid}</span>
           <br />
@@ -303,10 +314,10 @@ function Opened(
           <h2>
             Run {at + 1} {fails ? "fails" : "holds"}
           </h2>
-          <div class="outcome">
+          <div class="outcome" data-findings={verdict?.kinds.join(" ")}>
             {document
               ? <Outcome document={document} />
-              : <p>{verdict && (verdict.explanation[0] ?? wordOf(verdict))}</p>}
+              : <p>{verdict && (firstHeadline(verdict) ?? wordOf(verdict))}</p>}
           </div>
           <p>
             <button type="button" class="do" onClick={() => open(run)}>
@@ -350,17 +361,17 @@ function Changes({ hunter, run, source }: {
 }) {
   const { search } = hunter;
   if (search === undefined) return null;
+  const settingsChanged = !isSame(search.run, run);
   const changed = [
     ...(hunter.source === source ? [] : ["the program"]),
-    ...(isSame(search.run, run) ? [] : ["the settings"]),
+    ...(settingsChanged ? ["the settings"] : []),
   ];
   if (changed.length === 0) return null;
   return (
-    <p class="grey">
-      Since this hunt {changed.join(" and ")}{" "}
-      {changed.length > 1 || changed[0] === "the settings" ? "have" : "has"}
+    <p class="grey" data-outdated>
+      Since this hunt {changed.join(" and ")} {settingsChanged ? "have" : "has"}
       {" "}
-      changed: hunt again to see what comes of that.
+      changed: hunt again to update the results.
     </p>
   );
 }

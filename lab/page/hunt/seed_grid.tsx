@@ -9,7 +9,7 @@ import { blank, useSize } from "../../../viewer/ui/canvas.ts";
 import { type Colours, useColours } from "../../../viewer/ui/colors.ts";
 import { type Validity } from "../../../checkers/result.ts";
 import { type Hunter } from "../../run/failure_search.ts";
-import { type Search, wordOf } from "../../run/search.ts";
+import { firstHeadline, type Search, wordOf } from "../../run/search.ts";
 
 /** The least side of a square with the gap to the next, in CSS pixels. */
 const LEAST = 6;
@@ -200,7 +200,7 @@ function Told({ search, at }: {
     <>
       {search.seedOf(at).seed}:{" "}
       <b class={isWrong ? "wrong" : undefined}>{wordsOf(search, at)}</b>
-      {isWrong && ` · ${verdict.explanation[0] ?? ""}`}
+      {isWrong && ` · ${firstHeadline(verdict) ?? ""}`}
     </>
   );
 }

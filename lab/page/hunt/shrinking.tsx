@@ -25,7 +25,11 @@ export function Smaller({ hunter, plan, open, shrinking }: {
   const { found, runs, isOver, hash, trouble } = shrinking;
   const smallest = found.at(-1);
   return (
-    <section class="smaller" aria-label="Smaller and smaller">
+    <section
+      class="smaller"
+      aria-label="Smaller and smaller"
+      data-over={isOver}
+    >
       <h2>{isOver ? "Made smaller" : "Making it smaller …"}</h2>
       {trouble && <p role="status">{trouble}</p>}
       {smallest && (

@@ -125,7 +125,7 @@ function Trials({ found: { step }, shown, progress, show, address }: Props & {
     <section class="trials" aria-label="Try it">
       <h2>
         Try it {isNew.includes(true) && (
-          <small>
+          <small data-guess="others">
             Guess first: will the others hold?
           </small>
         )}

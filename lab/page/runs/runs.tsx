@@ -193,10 +193,10 @@ function Row({ run, isDoomed, doom, remove }: {
   readonly doom: (id: string | undefined) => void;
   readonly remove: (id: string) => void;
 }) {
-  const { id, workload, nodes, date, program, nemesis, seed, state } = run;
+  const { id, workload, nodes, date, program, faults = [], seed, state } = run;
   const address = id.split("/").map(encodeURIComponent).join("/");
   const words = <Outcome run={run} />;
-  const trouble = nemesis ? troubleIn(nemesis.split(", ")) : "";
+  const trouble = troubleIn(faults);
   const about = [
     program ?? workload,
     // A history alone has none.
@@ -207,7 +207,7 @@ function Row({ run, isDoomed, doom, remove }: {
     ...seed === undefined ? [] : [`seed ${seed}`],
   ];
   return (
-    <li class={kindOf(run)}>
+    <li class={kindOf(run)} data-verdict={kindOf(run)}>
       <Shape run={run} />
       <p>
         {state === "judged"
@@ -263,7 +263,7 @@ function Outcome({ run }: { readonly run: ListedRun }) {
   const { state, valid, headline, told } = run;
   if (state === "unread") return "…";
   if (valid === true) return whatHolds(run);
-  return headline ? <Said text={headline} /> : told ?? "Nobody can tell";
+  return headline ? <Said text={headline} /> : told ?? "The verdict is unknown";
 }
 
 const page = document.getElementById("page");

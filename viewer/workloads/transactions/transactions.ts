@@ -10,6 +10,12 @@ import { type RunDocument } from "../../run/document.ts";
 /** A micro-operation, such as `append 3 7`. */
 export interface MicroOperation {
   readonly text: string;
+  /** The micro-operation as the history records it. */
+  readonly source: readonly unknown[];
+  /** The text before the value. */
+  readonly label: string;
+  /** The value, if it is a single integer. */
+  readonly token?: string;
   /** Whether the anomaly is about this one. */
   readonly isAtIssue: boolean;
 }
@@ -54,7 +60,7 @@ export const kinds: Readonly<Record<string, string>> = {
   ww: "wrote what the other replaced",
   wr: "wrote what the other read",
   rw: "read what the other replaced",
-  process: "came before it in the same process",
+  process: "came before it on the same client",
   realtime: "had ended before the other began",
 };
 
@@ -163,8 +169,15 @@ function microsOf(
       : micro.isRead && (value ?? null) === null
       ? type === "ok" ? "nothing" : "?"
       : JSON.stringify(value);
-    const text = `${name} ${JSON.stringify(key)}: ${shown}`;
-    return [{ text, isAtIssue: asks(micro) }];
+    const label = `${name} ${JSON.stringify(key)}: `;
+    const token = Number.isInteger(value) ? shown : undefined;
+    return [{
+      source: it,
+      text: label + shown,
+      label,
+      token,
+      isAtIssue: asks(micro),
+    }];
   });
 }
 
@@ -186,10 +199,10 @@ export function list(
 }
 
 /** At most so many micro-operations, those at issue among them. */
-export function shortened(
-  micros: readonly MicroOperation[],
+export function shortened<T extends Pick<MicroOperation, "isAtIssue">>(
+  micros: readonly T[],
   most: number,
-): { readonly shown: readonly MicroOperation[]; readonly omitted: number } {
+): { readonly shown: readonly T[]; readonly omitted: number } {
   const others = most - micros.filter(({ isAtIssue }) => isAtIssue).length;
   let left = others;
   const shown = micros.filter(({ isAtIssue }) => isAtIssue || left-- > 0);

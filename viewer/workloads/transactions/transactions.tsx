@@ -10,6 +10,7 @@ import { columnsOf, ringOf } from "./cycle_layout.ts";
 import { moment } from "../../ui/scale.ts";
 import {
   kinds,
+  type MicroOperation,
   shortened,
   storiesOf,
   type Story,
@@ -276,9 +277,9 @@ function Box({ transaction, most, run, actions }: {
         {type === "fail" && <span class="wrong">, failed</span>}
         {(type === "info" || type === "open") && ", end not known"}
       </span>
-      {shown.map(({ text, isAtIssue }, i) => (
+      {shown.map((micro, i) => (
         <code key={i}>
-          {isAtIssue ? <AtIssue text={text} /> : text}
+          {micro.isAtIssue ? <AtIssue {...micro} /> : micro.text}
         </code>
       ))}
       {omitted > 0 && <code class="grey">… {omitted} more</code>}
@@ -286,8 +287,13 @@ function Box({ transaction, most, run, actions }: {
   );
 }
 
-/** What an anomaly is about, such as `write 14: 8`: a single value is a token. */
-function AtIssue({ text }: { readonly text: string }) {
-  const [words, value] = text.split(/(?<=: )(?=-?\d+$)/);
-  return <strong>{words}{value && <span class="token">{value}</span>}</strong>;
+/** Highlights a micro-operation that is part of an anomaly. */
+function AtIssue({ text, label, token }: MicroOperation) {
+  if (token === undefined) return <strong>{text}</strong>;
+  return (
+    <strong>
+      {label}
+      <span class="token">{token}</span>
+    </strong>
+  );
 }
