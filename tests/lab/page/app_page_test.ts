@@ -8,14 +8,19 @@ import { type Page } from "playwright-core";
 import { show } from "../../support/browser/pages.ts";
 import {
   command,
+  injected,
   inWorkers,
+  nextAlert,
   openSettings,
   repeat,
   seek,
-  seeSaid,
+  seeVerdict,
   testRun,
   write,
 } from "../../support/browser/lab.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const broadcast =
@@ -42,13 +47,13 @@ testRun(
     await page.getByRole("button", { name: "Undo my changes" }).waitFor();
     const reach = (says: string) =>
       page.getByRole("button", { name: says, exact: true }).press("Enter");
-    const done = page.getByRole("list", { name: "What you did" });
+
     await seek(page, 0.3);
     await reach("kill n1");
-    await done.getByText("You killed n1").waitFor();
+    await injected(page, "kill").waitFor();
     await seek(page, 0.6);
     await reach("bring back n1");
-    await done.getByText("You brought n1 back").waitFor();
+    await injected(page, "start").waitFor();
     await openSettings(page);
     await command(page).getByText("--program mine/broadcast.ts").waitFor();
     const told = await toldBy(page);
@@ -97,7 +102,7 @@ testRun(
         assert.match(address, /&steps=/);
         assert.match(address, /&code=/);
         await using other = await show(new URL(address));
-        await other.page.getByText("You killed n1").waitFor();
+        await injected(other.page, "kill").waitFor();
         await openSettings(other.page);
         assert.deepEqual(await toldBy(other.page), told);
       },
@@ -115,17 +120,13 @@ testRun(
 
     await t.step("a hunt shows both, and takes them back", async () => {
       await page.getByRole("link", { name: "Hunt" }).click();
-      for (
-        const [said, name] of [
-          ["You killed n1", "Take all back"],
-          ["changed by you", "Undo my changes"],
-        ]
-      ) {
-        const words = page.locator(".hunt").getByText(said);
-        await words.waitFor();
-        await page.getByRole("button", { name }).click();
-        await words.waitFor({ state: "detached" });
+      const hunt = page.locator(".hunt");
+      for (const name of ["Take all back", "Undo my changes"]) {
+        const button = hunt.getByRole("button", { name });
+        await button.click();
+        await button.waitFor({ state: "detached" });
       }
+      assert.equal(await injected(page, "kill").count(), 0);
     });
   },
 );
@@ -144,13 +145,13 @@ testRun(
         await look();
         await page.getByRole("button", { name: "Undo my changes" }).click();
         await alert.waitFor({ state: "detached" });
-        await seeSaid(page, "Passed");
+        await seeVerdict(page, "valid");
       });
 
     await step("an error at its line", async () => {
       await write(page, `${text}\nconst = 3;\n`);
       const line = text.split("\n").length + 1;
-      await alert.filter({ hasText: `line ${line}` }).waitFor();
+      assert.match(await nextAlert(page), new RegExp(`\\b${line}\\b`));
       await page.locator(".cm-lint-marker-error").waitFor();
       await page.locator(".cluster:not(.good, .old) .failure").waitFor();
     });
@@ -164,44 +165,40 @@ testRun(
           '      throw new Error("my own mistake");\n' +
           "    },\n  });\n}\n",
       );
-      await seeSaid(page, /No request succeeded/);
+      await page.locator(".say [data-verdict]:not([data-verdict=valid])")
+        .waitFor();
       await page.locator(".cm-lint-marker-error").first().waitFor();
       const marked = page.locator(".cm-lintRange-error").first();
       assert.match(await marked.innerText(), /Error\("my own mistake"\)/);
     });
     for (
-      const [name, program, said] of [
+      const [name, program] of [
         [
           "a handler that loops for ever, which is stopped",
           `export default (node) => node.serve("echo", { echo() { ${LOOP} } });`,
-          /n\d+ did not come to the end of something/,
         ],
         [
           "a top level that loops for ever, which is stopped",
           `${LOOP}\nexport default () => {};`,
-          /it did nothing else/,
         ],
         // Nothing is there to be reached, if it gets through.
         [
           "that it can't reach other hosts",
           "fetch('x');\nexport default () => {};",
-          /fetch\(\) is the machine's/,
         ],
         [
           "that it can't reach the machine's clock",
           "Date.now();\nexport default () => {};",
-          /Date\.now\(\) is the machine's.*node\.now\(\)/,
         ],
         [
           "that it can't reach the page",
           "postMessage({});\nexport default () => {};",
-          /postMessage\(\) is the machine's/,
         ],
       ] as const
     ) {
       await step(name, async () => {
         await write(page, program);
-        await alert.filter({ hasText: said }).waitFor();
+        wording.assert(t, await nextAlert(page));
       });
     }
   },
@@ -211,37 +208,28 @@ testRun(
 testRun(
   "lab: an address that can't be read is told in words, and the page goes on, without a network too",
   broadcast,
-  async (page) => {
+  async (page, t) => {
     await page.context().setOffline(true);
     for (
-      const [address, said] of [
-        ["#play/-w+nonsense", /--workload wants one of/],
-        ["#play/%", /This address can't be read/],
-        ["#lesson/none/x", /there is no lesson none\/x/],
-        [
-          "#play/-w+echo+--program+echo.ts&steps=AAAA",
-          /damaged, or was cut off/,
-        ],
-        ["#play/-w+echo+--program+echo.ts&code=AA%", /damaged, or was cut off/],
-        ["#play/-w+echo+--program+nothing.ts", /no program nothing\.ts/],
-        [
-          "#play/-w+echo+--program+echo.ts+--script-of-faults+x.jsonl",
-          /--fault-script: a page has no files/,
-        ],
-        ["#play/-w+mine%2Fw.ts+--program+echo.ts", /file of one's own/],
-        [
-          "#play/-w+echo+--program+echo.ts+--+--nope",
-          /unknown argument --nope/,
-        ],
+      const address of [
+        "#play/-w+nonsense",
+        "#play/%",
+        "#lesson/none/x",
+        "#play/-w+echo+--program+echo.ts&steps=AAAA",
+        "#play/-w+echo+--program+echo.ts&code=AA%",
+        "#play/-w+echo+--program+nothing.ts",
+        "#play/-w+echo+--program+echo.ts+--script-of-faults+x.jsonl",
+        "#play/-w+mine%2Fw.ts+--program+echo.ts",
+        "#play/-w+echo+--program+echo.ts+--+--nope",
       ] as const
     ) {
       await page.evaluate((it) => location.hash = it, address);
-      await page.getByRole("alert").filter({ hasText: said }).waitFor();
+      wording.assert(t, await nextAlert(page));
       await page.evaluate(
         (it) => location.hash = it,
         "#play/-w+echo+--program+echo.ts+--node-count+1+--time-limit+1+--seed+x",
       );
-      await seeSaid(page, "Passed");
+      await seeVerdict(page, "valid");
       await page.getByRole("alert").waitFor({ state: "detached" });
     }
   },
@@ -252,7 +240,7 @@ testRun(
   "lab: of two addresses that follow each other at once, the second counts",
   broadcast,
   async (page) => {
-    await seeSaid(page, "Passed");
+    await seeVerdict(page, "valid");
     const afterHunt = (hash: string) =>
       page.evaluate(`(async () => {
         const pause = (ms) => new Promise((it) => setTimeout(it, ms));
@@ -274,7 +262,7 @@ testRun(
   "lab: a worker that takes long to start is no fault of the program's",
   broadcast,
   async (page) => {
-    await seeSaid(page, "Passed");
+    await seeVerdict(page, "valid");
     assert.equal(await page.getByRole("alert").count(), 0);
     // Longer than a program may be silent.
   },

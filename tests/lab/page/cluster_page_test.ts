@@ -3,13 +3,17 @@ import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
 import { paleWords } from "../../support/browser/contrast.ts";
 import {
+  injected,
   openSettings,
   seek,
-  seeSaid,
+  seeVerdict,
   testRun,
   timeNow,
   until,
 } from "../../support/browser/lab.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const flags = "-w broadcast --program lessons/broadcast/2_until_heard.ts " +
   "--node-count 5 --rate 10 --time-limit 5 --latency 20 --seed ring";
@@ -48,9 +52,10 @@ testRun(
         const box = await button(page, "kill n1").boundingBox();
         assert.ok(box);
         await page.mouse.click(box.x + box.width / 2, box.y + box.height / 2);
-        const words = await done.innerText();
-        const [, seconds] = /You killed n1 at ([\d.]+) s/.exec(words) ?? [];
-        assert.ok(Math.abs(Number(seconds) * 1000 - at) < 10, words);
+        const killedAt = Number(
+          await injected(page, "kill").getAttribute("data-at"),
+        );
+        assert.ok(Math.abs(killedAt - at) < 10, `${killedAt} ms`);
         await button(page, "bring back n1").waitFor({ state: "attached" });
         await done.getByRole("button", { name: "Take back" }).click();
         await button(page, "kill n1").waitFor({ state: "attached" });
@@ -63,15 +68,13 @@ testRun(
         const menu = page.getByRole("menu");
         await button(page, "kill n2").focus();
         await page.keyboard.press("m");
-        assert.deepEqual(await menu.getByRole("menuitem").allInnerTexts(), [
-          "kill n2",
-          "pause n2",
-          "set its clock 1 s forward",
-          "set its clock 1 s back",
-        ]);
+        wording.assert(
+          t,
+          (await menu.getByRole("menuitem").allInnerTexts()).join("\n"),
+        );
         await page.keyboard.press("ArrowDown");
         await page.keyboard.press("Enter");
-        await done.getByText("You paused n2").waitFor();
+        await injected(page, "pause").waitFor();
         await button(page, "resume n2").focus();
         await page.keyboard.press("m");
         await page.keyboard.press("Escape");
@@ -99,7 +102,7 @@ testRun(
       await button(page, "cut n0 – n3").press("Enter");
       await seek(page, 0.6);
       await button(page, "mend n0 – n3").press("Enter");
-      await done.getByText("You mended n0 – n3").waitFor();
+      await injected(page, "heal").waitFor();
       for (let n = 0; n < 2; n++) {
         await done.getByRole("button", { name: "Take back" }).first().click();
         await until(
@@ -168,16 +171,17 @@ testRun(
     await page.getByRole("combobox", { name: "Program" })
       .selectOption("counter.ts");
     await page.getByText("All settings").waitFor();
-    await seeSaid(page, "Passed");
+    await seeVerdict(page, "valid");
     await page.getByRole("combobox", { name: "Program" })
       .selectOption("lessons/counter/1_read_then_write.ts");
-    await seeSaid(page, /final count is too low/);
+    await seeVerdict(page, "invalid");
     await page.locator(".say").getByRole("button").first().click();
     await page.getByRole("heading", { name: "Every message" }).waitFor();
     await page.getByRole("button", { name: "Back to the program" }).click();
     await page.getByRole("combobox", { name: "Program" })
       .selectOption("lessons/echo/your_own.ts");
-    await page.getByText(/\d+ lines that nodes logged/).click();
-    await page.getByText(/n0: Please echo \d+ should go back/).waitFor();
+    await page.locator("details.log summary").click();
+    await page.locator("details.log pre").getByText(/n0: .*Please echo \d+/)
+      .waitFor();
   },
 );

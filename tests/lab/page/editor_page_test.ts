@@ -48,7 +48,9 @@ test("who types fast finds what was typed, and an error at its line", async (pag
   const top = async () => (await page.locator(".editor").boundingBox())?.y;
   const before = await top();
   await page.keyboard.type("\nconst = 3;");
-  await sentence(page).getByText(`echo.ts, line ${line + 1}: Unexpected token.`)
+  await sentence(page).getByText(
+    new RegExp(`\\b${line + 1}\\b.*Unexpected token`),
+  )
     .waitFor();
   assert.equal(await page.locator(".cm-lint-marker-error").count(), 1);
   const lines = original.split("\n");
@@ -82,21 +84,23 @@ test("an error that the program throws is told at its line", async (page) => {
   await goTo(page, "export default function");
   await page.keyboard.insertText(" node.every(() => {}, 1000);");
   const alert = page.getByRole("alert").filter({ hasText: "every" });
-  assert.match(await alert.innerText(), new RegExp(`^Line ${line}: `));
+  assert.match(await alert.innerText(), new RegExp(`\\b${line}\\b`));
   assert.doesNotMatch(await page.locator("main").innerText(), /blob:/);
-  await page.getByText("What node offers").click();
+  await page.locator("details", { hasText: "node.every(ms, task)" }).locator(
+    "summary",
+  ).click();
   await page.getByText("node.every(ms, task)", { exact: true }).waitFor();
 });
 
 test("what the simulation refuses as the program starts is told at its line, and below the text", async (page) => {
   const line = await goTo(page, "export default function");
   await page.keyboard.type("\nsetInterval(() => {}, 1000);");
-  const said = /setInterval\(\) is the machine's.*use node\.sleep\(\)/;
+  const said = /setInterval\(\).*node\.sleep\(\)/;
   await sentence(page).getByText(said).waitFor();
   const marked = page.locator(".cm-line:has(+ .sentence)");
   assert.match(await marked.innerText(), /setInterval/);
   await page.getByRole("alert").filter({ hasText: said })
-    .filter({ hasText: `Line ${line + 1}: ` }).waitFor();
+    .filter({ hasText: new RegExp(`\\b${line + 1}\\b`) }).waitFor();
 });
 
 test("search and words to complete open as the page's policy wants", async (page) => {

@@ -5,10 +5,15 @@ import {
   command,
   inWorkers,
   repeat,
-  seeSaid,
+  seeLost,
+  seeVerdict,
   testRun,
   write,
 } from "../../support/browser/lab.ts";
+import { createHash } from "node:crypto";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** Whoever is told of a value is told once: what is lost on its way is lost. */
 const naive = "-w broadcast --program lessons/broadcast/1_tell_all.ts " +
@@ -24,11 +29,12 @@ async function hunt(page: Page, count: number): Promise<[number, number]> {
   await page.getByRole("link", { name: "Hunt" }).click();
   await page.getByRole("spinbutton", { name: "Runs" }).fill(`${count}`);
   await page.getByRole("button", { name: /^Hunt/ }).click();
-  const over = page.getByRole("status").filter({ hasText: "The hunt is over" });
-  await over.waitFor({ state: "attached", timeout: 120_000 });
-  const words = await over.textContent() ?? "";
-  const [, holds, fails] = /(\d+) runs hold, (\d+) fail/.exec(words) ?? [];
-  return [Number(holds), Number(fails)];
+  const tally = page.locator(".tally[data-over=true]");
+  await tally.waitFor({ timeout: 120_000 });
+  return [
+    Number(await tally.getAttribute("data-valid")),
+    Number(await tally.getAttribute("data-invalid")),
+  ];
 }
 
 testRun(
@@ -44,7 +50,7 @@ testRun(
           await field.fill(count);
           await page.getByRole("button", { name: /^Hunt/ }).click();
           assert.equal(await page.locator("input:invalid").count(), 1, count);
-          assert.equal(await page.getByText("runs hold").count(), 0, count);
+          assert.equal(await page.locator(".tally").count(), 0, count);
         }
       },
     );
@@ -79,7 +85,7 @@ testRun(
         }
         await page.keyboard.press("n");
         await opened(page).locator(".headline").waitFor();
-        await opened(page).getByRole("link", { name: "A lesson explains it" })
+        await opened(page).locator("[data-lesson] a")
           .waitFor();
         assert.match(
           await square.getAttribute("aria-label") ?? "",
@@ -96,24 +102,35 @@ testRun(
         const smaller = page.getByRole("region", {
           name: "Smaller and smaller",
         });
-        await smaller.getByRole("heading", { name: "Made smaller" })
+        await smaller.and(page.locator("[data-over=true]"))
           .waitFor({ timeout: 120_000 });
-        assert.match(
-          await smaller.innerText(),
-          /5 nodes became \d, \d+ requests became \d/,
+        wording.assert(
+          t,
+          await smaller.getByRole("status").first().innerText(),
         );
-        const words = await command(page).locator("code").innerText();
+        const words = await command(page).locator("code", {
+          hasText: "--journal-hash",
+        }).innerText();
         const folder = Deno.makeTempDirSync();
         try {
           const { code, out } = await repeat(words, folder);
           assert.equal(code, 1, out);
-          assert.match(out, /lost/);
-          assert.doesNotMatch(out, /does not match --journal-hash/);
+          const stored = `${folder}/store/latest`;
+          const { findings } = JSON.parse(
+            Deno.readTextFileSync(`${stored}/results.json`),
+          );
+          assert.partialDeepStrictEqual(findings, [{ type: "missing" }]);
+          const journal = Deno.readFileSync(`${stored}/journal.jsonl`);
+          const hash = createHash("sha256").update(journal).digest("hex");
+          assert.ok(
+            words.includes(`--journal-hash ${hash.slice(0, 16)}`),
+            words,
+          );
         } finally {
           Deno.removeSync(folder, { recursive: true });
         }
         await smaller.getByRole("button", { name: "See the smallest" }).click();
-        await seeSaid(page, /1 value lost/);
+        await seeLost(page, 1);
       },
     );
 
@@ -121,7 +138,7 @@ testRun(
       "a hunt can stop at the first failure; what has changed since is told",
       async () => {
         await page.getByRole("link", { name: "Hunt" }).click();
-        await page.getByText(/Since this hunt .*changed/).waitFor();
+        await page.locator("[data-outdated]").waitFor();
         await page.getByRole("checkbox", { name: "Stop at the first" }).check();
         const [holds, fails] = await hunt(page, 10_000);
         assert.ok(fails > 0 && holds + fails < 500, `${holds} ${fails}`);
@@ -135,7 +152,7 @@ testRun(
   "lab: whoever clicks a link while the address is written comes to where it leads",
   naive,
   async (page) => {
-    await seeSaid(page, /lost/);
+    await seeVerdict(page, "invalid");
     await page.waitForFunction("location.hash.includes('--seed+hunt')");
     await page.evaluate(`{
       const { hash } = location;
@@ -173,7 +190,7 @@ testRun(
       await page.keyboard.press("ArrowRight");
     }
     await opened(page)
-      .getByText(/The run broke off: The program was stopped: n0 did/)
+      .locator("[data-findings~=error]").getByText(/\bn0\b/)
       .waitFor();
   },
   {

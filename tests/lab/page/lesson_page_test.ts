@@ -2,7 +2,14 @@
 import assert from "node:assert/strict";
 import { lessons } from "../../../lessons/lessons.ts";
 import { paleWords } from "../../support/browser/contrast.ts";
-import { seeSaid, testRun, timeNow, until } from "../../support/browser/lab.ts";
+import {
+  seeFinding,
+  seeLost,
+  seeVerdict,
+  testRun,
+  timeNow,
+  until,
+} from "../../support/browser/lab.ts";
 
 const broadcast = lessons.find(({ id }) => id === "broadcast");
 
@@ -20,16 +27,18 @@ testRun(
     await t.step("a trial says what came of it once it was tried", async () => {
       await page.getByRole("link", { name: "Lessons" }).click();
       await page.getByRole("link", { name: step.title, exact: true }).click();
-      await seeSaid(page, "Passed");
+      await seeVerdict(page, "valid");
       assert.equal(await tried.innerText(), trial.trial);
       await tried.click();
-      await seeSaid(page, "15 values lost");
-      await tried.getByText("fails", { exact: true }).waitFor();
+      await seeLost(page, 15);
+      await tried.locator("em.bad").waitFor();
       assert.match(page.url(), /#lesson\/broadcast\/1_tell_all&claim=2$/);
     });
 
     await t.step("it is asked only what comes of other trials", async () => {
-      await page.getByText("Guess first: will the others hold?").waitFor();
+      await page.getByRole("region", { name: "Try it" }).locator(
+        "[data-guess=others]",
+      ).waitFor();
     });
 
     await t.step("trials are in sight, whatever the screen", async () => {
@@ -56,9 +65,9 @@ testRun(
 
     await t.step("the story opens where the value gets lost", async () => {
       await page.getByRole("button", { name: "What happened" }).click();
-      await page.getByRole("status").getByText(/^5.011 s: /).waitFor();
+      await page.locator(".story [aria-current=step][data-message]").waitFor();
       assert.equal(
-        await page.getByRole("link", { name: "A lesson explains it" })
+        await page.locator("[data-lesson] a")
           .getAttribute("href"),
         "#lesson/broadcast/2_until_heard",
       );
@@ -149,8 +158,8 @@ testRun(
         const last = broadcast.steps[broadcast.steps.length - 1];
         await page.getByRole("link", { name: `6: ${last.title}` }).click();
         await page.getByRole("button", { name: "Now write your own" }).click();
-        await page.getByText("so far each node keeps what it hears").waitFor();
-        await seeSaid(page, /values lost/);
+        await page.waitForURL(({ hash }) => hash.includes("your_own.ts"));
+        await seeFinding(page, "lost");
       },
     );
 

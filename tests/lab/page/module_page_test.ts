@@ -8,8 +8,17 @@ import { journalLine } from "../../../workbench/cluster/network/journal.ts";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { wasmNode } from "../../nodes/wasm_node.ts";
-import { performAll, seeSaid, testRun } from "../../support/browser/lab.ts";
+import {
+  injected,
+  nextAlert,
+  performAll,
+  seeVerdict,
+  testRun,
+} from "../../support/browser/lab.ts";
 import { TRIES_ALL } from "../../support/tries.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const NAME = "node.wasm";
 const ids = "-w unique-ids --node-count 3 --rate 30 --time-limit 5 " +
@@ -79,42 +88,42 @@ testRun(
         const chooser = page.waitForEvent("filechooser");
         await page.getByRole("button", { name: "Open a .wasm file" }).click();
         await (await chooser).setFiles(file(NAME, wasmNode("id")));
-        await seeSaid(page, /No request (was answered|succeeded)/);
+        await page.locator(".say [data-verdict]:not([data-verdict=valid])")
+          .waitFor();
         assert.equal(await program(page).inputValue(), NAME);
         await page.getByLabel("Test it as").selectOption("unique-ids");
-        await seeSaid(page, "Passed");
+        await seeVerdict(page, "valid");
       },
     );
 
     await t.step("its nodes can be killed by hand, and hunted", async () => {
       await page.getByRole("button", { name: "kill n1" }).press("Enter");
-      await page.getByText("You killed n1").waitFor();
+      await injected(page, "kill").waitFor();
       await page.getByRole("link", { name: "Hunt" }).click();
       await page.getByRole("spinbutton", { name: "Runs" }).fill("10");
       await page.getByRole("button", { name: /^Hunt/ }).click();
-      await page.getByText("10 runs hold, 0 fail").waitFor({
-        state: "attached",
-      });
+      await page.locator('.tally[data-over=true][data-valid="10"]').waitFor();
     });
 
     await t.step("one that is dropped in its place runs at once", async () => {
       await page.getByRole("link", { name: "Program" }).click();
       await drop(page, NAME, wasmNode("crash"));
-      await seeSaid(page, "Node n0 crashed");
+      await seeVerdict(page, "invalid");
     });
 
     await t.step("what is no program is told in words", async () => {
-      const alert = page.getByRole("alert");
+      let alert: string | undefined;
       const empty = new Uint8Array([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0]);
       for (
-        const [name, bytes, said] of [
-          ["node.go", empty, /node\.go is not a \.wasm file/],
-          ["text.wasm", new Uint8Array(9), /text\.wasm is not a module/],
-          ["empty.wasm", empty, /no program for WASI: it exports no _start/],
+        const [name, bytes] of [
+          ["node.go", empty],
+          ["text.wasm", new Uint8Array(9)],
+          ["empty.wasm", empty],
         ] as const
       ) {
         await drop(page, name, bytes);
-        await alert.filter({ hasText: said }).waitFor();
+        alert = await nextAlert(page, alert);
+        wording.assert(t, alert);
       }
     });
 
@@ -122,10 +131,7 @@ testRun(
       "whoever gets its address is told to get the file",
       async () => {
         await page.reload();
-        await page.getByRole("alert").filter({
-          hasText: /^empty\.wasm is not in/,
-        })
-          .waitFor();
+        wording.assert(t, await nextAlert(page));
       },
     );
 
@@ -139,7 +145,8 @@ testRun(
         modules: { [NAME]: wasmNode("id") },
         before: "delete WebAssembly.promising;",
       });
-      assert.match(failureOf(answer), /Firefox from 153/);
+      assert.equal(answer.kind, "failed");
+      wording.assert(t, failureOf(answer));
     });
   },
 );

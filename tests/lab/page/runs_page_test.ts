@@ -20,8 +20,8 @@ testPage(
         );
         const { page, complaints } = shown;
         const rows = page.getByRole("listitem");
-        const own = rows.filter({ hasText: "my_echo.ts, 1 node" });
-        await own.getByText("Every reply matches its request").waitFor();
+        const own = rows.filter({ hasText: "my_echo.ts" });
+        assert.equal(await own.getAttribute("data-verdict"), "valid");
         assert.equal(await rows.count(), 2);
         assert.deepEqual(await paleWords(page), []);
         await page.getByRole("button", { name: "1 failed" }).click();
@@ -33,7 +33,7 @@ testPage(
         });
         await own.getByRole("button", { name: /^Delete/ }).press("Enter");
         await own.getByRole("button", { name: "Delete for good" }).click();
-        await page.getByText("No run is like that").waitFor();
+        await own.waitFor({ state: "detached" });
         assert.throws(() => Deno.statSync(`${store}/${OURS}`));
         assert.deepEqual(complaints, []);
       } finally {

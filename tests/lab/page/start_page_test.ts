@@ -3,6 +3,9 @@ import assert from "node:assert/strict";
 import { paleWords } from "../../support/browser/contrast.ts";
 import { show, testPage } from "../../support/browser/pages.ts";
 import { Site } from "../../support/browser/site.ts";
+import { type LiveWords } from "../../../lab/run/live_caption.ts";
+import { lessons } from "../../../lessons/lessons.ts";
+import { seeFinding } from "../../support/browser/lab.ts";
 
 testPage(
   "start: a cluster lives, is broken by a click, and heals; then comes the lesson",
@@ -10,12 +13,13 @@ testPage(
     await using site = new Site();
     await using shown = await show(site.address(""));
     const { page, complaints } = shown;
-    const title = page.getByRole("heading", { level: 1 });
+    const seeState = (state: LiveWords["state"]) =>
+      page.locator(`h1[data-state=${state}]`).waitFor();
     const node = (says: string) =>
       page.getByRole("button", { name: says, exact: true });
 
     await t.step("numbers come, and the editor is not there yet", async () => {
-      await title.getByText("Five nodes tell each other").waitFor();
+      await seeState("healthy");
       const latest = page.locator(".just .token");
       const before = await latest.innerText();
       await latest.filter({ hasNotText: before }).waitFor();
@@ -43,14 +47,14 @@ testPage(
       "who was killed forgot everything, until nodes compare notes",
       async () => {
         await node("kill n1").press("Enter");
-        await title.getByText("n1 is down").waitFor();
+        await seeState("down");
         await node("bring back n1").press("Enter");
-        await title.getByText("n1 is back, but it forgot everything").waitFor();
+        await seeState("forgotten");
         await page.getByRole("link", { name: "Why do they get lost? Lesson 3" })
           .waitFor();
         await page.getByRole("button", { name: "Let them compare notes" })
           .click();
-        await title.getByText("Everyone has caught up").waitFor();
+        await seeState("converged");
         await page.getByRole("link", { name: "Why do they get lost? Lesson 3" })
           .waitFor();
       },
@@ -71,14 +75,15 @@ testPage(
       "who asks why numbers get lost sees some get lost",
       async () => {
         await page.getByRole("link", { name: "Why do they get lost?" }).click();
-        await page.locator(".say").getByText(/values lost/).waitFor();
+        await seeFinding(page, "lost");
         await page.goBack();
       },
     );
 
     await t.step("one button leads into the first lesson", async () => {
       await page.getByRole("link", { name: "Start here: lesson 1" }).click();
-      await page.getByRole("article", { name: "No answer" }).waitFor();
+      await page.getByRole("article", { name: lessons[0].steps[0].title })
+        .waitFor();
     });
     assert.deepEqual(complaints, []);
   },

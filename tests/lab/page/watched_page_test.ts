@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { addressOf, planOf } from "../../../lab/run/plan.ts";
 import { labOf } from "../../../lab/server/server.ts";
 import { show, testPage } from "../../support/browser/pages.ts";
-import { seeSaid } from "../../support/browser/lab.ts";
+import { seeVerdict } from "../../support/browser/lab.ts";
 
 const mine = fileURLToPath(new URL("../../../mine/", import.meta.url));
 
@@ -41,11 +41,13 @@ testPage(
         ),
       );
       const { page } = shown;
-      await seeSaid(page, "Passed");
+      await seeVerdict(page, "valid");
       writeFileSync(path, program('{ type: "echo_ok", echo: `${echo}!` }'));
-      await seeSaid(page, /came back as/);
+      await seeVerdict(page, "invalid");
       writeFileSync(path, program("{ type: "));
-      await page.getByRole("alert").filter({ hasText: `mine/${name}, line 3` })
+      await page.getByRole("alert").filter({
+        hasText: new RegExp(`mine/${name}\\D+3\\b`),
+      })
         .waitFor();
       assert.deepEqual([...Deno.readDirSync(store)], []);
     } finally {
@@ -103,7 +105,7 @@ testPage(
         edits: { "echo.ts": burglar(lab) },
       });
       await using shown = await show(new URL(lab + address));
-      await seeSaid(shown.page, "Passed");
+      await seeVerdict(shown.page, "valid");
       // It was asked for last.
       await reached.promise;
       assert.deepEqual([...new Set(asked)], ["GET /playground/programs"]);

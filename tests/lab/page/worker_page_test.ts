@@ -94,12 +94,12 @@ test("the machine, the page and other hosts are refused, however they are reache
   const texts = log.map(({ text }) => text);
   for (const [i, [name, code]] of refused.entries()) {
     assert.ok(
-      texts[i].startsWith(`MachineAccess: ${name} is the machine's`),
+      texts[i].startsWith("MachineAccess: ") && texts[i].includes(name),
       `${code}: ${texts[i]}`,
     );
   }
-  assert.match(texts.join("\n"), /Date\.now\(\) .*: use node\.now\(\)/);
-  assert.match(texts.join("\n"), /Math\.random\(\) .*: use node\.random\(\)/);
+  assert.match(texts.join("\n"), /Date\.now\(\).*node\.now\(\)/);
+  assert.match(texts.join("\n"), /Math\.random\(\).*node\.random\(\)/);
 });
 
 test("what a program was refused and kept to itself is told where the run fails", async (page) => {
@@ -115,7 +115,7 @@ test("what a program was refused and kept to itself is told where the run fails"
     }`,
   );
   assert.equal(verdict.valid, false);
-  const told = /caught an error that says why .*: Date\.now\(\) .*x\.ts:5/;
+  const told = /Date\.now\(\).*x\.ts:5/;
   assert.match(verdict.explanation.join("\n"), told);
   assert.partialDeepStrictEqual(thrown, { file: "mine/x.ts", line: 5 });
 });
@@ -154,7 +154,7 @@ test("an error is told with its place, wherever it is thrown", async (page) => {
   for (const [what, code, line] of throwing) {
     const { thrown } = await done(page, code);
     assert.partialDeepStrictEqual(thrown, { file: "mine/x.ts", line }, what);
-    assert.match(thrown?.message ?? "", /oh no|use node\./, what);
+    assert.match(thrown?.message ?? "", /oh no|node\.\w+\(\)/, what);
   }
 });
 
@@ -173,12 +173,11 @@ test("an error at the top level is told with its place", async (page) => {
     "mine/y.ts": "const a = 1;\nDate.now(a);",
   });
   assert.partialDeepStrictEqual(failure, {
-    message: "Date.now() is the machine's, not the simulation's: " +
-      "use node.now()",
     file: "mine/y.ts",
     line: 2,
     column: 6,
   });
+  assert.match(failure.message, /Date\.now\(\).*node\.now\(\)/);
 });
 
 test("what the browser itself minds is told with its place, which it keeps", async (page) => {
@@ -190,7 +189,7 @@ test("what the browser itself minds is told with its place, which it keeps", asy
     "mine/x.ts": 'import { run, Nod } from "../lib/maelstrom.ts";\n' +
       "export default () => new Nod(run);",
   });
-  assert.match(message, /lib\/maelstrom\.ts has no export that is called Nod/);
+  assert.match(message, /lib\/maelstrom\.ts.*\bNod\b/);
   assert.equal(line, 1);
 });
 

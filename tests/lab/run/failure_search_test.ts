@@ -12,6 +12,9 @@ import {
   type SeedJob,
   type Verdict,
 } from "../../../workbench/search/verdict.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const plan = planOf(
   "-w broadcast --program broadcast.ts --node-count 5 --time-limit 4 --seed s"
@@ -232,7 +235,7 @@ const withOperations = ({ run, want }: SeedJob): Verdict => {
   };
 };
 
-Deno.test("hunt: a run is shrunk step by step, and the hash of what is left is told", async () => {
+Deno.test("hunt: a run is shrunk step by step, and the hash of what is left is told", async (t) => {
   const fake = new Fake(withOperations);
   const hunter = new Hunter(() => fake, () => 0);
   const told: number[] = [];
@@ -253,15 +256,14 @@ Deno.test("hunt: a run is shrunk step by step, and the hash of what is left is t
   const changes = shrinking.found.slice(1).map(({ run }, i) =>
     changeOf(shrinking.found[i].run, run)
   );
-  assert.equal(changes[0], "nothing is lost at random");
-  assert.equal(changes[1], "no kill");
+  wording.assert(t, changes.slice(0, 2).join("\n"));
   assert.ok(changes.every((it) => it !== ""), changes.join());
 });
 
-Deno.test("hunt: a run that is valid by now is not shrunk, which is said", async () => {
+Deno.test("hunt: a run that is valid by now is not shrunk, which is said", async (t) => {
   const hunter = new Hunter(() => new Fake(() => valid), () => 0);
   assert.equal(await hunter.shrink(source, plan.run), undefined);
-  assert.match(hunter.shrinking?.trouble ?? "", /nothing to shrink/);
+  wording.assert(t, hunter.shrinking?.trouble);
 });
 
 Deno.test("hunt: shrinking that is stopped keeps the smallest so far, and opens nothing", async () => {

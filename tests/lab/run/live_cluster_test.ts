@@ -2,6 +2,9 @@
 import assert from "node:assert/strict";
 import { LiveCluster } from "../../../lab/run/live_cluster.ts";
 import { wordsFor } from "../../../lab/run/live_caption.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const rims = (live: LiveCluster) =>
   live.moment().nodes.map(({ rim }) => Array.isArray(rim) ? rim : []);
@@ -14,7 +17,7 @@ Deno.test("live cluster: each number comes to everybody, and nobody lacks one", 
   for (const rim of rims(live)) assert.equal(rim[1], "all");
 });
 
-Deno.test("live cluster: who was killed lacks all, until nodes compare notes", async () => {
+Deno.test("live cluster: who was killed lacks all, until nodes compare notes", async (t) => {
   const live = new LiveCluster();
   await live.pass(5000);
   live.toggleNode("n1");
@@ -29,16 +32,17 @@ Deno.test("live cluster: who was killed lacks all, until nodes compare notes", a
   // Nobody has caught up as long as what was missed is on its way.
   const isBack = () => rims(live)[1].filter((it) => it === "all").length > 5;
   while (!isBack()) {
-    assert.match(wordsFor(live, "Click").title, /^n1 asks around/);
+    assert.equal(wordsFor(live, "Click").state, "catching-up");
     await live.pass(20);
   }
   await live.pass(6000);
   assert.deepEqual(live.lacking, []);
   assert.equal(live.shape().mood, "good");
-  assert.match(wordsFor(live, "Click").title, /^Everyone has caught up/);
+  assert.equal(wordsFor(live, "Click").state, "converged");
+  wording.assert(t, wordsFor(live, "Click").title);
 });
 
-Deno.test("live cluster: a number that was lost stays lost until nodes compare notes", async () => {
+Deno.test("live cluster: a number that was lost stays lost until nodes compare notes", async (t) => {
   const live = new LiveCluster();
   await live.pass(5000);
   const lost = () => rims(live).flat().filter((it) => it === "lacks").length;
@@ -51,14 +55,15 @@ Deno.test("live cluster: a number that was lost stays lost until nodes compare n
   await live.pass(60_000);
   assert.deepEqual(live.lacking, [[message.to, 1]]);
   assert.equal(lost(), 1);
-  assert.match(wordsFor(live, "Click").title, /never hear of one number/);
+  assert.equal(wordsFor(live, "Click").state, "missing");
+  wording.assert(t, wordsFor(live, "Click").title);
   live.compares = true;
   await live.pass(6000);
   assert.deepEqual(live.lacking, []);
   assert.equal(lost(), 0);
 });
 
-Deno.test("live cluster: who forgot everything still lacks it a minute later, and new numbers are seen", async () => {
+Deno.test("live cluster: who forgot everything still lacks it a minute later, and new numbers are seen", async (t) => {
   const live = new LiveCluster();
   await live.pass(30_000);
   live.toggleNode("n1");
@@ -67,19 +72,21 @@ Deno.test("live cluster: who forgot everything still lacks it a minute later, an
   const [[node, count]] = live.lacking;
   assert.equal(node, "n1");
   assert.ok(count > 20, `${count}`);
-  assert.match(wordsFor(live, "Click").title, /forgot everything/);
+  assert.equal(wordsFor(live, "Click").state, "forgotten");
+  wording.assert(t, wordsFor(live, "Click").title);
   const rim = rims(live)[1];
   assert.ok(rim.filter((it) => it === "all").length > 5, `${rim}`);
   assert.ok(rim.filter((it) => it === "lacks").length > 10, `${rim}`);
 });
 
-Deno.test("live cluster: links that were cut for long lose many numbers, but nobody forgot", async () => {
+Deno.test("live cluster: links that were cut for long lose many numbers, but nobody forgot", async (t) => {
   const live = new LiveCluster();
   live.toggleLink(["n0", "n1"]);
   await live.pass(60_000);
   live.toggleLink(["n0", "n1"]);
   await live.pass(2000);
-  assert.match(wordsFor(live, "Click").title, /^n[01] lacks \d+ numbers/);
+  assert.equal(wordsFor(live, "Click").state, "missing");
+  wording.assert(t, wordsFor(live, "Click").title);
 });
 
 Deno.test("live cluster: what all nodes forgot is not looked for for ever", async () => {

@@ -13,6 +13,9 @@ import {
 } from "../../../lab/run/plan.ts";
 import { commandFor } from "../../../workbench/run/run_flags.ts";
 import { UsageError } from "../../../checkers/util/flags.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const plan = planOf(
   "-w broadcast --program broadcast.ts --node-count 3 --seed x -- --durable"
@@ -74,7 +77,7 @@ Deno.test("plan: an address leads to the same plan", () =>
     { numRuns: 200 },
   ));
 
-Deno.test("plan: another page's address is no plan, a damaged one is refused", async () => {
+Deno.test("plan: another page's address is no plan, a damaged one is refused", async (t) => {
   for (const hash of ["", "#", "#t=3&m=8", "#lesson/x", "#play/"]) {
     assert.equal(await planIn(hash), undefined, hash);
   }
@@ -82,10 +85,7 @@ Deno.test("plan: another page's address is no plan, a damaged one is refused", a
     ...plan,
     edits: { "broadcast.ts": "export default 1;".repeat(20) },
   });
-  await assert.rejects(
-    planIn(address.replace("eJ", "xX")),
-    /damaged, or was cut off on its way/,
-  );
+  await wording.rejects(t, planIn(address.replace("eJ", "xX")));
   await assert.rejects(planIn("#play/--nodes+clown"), UsageError);
 });
 

@@ -11,6 +11,9 @@ import {
 } from "../../../lab/run/routes.ts";
 import { programOf } from "../../../lab/run/plan.ts";
 import { lessons } from "../../../lessons/lessons.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const planIn = async (hash: string) => {
   const place = await placeIn(hash);
@@ -18,7 +21,7 @@ const planIn = async (hash: string) => {
   return place.plan;
 };
 
-Deno.test("place: released addresses lead where they led", async () => {
+Deno.test("place: released addresses lead where they led", async (t) => {
   assert.deepEqual(await placeIn("#lesson"), { screen: "lessons" });
   const words = "-w+echo+--program+echo.ts+--node-count+1+--seed+x";
   for (const view of ["play", "hunt", "compare"]) {
@@ -34,7 +37,7 @@ Deno.test("place: released addresses lead where they led", async () => {
     (await planIn("#lesson/broadcast")).lesson,
     "broadcast/1_tell_all",
   );
-  await assert.rejects(placeIn("#lesson/none/x"), /there is no lesson none\/x/);
+  await wording.rejects(t, placeIn("#lesson/none/x"));
 });
 
 Deno.test("place: a lesson's address is short, and has the trial", async () => {

@@ -9,6 +9,9 @@ import {
 import { planOf } from "../../../lab/run/plan.ts";
 import { findingOf, runOf } from "../../viewer/diagram/runs.ts";
 import { told } from "../../viewer/lost_value_run.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 Deno.test("run words: the headline is what went wrong first, or how many numbers got lost", () => {
   const findings = ["first", "second"].map((text) =>
@@ -23,14 +26,14 @@ Deno.test("run words: the headline is what went wrong first, or how many numbers
   }
 });
 
-Deno.test("run words: a setting does not speak as if it were the verdict", () => {
+Deno.test("run words: a setting does not speak as if it were the verdict", (t) => {
   const trouble = (flags: string) =>
     troubleOf(planOf(`-w echo --program echo.ts ${flags}`.split(" ")).run);
-  assert.equal(trouble("--node-count 1"), "no trouble");
-  assert.equal(trouble("--nemesis kill"), "nodes are killed");
+  wording.assert(t, trouble("--node-count 1"));
+  wording.assert(t, trouble("--nemesis kill"));
 });
 
-Deno.test("run words: trouble that was asked for and never came is said", () => {
+Deno.test("run words: trouble that was asked for and never came is said", (t) => {
   const { run } = planOf(
     "-w echo --program echo.ts --nemesis partition,kill".split(" "),
   );
@@ -46,11 +49,8 @@ Deno.test("run words: trouble that was asked for and never came is said", () => 
       valid: true,
       faults: all.map((f) => ({ ...fault, f })),
     });
-  assert.equal(
-    saying(),
-    "No link was cut and no node was killed in this run",
-  );
-  assert.equal(saying("kill"), "No link was cut in this run");
+  wording.assert(t, saying());
+  wording.assert(t, saying("kill"));
   assert.equal(saying("kill", "start-partition"), undefined);
   assert.equal(troubleMissing(run, { valid: false, faults: [] }), undefined);
 });

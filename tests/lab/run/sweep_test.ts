@@ -4,6 +4,9 @@ import { planOf } from "../../../lab/run/plan.ts";
 import { dials, dialsFor, sweep, valuesIn } from "../../../lab/run/sweep.ts";
 import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
 import { brokenOff, type Verdict } from "../../../workbench/search/verdict.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const { run } = planOf(
   "-w broadcast --program broadcast.ts --seed s -- --durable --max-wait 7"
@@ -11,17 +14,19 @@ const { run } = planOf(
 );
 const valid: Verdict = { ...brokenOff(""), valid: true, kinds: [] };
 
-Deno.test("sweep: each dial turns what it says, and nothing else", () => {
-  const turned = new Map(dials.map((it) => [it.name, it.turn(run, 10)]));
-  const of = (name: string) => turned.get(name);
-  assert.deepEqual(of("latency, ms"), { ...run, latency: 10 });
-  assert.deepEqual(of("lost, %"), { ...run, pLoss: 0.1 });
-  assert.deepEqual(of("operations a second"), { ...run, rate: 10 });
-  assert.equal(of("nodes")?.nodeIds.length, 10);
-  assert.deepEqual(of("the program's --max-wait"), {
+Deno.test("sweep: each dial turns what it says, and nothing else", (t) => {
+  const [maxWait, latency, rate, nodes, loss] = dials.map((dial) =>
+    dial.turn(run, 10)
+  );
+  assert.deepEqual(latency, { ...run, latency: 10 });
+  assert.deepEqual(loss, { ...run, pLoss: 0.1 });
+  assert.deepEqual(rate, { ...run, rate: 10 });
+  assert.equal(nodes.nodeIds.length, 10);
+  assert.deepEqual(maxWait, {
     ...run,
     args: ["--durable", "--max-wait", "10"],
   });
+  wording.assert(t, dials.map(({ name }) => name).join("\n"));
   for (const { values } of dials) assert.ok(valuesIn(values).length > 3);
 });
 
@@ -42,13 +47,13 @@ Deno.test("sweep: a point is the middle of its seeds, and invalid if one of them
   ]);
 });
 
-Deno.test("sweep: values that are no numbers are refused in words", () => {
+Deno.test("sweep: values that are no numbers are refused in words", (t) => {
   for (const text of ["", "1,,2", "1, slow", "-1", "Infinity"]) {
-    assert.throws(() => valuesIn(text), /A dial wants numbers such as/, text);
+    wording.throws(t, () => valuesIn(text));
   }
 });
 
 Deno.test("sweep: an option is offered only to a program that has it", () => {
   assert.deepEqual(dialsFor('node.option("max-wait")'), dials);
-  assert.equal(dialsFor('node.option("patience")')[0].name, "latency, ms");
+  assert.deepEqual(dialsFor('node.option("timeout")'), dials.slice(1));
 });

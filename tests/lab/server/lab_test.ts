@@ -4,6 +4,9 @@ import { fileURLToPath } from "node:url";
 import { linesOf } from "../../../checkers/util/lines.ts";
 import { makePages } from "../../../lab/server/lab.ts";
 import { ours, withStore } from "../../support/stores.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const main = fileURLToPath(
   new URL("../../../glomers.ts", import.meta.url),
@@ -23,23 +26,19 @@ async function refused(store: string, ...args: readonly string[]) {
   return new TextDecoder().decode(stderr);
 }
 
-Deno.test("lab: prints where it is, answers there, and ends at Ctrl-C", async () => {
+Deno.test("lab: prints where it is, answers there, and ends at Ctrl-C", async (t) => {
   await withStore(ours(), async (store) => {
     const child = lab(store, "--port", "0").spawn();
     const lines = linesOf(child.stdout);
     const { value: first = "" } = await lines.next();
-    const [, address = ""] =
-      /^The lab: (http:\/\/127\.0\.0\.1:\d+\/)playground\/$/.exec(
-        first,
-      ) ?? [];
+    const [, address = ""] = /(http:\/\/127\.0\.0\.1:\d+\/)playground\/$/.exec(
+      first,
+    ) ?? [];
     const answer = await fetch(`${address}runs`);
     assert.equal((await answer.json()).runs.length, 1);
     // A browser's connections stay open.
     const port = new URL(address).port;
-    assert.match(
-      await refused(store, "--port", port),
-      /^Port \d+ can't be used: /,
-    );
+    wording.assert(t, await refused(store, "--port", port), [port]);
     child.kill("SIGINT");
     assert.equal((await child.status).code, 130);
     for await (const _ of lines);
@@ -47,18 +46,18 @@ Deno.test("lab: prints where it is, answers there, and ends at Ctrl-C", async ()
   });
 });
 
-Deno.test("lab: a folder that is none, or one run's, is refused in words", async () => {
+Deno.test("lab: a folder that is none, or one run's, is refused in words", async (t) => {
   await withStore(ours(), async (store) => {
-    assert.match(await refused(`${store}/x`), /^.*there is no folder .*\/x\n/);
+    wording.assert(t, await refused(`${store}/x`), [store]);
     const [[path]] = Object.entries(ours());
     const run = `${store}/${path}`.replace(/\/[^/]*$/, "");
-    assert.match(await refused(run), /is one run; the lab wants the folder/);
-    assert.match(await refused(store, "--port", "65536"), /wants a port/);
-    assert.match(await refused(store, "another"), /shows one folder/);
+    wording.assert(t, await refused(run), [store]);
+    wording.assert(t, await refused(store, "--port", "65536"), [store]);
+    wording.assert(t, await refused(store, "another"), [store]);
   });
 });
 
-Deno.test("lab: the first start says that it takes a while, before it does", () => {
+Deno.test("lab: the first start says that it takes a while, before it does", (t) => {
   const firstOf = (isMade: boolean) => {
     const events: string[] = [];
     makePages((line) => events.push(line), {
@@ -70,6 +69,7 @@ Deno.test("lab: the first start says that it takes a while, before it does", () 
     });
     return events[0];
   };
-  assert.match(firstOf(false), /takes some seconds/);
+  assert.notEqual(firstOf(false), "a page");
+  wording.assert(t, firstOf(false));
   assert.equal(firstOf(true), "a page");
 });

@@ -10,6 +10,10 @@ import {
   ours,
   withStore,
 } from "../../support/stores.ts";
+import { findingOf } from "../../viewer/diagram/runs.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const NEWER = "kafka/2026-11-26T030000.000Z-999999999";
 
@@ -23,7 +27,7 @@ async function listed(
   return runs;
 }
 
-Deno.test("runs: all are listed, newest first, whoever wrote them", async () => {
+Deno.test("runs: all are listed, newest first, whoever wrote them", async (t) => {
   const runs = await listed({ ...ours(), ...maelstroms(), ...ours(NEWER) });
   assert.deepEqual(runs.map(({ id }) => id), [NEWER, OURS, MAELSTROMS]);
   const [, own, theirs] = runs;
@@ -36,6 +40,7 @@ Deno.test("runs: all are listed, newest first, whoever wrote them", async () => 
     valid: true,
     nodes: 1,
     nemesis: "",
+    faults: [],
     seed: "abc",
     msgsPerOp: 0.5,
     median: 1.25,
@@ -49,21 +54,29 @@ Deno.test("runs: all are listed, newest first, whoever wrote them", async () => 
   assert.equal(theirs.author, "jepsen");
   assert.equal(theirs.valid, false);
   assert.deepEqual([theirs.nodes, theirs.median, theirs.max], [2, 45, 90]);
-  assert.match(
-    theirs.told ?? "",
-    /workload checker says invalid.*lost: \[14\]/,
-  );
+  wording.assert(t, theirs.told);
 });
 
-Deno.test("runs: what is wrong is told in a sentence", async () => {
+Deno.test("runs: a run of an earlier release shows the first paragraph of its explanation", async (t) => {
   const [run] = await listed(ours(OURS, {
     valid: false,
     explanation: ["set: 3 is lost. It was known at op 4.", "set: 4 is lost."],
   }));
-  assert.equal(run.told, "set: 3 is lost. (and 1 more)");
+  assert.deepEqual(run.headline, ["set: 3 is lost. It was known at op 4."]);
+  wording.assert(t, run.told);
 });
 
-Deno.test("runs: damaged ones are listed, each with the reason", async () => {
+Deno.test("runs: a run shows the headline of its first finding", async () => {
+  const findings = ["first", "second"].map((text) =>
+    findingOf({ headline: [text, { value: 3 }], details: [text] })
+  );
+  const [run] = await listed(
+    ours(OURS, { valid: false, findings, explanation: ["first", "second"] }),
+  );
+  assert.deepEqual(run.headline, findings[0].headline);
+});
+
+Deno.test("runs: damaged ones are listed, each with the reason", async (t) => {
   const cut = "echo/2026-11-25T030001.000Z-999999999";
   const none = "echo/2026-11-25T030002.000Z-999999999";
   const odd = "echo/2026-11-25T030003.000Z-999999999";
@@ -75,17 +88,11 @@ Deno.test("runs: damaged ones are listed, each with the reason", async () => {
     [`${odd}/results.json`]: "7",
     [`${theirs}/results.edn`]: "{:valid? ",
   });
-  const told = new Map(runs.map((it) => [it.id, `${it.state}: ${it.told}`]));
-  assert.match(
-    told.get(cut) ?? "",
-    /^damaged: Its results\.json can't be read/,
-  );
-  assert.match(told.get(none) ?? "", /^damaged: It has no results\.json/);
-  assert.match(told.get(odd) ?? "", /^damaged: .*no object/);
-  assert.match(
-    told.get(theirs) ?? "",
-    /^damaged: .*results\.edn can't be read/,
-  );
+  for (const id of [cut, none, odd, theirs]) {
+    const run = runs.find((run) => run.id === id);
+    assert.equal(run?.state, "damaged", id);
+    wording.assert(t, run.told);
+  }
 });
 
 Deno.test("runs: one is under way as long as who makes it holds it", async () => {
@@ -140,11 +147,12 @@ Deno.test("runs: the filter takes words, a verdict and a workload", async () => 
   assert.deepEqual(runs.map(kindOf), ["valid", "valid", "invalid"]);
 });
 
-Deno.test("runs: forgiven losses and lost messages are listed", async () => {
+Deno.test("runs: forgiven losses and lost messages are listed", async (t) => {
   const [run] = await listed({
     ...ours(OURS, { workload: { attemptCount: 77, forgivenCount: 68 } }),
     [`${OURS}/test.json`]: '{"pLoss":0.05}',
   });
   assert.deepEqual(run.forgiven, { count: 68, of: 77 });
-  assert.deepEqual(run.mishaps, ["5% message loss"]);
+  assert.equal(run.mishaps?.length, 1);
+  wording.assert(t, run.mishaps[0]);
 });

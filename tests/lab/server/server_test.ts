@@ -9,6 +9,9 @@ import {
   ours,
   withStore,
 } from "../../support/stores.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const HOST = "127.0.0.1:8400";
 
@@ -58,30 +61,27 @@ Deno.test("lab: its page and its list are served under a strict policy", async (
   });
 });
 
-Deno.test("lab: foreign origins, hosts and sites are refused in words", async () => {
+Deno.test("lab: foreign origins, hosts and sites are refused in words", async (t) => {
   await withLab(ours(), async (ask) => {
-    const refused: [Record<string, string>, RegExp][] = [
-      [{ Host: "evil.example:8400" }, /not to "evil\.example:8400"/],
-      [{ Host: "127.0.0.1:9999" }, /answers to/],
-      [{ Host: "" }, /answers to/],
-      [{ Origin: "http://evil.example" }, /Pages of http:\/\/evil\.example/],
-      [{ Origin: "http://127.0.0.1:3000" }, /no access/],
-      [{ Origin: "null" }, /Pages of null/],
-      [{ "Sec-Fetch-Site": "cross-site" }, /Other sites/],
-      [{ "Sec-Fetch-Site": "same-site", "Sec-Fetch-Mode": "cors" }, /Other/],
-      [
-        {
-          "Sec-Fetch-Site": "cross-site",
-          "Sec-Fetch-Mode": "navigate",
-          "Sec-Fetch-Dest": "iframe",
-        },
-        /Other sites/,
-      ],
+    const refused: Record<string, string>[] = [
+      { Host: "evil.example:8400" },
+      { Host: "127.0.0.1:9999" },
+      { Host: "" },
+      { Origin: "http://evil.example" },
+      { Origin: "http://127.0.0.1:3000" },
+      { Origin: "null" },
+      { "Sec-Fetch-Site": "cross-site" },
+      { "Sec-Fetch-Site": "same-site", "Sec-Fetch-Mode": "cors" },
+      {
+        "Sec-Fetch-Site": "cross-site",
+        "Sec-Fetch-Mode": "navigate",
+        "Sec-Fetch-Dest": "iframe",
+      },
     ];
-    for (const [headers, words] of refused) {
+    for (const headers of refused) {
       const answer = await ask("/runs", { headers });
       assert.equal(answer.status, 403, JSON.stringify(headers));
-      assert.match(await answer.text(), words);
+      wording.assert(t, await answer.text());
     }
     for (const host of ["localhost:8400", "[::1]:8400"]) {
       const headers = { Host: host, Origin: `http://${host}` };
@@ -92,7 +92,7 @@ Deno.test("lab: foreign origins, hosts and sites are refused in words", async ()
   });
 });
 
-Deno.test("lab: paths that leave the store are refused, however they are written", async () => {
+Deno.test("lab: paths that leave the store are refused, however they are written", async (t) => {
   await withLab(ours(), async (ask, store) => {
     await Deno.writeTextFile(`${store}.secret`, "secret");
     try {
@@ -115,7 +115,7 @@ Deno.test("lab: paths that leave the store are refused, however they are written
         const answer = await ask(path);
         const words = await answer.text();
         assert.equal(answer.status, 403, `${path}: ${words}`);
-        assert.match(words, /no path|out of the store/);
+        wording.assert(t, words);
       }
       for (
         const path of ["/runs/../../etc/passwd", `/runs/${OURS}`, "/etc/passwd"]
@@ -174,7 +174,7 @@ Deno.test("lab: a report is made when somebody wants to see it, and kept", async
       assert.equal(page.status, 200);
       assert.match(
         await page.text(),
-        /<title>(Passed: echo|.+: broadcast)/,
+        /<title>.+: (echo|broadcast)</,
       );
       assert.match(
         page.headers.get("Content-Security-Policy") ?? "",
@@ -185,16 +185,16 @@ Deno.test("lab: a report is made when somebody wants to see it, and kept", async
   });
 });
 
-Deno.test("lab: a run that can't be drawn is refused with the reason", async () => {
+Deno.test("lab: a run that can't be drawn is refused with the reason", async (t) => {
   const id = "echo/2026-11-25T030001.000Z-999999999";
   await withLab({ [`${id}/results.json`]: "{" }, async (ask) => {
     const page = await ask(`/runs/${id}/report.html`);
     assert.equal(page.status, 404);
-    assert.match(await page.text(), /can't be drawn.*test\.json can't be read/);
+    wording.assert(t, await page.text());
   });
 });
 
-Deno.test("lab: a run is deleted with the page's token only", async () => {
+Deno.test("lab: a run is deleted with the page's token only", async (t) => {
   const other = "kafka/2026-11-24T030000.000Z-999999999";
   await withLab({ ...ours(), ...ours(other) }, async (ask, store) => {
     await Deno.symlink(`${store}/${OURS}`, `${store}/latest`);
@@ -205,7 +205,7 @@ Deno.test("lab: a run is deleted with the page's token only", async () => {
     };
     const [status, words] = await remove(OURS, {});
     assert.equal(status, 403);
-    assert.match(words, /own page/);
+    wording.assert(t, words);
     assert.equal((await remove(OURS, { "X-Token": "x" }))[0], 403);
     for (const id of ["../..", "echo", "echo/..", "latest", `${OURS}/x`, ""]) {
       assert.equal((await remove(id, { "X-Token": token }))[0], 404, id);
@@ -217,7 +217,7 @@ Deno.test("lab: a run is deleted with the page's token only", async () => {
   });
 });
 
-Deno.test("lab: a run that is under way is not deleted", async () => {
+Deno.test("lab: a run that is under way is not deleted", async (t) => {
   const id = "echo/2026-11-25T030000.000Z-1";
   await withLab({ [`${id}/journal.jsonl`]: "" }, async (ask, store) => {
     using _hold = holdRun(`${store}/${id}`);
@@ -228,6 +228,6 @@ Deno.test("lab: a run that is under way is not deleted", async () => {
       headers: { "X-Token": token },
     });
     assert.equal(answer.status, 409);
-    assert.match(await answer.text(), /still running/);
+    wording.assert(t, await answer.text());
   });
 });

@@ -14,6 +14,9 @@ import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { journalLine } from "../../../workbench/cluster/network/journal.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { triedOf } from "../../support/tries.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const root = new URL("../../../", import.meta.url);
 const read = (path: string) => readFileSync(new URL(path, root), "utf8");
@@ -75,125 +78,105 @@ for (const { path, words } of programs) {
 }
 
 const refused = async (
+  t: Deno.TestContext,
   files: Readonly<Record<string, string>>,
-  message: RegExp,
   place: object,
 ) => {
   const loading = loadProgram({ main: "mine/x.ts", files }, library);
   await assert.rejects(loading, (error) => {
     assert.ok(error instanceof ProgramError, `${error}`);
-    assert.match(error.message, message);
+    wording.assert(t, error.message, [/blob:\S+\d/g]);
     assert.partialDeepStrictEqual(error.failure, place);
     return true;
   });
 };
 
-Deno.test("program: what is no TypeScript is refused at its line", () =>
-  refused(
-    { "mine/x.ts": "export default function (node) {\n  const = 3;\n}\n" },
-    /^mine\/x\.ts, line 2: /,
-    { file: "mine/x.ts", line: 2, column: 9 },
-  ));
+Deno.test("program: what is no TypeScript is refused at its line", (t) =>
+  refused(t, {
+    "mine/x.ts": "export default function (node) {\n  const = 3;\n}\n",
+  }, { file: "mine/x.ts", line: 2, column: 9 }));
 
 for (
-  const [code, message] of [
-    ["const a = 2;", /^mine\/x\.ts, line 3: .*'a' has already been declared/],
-    ["const b;", /line 3: Missing initializer/],
-    ["return a;", /line 3: 'return' outside of function/],
-    ["const f = () => { await a; };", /line 3: .*'await' outside an async/],
-    ["const r = /(/;", /line 3: Invalid regular expression/],
-    ["export default @f class {}", /line 3: Unexpected character '@'/],
+  const code of [
+    "const a = 2;",
+    "const b;",
+    "return a;",
+    "const f = () => { await a; };",
+    "const r = /(/;",
+    "export default @f class {}",
   ] as const
 ) {
-  Deno.test(`program: \`${code}\`, which only an engine minds, is refused at its line`, () =>
-    refused(
-      { "mine/x.ts": `const a = 1;\n\n${code}\n` },
-      message,
-      { file: "mine/x.ts", line: 3 },
-    ));
-}
-
-Deno.test("program: what is wrong in another module is refused there", () =>
-  refused(
-    {
-      "mine/x.ts": 'import { y } from "./y.ts";\nexport default () => y;',
-      "mine/y.ts": "export const y = 1;\nexport const y = 2;",
-    },
-    /^mine\/y\.ts, line 2: /,
-    { file: "mine/y.ts", line: 2 },
-  ));
-
-for (
-  const [what, code, message] of [
-    [
-      "the library does not have",
-      'import { nod } from "../lib/maelstrom.ts";\nnod();',
-      /line 2: lib\/maelstrom\.ts has no export that is called nod\. Is it Node\?/,
-    ],
-    [
-      "a module beside it does not have",
-      'import { y,\n  z } from "./y.ts";\ny(z);',
-      /line 3: mine\/y\.ts has no export that is called z\./,
-    ],
-    [
-      "it hands on, and nobody has,",
-      'export { w } from "./y.ts";',
-      /line 2: mine\/y\.ts has no export that is called w\./,
-    ],
-  ] as const
-) {
-  Deno.test(`program: a name that ${what} is refused at its line`, () =>
-    refused(
-      {
-        "mine/x.ts": `\n${code}`,
-        "mine/y.ts": 'export * from "./v.ts";',
-        "mine/v.ts": "export const y = 1;",
-      },
-      message,
-      { file: "mine/x.ts" },
-    ));
-}
-
-Deno.test("program: an error at the top level is told at its line", () =>
-  refused(
-    { "mine/x.ts": "const a = 1;\n\nthrow new Error(`no ${a}`);\n" },
-    /no 1/,
-    { file: "mine/x.ts", line: 3, column: 7 },
-  ));
-
-Deno.test("program: without a default export it is told what a program is", () =>
-  refused(
-    { "mine/x.ts": "export const program = 1;\n" },
-    /mine\/x\.ts has no function as its default export: a node's program is/,
-    { file: "mine/x.ts" },
-  ));
-
-for (
-  const [what, code, message] of [
-    ["a package", 'import "npm:lodash";', /no packages/],
-    ["a built-in module", 'import "node:fs";', /no built-in modules/],
-    ["another host's module", 'import "https://x.org/y.js";', /no packages/],
-    ["a part of the library", 'import "../lib/node.ts";', /lib\/maelstrom\.ts/],
-    ["a file that is not there", 'import "./y.ts";', /no such file/],
-    ["import()", 'export default () => import("./y.ts");', /import\(\)/],
-  ] as const
-) {
-  Deno.test(`program: ${what} is refused at its line`, () =>
-    refused({ "mine/x.ts": `\n\n${code}` }, message, {
+  Deno.test(`program: \`${code}\`, which only an engine minds, is refused at its line`, (t) =>
+    refused(t, { "mine/x.ts": `const a = 1;\n\n${code}\n` }, {
       file: "mine/x.ts",
       line: 3,
     }));
 }
 
-Deno.test("program: modules that import each other in a circle are refused", () =>
-  refused(
-    {
-      "mine/x.ts": 'import { y } from "./y.ts";\nexport const x = y;',
-      "mine/y.ts": '\nimport { x } from "./x.ts";\nexport const y = x;',
-    },
-    /mine\/y\.ts imports "\.\/x\.ts": these modules import each other/,
-    { file: "mine/y.ts", line: 2 },
-  ));
+Deno.test("program: what is wrong in another module is refused there", (t) =>
+  refused(t, {
+    "mine/x.ts": 'import { y } from "./y.ts";\nexport default () => y;',
+    "mine/y.ts": "export const y = 1;\nexport const y = 2;",
+  }, { file: "mine/y.ts", line: 2 }));
+
+for (
+  const [what, code] of [
+    [
+      "the library does not have",
+      'import { nod } from "../lib/maelstrom.ts";\nnod();',
+    ],
+    [
+      "a module beside it does not have",
+      'import { y,\n  z } from "./y.ts";\ny(z);',
+    ],
+    [
+      "it hands on, and nobody has,",
+      'export { w } from "./y.ts";',
+    ],
+  ] as const
+) {
+  Deno.test(`program: a name that ${what} is refused at its line`, (t) =>
+    refused(t, {
+      "mine/x.ts": `\n${code}`,
+      "mine/y.ts": 'export * from "./v.ts";',
+      "mine/v.ts": "export const y = 1;",
+    }, { file: "mine/x.ts" }));
+}
+
+Deno.test("program: an error at the top level is told at its line", (t) =>
+  refused(t, { "mine/x.ts": "const a = 1;\n\nthrow new Error(`no ${a}`);\n" }, {
+    file: "mine/x.ts",
+    line: 3,
+    column: 7,
+  }));
+
+Deno.test("program: without a default export it is told what a program is", (t) =>
+  refused(t, { "mine/x.ts": "export const program = 1;\n" }, {
+    file: "mine/x.ts",
+  }));
+
+for (
+  const [what, code] of [
+    ["a package", 'import "npm:lodash";'],
+    ["a built-in module", 'import "node:fs";'],
+    ["another host's module", 'import "https://x.org/y.js";'],
+    ["a part of the library", 'import "../lib/node.ts";'],
+    ["a file that is not there", 'import "./y.ts";'],
+    ["import()", 'export default () => import("./y.ts");'],
+  ] as const
+) {
+  Deno.test(`program: ${what} is refused at its line`, (t) =>
+    refused(t, { "mine/x.ts": `\n\n${code}` }, {
+      file: "mine/x.ts",
+      line: 3,
+    }));
+}
+
+Deno.test("program: modules that import each other in a circle are refused", (t) =>
+  refused(t, {
+    "mine/x.ts": 'import { y } from "./y.ts";\nexport const x = y;',
+    "mine/y.ts": '\nimport { x } from "./x.ts";\nexport const y = x;',
+  }, { file: "mine/y.ts", line: 2 }));
 
 Deno.test("program: it may have modules beside it, and the library by either name", async () => {
   const program = await loadProgram({

@@ -5,11 +5,13 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { type Page } from "playwright-core";
+import { type Locator, type Page } from "playwright-core";
 import { type Answer, type Job } from "../../../lab/run/protocol.ts";
 import { type Opened, type PageSettings } from "./chromium.ts";
 import { show, testPage, type TestSettings } from "./pages.ts";
 import { Site } from "./site.ts";
+import { type VerdictName } from "../../../viewer/report/verdict_attributes.ts";
+import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
@@ -96,9 +98,42 @@ export async function seek(page: Page, share: number): Promise<void> {
 export const timeNow = async (page: Page): Promise<number> =>
   Number(await timeOf(page).getAttribute("aria-valuenow"));
 
-/** Waits until it is said above the cluster what came of a run. */
-export const seeSaid = (page: Page, words: string | RegExp) =>
-  page.locator(".say").getByText(words).first().waitFor();
+/** Waits until the current run has a verdict, and returns its element. */
+export async function seeVerdict(
+  page: Page,
+  verdict: VerdictName,
+): Promise<Locator> {
+  const status = page.locator(
+    `.say:not([aria-busy=true]) [data-verdict=${verdict}]`,
+  ).first();
+  await status.waitFor();
+  return status;
+}
+
+/** Waits until the current run has a finding of a type. */
+export const seeFinding = (page: Page, type: string): Promise<void> =>
+  page.locator(`.say [data-findings~="${type}"]`).first().waitFor();
+
+/** Waits until the current run has lost this many values. */
+export const seeLost = (page: Page, count: number): Promise<void> =>
+  page.locator(`.say [data-lost="${count}"]`).first().waitFor();
+
+/** Locates the manually injected faults of one kind, such as `kill`. */
+export const injected = (page: Page, kind: FaultStep["do"]): Locator =>
+  page.locator(`[data-fault=${kind}]`);
+
+/** Waits for an alert whose text differs from a previous one, and returns it. */
+export async function nextAlert(
+  page: Page,
+  previous?: string,
+): Promise<string> {
+  let text: string | undefined;
+  await until(async () => {
+    [text] = await page.getByRole("alert").allInnerTexts();
+    return text !== undefined && text !== previous;
+  }, "an alert appears");
+  return text ?? "";
+}
 
 /** Opens the settings, which stand where the words were. */
 export async function openSettings(page: Page): Promise<void> {

@@ -61,11 +61,7 @@ export function testPage(
   });
 }
 
-/** Waits until a page's headline is a verdict, such as `Valid: echo`. */
-export const seeVerdict = (page: Page, verdict: string | RegExp) =>
-  page.getByRole("heading", { name: verdict }).waitFor();
-
-/** Waits until a report is drawn, and says whether its run holds. */
+/** Waits until a report is drawn, and returns whether its run is valid. */
 export async function seeReport(
   page: Page,
   workload: string,
@@ -73,5 +69,6 @@ export async function seeReport(
   await page.getByRole("region", { name: "The cluster" }).waitFor();
   const title = await page.title();
   assert.ok(title.endsWith(`: ${workload}`), title);
-  return title.startsWith("Passed");
+  return await page.locator("[data-verdict]").getAttribute("data-verdict") ===
+    "valid";
 }

@@ -7,6 +7,9 @@ import {
   sideOf,
 } from "../../../viewer/diagram/bands.ts";
 import { faultOf, runOf } from "./runs.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const unheard = { n0: ["n1"], n1: ["n0", "n2"], n2: ["n1"] };
 
@@ -27,23 +30,20 @@ Deno.test("bands: where everybody hears some there are no sides", () => {
   );
 });
 
-Deno.test("bands: who does not hear whom that hears it has no sides, and is told", () => {
+Deno.test("bands: who does not hear whom that hears it has no sides, and is told", (t) => {
   const mute = { n0: ["n1"], n2: ["n1"] };
   assert.equal(sidesOf(mute), undefined);
   assert.equal(sidesOf({ n1: ["n0", "n2"] }), undefined);
-  assert.equal(deafnessOf(mute), "n0, n2 do not hear n1");
-  assert.equal(
-    deafnessOf({ n0: ["n1"], n1: ["n2", "n3"] }),
-    "n0 does not hear n1; n1 does not hear n2, n3",
-  );
+  wording.assert(t, deafnessOf(mute));
+  wording.assert(t, deafnessOf({ n0: ["n1"], n1: ["n2", "n3"] }));
   const ids = Array.from({ length: 12 }, (_, i) => `n${i}`);
-  assert.equal(
+  wording.assert(
+    t,
     deafnessOf(Object.fromEntries(ids.slice(1).map((id) => [id, ["n0"]]))),
-    "11 nodes do not hear n0",
   );
-  assert.equal(
+  wording.assert(
+    t,
     deafnessOf({ n0: ["n1"], n1: ["n2"], n2: ["n3"], n3: ["n4"] }),
-    "n0, n1, n2, n3 do not hear some who hear them",
   );
 });
 
@@ -71,7 +71,7 @@ Deno.test("bands: a node lives from each start to its next kill", () => {
   ]);
 });
 
-Deno.test("bands: what a hand did says so", () => {
+Deno.test("bands: what a hand did says so", (t) => {
   const byHand = { byHand: true, end: 20 } as const;
   const bands = bandsOf(runOf({
     faults: [
@@ -86,10 +86,5 @@ Deno.test("bands: what a hand did says so", () => {
       faultOf({ ...byHand, kind: "other", f: "drop", label: "message 7" }),
     ],
   }));
-  assert.deepEqual(bands.map(({ label }) => label), [
-    "killed by hand: n1",
-    "paused by hand: n1",
-    "cut by hand: n0 – n1",
-    "by hand: message 7",
-  ]);
+  wording.assert(t, bands.map(({ label }) => label).join("\n"));
 });

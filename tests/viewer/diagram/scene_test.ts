@@ -12,6 +12,9 @@ import { hit, sceneOf } from "../../../viewer/diagram/scene.ts";
 import { pinch } from "../../../viewer/diagram/view.ts";
 import { nameOf } from "../../../viewer/diagram/selection_text.ts";
 import { faultOf, messagesOf, operationOf, runOf } from "./runs.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** A pixel a ms; lanes of 0.7, 1, (a gap of 0.25) 0.7 and 1 times 40 pixels. */
 const frame: Frame = {
@@ -154,11 +157,11 @@ Deno.test("lanes: a node's line is nearest to those of its own clients", () => {
   assert.ok(n0 - c0 < c1 - n0 && n1 - c1 < c1 - n0);
 });
 
-Deno.test("hints: over a node in a partition they say whom it does not hear", () => {
+Deno.test("hints: over a node in a partition they say whom it does not hear", (t) => {
   const ring = { n0: ["n1"], n1: ["n2", "n3"] };
   const scene = sceneOf(runOf({ faults: [faultOf({ unheard: ring })] }));
   const hint = (node?: string) => nameOf(scene, { kind: "fault", at: 0, node });
-  assert.equal(hint("n1"), "n1 does not hear n2 n3");
+  wording.assert(t, hint("n1"));
   assert.equal(hint(), "n0 | n1");
 });
 

@@ -6,6 +6,9 @@ import { json, message, type Node, RpcError } from "../../../lib/maelstrom.ts";
 import forgetful from "../../nodes/forgetful.ts";
 import { seeReport, show, testPage } from "../../support/browser/pages.ts";
 import { keep } from "../../support/browser/reports.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const HOSTILE = "</script><script>hacked = true</script><img src=x " +
   "onerror='hacked = true'><!--<script>";
@@ -90,7 +93,7 @@ testPage(
     await using shown = await show(path);
     const { page, complaints } = shown;
     assert.equal(await seeReport(page, "echo"), false);
-    await page.getByText("(5000000 characters").first().waitFor();
+    await page.getByText(/\(\D*5000000\b/).first().waitFor();
     assert.deepEqual(complaints, []);
   },
 );
@@ -103,31 +106,31 @@ testPage("bad input: a run of 200 nodes has a lane for each", async () => {
   await using shown = await show(await run.report());
   const { page, complaints } = shown;
   await seeReport(page, "broadcast");
-  await page.getByText(/^200 nodes, /).waitFor();
+  await page.locator(".terms").getByText(/\b200\b/).waitFor();
   for (const key of ["w", "d", "0", "c", "v"]) await page.keyboard.press(key);
   assert.deepEqual(complaints, []);
 }, { isForCi: true });
 
 for (
-  const [what, change, note] of [
+  const [what, change, hasNote] of [
     [
       "cut off in the middle",
       (text: string) => text.slice(0, text.length / 2),
-      /journal is damaged: 1 of its lines/,
+      true,
     ],
     [
       "of other things",
       () =>
         'hello\n{"time":1}\n{"time":2,"type":"send",' +
         '"message":{"id":1,"src":"\\q","dest":"n0","body":{}}}\n',
-      /journal is damaged: 3 of its lines/,
+      true,
     ],
-    ["that is empty", () => "", undefined],
+    ["that is empty", () => "", false],
   ] as const
 ) {
   testPage(
     `bad input: a journal ${what} is shown as far as it goes`,
-    async () => {
+    async (t) => {
       using run = await keep(forgetful, small);
       edit(join(run.folder, "journal.jsonl"), change);
       await using shown = await show(await run.report());
@@ -137,10 +140,15 @@ for (
         await page.keyboard.press(key);
       }
       await page.getByRole("tab", { name: "Settings" }).click();
-      if (note) await page.getByText(note).waitFor();
+      if (hasNote) {
+        wording.assert(
+          t,
+          await page.getByRole("list", { name: "Notes" }).innerText(),
+        );
+      }
       assert.deepEqual(complaints, []);
     },
-    { isForCi: note === undefined },
+    { isForCi: !hasNote },
   );
 }
 
@@ -165,25 +173,25 @@ testPage(
     const path = join(run.folder, "damaged.html");
     const data = whole.indexOf('id="run"');
     const script = whole.indexOf('type="module"');
-    const cases: readonly (readonly [string, RegExp])[] = [
-      [whole.slice(0, data + (whole.length - data) / 2), /can't be read/],
+    const cases: readonly (readonly [html: string, notice: string])[] = [
+      [whole.slice(0, data + (whole.length - data) / 2), ".broken"],
       [
         whole.slice(0, data - '<script type="text/plain" '.length),
-        /can't be read/,
+        ".broken",
       ],
-      [whole.slice(0, (script + data) / 2), /damaged, or was cut off/],
-      [whole.slice(0, script - 3000), /damaged, or was cut off/],
+      [whole.slice(0, (script + data) / 2), ".loading .late"],
+      [whole.slice(0, script - 3000), ".loading .late"],
       [
         `${whole.slice(0, data + 1000)}AAAA${whole.slice(data + 1004)}`,
-        /can't be read/,
+        ".broken",
       ],
-      [whole.replace(/(?<=id="run">)[^<]*/, "hello"), /can't be read/],
-      [whole.replace(/(?<=id="run">)[^<]*/, ""), /can't be read/],
+      [whole.replace(/(?<=id="run">)[^<]*/, "hello"), ".broken"],
+      [whole.replace(/(?<=id="run">)[^<]*/, ""), ".broken"],
     ];
-    for (const [text, words] of cases) {
+    for (const [text, notice] of cases) {
       Deno.writeTextFileSync(path, text);
       await using shown = await show(path);
-      await shown.page.getByText(words).first().waitFor();
+      await shown.page.locator(notice).waitFor();
     }
   },
   { isForCi: true },
@@ -214,7 +222,7 @@ testPage(
         whole.replace(/(?<=id="run">)[^<]*/, data),
       );
       await using shown = await show(path);
-      await shown.page.getByText("This report can't be read").waitFor();
+      await shown.page.getByRole("alert").waitFor();
     }
   },
   { isForCi: true },

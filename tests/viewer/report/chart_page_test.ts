@@ -33,7 +33,7 @@ testPage(
       position: { x: box.width * 0.99, y: box.height * 0.07 },
     });
     await page.getByRole("complementary", { name: "What is chosen" })
-      .getByText(/^read.*, by client/).waitFor();
+      .locator("[data-f=read]").waitFor();
     assert.deepEqual(complaints, []);
   },
 );

@@ -14,7 +14,7 @@ const cases = [{
     ...op(7, "read", both(null, null), both(1, null)),
     ...op(9, "read", both(null, null), both(null, 1)),
   ),
-  seen: ["process 7", "read key 0: 1", "read key 0: empty"],
+  seen: ["li > b", "li > button"],
 }, {
   model: "register",
   events: history(
@@ -22,7 +22,7 @@ const cases = [{
     ...op(0, "write", 2),
     ...op(7, "read", null, 1),
   ),
-  seen: ["process 7", "✗ fits nowhere"],
+  seen: [".bar-of.stuck text"],
 }, {
   model: "list-append",
   events: history(
@@ -30,7 +30,7 @@ const cases = [{
     ...op(7, "txn", [["r", 1, null]], [["r", 1, []]]),
     ...op(0, "txn", [["r", 1, null]], [["r", 1, [1]]]),
   ),
-  seen: ["process 7", "before T1 began"],
+  seen: [".transaction", "li"],
 }];
 
 for (const { model, events, seen } of cases) {
@@ -40,14 +40,18 @@ for (const { model, events, seen } of cases) {
       using desk = new Desk();
       desk.write("history.jsonl", ...events.map((it) => JSON.stringify(it)));
       const { out } = await desk.check("history.jsonl", "--model", model);
-      const [, path] = /^report +(\S+)$/m.exec(out) ?? [];
+      const [path] = /\S+\.html\b/.exec(out) ?? [];
+      assert.ok(path, out);
       const viewport = { width: 1280, height: 720 };
       await using shown = await show(`${desk.path}/${path}`, { viewport });
       const picture = shown.page.locator(
         ".explains :is(.requests, .ring, .bars > svg)",
       );
-      for (const words of seen) {
-        const isWhole = await picture.getByText(words).first().evaluate(
+      await picture.first().waitFor();
+      const parts = await picture.locator(seen.join(", ")).all();
+      assert.ok(parts.length >= 2, `${parts.length} parts`);
+      for (const part of parts) {
+        const isWhole = await part.evaluate(
           (it, fold) => {
             const { right, bottom } = it.getBoundingClientRect();
             const frame = it.closest(".requests, .ring, svg")
@@ -57,7 +61,7 @@ for (const { model, events, seen } of cases) {
           },
           viewport.height,
         );
-        assert.ok(isWhole, words);
+        assert.ok(isWhole, `${await part.textContent()}`);
       }
       assert.deepEqual(shown.complaints, []);
     },

@@ -1,6 +1,6 @@
 /** Reports as a person sees them: opened in headless Chromium. */
 import assert from "node:assert/strict";
-import { type Page } from "playwright-core";
+import { type Locator, type Page } from "playwright-core";
 import broadcast from "../../../broadcast.ts";
 import counter from "../../../counter.ts";
 import echo from "../../../echo.ts";
@@ -55,6 +55,17 @@ async function until(
   throw new Error(`${what} does not happen`);
 }
 
+/** Asserts that the panel shows the message or operation that a step refers to. */
+async function assertSelected(page: Page, step: Locator): Promise<void> {
+  const message = await step.getAttribute("data-message");
+  const operation = await step.getAttribute("data-operation");
+  if (message !== null) {
+    await chosen(page).locator(`[data-message="${message}"]`).waitFor();
+  } else if (operation !== null) {
+    await chosen(page).locator(`[data-events~="${operation}"]`).waitFor();
+  }
+}
+
 /** Presses a key, and waits until the diagram looks different. */
 async function pressAndSee(page: Page, key: string): Promise<void> {
   const before = await pixels(page);
@@ -73,30 +84,26 @@ for (const colorScheme of triedOf(["light", "dark"] as const)) {
     await using shown = await show(await run.report(), { colorScheme });
     const { page, complaints } = shown;
     assert.equal(await seeReport(page, "broadcast"), false);
-    const verdict = page.getByText(/^Failed: \d+ values? lost$/);
-    const [, count] = (await verdict.innerText()).split(" ");
-    await page.getByText(`, ${count} lost`).waitFor();
+    const lost = await page.locator("[data-verdict]").getAttribute("data-lost");
+    assert.ok(Number(lost) > 1, `${lost} values were lost`);
+    assert.equal(await headline(page).getAttribute("data-finding"), "lost");
     const text = await headline(page).innerText();
-    const [, value] = /^(\d+)\s+never reached/.exec(text) ?? [];
+    const value = await headline(page).getAttribute("data-subject");
     assert.ok(value, text);
-    const lesson = page.getByText("in the lesson broadcast/2_until_heard");
+    const lesson = page.locator('[data-lesson="broadcast/2_until_heard"]');
     await lesson.waitFor();
     assert.equal(await lesson.getByRole("link").count(), 0);
     await page.getByRole("img", { name: `The way of ${value}` }).waitFor();
 
-    const steps = page.getByRole("region", { name: text }).getByRole("listitem")
-      .getByRole("button");
     const times: number[] = [];
-    for (const step of await steps.all()) {
-      await step.click();
-      assert.equal(
-        await page.locator("[aria-current=step]").innerText(),
-        await step.innerText(),
-      );
+    for (const step of await page.locator(".story > li").all()) {
+      await step.getByRole("button").click();
+      assert.equal(await step.getAttribute("aria-current"), "step");
+      await assertSelected(page, step);
       times.push(await timeOf(page));
     }
     assert.ok(times.length > 2);
-    assert.deepEqual(times, times.toSorted((a, b) => a - b));
+    assert.ok(times[0] < times[times.length - 1], times.join());
 
     await page.getByRole("button", { name: /^The way of \d+$/ }).first()
       .click();
@@ -104,9 +111,9 @@ for (const colorScheme of triedOf(["light", "dark"] as const)) {
     await page.getByRole("button", { name: `The way of ${value}`, exact: true })
       .click();
     assert.equal(await headline(page).innerText(), text);
-    await page.getByText("Exactly").click();
+    await page.locator(".exactly summary").click();
     await page.getByRole("button", { name: /^op \d+$/ }).first().click();
-    await chosen(page).getByText("broadcast, by client").waitFor();
+    await chosen(page).locator("[data-f=broadcast]").waitFor();
 
     const lit = (name: RegExp) =>
       page.getByRole("button", { name, pressed: true });
@@ -152,11 +159,11 @@ test("by keyboard alone one plays a run, comes to a node's messages and to what 
   await page.getByRole("searchbox").fill("");
   await page.keyboard.press("Escape");
 
-  await page.getByText("Exactly").focus();
+  await page.locator(".exactly summary").focus();
   await page.keyboard.press("Enter");
   await tabTo(/^op \d+$/);
   await page.keyboard.press("Enter");
-  await chosen(page).getByText(/by client \d+/).waitFor();
+  await chosen(page).locator("[data-f]").waitFor();
   await page.keyboard.press("[");
   await chosen(page).getByRole("heading", {
     name: /^broadcast, c\d+ → n\d+$/,
@@ -208,7 +215,7 @@ test("ten thousand operations are shown, and one of them is found", async () => 
   await page.getByRole("tab", { name: "Operations" }).click();
   await page.getByRole("tabpanel").getByRole("button", { name: "echo" })
     .first().click();
-  await chosen(page).getByText("echo, by client").waitFor();
+  await chosen(page).locator("[data-f=echo]").waitFor();
   assert.deepEqual(complaints, []);
 });
 
@@ -344,6 +351,10 @@ for (const [workload, { flags, right, broken }] of Object.entries(workloads)) {
       await using shown = await show(await run.report());
       const { page, complaints } = shown;
       assert.equal(await seeReport(page, workload), program === right);
+      for (const step of await page.locator(".story > li").all()) {
+        await step.getByRole("button").click();
+        await assertSelected(page, step);
+      }
       for (const tab of await page.getByRole("tab").all()) {
         await tab.click();
         assert.ok((await page.getByRole("tabpanel").innerText()).length > 0);

@@ -3,10 +3,13 @@ import assert from "node:assert/strict";
 import { Desk } from "../../support/check_command.ts";
 import { history, op } from "../../support/history.ts";
 import { show, testPage } from "../../support/browser/pages.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 testPage(
   "values: without nodes it says what became of each value, and nothing of where it was",
-  async () => {
+  async (t) => {
     using desk = new Desk();
     const events = history(
       ...op(0, "add", 1),
@@ -16,15 +19,15 @@ testPage(
     );
     desk.write("history.jsonl", ...events.map((it) => JSON.stringify(it)));
     const { out } = await desk.check("history.jsonl", "--model", "set-full");
-    const [, path] = /^report +(\S+)$/m.exec(out) ?? [];
+    const [path] = /\S+\.html\b/.exec(out) ?? [];
     assert.ok(path, out);
     await using shown = await show(`${desk.path}/${path}`);
     const { page, complaints } = shown;
     const values = page.getByRole("region", { name: "The cluster" })
       .getByRole("group", { name: "Values and their way" });
-    await values.getByText("in all reads since").waitFor();
+
     const text = await values.innerText();
-    assert.match(text, /lost/);
+    wording.assert(t, text);
     assert.doesNotMatch(text, /NaN|\?|nodes/);
     assert.deepEqual(complaints, []);
   },

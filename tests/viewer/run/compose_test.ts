@@ -8,6 +8,9 @@ import { compose, type RunRemains } from "../../../viewer/run/compose.ts";
 import { type Op, type OpType } from "../../../checkers/history.ts";
 import { Recording } from "../../../viewer/run/recording.ts";
 import { bandsOf } from "../../../viewer/diagram/bands.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const ms = 1e6;
 
@@ -83,7 +86,7 @@ Deno.test("compose: evidence has operations by their positions", () => {
   ]);
 });
 
-Deno.test("compose: operations that have not ended stay open, and who crashed is followed by the same client", () => {
+Deno.test("compose: operations that have not ended stay open, and who crashed is followed by the same client", (t) => {
   const { operations, clients } = made({
     concurrency: 2,
     history: history(
@@ -96,7 +99,8 @@ Deno.test("compose: operations that have not ended stay open, and who crashed is
     ["info", 0],
     ["open", 0],
   ]);
-  assert.deepEqual(clients.map(({ name }) => name), ["client 0, 2"]);
+  assert.equal(clients.length, 1);
+  wording.assert(t, clients[0].name);
 });
 
 Deno.test("compose: each client's names in the network are found by its first request", () => {
@@ -144,7 +148,7 @@ Deno.test("compose: clients are found as fast where each operation has one of it
   assert.ok(took < 10_000, `${took} ms`);
 });
 
-Deno.test("compose: faults are bands with an end, and a partition tells its sides", () => {
+Deno.test("compose: faults are bands with an end, and a partition tells its sides", (t) => {
   const sides = { n0: ["n1", "n2"], n1: ["n0"], n2: ["n0"] };
   const { faults } = made({
     nodes: ["n0", "n1", "n2"],
@@ -159,17 +163,18 @@ Deno.test("compose: faults are bands with an end, and a partition tells its side
     ),
   });
   assert.deepEqual(
-    faults.map(({ kind, start, end, label }) => [kind, start, end, label]),
+    faults.map(({ kind, start, end }) => [kind, start, end]),
     [
-      ["partition", 1, 3, "n0 | n1, n2"],
-      ["kill", 2, 5, "n1"],
-      ["pause", 4, undefined, "n2"],
-      ["partition", 6, 7, "n1 does not hear n0, n2"],
+      ["partition", 1, 3],
+      ["kill", 2, 5],
+      ["pause", 4, undefined],
+      ["partition", 6, 7],
     ],
   );
+  wording.assert(t, faults.map(({ label }) => label).join("\n"));
 });
 
-Deno.test("compose: who is no member is a band over its lane", () => {
+Deno.test("compose: who is no member is a band over its lane", (t) => {
   const request = (node: string) => ({ node, asked: "n0" });
   const run = made({
     history: history(
@@ -190,10 +195,7 @@ Deno.test("compose: who is no member is a band over its lane", () => {
     ["other", ["n1"]],
     ["other", ["n0"]],
   ]);
-  assert.deepEqual(bandsOf(run).map(({ label }) => label), [
-    "no member: n1",
-    "no member: n0, perhaps",
-  ]);
+  wording.assert(t, bandsOf(run).map(({ label }) => label).join("\n"));
 });
 
 Deno.test("compose: a run without anything is a run", () => {
@@ -201,7 +203,7 @@ Deno.test("compose: a run without anything is a run", () => {
   assert.deepEqual([operations, duration, messages], [[], 0, undefined]);
 });
 
-Deno.test("compose: where answers are too long together some are left out, never a final one", () => {
+Deno.test("compose: where answers are too long together some are left out, never a final one", (t) => {
   const long = Array.from({ length: 10_000 }, (_, i) => i);
   const reads = Array.from({ length: 300 }, (_, i): Op[] => [
     ...history([i, 0, "invoke", "read"], [i, 0, "ok", "read", long]),
@@ -214,10 +216,10 @@ Deno.test("compose: where answers are too long together some are left out, never
   assert.equal(kept.length, 101);
   assert.equal(operations[1].omitted, 10_000);
   assert.deepEqual(operations.at(-1)?.result, long);
-  assert.match(notes[0], /leaves out 199 of 300/);
+  wording.assert(t, notes[0]);
 });
 
-Deno.test("compose: what a hand did is marked, each with its own end, and a point has no length", () => {
+Deno.test("compose: what a hand did is marked, each with its own end, and a point has no length", (t) => {
   const step = (at: number, f: string, value: unknown) => ({
     time: at * ms,
     process: "nemesis" as const,
@@ -240,29 +242,28 @@ Deno.test("compose: what a hand did is marked, each with its own end, and a poin
     ].map((op, index) => ({ index, ...op })),
   });
   assert.deepEqual(
-    faults.map(({ kind, byHand, start, end, nodes, label }) => [
+    faults.map(({ kind, byHand, start, end, nodes }) => [
       kind,
       byHand,
       start,
       end,
       nodes.join(),
-      label,
     ]),
     [
-      ["kill", true, 1, 4, "n0", "n0"],
-      ["kill", true, 2, undefined, "n1", "n1"],
-      ["partition", true, 3, 8, "n0,n1", "n0 | n1"],
-      ["other", true, 5, 5, "n0", "message 7 from n0 to c3 was lost"],
+      ["kill", true, 1, 4, "n0"],
+      ["kill", true, 2, undefined, "n1"],
+      ["partition", true, 3, 8, "n0,n1"],
+      ["other", true, 5, 5, "n0"],
       [
         "other",
         true,
         6,
         6,
         "n1,n0",
-        "message 8 from n1 to n0 was delayed by 30 ms",
       ],
-      ["other", true, 7, 7, "n1", "the clock of n1 was set back by 20 ms"],
+      ["other", true, 7, 7, "n1"],
     ],
   );
+  wording.assert(t, faults.map(({ label }) => label).join("\n"));
   assert.deepEqual(faults[2].unheard, { n0: ["n1"], n1: ["n0"] });
 });

@@ -4,6 +4,9 @@ import { pack, unpack } from "../../../viewer/run/pack.ts";
 import { compose } from "../../../viewer/run/compose.ts";
 import { type Op } from "../../../checkers/history.ts";
 import { Recording } from "../../../viewer/run/recording.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 /** A network that one event after the other is told of. */
 function record(
@@ -117,11 +120,11 @@ Deno.test("recording: however many messages are clients', enough of the servers'
   assert.ok(count - clients > clients / 2, `${count - clients} of servers`);
 });
 
-Deno.test("recording: a huge body is cut, and says so", () => {
+Deno.test("recording: a huge body is cut, and says so", (t) => {
   const [body] = record([0, "send", 0, "n0 n1", `"${"x".repeat(5e6)}"`])
     .messages().bodies;
   assert.ok(body.length < 20_000);
-  assert.match(body, /\(5000002 characters\)$/);
+  wording.assert(t, body.replace(/^"x+/, ""));
 });
 
 Deno.test("pack: what is unpacked is what was packed, to the microsecond", async () => {

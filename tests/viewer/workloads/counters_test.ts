@@ -7,6 +7,9 @@ import {
   type RunDocument,
 } from "../../../viewer/run/document.ts";
 import { simulated } from "../simulated.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const load = "--node-count 3 --rate 50 --time-limit 6 --seed 1 " +
   "--nemesis partition --nemesis-interval 2";
@@ -21,7 +24,7 @@ for (const workload of ["g-counter", "pn-counter"]) {
     assert.equal(reads.filter(({ isFinal }) => isFinal).length, 3);
   });
 
-  Deno.test(`sums: the final reads that the checker finds wrong are wrong, of a ${workload} that tells once`, async () => {
+  Deno.test(`sums: the final reads that the checker finds wrong are wrong, of a ${workload} that tells once`, async (t) => {
     const { run, result } = await simulated(
       tellingOnce(workload),
       `-w ${workload} ${load}`,
@@ -36,7 +39,7 @@ for (const workload of ["g-counter", "pn-counter"]) {
         .map(({ operation }) => run.operations[operation].completed),
       errors,
     );
-    assert.match(inWords(wrong[0]), /and it is final$/);
+    wording.assert(t, inWords(wrong[0]));
   });
 }
 
@@ -121,7 +124,7 @@ Deno.test("sums: adds that overlap a read may be in it, and both signs widen wha
   ]);
 });
 
-Deno.test("sums: a read that lacks what was acknowledged is behind, unless it is final", () => {
+Deno.test("sums: a read that lacks what was acknowledged is behind, unless it is final", (t) => {
   const run = made(
     ["add", 5, 0, 1],
     ["read", 0, 2, 3],
@@ -131,10 +134,7 @@ Deno.test("sums: a read that lacks what was acknowledged is behind, unless it is
     [0, 5, 5, "behind"],
     [0, 5, 5, "wrong"],
   ]);
-  assert.deepEqual(readsOfSums(run).map(inWords), [
-    "5 below 5: adds were on their way still",
-    "5 below 5, and it is final",
-  ]);
+  wording.assert(t, readsOfSums(run).map(inWords).join("\n"));
 });
 
 Deno.test("sums: what was refused is in no sum, what is unknown may be", () => {

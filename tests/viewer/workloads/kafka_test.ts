@@ -6,6 +6,9 @@ import { checkKafka } from "../../../checkers/kafka/check.ts";
 import { forgetsMessages, node } from "../../broken/kafka_nodes.ts";
 import { type Event, history, op } from "../../support/history.ts";
 import { simulated } from "../simulated.ts";
+import { loadWording } from "../../support/wording.ts";
+
+const wording = await loadWording(import.meta.url);
 
 const flags = "-w kafka --node-count 2 --concurrency 2n --rate 100 " +
   "--time-limit 8 --latency 2 --seed broken";
@@ -106,30 +109,30 @@ Deno.test("logs: rows stand by offset, with who sent them, who polled them, and 
   );
 });
 
-Deno.test("logs: lost and passed over", () => {
-  assert.deepEqual(wrong(...sends, ...poll(1, [0, 10], [2, 12])), {
-    1: "lost: never polled, though later ones were; a poll left it out",
-  });
+/** Asserts which offsets are marked as wrong, and compares their captions. */
+function assertWrong(
+  t: Deno.TestContext,
+  captions: Readonly<Record<number, string>>,
+  offsets: readonly number[],
+): void {
+  assert.deepEqual(Object.keys(captions).map(Number), offsets);
+  wording.assert(t, Object.values(captions).join("\n"));
+}
+
+Deno.test("logs: lost and passed over", (t) => {
+  assertWrong(t, wrong(...sends, ...poll(1, [0, 10], [2, 12])), [1]);
 });
 
-Deno.test("logs: acknowledged and never polled at the end of a log", () => {
-  assert.deepEqual(wrong(...sends, ...poll(1, [0, 10], [1, 11])), {
-    2: "never polled",
-  });
+Deno.test("logs: acknowledged and never polled at the end of a log", (t) => {
+  assertWrong(t, wrong(...sends, ...poll(1, [0, 10], [1, 11])), [2]);
 });
 
-Deno.test("logs: two messages at one offset, and one at two", () => {
+Deno.test("logs: two messages at one offset, and one at two", (t) => {
   const ends = poll(1, [0, 10], [1, 13], [2, 12], [3, 11]);
-  assert.deepEqual(
-    wrong(...sends, ...send(2, 1, 13), ...ends),
-    {
-      1: "another message stands here, too",
-      3: "stands at 1, too",
-    },
-  );
+  assertWrong(t, wrong(...sends, ...send(2, 1, 13), ...ends), [1, 3]);
 });
 
-Deno.test("logs: what nobody sent, and what failed", () => {
+Deno.test("logs: what nobody sent, and what failed", (t) => {
   const failed = op(
     2,
     "send",
@@ -137,7 +140,8 @@ Deno.test("logs: what nobody sent, and what failed", () => {
     [["send", "k", 13]],
     "fail",
   );
-  assert.deepEqual(
+  assertWrong(
+    t,
     wrong(
       ...sends,
       ...failed,
@@ -146,24 +150,25 @@ Deno.test("logs: what nobody sent, and what failed", () => {
         99,
       ]),
     ),
-    { 3: "its send had failed", 4: "nobody sent it" },
+    [3, 4],
   );
 });
 
-Deno.test("logs: what a process sent later stands before what it had sent", () => {
-  assert.deepEqual(
+Deno.test("logs: what a process sent later stands before what it had sent", (t) => {
+  assertWrong(
+    t,
     wrong(...send(0, 5, 10), ...send(0, 2, 11), ...poll(1, [2, 11], [5, 10])),
-    { 2: "client 0 sent it after the message at offset 5" },
+    [2],
   );
 });
 
-Deno.test("logs: a client's polls that go back", () => {
+Deno.test("logs: a client's polls that go back", (t) => {
   const text = wrong(
     ...sends,
     ...poll(1, [0, 10], [1, 11], [2, 12]),
     ...poll(1, [1, 11]),
   );
-  assert.match(text[1], /went back here/);
+  wording.assert(t, text[1]);
 });
 
 Deno.test("logs: a run without messages has none", () => {

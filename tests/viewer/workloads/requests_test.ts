@@ -2,19 +2,19 @@ import assert from "node:assert/strict";
 import { inColumns } from "../../../viewer/workloads/requests.ts";
 import { titleOf } from "../../../viewer/diagram/selection_text.ts";
 import { operationOf, runOf } from "../diagram/runs.ts";
+import { loadWording } from "../../support/wording.ts";
 
-Deno.test("requests: a bar says what was read; without an answer, what was asked", () => {
+const wording = await loadWording(import.meta.url);
+
+Deno.test("requests: a bar says what was read; without an answer, what was asked", (t) => {
   const read = operationOf({
     value: [["r", 0, null], ["r", "y", null]],
     result: [["r", 0, 1], ["r", "y", null]],
   });
-  assert.equal(titleOf(read), "read key 0: 1, read y: empty");
-  assert.equal(titleOf({ ...read, type: "info" }), "read key 0: ?, read y: ?");
-  assert.equal(
-    titleOf(operationOf({ result: { a: 4, b: 5 } })),
-    "read a: 4, b: 5",
-  );
-  assert.equal(titleOf(operationOf({ result: [] })), "read []");
+  wording.assert(t, titleOf(read));
+  wording.assert(t, titleOf({ ...read, type: "info" }));
+  wording.assert(t, titleOf(operationOf({ result: { a: 4, b: 5 } })));
+  wording.assert(t, titleOf(operationOf({ result: [] })));
 });
 
 Deno.test("requests: only those that were under way at once share a column", () => {

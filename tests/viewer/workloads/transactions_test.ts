@@ -38,7 +38,7 @@ function told(
     anomaly,
     edges: edges.map(({ kind }) => kind),
     atIssue: transactions.map(({ micros }) =>
-      micros.filter(({ isAtIssue }) => isAtIssue).map(({ text }) => text)
+      micros.filter(({ isAtIssue }) => isAtIssue).map(({ source }) => source)
     ),
   }));
 }
@@ -56,10 +56,10 @@ Deno.test("transactions: in a cycle the micro-operations of its edges are at iss
   assert.deepEqual([story.anomaly, story.edges], ["G2-item", ["rw", "rw"]]);
   const [first, second] = story.atIssue;
   assert.equal(second.length, 2);
-  assert.ok(
-    [first, second].flat().every((it) => /^(append|read) "[xyz]": /.test(it)),
+  assert.deepEqual(
+    [...first, ...second].map(([f, key]) => `${f} ${key}`).toSorted(),
+    ["append x", "append z", "r x", "r z"],
   );
-  assert.ok([first, second].some((it) => it.includes('read "x": nothing')));
 });
 
 Deno.test("transactions: a cycle of writes", () => {
@@ -71,8 +71,8 @@ Deno.test("transactions: a cycle of writes", () => {
     anomaly: "G0",
     edges: ["ww", "ww"],
     atIssue: [
-      ['append "x": 1', 'append "y": 1'],
-      ['append "x": 2', 'append "y": 2'],
+      [["append", "x", 1], ["append", "y", 1]],
+      [["append", "x", 2], ["append", "y", 2]],
     ],
   });
 });
@@ -81,7 +81,7 @@ Deno.test("transactions: what an aborted one wrote and who read it, in the order
   assert.deepEqual(registers("fail: w x 1\nr y _, r x 1", "read-committed"), [{
     anomaly: "G1a",
     edges: [],
-    atIssue: [['write "x": 1'], ['read "x": 1']],
+    atIssue: [[["w", "x", 1]], [["r", "x", 1]]],
   }]);
 });
 
@@ -92,8 +92,8 @@ Deno.test("transactions: a lost update is about its reads and its writes", () =>
   );
   assert.equal(story.anomaly, "lost-update");
   assert.deepEqual(story.atIssue, [
-    ['read "x": nothing', 'write "x": 1'],
-    ['read "x": nothing', 'write "x": 2'],
+    [["r", "x", null], ["w", "x", 1]],
+    [["r", "x", null], ["w", "x", 2]],
   ]);
 });
 
@@ -105,7 +105,7 @@ Deno.test("transactions: where a value is missed, the read that misses it is at 
   assert.deepEqual(story, {
     anomaly: "fractured-read",
     edges: [],
-    atIssue: [['append "y": 1'], ['read "y": nothing']],
+    atIssue: [[["append", "y", 1]], [["r", "y", null]]],
   });
 });
 
