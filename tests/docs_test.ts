@@ -666,6 +666,7 @@ Deno.test("docs: every flag that a page names is one", () => {
     ...[...code.matchAll(/^ *"([a-z-]+)": number\(/gm)].map(([, it]) => it),
     "full",
     "maelstrom", // of run_challenges.ts
+    "text", // of tests/evidence/show.ts
     "filter",
     "dry-run",
     "set-version",

@@ -20,6 +20,13 @@ import { JsonObjects } from "./json_objects.ts";
 import { eventIn } from "./json_text.ts";
 import { eventsBeginIn, refuseOtherEvents } from "./json_wrapper.ts";
 
+/** Descriptions of the tokens that can come next, for error messages. */
+const EXPECTED_TEXT = {
+  "[": '"["',
+  "event-or-]": "an event",
+  "comma-or-]": '"," or "]"',
+} as const;
+
 export const jsonArray: TextFormat = {
   name: "json",
   about: "elle-cli's JSON: all events in one array",
@@ -33,7 +40,7 @@ export const jsonArray: TextFormat = {
 };
 
 /** What may come next, outside of events. */
-type Expected = "[" | "event or ]" | ", or ]" | "nothing";
+type Expected = "[" | "event-or-]" | "comma-or-]" | "nothing";
 
 class JsonArray implements Reader {
   #expected: Expected = "[";
@@ -49,7 +56,7 @@ class JsonArray implements Reader {
         const record = eventIn(text, line);
         this.#first ??= record;
         emit(record, line);
-        this.#expected = ", or ]";
+        this.#expected = "comma-or-]";
       },
       (char, rest) => this.#between(char, rest),
     );
@@ -92,21 +99,21 @@ class JsonArray implements Reader {
   /** Takes a character that stands between events, or begins one. */
   #between(char: string, rest: () => string): boolean {
     const expected = this.#expected;
-    if (char === "[" && expected === "[") this.#expected = "event or ]";
-    else if (char === "," && expected === ", or ]") {
-      this.#expected = "event or ]"; // a comma too many does no harm
+    if (char === "[" && expected === "[") this.#expected = "event-or-]";
+    else if (char === "," && expected === "comma-or-]") {
+      this.#expected = "event-or-]"; // a comma too many does no harm
     } else if (char === "]" && expected.endsWith("]")) {
       this.#expected = "nothing";
       return this.#around === undefined;
-    } else if (char !== "{" || expected !== "event or ]") {
+    } else if (char !== "{" || expected !== "event-or-]") {
       const found = quoted(rest().slice(0, 100));
       throw new HistoryError(
         expected === "nothing"
           ? `${found} follows the end of the events (has the file two ` +
             "histories?)"
-          : `${found} stands where ${
-            expected.startsWith("event") ? "an event" : `"${expected}"`
-          } should: is JSON damaged here?`,
+          : `expected ${
+            EXPECTED_TEXT[expected]
+          } but found ${found}. The JSON may be damaged`,
         this.#objects.line,
       );
     }

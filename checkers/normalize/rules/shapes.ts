@@ -169,16 +169,11 @@ function checkArgument(
     operation.argument = withIntegers(operation.argument, operation, assume);
   }
   const { argument } = operation;
-  let expected: string | undefined;
-  if (schema.argument === "integer" && !isInteger(argument)) {
-    expected = "an integer";
-  }
-  if (schema.argument === "from-to" && !isPair(argument)) {
-    expected = "[from, to]";
-  }
-  if (
-    expected === undefined || outcome === "fail" && expected === "an integer"
-  ) return;
+  const isBadInteger = schema.argument === "integer" && !isInteger(argument) &&
+    outcome !== "fail";
+  const isBadPair = schema.argument === "from-to" && !isPair(argument);
+  if (!isBadInteger && !isBadPair) return;
+  const expected = isBadInteger ? "an integer" : "[from, to]";
   const others = unusedFieldsOf(operation);
   if (
     schema.argument === "from-to" && isScalar(argument) && others.length > 0
@@ -189,9 +184,7 @@ function checkArgument(
   throw refusal(
     operation,
     `the argument of the ${f} is ${show(argument)}, but must be ${expected}. ` +
-      `With keys, it is [key, ${
-        expected === "an integer" ? "n" : expected
-      }], ` +
+      `With keys, it is [key, ${isBadInteger ? "n" : expected}], ` +
       "and every operation has a key",
   );
 }
