@@ -34,9 +34,12 @@ export function formatFindings(
   { verbose = false }: FormatOptions = {},
 ): string[] {
   if (verbose) return findings.map(formatFully);
-  const [first, ...further] = Map.groupBy(findings, ({ type }) => type).values()
-    .map(([firstOfType]) => firstOfType)
-    .take(1 + MAX_FURTHER_FINDINGS);
+  const types = firstOfEach(findings, ({ type }) => type);
+  const [first, ...further] = firstOfEach(
+    types,
+    ({ headline }) => plain(headline),
+  )
+    .slice(0, 1 + MAX_FURTHER_FINDINGS);
   if (first === undefined) return [];
   const omitted = findings.length - 1 - further.length;
   const lines = [
@@ -47,6 +50,13 @@ export function formatFindings(
     lines.push(`(${counted(omitted, "more finding")}; --verbose prints all)`);
   }
   return [lines.join("\n")];
+}
+
+function firstOfEach(
+  findings: readonly Finding[],
+  keyOf: (finding: Finding) => string,
+): Finding[] {
+  return Array.from(Map.groupBy(findings, keyOf).values(), ([first]) => first);
 }
 
 function formatBriefly(finding: Finding): string[] {
