@@ -38,7 +38,7 @@ export function Echoes({ run, actions }: TabProps) {
               ...wrong > 0
                 ? [`${wrong} wrong ${wrong === 1 ? "reply" : "replies"}`]
                 : [],
-              ...silent > 0 ? [`${silent} without a reply`] : [],
+              ...silent > 0 ? [`${silent} without a successful reply`] : [],
             ].join(", ")}
           </span>
         )}

@@ -38,7 +38,7 @@ import {
 } from "../../run/run_summary.ts";
 import { Menu } from "./menu.tsx";
 import { verdictAttributes } from "../../../viewer/report/verdict_attributes.ts";
-import { headlineClass } from "../../../viewer/report/sentence.tsx";
+import { headlineClass, Said } from "../../../viewer/report/sentence.tsx";
 
 interface Props {
   readonly plan: Plan;
@@ -213,10 +213,10 @@ function Verdict({ plan, run, explain }: {
         {run.findings.length > 0 && explain
           ? (
             <button type="button" title="See how it happened" onClick={explain}>
-              {words}
+              <Said text={[words]} />
             </button>
           )
-          : words}
+          : <Said text={[words]} />}
       </p>
       {run.forgiven && <p class="caveat">{whyForgiven(run)}</p>}
       {missing && <p class="caveat">{missing}</p>}
