@@ -54,7 +54,12 @@ export {
   type JournalFact,
   type MessagePattern,
 } from "./findings/facts.ts";
-export { type Cause, type Finding, type Step } from "./findings/finding.ts";
+export {
+  type Cause,
+  type Finding,
+  type SourceLocation,
+  type Step,
+} from "./findings/finding.ts";
 export { plain, type Sentence, type Token } from "./findings/sentence.ts";
 export { type Story, type StoryStep } from "./findings/stories.ts";
 export { type History, NEMESIS, type Op, type OpType } from "./history.ts";

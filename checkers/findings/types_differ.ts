@@ -43,12 +43,13 @@ import { capital, counted, drawn } from "./words.ts";
  * ```
  */
 export function withTypes(history: History, result: CheckResult): CheckResult {
-  const { valid, findings = [] } = result;
-  const isNamed = findings.some(({ cause }) => cause?.type === "changed-types");
-  if (valid === true || isNamed) return result;
-  const finding = findChangedType(history);
-  if (finding === undefined) return result;
-  return { ...result, ...reported([finding, ...findingsOf(result)]) };
+  if (result.valid === true) return result;
+  const findings = findingsOf(result);
+  const first = findings.find(({ cause }) => cause?.type === "changed-types") ??
+    findChangedType(history);
+  if (first === undefined) return result;
+  const others = findings.filter((finding) => finding !== first);
+  return { ...result, ...reported([first, ...others]) };
 }
 
 /** A value that an operation read or wrote. */

@@ -159,9 +159,11 @@ function hear(tell: (text: string) => void): () => void {
 
 /** Returns the error that a program threw, for the editor to mark. */
 function thrownIn({ findings, logged = [] }: Simulation): Failure | undefined {
-  const crash = findings.find(({ called }) => called === "crash");
-  if (crash !== undefined) {
-    return { message: plain(crash.headline), ...crash.location };
+  const thrown = findings.find(({ type, called }) =>
+    called === "crash" || type === "caught-error"
+  );
+  if (thrown !== undefined) {
+    return { message: plain(thrown.headline), ...thrown.location };
   }
   const exception = logged.find(({ location }) => location !== undefined);
   return exception && { message: exception.text, ...exception.location };

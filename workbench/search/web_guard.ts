@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { frameLocation } from "../cluster/nodes/stack_traces.ts";
 import { textDraft } from "../../checkers/findings/build.ts";
 import { type Draft } from "../../checkers/findings/finding.ts";
 /** A program asked the machine for what it should ask its node for. */
@@ -164,12 +165,13 @@ export function refusals(): readonly Refusal[] {
 export const caught = (told: readonly string[]): Draft[] =>
   refusals()
     .filter(({ text }) => !told.some((it) => it.includes(text)))
-    .map(({ text, where }) =>
-      textDraft(
+    .map(({ text, where }) => ({
+      ...textDraft(
         "caught-error",
         `The program caught an error that may explain the failure: ${text}, ${where}`,
-      )
-    );
+      ),
+      location: frameLocation(where),
+    }));
 
 /** @throws {MachineAccess} the machine is guarded */
 export function refuse(name: string, instead: Instead): void {

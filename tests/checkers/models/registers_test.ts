@@ -183,7 +183,11 @@ Deno.test("check: other models also report changed types", () => {
   for (const [model, events] of Object.entries(models)) {
     const result = judged(events, {}, model);
     assert.notEqual(result.valid, true, model);
-    assert.equal(result.findings?.[0].type, "types-differ", model);
+    const [{ type, cause }] = result.findings ?? [];
+    assert.ok(
+      type === "types-differ" || cause?.type === "changed-types",
+      model,
+    );
   }
 });
 

@@ -115,7 +115,7 @@ testRun(
       await page.getByLabel("Links are cut").dispatchEvent("click");
       await page.getByRole("button", { name: "links are cut" }).waitFor();
       await page.getByRole("button", { name: "Done" }).click();
-      await page.getByRole("button", { name: "2 messages in 100" }).waitFor();
+      await page.getByRole("button", { name: "2%" }).waitFor();
     });
 
     await t.step("a hunt shows both, and takes them back", async () => {

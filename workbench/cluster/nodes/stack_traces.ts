@@ -50,17 +50,25 @@ const JVM_LOCATION = /\((?<file>[\w$]+\.\w+):(?<line>\d+)\)$/;
 const JVM_LIBRARY = /^\s+at (?:java|javax|jdk|sun|kotlin|scala|clojure|com)\./;
 const EXCEPTION =
   /(?:^|\s)((?:[\w$]+\.)*[\w$]*(?:Error|Exception)(?: \[\w+\])?(?::.*)?)$/;
+/** An error whose class has any other name. It must directly precede its frames. */
+const NAMED_ERROR = /(?:^|\s)([A-Z]\w*: .*)$/;
 /** The runtime's own modules, bundles, installed packages and this project. */
 const SCRIPT_LIBRARY =
   /^[a-z]{2,}:|\/node_modules\/|\/workbench\/|\/lib\/(?:blocks\/\w+|node|kv|rpc|retry|stdio|shapes|json|messages|errors|command_line)\.ts$/;
+
+/** Returns the location that a frame of a JavaScript stack trace names. */
+export function frameLocation(frame: string): SourceLocation | undefined {
+  return locationsIn([frame], SCRIPT_LOCATION).at(0);
+}
 
 const javaScriptOrJvm: TraceFormat = {
   start: FRAME,
   continues: (line) =>
     FRAME.test(line) || /^Caused by: |^\s+\.\.\. /.test(line),
   parse(lines, before) {
-    const header = before.findLast((line) => EXCEPTION.test(line));
-    const text = EXCEPTION.exec(header ?? "")?.[1];
+    const header = before.findLast((line) => EXCEPTION.test(line)) ??
+      before.at(-1) ?? "";
+    const text = (EXCEPTION.exec(header) ?? NAMED_ERROR.exec(header))?.[1];
     if (text === undefined) return undefined;
     const scripts = locationsIn(lines, SCRIPT_LOCATION)
       .filter(({ file }) => !SCRIPT_LIBRARY.test(file));
