@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { eventFact } from "../findings/facts.ts";
+import { eventFact, type Fact } from "../findings/facts.ts";
 import {
   type Cause,
   type Description,
@@ -64,6 +64,25 @@ export function partialReadStep(
     observed(read, present),
     missed(read, absent),
   );
+}
+
+/** Checks whether an element is a list or an object that contains a value. */
+function isWrapped(value: unknown, element: unknown): boolean {
+  if (typeof element !== "object" || element === null) return false;
+  return Object.entries(element).some(([field, part]) =>
+    field !== "msg_id" && field !== "in_reply_to" &&
+    (keyOf(part) === keyOf(value) || isWrapped(value, part))
+  );
+}
+
+function nestedCause(element: unknown, facts: readonly Fact[]): Cause {
+  return {
+    type: "nested-values",
+    text: Array.isArray(element)
+      ? say`A whole list appears as one element of the set. Add each of its values separately (\`extend\` or spread, not \`append\` or \`push\`).`
+      : say`An object appears as an element of the set. Store only the field that holds the value.`,
+    facts,
+  };
 }
 
 /** A read that lacks a value which was known before the read began. */
@@ -154,8 +173,8 @@ export class SetFindings {
       : this.#nestingCause(value, read);
     return {
       headline: say`A read returned ${
-        drawn(value)
-      }, which no client had tried to add`,
+        Array.isArray(value) ? "the element " : ""
+      }${drawn(value)}, which no client had tried to add`,
       subject: token(value),
       steps: inHistoryOrder([
         ...operationSteps(this.history, [(added ?? original)?.first]),
@@ -180,7 +199,7 @@ export class SetFindings {
     };
   }
 
-  /** Returns the timeline of an absence, and a type change if that explains it. */
+  /** Returns the timeline of an absence, and a change of form if that explains it. */
   #absence({ value, known, read: event, present }: Absence): Description {
     const read = this.#completionOf(event);
     const subject = token(value);
@@ -199,6 +218,25 @@ export class SetFindings {
         steps: [
           presenceStep(known, value),
           partialReadStep(read, converted, value),
+        ],
+      };
+    }
+    const wrapper = values.find((other) =>
+      !this.added.has(keyOf(other)) && isWrapped(value, other)
+    );
+    if (wrapper !== undefined) {
+      return {
+        subject,
+        headline: say`A read has the element ${drawn(wrapper)} in place of ${
+          drawn(value)
+        }`,
+        cause: nestedCause(wrapper, [
+          observed(read, wrapper),
+          missed(read, value),
+        ]),
+        steps: [
+          presenceStep(known, value),
+          partialReadStep(read, wrapper, value),
         ],
       };
     }
@@ -225,12 +263,7 @@ export class SetFindings {
     const wasAdded = (item: unknown): boolean =>
       (this.added.get(keyOf(item))?.first.index ?? Infinity) < read.index;
     if (items.length === 0 || !items.every(wasAdded)) return undefined;
-    return {
-      type: "nested-values",
-      text:
-        say`A list of values appears as one element of the set. Add each value of a batch separately.`,
-      facts: [observed(read, value)],
-    };
+    return nestedCause(value, [observed(read, value)]);
   }
 
   #completionOf(event: Op): Op {

@@ -465,8 +465,9 @@ function addViolation(
   { ignores, drafts, ...anomaly }: Violation,
 ): CheckResult {
   if (drafts.length === 0) return result;
-  // A changed type makes one value both lost and unexpected. Report it once.
-  const isTypeChange = ({ cause }: Draft) => cause?.type === "changed-types";
+  // A changed type or nesting makes one value both lost and unexpected. Report it once.
+  const isTypeChange = ({ cause }: Draft) =>
+    cause?.type === "changed-types" || cause?.type === "nested-values";
   const distinct = result.findings?.some(isTypeChange)
     ? drafts.filter((draft) => !isTypeChange(draft))
     : drafts;
@@ -514,25 +515,35 @@ function explainLoss(
 /** Identifies an event: `op 17, 1.250 s, client 3 (n0)`. */
 const locate = (op: Op): string => `op ${op.index}, ${seconds(op)}, ${who(op)}`;
 
+/** A gap without the elements that are excused or reported as lost. */
+interface RemainingGap extends Gap {
+  /** The number of known elements that the read lacks, including those. */
+  readonly total: number;
+}
+
 /** Returns the first gaps that remain after removing some elements. */
 const gapsBeyond = (
   gaps: readonly Gap[],
   excluded: ReadonlySet<Element>,
-): Gap[] =>
+): RemainingGap[] =>
   gaps.map(({ read, missing }) => ({
     read,
     missing: missing.filter((element) => !excluded.has(element)),
+    total: missing.length,
   })).filter(({ missing }) => missing.length > 0).slice(0, MAX_FINDINGS);
 
-function gapDraft({ read, missing }: Gap, findings: SetFindings): Draft {
+function gapDraft(
+  { read, missing, total }: RemainingGap,
+  findings: SetFindings,
+): Draft {
   const [{ value, known, lastPresent }, ...others] = missing;
   const absence = { value, known, read, present: lastPresent };
   return {
     ...describedDraft(
       "missing",
-      findings.missing(absence, missing.length),
+      findings.missing(absence, total),
       `set: the final read at ${locate(read)} lacks ` +
-        `${counted(missing.length, "known element")}, including ` +
+        `${counted(total, "known element")}, including ` +
         `${stringifyJson(value)}, which was known at ${locate(known)}.`,
     ),
     others: others.map((other) => token(other.value)),

@@ -354,6 +354,7 @@ const faultsOf = (history: History): Fault[] =>
       f,
       index: begin.index,
       endIndex: end?.index,
+      endF: end?.f,
       ...byHand && { byHand },
       ...why !== undefined && { why },
       start: begin.time / 1e6,

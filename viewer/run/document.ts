@@ -129,6 +129,8 @@ export interface Fault {
   /** The indices in the history of the events that begin and end the fault. */
   readonly index: number;
   readonly endIndex?: number;
+  /** The `f` of the event that ends the fault, such as `stop-partition`. */
+  readonly endF?: string;
   /** Whether a script of faults did it, and not the nemesis. */
   readonly byHand?: true;
   /** Why a node ended itself, which nobody killed. */

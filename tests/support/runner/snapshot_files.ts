@@ -70,6 +70,7 @@ export const snapshotFiles: Record<string, () => Promise<{ default: string }>> =
   "tests/snapshots/tools/mutants_test.snap": () => import("../../../tests/snapshots/tools/mutants_test.snap", { with: { type: "text" } }),
   "tests/snapshots/viewer/causes/broken_nodes_test.snap": () => import("../../../tests/snapshots/viewer/causes/broken_nodes_test.snap", { with: { type: "text" } }),
   "tests/snapshots/viewer/causes/early_retries_test.snap": () => import("../../../tests/snapshots/viewer/causes/early_retries_test.snap", { with: { type: "text" } }),
+  "tests/snapshots/viewer/causes/gossip_bugs_test.snap": () => import("../../../tests/snapshots/viewer/causes/gossip_bugs_test.snap", { with: { type: "text" } }),
   "tests/snapshots/viewer/causes/lost_values_test.snap": () => import("../../../tests/snapshots/viewer/causes/lost_values_test.snap", { with: { type: "text" } }),
   "tests/snapshots/viewer/causes/protocol/protocol_test.snap": () => import("../../../tests/snapshots/viewer/causes/protocol/protocol_test.snap", { with: { type: "text" } }),
   "tests/snapshots/viewer/causes/summary_test.snap": () => import("../../../tests/snapshots/viewer/causes/summary_test.snap", { with: { type: "text" } }),

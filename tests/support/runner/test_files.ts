@@ -183,6 +183,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/viewer/causes/broken_nodes_test.ts": () => import("../../../tests/viewer/causes/broken_nodes_test.ts"),
   "tests/viewer/causes/causes_test.ts": () => import("../../../tests/viewer/causes/causes_test.ts"),
   "tests/viewer/causes/early_retries_test.ts": () => import("../../../tests/viewer/causes/early_retries_test.ts"),
+  "tests/viewer/causes/gossip_bugs_test.ts": () => import("../../../tests/viewer/causes/gossip_bugs_test.ts"),
   "tests/viewer/causes/lost_values_test.ts": () => import("../../../tests/viewer/causes/lost_values_test.ts"),
   "tests/viewer/causes/protocol/protocol_test.ts": () => import("../../../tests/viewer/causes/protocol/protocol_test.ts"),
   "tests/viewer/causes/protocol/sources_test.ts": () => import("../../../tests/viewer/causes/protocol/sources_test.ts"),

@@ -49,7 +49,10 @@ export class Carriers {
   readonly keepsRemoteValues: boolean;
   /** Whether any node sent a value that a client had given to another. */
   readonly forwards: boolean;
+  /** The types of the messages that carried a value. */
+  readonly valueTypes: ReadonlySet<string>;
   readonly #journal: JournalView;
+  readonly #carried = new Map<Message, readonly ValueText[]>();
   readonly #messages: readonly Message[];
   /** The fields that hold something other than values. */
   readonly #otherFields = new Set<string>();
@@ -93,6 +96,10 @@ export class Carriers {
           (arrivals.get(node)?.get(`${value}`) ?? Infinity) <= end + ROUNDING
         )
       );
+    this.valueTypes = new Set(
+      this.#messages.filter((message) => this.valuesOf(message).length > 0)
+        .map(({ type }) => type),
+    );
     this.forwards = this.#messages.some((message) =>
       this.#valuesIn(message).some((value) =>
         this.#isRemote(value, message.from) && !this.#isEcho(message, value)
@@ -108,6 +115,17 @@ export class Carriers {
       message.text.includes(text) && this.#valuesIn(message).includes(text) &&
       !this.#isEcho(message, text)
     );
+  }
+
+  /** Returns the distinct values in a message, apart from acknowledged ones. */
+  valuesOf(message: Message): readonly ValueText[] {
+    return this.#carried.getOrInsertComputed(message, () => {
+      if (message.type === "error") return [];
+      const request = this.#journal.requestOf(message);
+      const echoed = new Set(request && this.#valuesIn(request));
+      return [...new Set(this.#valuesIn(message))]
+        .filter((value) => this.origins.has(value) && !echoed.has(value));
+    });
   }
 
   #isRemote(value: ValueText, node: string): boolean {

@@ -259,7 +259,9 @@ function notRepeated(trace: Trace): Cause | undefined {
   const messages = gaps.flatMap((gap) => gap.messages);
   const senders = named(distinctNodes(messages.map(({ from }) => from)));
   const links = Map.groupBy(messages, ({ from, to }) => `${from} ${to}`);
-  const attempts = Math.max(...links.values().map(({ length }) => length));
+  const counts = links.values().map(({ length }) => length).toArray();
+  const attempts = Math.max(...counts);
+  const fewest = Math.min(...counts);
   const sent = say`${senders} sent ${token(value)} to ${named(nodesOf(gaps))}`;
   const loss = `${messages.length === 1 ? "The message" : "The messages"} ${
     describeLoss(messages)
@@ -269,17 +271,21 @@ function notRepeated(trace: Trace): Cause | undefined {
     ...absences ?? [],
   ];
   const ending = absences === undefined ? "" : ", and no node sent it again";
+  const advice = absences === undefined
+    ? ""
+    : " Keep resending a value until the recipient confirms it.";
   if (attempts > 1) {
-    const upTo = links.size > 1 ? "up to " : "";
+    const range = fewest === attempts ? attempts : `${fewest} to ${attempts}`;
+    const each = links.size > 1 ? " each" : "";
     return {
       type: "given-up",
-      text: say`${sent} ${upTo}${attempts} times. ${loss}${ending}.`,
+      text: say`${sent} ${range} times${each}. ${loss}${ending}.${advice}`,
       facts,
     };
   }
   return {
     type: "never-repeated",
-    text: say`${sent} once. ${loss}${ending}.`,
+    text: say`${sent} once. ${loss}${ending}.${advice}`,
     lesson: "broadcast/2_until_heard",
     facts,
   };
@@ -308,7 +314,7 @@ function sentNothing(trace: Trace): Cause | undefined {
       text:
         say`The nodes never sent each other any message, so only ${source} knew of ${
           token(value)
-        }.`,
+        }. If they should, check that the list of recipients is not empty and that any timer starts.`,
       lesson: "broadcast/1_tell_all",
       facts: [silence, outcomeFact(origin)],
     };

@@ -13,8 +13,14 @@ import { type RunDocument } from "../../run/document.ts";
 import { subjectOf } from "../../run/references.ts";
 import { named } from "../named.ts";
 import { operationsOf, readFact } from "../steps.ts";
-import { Carriers } from "./carriers.ts";
+import { type BreakPoint } from "./break_point.ts";
+import { Carriers, isRead } from "./carriers.ts";
 import { allProven, causeOf, neverSentTo } from "./causes.ts";
+import { filtered } from "./filtered.ts";
+import { constantBody, stoppedSending } from "./idle.ts";
+import { replaced } from "./replaced.ts";
+import { neighborOmitted, noRoute } from "./routes.ts";
+import { skipped } from "./skipped.ts";
 import { timelineOf } from "./timeline.ts";
 import { type Gap, gapsOf, type Trace, traceOf } from "./trace.ts";
 
@@ -29,7 +35,8 @@ export function explainLostValue(run: RunDocument, finding: Finding): Finding {
   const focus = trace && focusOf(trace, finding);
   if (trace === undefined || focus === undefined) return finding;
   const kind = rootKind(trace, focus);
-  const cause = causeOf(trace, kind);
+  const breakPoint = breakPointOf(trace, kind);
+  const cause = breakPoint?.cause ?? causeOf(trace, kind);
   const remark = cause === undefined || kind !== focus.kind
     ? neverSentRemark(trace)
     : undefined;
@@ -38,14 +45,57 @@ export function explainLostValue(run: RunDocument, finding: Finding): Finding {
     // The headline of `missing` is about a node and all the values that it lacks.
     headline: finding.type === "lost" ? headlineOf(trace) : finding.headline,
     cause,
-    steps: timelineOf(trace, kind, focus),
-    remarks: [...finding.remarks ?? [], ...remark?.remarks ?? []],
+    steps: timelineOf(trace, kind, focus, breakPoint?.steps),
+    remarks: [
+      ...finding.remarks ?? [],
+      ...zeroRemarks(trace, kind),
+      ...remark?.remarks ?? [],
+    ],
     facts: [
       ...finding.facts ?? [],
       ...trace.gaps.map(({ read }) => readFact("missed", read, value)),
       ...remark?.facts ?? [],
     ],
   };
+}
+
+/** Returns the most specific explanation of the gaps of one kind. */
+function breakPointOf(trace: Trace, kind: Gap["kind"]): BreakPoint | undefined {
+  if (trace.run.services.length > 0) return undefined;
+  switch (kind) {
+    case "discarded":
+      return replaced(trace);
+    case "ignored":
+      return replaced(trace) ?? filtered(trace);
+    case "unsent":
+      return constantBody(trace) ?? noRoute(trace) ?? stoppedSending(trace) ??
+        omission(trace);
+    default:
+      return undefined;
+  }
+}
+
+/** Finds the node that had the value and passed over a recipient. */
+function omission(trace: Trace): BreakPoint | undefined {
+  return skipped(trace) ?? neighborOmitted(trace);
+}
+
+/** Points out that 0 is the only acknowledged value that a node lacks. */
+function zeroRemarks({ run, value }: Trace, kind: Gap["kind"]): Sentence[] {
+  if (value !== 0 || (kind !== "unsent" && kind !== "ignored")) return [];
+  const others = Carriers.of(run).origins.values()
+    .filter((origin) => origin.type === "ok" && origin.value !== 0).toArray();
+  const lastReads = new Map(
+    run.operations.filter(isRead).map(({ node, result }) => [node, result]),
+  );
+  const isOnlyLoss = others.length > 0 &&
+    lastReads.values().every((result) =>
+      others.every(({ value }) => result.includes(value))
+    );
+  if (!isOnlyLoss) return [];
+  return [
+    say`Only the value 0 is affected. Check for a test such as \`if (value)\`, which treats 0 as absent.`,
+  ];
 }
 
 /** Returns the gap at the node that the checker reported, or else the first. */
@@ -57,7 +107,12 @@ function focusOf({ run, gaps }: Trace, finding: Finding): Gap | undefined {
 }
 
 /** The kinds of gap that keep a node from forwarding the value. */
-const UPSTREAM_KINDS: readonly Gap["kind"][] = ["dropped", "killed", "ignored"];
+const UPSTREAM_KINDS: readonly Gap["kind"][] = [
+  "dropped",
+  "killed",
+  "discarded",
+  "ignored",
+];
 
 /** Returns the kind of gap that explains the gap at the focus. */
 function rootKind(trace: Trace, focus: Gap): Gap["kind"] {

@@ -5,7 +5,11 @@
  */
 import { type Step } from "../../../checkers/findings/finding.ts";
 import { say, token } from "../../../checkers/findings/sentence.ts";
-import { type Operation } from "../../run/document.ts";
+import {
+  type Fault,
+  type Operation,
+  type RunDocument,
+} from "../../run/document.ts";
 import { type Message } from "../journal_view.ts";
 import { wasKilled } from "../kills.ts";
 import { distinctNodes, named } from "../named.ts";
@@ -35,24 +39,29 @@ const MAX_ALIKE = 2;
  *
  * @param kind the kind of gap whose events are shown
  * @param focus the gap whose read ends the timeline
+ * @param events the steps to show instead of those of `kind`
  */
 export function timelineOf(
   trace: Trace,
   kind: Gap["kind"],
   focus: Gap,
+  events: readonly Step[] = stepsOfKind(trace, kind),
 ): Step[] {
   const { origin, value } = trace;
+  const isShown = events.some(({ operation }) =>
+    operation === focus.read.completed
+  );
   return inOrder([
     originStep(origin),
-    ...stepsOfKind(trace, kind),
+    ...events,
     ...kind === "discarded" ? [] : confirmation(trace),
-    outcomeStep(
+    ...isShown ? [] : [outcomeStep(
       focus.read,
       say`${clientOf(focus.read)} read the values, and ${
         token(value)
       } was missing.`,
       readFact("missed", focus.read, value),
-    ),
+    )],
   ]);
 }
 
@@ -82,7 +91,8 @@ function confirmation({ origin, firstSeen, value }: Trace): Step[] {
     : [seenStep(firstSeen, value)];
 }
 
-function seenStep(read: Operation, value: unknown): Step {
+/** Returns the step for a read that contains the value. */
+export function seenStep(read: Operation, value: unknown): Step {
   return outcomeStep(
     read,
     say`${clientOf(read)} read the values, including ${token(value)}.`,
@@ -165,16 +175,53 @@ function lossSteps(trace: Trace): Step[] {
   const lost = gapsOf(trace, "dropped").map(({ messages }) => messages[0]);
   const [sentTogether] = simultaneous(lost, ({ sent }) => `${sent}`);
   const losses = simultaneous(lost, ({ fate, ended }) => `${fate} ${ended}`);
+  const retries = retrySteps(trace);
   return [
     sendStep(sentTogether),
-    ...losses.map((group) => {
+    ...losses.slice(0, retries.length > 1 ? 1 : MAX_ALIKE).map((group) => {
       const [first] = group;
       const facts = group.flatMap((message) => lossFacts(run, message));
       return first.isDropped
         ? droppedStep(first, [describeDrop(group)], ...facts.slice(1))
         : deliveredStep(first, [describeDrop(group)], ...facts.slice(1));
     }),
+    ...retries,
   ];
+}
+
+/** Returns the last attempt to send the value, and the end of its partition. */
+function retrySteps(trace: Trace): Step[] {
+  const [{ messages }] = gapsOf(trace, "dropped");
+  const last = messages[messages.length - 1];
+  const { from, to } = last;
+  const attempts = messages.filter((message) => message.from === from).length;
+  const steps: Step[] = [];
+  if (attempts > 1) {
+    steps.push(sentStep(
+      last,
+      say`${from} sent it to ${to} for the last time, again in vain.`,
+      ...lossFacts(trace.run, last),
+    ));
+  }
+  const { end, endIndex, endF } = partitionOf(trace.run, last) ?? {};
+  if (end !== undefined && endIndex !== undefined && endF !== undefined) {
+    steps.push({
+      at: end,
+      text: say`The partition ended.`,
+      operation: endIndex,
+      facts: [{ kind: "fault", operation: endIndex, f: endF }],
+    });
+  }
+  return steps;
+}
+
+/** Returns the partition that dropped a message. */
+function partitionOf(run: RunDocument, message: Message): Fault | undefined {
+  const { from, to, ended, fate } = message;
+  if (fate !== "cut off") return undefined;
+  return run.faults.find(({ start, end = Infinity, unheard }) =>
+    start <= ended && ended <= end && unheard?.[to]?.includes(from)
+  );
 }
 
 function killSteps(trace: Trace): Step[] {

@@ -1,0 +1,52 @@
+/**
+ * The point at which the path of a value broke.
+ *
+ * @module
+ */
+import { type Cause, type Step } from "../../../checkers/findings/finding.ts";
+import { type Operation, type RunDocument } from "../../run/document.ts";
+import { JournalView, type Message } from "../journal_view.ts";
+import { Carriers } from "./carriers.ts";
+
+/** A cause, and the events between the client's request and the last read. */
+export interface BreakPoint {
+  readonly cause: Cause;
+  readonly steps: readonly Step[];
+}
+
+/** A condition that may distinguish the values that were lost from the others. */
+export interface Pattern<Sample> {
+  readonly matches: (sample: Sample) => boolean;
+}
+
+/** The number of samples on each side below which a match may be chance. */
+const MIN_SAMPLES = 3;
+
+/** Returns the first pattern that matches every lost sample and no kept one. */
+export function separating<Sample, Candidate extends Pattern<Sample>>(
+  patterns: readonly Candidate[],
+  lost: readonly Sample[],
+  kept: readonly Sample[],
+): Candidate | undefined {
+  if (lost.length < MIN_SAMPLES || kept.length < MIN_SAMPLES) return undefined;
+  return patterns.find(({ matches }) =>
+    lost.every(matches) && !kept.some(matches)
+  );
+}
+
+/** Returns the messages between servers that carried at least one value. */
+export function valueMessages(run: RunDocument): Message[] {
+  const carriers = Carriers.of(run);
+  return JournalView.of(run).serverMessages()
+    .filter((message) => carriers.valuesOf(message).length > 0);
+}
+
+/** Returns the time at which a client's request reached its node. */
+export function arrivalOf(run: RunDocument, origin: Operation): number {
+  return JournalView.of(run).clientRequest(origin)?.ended ?? origin.start;
+}
+
+/** Returns whether any node was killed, which can imitate many bugs. */
+export function hasKills({ faults }: RunDocument): boolean {
+  return faults.some(({ kind }) => kind === "kill");
+}

@@ -1,0 +1,107 @@
+/**
+ * Recognizes a node that stopped sending, or whose messages have no contents.
+ *
+ * @module
+ */
+import { say, token } from "../../../checkers/findings/sentence.ts";
+import { counted } from "../../../checkers/findings/words.ts";
+import { ROUNDING } from "../../run/document.ts";
+import { neverSent, serversOf } from "../absence.ts";
+import { JournalView, type Message } from "../journal_view.ts";
+import { outcomeFact, sentFact, sentStep } from "../steps.ts";
+import { type BreakPoint, hasKills } from "./break_point.ts";
+import { Carriers } from "./carriers.ts";
+import { gapsOf, type Trace } from "./trace.ts";
+
+/** The length above which a body is not quoted. */
+const MAX_QUOTED = 80;
+
+/** Returns the source's messages to other nodes, apart from replies. */
+function requestsOf({ run, source }: Trace): Message[] {
+  return JournalView.of(run).sentBy(source)
+    .filter(({ to, isReply }) => run.nodes.includes(to) && !isReply);
+}
+
+/** Explains a value that came after the source's last message to a peer. */
+export function stoppedSending(trace: Trace): BreakPoint | undefined {
+  const { run, value, origin, source, messages } = trace;
+  if (hasKills(run) || origin.type !== "ok") return undefined;
+  const requests = requestsOf(trace);
+  const after = origin.start - ROUNDING;
+  for (const { node } of gapsOf(trace, "unsent")) {
+    const last = requests.findLast(({ to }) => to === node);
+    if (last === undefined || last.sent > after) continue;
+    // A node that sent the value elsewhere may merely have chosen other peers.
+    if (messages.length > 0 && !last.isDropped) continue;
+    const { type } = last;
+    const absence = neverSent(run, { from: [source], to: [node], type, after });
+    if (absence === undefined) continue;
+    const advice = last.isDropped
+      ? "That message was lost. Check that sending continues after a missing reply."
+      : "Check that a repeating timer sends whatever is waiting.";
+    return {
+      cause: {
+        type: "stopped-sending",
+        text:
+          say`${source} sent its last \`${type}\` to ${node} before it got ${
+            token(value)
+          }, and never sent another. ${advice}`,
+        facts: [outcomeFact(origin), sentFact(last), absence],
+      },
+      steps: [
+        sentStep(last, say`${source} sent its last \`${type}\` to ${node}.`),
+      ],
+    };
+  }
+  return onlyReplied(trace);
+}
+
+/** Explains a value whose source never used the type of message that carries values. */
+function onlyReplied(trace: Trace): BreakPoint | undefined {
+  const { run, value, origin, source } = trace;
+  const [type, ...otherTypes] = Carriers.of(run).valueTypes;
+  if (type === undefined || otherTypes.length > 0) return undefined;
+  if (requestsOf(trace).length > 0) return undefined;
+  const absence = neverSent(run, { from: [source], to: run.nodes, type });
+  return absence && {
+    cause: {
+      type: "stopped-sending",
+      text: say`${source} had ${
+        token(value)
+      } but never sent any \`${type}\`, the message in which other nodes pass on values. Check its list of recipients, and that its timer starts and repeats.`,
+      facts: [outcomeFact(origin), absence],
+    },
+    steps: [],
+  };
+}
+
+/** Explains a value whose source sent the same body whatever values it had. */
+export function constantBody(trace: Trace): BreakPoint | undefined {
+  const { run, value, origin, source, messages } = trace;
+  if (messages.length > 0 || origin.type !== "ok") return undefined;
+  const requests = requestsOf(trace);
+  const next = requests.find(({ sent }) => sent >= origin.start);
+  if (next === undefined || requests.length < 2) return undefined;
+  const body = JSON.stringify(next.payload);
+  const isConstant = body.length <= MAX_QUOTED &&
+    requests.every(({ payload }) => JSON.stringify(payload) === body);
+  // A body without fields may be a request for the peer's values.
+  const hasFields = Object.keys(next.payload).length > 1;
+  const absence = neverSent(run, { from: [source], to: serversOf(run), value });
+  if (!isConstant || !hasFields || absence === undefined) return undefined;
+  return {
+    cause: {
+      type: "constant-body",
+      text: say`${source} never sent ${token(value)}: all ${
+        counted(requests.length, "request")
+      } to its peers had the body \`${body}\`. Check that the body is built from the current values, that they are not cleared first, and that they can be encoded as JSON.`,
+      facts: [outcomeFact(origin), sentFact(next), absence],
+    },
+    steps: [
+      sentStep(
+        next,
+        say`${source} sent ${next.to} \`${next.type}\`, without the value.`,
+      ),
+    ],
+  };
+}
