@@ -61,7 +61,7 @@ const cases: readonly Case[] = [
       forwards: true,
     }),
     flags: BROADCAST,
-    cause: "never-sent",
+    cause: "no-route",
   },
   {
     name: "neighbors that do not forward",
@@ -91,7 +91,7 @@ const cases: readonly Case[] = [
       },
     }),
     flags: "-w broadcast --node-count 2 --rate 30 --latency 20",
-    cause: "discarded",
+    cause: "replaced",
   },
   {
     name: "a value that is sent once and lost",

@@ -104,6 +104,7 @@ const cases: readonly Case[] = [
     "nested-values",
     batcher({ merge: (values, batch) => [...values, batch] }),
   ],
+  ["clearing the set", "discarded", batcher({ merge: () => [] })],
   ["replacing the set", "replaced", batcher({ merge: (_, batch) => batch })],
 ];
 

@@ -65,7 +65,7 @@ export function noRoute(trace: Trace): BreakPoint | undefined {
   if (mistake === undefined && !Carriers.of(run).forwards) return undefined;
   const group = named(distinctNodes([...reachable]));
   const explanation = mistake?.text ??
-    `${group} sent values to no other node. Check each node's list of recipients.`;
+    `${group} sent values only among themselves. Check each node's list of recipients.`;
   return {
     cause: {
       type: mistake?.type ?? "no-route",
@@ -132,9 +132,12 @@ function mistakeIn(run: RunDocument, routes: Graph): Mistake | undefined {
       };
     }
   }
+  // An entry that lists all other nodes looks the same as skipping its owner.
+  const isDistinctive = (owner: string): boolean =>
+    neighbors(owner).length < peers(owner).length;
   const owner = topology.keys().find((owner) =>
-    sendsTo(() => neighbors(owner)) ||
-    sendsTo((node) => neighbors(owner).filter((other) => other !== node))
+    sendsTo(() => neighbors(owner)) || isDistinctive(owner) &&
+      sendsTo((node) => neighbors(owner).filter((other) => other !== node))
   );
   return owner === undefined ? undefined : {
     type: "wrong-neighbors",
