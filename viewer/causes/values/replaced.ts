@@ -45,7 +45,7 @@ export function replaced(trace: Trace): BreakPoint | undefined {
     run.operations.filter(isRead).find(({ node, start }) =>
       node === source && start > (origin.end ?? Infinity)
     );
-  const since = (discarded?.seen ?? origin).start;
+  const since = (discarded?.seen ?? origin).end ?? Infinity;
   const message = missed && replacementOf(run, since, missed);
   if (missed === undefined || message === undefined) return undefined;
 

@@ -43,7 +43,7 @@ const PATTERNS: readonly SkipPattern[] = [{
 }, {
   type: "skipped-all-but-last",
   matches: ({ isLast }) => !isLast,
-  text: "Each message had only the client's newest value. " +
+  text: "Of several new values from clients, only the newest was sent. " +
     "Collect values between messages instead of overwriting them.",
 }, {
   type: "skipped-first",
