@@ -393,17 +393,17 @@ export const anomalyNames = {
     "Message {value} appears at more than one offset",
   ),
   "int-poll-skip": entry(
-    "skipped messages",
+    "gap within a poll",
     "The polls of one operation omitted messages between those that they returned.",
     "A poll skipped {value}",
   ),
   "poll-skip": entry(
     "skipped messages",
-    "A client skipped messages between one poll and the next.",
+    "A poll omitted messages that follow those of the client's previous poll.",
     "{who} skipped {value} between two polls",
   ),
   "start-skip": entry(
-    "skipped messages",
+    "late first poll",
     "A client's first poll skipped messages at its starting offset.",
     "{who} skipped {value} in its first poll",
   ),

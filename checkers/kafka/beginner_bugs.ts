@@ -32,6 +32,8 @@ interface Continuation {
 
 /** Returns the mistake that all polls make when they continue earlier ones. */
 export function findPollPattern(logs: Logs): PollPattern | undefined {
+  // Ranks show where a poll started only if each message has a single offset.
+  if (logs.moved.size > 0) return undefined;
   const all = [...continuations(logs)];
   const polls = new Set(all.map(({ call }) => call.op.index));
   // After only the first message, starting early looks like ignoring the offset.

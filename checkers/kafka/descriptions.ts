@@ -272,9 +272,9 @@ export class Describer {
     const message = logs.messageAt.at(skipped);
     return {
       subject: token(logs.values[message]),
-      headline: say`${capital(who(call.op))} skipped offset ${`${
-        logs.offsetAt[skipped]
-      }`} when it started to poll ${this.#key(message)}`,
+      headline: say`The reply to the first poll of ${this.#key(message)} by ${
+        who(call.op)
+      } omitted offset ${`${logs.offsetAt[skipped]}`}`,
       steps: inOrder([...this.#source(skipped), pollStep(logs, call, [first])]),
     };
   }

@@ -6,7 +6,7 @@
 import { type Cause, type Finding } from "../../checkers/findings/finding.ts";
 import { say, token } from "../../checkers/findings/sentence.ts";
 import { nameOf } from "../../checkers/findings/words.ts";
-import { type Operation, ROUNDING, type RunDocument } from "../run/document.ts";
+import { ROUNDING, type RunDocument } from "../run/document.ts";
 import { operationPositions } from "../run/references.ts";
 import {
   mentions,
@@ -16,6 +16,10 @@ import {
 } from "./absence.ts";
 import { type Issue, issueOf, requestsDuring } from "./issuer.ts";
 import { JournalView, type Message } from "./journal_view.ts";
+import { commitMistake } from "./kafka/commits.ts";
+import { pollMistake } from "./kafka/poll_mistakes.ts";
+import { withRequestedOffset } from "./kafka/polls.ts";
+import { type Send, sendOf } from "./kafka/sends.ts";
 import { killsOf, wasKilled } from "./kills.ts";
 import { distinctNodes, named } from "./named.ts";
 import { repeatedRequest } from "./repeated_requests.ts";
@@ -23,14 +27,7 @@ import { faultFact, operationsOf, outcomeFact, sentFact } from "./steps.ts";
 import { raceInStore } from "./store_races.ts";
 import { isUpdate, storeFacts, StoreLog } from "./store_requests.ts";
 import { shown } from "./store_steps.ts";
-
-/** A `send` operation. It has an offset if it was acknowledged. */
-interface Send {
-  readonly operation: Operation;
-  readonly key: unknown;
-  readonly message: unknown;
-  readonly offset?: number;
-}
+import { explainWrites } from "./writes/explain.ts";
 
 /** Anomalies that follow if nodes do not know of each other's operations. */
 const DIVERGENCE_TYPES: ReadonlySet<string> = new Set([
@@ -52,32 +49,24 @@ const RESET_TYPES: ReadonlySet<string> = new Set([
 
 /** Adds a cause to a finding about a log, if one is proven. */
 export function explainLog(run: RunDocument, finding: Finding): Finding {
+  const steps = finding.steps
+    .map((step) => withRequestedOffset(run, step, finding.key));
+  return withCause(run, { ...finding, steps });
+}
+
+function withCause(run: RunDocument, finding: Finding): Finding {
+  // The journal has the requested offsets, which the checker can only infer.
+  const mistake = pollMistake(run, finding) ?? commitMistake(run, finding);
+  if (mistake !== undefined) return { ...finding, cause: mistake };
   if (finding.cause !== undefined) return finding;
+  const traced = explainWrites(run, finding);
+  if (traced.cause !== undefined) return traced;
   const sends = operationsOf(run, finding).flatMap(sendOf);
   const cause = finding.type === "duplicate"
     ? appendedTwice(run, finding, sends)
     : sameOffset(run, finding, sends) ?? logReset(run, finding, sends) ??
       notReplicated(run, finding);
-  return cause === undefined ? finding : { ...finding, cause };
-}
-
-function sendOf(operation: Operation): Send[] {
-  const { f, type, value, result } = operation;
-  const [, key, message] = firstStep(value);
-  if (f !== "send" || key === undefined) return [];
-  const [, , record] = firstStep(result);
-  const offset = type === "ok" && Array.isArray(record) ? record[0] : undefined;
-  return [{
-    operation,
-    key,
-    message,
-    offset: typeof offset === "number" ? offset : undefined,
-  }];
-}
-
-/** Returns the micro-operation in a value such as `[["send", key, message]]`. */
-function firstStep(value: unknown): readonly unknown[] {
-  return Array.isArray(value) && Array.isArray(value[0]) ? value[0] : [];
+  return cause === undefined ? traced : { ...finding, cause };
 }
 
 function carries({ payload }: Message, { key, message }: Send): boolean {

@@ -60,11 +60,12 @@ function readModifyWrites(
   return log.readsDuring(operation).flatMap((read) => {
     const size = sizeOf(read.value);
     if (size !== number && size + 1 !== number) return [];
-    const update = requests.find(({ type, location, request, value }) =>
+    // The update of a concurrent operation on the same node looks the same.
+    const updates = requests.filter(({ type, location, request, value }) =>
       type !== "read" && location === read.location &&
       request.id > read.reply.id && sizeOf(value) === size + 1
     );
-    return update === undefined ? [] : [{ operation, read, update }];
+    return updates.map((update) => ({ operation, read, update }));
   });
 }
 

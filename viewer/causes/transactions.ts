@@ -18,6 +18,7 @@ import { type RepeatedRequest, repeatedRequest } from "./repeated_requests.ts";
 import { faultFact, operationsOf, outcomeFact } from "./steps.ts";
 import { storeFacts, StoreLog } from "./store_requests.ts";
 import { shown } from "./store_steps.ts";
+import { explainWrites } from "./writes/explain.ts";
 
 /** Adds a cause to a finding, or a remark if a transaction may have run twice. */
 export function explainAnomaly(run: RunDocument, finding: Finding): Finding {
@@ -33,7 +34,7 @@ export function explainAnomaly(run: RunDocument, finding: Finding): Finding {
   );
   const repeat = repeats.find(({ repliesDiffer }) => repliesDiffer) ??
     repeats.at(0);
-  if (repeat === undefined) return finding;
+  if (repeat === undefined) return explainWrites(run, finding);
   const { description, recipient, repliesDiffer, operation } = repeat;
   const facts = [...repeat.facts, outcomeFact(operation)];
   const event = `${description} for the transaction of ${who(operation)}`;

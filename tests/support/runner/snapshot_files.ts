@@ -74,6 +74,7 @@ export const snapshotFiles: Record<string, () => Promise<{ default: string }>> =
   "tests/snapshots/viewer/causes/lost_values_test.snap": () => import("../../../tests/snapshots/viewer/causes/lost_values_test.snap", { with: { type: "text" } }),
   "tests/snapshots/viewer/causes/protocol/protocol_test.snap": () => import("../../../tests/snapshots/viewer/causes/protocol/protocol_test.snap", { with: { type: "text" } }),
   "tests/snapshots/viewer/causes/summary_test.snap": () => import("../../../tests/snapshots/viewer/causes/summary_test.snap", { with: { type: "text" } }),
+  "tests/snapshots/viewer/causes/writes/beginners_test.snap": () => import("../../../tests/snapshots/viewer/causes/writes/beginners_test.snap", { with: { type: "text" } }),
   "tests/snapshots/viewer/diagram/bands_test.snap": () => import("../../../tests/snapshots/viewer/diagram/bands_test.snap", { with: { type: "text" } }),
   "tests/snapshots/viewer/diagram/scene_test.snap": () => import("../../../tests/snapshots/viewer/diagram/scene_test.snap", { with: { type: "text" } }),
   "tests/snapshots/viewer/report/bad_input_page_test.snap": () => import("../../../tests/snapshots/viewer/report/bad_input_page_test.snap", { with: { type: "text" } }),
