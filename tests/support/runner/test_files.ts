@@ -188,6 +188,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/viewer/causes/protocol/protocol_test.ts": () => import("../../../tests/viewer/causes/protocol/protocol_test.ts"),
   "tests/viewer/causes/protocol/sources_test.ts": () => import("../../../tests/viewer/causes/protocol/sources_test.ts"),
   "tests/viewer/causes/summary_test.ts": () => import("../../../tests/viewer/causes/summary_test.ts"),
+  "tests/viewer/causes/writes/beginners_test.ts": () => import("../../../tests/viewer/causes/writes/beginners_test.ts"),
   "tests/viewer/diagram/bands_test.ts": () => import("../../../tests/viewer/diagram/bands_test.ts"),
   "tests/viewer/diagram/causality_test.ts": () => import("../../../tests/viewer/diagram/causality_test.ts"),
   "tests/viewer/diagram/lost_messages_test.ts": () => import("../../../tests/viewer/diagram/lost_messages_test.ts"),

@@ -6,6 +6,7 @@ import { diagnosed } from "../diagnosed.ts";
 import {
   casIgnoringFailure,
   casOrFail,
+  countedLog,
   databaseInStore,
   listsInStore,
   localLog,
@@ -31,6 +32,12 @@ type Case = readonly [
 ];
 
 const cases: readonly Case[] = [
+  [
+    "an offset counter that ignores a failed cas on one node",
+    countedLog(casIgnoringFailure),
+    `${ONE_LOG} --latency 20`,
+    "cas-not-retried",
+  ],
   [
     "polls that number messages from 0",
     localLog({
@@ -81,7 +88,7 @@ const cases: readonly Case[] = [
   [
     "a shared counter used as an index",
     localLog({ sharesCounter: true, poll: (log, from) => log.slice(from) }),
-    `${ONE_LOG} --key-count 2`,
+    `${ONE_LOG} --key-count 2 --max-writes-per-key 200 --seed 1`,
     "poll-uses-position",
   ],
   [

@@ -19,6 +19,7 @@ export interface LogParts {
   readonly sharesCounter?: boolean;
   /** Whether all keys have the same log. */
   readonly sharesLog?: boolean;
+  readonly nextOffset?: (node: Node, key: string) => Promise<number>;
   readonly poll?: (log: LogRecord[], from: number) => LogRecord[];
   readonly committed?: (log: LogRecord[]) => number | undefined;
 }
@@ -33,8 +34,10 @@ export function localLog(parts: LogParts): Program {
       logs.getOrInsert(parts.sharesLog ? "" : key, []);
     let counter = 0;
     node.serve("kafka", {
-      send({ key, msg }) {
-        const offset = parts.sharesCounter ? counter++ : logOf(key).length;
+      async send({ key, msg }) {
+        const assigned = parts.nextOffset && await parts.nextOffset(node, key);
+        const offset = assigned ??
+          (parts.sharesCounter ? counter++ : logOf(key).length);
         logOf(key).push([offset, msg]);
         return { type: "send_ok", offset };
       },
@@ -82,6 +85,17 @@ export const casOrFail: Update = (node, key, from, to) =>
 
 export const casIgnoringFailure: Update = (node, key, from, to) =>
   casOrFail(node, key, from, to).catch((error) => node.log(`${error}`));
+
+/** Takes offsets from a counter in lin-kv, and keeps the messages in memory. */
+export function countedLog(update: Update): Program {
+  return localLog({
+    async nextOffset(node, key) {
+      const offset = await node.linKv.readOr(`next-${key}`, 0, integer);
+      await update(node, `next-${key}`, offset, offset + 1);
+      return offset;
+    },
+  });
+}
 
 /** Keeps each log as a list in lin-kv. */
 export function logInStore(update: Update): Program {
