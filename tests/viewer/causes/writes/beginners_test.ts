@@ -6,12 +6,14 @@ import { diagnosed } from "../diagnosed.ts";
 import {
   casIgnoringFailure,
   casOrFail,
+  casWithoutWaiting,
   countedLog,
   databaseInStore,
   listsInStore,
   localLog,
   logInStore,
   plainWrite,
+  registersInStore,
   replicatedRegisters,
 } from "./buggy_nodes.ts";
 
@@ -161,6 +163,33 @@ const cases: readonly Case[] = [
     "replication without retries",
     replicatedRegisters(false),
     `${REGISTERS} serializable --latency 0 --nemesis partition --nemesis-interval 1`,
+  ],
+  [
+    "a log that does not wait for its cas",
+    logInStore(casWithoutWaiting),
+    KAFKA,
+    "acknowledged-early",
+  ],
+  [
+    "registers that are stored before the commit",
+    registersInStore("linKv"),
+    `${REGISTERS} read-committed`,
+    "stored-before-commit",
+  ],
+  [
+    "registers under separate keys",
+    registersInStore("linKv"),
+    `${REGISTERS} serializable --max-txn-length 2 --rate 50`,
+  ],
+  [
+    "registers in seq-kv",
+    registersInStore("seqKv"),
+    `${REGISTERS} strict-serializable --max-txn-length 1 --latency 0`,
+  ],
+  [
+    "replication after the reply",
+    replicatedRegisters(false),
+    `${REGISTERS} strict-serializable --max-txn-length 1`,
   ],
 ];
 

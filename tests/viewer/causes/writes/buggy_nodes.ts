@@ -86,6 +86,11 @@ export const casOrFail: Update = (node, key, from, to) =>
 export const casIgnoringFailure: Update = (node, key, from, to) =>
   casOrFail(node, key, from, to).catch((error) => node.log(`${error}`));
 
+export const casWithoutWaiting: Update = (node, key, from, to) => {
+  void casIgnoringFailure(node, key, from, to);
+  return Promise.resolve();
+};
+
 /** Takes offsets from a counter in lin-kv, and keeps the messages in memory. */
 export function countedLog(update: Update): Program {
   return localLog({
@@ -165,6 +170,21 @@ export function databaseInStore(
           await update(node, "root", before, lists);
         }
         return { type: "txn_ok", txn: results };
+      },
+    });
+}
+
+/** Keeps each register under its own key, and executes one step at a time. */
+export function registersInStore(store: Store): Program {
+  return (node) =>
+    node.serve("txn-rw-register", {
+      async txn({ txn }) {
+        for (const step of txn) {
+          const key = `${step[1]}`;
+          if (step[0] === "w") await node[store].write(key, step[2]);
+          else step[2] = await node[store].readOr(key, null, json);
+        }
+        return { type: "txn_ok", txn };
       },
     });
 }
