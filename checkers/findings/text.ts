@@ -64,6 +64,11 @@ function formatBriefly(finding: Finding): string[] {
   if (steps.length === 0 && cause === undefined && remarks.length === 0) {
     return withHeadline(finding, details.slice(0, 1));
   }
+  if (finding.called === "crash") {
+    // The details have the node's stderr, which a timeline cannot replace.
+    const [first, ...rest] = withHeadline(finding, details.slice(0, 1));
+    return [first, ...remarks.map(plain), ...rest, ...timeline(steps)];
+  }
   return [
     plain(headline),
     ...cause ? [plain(cause.text)] : [],

@@ -249,16 +249,54 @@ function findForgotten(
     `forgotten. ${since.words} before op ${invoke.index} ` +
     `of ${who(invoke)} began, a read that ended at op ` +
     `${complete?.index} and found nothing`;
+  const witness = lastUpdateBefore(others, found) ?? since.by;
+  const concurrent = others.filter((call) => isUpdateDuring(call, found));
   const describe = () =>
-    describeForgotten(keyOf(part, key !== undefined), since.by, found);
+    describeForgotten(
+      keyOf(part, key !== undefined),
+      witness,
+      found,
+      concurrent,
+    );
   return { linearizable: false, order, stuck: [invoke], explanation, describe };
 }
 
-/** @param witness an operation that wrote or saw a value before the read */
+/** Returns the last write or compare-and-set to complete before a read began. */
+function lastUpdateBefore(
+  calls: readonly Call[],
+  read: Call,
+): Call | undefined {
+  const endOf = ({ complete }: Call): number => complete?.index ?? Infinity;
+  return calls
+    .filter((call) =>
+      call.operation.f !== "read" && endOf(call) < read.invoke.index
+    )
+    .sort((a, b) => endOf(a) - endOf(b))
+    .at(-1);
+}
+
+/** Returns whether a successful update overlaps a read. */
+function isUpdateDuring(
+  { operation, invoke, complete }: Call,
+  read: Call,
+): boolean {
+  return operation.f !== "read" && complete !== undefined &&
+    read.invoke.index < complete.index &&
+    invoke.index < (read.complete?.index ?? Infinity);
+}
+
+/** The number of concurrent updates that a timeline shows. */
+const MAX_CONCURRENT = 3;
+
+/**
+ * @param witness an operation that wrote or saw a value before the read
+ * @param concurrent the updates that the read could also have seen
+ */
 function describeForgotten(
   key: unknown,
   witness: Call | undefined,
   read: Call,
+  concurrent: readonly Call[],
 ): Explanation {
   const calls = witness === undefined ? [read] : [witness, read];
   const earlier = witness === undefined
@@ -268,7 +306,7 @@ function describeForgotten(
     }`;
   return withKey({
     headline: say`${clauseOf(read, key)} ${earlier}`,
-    steps: timelineOf(calls, key),
+    steps: timelineOf([...calls, ...concurrent.slice(0, MAX_CONCURRENT)], key),
     operations: indicesOf(calls),
   }, key);
 }

@@ -5,8 +5,9 @@
  */
 import { type Cause, type Finding } from "../../checkers/findings/finding.ts";
 import { say } from "../../checkers/findings/sentence.ts";
-import { type Operation, type RunDocument } from "../run/document.ts";
+import { type RunDocument } from "../run/document.ts";
 import { neverDelivered, serversOf } from "./absence.ts";
+import { describeScatter, determiningInput, numberIn } from "./ids/inputs.ts";
 import { type Issue, issueOf } from "./issuer.ts";
 import { killsOf, wasKilled } from "./kills.ts";
 import { distinctNodes, named } from "./named.ts";
@@ -34,15 +35,24 @@ export function explainDuplicateId(
     const cause = raceInStore(run, operations, numberIn(result));
     if (cause !== undefined) return { ...finding, cause };
   }
+  const issues = issuesBy(run, first.node);
+  const input = determiningInput(run, first.node, issues);
+  if (input !== undefined) return { ...finding, cause: input };
+  const scatter = describeScatter(first.node, issues);
+  const described: Finding = scatter === undefined ? finding : {
+    ...finding,
+    remarks: [scatter],
+    facts: [...finding.facts ?? [], ...first.facts],
+  };
   if (first.node !== second.node) {
     return {
-      ...finding,
+      ...described,
       cause: independent(run, first, second) ?? finding.cause,
     };
   }
   const cause = repeatedByOneNode(run, first, second);
   const kill = killsOf(run, first.node, first.end, second.start).at(-1);
-  if (cause === undefined) return finding;
+  if (cause === undefined) return described;
   if (kill === undefined) return { ...finding, cause };
   const text = say`${first.node} ${wasKilled(kill)}.`;
   const steps = [...finding.steps, faultStep(kill, [first.node], text)];
@@ -149,14 +159,6 @@ function repeatsWithoutKill(
     return earlier !== undefined &&
       killsOf(run, node, earlier.start, issue.end).length === 0;
   });
-}
-
-/** Returns the longest run of digits in an ID, or the last of equally long ones. */
-function numberIn(id: Operation["result"]): number {
-  const runs: readonly string[] = JSON.stringify(id ?? null).match(/\d+/g) ??
-    [];
-  const longest = runs.toSorted((a, b) => a.length - b.length).at(-1);
-  return Number(longest);
 }
 
 /** The ticks per ms of clocks that count in ms, µs and ns. */

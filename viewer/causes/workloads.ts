@@ -7,6 +7,7 @@ import { type Finding } from "../../checkers/findings/finding.ts";
 import { type RunDocument } from "../run/document.ts";
 import { explainCounter } from "./counters/counters.ts";
 import { explainLog } from "./kafka.ts";
+import { explainRegister } from "./registers/registers.ts";
 import { explainAnomaly } from "./transactions.ts";
 import { explainDuplicateId } from "./unique_ids.ts";
 import { explainLostValue } from "./values/lost_values.ts";
@@ -21,7 +22,7 @@ const explainers: ReadonlyMap<string, Explainer> = new Map([
   ["pn-counter", explainCounter],
   ["unique-ids", explainDuplicateId],
   ["kafka", explainLog],
-  ["lin-kv", explainAnomaly],
+  ["lin-kv", explainRegister],
   ["txn-list-append", explainAnomaly],
   ["txn-rw-register", explainAnomaly],
 ]);

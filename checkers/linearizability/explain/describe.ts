@@ -155,14 +155,14 @@ function describeStaleRead<State, Operation>(
   const overwriter = calls[proof.overwriter];
   const writers = proof.writer === undefined ? [] : [calls[proof.writer]];
   const shown = [...writers, overwriter, read];
-  const order = writers.length === 0
-    ? "overwrote the initial value"
-    : "began after the last write of that value";
-  const write = capital(nounOf(overwriter, shown));
+  const value = writers.length === 0 ? "The initial value" : "That value";
+  const write = nounOf(overwriter, shown);
   return {
     called: "stale",
     headline: say`Stale read: ${clauseOf(read, key, false)}`,
-    remarks: [say`${write} ${order} and completed before the read began.`],
+    remarks: [
+      say`${value} had already been replaced: ${write} completed before the read began.`,
+    ],
     steps: timelineOf(shown, key),
     operations: indicesOf([overwriter, read]),
   };
@@ -182,12 +182,14 @@ function describeConflict<State, Operation>(
   const isSingledOut = others.every(({ operation }) =>
     isUnconditional(model, operation)
   );
+  const { remarks, involved } = proveConflict(subject, violation, conflict);
+  // The count includes the operations that the timeline adds to the conflict.
+  const otherCount = new Set(involved).size - 1;
   const headline = isSingledOut
     ? say`${clause}, which is impossible`
     : say`${clause}, which conflicts with ${
-      counted(others.length, "other operation")
+      counted(otherCount, "other operation")
     }`;
-  const { remarks, involved } = proveConflict(subject, violation, conflict);
   return {
     headline,
     remarks,

@@ -68,6 +68,7 @@ export const snapshotFiles: Record<string, () => Promise<{ default: string }>> =
   "tests/snapshots/lib/maelstrom_test.snap": () => import("../../../tests/snapshots/lib/maelstrom_test.snap", { with: { type: "text" } }),
   "tests/snapshots/lib/untyped_test.snap": () => import("../../../tests/snapshots/lib/untyped_test.snap", { with: { type: "text" } }),
   "tests/snapshots/tools/mutants_test.snap": () => import("../../../tests/snapshots/tools/mutants_test.snap", { with: { type: "text" } }),
+  "tests/snapshots/viewer/causes/beginner_nodes_test.snap": () => import("../../../tests/snapshots/viewer/causes/beginner_nodes_test.snap", { with: { type: "text" } }),
   "tests/snapshots/viewer/causes/broken_nodes_test.snap": () => import("../../../tests/snapshots/viewer/causes/broken_nodes_test.snap", { with: { type: "text" } }),
   "tests/snapshots/viewer/causes/early_retries_test.snap": () => import("../../../tests/snapshots/viewer/causes/early_retries_test.snap", { with: { type: "text" } }),
   "tests/snapshots/viewer/causes/gossip_bugs_test.snap": () => import("../../../tests/snapshots/viewer/causes/gossip_bugs_test.snap", { with: { type: "text" } }),

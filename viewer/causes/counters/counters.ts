@@ -8,6 +8,8 @@ import { type RunDocument } from "../../run/document.ts";
 import { inOrder } from "../steps.ts";
 import { explainFromPeers } from "./in_memory.ts";
 import { explainFromStore } from "./in_store.ts";
+import { explainByMerge } from "./merges.ts";
+import { explainByReset } from "./resets.ts";
 import { wrongReadOf } from "./wrong_read.ts";
 
 /** The checker's causes that describe a symptom whose reason a journal may show. */
@@ -24,8 +26,8 @@ export function explainCounter(run: RunDocument, finding: Finding): Finding {
   const wrong = wrongReadOf(run, finding);
   if (wrong === undefined) return finding;
   const explanation = run.services.length > 0
-    ? explainFromStore(wrong)
-    : explainFromPeers(wrong);
+    ? explainFromStore(wrong) ?? explainByReset(wrong)
+    : explainFromPeers(wrong) ?? explainByMerge(wrong);
   if (explanation === undefined) return finding;
   const { cause, steps } = explanation;
   // The checker's other steps and remarks support its own hypothesis.

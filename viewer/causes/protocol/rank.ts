@@ -12,6 +12,7 @@ import { type LoggedProblem } from "../../../checkers/run/logged.ts";
 import { type RunDocument } from "../../run/document.ts";
 import { operationsOf } from "../steps.ts";
 import { type Bug, summarize } from "./bug.ts";
+import { withLastDeliveries } from "./crash.ts";
 import { type Failure, traceFailures } from "./failures.ts";
 import { blameFaults } from "./faults.ts";
 import { findBugs } from "./find_bugs.ts";
@@ -77,6 +78,9 @@ export function withProtocolBugs(
   const own = run.findings
     .filter(({ type }) => !(isMisaddressed && type === "unexpected-reply"))
     .map((finding): Draft => {
+      if (finding.called === "crash") {
+        return withLastDeliveries(traffic, finding);
+      }
       if (!LIVENESS_TYPES.has(finding.type)) return explain(finding);
       const isExplained = leading
         .some((bug) => isRelevant(traffic, bug, finding, failures));

@@ -37,7 +37,7 @@ export function formatRun(
     ...isDetailed || report === undefined ? row("results", folder) : [],
     ...row("report", report),
     ...row("next", next),
-    closing(valid, kindsOf(result, explainedTypes)),
+    closing(valid, kindsOf(result, explainedTypes), result.findings),
     ...asMaelstrom ? [tellMaelstroms(asMaelstrom)] : [],
   ];
   return [

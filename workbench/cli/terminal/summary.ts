@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { type Finding } from "../../../checkers/findings/finding.ts";
 import { type Quantiles, type Validity } from "../../../checkers/result.ts";
 
 const LABEL_WIDTH = 14;
@@ -21,13 +22,29 @@ export function formatQuantiles(times: Quantiles = {}): string | undefined {
   return `${median.toFixed(1)} ms median, ${max.toFixed(1)} ms max`;
 }
 
+function whyUnknown(findings: readonly Pick<Finding, "type">[]): string {
+  const types = new Set(findings.map(({ type }) => type));
+  if (types.has("undecided")) return "the search for a valid order was stopped";
+  if (!types.has("never-ok")) return "no verdict is possible";
+  return types.has("malformed-reply")
+    ? "malformed replies cannot be checked, and some type of request never succeeded"
+    : "some type of request never succeeded, so its results could not be checked";
+}
+
 /**
  * Formats the last line of a verdict.
  *
  * @param kinds the types of anomaly that make it invalid
+ * @param findings the findings, which may show why it is unknown
  */
-export function closing(valid: Validity, kinds: readonly string[]): string {
+export function closing(
+  valid: Validity,
+  kinds: readonly string[],
+  findings: readonly Pick<Finding, "type">[] = [],
+): string {
   if (valid === true) return "Valid: all checks passed.";
-  if (valid === "unknown") return "Unknown: no verdict is possible; see above.";
+  if (valid === "unknown") {
+    return `Unknown: ${whyUnknown(findings)}; see above.`;
+  }
   return `Invalid: ${kinds.join(", ")}; see above.`;
 }

@@ -5,7 +5,7 @@
  */
 import { textDraft } from "../../../checkers/findings/build.ts";
 import { type Draft } from "../../../checkers/findings/finding.ts";
-import { say } from "../../../checkers/findings/sentence.ts";
+import { say, token } from "../../../checkers/findings/sentence.ts";
 import {
   describeException,
   type LoggedProblem,
@@ -33,7 +33,8 @@ export function abortDraft(error: RunError, fatal?: LoggedProblem): Draft {
   const draft = textDraft("error", error.message);
   if (!(error instanceof NodeExited)) return draft;
   const { node } = error;
-  if (fatal === undefined) return { ...draft, called: "crash" };
+  const crash: Draft = { ...draft, called: "crash", subject: token(node) };
+  if (fatal === undefined) return crash;
   const { kind, messageType = "", location } = fatal;
   const reason = {
     "exception": describeException(fatal),
@@ -41,8 +42,7 @@ export function abortDraft(error: RunError, fatal?: LoggedProblem): Draft {
     "malformed": fatal.text,
   }[kind];
   return {
-    ...draft,
-    called: "crash",
+    ...crash,
     headline: say`${node} crashed: ${reason}`,
     ...location && { location },
   };

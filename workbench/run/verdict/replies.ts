@@ -106,8 +106,10 @@ function rejectedDraft(completion: Op): Draft {
 function rejection(completion: Op): Pick<Draft, "steps" | "remarks"> {
   const exchange = `${completion.error}`.replace(/^\w+: /, "").split("\n")
     .map((line) => truncate(line.trim(), MAX_EXAMPLE_LENGTH));
+  const expected = exchange.filter((line) => line.startsWith("expected "));
+  const actual = exchange.filter((line) => !expected.includes(line)).join(" ");
   return {
-    remarks: [[exchange.join(" ")]],
+    remarks: [actual, ...expected.map(capital)].map((line) => [line]),
     steps: [
       eventStep(
         completion,
