@@ -81,8 +81,35 @@ export const asynchronousReplicas: Program = (node) => {
   });
 };
 
+const update = message("update", { key: json, from: json, to: json }, {});
+
+/** Sends updates to a leader, but answers reads from its own copy. */
+export const readsFromFollowers: Program = (node) => {
+  const values: Values = new Map();
+  node.on(copy, ({ key, value }): void => void values.set(key, value));
+  node.on(update, ({ key, from, to }) => {
+    if (from !== null && load(values, key) !== from) mismatch();
+    values.set(key, to);
+    for (const peer of node.peers) node.send(peer, copy({ key, value: to }));
+    return { type: "update_ok" };
+  });
+  node.serve("lin-kv", {
+    read: ({ key }) => ({ type: "read_ok", value: load(values, key) }),
+    async write({ key, value }) {
+      await node.rpc(node.ids[0], update({ key, from: null, to: value }));
+      return { type: "write_ok" };
+    },
+    async cas({ key, from, to }) {
+      await node.rpc(node.ids[0], update({ key, from, to }));
+      return { type: "cas_ok" };
+    },
+  });
+};
+
 /** Forwards requests to lin-kv, with a mistake in `cas`. */
-export function proxy(mistake: "ignores errors" | "reads and writes"): Program {
+export function proxy(
+  mistake: "ignores errors" | "reads and writes" | "fails on timeouts",
+): Program {
   return (node) =>
     node.serve("lin-kv", {
       read: async ({ key }) => ({
@@ -96,6 +123,10 @@ export function proxy(mistake: "ignores errors" | "reads and writes"): Program {
       async cas({ key, from, to }) {
         if (mistake === "ignores errors") {
           await Promise.allSettled([node.linKv.cas(`${key}`, from, to)]);
+        } else if (mistake === "fails on timeouts") {
+          await node.linKv.cas(`${key}`, from, to, { timeout: 100 }).catch(
+            mismatch,
+          );
         } else {
           if (await node.linKv.readOr(`${key}`, null, json) !== from) {
             mismatch();

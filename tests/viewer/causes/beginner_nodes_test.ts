@@ -11,6 +11,7 @@ import {
   mismatch,
   missing,
   proxy,
+  readsFromFollowers,
   resendsAdds,
   store,
 } from "./beginner_nodes.ts";
@@ -111,6 +112,18 @@ const cases: readonly Case[] = [
     "stale-replica",
     STORES,
     asynchronousReplicas,
+  ],
+  [
+    "a follower receives copies out of order",
+    "reordered-copies",
+    `${STORES} --latency-dist exponential --seed s16`,
+    readsFromFollowers,
+  ],
+  [
+    "a proxy reports a timeout as a definite error",
+    "false-failure",
+    `${STORES} --concurrency 4n --latency 5 --p-loss 0.1 --time-limit 20 --seed s18`,
+    proxy("fails on timeouts"),
   ],
   ["a proxy ignores errors", "error-ignored", STORES, proxy("ignores errors")],
   [

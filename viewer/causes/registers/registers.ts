@@ -10,6 +10,8 @@ import { type Explanation } from "../counters/wrong_read.ts";
 import { distinctNodes } from "../named.ts";
 import { inOrder, operationsOf } from "../steps.ts";
 import { explainAnomaly } from "../transactions.ts";
+import { falseFailure } from "./false_failure.ts";
+import { outdatedCopy } from "./outdated_copy.ts";
 import { handlerMistake } from "./replay.ts";
 import { ignoredRefusal, nonAtomicCas, staleReplica } from "./replicas.ts";
 
@@ -57,4 +59,6 @@ function* explanations(
   }
   const update = others.find(({ f, type }) => f !== "read" && type === "ok");
   if (update !== undefined) yield staleReplica(run, last, update);
+  for (const operation of [last, ...others]) yield falseFailure(run, operation);
+  for (const witness of others) yield outdatedCopy(run, last, witness);
 }
