@@ -48,8 +48,11 @@ export interface Finding {
 
 /** A position in a source file. Lines and columns start at 1. */
 export interface SourceLocation {
+  /** The path as the stack trace gives it. */
   readonly file: string;
+  /** The line number, from 1. */
   readonly line: number;
+  /** The column, from 1, if the trace has one. */
   readonly column?: number;
 }
 

@@ -27,6 +27,9 @@ import { drawn, times } from "../findings/words.ts";
 import { type History, type Op } from "../history.ts";
 import { type Added, keyOf, type SetElements } from "./set_elements.ts";
 
+/** The number of elements of a read that are compared with every added value. */
+const MAX_CONVERSIONS = 100;
+
 /** The past tense of the operations that add an element, other than `add`. */
 const ADD_VERBS: Readonly<Partial<Record<string, string>>> = {
   broadcast: "broadcast",
@@ -165,7 +168,7 @@ export class SetFindings {
   unexpected(value: unknown, read: Op): Description {
     const added = this.added.get(keyOf(value));
     const original = added ? undefined : this.#originalOf(value, read);
-    const cause = original
+    const cause = original && this.#isConversion(value, read)
       ? changedTypeCause(value, [
         eventFact(original.first),
         observed(read, value),
@@ -199,6 +202,30 @@ export class SetFindings {
     };
   }
 
+  /**
+   * Checks whether conversion explains the unexpected elements that have the type
+   * of `example`, in this read and the last one. Otherwise a match may be a
+   * coincidence, as when a node stores array indices in place of values.
+   */
+  #isConversion(example: unknown, read: Op): boolean {
+    const last = this.history.findLast(({ f, type }) =>
+      f === read.f && type === "ok"
+    );
+    const values: unknown[] = [read, last].flatMap((event) =>
+      Array.isArray(event?.value) ? event.value : []
+    );
+    return values
+      .filter((value) =>
+        typeof value === typeof example && !this.added.has(keyOf(value))
+      )
+      .slice(-MAX_CONVERSIONS)
+      .every((value) =>
+        this.added.values().some((added) =>
+          differsOnlyInType(value, added.value)
+        )
+      );
+  }
+
   /** Returns the timeline of an absence, and a change of form if that explains it. */
   #absence({ value, known, read: event, present }: Absence): Description {
     const read = this.#completionOf(event);
@@ -207,7 +234,7 @@ export class SetFindings {
     const converted = values.find((other) =>
       !this.added.has(keyOf(other)) && differsOnlyInType(other, value)
     );
-    if (converted !== undefined) {
+    if (converted !== undefined && this.#isConversion(converted, read)) {
       return {
         subject,
         headline: say`${drawn(value)} came back as ${drawn(converted)}`,

@@ -181,9 +181,10 @@ function FaultText({ run, at }: {
   readonly at: number;
 }) {
   const { f, byHand, why, start, end, label, unheard } = run.faults[at];
+  const { index, endIndex = index } = run.faults[at];
   const isPoint = start === end;
   return (
-    <section>
+    <section data-events={`${index} ${endIndex}`}>
       <h2>
         {why ? "stopped by itself" : byHand ? `${f}, by hand` : f}
       </h2>

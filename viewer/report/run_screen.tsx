@@ -5,6 +5,7 @@
  */
 import { type Finding } from "../../checkers/findings/finding.ts";
 import {
+  faultPosition,
   messagePosition,
   operationPosition,
   subjectOf,
@@ -321,8 +322,11 @@ function Told(
         choose={(step) => {
           const message = messagePosition(run, step.message);
           const operation = operationPosition(run, step.operation);
+          const fault = faultPosition(run, step.operation);
           if (message !== undefined) {
             actions.select({ kind: "message", at: message });
+          } else if (fault !== undefined) {
+            actions.select({ kind: "fault", at: fault });
           } else if (operation !== undefined) {
             actions.select({ kind: "operation", at: operation });
           }

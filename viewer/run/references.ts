@@ -41,6 +41,18 @@ export function operationPositions(
   return [...new Set(positions)];
 }
 
+/** Returns the position of the fault that an event begins or ends. */
+export function faultPosition(
+  { faults }: Pick<RunDocument, "faults">,
+  event: number | undefined,
+): number | undefined {
+  if (event === undefined) return undefined;
+  const position = faults.findIndex(({ index, endIndex }) =>
+    index === event || endIndex === event
+  );
+  return position < 0 ? undefined : position;
+}
+
 /** Returns the journal's ID of the message at a position. */
 export function messageId({ ids }: Messages, position: number): number {
   return ids?.[position] ?? position;

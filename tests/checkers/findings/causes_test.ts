@@ -90,6 +90,11 @@ const setCases = (unexpected: string): Case[] => [
     "lost",
     "changed-types",
   ],
+  [
+    "array indices in place of values",
+    [add(0), add(7), read(["0", "1"])],
+    "lost",
+  ],
   ["a string that was added too", [add(5), add("5"), read(["5"])], "lost"],
   [
     "a read of an add that timed out",

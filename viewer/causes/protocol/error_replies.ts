@@ -135,7 +135,9 @@ export function findPassedOnErrors(
             type: "unhandled-error",
             text: say`${reply.from} answered ${typeOf(message)} with ${
               describeReply(reply)
-            }. This ended ${counted(group.length, "operation")}.`,
+            }. Errors with this code ended at least ${
+              counted(group.length, "operation")
+            }.`,
             facts: [sentFact(reply, { replyTo: message.id })],
           },
           remarks: [say`${ADVICE.get(reply.body.code) ?? ""}`],

@@ -107,7 +107,7 @@ export function overwrittenWrite(
     type: "lost-update",
     text: say`${node} read ${shown(key)} from ${store} without ${
       describeWrite(write)
-    }, and then overwrote that key and erased it. A read followed by a write is not atomic, so use compare-and-set.${staleness}`,
+    }, and then overwrote that key and erased it. A read followed by a write is not atomic, so use compare-and-set, with \`create_if_not_exists\` for a new key.${staleness}`,
     lesson: "counter/1_read_then_write",
     facts: storeFacts(read, stored, eraser),
     steps: [stored, eraser].map(storeStep),
