@@ -93,7 +93,8 @@ Deno.test("empty takes: the shortcuts agree with the search", () => {
       const input = JSON.stringify(intervals);
       assert.equal(found.linearizable, search.linearizable, input);
       if (found.linearizable) counts.valid++;
-      if (found.why.includes("found nothing")) counts.invalidByEmpty++;
+      const isEmptyTake = (id: number) => intervals[id].operation.f === "empty";
+      if (found.stuck.some(isEmptyTake)) counts.invalidByEmpty++;
     }
   }
   assert.ok(counts.valid > 1000, JSON.stringify(counts));

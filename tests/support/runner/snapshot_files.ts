@@ -28,6 +28,7 @@ export const snapshotFiles: Record<string, () => Promise<{ default: string }>> =
   "tests/snapshots/checkers/queues/queue_test.snap": () => import("../../../tests/snapshots/checkers/queues/queue_test.snap", { with: { type: "text" } }),
   "tests/snapshots/checkers/result_test.snap": () => import("../../../tests/snapshots/checkers/result_test.snap", { with: { type: "text" } }),
   "tests/snapshots/checkers/run/failures_test.snap": () => import("../../../tests/snapshots/checkers/run/failures_test.snap", { with: { type: "text" } }),
+  "tests/snapshots/checkers/run/faults_test.snap": () => import("../../../tests/snapshots/checkers/run/faults_test.snap", { with: { type: "text" } }),
   "tests/snapshots/checkers/run/recovery_test.snap": () => import("../../../tests/snapshots/checkers/run/recovery_test.snap", { with: { type: "text" } }),
   "tests/snapshots/checkers/run/stats_test.snap": () => import("../../../tests/snapshots/checkers/run/stats_test.snap", { with: { type: "text" } }),
   "tests/snapshots/checkers/sets/sessions_test.snap": () => import("../../../tests/snapshots/checkers/sets/sessions_test.snap", { with: { type: "text" } }),
