@@ -13,7 +13,7 @@ import {
 } from "../findings/finding.ts";
 import { list, say, type Sentence, token } from "../findings/sentence.ts";
 import { withoutType } from "../findings/types_differ.ts";
-import { capital, drawn, nameOf } from "../findings/words.ts";
+import { capital, drawn, nameOf, times } from "../findings/words.ts";
 import { type History, who } from "../history.ts";
 import { canonicalJson } from "../util/json.ts";
 import {
@@ -103,11 +103,11 @@ export class Describer {
       !polls.has(undefined) &&
       shown.every((entry) => logs.entriesAt(entry).length === 1);
     if (isAppliedAgain) {
-      const times = entries.length === 2 ? "twice" : `${entries.length} times`;
       return {
         subject,
-        headline:
-          say`The send of ${value} to ${key} was applied ${times}, at offsets ${offsets}`,
+        headline: say`The send of ${value} to ${key} was applied ${
+          times(entries.length)
+        }, at offsets ${offsets}`,
         steps,
       };
     }

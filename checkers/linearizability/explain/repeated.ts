@@ -6,7 +6,7 @@
  */
 import { eventFact } from "../../findings/facts.ts";
 import { say } from "../../findings/sentence.ts";
-import { drawn } from "../../findings/words.ts";
+import { drawn, times } from "../../findings/words.ts";
 import { who } from "../../history.ts";
 import { type Validity } from "../../result.ts";
 import { canonicalJson, sameJson } from "../../util/json.ts";
@@ -29,10 +29,6 @@ const REMOVALS: ReadonlyMap<
   ["pop", { adder: "push", added: "pushed", removed: "popped" }],
   ["dequeue", { adder: "enqueue", added: "enqueued", removed: "dequeued" }],
 ]);
-
-function times(count: number): string {
-  return ["once", "twice"][count - 1] ?? `${count} times`;
-}
 
 /**
  * Describes the last operation if its result repeats the value of an append, and
