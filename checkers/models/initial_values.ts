@@ -17,7 +17,7 @@ import { unknownResult } from "./unknown_result.ts";
 /** The checks of one history from different starts. */
 export interface Starts {
   /**
-   * Checks with one initial value for every key. `null` is nothing.
+   * Checks with one initial value for every key. `null` means no value.
    *
    * @param isProbe whether a violation will be discarded, and needs no explanation
    */

@@ -20,7 +20,7 @@ import { lostValues } from "../causes/about.ts";
 
 const TRANSACTIONS = "The transactions satisfy the checked consistency models";
 
-/** What a valid run of each workload shows. */
+/** The headline of a valid run, by workload. */
 const GUARANTEES: ReadonlyMap<string, string> = new Map([
   ["echo", "Every reply matches its request"],
   ["unique-ids", "No ID was issued twice"],

@@ -11,7 +11,7 @@ import { summarizeRun } from "./run_summary.ts";
 import { printResult, type ReportOptions } from "./terminal/output.ts";
 import { formatRun, type RunTextOptions } from "./terminal/run_text.ts";
 
-/** What a command adds to the result of a run. */
+/** The context that a command adds to a run's result. */
 export interface RunAdvice extends Pick<RunTextOptions, "hint" | "next"> {
   /** The command that replays the run, for its report. */
   readonly replay?: string;

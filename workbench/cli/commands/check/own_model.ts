@@ -51,7 +51,7 @@ function linearizabilityCheck(model: Model<unknown>, path: string): Judge {
   };
 }
 
-/** What a file has thrown, and the lines in it that led there. */
+/** Formats an error from a model's file, with that file's stack frames. */
 function whyAndWhere(error: unknown, path: string): string {
   if (!(error instanceof Error)) return `${error}`;
   const lines = error.stack?.split("\n") ?? [];
