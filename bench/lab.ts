@@ -105,7 +105,7 @@ const firstPicture = (page: Page): Promise<number> =>
 
 /** ms from Control-Enter until another verdict is there. */
 async function edited(page: Page): Promise<number> {
-  await page.getByRole("textbox", { name: "The program's text" }).click();
+  await page.getByRole("textbox", { name: "Source code" }).click();
   await page.keyboard.press("ControlOrMeta+End");
   const times: number[] = [];
   for (let i = 0; i < TIMES; i++) {

@@ -77,8 +77,8 @@ function App({ catalog }: { readonly catalog: Catalog }) {
 
 /** What keys do to a cluster that can be broken. */
 const hands: readonly Key[] = [
-  ["Reach in", ["tab", "⏎"], "goes to a node or a link, and kills or cuts it"],
-  ["", ["m"], "what else can be done to it"],
+  ["Faults", ["tab", "⏎"], "select a node or link, then kill or cut it"],
+  ["", ["m"], "open its menu of other faults"],
 ];
 
 function screenOf(place: Place | undefined): Screen {

@@ -97,7 +97,7 @@ function Alive({ live }: { readonly live: LiveCluster }) {
                 class="do"
                 onClick={() => live.compares = true}
               >
-                Let them compare notes
+                Turn on gossip
               </button>
             )}
             {button === "learn" && (
@@ -107,7 +107,7 @@ function Alive({ live }: { readonly live: LiveCluster }) {
           {wasBad.current && (
             <p class="why">
               <a href="#lesson/broadcast&claim=2">
-                Why do they get lost? Lesson 3
+                Why are values lost? See lesson 3
               </a>
             </p>
           )}
@@ -115,9 +115,9 @@ function Alive({ live }: { readonly live: LiveCluster }) {
         <p class="just rest">
           {latest && (
             <Said
-              text={say`${latest.node} just heard ${
+              text={say`${latest.node} just received ${
                 token(latest.value)
-              } and tells the others.`}
+              } and is sending it to its peers.`}
             />
           )}
         </p>
@@ -128,13 +128,13 @@ function Alive({ live }: { readonly live: LiveCluster }) {
           <li>
             <a href="#program">
               <b>Write your own node</b>
-              <span>Change a line, see at once what breaks</span>
+              <span>Change a line and see immediately what breaks</span>
             </a>
           </li>
           <li>
             <a href="#hunt">
               <b>Hunt for a bug</b>
-              <span>One run in a hundred goes wrong. Which?</span>
+              <span>Find the one run in a hundred that fails</span>
             </a>
           </li>
         </ul>
@@ -143,7 +143,7 @@ function Alive({ live }: { readonly live: LiveCluster }) {
         <Ring
           now={now}
           watch={player.watch.bind(player)}
-          label={`Five nodes, and what they tell each other. ${title}.`}
+          label={`Five nodes and the messages between them. ${title}.`}
           deed={deed}
           act={act}
           invite={isTouched
@@ -153,10 +153,10 @@ function Alive({ live }: { readonly live: LiveCluster }) {
         />
         <Clock shape={live.shape()} player={player} step={step} />
         <p class="terms">
-          The ring around a node is what it knows.{" "}
-          <span class="part all">Green: everyone has it.</span>{" "}
-          <span class="part has">Yellow: not everyone has it yet.</span>{" "}
-          <span class="part lacks">A red line: missed.</span>
+          The ring around a node shows its values.{" "}
+          <span class="part all">Green: on every node.</span>{" "}
+          <span class="part has">Yellow: still spreading.</span>{" "}
+          <span class="part lacks">Red line: missing.</span>
         </p>
       </section>
     </main>
@@ -165,12 +165,12 @@ function Alive({ live }: { readonly live: LiveCluster }) {
 
 /** What a click does. */
 function describeAction(live: LiveCluster, target: Target): string {
-  if (target.kind === "message") return "lose it";
+  if (target.kind === "message") return "drop it";
   if (target.kind === "node") {
     const isDown = live.down.includes(target.node);
-    return `${isDown ? "bring back" : "kill"} ${target.node}`;
+    return `${isDown ? "restart" : "kill"} ${target.node}`;
   }
   const [a, b] = target.link;
   const isCut = live.cuts.some((it) => it.includes(a) && it.includes(b));
-  return `${isCut ? "mend" : "cut"} ${a} – ${b}`;
+  return `${isCut ? "heal" : "cut"} ${a} – ${b}`;
 }

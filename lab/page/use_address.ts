@@ -52,7 +52,7 @@ export function useAddress(
         setTrouble("");
       } catch (error) {
         if (turn !== newest) return;
-        setTrouble(`This address can't be read: ${messageOf(error)}`);
+        setTrouble(`Cannot open this URL: ${messageOf(error)}`);
         setPlace((before) => before ?? { screen: "start" });
       }
     };

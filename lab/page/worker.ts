@@ -109,7 +109,7 @@ export class Runner {
     worker.onmessage = ({ data }: MessageEvent<Answer>) => this.#hear(data);
     worker.onerror = (event) => {
       this.#stop();
-      const message = `The worker broke off: ${event.message}`;
+      const message = `The worker crashed: ${event.message}`;
       this.#settle(({ reject }) => reject(new JobFailed({ message }, true)));
     };
     return worker;
@@ -184,9 +184,9 @@ export class Runner {
 function neverEnds(patience: number, last: Current["last"]): string {
   const seconds = patience / 1000;
   return last === undefined
-    ? `The program was stopped: it did nothing else for ${seconds} s. It never ` +
-      "comes to the end of its setting up; maybe a loop has no end."
-    : `The program was stopped: ${last.node} did not come to the end of ` +
-      `something for ${seconds} s. What it was given last, at ` +
-      `${(last.time / 1000).toFixed(3)} s, is ${last.what}`;
+    ? `The program was stopped because it did not finish starting within ${seconds} s. ` +
+      "Check its setup code for an infinite loop."
+    : `The program was stopped because ${last.node} was busy for ${seconds} s. ` +
+      "Check for an infinite loop. The last message that the node received, at " +
+      `${(last.time / 1000).toFixed(3)} s, was ${last.what}`;
 }

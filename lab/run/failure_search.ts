@@ -134,7 +134,7 @@ export class Hunter {
       // Since it was found, the program may have been changed.
       const verdict = await runs.run({ run: from });
       if (verdict.valid === true) {
-        const trouble = "This run is valid: there is nothing to shrink.";
+        const trouble = "This run now passes, so there is nothing to shrink.";
         tell({ isOver: true, trouble });
         return undefined;
       }

@@ -38,14 +38,14 @@ export function offersOf(
     const { link } = target;
     const [a, b] = link;
     return cuts.get(linkKey(a, b))?.byHand
-      ? [{ says: `mend ${a} – ${b}`, deed: { do: "heal", link } }]
+      ? [{ says: `heal ${a} – ${b}`, deed: { do: "heal", link } }]
       : [{ says: `cut ${a} – ${b}`, deed: { do: "cut", link } }];
   }
   if (target.kind === "message") return offersOfMessage(run, target.message);
   const { node } = target;
   const { is = "up" } = nodes.get(node) ?? {};
   if (is === "down") {
-    return [{ says: `bring back ${node}`, deed: { do: "start", node } }];
+    return [{ says: `restart ${node}`, deed: { do: "start", node } }];
   }
   const kill: Offer = { says: `kill ${node}`, deed: { do: "kill", node } };
   const resume: Offer = {
@@ -99,13 +99,13 @@ function offersOfMessage({ messages }: RunDocument, at: number): Offer[] {
   const { names, from, to } = messages;
   const isOfClient = [from, to].some((it) => isClient(names[it[at]]));
   return [
-    { says: "lose it", deed: { do: "drop", message } },
+    { says: "drop it", deed: { do: "drop", message } },
     {
       says: `delay it by ${DELAY} ms`,
       deed: { do: "delay", message, by: DELAY },
     },
     ...isOfClient ? [] : [
-      { says: "send it twice", deed: { do: "duplicate", message } } as const,
+      { says: "duplicate it", deed: { do: "duplicate", message } } as const,
     ],
   ];
 }
@@ -116,7 +116,7 @@ export function told(step: FaultStep): string {
     case "kill":
       return `killed ${step.node}`;
     case "start":
-      return `brought ${step.node} back`;
+      return `restarted ${step.node}`;
     case "pause":
       return `paused ${step.node}`;
     case "resume":
@@ -124,16 +124,16 @@ export function told(step: FaultStep): string {
     case "cut":
       return `cut ${step.link.join(" – ")}`;
     case "heal":
-      return `mended ${step.link.join(" – ")}`;
+      return `healed ${step.link.join(" – ")}`;
     case "skew":
       return `set ${step.node}'s clock ${Math.abs(step.by) / 1000} s ${
         step.by < 0 ? "back" : "forward"
       }`;
     case "drop":
-      return "lost a message";
+      return "dropped a message";
     case "delay":
       return `delayed a message by ${step.by} ms`;
     case "duplicate":
-      return "sent a message twice";
+      return "duplicated a message";
   }
 }

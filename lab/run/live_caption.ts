@@ -42,26 +42,26 @@ export function wordsFor(live: LiveCluster, click: string): LiveWords {
     return {
       state: "down",
       title: `${words(list(down))} ${isOne ? "is" : "are"} down. ` +
-        `What the others tell ${isOne ? "it" : "them"} is lost`,
-      next: `${click} ${isOne ? "it" : "them"} again to bring ${
+        `Messages sent to ${isOne ? "it" : "them"} are lost`,
+      next: `${click} ${isOne ? "it" : "them"} again to restart ${
         isOne ? "it" : "them"
-      } back.`,
+      }.`,
       mood,
     };
   }
   if (cuts.length > 0) {
     return {
       state: "partitioned",
-      title: `${words(list(cuts[0]))} can't hear each other`,
-      next: `${click} the link again to mend it.`,
+      title: `${words(list(cuts[0]))} cannot reach each other`,
+      next: `${click} the link again to heal it.`,
       mood,
     };
   }
-  const numbers = counted(sum, "number");
+  const numbers = counted(sum, "value");
   if (sum > 0 && compares) {
     return {
       state: "catching-up",
-      title: `${node} asks around for what it missed`,
+      title: `${node} is asking its peers for the values it missed`,
       next: `${numbers} to catch up on.`,
       mood,
     };
@@ -70,10 +70,10 @@ export function wordsFor(live: LiveCluster, click: string): LiveWords {
     return {
       state: live.hasForgotten(node) ? "forgotten" : "missing",
       title: live.hasForgotten(node)
-        ? `${node} is back, but it forgot everything`
+        ? `${node} has restarted, but it lost all its values`
         : count === 1
-        ? `${node} will never hear of one number`
-        : `${node} lacks ${count} numbers. Nobody will repeat them`,
+        ? `${node} missed a value, and no node will resend it`
+        : `${node} missed ${count} values, and no node will resend them`,
       next: "",
       button: "compare",
       mood,
@@ -82,7 +82,7 @@ export function wordsFor(live: LiveCluster, click: string): LiveWords {
   if (compares) {
     return {
       state: "converged",
-      title: "Everyone has caught up. That is gossip",
+      title: "Every node has caught up through gossip",
       next: "",
       button: "learn",
       mood: "good",
@@ -90,7 +90,7 @@ export function wordsFor(live: LiveCluster, click: string): LiveWords {
   }
   return {
     state: "healthy",
-    title: "Five nodes tell each other every number they hear",
+    title: "Five nodes share every value they receive",
     next: `${click} a node to kill it.`,
   };
 }

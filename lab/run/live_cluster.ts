@@ -208,8 +208,8 @@ export class LiveCluster {
     const start = Math.max(0, this.now - SHOWN);
     const [, last] = this.#steps.at(-1) ?? [0, 0];
     return {
-      caption: "Numbers that a living node lacks",
-      brief: "Numbers missing",
+      caption: "Values missing from running nodes",
+      brief: "Values missing",
       steps: this.#steps,
       mood: last === 0 ? "good" : "bad",
       trouble: this.#trouble.map((it): Trouble => ({

@@ -180,6 +180,8 @@ async function inflated(text: string): Promise<string> {
     );
     return new TextDecoder().decode(bytes);
   } catch {
-    throw new Error("a part of it is damaged, or was cut off on its way");
+    throw new Error(
+      "it is damaged or truncated. Check that you copied all of it.",
+    );
   }
 }

@@ -27,22 +27,20 @@ export const spanOf = (run: RunDocument): string =>
 
 /** `5 nodes, 10 requests a second`. */
 export const loadOf = ({ nodeIds, rate }: SimulatedRun): string =>
-  `${counted(nodeIds.length, "node")}, ${counted(rate, "request")} a second`;
+  `${counted(nodeIds.length, "node")}, ${counted(rate, "request")} per second`;
 
 /** `a message takes 20 ms`. */
 export const distanceOf = ({ latency, latencyDist }: SimulatedRun): string =>
   latency === 0
-    ? "messages take no time"
-    : `a message takes ${
-      latencyDist === "constant" ? "" : "about "
-    }${latency} ms`;
+    ? "no latency"
+    : `${latency} ms ${latencyDist === "constant" ? "" : "mean "}latency`;
 
 const faults: Readonly<Record<string, string>> = {
-  partition: "links are cut",
-  kill: "nodes are killed",
-  pause: "nodes are paused",
-  "one-way": "links carry one way only",
-  membership: "nodes join and leave",
+  partition: "network partitions",
+  kill: "node kills",
+  pause: "node pauses",
+  "one-way": "one-way partitions",
+  membership: "membership changes",
 };
 
 /** Faults by their names: `links are cut, nodes are paused`. */
@@ -51,10 +49,10 @@ export const troubleIn = (nemesis: readonly string[]): string =>
 
 /** What a history calls each kind of fault, and what is said if it has none. */
 const unseen: Readonly<Record<string, readonly [f: RegExp, says: string]>> = {
-  partition: [/^(start-partition|cut)$/, "no link was cut"],
+  partition: [/^(start-partition|cut)$/, "no partition occurred"],
   kill: [/^kill$/, "no node was killed"],
   pause: [/^pause$/, "no node was paused"],
-  "one-way": [/^start-one-way$/, "no link carried one way only"],
+  "one-way": [/^start-one-way$/, "no one-way partition occurred"],
   membership: [/^remove-member$/, "no node left"],
 };
 
@@ -85,5 +83,5 @@ export function troubleOf(run: SimulatedRun): string {
     ...nemesis.length > 0 ? [troubleIn(nemesis)] : [],
     ...mishapsOf(run),
   ];
-  return told.length === 0 ? "no trouble" : told.join(", ");
+  return told.length === 0 ? "no faults" : told.join(", ");
 }

@@ -104,8 +104,8 @@ function insert(list: number[], n: number): void {
 /** A verdict in a few words: `holds`, `lost, stale`. */
 export const wordOf = ({ valid, kinds }: Verdict): string =>
   valid === true
-    ? "holds"
-    : kinds.join(", ") || (valid === false ? "fails" : "unknown");
+    ? "passed"
+    : kinds.join(", ") || (valid === false ? "failed" : "unknown");
 
 /** Returns the headline of the first finding, if there is one. */
 export const firstHeadline = ({ findings }: Verdict): string | undefined =>

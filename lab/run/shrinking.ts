@@ -52,7 +52,7 @@ export function sizeInWords(failure: Failure): string {
     `${time} s`,
     counted(operations, "request"),
     counted(faults, "fault"),
-    ...(steps > 0 ? [`${counted(steps, "step")} by hand`] : []),
+    ...(steps > 0 ? [counted(steps, "manual fault")] : []),
   ].join(", ");
 }
 
@@ -63,7 +63,7 @@ export function madeSmaller(before: Failure, after: Failure): string {
     [was.nodes, is.nodes, "nodes"],
     [was.operations, is.operations, "requests"],
     [was.faults, is.faults, "faults"],
-    [was.steps, is.steps, "steps by hand"],
+    [was.steps, is.steps, "manual faults"],
   ];
   return [
     ...told.flatMap(([a, b, what]) =>
@@ -79,22 +79,22 @@ export function changeOf(before: SimulatedRun, after: SimulatedRun): string {
   const differs = (key: keyof SimulatedRun) =>
     JSON.stringify(before[key]) !== JSON.stringify(after[key]);
   const told: readonly (readonly [boolean, string])[] = [
-    [differs("pDuplicate"), "nothing arrives twice"],
-    [differs("pLoss"), "nothing is lost at random"],
-    [differs("clockSkew"), "clocks agree"],
-    [differs("latencyDist"), "every message takes as long"],
+    [differs("pDuplicate"), "no duplication"],
+    [differs("pLoss"), "no random message loss"],
+    [differs("clockSkew"), "no clock skew"],
+    [differs("latencyDist"), "constant latency"],
     [gone.length > 0, `no ${gone.join(", ")}`],
-    [differs("latency"), "messages take no time"],
+    [differs("latency"), "no latency"],
     [differs("nodeIds"), "fewer nodes"],
     [
       differs("concurrency") && !differs("nodeIds"),
       counted(after.concurrency, "client"),
     ],
-    [differs("timeLimit"), "less time"],
-    [differs("rate"), `${after.rate} requests a second`],
-    [differs("keepOps"), "requests left out"],
-    [differs("keepFaults"), "faults left out"],
-    [differs("scriptOfFaults"), "steps by hand left out"],
+    [differs("timeLimit"), "shorter duration"],
+    [differs("rate"), `${after.rate} requests per second`],
+    [differs("keepOps"), "fewer requests"],
+    [differs("keepFaults"), "fewer faults"],
+    [differs("scriptOfFaults"), "fewer manual faults"],
   ];
   return told.flatMap(([isSo, words]) => isSo ? [words] : []).join("; ");
 }

@@ -45,12 +45,12 @@ const argument = (flag: string, values: string): Dial => ({
 export const dials: readonly Dial[] = [
   argument("--max-wait", "0, 115, 200, 300, 500, 800, 1300"),
   {
-    name: "latency, ms",
+    name: "latency (ms)",
     values: "0, 20, 50, 100, 200, 400",
     turn: (run, latency) => ({ ...run, latency }),
   },
   {
-    name: "operations a second",
+    name: "requests per second",
     values: "1, 5, 10, 50, 100, 200",
     turn: (run, rate) => ({ ...run, rate }),
   },
@@ -60,7 +60,7 @@ export const dials: readonly Dial[] = [
     turn: (run, count) => ({ ...run, ...withNodes(run, count) }),
   },
   {
-    name: "lost, %",
+    name: "message loss (%)",
     values: "0, 1, 5, 10, 20",
     turn: (run, percent) => ({ ...run, pLoss: percent / 100 }),
   },
@@ -90,7 +90,7 @@ export function valuesIn(text: string): number[] {
     const value = Number(it);
     if (it.trim() !== "" && value >= 0 && value < Infinity) return value;
     throw new RangeError(
-      `A dial wants numbers such as 0, 50, 100, not "${it}".`,
+      `Enter non-negative numbers separated by commas, such as 0, 50, 100, not "${it}".`,
     );
   });
 }

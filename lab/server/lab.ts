@@ -18,12 +18,12 @@ import { listen, type Listening } from "./listen.ts";
 import { type Handler, labOf } from "./server.ts";
 
 const MAX_PORT = 65535;
-const PORT_RANGE = `a port, from 0 to ${MAX_PORT}`;
+const PORT_RANGE = `a port number from 0 to ${MAX_PORT}`;
 
 const flags = {
   "port": number("natural", {
     value: "N",
-    help: "port to listen on, for this machine only; 0 picks a free port",
+    help: "port to listen on (localhost only); 0 picks a free port",
     default: 8400,
   }, PORT_RANGE),
   "no-open": toggle("print the address without opening a browser"),
@@ -46,10 +46,10 @@ function parseLabOptions(args: readonly string[]) {
   const { port, noOpen } = given.values(flags);
   const [folder, extra] = given.words;
   if (extra !== undefined) {
-    throw new UsageError(`lab shows one folder, but ${extra} is another`);
+    throw new UsageError(`lab takes at most one folder, but also got ${extra}`);
   }
   if (port > MAX_PORT) {
-    throw new UsageError(`--port wants ${PORT_RANGE}, got "${port}"`);
+    throw new UsageError(`--port requires ${PORT_RANGE}, got "${port}"`);
   }
   return { folder, port, noOpen };
 }
@@ -79,7 +79,7 @@ export async function labCommand(
   });
   const address = `http://127.0.0.1:${server.port}/`;
   console.log(
-    `The lab: ${address}playground/\nAll runs: ${address}\nCtrl-C ends it.`,
+    `The lab: ${address}playground/\nAll runs: ${address}\nPress Ctrl-C to stop.`,
   );
   // The address has been printed, so the lab is usable if this fails.
   if (!noOpen) await openInBrowser(`${address}playground/`);
@@ -93,7 +93,7 @@ export function makePages(
   maker = { isBundled, bundle },
 ): void {
   if (!pages.every(maker.isBundled)) {
-    tell("Making the lab's pages, once: that takes some seconds …");
+    tell("Building the lab's pages. This takes a few seconds the first time …");
   }
   for (const page of pages) maker.bundle(page);
 }
@@ -110,11 +110,11 @@ async function listenOn(
     const isTaken = error instanceof Error && "code" in error &&
       error.code === "EADDRINUSE";
     const why = isTaken
-      ? "somebody listens there already, maybe another lab"
+      ? "it is already in use, possibly by another lab"
       : messageOf(error);
     throw new RunError(
-      `Port ${port} can't be used: ${why}. ${calledAs("lab")} --port N takes ` +
-        "another one, --port 0 any that is free.",
+      `Cannot listen on port ${port}: ${why}. Choose another port with ` +
+        `${calledAs("lab")} --port N, or use --port 0 for any free port.`,
     );
   }
 }
@@ -126,8 +126,8 @@ function checkStore(folder: string): void {
   }
   if (authorOf(folder) !== undefined) {
     throw new UsageError(
-      `${folder} is one run; the lab wants the folder of all, such as store. ` +
-        `${calledAs("workbench report")} ${folder} draws this one`,
+      `${folder} is a single run, but the lab requires a folder of runs, such as store. ` +
+        `To view this run, use ${calledAs("workbench report")} ${folder}`,
     );
   }
 }

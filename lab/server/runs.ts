@@ -157,7 +157,7 @@ async function readRun(
         ...name,
         author: "workbench",
         state: isUnderWay(folder) ? "under way" : "damaged",
-        told: "There is nothing of a run in its folder.",
+        told: "The run's folder contains no run files.",
       };
     }
     return author === "workbench"
@@ -178,16 +178,16 @@ async function readOurs(folder: string): Promise<Read> {
   const results = await lstat(`${folder}/results.json`).catch(() => undefined);
   if (results === undefined) {
     return isUnderWay(folder)
-      ? { author, state: "under way", told: "It is still running." }
+      ? { author, state: "under way", told: "The run is still in progress." }
       : {
         author,
         state: "damaged",
-        told: "It has no results.json: the run did not come to its end.",
+        told: "The run did not finish, so it has no results.json.",
       };
   }
   if (results.size > MAX_RESULTS) {
     throw new RangeError(
-      `Its results.json has ${results.size >> 20} MB: too much for a list.`,
+      `The run's results.json is too large to list (${results.size >> 20} MB).`,
     );
   }
   const result = await readObject(folder, "results.json");
@@ -260,10 +260,10 @@ async function readObject(
       await readFile(`${folder}/${name}`, "utf8"),
     );
     if (typeof value === "object" && value !== null) return objectOf(value);
-    throw new TypeError("it is no object");
+    throw new TypeError("expected a JSON object");
   } catch (error) {
     throw new TypeError(
-      `Its ${name} can't be read: ${messageOf(error)}`,
+      `Cannot read the run's ${name}: ${messageOf(error)}`,
     );
   }
 }
@@ -273,7 +273,7 @@ function readTheirs(folder: string): Read {
   const about = { author: "jepsen", workload } as const;
   const results = readJepsenResults(folder);
   if (results === undefined) {
-    const told = "It has no results.edn: the run was not judged.";
+    const told = "The run was not checked, so it has no results.edn.";
     return { ...about, state: "damaged", told };
   }
   const stable = stableLatencies(results);

@@ -93,12 +93,15 @@ export function labOf(store: string, port: number): Handler {
     checkSource(request, hosts);
     if (method === "POST") {
       if (pathname !== "/delete") {
-        throw new Refusal(405, "Only /delete takes POST.");
+        throw new Refusal(405, "Only /delete accepts POST.");
       }
       return await remove(request, runs, token);
     }
     if (method !== "GET" && method !== "HEAD") {
-      throw new Refusal(405, `${method} is not among GET, HEAD and POST.`);
+      throw new Refusal(
+        405,
+        `${method} is not supported. Use GET, HEAD or POST.`,
+      );
     }
     const rest = pathname.startsWith("/runs/")
       ? pathname.slice("/runs/".length)
@@ -153,12 +156,12 @@ function checkSource(
   if (!hosts.includes(host.toLowerCase())) {
     throw new Refusal(
       403,
-      `The lab answers to ${hosts.join(", ")}, not to "${host}".`,
+      `The host "${host}" is not allowed. Use one of ${hosts.join(", ")}.`,
     );
   }
   const origin = headers.get("Origin");
   if (origin !== null && origin !== `http://${host}`) {
-    throw new Refusal(403, `Pages of ${origin} have no access to the lab.`);
+    throw new Refusal(403, `Pages from ${origin} may not access the lab.`);
   }
   const site = headers.get("Sec-Fetch-Site") ?? "none";
   // Somebody who follows a link from elsewhere may look, but no script may.
@@ -166,7 +169,7 @@ function checkSource(
     headers.get("Sec-Fetch-Mode") === "navigate" &&
     headers.get("Sec-Fetch-Dest") === "document";
   if (site !== "none" && site !== "same-origin" && !isLink) {
-    throw new Refusal(403, "Other sites' pages have no access to the lab.");
+    throw new Refusal(403, "Pages from other sites may not access the lab.");
   }
 }
 
@@ -201,8 +204,8 @@ const page = (token: string) =>
 <title>Runs</title>
 </head>
 <body>
-<div id="page"><p class="loading">Reading the runs …</p></div>
-<noscript>This list is drawn with JavaScript.</noscript>
+<div id="page"><p class="loading">Loading runs …</p></div>
+<noscript>This list requires JavaScript.</noscript>
 <script type="module" src="/page.js"></script>
 </body>
 </html>
@@ -270,7 +273,9 @@ async function file(
   const outside = names.some((name) =>
     name === "" || name === "." || name === ".." || /[/\\\0]/.test(name)
   );
-  if (outside) throw new Refusal(403, "That is no path of a run's file.");
+  if (outside) {
+    throw new Refusal(403, "The path does not name a file of a run.");
+  }
   const path = `${store}/${names.join("/")}`;
   const [workload, run, ...inside] = names;
   const folder = `${store}/${workload}/${run}`;
@@ -279,15 +284,24 @@ async function file(
     throw new Refusal(404, `There is no ${names.join("/")} in the store.`);
   });
   if (!real.startsWith(`${await realpath(store)}/`)) {
-    throw new Refusal(403, `${names.join("/")} leads out of the store.`);
+    throw new Refusal(
+      403,
+      `${names.join("/")} resolves to a path outside the store.`,
+    );
   }
   if (inside.length === 0) {
-    throw new Refusal(404, "That is a folder: only its files are shown.");
+    throw new Refusal(
+      404,
+      "The path names a folder, but only files are served.",
+    );
   }
   if (isReport) return await report(folder, method);
   const found = statSync(real);
   if (!found.isFile()) {
-    throw new Refusal(404, "That is a folder: only its files are shown.");
+    throw new Refusal(
+      404,
+      "The path names a folder, but only files are served.",
+    );
   }
   const extension = extname(real);
   const headers = {
@@ -305,7 +319,7 @@ function decoded(part: string): string {
   try {
     return decodeURIComponent(part);
   } catch {
-    throw new Refusal(403, "That is no path of a run's file.");
+    throw new Refusal(403, "The path does not name a file of a run.");
   }
 }
 
@@ -334,7 +348,9 @@ async function report(folder: string, method: string): Promise<Response> {
   } catch (error) {
     throw new Refusal(
       404,
-      `This run can't be drawn. ${error instanceof Error ? error.message : ""}`,
+      `Cannot render the report for this run. ${
+        error instanceof Error ? error.message : ""
+      }`,
     );
   }
   try {
@@ -355,7 +371,7 @@ async function remove(
   if (request.headers.get("X-Token") !== token) {
     throw new Refusal(
       403,
-      "Only the lab's own page may delete runs: reload it.",
+      "Only the lab's own page may delete runs. Reload the page and try again.",
     );
   }
   const id = await request.text();
@@ -364,7 +380,10 @@ async function remove(
     throw new Refusal(404, `There is no run ${id} in the store.`);
   }
   if (run.state === "under way") {
-    throw new Refusal(409, `${id} is still running: end it first.`);
+    throw new Refusal(
+      409,
+      `${id} is still running. Stop it before deleting it.`,
+    );
   }
   const all = await runs.list();
   const newest = all.find((it) => it.id !== id && it.author === "workbench");

@@ -69,7 +69,7 @@ export function playgroundPage(host: PlaygroundHost): string {
 </head>
 <body>
 <div id="page"><p class="loading">Loading the lab …</p></div>
-<noscript>The lab runs clusters in this page, with JavaScript.</noscript>
+<noscript>The lab requires JavaScript, because it runs clusters in this page.</noscript>
 <script type="text/plain" id="worker">${inert(bundle("worker"))}</script>
 <script type="application/json" id="catalog">${
     JSON.stringify(catalog()).replaceAll("<", "\\u003c")

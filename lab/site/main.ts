@@ -20,10 +20,10 @@ if (import.meta.main) {
   const folder = resolve("site");
   buildSite(folder);
   console.log(
-    `The playground is in ${
+    `Built the lab in ${
       relative("", folder)
-    }/: put it on any static host, ` +
-      "or look at it with a file server, such as\n" +
+    }/. Upload it to any static host, ` +
+      "or preview it with a file server, for example:\n" +
       "  cd site && python3 -m http.server",
   );
 }

@@ -17,14 +17,14 @@ export function compiledIn(
   if (Object.hasOwn(compiled, main)) {
     if (canSuspend) return compiled[main];
     throw new ProgramError(
-      "This browser can't run WebAssembly that waits for messages: it lacks " +
-        "JavaScript Promise Integration. Chrome and Edge have that from version " +
-        "137 on, Firefox from 153, Safari from 27.",
+      "This browser cannot run WebAssembly nodes because it lacks JavaScript " +
+        "Promise Integration. Use at least Chrome or Edge 137, Firefox 153 or " +
+        "Safari 27.",
     );
   }
   if (!main.endsWith(".wasm")) return undefined;
   throw new ProgramError(
-    `${main} is not in this page: an address has no such files. Drop yours here, ` +
-      "or choose it beside the programs.",
+    `${main} is not loaded, because URLs do not include .wasm files. ` +
+      'Drop the file on this page, or click "Open a .wasm file".',
   );
 }

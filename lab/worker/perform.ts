@@ -176,7 +176,7 @@ function workloadOf(
   const own = [workload, latencyDist, ...nemesis].find(isOwnFile);
   if (own === undefined) return workloadSpecs[workload];
   throw new RunError(
-    `${own} is a file of one's own: in the page there are Maelstrom's workloads, ` +
-      "and the faults and latencies that the settings show. The command line takes it.",
+    `${own} is a custom module, which only the command line can load. The lab ` +
+      "supports the workloads, faults and latency distributions listed in its settings.",
   );
 }

@@ -46,7 +46,7 @@ export async function loadProgram(
 ): Promise<Program> {
   const { main, files } = source;
   if (!Object.hasOwn(files, main)) {
-    throw new ProgramError(`There is no program ${main} in the page.`);
+    throw new ProgramError(`The lab has no program named ${main}.`);
   }
   await init();
   const modules = new Modules(source, library);
@@ -54,8 +54,8 @@ export async function loadProgram(
     const { default: program } = await modules.load();
     if (isProgram(program)) return blamed(program);
     throw new ProgramError(
-      `${source.main} has no function as its default export: a node's program ` +
-        "is `export default function (node: Node) { ... }`.",
+      `${source.main} must export a function as its default export, ` +
+        "for example `export default function (node: Node) { ... }`.",
       { file: source.main },
     );
   } catch (error) {
@@ -158,7 +158,7 @@ class Modules {
         const names = this.#namesOf(target);
         if (names.has(name)) continue;
         throw new ProgramError(
-          `${file}, line ${line}: ${target} has no export that is called ` +
+          `${file}, line ${line}: ${target} has no export named ` +
             `${name}.${hintAt(name, names)}`,
           { file, line },
         );
@@ -197,18 +197,18 @@ class Modules {
     };
     if (!isRelative) {
       return refuse(
-        "in the page there are no packages and no built-in modules, only the " +
-          "library and files beside the program.",
+        "packages and built-in modules are not available in the lab. Import " +
+          "only the library and files next to the program.",
       );
     }
     if (importers.includes(path)) {
-      return refuse("these modules import each other in a circle.");
+      return refuse("circular imports are not supported in the lab.");
     }
     if (!Object.hasOwn(this.source.files, path)) {
       return refuse(
         path.startsWith("lib/")
-          ? `what programs need of the library is in ${LIBRARY}.`
-          : "there is no such file in the page.",
+          ? `import the library through ${LIBRARY} instead.`
+          : "the lab has no such file.",
       );
     }
     return path;
@@ -222,7 +222,7 @@ function hintAt(name: string, names: ReadonlySet<string>): string {
     const other = it.toLowerCase();
     return other.startsWith(lower) || lower.startsWith(other);
   });
-  return near === undefined ? "" : ` Is it ${near}?`;
+  return near === undefined ? "" : ` Did you mean ${near}?`;
 }
 
 const address = (code: string): string =>
@@ -276,8 +276,8 @@ function linked(
     const line = code.slice(0, start).split("\n").length;
     if (type === "dynamic") {
       throw new ProgramError(
-        `${file}, line ${line}: import() is not for programs: what a node ` +
-          "waits for must come from the run.",
+        `${file}, line ${line}: import() is not supported, because a node ` +
+          "may only wait for simulated events. Use a static import.",
         { file, line },
       );
     }
@@ -295,8 +295,8 @@ function importsIn(code: string, file: string) {
     refuseFlaw(code, file, messageOf(error));
     const [, line] = /:(\d+):\d+$/.exec(messageOf(error)) ?? [];
     throw new ProgramError(
-      `${file} is no module${
-        line === undefined ? "" : `: something is wrong about line ${line}`
+      `${file} is not a valid module${
+        line === undefined ? "" : `: there is a syntax error near line ${line}`
       }.`,
       { file, ...line !== undefined && { line: Number(line) } },
     );

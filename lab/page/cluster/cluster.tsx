@@ -108,7 +108,7 @@ export function Cluster(props: Props) {
           ? <Verdict plan={plan} run={run} explain={explain} />
           : <p class="failure" role="alert">{failure}</p>}
         {plan.steps.length > 0 && (
-          <ul class="by-hand" aria-label="What you did">
+          <ul class="by-hand" aria-label="Faults you injected">
             {plan.steps.map((it) => (
               <li key={JSON.stringify(it)} data-fault={it.do} data-at={it.at}>
                 You {told(it)} at{" "}
@@ -125,7 +125,7 @@ export function Cluster(props: Props) {
                     class="link"
                     onClick={() => takeBack(it)}
                   >
-                    Take back
+                    Undo
                   </button>
                 )}
               </li>
@@ -137,7 +137,7 @@ export function Cluster(props: Props) {
         now={now}
         watch={watch}
         deed={deed}
-        label={`${run.nodes.length} nodes, and what they tell each other.`}
+        label={`${run.nodes.length} nodes and the messages between them.`}
         act={(target) => {
           const [first] = offersOf(run, player.time, target);
           if (first) {
@@ -173,7 +173,7 @@ export function Cluster(props: Props) {
           <button
             type="button"
             class="dial seed"
-            title="The same seed gives the same chances again. Click for another."
+            title="The same seed always produces the same run. Click to try another seed."
             onClick={nextSeed}
           >
             {plan.run.seed}

@@ -87,10 +87,10 @@ export function CommandLine({ plan, hash }: {
       </button>
       {(edited !== undefined || plan.steps.length > 0) && (
         <p>
-          {"With "}
+          {"First save "}
           {edited !== undefined && (
             <>
-              your program saved as{" "}
+              your program as{" "}
               <button
                 type="button"
                 class="link"
@@ -100,10 +100,10 @@ export function CommandLine({ plan, hash }: {
               </button>
             </>
           )}
-          {edited !== undefined && plan.steps.length > 0 && ", and "}
+          {edited !== undefined && plan.steps.length > 0 && " and "}
           {plan.steps.length > 0 && (
             <>
-              what you did saved as{" "}
+              your injected faults as{" "}
               <button
                 type="button"
                 class="link"

@@ -43,7 +43,7 @@ export function Controls({ run, text, change, replace }: Props) {
     <form class="controls" onSubmit={(event) => event.preventDefault()}>
       <Group title="Cluster">
         <div class="field">
-          <label class="label" for="challenge">As fly.io asks</label>
+          <label class="label" for="challenge">Challenge</label>
           <select
             id="challenge"
             value={challenge?.id ?? ""}
@@ -80,7 +80,7 @@ export function Controls({ run, text, change, replace }: Props) {
         />
         <Dial
           name="rate"
-          label="Requests a second"
+          label="Requests per second"
           value={run.rate}
           min={0}
           max={200}
@@ -90,7 +90,7 @@ export function Controls({ run, text, change, replace }: Props) {
         />
         <Dial
           name="time-limit"
-          label="For so many seconds"
+          label="Duration (s)"
           value={run.timeLimit}
           min={1}
           max={60}
@@ -102,7 +102,7 @@ export function Controls({ run, text, change, replace }: Props) {
       <Group title="Network">
         <Dial
           name="latency"
-          label="A message takes, ms"
+          label="Latency (ms)"
           value={run.latency}
           min={0}
           max={500}
@@ -112,14 +112,14 @@ export function Controls({ run, text, change, replace }: Props) {
         />
         <Choice
           name="latency-dist"
-          label="That time is"
+          label="Latency distribution"
           value={run.latencyDist}
           all={latencies.names}
           choose={(latencyDist) => change({ latencyDist })}
         />
         <Dial
           name="p-loss"
-          label="Gets lost, %"
+          label="Message loss (%)"
           value={percent(run.pLoss)}
           min={0}
           max={50}
@@ -129,7 +129,7 @@ export function Controls({ run, text, change, replace }: Props) {
         />
         <Dial
           name="p-duplicate"
-          label="Arrives twice, %"
+          label="Duplication (%)"
           value={percent(run.pDuplicate)}
           min={0}
           max={50}
@@ -138,7 +138,7 @@ export function Controls({ run, text, change, replace }: Props) {
           turn={(p) => change({ pDuplicate: p / 100 })}
         />
       </Group>
-      <Group title="Trouble">
+      <Group title="Faults">
         {faults.map((kind) => (
           <div key={kind} class="field" data-flag="nemesis">
             <label class="label" for={`nemesis-${kind}`}>
@@ -160,7 +160,7 @@ export function Controls({ run, text, change, replace }: Props) {
         ))}
         <Dial
           name="nemesis-interval"
-          label="About every so many seconds"
+          label="Fault interval (s)"
           value={run.nemesisInterval}
           min={0.25}
           max={30}
@@ -170,7 +170,7 @@ export function Controls({ run, text, change, replace }: Props) {
         />
         <Dial
           name="clock-skew"
-          label="Clocks are wrong by, ms"
+          label="Clock skew (ms)"
           value={run.clockSkew}
           min={0}
           max={2000}
@@ -179,7 +179,7 @@ export function Controls({ run, text, change, replace }: Props) {
           turn={(clockSkew) => change({ clockSkew })}
         />
       </Group>
-      <Group title="To pass">
+      <Group title="Requirements">
         <div class="field" data-flag="availability">
           <label class="label" for="availability">Requests may fail</label>
           <select
@@ -189,7 +189,7 @@ export function Controls({ run, text, change, replace }: Props) {
               change({ availability: value === "total" ? value : undefined })}
           >
             <option value="">yes</option>
-            <option value="total">no, every one succeeds</option>
+            <option value="total">no, all must succeed</option>
           </select>
         </div>
         {flags.map(([name, flag]) => (
@@ -202,7 +202,7 @@ export function Controls({ run, text, change, replace }: Props) {
           />
         ))}
       </Group>
-      <Group title="The program's own settings">
+      <Group title="Program options">
         <div class="field">
           <label class="label" for="arguments">Arguments</label>
           <Field
@@ -215,7 +215,7 @@ export function Controls({ run, text, change, replace }: Props) {
           />
         </div>
       </Group>
-      <Group title="Luck">
+      <Group title="Randomness">
         <div class="field" data-flag="seed">
           <label class="label" for="seed">Seed</label>
           <span class="row">
@@ -228,10 +228,10 @@ export function Controls({ run, text, change, replace }: Props) {
             <button
               type="button"
               class="link"
-              title="The same run, with other luck"
+              title="Run the same settings with another seed"
               onClick={() => change({ seed: nextSeed(run.seed) })}
             >
-              other luck
+              Next seed
             </button>
           </span>
         </div>
@@ -242,11 +242,11 @@ export function Controls({ run, text, change, replace }: Props) {
 
 /** What each kind of fault does. */
 const troubles: Readonly<Record<string, string>> = {
-  partition: "Links are cut",
-  kill: "Nodes are killed",
-  pause: "Nodes are paused",
-  "one-way": "Links carry one way only",
-  membership: "Nodes join and leave",
+  partition: "Network partitions",
+  kill: "Node kills",
+  pause: "Node pauses",
+  "one-way": "One-way partitions",
+  membership: "Membership changes",
 };
 
 /** `a/1` after `a`, and `a/2` after `a/1`. */

@@ -42,7 +42,7 @@ export function Menu({ offers, x, y, choose }: {
       ref={ref}
       class="menu"
       role="menu"
-      aria-label="What can be done"
+      aria-label="Inject a fault"
       onKeyDown={(event) => {
         const by = { ArrowDown: 1, ArrowUp: -1 }[event.key];
         if (by === undefined && event.key !== "Escape") return;

@@ -77,7 +77,7 @@ export function Compare(props: Props) {
     <main class="compare">
       <div class="head-line">
         <h1>
-          {isSame ? "Change something, and see both" : "Before and after"}
+          {isSame ? "Change a setting to compare two runs" : "Before and after"}
         </h1>
         <button type="button" class="do" onClick={openSettings}>
           Change a setting
@@ -88,7 +88,7 @@ export function Compare(props: Props) {
             class="link"
             onClick={() => keep(now)}
           >
-            Go on from the right one
+            Use the right run as the baseline
           </button>
         )}
         <button type="button" class="link" onClick={back}>Done</button>
@@ -190,8 +190,8 @@ function Sweep({ plan, sourceOf }: {
     }
   }, [plan, dial, values, sourceOf]);
   return (
-    <section class="sweep" aria-label="Along one setting">
-      <h2>Along one setting</h2>
+    <section class="sweep" aria-label="Sweep a setting">
+      <h2>Sweep a setting</h2>
       <form
         onSubmit={(event) => {
           event.preventDefault();
@@ -215,11 +215,11 @@ function Sweep({ plan, sourceOf }: {
         </select>
         <input
           type="text"
-          aria-label="Its values"
+          aria-label="Values to try"
           value={values}
           onInput={({ currentTarget: { value } }) => setValues(value)}
         />
-        <button type="submit" class="do">Run them all</button>
+        <button type="submit" class="do">Run the sweep</button>
         <span role="status">{state}</span>
       </form>
       {points.length > 0 && (

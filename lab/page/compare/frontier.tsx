@@ -49,7 +49,7 @@ export function Frontier({ points, run, dial }: {
         class="frontier"
         viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
         role="img"
-        aria-label="Messages for each operation against median latency; the table below has the figures"
+        aria-label="Messages per operation plotted against median latency. The table below lists the figures."
       >
         {ticks(0, right, 6).map((at) => (
           <g key={at}>
@@ -64,7 +64,7 @@ export function Frontier({ points, run, dial }: {
           </g>
         ))}
         <text class="name" x={x(right / 2)} y={HEIGHT - 6}>
-          median latency, ms
+          median latency (ms)
         </text>
         <text class="name start" x={4} y={TOP - 4}>msgs/op</text>
         {asked.map(({ challenge, median, msgsPerOp }) => (
@@ -74,7 +74,7 @@ export function Frontier({ points, run, dial }: {
               d={`M${x(0)},${y(msgsPerOp)}H${x(median)}V${y(0)}`}
             />
             <text class="label" x={x(median) + 4} y={y(msgsPerOp) + 4}>
-              {challenge} asks for less
+              {challenge} limit
             </text>
           </g>
         ))}
@@ -112,8 +112,8 @@ export function Frontier({ points, run, dial }: {
             <th>{dial}</th>
             <th>verdict</th>
             <th class="number">msgs/op</th>
-            <th class="number">median, ms</th>
-            <th class="number">max, ms</th>
+            <th class="number">median (ms)</th>
+            <th class="number">max (ms)</th>
           </tr>
         </thead>
         <tbody>

@@ -6,21 +6,24 @@
 
 const calls: readonly (readonly [call: string, does: string])[] = [
   [
-    'const news = message("news", { value: json }, {})',
-    "declares a request: its fields, and those of its answer",
+    'const gossip = message("gossip", { value: json }, {})',
+    "declares the fields of a request and of its reply",
   ],
-  ["node.on(news, (body, { src }) => answer)", "handles it"],
-  ["node.send(to, news({ value }))", "sends once; node.peers are the others"],
+  ["node.on(gossip, (body, { src }) => reply)", "handles the request"],
   [
-    "await node.rpc(to, news({ value }), { timeout: ms })",
-    "gives the answer, or throws",
+    "node.send(to, gossip({ value }))",
+    "sends a message once; node.peers lists the other nodes",
   ],
-  ["node.every(ms, task)", "runs a function again and again"],
-  ["node.after(ms, task)", "runs it once, later"],
-  ["node.log(text)", "writes a line, shown below the program"],
+  [
+    "await node.rpc(to, gossip({ value }), { timeout: ms })",
+    "returns the reply, or throws on an error or a timeout",
+  ],
+  ["node.every(ms, task)", "runs a function periodically"],
+  ["node.after(ms, task)", "runs a function once, after a delay"],
+  ["node.log(text)", "logs a line, which appears below the program"],
   [
     "await node.linKv.read(key), .write(key, value), .cas(key, from, to)",
-    "use a shared store that outlives kills",
+    "access a shared key-value store that survives node kills",
   ],
 ];
 
@@ -28,7 +31,7 @@ export function Crib() {
   return (
     <details class="crib rest">
       <summary>
-        What <code>node</code> offers
+        <code>node</code> API reference
       </summary>
       {calls.map(([call, does]) => (
         <p key={call}>

@@ -21,8 +21,8 @@ export async function moduleIn(file: File): Promise<WebAssembly.Module> {
   const { name } = file;
   if (!isModuleFile(name)) {
     throw new Error(
-      `${name} is not a .wasm file. Build your node for WASI, in Go for example ` +
-        "by GOOS=wasip1 GOARCH=wasm go build -o node.wasm",
+      `${name} is not a .wasm file. Build your node for WASI. In Go, for example, ` +
+        "run GOOS=wasip1 GOARCH=wasm go build -o node.wasm",
     );
   }
   try {
@@ -30,7 +30,7 @@ export async function moduleIn(file: File): Promise<WebAssembly.Module> {
     return await WebAssembly.compile(withoutGoSignals(bytes));
   } catch (error) {
     throw new Error(
-      `${name} is not a module for WASI preview 1: ${messageOf(error)}`,
+      `${name} is not a valid WASI preview 1 module: ${messageOf(error)}`,
     );
   }
 }
@@ -96,7 +96,7 @@ export function ModuleWords({ run, change }: {
     <div class="module rest">
       <p>
         <label>
-          Test it as{" "}
+          Workload{" "}
           <select
             value={run.workload}
             onChange={({ currentTarget: { value } }) =>
@@ -108,10 +108,12 @@ export function ModuleWords({ run, change }: {
           </select>
         </label>
       </p>
-      <p>After the next build, drop the file here again: it runs at once.</p>
       <p>
-        The file stays in this page. The page's address does not have it:
-        whoever you send that needs the file, too.
+        After you rebuild the file, drop it here again to run the new version.
+      </p>
+      <p>
+        The file stays in your browser and is not part of the URL. If you share
+        the URL, share the file too.
       </p>
     </div>
   );

@@ -20,7 +20,7 @@ import { type EditorProps } from "./text_editor.ts";
 /** What to change first in programs that newcomers are shown. */
 const hints: Readonly<Record<string, string>> = {
   "lessons/broadcast/2_until_heard.ts":
-    "Try it: write `if` for `while`, so that nodes tell each value once.",
+    "Try replacing `while` with `if`, so that nodes send each value only once.",
 };
 
 interface Props {
@@ -72,7 +72,7 @@ export function ProgramWords(props: Props) {
           ))}
           {isModuleFile(path) && <option value={path}>{path}</option>}
         </select>
-        <span class="small soft" role="status">{isRunning && "runs …"}</span>
+        <span class="small soft" role="status">{isRunning && "running …"}</span>
         {isChanged && (
           <button
             type="button"
@@ -110,9 +110,11 @@ export function ProgramWords(props: Props) {
       <p class="below rest">
         <LessonLink path={path} />
         {!isModuleFile(path) &&
-          ["Runs again when you stop typing. ", inWords(hints[path] ?? KEYS)]}
-        {" "}
-        Your node is in Go, Rust or C? <ModuleButton take={takeFile} />
+          [
+            "The program reruns when you stop typing. ",
+            inWords(hints[path] ?? KEYS),
+          ]} Is your node written in Go, Rust or C?{" "}
+        <ModuleButton take={takeFile} />
       </p>
     </section>
   );
@@ -136,7 +138,7 @@ function Log({ lines }: { readonly lines: readonly LogLine[] }) {
   return (
     <details class="log rest">
       <summary>
-        {counted(lines.length, "line")} that nodes logged
+        {counted(lines.length, "line")} logged by the nodes
       </summary>
       <pre>
         {lines.map(({ node, time, text }) =>

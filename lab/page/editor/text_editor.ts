@@ -269,7 +269,7 @@ function stateOf(
         ...searchKeymap,
       ]),
       EditorView.contentAttributes.of({
-        "aria-label": "The program's text",
+        "aria-label": "Source code",
         "aria-description": KEYS,
       }),
       EditorView.updateListener.of((update) => {

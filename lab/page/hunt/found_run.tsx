@@ -61,7 +61,7 @@ export function FoundRun({ document }: { readonly document: RunDocument }) {
     <Ring
       now={now}
       watch={watch}
-      label="The cluster of this run, as it happens."
+      label="Playback of the cluster in this run."
     />
   );
 }
@@ -72,7 +72,7 @@ export function Outcome({ document }: { readonly document: RunDocument }) {
   if (finding === undefined) {
     return document.forgiven
       ? <p>{whatHolds(document)}.</p>
-      : <p>Everything was as it should be.</p>;
+      : <p>The checker found no problems.</p>;
   }
   return (
     <>

@@ -77,7 +77,7 @@ export function Hunt(props: HuntProps) {
   return (
     <main class="screen hunt">
       <HuntWords {...props} run={run} />
-      <section class="cluster" aria-label="What came of each run">
+      <section class="cluster" aria-label="Results by seed">
         <Squares
           hunter={hunter}
           search={search ?? waiting}
@@ -134,14 +134,14 @@ function HuntWords(
       }}
     >
       <div class="first">
-        <h1>Some bugs need bad luck</h1>
+        <h1>Search for rare bugs</h1>
         {search && <Count search={search} />}
       </div>
       <div class="rest">
         <p>
-          The same program, {count}{" "}
-          times. Only the luck differs: when requests come, and which messages
-          get lost.
+          A hunt runs the same program {count}{"  "}
+          times, each time with a different seed. The seed decides when requests
+          arrive and which messages are lost.
         </p>
         <dl class="asked">
           <dt>Program</dt>
@@ -149,7 +149,7 @@ function HuntWords(
             {basename(path)}
             {Object.hasOwn(plan.edits, path) && (
               <>
-                <span class="by-hand">, changed by you.</span>{" "}
+                <span class="by-hand">, with your changes.</span>{" "}
                 <button
                   type="button"
                   class="link"
@@ -160,7 +160,7 @@ function HuntWords(
               </>
             )}
           </dd>
-          <dt>Trouble</dt>
+          <dt>Faults</dt>
           <dd>
             <button type="button" class="dial" onClick={openSettings}>
               {troubleOf(run)}
@@ -170,7 +170,7 @@ function HuntWords(
             <>
               <dt>In every run</dt>
               <dd>
-                <ul class="by-hand" aria-label="What you did">
+                <ul class="by-hand" aria-label="Faults you injected">
                   {steps.map((it, i) => (
                     <li key={i} data-fault={it.do}>
                       You {told(it)} at {(it.at / 1000).toFixed(2)} s.
@@ -187,7 +187,7 @@ function HuntWords(
                       view: "hunt",
                     }))}
                 >
-                  Take all back
+                  Undo these faults
                 </button>
               </dd>
             </>
@@ -215,12 +215,12 @@ function HuntWords(
             onChange={({ currentTarget: { checked } }) =>
               setStopsAtFirst(checked)}
           />{" "}
-          Stop at the first that fails
+          Stop at the first failure
         </label>
         <Changes hunter={hunter} run={run} source={source} />
         <p class="acts">
           <button type="submit" class="do">
-            {search === undefined ? "Hunt" : "Hunt again, with new luck"}
+            {search === undefined ? "Hunt" : "Hunt again with new seeds"}
           </button>
           {!isOver && (
             <button
@@ -253,8 +253,8 @@ function Count({ search }: { readonly search: Search }) {
   const spoken = useMemo(
     () =>
       isOver
-        ? `The hunt is over: ${valid} runs hold, ${invalid} fail.`
-        : `${quarter * 25} % done`,
+        ? `The hunt has finished: ${valid} passed, ${invalid} failed.`
+        : `${quarter * 25}% done`,
     [search, isOver, quarter],
   );
   return (
@@ -268,17 +268,13 @@ function Count({ search }: { readonly search: Search }) {
         <p>
           <span class="big">{valid}</span>
           <br />
-          {valid === 1 ? "run holds" : "runs hold"}
+          {valid === 1 ? "run passed" : "runs passed"}
         </p>
         <p class={invalid > 0 ? "bad" : "soft"}>
           <span class="big">{invalid}</span>
           <br />
           {invalid === 1 ? "run " : "runs "}
-          {loses
-            ? invalid === 1 ? "loses a number" : "lose a number"
-            : invalid === 1
-            ? "fails"
-            : "fail"}
+          {loses ? "lost a value" : "failed"}
         </p>
         {unknown > 0 && (
           <p class="soft">
@@ -310,9 +306,9 @@ function Opened(
   return (
     <>
       <div class="told">
-        <section aria-label="The run that is open">
+        <section aria-label="Selected run">
           <h2>
-            Run {at + 1} {fails ? "fails" : "holds"}
+            Run {at + 1} {fails ? "failed" : "passed"}
           </h2>
           <div class="outcome" data-findings={verdict?.kinds.join(" ")}>
             {document
@@ -321,7 +317,7 @@ function Opened(
           </div>
           <p>
             <button type="button" class="do" onClick={() => open(run)}>
-              {fails ? "See how it happened" : "Open it"}
+              {fails ? "See how it happened" : "Open this run"}
             </button>
           </p>
           {fails && (
@@ -331,9 +327,9 @@ function Opened(
                 class="link"
                 onClick={() => hunter.shrink(hunter.source ?? source, run)}
               >
-                Make it smaller
+                Shrink this run
               </button>{" "}
-              until only the bug is left
+              to a minimal example of the failure
             </p>
           )}
         </section>
@@ -369,9 +365,8 @@ function Changes({ hunter, run, source }: {
   if (changed.length === 0) return null;
   return (
     <p class="grey" data-outdated>
-      Since this hunt {changed.join(" and ")} {settingsChanged ? "have" : "has"}
-      {" "}
-      changed: hunt again to update the results.
+      These results are out of date because {changed.join(" and ")}{" "}
+      changed. Hunt again to update them.
     </p>
   );
 }
@@ -385,13 +380,13 @@ function Kinds({ search, open }: {
   if (kinds.length === 0) return null;
   return (
     <details>
-      <summary>By what was found</summary>
+      <summary>Failures by finding</summary>
       <table class="kinds">
         <thead>
           <tr>
             <th class="number">runs</th>
-            <th>found</th>
-            <th>the first</th>
+            <th>finding</th>
+            <th>first runs</th>
           </tr>
         </thead>
         <tbody>

@@ -150,7 +150,7 @@ export function Squares({ hunter, search, open }: {
         {told === undefined
           ? (
             <span class="soft">
-              Each square is a run. Point at it: what came of it.
+              Each square is a run. Point at a square to see its verdict.
             </span>
           )
           : <Told search={search} at={told} />}
@@ -162,7 +162,8 @@ export function Squares({ hunter, search, open }: {
           </span>
         ))}
         <span id="squares-keys">
-          Arrows move, <kbd>n</kbd> <kbd>p</kbd> next and previous failure
+          The arrow keys move the selection. <kbd>n</kbd> and <kbd>p</kbd>{" "}
+          select the next and previous failure.
         </span>
       </div>
     </div>
@@ -175,8 +176,8 @@ function focusIfLost(element: HTMLElement | null): void {
 }
 
 const legend: readonly (readonly [Look, words: string])[] = [
-  [true, "holds"],
-  [false, "fails"],
+  [true, "passed"],
+  [false, "failed"],
   ["unknown", "unknown"],
   ["running", "running"],
   ["waiting", "not run yet"],

@@ -27,16 +27,16 @@ export function Smaller({ hunter, plan, open, shrinking }: {
   return (
     <section
       class="smaller"
-      aria-label="Smaller and smaller"
+      aria-label="Shrinking"
       data-over={isOver}
     >
-      <h2>{isOver ? "Made smaller" : "Making it smaller …"}</h2>
+      <h2>{isOver ? "Shrinking finished" : "Shrinking …"}</h2>
       {trouble && <p role="status">{trouble}</p>}
       {smallest && (
         <p role="status">
           {found.length === 1
             ? `${
-              isOver ? "Nothing smaller fails" : "So far nothing smaller fails"
+              isOver ? "No smaller run fails" : "No smaller run has failed yet"
             }: ${sizeInWords(smallest)}.`
             : `${madeSmaller(found[0], smallest)}.`} {runs} runs were tried.
         </p>
@@ -48,7 +48,7 @@ export function Smaller({ hunter, plan, open, shrinking }: {
             class="do"
             onClick={() => open(smallest.run)}
           >
-            See the smallest
+            Open the smallest run
           </button>
         )}
         {!isOver && (
@@ -79,10 +79,10 @@ function Steps({ found }: { readonly found: Shrinking["found"] }) {
   const hasSteps = sizes.some(({ steps }) => steps > 0);
   const columns = [
     ["nodes", "nodes"],
-    ["time", "time, s"],
+    ["time", "duration (s)"],
     ["operations", "requests"],
     ["faults", "faults"],
-    ...(hasSteps ? [["steps", "by hand"] as const] : []),
+    ...(hasSteps ? [["steps", "manual faults"] as const] : []),
   ] as const;
   const scroller = useRef<HTMLDivElement>(null);
   // The newest is what is looked at.
@@ -122,7 +122,7 @@ function Steps({ found }: { readonly found: Shrinking["found"] }) {
               ))}
               <td class="grey">
                 {i === 0
-                  ? "as it failed"
+                  ? "original run"
                   : changeOf(found[i - 1].run, found[i].run)}
               </td>
             </tr>

@@ -52,8 +52,8 @@ function Runs() {
         }
       } catch {
         setTrouble(
-          "The lab does not answer any more: it may have been ended. " +
-            "The list is as it was.",
+          "The lab's server is not responding, so this list may be out of date. " +
+            "Check that it is still running.",
         );
       }
       if (!isOver) timer = setTimeout(ask, wait);
@@ -82,7 +82,7 @@ function Runs() {
       });
       setTrouble(response.ok ? "" : await response.text());
     } catch {
-      setTrouble("The lab does not answer: nothing was deleted.");
+      setTrouble("The lab's server is not responding, so nothing was deleted.");
     }
     reload();
   };
@@ -90,7 +90,7 @@ function Runs() {
   const runs = useMemo(() => listing?.runs ?? [], [listing]);
   const found = useMemo(() => shown(runs, search), [runs, search]);
   if (listing === undefined) {
-    return <p class="loading">{trouble || "Reading the runs …"}</p>;
+    return <p class="loading">{trouble || "Loading runs …"}</p>;
   }
   const failed = runs.filter((it) => kindOf(it) === "invalid").length;
   const onlyFailed = search.kind === "invalid";
@@ -119,7 +119,7 @@ function Runs() {
           <input
             type="search"
             aria-label="Find"
-            placeholder="Find a challenge, a fault, a word"
+            placeholder="Filter by workload, fault or text"
             value={search.text}
             onInput={(event) =>
               setSearch({ ...search, text: event.currentTarget.value })}
@@ -161,7 +161,7 @@ function Runs() {
 const DAY = 24 * 3600 * 1000;
 
 function dayOf({ date }: ListedRun): string {
-  if (date === undefined) return "Some day";
+  if (date === undefined) return "Unknown date";
   const at = new Date(date);
   const ago = new Date().setHours(0, 0, 0, 0) - at.getTime();
   if (ago <= 0) return "Today";
@@ -173,12 +173,15 @@ function dayOf({ date }: ListedRun): string {
 function Nothing({ isEmpty }: { readonly isEmpty: boolean }) {
   return (
     <div class="broken">
-      <h2>{isEmpty ? "There are no runs yet." : "No run is like that."}</h2>
+      <h2>
+        {isEmpty ? "There are no runs yet." : "No runs match the filter."}
+      </h2>
       <p>
         {isEmpty
           ? (
             <>
-              <code>./run.sh 3c</code> makes one, and it appears here by itself.
+              Start a run, for example with{" "}
+              <code>./run.sh 3c</code>, and it will appear here.
             </>
           )
           : "Change the filter."}
@@ -217,7 +220,7 @@ function Row({ run, isDoomed, doom, remove }: {
       </p>
       <small class="cost">
         {run.msgsPerOp !== undefined &&
-          `${run.msgsPerOp.toFixed(1)} messages a request`}
+          `${run.msgsPerOp.toFixed(1)} messages per operation`}
       </small>
       <time dateTime={date}>
         {date && new Date(date).toLocaleTimeString("en", {
@@ -231,7 +234,7 @@ function Row({ run, isDoomed, doom, remove }: {
           ? (
             <>
               <button type="button" class="link" onClick={() => remove(id)}>
-                Delete for good
+                Delete permanently
               </button>{" "}
               <button
                 type="button"

@@ -52,7 +52,7 @@ testRun(
     await reach("kill n1");
     await injected(page, "kill").waitFor();
     await seek(page, 0.6);
-    await reach("bring back n1");
+    await reach("restart n1");
     await injected(page, "start").waitFor();
     await openSettings(page);
     await command(page).getByText("--program mine/broadcast.ts").waitFor();
@@ -109,11 +109,12 @@ testRun(
     );
 
     await t.step("what is being typed outlasts the end of a run", async () => {
-      await page.getByRole("spinbutton", { name: "Gets lost, %" }).selectText();
+      await page.getByRole("spinbutton", { name: "Message loss (%)" })
+        .selectText();
       await page.keyboard.type("2");
       // The focus stays in the field.
-      await page.getByLabel("Links are cut").dispatchEvent("click");
-      await page.getByRole("button", { name: "links are cut" }).waitFor();
+      await page.getByLabel("Network partitions").dispatchEvent("click");
+      await page.getByRole("button", { name: "network partitions" }).waitFor();
       await page.getByRole("button", { name: "Done" }).click();
       await page.getByRole("button", { name: "2%" }).waitFor();
     });
@@ -121,7 +122,7 @@ testRun(
     await t.step("a hunt shows both, and takes them back", async () => {
       await page.getByRole("link", { name: "Hunt" }).click();
       const hunt = page.locator(".hunt");
-      for (const name of ["Take all back", "Undo my changes"]) {
+      for (const name of ["Undo these faults", "Undo my changes"]) {
         const button = hunt.getByRole("button", { name });
         await button.click();
         await button.waitFor({ state: "detached" });

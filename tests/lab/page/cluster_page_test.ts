@@ -25,7 +25,7 @@ testRun(
   "cluster: it is played, broken by hand, mended, and compared",
   flags,
   async (page, t) => {
-    const done = page.getByRole("list", { name: "What you did" });
+    const done = page.getByRole("list", { name: "Faults you injected" });
 
     await t.step(
       "it plays at once; space ends that, keys step from event to event",
@@ -56,8 +56,8 @@ testRun(
           await injected(page, "kill").getAttribute("data-at"),
         );
         assert.ok(Math.abs(killedAt - at) < 10, `${killedAt} ms`);
-        await button(page, "bring back n1").waitFor({ state: "attached" });
-        await done.getByRole("button", { name: "Take back" }).click();
+        await button(page, "restart n1").waitFor({ state: "attached" });
+        await done.getByRole("button", { name: "Undo" }).click();
         await button(page, "kill n1").waitFor({ state: "attached" });
       },
     );
@@ -79,7 +79,7 @@ testRun(
         await page.keyboard.press("m");
         await page.keyboard.press("Escape");
         await menu.waitFor({ state: "detached" });
-        await done.getByRole("button", { name: "Take back" }).click();
+        await done.getByRole("button", { name: "Undo" }).click();
         await done.waitFor({ state: "detached" });
       },
     );
@@ -92,7 +92,7 @@ testRun(
         const menu = await page.getByRole("menu").boundingBox();
         assert.ok(menu && menu.x + menu.width <= 391, JSON.stringify(menu));
         await page.keyboard.press("Enter");
-        await done.getByRole("button", { name: "Take back" }).click();
+        await done.getByRole("button", { name: "Undo" }).click();
         await done.waitFor({ state: "detached" });
         await page.setViewportSize({ width: 1440, height: 900 });
       },
@@ -101,10 +101,10 @@ testRun(
     await t.step("a link is cut, and mended", async () => {
       await button(page, "cut n0 – n3").press("Enter");
       await seek(page, 0.6);
-      await button(page, "mend n0 – n3").press("Enter");
+      await button(page, "heal n0 – n3").press("Enter");
       await injected(page, "heal").waitFor();
       for (let n = 0; n < 2; n++) {
-        await done.getByRole("button", { name: "Take back" }).first().click();
+        await done.getByRole("button", { name: "Undo" }).first().click();
         await until(
           async () => await done.getByRole("listitem").count() === 1 - n,
           "it is taken back",
@@ -149,7 +149,7 @@ testRun(
       async () => {
         await button(page, "Compare with another setting").click();
         await button(page, "Change a setting").click();
-        await page.getByRole("combobox", { name: "As fly.io asks" })
+        await page.getByRole("combobox", { name: "Challenge" })
           .selectOption("3a");
         const after = page.getByRole("region", { name: "After" });
         await after.getByText("1 node, ").waitFor();

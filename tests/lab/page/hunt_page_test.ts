@@ -22,7 +22,7 @@ const naive = "-w broadcast --program lessons/broadcast/1_tell_all.ts " +
 const grid = (page: Page) => page.getByRole("grid", { name: "Runs" });
 const squareOf = (page: Page) => grid(page).getByRole("button");
 const opened = (page: Page) =>
-  page.getByRole("region", { name: "The run that is open" });
+  page.getByRole("region", { name: "Selected run" });
 
 /** Hunts, and waits for the end. @returns how many runs hold, and fail */
 async function hunt(page: Page, count: number): Promise<[number, number]> {
@@ -97,10 +97,10 @@ testRun(
     await t.step(
       "a failure is made smaller, in words, and its command fails in the same way",
       async () => {
-        await opened(page).getByRole("button", { name: "Make it smaller" })
+        await opened(page).getByRole("button", { name: "Shrink this run" })
           .click();
         const smaller = page.getByRole("region", {
-          name: "Smaller and smaller",
+          name: "Shrinking",
         });
         await smaller.and(page.locator("[data-over=true]"))
           .waitFor({ timeout: 120_000 });
@@ -129,7 +129,8 @@ testRun(
         } finally {
           Deno.removeSync(folder, { recursive: true });
         }
-        await smaller.getByRole("button", { name: "See the smallest" }).click();
+        await smaller.getByRole("button", { name: "Open the smallest run" })
+          .click();
         await seeLost(page, 1);
       },
     );

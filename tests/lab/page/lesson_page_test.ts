@@ -103,7 +103,7 @@ testRun(
 
     await t.step("a number in the text changes the setting", async () => {
       await page.locator(".text a[href^='#set?latency=']").first().click();
-      await page.getByRole("button", { name: "a message takes 200 ms" })
+      await page.getByRole("button", { name: "200 ms latency" })
         .waitFor();
     });
 

@@ -91,7 +91,7 @@ testRun(
         await page.locator(".say [data-verdict]:not([data-verdict=valid])")
           .waitFor();
         assert.equal(await program(page).inputValue(), NAME);
-        await page.getByLabel("Test it as").selectOption("unique-ids");
+        await page.getByLabel("Workload").selectOption("unique-ids");
         await seeVerdict(page, "valid");
       },
     );

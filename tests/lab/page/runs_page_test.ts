@@ -32,7 +32,7 @@ testPage(
           state: "detached",
         });
         await own.getByRole("button", { name: /^Delete/ }).press("Enter");
-        await own.getByRole("button", { name: "Delete for good" }).click();
+        await own.getByRole("button", { name: "Delete permanently" }).click();
         await own.waitFor({ state: "detached" });
         assert.throws(() => Deno.statSync(`${store}/${OURS}`));
         assert.deepEqual(complaints, []);

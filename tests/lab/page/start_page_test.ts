@@ -48,14 +48,18 @@ testPage(
       async () => {
         await node("kill n1").press("Enter");
         await seeState("down");
-        await node("bring back n1").press("Enter");
+        await node("restart n1").press("Enter");
         await seeState("forgotten");
-        await page.getByRole("link", { name: "Why do they get lost? Lesson 3" })
+        await page.getByRole("link", {
+          name: "Why are values lost? See lesson 3",
+        })
           .waitFor();
-        await page.getByRole("button", { name: "Let them compare notes" })
+        await page.getByRole("button", { name: "Turn on gossip" })
           .click();
         await seeState("converged");
-        await page.getByRole("link", { name: "Why do they get lost? Lesson 3" })
+        await page.getByRole("link", {
+          name: "Why are values lost? See lesson 3",
+        })
           .waitFor();
       },
     );
@@ -74,7 +78,7 @@ testPage(
     await t.step(
       "who asks why numbers get lost sees some get lost",
       async () => {
-        await page.getByRole("link", { name: "Why do they get lost?" }).click();
+        await page.getByRole("link", { name: "Why are values lost?" }).click();
         await seeFinding(page, "lost");
         await page.goBack();
       },

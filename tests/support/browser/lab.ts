@@ -75,7 +75,7 @@ const REST = `
 
 /** Where a program is written. */
 export const editor = (page: Page) =>
-  page.getByRole("textbox", { name: "The program's text" });
+  page.getByRole("textbox", { name: "Source code" });
 
 /** Writes another program, which runs a moment later. */
 export async function write(page: Page, text: string): Promise<void> {
