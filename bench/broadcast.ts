@@ -1,12 +1,13 @@
 /**
- * broadcast.ts on 3d's command: messages against latency, along its dial; and
- * in clusters of up to 1,600 nodes.
+ * Benchmarks broadcast.ts on stage 3d: the tradeoff between messages and
+ * latency as `--max-wait` varies, and scaling up to 1,600 nodes.
  *
  * @module
  */
 import broadcast from "../broadcast.ts";
 import { type Program } from "../lib/maelstrom.ts";
-// Each value goes to all, once: no protocol has less latency.
+// Sends each value directly to every node, which gives the lowest possible
+// latency.
 import direct from "../tests/nodes/forgetful.ts";
 import { median } from "../checkers/result.ts";
 import {
@@ -24,12 +25,12 @@ import { valid } from "./runs.ts";
 const area = "broadcast";
 
 /**
- * Runs of each setting. Their median counts: which share of the operations are
- * broadcasts is up to the seed, and messages go with it.
+ * The number of runs per setting. The median is reported, because the share of
+ * broadcasts among the operations, and so the message count, varies by seed.
  */
 const SEEDS = 11;
 
-/** The settings that have targets of their own. */
+/** The configurations that have their own targets. */
 const settings = [
   {
     name: "3d, default",
@@ -57,8 +58,8 @@ const settings = [
   },
 ];
 
-/** Values of --max-wait for the picture, in ms: all steps at its lower end. */
-const dial = [
+/** The values of `--max-wait` to plot, in ms. */
+const maxWaits = [
   0,
   115,
   165,
@@ -75,7 +76,7 @@ const dial = [
   1400,
 ];
 
-/** 3d's flags, but the number of nodes. */
+/** Returns the options of stage 3d. The caller supplies the node count. */
 function options(seed: string, flags: readonly string[]) {
   const bin = new URL("../broadcast.ts", import.meta.url).pathname;
   return parseTestOptions([
@@ -107,7 +108,11 @@ const simulated = async (
     ),
   );
 
-/** @throws {Error} the run was not valid */
+/**
+ * Extracts the message count and stable latencies from a run.
+ *
+ * @throws {Error} if the run was not valid
+ */
 function measure(result: TestResult): Point {
   const { workload, net } = valid(result);
   const latencies = new Map(
@@ -121,12 +126,12 @@ function measure(result: TestResult): Point {
 }
 
 const medians = (points: readonly Point[]): Point => ({
-  msgsPerOp: median(points.map((it) => it.msgsPerOp)),
-  median: median(points.map((it) => it.median)),
-  max: median(points.map((it) => it.max)),
+  msgsPerOp: median(points.map((point) => point.msgsPerOp)),
+  median: median(points.map((point) => point.median)),
+  max: median(points.map((point) => point.max)),
 });
 
-async function seeds(
+async function measureSeeds(
   args: readonly string[],
   count: number,
   program: Program = broadcast,
@@ -140,22 +145,26 @@ async function seeds(
 
 type Setting = (typeof settings)[number];
 
-function* setting(it: Setting, { msgsPerOp, median, max }: Point, how: string) {
-  const row = { area, peer: it.peer };
-  const name = `${it.name}, ${how}`;
-  yield atMost(it.msgsPerOp, {
+function* rowsForSetting(
+  setting: Setting,
+  { msgsPerOp, median, max }: Point,
+  method: string,
+) {
+  const row = { area, peer: setting.peer };
+  const name = `${setting.name}, ${method}`;
+  yield atMost(setting.msgsPerOp, {
     ...row,
     figure: `${name}: messages`,
     value: msgsPerOp,
     unit: "msgs/op",
   });
-  yield atMost(it.median, {
+  yield atMost(setting.median, {
     ...row,
     figure: `${name}: median stable latency`,
     value: median,
     unit: "ms",
   });
-  yield atMost(it.max, {
+  yield atMost(setting.max, {
     ...row,
     figure: `${name}: maximal stable latency`,
     value: max,
@@ -164,11 +173,15 @@ function* setting(it: Setting, { msgsPerOp, median, max }: Point, how: string) {
 }
 
 export async function* rows(): AsyncGenerator<Row> {
-  for (const it of settings) {
-    const how = `${SEEDS} seeds`;
-    yield* setting(it, medians(await seeds(it.args, SEEDS)), how);
+  for (const setting of settings) {
+    const method = `${SEEDS} seeds`;
+    yield* rowsForSetting(
+      setting,
+      medians(await measureSeeds(setting.args, SEEDS)),
+      method,
+    );
   }
-  yield* setting(
+  yield* rowsForSetting(
     settings[0],
     measure(await runTest(options("bench", ["--node-count", "25"]))),
     "real processes",
@@ -179,30 +192,30 @@ export async function* rows(): AsyncGenerator<Row> {
   yield* scale();
 }
 
-/** The same seeds without any protocol. */
+/** Measures the baseline, a direct broadcast without fault tolerance. */
 async function* limit(): AsyncGenerator<Row> {
-  const { msgsPerOp, median } = medians(await seeds([], SEEDS, direct));
+  const { msgsPerOp, median } = medians(await measureSeeds([], SEEDS, direct));
   const peer = "the limit, without fault tolerance";
   yield noTarget({
     area,
-    figure: "3d, each value sent to all and no more: messages",
+    figure: "3d, direct broadcast without retries: messages",
     value: msgsPerOp,
     unit: "msgs/op",
     peer,
   });
   yield noTarget({
     area,
-    figure: "3d, each value sent to all and no more: median stable latency",
+    figure: "3d, direct broadcast without retries: median stable latency",
     value: median,
     unit: "ms",
     peer,
   });
 }
 
-/** What it costs to store values before they are acknowledged. */
+/** Measures the cost of storing values before acknowledging them. */
 async function* durability(): AsyncGenerator<Row> {
-  const { msgsPerOp, max } = medians(await seeds(["--durable"], SEEDS));
-  const peer = "default's";
+  const { msgsPerOp, max } = medians(await measureSeeds(["--durable"], SEEDS));
+  const peer = "compare with the default";
   yield noTarget({
     area,
     figure: "3d, --durable: messages",
@@ -219,11 +232,11 @@ async function* durability(): AsyncGenerator<Row> {
   });
 }
 
-/** Sweeps the dial, and draws docs/data/broadcast_frontier.svg. */
+/** Sweeps `--max-wait` and draws docs/data/broadcast_frontier.svg. */
 async function* frontier(): AsyncGenerator<Row> {
   const swept: (Point & { readonly label: string })[] = [];
-  for (const maxWait of dial) {
-    const points = await seeds(["--max-wait", `${maxWait}`], 3);
+  for (const maxWait of maxWaits) {
+    const points = await measureSeeds(["--max-wait", `${maxWait}`], 3);
     swept.push({ ...medians(points), label: `${maxWait}` });
   }
   const folder = new URL("../docs/data/", import.meta.url);
@@ -241,7 +254,7 @@ async function* frontier(): AsyncGenerator<Row> {
   }
 }
 
-/** Larger clusters, at the same rate of operations and the same latency. */
+/** Measures larger clusters at the same request rate and latency. */
 async function* scale(): AsyncGenerator<Row> {
   const seconds = 10;
   let smallest: Load | undefined;
@@ -252,7 +265,7 @@ async function* scale(): AsyncGenerator<Row> {
       "--time-limit",
       `${seconds}`,
       "--delivery",
-      "independent", // true latencies
+      "independent", // Each message gets its own latency.
     ];
     const result = await simulate(options("bench", flags), broadcast, {
       keepJournal: true,
@@ -265,7 +278,7 @@ async function* scale(): AsyncGenerator<Row> {
     const row = { area, peer: "own target: less than linear growth" };
     yield noTarget({
       ...row,
-      figure: `${nodes} nodes: messages per broadcast, for each other node`,
+      figure: `${nodes} nodes: messages per broadcast and recipient`,
       value: 2 * msgsPerOp / (nodes - 1),
       unit: "",
       peer: "1 without batches",
@@ -279,7 +292,7 @@ async function* scale(): AsyncGenerator<Row> {
     });
     yield atMost(100, {
       ...row,
-      figure: `${nodes} nodes: most others that one talks to`,
+      figure: `${nodes} nodes: most peers of any node`,
       value: degree,
       unit: "nodes",
       peer: "own target",
@@ -295,9 +308,9 @@ async function* scale(): AsyncGenerator<Row> {
 }
 
 interface Load {
-  /** Of the busiest node, in messages per second, sent and received. */
+  /** The messages per second that the busiest node sent and received. */
   readonly rate: number;
-  /** The most nodes that one of them sent to or heard from. */
+  /** The largest number of peers that any node exchanged messages with. */
   readonly degree: number;
 }
 
@@ -317,6 +330,6 @@ function load(journal: Journal, seconds: number): Load {
   }
   return {
     rate: Math.max(...counts.values()) / seconds,
-    degree: Math.max(...[...peers.values()].map((it) => it.size)),
+    degree: Math.max(...[...peers.values()].map((known) => known.size)),
   };
 }

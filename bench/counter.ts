@@ -1,5 +1,5 @@
 /**
- * counter.ts: messages, latency, size of the cluster.
+ * Measures the messages and latency of counter.ts at several cluster sizes.
  *
  * @module
  */
@@ -55,10 +55,10 @@ export async function* rows(): AsyncGenerator<Row> {
       : atMost(1, { ...messages, peer: "own target" });
     yield noTarget({
       area,
-      figure: `${figure}: slowest operation of all`,
+      figure: `${figure}: slowest operation`,
       value: Math.max(...latencies),
       unit: "ms",
-      peer: "an add waits for its write, and that for the one before",
+      peer: "an add waits for its own write and for the previous write",
     });
   }
   let smallest: number | undefined;

@@ -1,6 +1,6 @@
 /**
- * A picture: messages against latency of broadcasts, ours and others', and what
- * no protocol can do better than.
+ * Plots messages against latency for our broadcast solution, for published
+ * solutions, and for the theoretical lower bound.
  *
  * @module
  */
@@ -8,26 +8,26 @@ import { published } from "../workbench/workloads/published.ts";
 import * as panels from "./panels.ts";
 import { type PanelPoint } from "./panels.ts";
 
-/** What a run of 3d came to. */
+/** The measurements from one run of stage 3d. */
 export interface Point {
-  /** Messages between servers for an operation. */
+  /** Messages between servers per operation. */
   readonly msgsPerOp: number;
   /** Stable latencies in ms. */
   readonly median: number;
   readonly max: number;
 }
 
-type Labelled = Point & { readonly label: string };
+type LabeledPoint = Point & { readonly label: string };
 
-/** Solutions that others have published, with fault tolerance. */
-const published3d: readonly Labelled[] = [
+/** Published fault-tolerant solutions. */
+const published3d: readonly LabeledPoint[] = [
   published.star,
   published.direct,
   published.batches,
 ].map((it) => ({ ...it, label: `${it.author}, ${it.challenge}` }));
 
-/** A bare hub that batches, without any fault tolerance, on Maelstrom. */
-const bare: readonly Labelled[] = [
+/** A batching hub without fault tolerance, measured on Maelstrom. */
+const bare: readonly LabeledPoint[] = [
   { msgsPerOp: 12.0, median: 75, max: 102, label: "" },
   { msgsPerOp: 2.7, median: 136, max: 199, label: "50 ms" },
   { msgsPerOp: 2.1, median: 172, max: 201, label: "100 ms" },
@@ -37,19 +37,20 @@ const bare: readonly Labelled[] = [
 
 const NODES = 25;
 const HOP = 100;
-/** Values that clients broadcast, in a ms: half of the operations. */
+/** Broadcasts per ms, which are half of all operations. */
 const BROADCASTS = 50 / 1000;
 const OPERATIONS = 100 / 1000;
 
 /**
- * The fewest messages for an operation, if every value is to be at every node
- * within `latency` ms of its acceptance and values come as a Poisson process.
+ * Returns the minimum number of messages per operation if every value must
+ * reach every node within `latency` ms, and values arrive as a Poisson process.
  *
- * A message that arrives at time r serves values accepted from r - latency to
- * r - hop. So each receiver needs one at the latest when the first value since
- * the last one is due, which makes one in `latency - hop + gap` ms, with the
- * mean gap between values. Below two hops nobody can collect for others: then
- * this holds for each pair of a sender and a receiver.
+ * A message that arrives at time r can carry the values accepted between r -
+ * latency and r - hop. A receiver needs its next message when the oldest
+ * undelivered value is due, so it needs one every `latency - hop + gap` ms,
+ * where `gap` is the mean time between values. If the latency is below two
+ * hops, no node can relay for another, so the bound applies to each pair of
+ * nodes.
  */
 export function lowerBound(latency: number): number {
   const others = NODES - 1;
@@ -60,13 +61,13 @@ export function lowerBound(latency: number): number {
 }
 
 /**
- * Two diagrams, against the median and the maximum, as SVG.
+ * Returns an SVG with two plots, for the median and the maximum latency.
  *
- * @param swept ours, in the order of the dial
+ * @param swept our measurements, in ascending order of `--max-wait`
  */
-export function plotFrontier(swept: readonly Labelled[]): string {
+export function plotFrontier(swept: readonly LabeledPoint[]): string {
   const scatter = (key: "median" | "max") => {
-    const data = (points: readonly Labelled[]): PanelPoint[] =>
+    const data = (points: readonly LabeledPoint[]): PanelPoint[] =>
       points.map((it) => ({ value: [it[key], it.msgsPerOp], name: it.label }));
     return [
       panels.swept("broadcast.ts, by --max-wait in ms", data(swept)),

@@ -1,6 +1,6 @@
 /**
- * kafka.ts: messages, latency and throughput, size of segments and of the
- * cluster.
+ * Measures the messages, latency and throughput of kafka.ts, and how it scales
+ * with the length of the log and the size of the cluster.
  *
  * @module
  */
@@ -72,7 +72,7 @@ async function* partitions(): AsyncGenerator<Row> {
   });
 }
 
-/** Real processes, with enough clients to reach what is asked. */
+/** Measures real processes, with enough clients to reach each target rate. */
 async function* throughput(): AsyncGenerator<Row> {
   const seconds = 6;
   for (const [rate, clients] of [[1000, 4], [5000, 40], [20_000, 160]]) {
@@ -88,7 +88,7 @@ async function* throughput(): AsyncGenerator<Row> {
     const reached = done / seconds;
     const measured = {
       ...row,
-      figure: `${rate} op/s asked: reached`,
+      figure: `target of ${rate} op/s: throughput`,
       value: reached,
       unit: "op/s",
     };
@@ -96,13 +96,13 @@ async function* throughput(): AsyncGenerator<Row> {
     yield rate === 1000 ? atLeast(0.8 * rate, measured) : noTarget(measured);
     yield noTarget({
       ...row,
-      figure: `${rate} op/s asked: median of a send`,
+      figure: `target of ${rate} op/s: median send latency`,
       value: median(sends),
       unit: "ms",
     });
     yield noTarget({
       ...row,
-      figure: `${rate} op/s asked: p99 of a send`,
+      figure: `target of ${rate} op/s: p99 send latency`,
       value: sends[Math.floor(sends.length * 0.99)],
       unit: "ms",
     });
@@ -110,13 +110,13 @@ async function* throughput(): AsyncGenerator<Row> {
 }
 
 interface Measured {
-  /** Operations that ended ok, before the final ones. */
+  /** The number of successful operations, excluding final reads. */
   readonly done: number;
-  /** How long sends took that ended ok, in ms, ascending. */
+  /** The latencies of successful sends in ms, in ascending order. */
   readonly sends: readonly number[];
 }
 
-/** A run of processes, by the history that it left. */
+/** Computes the measurements from the stored history of a run. */
 async function measure({ storePath }: TestResult): Promise<Measured> {
   const text = await Deno.readTextFile(`${storePath}/history.jsonl`);
   const history: Op[] = text.trim().split("\n").map((it) => JSON.parse(it));
@@ -132,7 +132,7 @@ async function measure({ storePath }: TestResult): Promise<Measured> {
   };
 }
 
-/** What is written for a message does not grow with the log. */
+/** Checks that the bytes written per message do not grow with the log. */
 async function* segments(): AsyncGenerator<Row> {
   const bytes: number[] = [];
   for (const seconds of [2, 20]) {
@@ -168,7 +168,7 @@ async function* segments(): AsyncGenerator<Row> {
 
 const common20 = "--concurrency 2n --rate 1000 --max-writes-per-key 1000";
 
-/** Larger clusters at the same rate. */
+/** Measures larger clusters at the same request rate. */
 async function* scale(): AsyncGenerator<Row> {
   const seconds = 5;
   for (const nodes of [3, 10, 25, 50]) {

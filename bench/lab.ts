@@ -1,6 +1,6 @@
 /**
- * The lab in the browser: how fast clusters run there, how soon they are seen,
- * and how smoothly they play.
+ * Measures the lab in a browser: simulation speed, time to first paint, and
+ * frame rate.
  *
  * @module
  */
@@ -23,20 +23,22 @@ import { atLeast, atMost, noTarget, type Row } from "./row.ts";
 
 const area = "lab";
 
-/** 3d's command. */
+/** The flags of stage 3d. */
 const run3d =
   "-w broadcast --program broadcast.ts --node-count 25 --rate 100 " +
   "--latency 100 --time-limit 20 --seed bench";
-/** What somebody sees who comes for the first time, about. */
+/** A run similar to the first one that a new visitor sees. */
 const small = "-w broadcast --program broadcast.ts --node-count 5 --rate 10 " +
   "--latency 100 --time-limit 10 --nemesis partition --nemesis-interval 3 " +
   "--seed bench";
 
-/** So often each is done; the first times are slower, and don't count. */
-const [WARM, TIMES] = [3, 7];
+/** The number of unmeasured runs that warm up the JIT compiler. */
+const WARM = 3;
+/** The number of measured runs. */
+const TIMES = 7;
 
-/** ms that 3d takes here, with all that the page collects. */
-async function here(): Promise<number> {
+/** Returns the time to simulate and record stage 3d in this process, in ms. */
+async function timeInDeno(): Promise<number> {
   const run = parseRun(run3d.split(" "));
   const times: number[] = [];
   for (let i = 0; i < WARM + TIMES; i++) {
@@ -48,8 +50,8 @@ async function here(): Promise<number> {
   return median(times);
 }
 
-/** ms that it takes in a worker of the page's, which does nothing else. */
-async function inPage(page: Page): Promise<number> {
+/** Returns the time for the same run in an idle browser worker, in ms. */
+async function timeInWorker(page: Page): Promise<number> {
   const job: Job = {
     run: parseRun(run3d.split(" ")),
     source: { main: "broadcast.ts", files: catalog().programs },
@@ -78,7 +80,7 @@ async function inPage(page: Page): Promise<number> {
   return median(times);
 }
 
-/** Tells the page to note when its pictures are drawn. */
+/** A page script that records when the ring is first drawn. */
 const WATCH = `
   globalThis.drawnAt = undefined;
   const isDrawn = (selector) => {
@@ -99,18 +101,18 @@ async function open(browser: Browser, address: URL): Promise<Page> {
   return page;
 }
 
-/** ms since the page was asked for. */
+/** Returns the time from navigation to the first drawing of the ring, in ms. */
 const firstPicture = (page: Page): Promise<number> =>
   answer(page, "globalThis.drawnAt");
 
-/** ms from Control-Enter until another verdict is there. */
-async function edited(page: Page): Promise<number> {
+/** Returns the time from pressing Ctrl-Enter to the next verdict, in ms. */
+async function timeToRerun(page: Page): Promise<number> {
   await page.getByRole("textbox", { name: "Source code" }).click();
   await page.keyboard.press("ControlOrMeta+End");
   const times: number[] = [];
   for (let i = 0; i < TIMES; i++) {
     await page.keyboard.insertText("\n// changed");
-    // What is typed runs by itself, too, but later.
+    // An edit also triggers a run automatically, but only after a delay.
     const begun = Number(
       await page.evaluate(`(() => {
         globalThis.seenAt = undefined;
@@ -132,7 +134,7 @@ async function edited(page: Page): Promise<number> {
   return median(times);
 }
 
-/** Frames a second while the ring plays, which it does by itself. */
+/** Returns the frames per second during automatic playback of the ring. */
 async function frameRate(page: Page): Promise<number> {
   const rates: number[] = [];
   for (let i = 0; i < 5; i++) {
@@ -173,37 +175,37 @@ export async function* rows(): AsyncGenerator<Row> {
       figure: `first picture, ${name}`,
       value: median(pictures),
       unit: "ms",
-      peer: "from the address to the cluster, in a new page",
+      peer: "from navigation to the first drawing, in a new page",
     });
   }
-  // One page at a time: a ring that plays takes a core.
+  // Open one page at a time, because playback occupies a core.
   const still = await openPage(browser);
   await still.goto(site.address("#lesson").href);
-  const page = await inPage(still);
+  const page = await timeInWorker(still);
   await still.close();
-  const deno = await here();
+  const deno = await timeInDeno();
   yield atLeast(0.5, {
     area,
-    figure: "3d's 20 s in a page's worker, of the speed here",
+    figure: "3d in a browser worker: speed relative to Deno",
     value: deno / page,
     unit: "x",
-    peer: `${page.toFixed(0)} ms there, ${deno.toFixed(0)} ms in this process`,
+    peer: `${page.toFixed(0)} ms in the browser, ${deno.toFixed(0)} ms in Deno`,
   });
   const large = await open(browser, site.addressOf(run3d));
   await firstPicture(large);
   yield atLeast(50, {
     area,
-    figure: "25 nodes play",
+    figure: "playback of 25 nodes",
     value: await frameRate(large),
     unit: "frames/s",
-    peer: "headless Chromium, which draws without a graphics card",
+    peer: "headless Chromium without a GPU",
   });
   yield noTarget({
     area,
     figure: "3d, from Control-Enter to the next verdict and picture",
-    value: await edited(large),
+    value: await timeToRerun(large),
     unit: "ms",
-    peer: "for orientation",
+    peer: "for reference",
   });
   await large.close();
   const few = await open(browser, site.addressOf(small));
@@ -211,8 +213,8 @@ export async function* rows(): AsyncGenerator<Row> {
   yield atMost(2000, {
     area,
     figure: "5 nodes, from Control-Enter to the next verdict and picture",
-    value: await edited(few),
+    value: await timeToRerun(few),
     unit: "ms",
-    peer: "what one waits for without losing one's thought",
+    peer: "short enough for interactive editing",
   });
 }

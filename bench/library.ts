@@ -1,5 +1,6 @@
 /**
- * The node library: throughput, latency, start, memory and RPCs of processes.
+ * Measures the node library in real processes: throughput, latency, startup
+ * time, memory and RPC rate.
  *
  * @module
  */
@@ -23,7 +24,7 @@ const INIT =
   '{"id":0,"src":"c0","dest":"n0","body":{"type":"init","msg_id":0,' +
   '"node_id":"n0","node_ids":["n0"]}}\n';
 
-/** What Maelstrom's echo workload sends. */
+/** Returns a request like those of Maelstrom's echo workload. */
 function request(id: number): string {
   return `{"id":${id},"src":"c${id % 10}","dest":"n0","body":` +
     `{"echo":"Please echo ${id % 128}","type":"echo","msg_id":${id}}}\n`;
@@ -44,7 +45,7 @@ function spawn([command, ...args]: readonly string[]): Deno.ChildProcess {
   }).spawn();
 }
 
-/** Seconds that a node takes for all of it, from start to exit. */
+/** Pipes input through a node and returns the seconds from start to exit. */
 async function pipe(
   command: readonly string[],
   input: Uint8Array,
@@ -64,7 +65,7 @@ async function pipe(
   return seconds;
 }
 
-/** Every request answered once and rightly. */
+/** Throws unless every request received exactly one correct reply. */
 function checkReplies(output: string, inOrder: boolean): void {
   const replies = output.split("\n").slice(0, -1)
     .map((line) => JSON.parse(line))
@@ -81,8 +82,9 @@ function checkReplies(output: string, inOrder: boolean): void {
 }
 
 /**
- * Builds a node on Maelstrom's Go library: from a checkout of Maelstrom at
- * $MAELSTROM_SOURCE if there is one, else from Go's module proxy.
+ * Builds an echo node with Maelstrom's Go library. The library comes from the
+ * checkout at `$MAELSTROM_SOURCE` if that is set, and otherwise from Go's
+ * module proxy.
  */
 function buildGoEcho(): string[] | undefined {
   const folder = Deno.makeTempDirSync();
@@ -109,11 +111,13 @@ function buildGoEcho(): string[] | undefined {
     return [`${folder}/echo`];
   } catch {
     Deno.removeSync(folder, { recursive: true });
-    return undefined; // no Go, or nowhere to have the library from
+    return undefined; // Go or the library is unavailable.
   }
 }
 
-/** The least of some runs: what the machine's other work disturbed least. */
+/**
+ * Returns the best result of each measurement, to reduce noise from other load.
+ */
 async function fastest(
   runs: number,
   ...measures: readonly (() => Promise<number>)[]
@@ -127,7 +131,7 @@ async function fastest(
   return best;
 }
 
-/** One message at a time, over the pipes of a process. */
+/** A process that receives one message at a time over its pipes. */
 class Conversation {
   readonly #process: Deno.ChildProcess;
   readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
@@ -140,7 +144,7 @@ class Conversation {
     this.#reader = this.#process.stdout.getReader();
   }
 
-  /** Says a line, if there is one to say, and waits for a line. */
+  /** Sends a line, if one is given, and waits for a line of output. */
   async turn(line?: string): Promise<void> {
     if (line !== undefined) this.#writer.write(this.#encoder.encode(line));
     for (;;) {
@@ -157,7 +161,7 @@ class Conversation {
   }
 }
 
-/** Median microseconds from a request to its reply. */
+/** Returns the median time from request to reply, in microseconds. */
 async function latency(command: readonly string[]): Promise<number> {
   const node = new Conversation(command);
   await node.turn(INIT);
@@ -171,7 +175,7 @@ async function latency(command: readonly string[]): Promise<number> {
   return median(times) * 1000;
 }
 
-/** Milliseconds from the start of a process to its first line. */
+/** Returns the time from starting a process to its first output line, in ms. */
 async function startUp(
   command: readonly string[],
   line?: string,
@@ -184,7 +188,7 @@ async function startUp(
   return ms;
 }
 
-/** Megabytes that a node holds after five million messages. */
+/** Returns the resident memory of a node after five million messages, in MB. */
 async function memory(command: readonly string[]): Promise<number> {
   const node = spawn(command);
   const block = requests(100_000);
@@ -228,7 +232,7 @@ export async function* rows(): AsyncGenerator<Row> {
   });
   yield atMost(1.5, {
     area,
-    figure: "200,000 echoes, of the bare loop's time",
+    figure: "200,000 echoes, relative to the bare loop",
     value: library / bare,
     unit: "x",
     peer: "read, parse, print in Deno, without a library",
@@ -257,7 +261,7 @@ export async function* rows(): AsyncGenerator<Row> {
     value: reply,
     unit: "us",
   };
-  // Times vary with the machine; Go's library is timed on the same one.
+  // Timings depend on the machine, so the target is Go's time in the same run.
   yield goReply === undefined
     ? noTarget({ ...replying, peer: `bare loop ${bareReply.toFixed(0)} us` })
     : atMost(Math.round(goReply), {
@@ -283,7 +287,7 @@ export async function* rows(): AsyncGenerator<Row> {
     const bareSize = await memory(BARE);
     yield atMost(1.1, {
       area,
-      figure: "memory after 5,000,000 messages, of the bare loop's",
+      figure: "memory after 5,000,000 messages, relative to the bare loop",
       value: size / bareSize,
       unit: "x",
       peer: `${size.toFixed()} MB and ${bareSize.toFixed()} MB`,
@@ -317,7 +321,7 @@ export async function* rows(): AsyncGenerator<Row> {
       figure: `lin-kv reads by RPC, ${atOnce} at once`,
       value: count / latencies["0"] * 1000,
       unit: "/s",
-      peer: "the workbench's network in between",
+      peer: "through the workbench's network",
     });
   }
   if (go !== undefined) {

@@ -1,8 +1,8 @@
 /**
- * Runs the benches, prints their figures as they come, and keeps the table.
+ * Runs the benchmarks and prints each result as it arrives.
  *
- * `deno task bench` runs all and writes docs/data/results.md; with names of areas,
- * it runs those and prints only.
+ * `deno task bench` runs every area and writes docs/data/results.md. If areas
+ * are named, it runs only those and writes no file.
  *
  * @module
  */
@@ -19,7 +19,7 @@ const commandFlags = {
   "json": toggle("print rows as JSON, for the parent process"),
 };
 
-/** The command line. */
+/** The syntax of the command. */
 export const syntax: Command = {
   name: "bench",
   synopsis: "[AREA ...]",
@@ -29,13 +29,17 @@ export const syntax: Command = {
   takesWords: true,
 };
 
-/** @throws {UsageError} */
+/**
+ * Parses the command line.
+ *
+ * @throws {UsageError} if it is invalid
+ */
 export function parseBenchOptions(args: readonly string[]) {
   const given = new Arguments(args, syntax);
   return { ...given.values(commandFlags), areas: given.words };
 }
 
-/** Cheap to import: an area's code is loaded when its turn has come. */
+/** The benchmark areas. Each one is imported only when it runs. */
 const areas: Record<
   string,
   () => Promise<{ rows(): AsyncIterable<Row> | Iterable<Row> }>
@@ -107,7 +111,10 @@ other challenges.
 `;
 }
 
-/** An area's rows, undisturbed by what other areas left in memory. */
+/**
+ * Runs an area in its own process, so that other areas do not affect its
+ * memory.
+ */
 async function* measure(
   area: string,
   signal: AbortSignal,
@@ -133,7 +140,7 @@ async function main(signal: AbortSignal): Promise<number> {
   const { areas: given, json } = parseBenchOptions(Deno.args);
   const unknown = given.find((area) => !Object.hasOwn(areas, area));
   if (unknown !== undefined) {
-    throw new UsageError(`there is no bench ${unknown}; there are ${names}`);
+    throw new UsageError(`unknown benchmark ${unknown}; choose from ${names}`);
   }
   const wanted = given.length > 0 ? given : Object.keys(areas);
   if (json) {

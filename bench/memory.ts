@@ -1,6 +1,7 @@
 /**
- * What a run keeps in memory until its verdict: the history. Messages are
- * written as they come; that they used to be kept is what the peer stands for.
+ * Measures the memory that a run retains until its verdict. Normally that is
+ * only the history, because messages are streamed to disk. A second row shows
+ * the cost of keeping the messages too.
  *
  * @module
  */
@@ -12,7 +13,9 @@ import { atMost, noTarget, type Row } from "./row.ts";
 
 const area = "memory";
 const SECONDS = 60;
-/** What 30 minutes at 1,000 operations per second may take: 1 GB. */
+/**
+ * The limit in MB per 100,000 operations: 1 GB for 30 minutes at 1,000 op/s.
+ */
 const LIMIT = 1000 / 18;
 
 const runs: Readonly<Record<string, { script: string; flags: string }>> = {
@@ -28,7 +31,7 @@ const runs: Readonly<Record<string, { script: string; flags: string }>> = {
   },
 };
 
-/** MB that a run leaves, a 100,000 operations. */
+/** Returns the memory that a run retains, in MB per 100,000 operations. */
 function measure(name: string, keepsJournal: boolean): number {
   const { stdout } = new Deno.Command(Deno.execPath(), {
     args: [
@@ -49,7 +52,7 @@ export function* rows(): Generator<Row> {
   for (const name of Object.keys(runs)) {
     const row = (keepsJournal: boolean) => ({
       area,
-      figure: `${name}: a 100,000 operations${
+      figure: `${name}: per 100,000 operations${
         keepsJournal ? ", messages kept in memory" : ""
       }`,
       value: measure(name, keepsJournal),
@@ -61,7 +64,7 @@ export function* rows(): Generator<Row> {
   }
 }
 
-// As a process of its own, since what was measured before would count too.
+// Each measurement has its own process, so earlier runs do not affect it.
 if (import.meta.main) {
   const [name, keepsJournal] = Deno.args;
   const { script, flags } = runs[name];

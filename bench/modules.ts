@@ -1,6 +1,7 @@
 /**
- * Nodes of other languages under virtual time: a plain broadcast in Go and C beside the
- * same one in TypeScript, and what kills leave in memory.
+ * Measures WebAssembly nodes under virtual time. It compares the same simple
+ * broadcast in Go, C and TypeScript, and checks that killed nodes do not leak
+ * memory.
  *
  * @module
  */
@@ -21,12 +22,15 @@ import { measure } from "./simulation.ts";
 const area = "modules";
 const peer = "own target";
 
-/** So many nodes are killed and started again. */
+/** The number of node restarts in the leak check. */
 const KILLS = 1000;
-/** The engine itself keeps up to so much, in MB; one node would take 2 to 7. */
+/**
+ * The memory that V8 itself may retain, in MB. Each leaked node would add 2 to
+ * 7.
+ */
 const NOISE = 60;
 
-/** A machine without the compiler has no such figures, and says so. */
+/** Builds a node, or prints why it cannot and returns undefined. */
 function build(name: string): BuiltProgram | undefined {
   try {
     return buildProgram(
@@ -73,22 +77,22 @@ export async function* rows(): AsyncGenerator<Row> {
   if (go === undefined) return;
   for (
     const [clocks, flags] of [
-      ["right clocks", []],
-      ["wrong clocks", ["--clock-skew", "500"]],
+      ["accurate clocks", []],
+      ["skewed clocks", ["--clock-skew", "500"]],
     ] as const
   ) {
     yield atMost(NOISE, {
       area,
-      figure: `what ${KILLS} kills of nodes in Go leave in memory, ${clocks}`,
-      value: leftBehind(go.path, flags),
+      figure: `memory retained after ${KILLS} kills of Go nodes, ${clocks}`,
+      value: retainedMemory(go.path, flags),
       unit: "MB",
       peer,
     });
   }
 }
 
-/** Measured in a process of its own, in MB. */
-function leftBehind(path: string, flags: readonly string[]): number {
+/** Returns the memory retained after the kills in a separate process, in MB. */
+function retainedMemory(path: string, flags: readonly string[]): number {
   const { success, stdout } = new Deno.Command(Deno.execPath(), {
     args: [
       "run",
@@ -105,7 +109,7 @@ function leftBehind(path: string, flags: readonly string[]): number {
   return Number(new TextDecoder().decode(stdout));
 }
 
-/** What is in use when all garbage is gone, in MB. */
+/** Returns the resident memory after garbage collection, in MB. */
 async function inUse(): Promise<number> {
   const gc: unknown = Reflect.get(globalThis, "gc");
   for (let i = 0; i < 5; i++) {
@@ -115,14 +119,14 @@ async function inUse(): Promise<number> {
   return Deno.memoryUsage().rss / 1e6;
 }
 
-// As a process of its own: prints what the kills have left.
+// Entry point of the subprocess, which prints the retained memory.
 if (import.meta.main) {
   const [path, ...more] = Deno.args;
   const module = moduleAt(path);
   const flags =
     "--program - -w broadcast --node-count 5 --rate 1 --time-limit 20 " +
     "--nemesis kill --nemesis-interval 0.1";
-  /** @returns how many nodes were killed */
+  /** Runs one seed and returns the number of nodes that were killed. */
   const run = async (seed: number) => {
     const { history } = await simulate(
       parseRun([...flags.split(" "), ...more, "--seed", `${seed}`]),
@@ -132,7 +136,7 @@ if (import.meta.main) {
       process === "nemesis" && f === "kill"
     ).flatMap(({ value }) => value).length;
   };
-  await run(0); // the compiler has its memory
+  await run(0); // Let the compiler allocate its memory before measuring.
   const before = await inUse();
   for (let kills = 0, seed = 1; kills < KILLS; seed++) kills += await run(seed);
   console.log(await inUse() - before);

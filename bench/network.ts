@@ -1,5 +1,5 @@
 /**
- * How many messages the network moves between processes.
+ * Measures the throughput of the network between real processes.
  *
  * @module
  */
@@ -24,11 +24,11 @@ const SECONDS = 4;
 
 interface Rate {
   readonly messages: number;
-  /** Seconds of a core that the workbench itself took. */
+  /** The share of one core that the workbench itself used. */
   readonly cpu: number;
 }
 
-/** Messages per second between pairs of nodes, each with balls in the air. */
+/** Measures pairs of nodes that each keep `balls` messages in flight. */
 async function measure(pairs: number, balls: number): Promise<Rate> {
   await using watchdog = new Watchdog();
   const scheduler = new RealScheduler();
@@ -71,7 +71,7 @@ async function measure(pairs: number, balls: number): Promise<Rate> {
     const count = () => journal.stats(0).servers.recvCount;
     const pause = (seconds: number) =>
       new Promise((resolve) => setTimeout(resolve, seconds * 1000));
-    await pause(1); // for the compilers of all these processes
+    await pause(1); // Warm up the JIT compilers.
     const [before, cpu, start] = [count(), process.cpuUsage(), Date.now()];
     await pause(SECONDS);
     const seconds = (Date.now() - start) / 1000;
@@ -96,7 +96,7 @@ export async function* rows(): AsyncGenerator<Row> {
     const { messages, cpu } = await measure(pairs, balls);
     const figure = `${2 * pairs} processes, ${
       pairs * balls
-    } messages under way`;
+    } messages in flight`;
     yield atLeast(30_000, {
       area,
       figure,
@@ -106,7 +106,7 @@ export async function* rows(): AsyncGenerator<Row> {
     });
     yield noTarget({
       area,
-      figure: `${figure}: a message's cost to the workbench`,
+      figure: `${figure}: workbench CPU time per message`,
       value: cpu / messages * 1e6,
       unit: "us",
       peer: "of one core",

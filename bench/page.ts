@@ -1,5 +1,5 @@
 /**
- * A browser's page that is measured.
+ * Helpers for benchmarks that run in a browser page.
  *
  * @module
  */
@@ -8,7 +8,10 @@ import { type Browser, type Page } from "playwright-core";
 export const openPage = (browser: Browser): Promise<Page> =>
   browser.newPage({ viewport: { width: 1440, height: 900 } });
 
-/** Asks a page until there is an answer; its own rules forbid it to wait. */
+/**
+ * Evaluates an expression until it has a value. The page's content security
+ * policy rules out Playwright's `waitForFunction`.
+ */
 export async function answer(page: Page, question: string): Promise<number> {
   for (;;) {
     const value = Number(await page.evaluate(question));

@@ -1,13 +1,13 @@
 /**
- * Two diagrams side by side, of messages against latency: what a dial trades,
- * beside what others reach.
+ * Draws two side-by-side plots of messages against latency, which compare a
+ * parameter sweep with other solutions.
  *
  * @module
  */
 import { type EChartsCoreOption } from "echarts";
 import { svgOf } from "../workbench/store/svg.ts";
 
-/** Messages between servers for an operation, at a latency in ms. */
+/** A latency in ms and a number of messages per operation. */
 export interface PanelPoint {
   readonly value: readonly [latency: number, msgsPerOp: number];
   readonly name: string;
@@ -21,7 +21,9 @@ interface Range {
 
 const label = { show: true, formatter: "{b}", fontSize: 10 };
 
-/** Ours, in the order of the dial. */
+/**
+ * Creates the series of our measurements, in the order of the swept parameter.
+ */
 export const swept = (name: string, data: readonly PanelPoint[]) => ({
   name,
   type: "line" as const,
@@ -33,7 +35,7 @@ export const swept = (name: string, data: readonly PanelPoint[]) => ({
   labelLayout: { hideOverlap: true },
 });
 
-/** What it is held against. */
+/** Creates the series of the solutions that ours is compared with. */
 export const peers = (name: string, data: readonly PanelPoint[]) => ({
   name,
   type: "scatter" as const,
@@ -43,7 +45,7 @@ export const peers = (name: string, data: readonly PanelPoint[]) => ({
   label: { ...label, position: "right" as const, color: "#c22" },
 });
 
-/** Something else, which is not to be seen first. */
+/** Creates a less prominent series of reference points. */
 export const others = (name: string, data: readonly PanelPoint[]) => ({
   name,
   type: "scatter" as const,
@@ -55,7 +57,7 @@ export const others = (name: string, data: readonly PanelPoint[]) => ({
   labelLayout: { hideOverlap: true },
 });
 
-/** What can't be passed. */
+/** Creates the line of a theoretical bound. */
 export const limit = (
   name: string,
   data: readonly (readonly [latency: number, msgsPerOp: number])[],
@@ -68,17 +70,17 @@ export const limit = (
   data,
 });
 
-/** Where the diagrams are, in px. */
+/** The left edge of each plot, in px. */
 const LEFT = [60, 600];
 const WIDTH = 460;
 
 export const middleOf = (panel: number): number => LEFT[panel] + WIDTH / 2;
 
 /**
- * Draws them, as SVG.
+ * Renders the plots as SVG.
  *
- * @param x what the latencies are, for each diagram
- * @param series of each diagram
+ * @param x the name of each plot's latency axis, and their shared range
+ * @param series the series of each plot
  */
 export function plotPanels(
   title: EChartsCoreOption["title"],
@@ -89,7 +91,7 @@ export function plotPanels(
   const axis = { type: "log" as const, nameLocation: "middle" as const };
   return svgOf({ width: 1100, height: 560 }, {
     title,
-    legend: { bottom: 8, itemGap: 60 }, // widths of texts are guessed here
+    legend: { bottom: 8, itemGap: 60 }, // ECharts only estimates text widths here.
     grid: LEFT.map((left) => ({ left, width: WIDTH, top: 50, bottom: 100 })),
     xAxis: x.names.map((name, gridIndex) => ({
       ...axis,

@@ -1,7 +1,7 @@
 /**
- * lin_kv.ts, five nodes with disks: messages and latencies beside a plain Raft,
- * along its dial, as processes; reads that share a round; the time without
- * answers when the leader is killed.
+ * Benchmarks lin_kv.ts on five nodes with disks against a basic Raft. It
+ * measures messages and latency across batch intervals and in real processes,
+ * the cost of concurrent reads, and the downtime after the leader is killed.
  *
  * @module
  */
@@ -24,7 +24,10 @@ const area = "raft";
 const NODES = 5;
 const SEEDS = 3;
 const SECONDS = 10;
-/** When somebody leads for sure, in ms: only what is asked later is timed. */
+/**
+ * The time by which a leader has been elected, in ms. Earlier requests are
+ * ignored.
+ */
 const START = 2000;
 const ELECTION_TIMEOUT = 1000;
 
@@ -35,12 +38,12 @@ interface Subject {
 const ours: Subject = { file: "../beyond/lin_kv.ts", program: linKv };
 const plain: Subject = { file: "nodes/plain_raft.ts", program: plainRaft };
 
-/** What is asked of the cluster, and what the network is like. */
+/** The load and network conditions of a run. */
 interface Setting {
   readonly rate: number;
   readonly latency: number;
   readonly delivery?: "independent" | "maelstrom";
-  /** Arguments of the nodes. */
+  /** Command-line arguments for the nodes. */
   readonly args?: readonly string[];
 }
 
@@ -49,7 +52,7 @@ function options(
   { rate, latency, delivery = "independent", args = [] }: Setting,
   ...flags: string[]
 ) {
-  // So many that nobody waits for a client: each may wait for six hops.
+  // Use enough clients to sustain the rate when each request takes six hops.
   const clients = Math.ceil(rate * (6 * latency + 100) / 1000 / NODES) * NODES;
   const concurrency = `${Math.max(2 * NODES, clients)}`;
   return parseTestOptions([
@@ -77,7 +80,7 @@ function options(
 
 // ------------------------------------------------------ messages and latencies
 
-/** Of operations that ended ok, in ms. */
+/** Latencies of successful operations, in ms. */
 interface Latencies {
   readonly median: number;
   readonly p99: number;
@@ -86,13 +89,13 @@ interface Latencies {
 
 interface Measured {
   readonly msgsPerOp: number;
-  /** Operations in a second that were answered. */
+  /** Completed operations per second. */
   readonly reached: number;
   readonly write: Latencies;
   readonly read: Latencies;
 }
 
-/** Operations that were answered, of those that began when somebody led. */
+/** Returns the completed operations that began after the first election. */
 const answered = (history: History) =>
   pairs(history).flatMap(({ invoke, complete }) =>
     invoke.time < START * 1e6 || complete === undefined ||
@@ -120,7 +123,7 @@ function measured(
   };
 }
 
-/** The medians over seeds. */
+/** Runs several seeds and returns the median of each measurement. */
 async function measure(
   subject: Subject,
   setting: Setting,
@@ -197,7 +200,8 @@ async function* grid(): AsyncGenerator<Row> {
         const name = `${rate.toLocaleString("en")} op/s, ${latency} ms${how}`;
         yield* compared(name, mine, await measure(plain, setting), {
           msgsPerOp: rate === 100 ? 6 : 1.5,
-          // Maelstrom lets a request wait for what is under way to its node.
+          // Maelstrom's delivery makes a request wait for earlier messages to
+          // its node.
           write: rate === 100 && delivery === "independent"
             ? 4 * latency + 5
             : undefined,
@@ -210,10 +214,10 @@ async function* grid(): AsyncGenerator<Row> {
   }
 }
 
-// -------------------------------------------------------------------- the dial
+// -------------------------------------------------------------- batch interval
 
 /** Values of --batch-interval, in ms. */
-const dial = [0, 1, 2, 5, 10, 20, 30, 50, 70, 100, 150, 200];
+const batchIntervals = [0, 1, 2, 5, 10, 20, 30, 50, 70, 100, 150, 200];
 
 const pointOf = (label: string, { msgsPerOp, write }: Measured): RaftPoint => ({
   label,
@@ -221,13 +225,13 @@ const pointOf = (label: string, { msgsPerOp, write }: Measured): RaftPoint => ({
   write: write.median,
 });
 
-/** Sweeps the dial, and draws docs/data/raft_frontier.svg. */
+/** Sweeps `--batch-interval` and draws docs/data/raft_frontier.svg. */
 async function* frontier(): AsyncGenerator<Row> {
   const drawn: Parameters<typeof plotRaftFrontier>[0][number][] = [];
   const latency = 10;
   for (const rate of [100, 1000]) {
     const swept: RaftPoint[] = [];
-    for (const interval of dial) {
+    for (const interval of batchIntervals) {
       const args = ["--batch-interval", `${interval}`];
       const it = await measure(ours, { rate, latency, args });
       swept.push(pointOf(`${interval}`, it));
@@ -253,7 +257,10 @@ async function* frontier(): AsyncGenerator<Row> {
 
 // ----------------------------------------------------------- reads share rounds
 
-/** Messages between servers that so many reads cost, asked of one node at once. */
+/**
+ * Returns the messages between servers for `count` simultaneous reads of one
+ * node.
+ */
 async function costOfReads(program: Program, count: number): Promise<number> {
   const cluster = new TestCluster(program, {
     nodes: NODES,
@@ -264,7 +271,7 @@ async function costOfReads(program: Program, count: number): Promise<number> {
   await cluster.ready();
   const { read, write } = workloads["lin-kv"];
   await cluster.call("n0", write({ key: 1, value: 1 }));
-  // Signs of life come every 200 ms, none in the next few.
+  // Heartbeats are sent every 200 ms, so none falls within the measurement.
   await cluster.pass(ELECTION_TIMEOUT);
   const { length } = cluster.journal.events;
   const reads = Array.from({ length: count }, () => read({ key: 1 }));
@@ -280,7 +287,7 @@ async function* reads(): AsyncGenerator<Row> {
     const rounds = count === 1 ? 1 : 2;
     yield atMost(6 * rounds, {
       area,
-      figure: `${count.toLocaleString("en")} reads of one node at a moment`,
+      figure: `${count.toLocaleString("en")} simultaneous reads of one node`,
       value: await costOfReads(linKv, count),
       unit: "messages",
       peer: (rounds === 1
@@ -291,12 +298,12 @@ async function* reads(): AsyncGenerator<Row> {
   }
 }
 
-// ----------------------------------------------------------- the leader's death
+// -------------------------------------------------------------- leader failure
 
 const KILLED_AT = 5000;
 const KILLS = 30;
 
-/** Who sent the last entries, or signs of life, before the kill. */
+/** Returns the node that sent the last entries or heartbeat before the kill. */
 function leaderOf({ journal }: Simulation): string {
   const last = journal.events.findLast(({ type, time, packet }) =>
     type === "send" && time < KILLED_AT && packet.body.type === "append"
@@ -306,15 +313,16 @@ function leaderOf({ journal }: Simulation): string {
 }
 
 /**
- * From the kill of the leader to the end of the first operation that another
- * node does for a client who asks after it, in election timeouts.
+ * Returns the time from killing the leader until another node completes a new
+ * request, as a multiple of the election timeout.
  */
-async function silence(subject: Subject, seed: string): Promise<number> {
-  // So many that some are left to ask while the others wait for an answer.
+async function downtime(subject: Subject, seed: string): Promise<number> {
+  // Use enough clients that some are free while the others wait for replies.
   const flags = ["--concurrency", "60n", "--seed", seed];
   const given = options(subject, { rate: 100, latency: 10 }, ...flags);
   const settings = { keepJournal: true };
-  // The same happens up to the kill.
+  // Both runs are identical until the kill, so the first one identifies the
+  // leader.
   const first = await simulate(given, subject.program, settings);
   const node = leaderOf(first);
   const steps: FaultStep[] = [{ at: KILLED_AT, do: "kill", node }];
@@ -322,7 +330,9 @@ async function silence(subject: Subject, seed: string): Promise<number> {
   const run = valid(
     await simulate({ ...given, scriptOfFaults }, subject.program, settings),
   );
-  if (leaderOf(run) !== node) throw new Error(`${node} did not lead any more`);
+  if (leaderOf(run) !== node) {
+    throw new Error(`${node} was no longer the leader`);
+  }
   const ends = pairs(run.history).filter(({ invoke, complete }) =>
     invoke.time > KILLED_AT * 1e6 && invoke.node !== node &&
     complete?.type === "ok"
@@ -333,7 +343,7 @@ async function silence(subject: Subject, seed: string): Promise<number> {
 async function silences(subject: Subject): Promise<number[]> {
   const all: number[] = [];
   for (let seed = 0; seed < KILLS; seed++) {
-    all.push(await silence(subject, `bench ${seed}`));
+    all.push(await downtime(subject, `bench ${seed}`));
   }
   return all;
 }
@@ -344,7 +354,7 @@ async function* kills(): AsyncGenerator<Row> {
   const max = (all: readonly number[]) => Math.max(...all).toFixed(2);
   yield atMost(2, {
     area,
-    figure: `without answers after the leader's kill, median of ${KILLS} seeds`,
+    figure: `downtime after the leader is killed, median of ${KILLS} seeds`,
     value: median(mine),
     unit: "election timeouts",
     peer: `max ${max(mine)}; ` +
@@ -374,7 +384,7 @@ async function* processes(): AsyncGenerator<Row> {
     unit: "op/s",
     peer: `plain ${peer.reached.toFixed()}; two cores for nodes and clients`,
   });
-  // What comes in one turn of a process shares a round in the plain one too.
+  // The baseline also batches requests that a process reads at the same time.
   yield* compared(name, mine, peer, {});
 }
 

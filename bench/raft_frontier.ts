@@ -1,33 +1,33 @@
 /**
- * A picture: what lin_kv.ts's dial trades, messages against a write's latency,
- * beside a plain Raft.
+ * Plots messages against write latency for lin_kv.ts at each batch interval,
+ * beside a basic Raft.
  *
  * @module
  */
 import * as panels from "./panels.ts";
 import { type PanelPoint } from "./panels.ts";
 
-/** What a setting came to. */
+/** The measurements for one configuration. */
 export interface RaftPoint {
   readonly label: string;
-  /** Messages between servers for an operation. */
+  /** Messages between servers per operation. */
   readonly msgsPerOp: number;
   /** The median latency of a write, in ms. */
   readonly write: number;
 }
 
-/** One of the picture's diagrams. */
+/** The data of one plot. */
 export interface RaftPanel {
-  /** Operations that are asked for in a second. */
+  /** Requests per second. */
   readonly rate: number;
-  /** Of a message, in ms. */
+  /** The network latency, in ms. */
   readonly latency: number;
-  /** In the order of the dial. */
+  /** Our measurements, in ascending order of batch interval. */
   readonly swept: readonly RaftPoint[];
   readonly plain: RaftPoint;
 }
 
-/** Two diagrams side by side, as SVG. */
+/** Renders two plots side by side as SVG. */
 export function plotRaftFrontier(both: readonly RaftPanel[]): string {
   const range = { min: 0.1, max: 20 };
   const data = (points: readonly RaftPoint[]): PanelPoint[] =>

@@ -1,6 +1,6 @@
 /**
- * A run's report: how long its file is, how soon it is seen, how smoothly it
- * moves, and what it costs a run.
+ * Measures a run's HTML report: its size, load time and frame rate, and the
+ * overhead of writing it.
  *
  * @module
  */
@@ -22,15 +22,17 @@ import { atLeast, atMost, noTarget, type Row } from "./row.ts";
 const area = "report";
 const path = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 
-/** 3d's command. Each value takes 48 messages. */
+/**
+ * Returns the flags of stage 3d, where flooding takes 48 messages per value.
+ */
 const run3d = (seconds: number) =>
   "-w broadcast --node-count 25 --rate 100 --latency 100 --topology tree4 " +
   `--time-limit ${seconds}`;
 
-/** ms from the opening until the browser has drawn the diagram. */
+/** Returns the time from opening a report until its diagram is drawn, in ms. */
 async function firstPicture(browser: Browser, file: string): Promise<number> {
   const page = await openPage(browser);
-  // Told by the page itself: a question from outside takes its own time.
+  // The page records the time itself, because polling it would add a delay.
   await page.addInitScript(`
     const look = () => {
       const canvas = document.querySelector(".diagram canvas");
@@ -45,7 +47,10 @@ async function firstPicture(browser: Browser, file: string): Promise<number> {
   return ms;
 }
 
-/** ms that a page keeps a person waiting at most while it draws all it has. */
+/**
+ * Returns the longest time for which the page is unresponsive while loading, in
+ * ms.
+ */
 async function longestPause(browser: Browser, file: string): Promise<number> {
   const page = await openPage(browser);
   await page.addInitScript(`
@@ -63,10 +68,12 @@ async function longestPause(browser: Browser, file: string): Promise<number> {
   return ms;
 }
 
-/** So many frames are counted. */
+/** The number of frames to measure. */
 const FRAMES = 120;
 
-/** Frames per second while something is done in each of them. */
+/**
+ * Returns the frames per second while an action is performed in every frame.
+ */
 async function frameRate(page: Page, act: string): Promise<number> {
   return Number(
     await page.evaluate(`new Promise((resolve) => {
@@ -90,7 +97,7 @@ async function frameRate(page: Page, act: string): Promise<number> {
   );
 }
 
-/** In each frame a step; first in, then out, or to and fro. */
+/** Interactions that advance by one step per frame and then reverse. */
 const moves: Readonly<Record<string, string>> = {
   "zooming in and out": `wheel({ deltaY: frame < ${FRAMES / 2} ? -120 : 120 })`,
   "panning, close": `wheel({ deltaX: frame < ${FRAMES / 2} ? 40 : -40 })`,
@@ -103,13 +110,13 @@ async function* inBrowser(
 ): AsyncGenerator<Row> {
   const page = await openPage(browser);
   await page.goto(`file://${file}`);
-  // The workload's picture is there a moment after the diagram.
+  // The workload's panel is drawn shortly after the diagram.
   await answer(page, "document.querySelector('.tab svg, .tab canvas') ? 1 : 0");
-  // Nothing is lit: all is drawn. From the whole run it begins.
+  // Clear the highlight and zoom out, so that every message is drawn.
   for (const key of ["Escape", "Escape", "0"]) await page.keyboard.press(key);
   const session = await page.context().newCDPSession(page);
   await session.send("Performance.enable", { timeDomain: "threadTicks" });
-  /** s that the page's main thread has worked, without what it waited. */
+  /** Returns the busy time of the page's main thread, in seconds. */
   const worked = async () => {
     const { metrics } = await session.send("Performance.getMetrics");
     return metrics.find(({ name }) => name === "TaskDuration")?.value ?? NaN;
@@ -124,22 +131,24 @@ async function* inBrowser(
       figure: `${name}, ${all} messages`,
       value: rate,
       unit: "frames/s",
-      peer: "headless Chromium, which draws without a graphics card",
+      peer: "headless Chromium without a GPU",
     });
     yield atMost(20, {
       area,
-      figure: `${name}, ${all} messages, work for a frame`,
+      figure: `${name}, ${all} messages, CPU time per frame`,
       value: work,
       unit: "ms",
-      peer:
-        "50 frames/s; time of the page's thread alone, on a busy machine too",
+      peer: "50 frames/s; counts only the page's main thread",
     });
     for (let i = 0; i < 12; i++) await page.keyboard.press("w");
   }
   await page.close();
 }
 
-/** Seconds that `workbench simulate --seed` takes, and bytes that it leaves. */
+/**
+ * Returns the duration of `simulate --seed` in seconds, and the bytes that it
+ * writes.
+ */
 function cost(cwd: string, ...flags: readonly string[]) {
   const start = performance.now();
   const { code, stderr } = new Deno.Command(Deno.execPath(), {
@@ -177,7 +186,7 @@ function cost(cwd: string, ...flags: readonly string[]) {
 function* costs(): Generator<Row> {
   const folder = Deno.makeTempDirSync();
   try {
-    cost(folder); // the page's code is made once, and kept
+    cost(folder); // The first run bundles the report's code and caches it.
     const [withOne, without] = [[], ["--no-report"]].map((flags) => {
       const runs = [1, 2, 3].map(() => cost(folder, ...flags));
       return {
@@ -187,7 +196,7 @@ function* costs(): Generator<Row> {
     });
     yield atMost(1.5, {
       area,
-      figure: "3d by simulate --seed, of its time with --no-report",
+      figure: "3d with simulate --seed: time relative to --no-report",
       value: withOne.seconds / without.seconds,
       unit: "x",
       peer: `${withOne.seconds.toFixed(2)} s and ${
@@ -196,7 +205,7 @@ function* costs(): Generator<Row> {
     });
     yield noTarget({
       area,
-      figure: "3d by simulate --seed, of its bytes with --no-report",
+      figure: "3d with simulate --seed: bytes relative to --no-report",
       value: withOne.bytes / without.bytes,
       unit: "x",
       peer: `${(withOne.bytes / 1e6).toFixed(2)} MB and ${
@@ -218,7 +227,7 @@ export async function* rows(): AsyncGenerator<Row> {
     figure: `3d, a file with ${count} messages`,
     value: Deno.statSync(file).size / 1e6,
     unit: "MB",
-    peer: "a file that can be mailed",
+    peer: "small enough for an email attachment",
   });
   if (CHROMIUM === undefined) {
     console.error(skipped("first picture and frames are not measured"));
@@ -231,7 +240,7 @@ export async function* rows(): AsyncGenerator<Row> {
       figure: `3d, ${count} messages, first picture`,
       value: median(times),
       unit: "ms",
-      peer: "what one waits for without noticing",
+      peer: "no noticeable delay",
     });
     using busy = await keep(
       echo,
@@ -244,12 +253,12 @@ export async function* rows(): AsyncGenerator<Row> {
       } operations, longest pause while the page is drawn`,
       value: await longestPause(browser, await busy.report()),
       unit: "ms",
-      peer: "what one waits for without noticing",
+      peer: "no noticeable delay",
     });
     using long = await keep(flood, run3d(98));
     const run = await readStoredRun(long.folder);
     const { count: all = 0, sampling = 0 } = run.messages ?? {};
-    if (sampling !== 1) throw new Error(`${all} messages of too many`);
+    if (sampling !== 1) throw new Error(`the report kept only ${all} messages`);
     yield* inBrowser(browser, await long.report(), all);
     await browser.close();
   }

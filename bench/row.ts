@@ -1,19 +1,19 @@
 /**
- * What a bench measures: figures, each held against a target.
+ * Defines a benchmark result, which is a measurement with its target.
  *
  * @module
  */
 
-/** A figure, what it is held against, and whether it gets there. */
+/** A measurement, its target, and whether it meets that target. */
 export interface Row {
   /** The part of the project, such as `broadcast`. */
   readonly area: string;
   readonly figure: string;
   readonly value: number;
   readonly unit: string;
-  /** Such as `<= 2.8`. */
+  /** The target as text, such as `<= 2.8`. */
   readonly target: string;
-  /** Where the target comes from: a peer, a limit, a published number. */
+  /** The origin of the target, such as another tool or a published number. */
   readonly peer: string;
   readonly pass: boolean;
 }
@@ -28,7 +28,7 @@ export function atLeast(limit: number, row: Measured): Row {
   return { ...row, target: `>= ${limit}`, pass: row.value >= limit };
 }
 
-/** A figure for orientation: there is nothing it must reach. */
+/** Creates a row that is only informative and always passes. */
 export function noTarget(row: Measured): Row {
   return { ...row, target: "-", pass: true };
 }

@@ -1,5 +1,5 @@
 /**
- * What several benches want of a run.
+ * Helpers for benchmarks that inspect a run.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import {
 } from "../workbench/cluster/network/journal.ts";
 import { type TestResult } from "../workbench/store/test_result.ts";
 
-/** @throws {Error} the run was not valid */
+/** Returns the result of a valid run, and throws for any other verdict. */
 export function valid<R extends Pick<TestResult, "valid" | "explanation">>(
   result: R,
 ): R {
@@ -17,7 +17,7 @@ export function valid<R extends Pick<TestResult, "valid" | "explanation">>(
   return result;
 }
 
-/** Messages per second of the busiest node, services aside. */
+/** Returns the messages per second of the busiest node, excluding services. */
 export function busiestNode(journal: Journal, seconds: number): number {
   const counts = new Map<string, number>();
   for (const { time, type, packet } of journal.events) {

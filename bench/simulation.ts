@@ -1,6 +1,6 @@
 /**
- * How fast the simulation is: fly.io's commands under virtual time, from the
- * first operation's generation to the verdict, on one core.
+ * Measures simulation speed on one core, by running fly.io's commands under
+ * virtual time from the first operation to the verdict.
  *
  * @module
  */
@@ -19,18 +19,21 @@ import { valid } from "./runs.ts";
 const area = "simulation";
 const peer = "own target";
 
-/** The first run warms up the compiler; of all, the fastest counts. */
+/**
+ * The number of runs. The first warms up the JIT compiler, and the fastest
+ * counts.
+ */
 const RUNS = 4;
 
 export interface Measured {
-  /** Of this machine's time, or of a core's if the machine has other work. */
+  /** The wall time, or the CPU time if the machine is busy, in ms. */
   readonly ms: number;
-  /** What the same run takes as processes. */
+  /** The duration of the same run in real time, in ms. */
   readonly realTime: number;
   readonly messages: number;
 }
 
-/** Runs a program as these flags of `test` say, under virtual time. */
+/** Simulates a program with the given flags of `test`, and measures the run. */
 export async function measure(
   program: Program | WebAssembly.Module,
   flags: string,
@@ -68,7 +71,9 @@ async function measureChallenge(challenge: Challenge): Promise<Measured> {
 
 const chat = message("chat", { text: string });
 
-/** Nodes that pass on whatever they hear, besides an echo now and then. */
+/**
+ * A node program that forwards every message and also answers echo requests.
+ */
 function chatter(node: Node): void {
   node.serve("echo", {
     echo({ echo }) {
@@ -87,7 +92,7 @@ export async function* rows(): AsyncGenerator<Row> {
   const measured = new Set<string>();
   for (const challenge of challenges) {
     const { id, title, flags } = challenge;
-    if (measured.has(flags)) continue; // 5c is 5b's command
+    if (measured.has(flags)) continue; // Stages 5b and 5c have the same flags.
     measured.add(flags);
     const { ms, realTime } = await measureChallenge(challenge);
     yield atLeast(flags.includes("--rate 1000") ? 40 : 100, {
@@ -104,7 +109,7 @@ export async function* rows(): AsyncGenerator<Row> {
   );
   yield atLeast(200_000, {
     area,
-    figure: "ten nodes that pass on what they hear",
+    figure: "ten nodes that forward every message",
     value: messages / ms * 1000,
     unit: "msgs/s",
     peer,
@@ -115,20 +120,20 @@ export async function* rows(): AsyncGenerator<Row> {
   }).output();
   yield atMost(500, {
     area,
-    figure: `5c, ${RUNS} runs: most memory of the process`,
+    figure: `5c, ${RUNS} runs: peak memory`,
     value: Number(new TextDecoder().decode(stdout)),
     unit: "MB",
     peer,
   });
 }
 
-/** The most memory that this process ever had, in MB. */
+/** Returns the peak memory of this process, in MB. */
 function peakMemory(): number {
   const status = Deno.readTextFileSync("/proc/self/status");
   return Number(/VmHWM:\s*(\d+) kB/.exec(status)?.[1]) / 1000;
 }
 
-// As a process of its own: prints what 5c takes.
+// Entry point of the subprocess, which prints the peak memory of stage 5c.
 if (import.meta.main) {
   for (const challenge of challenges) {
     if (challenge.id === "5c") await measureChallenge(challenge);

@@ -1,12 +1,12 @@
 /**
- * Where the figures of others come from, for docs/data/results.md.
+ * Lists the sources of other projects' results for docs/data/results.md.
  *
  * @module
  */
 import { markdown } from "../workbench/store/table.ts";
 import { type Published, published } from "../workbench/workloads/published.ts";
 
-/** The table of sources, as Markdown. */
+/** Returns the table of sources as Markdown. */
 export function sources(): string {
   const all: readonly Published[] = Object.values(published);
   const rows = all.map((it) => [

@@ -1,5 +1,5 @@
 /**
- * The transactions of txn.ts: messages, latency, size of the cluster.
+ * Measures the messages and latency of txn.ts at several cluster sizes.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * The checkers as a package for npm: modules and their types, and one file with
- * all of it for pages that have no bundler.
+ * Builds the checkers as an npm package. The package contains modules, type
+ * declarations, and a single-file bundle for pages that have no bundler.
  *
  * @module
  */
@@ -19,13 +19,15 @@ import { readVersion } from "./version.ts";
 
 const root = fileURLToPath(new URL("../", import.meta.url));
 
-/** What the package offers, and what older engines need for it. */
+/** The entry point of the library. */
 const library = `${root}checkers/mod.ts`;
 const engines = `${root}viewer/older_engines.ts`;
 
 /**
- * @param folder where the package goes; what is there is lost
- * @throws {RunError} it can't be made, and why
+ * Builds the package.
+ *
+ * @param folder the output folder, whose contents are replaced
+ * @throws {RunError} if the build fails
  */
 export function buildPackage(folder: string): void {
   rmSync(folder, { recursive: true, force: true });
@@ -115,7 +117,8 @@ function manifest() {
 }
 
 function bundle(folder: string): void {
-  // Deno finds core-js by its own deno.json, not by the package's.
+  // Deno resolves core-js through the project's deno.json, so the entry is
+  // here.
   const entry = `${root}package/entry.ts`;
   const complaint = writeBundle(entry, `${folder}/bundle.js`);
   if (complaint === undefined) return;

@@ -1,5 +1,6 @@
 /**
- * `dist/`: all commands, the node library and the checkers, for Node.js and Deno.
+ * Builds `dist/`, which has the commands, the node library and the checkers for
+ * Node.js and Deno.
  *
  * @module
  */
@@ -23,7 +24,11 @@ const root = fileURLToPath(new URL("../", import.meta.url));
 const dist = `${root}dist`;
 const pages = ["report", "runs", "app", "editor", "worker"] as const;
 
-/** @throws {RunError} it can't be made, and why */
+/**
+ * Builds `dist/`.
+ *
+ * @throws {RunError} if the build fails
+ */
 export function buildGlomers(): void {
   rmSync(dist, { recursive: true, force: true });
   bundleCommands();
@@ -40,7 +45,7 @@ export function buildGlomers(): void {
   describeForJsr();
 }
 
-/** What `deno publish` in that folder wants. */
+/** Writes the files that `deno publish` requires in `dist/`. */
 function describeForJsr(): void {
   const { version, license }: Readonly<Record<string, string>> = JSON.parse(
     readFileSync(`${root}package.json`, "utf8"),
@@ -50,7 +55,9 @@ function describeForJsr(): void {
   writeFileSync(`${dist}/deno.json`, `${JSON.stringify(config, null, 2)}\n`);
 }
 
-/** One file for each entry, and what they share in further ones beside them. */
+/**
+ * Bundles each entry point into one file, with shared code in separate chunks.
+ */
 function bundleCommands(): void {
   const entries = readdirSync(`${root}package/entries`)
     .map((name) => `package/entries/${name}`);
@@ -75,7 +82,10 @@ function bundleCommands(): void {
   throw new RunError(`The package can't be bundled: ${stderr}`);
 }
 
-/** The oldest Node.js has no `using`, no `Deno`, and lacks some methods. */
+/**
+ * Adapts a bundle to the oldest supported Node.js, which lacks `using`, the
+ * `Deno` global and some built-in methods.
+ */
 function forNode(name: string, code: string): string {
   const { outputText } = ts.transpileModule(code.replace(/^#!.*\n/, ""), {
     compilerOptions: {
@@ -83,19 +93,19 @@ function forNode(name: string, code: string): string {
       target: ts.ScriptTarget.ES2022,
     },
   });
-  // What stands in for Deno must not wait for itself.
+  // The Deno shim must not import itself.
   const isBelow = name === "deno.js" || !/\bDeno\./.test(outputText);
   if (isBelow && !isEntry(name)) return outputText;
   const first = name === "glomers.js" ? "#!/usr/bin/env node\n" : "";
   return `${first}import { Deno } from "./deno.js";\n${outputText}`;
 }
 
-/** Whether somebody begins with it, and needs what older engines lack. */
+/** Returns whether a file is an entry point, which must load the polyfills. */
 const isEntry = (name: string) =>
   name !== "deno.js" &&
   existsSync(`${root}package/entries/${name.replace(/js$/, "ts")}`);
 
-/** What is imported, by the names that package.json gives it. */
+/** The modules that package.json exports. */
 const libraries = [
   "lib/maelstrom.ts",
   "checkers/mod.ts",

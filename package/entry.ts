@@ -1,5 +1,5 @@
 /**
- * What the package's modules are made from.
+ * The entry point from which the checkers package is bundled.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The command `npm`: makes a package for npm of the checkers.
+ * Implements `deno task npm`, which builds the checkers as an npm package.
  *
  * @module
  */

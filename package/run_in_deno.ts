@@ -1,5 +1,6 @@
 /**
- * Goes on in Deno where Node.js does not do. If there is none, npm has it.
+ * Restarts a command in Deno when Node.js cannot run it. Installs Deno from npm
+ * if necessary.
  *
  * @module
  */
@@ -16,15 +17,13 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 
-/** What is fetched, and the oldest that does. */
+/** The version of Deno to install. */
 const VERSION = "2.9.6";
 const OLDEST = [2, 9];
 
 const isWindows = process.platform === "win32";
 
-/**
- * Runs a module with all permissions in a Deno of its own, and ends as it does.
- */
+/** Runs a module in Deno with all permissions, and exits with its status. */
 export async function runInDeno(
   module: string,
   args: readonly string[],
@@ -35,7 +34,8 @@ export async function runInDeno(
     ["run", "--quiet", "--allow-all", "--no-lock", module, ...args],
     { stdio: "inherit", env: { DENO_NO_UPDATE_CHECK: "1", ...process.env } },
   );
-  // A terminal sends its signals to both: this one waits for the other.
+  // The terminal signals both processes, so ignore it here and wait for the
+  // child.
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(signal, () => child.kill(signal));
   }
@@ -54,18 +54,18 @@ function isRecent(deno: string): boolean {
     const [, major, minor] = /^deno (\d+)\.(\d+)/.exec(told)?.map(Number) ?? [];
     return major > OLDEST[0] || major === OLDEST[0] && minor >= OLDEST[1];
   } catch {
-    return false; // there is none
+    return false; // Deno is not installed.
   }
 }
 
-/** The path of the one that was fetched, now or before. */
+/** Returns the path of the cached Deno, and downloads it on first use. */
 function fetched(): string {
   const cache = process.env.XDG_CACHE_HOME || join(homedir(), ".cache");
   const folder = join(cache, "glomers");
   const deno = join(folder, `deno-${VERSION}${isWindows ? ".exe" : ""}`);
   if (existsSync(deno)) return deno;
   console.error(
-    `Simulated programs run in a sandbox, which Node.js has not. Fetching Deno ` +
+    `Simulated programs need a sandbox, which Node.js lacks. Fetching Deno ` +
       `${VERSION} from npm, once, into ${folder} ...`,
   );
   const work = join(folder, `fetch-${process.pid}`);

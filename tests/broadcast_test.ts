@@ -34,7 +34,7 @@ class Cluster extends TestCluster {
     return this.request(id, { type: "broadcast", message });
   }
 
-  /** What each node answers to a read. */
+  /** Returns the values that each node reports in a read. */
   async reads(): Promise<unknown[]> {
     const answers = this.ids.map((id) => this.request(id, { type: "read" }));
     await this.pass(1);
@@ -42,8 +42,8 @@ class Cluster extends TestCluster {
   }
 
   async assertAllRead(...messages: unknown[]) {
-    const sorted = (await this.reads()).map((it) =>
-      Array.isArray(it) ? it.toSorted() : it
+    const sorted = (await this.reads()).map((cluster) =>
+      Array.isArray(cluster) ? cluster.toSorted() : cluster
     );
     assert.deepEqual(sorted, this.ids.map(() => messages));
   }
@@ -55,33 +55,35 @@ const cluster = (nodes: number, args: readonly string[]) =>
 function script(
   name: string,
   size: number,
-  steps: (it: Cluster) => Promise<void>,
+  steps: (cluster: Cluster) => Promise<void>,
   args: readonly string[] = [],
 ) {
   Deno.test(`broadcast: ${name}`, () => steps(cluster(size, args)));
 }
 
-script("a value is at every node after two hops", 25, async (it) => {
-  await it.pass(10);
-  it.broadcast("n7", "a");
-  await it.pass(201);
-  await it.assertAllRead("a");
+script("a value reaches every node in two hops", 25, async (cluster) => {
+  await cluster.pass(10);
+  cluster.broadcast("n7", "a");
+  await cluster.pass(201);
+  await cluster.assertAllRead("a");
 });
 
-script("deep trees reach all", 700, async (it) => {
-  it.broadcast("n699", 1);
-  await it.pass(601);
-  await it.assertAllRead(1);
+script("values reach every node of a deep tree", 700, async (cluster) => {
+  cluster.broadcast("n699", 1);
+  await cluster.pass(601);
+  await cluster.assertAllRead(1);
 });
 
 script(
   "values of any JSON type, and one twice, are read once",
   3,
-  async (it) => {
-    for (const value of [1, "1", null, { a: [1] }]) it.broadcast("n1", value);
-    it.broadcast("n2", 1);
-    await it.pass(1000);
-    for (const read of await it.reads()) {
+  async (cluster) => {
+    for (const value of [1, "1", null, { a: [1] }]) {
+      cluster.broadcast("n1", value);
+    }
+    cluster.broadcast("n2", 1);
+    await cluster.pass(1000);
+    for (const read of await cluster.reads()) {
       assert(Array.isArray(read));
       assert.deepEqual(
         new Set(read.map((value) => JSON.stringify(value))),
@@ -92,11 +94,11 @@ script(
   },
 );
 
-// --------------------------------------------------------------------- poison
+// ------------------------------------------------------------ unusual requests
 
 const nested = (depth: number) => "[".repeat(depth) + "]".repeat(depth);
 
-/** JSON that has broken something somewhere. */
+/** JSON values that commonly break parsers or data structures. */
 const oddText = fc.oneof(
   fc.json({ maxDepth: 2 }),
   fc.bigInt().map(String),
@@ -127,9 +129,11 @@ const oddRuns = fc.array(
   ).map(([origin, start, values]) => `["${origin}",${start},[${values}]]`),
   { maxLength: 3 },
 ).map((runs) => `[${runs}]`);
-const oddRanges = fc.array(oddInteger, { maxLength: 5 }).map((it) => `[${it}]`);
+const oddRanges = fc.array(oddInteger, { maxLength: 5 }).map((cluster) =>
+  `[${cluster}]`
+);
 
-/** By field: often such as the node's own, but for a detail. */
+/** Unusual values for each field. Many differ only slightly from valid ones. */
 const oddFields = {
   message: oddText,
   tree: oddInteger,
@@ -138,7 +142,7 @@ const oddFields = {
   runs: oddRuns,
   have: fc.dictionary(fc.constantFrom("o", "__proto__", "n1.x"), oddRanges)
     .map((have) =>
-      `{${Object.entries(have).map(([key, it]) => `"${key}":${it}`)}}`
+      `{${Object.entries(have).map(([key, cluster]) => `"${key}":${cluster}`)}}`
     ),
 };
 const oddBody = fc.tuple(
@@ -167,20 +171,22 @@ const oddBody = fc.tuple(
     .map(([name, text]) => `,"${name}":${text}`).join(""),
 }));
 
-/** The same for equal values: nodes keep the form that they heard first. */
+/**
+ * Returns canonical texts, because each node keeps the first form that it saw.
+ */
 const texts = (values: unknown) => {
   assert(Array.isArray(values));
   return new Set(values.map(canonicalJson));
 };
 
-/** Two nodes hear of one value in two forms. */
+/** Sends the same value to two nodes with different key orders. */
 const twoForms = ['{"a":1,"b":2}', '{"b":2,"a":1}'].map((message, node) => {
   const body = { type: "broadcast", text: `,"message":${message}` };
   return [node, body] satisfies [number, typeof body];
 });
 
 for (const args of [[], ["--durable"], ["--max-wait", "0"]]) {
-  Deno.test(`broadcast ${args}: odd requests break nothing`, async () => {
+  Deno.test(`broadcast ${args}: unusual requests do not break a node`, async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(fc.tuple(fc.nat(2), oddBody), { maxLength: 20 }),
@@ -218,191 +224,217 @@ for (const args of [[], ["--durable"], ["--max-wait", "0"]]) {
   });
 }
 
-script("equal values are one, whatever their form", 3, async (it) => {
-  const values = ['{"a":1,"b":[2]}', '{"b":[2.0],"a":1}', "1", "1.0", "1e0"];
-  for (const text of ["-0", "0", ...values]) {
-    it.request("n1", `{"type":"broadcast","message":${text}}`);
-  }
-  await it.pass(1_000);
-  for (const read of await it.reads()) {
-    assert.deepEqual(texts(read), new Set(["0", '{"a":1,"b":[2]}', "1"]));
-  }
-});
+script(
+  "equal values are deduplicated regardless of their JSON form",
+  3,
+  async (cluster) => {
+    const values = ['{"a":1,"b":[2]}', '{"b":[2.0],"a":1}', "1", "1.0", "1e0"];
+    for (const text of ["-0", "0", ...values]) {
+      cluster.request("n1", `{"type":"broadcast","message":${text}}`);
+    }
+    await cluster.pass(1_000);
+    for (const read of await cluster.reads()) {
+      assert.deepEqual(texts(read), new Set(["0", '{"a":1,"b":[2]}', "1"]));
+    }
+  },
+);
 
 for (const text of ["1e400", nested(502)]) {
-  script(`${text.slice(0, 5)} is refused, nothing changes`, 3, async (it) => {
-    await it.pass(10);
-    const body = `{"type":"broadcast","message":${text}}`;
-    const { replies } = it.request("n1", body);
-    it.broadcast("n1", "next");
-    await it.pass(1_000);
-    assert.equal(replies[0]?.code, 12);
-    await it.assertAllRead("next");
-  });
+  script(
+    `${text.slice(0, 5)} is refused, nothing changes`,
+    3,
+    async (cluster) => {
+      await cluster.pass(10);
+      const body = `{"type":"broadcast","message":${text}}`;
+      const { replies } = cluster.request("n1", body);
+      cluster.broadcast("n1", "next");
+      await cluster.pass(1_000);
+      assert.equal(replies[0]?.code, 12);
+      await cluster.assertAllRead("next");
+    },
+  );
 }
 
-// -------------------------------------------------------------- faults by hand
+// ------------------------------------------------------------- injected faults
 
-script("a healed partition leaves nothing behind", 9, async (it) => {
-  it.partition(it.ids.slice(0, 4), it.ids.slice(4));
-  it.broadcast("n0", "hub's side");
-  it.broadcast("n8", "other side");
-  await it.pass(15_000);
-  const reads = await it.reads();
+script("every value spreads after a partition heals", 9, async (cluster) => {
+  cluster.partition(cluster.ids.slice(0, 4), cluster.ids.slice(4));
+  cluster.broadcast("n0", "hub's side");
+  cluster.broadcast("n8", "other side");
+  await cluster.pass(15_000);
+  const reads = await cluster.reads();
   assert.deepEqual(reads[3], ["hub's side"]);
   assert.deepEqual(reads[5], ["other side"]);
-  it.heal();
-  await it.pass(9_000);
-  await it.assertAllRead("hub's side", "other side");
+  cluster.heal();
+  await cluster.pass(9_000);
+  await cluster.assertAllRead("hub's side", "other side");
 });
 
-script("what an isolated root accepted comes out", 25, async (it) => {
-  it.partition(["n0"], it.ids.slice(1));
-  it.broadcast("n0", "a");
-  await it.pass(15_000);
-  it.heal();
-  await it.pass(9_000);
-  await it.assertAllRead("a");
-});
+script(
+  "values accepted by an isolated root eventually spread",
+  25,
+  async (cluster) => {
+    cluster.partition(["n0"], cluster.ids.slice(1));
+    cluster.broadcast("n0", "a");
+    await cluster.pass(15_000);
+    cluster.heal();
+    await cluster.pass(9_000);
+    await cluster.assertAllRead("a");
+  },
+);
 
-script("a silent root is replaced after a second or two", 25, async (it) => {
-  it.broadcast("n5", "a");
-  await it.pass(1_000);
-  it.pause("n0");
-  it.broadcast("n5", "b");
-  await it.pass(2_000);
-  const others = (await it.reads()).slice(1);
-  for (const read of others) {
-    assert(Array.isArray(read) && read.includes("b"));
-  }
-  it.resume("n0");
-  await it.pass(9_000);
-  await it.assertAllRead("a", "b");
-});
+script(
+  "a silent root is replaced after a second or two",
+  25,
+  async (cluster) => {
+    cluster.broadcast("n5", "a");
+    await cluster.pass(1_000);
+    cluster.pause("n0");
+    cluster.broadcast("n5", "b");
+    await cluster.pass(2_000);
+    const others = (await cluster.reads()).slice(1);
+    for (const read of others) {
+      assert(Array.isArray(read) && read.includes("b"));
+    }
+    cluster.resume("n0");
+    await cluster.pass(9_000);
+    await cluster.assertAllRead("a", "b");
+  },
+);
 
-script("after a detour all return to one tree", 25, async (it) => {
-  it.pause("n0");
-  for (const id of it.ids) it.broadcast(id, id);
-  await it.pass(10_000);
-  it.resume("n0");
-  it.broadcast("n0", "back");
-  await it.pass(5_000);
-  it.broadcast("n0", "on");
-  await it.pass(1_000);
-  const before = it.journal.events.length;
-  for (const id of it.ids) it.broadcast(id, `${id} again`);
-  await it.pass(500);
-  const roots = it.journal.events.slice(before)
+script("all nodes return to one tree after a failover", 25, async (cluster) => {
+  cluster.pause("n0");
+  for (const id of cluster.ids) cluster.broadcast(id, id);
+  await cluster.pass(10_000);
+  cluster.resume("n0");
+  cluster.broadcast("n0", "back");
+  await cluster.pass(5_000);
+  cluster.broadcast("n0", "on");
+  await cluster.pass(1_000);
+  const before = cluster.journal.events.length;
+  for (const id of cluster.ids) cluster.broadcast(id, `${id} again`);
+  await cluster.pass(500);
+  const roots = cluster.journal.events.slice(before)
     .filter(({ packet }) => packet.body.type === "batch")
     .map(({ packet }) => packet.body.tree);
   assert.equal(new Set(roots).size, 1);
 });
 
-script("what a dead node told one other reaches all", 5, async (it) => {
-  const others = it.ids.filter((id) => id !== "n3");
-  it.partition(["n3"], others);
-  it.broadcast("n3", "only n3 knows");
-  await it.pass(150);
-  // Nobody hears n0, which hears n3.
-  it.network.partition(
-    new Map(it.ids.map((id) => [id, new Set(id === "n0" ? [] : ["n0"])])),
-  );
-  it.broadcast("n3", "n0 knows too");
-  await it.pass(150);
-  it.kill("n3");
-  await it.pass(1_000);
-  it.heal();
-  it.start("n3");
-  await it.pass(9_000);
-  await it.assertAllRead("n0 knows too");
-});
+script(
+  "a value spreads if a node sent it to one peer before dying",
+  5,
+  async (cluster) => {
+    const others = cluster.ids.filter((id) => id !== "n3");
+    cluster.partition(["n3"], others);
+    cluster.broadcast("n3", "only n3 knows");
+    await cluster.pass(150);
+    // Messages from n0 are dropped, but n0 still receives from n3.
+    cluster.network.partition(
+      new Map(
+        cluster.ids.map((id) => [id, new Set(id === "n0" ? [] : ["n0"])]),
+      ),
+    );
+    cluster.broadcast("n3", "n0 knows too");
+    await cluster.pass(150);
+    cluster.kill("n3");
+    await cluster.pass(1_000);
+    cluster.heal();
+    cluster.start("n3");
+    await cluster.pass(9_000);
+    await cluster.assertAllRead("n0 knows too");
+  },
+);
 
-script("a repair whose answer is lost is asked for again", 9, async (it) => {
-  const others = it.ids.filter((id) => id !== "n4");
-  await it.pass(5_000);
-  it.partition(["n4"], others);
-  it.broadcast("n1", "a");
-  await it.pass(250);
-  it.heal();
-  it.broadcast("n1", "b");
-  await it.pass(350); // n4 has seen that it lacks "a", and has asked
-  it.partition(["n4"], others);
-  await it.pass(100);
-  it.heal();
-  await it.pass(1_500);
-  await it.assertAllRead("a", "b");
-});
+script(
+  "a repair request is retried if its reply is lost",
+  9,
+  async (cluster) => {
+    const others = cluster.ids.filter((id) => id !== "n4");
+    await cluster.pass(5_000);
+    cluster.partition(["n4"], others);
+    cluster.broadcast("n1", "a");
+    await cluster.pass(250);
+    cluster.heal();
+    cluster.broadcast("n1", "b");
+    await cluster.pass(350); // n4 has noticed that "a" is missing and requested it.
+    cluster.partition(["n4"], others);
+    await cluster.pass(100);
+    cluster.heal();
+    await cluster.pass(1_500);
+    await cluster.assertAllRead("a", "b");
+  },
+);
 
-script("after a loss the next is repaired sooner", 9, async (it) => {
-  const others = it.ids.filter((id) => id !== "n4");
+script("repairs are faster after the first loss", 9, async (cluster) => {
+  const others = cluster.ids.filter((id) => id !== "n4");
   for (let i = 0; i < 10; i++) {
-    it.partition(["n4"], others);
-    it.broadcast("n1", i);
-    await it.pass(300);
-    it.heal();
-    // The first time nobody looks for losses yet.
-    await it.pass(i === 0 ? 8_000 : 2_500);
-    await it.assertAllRead(...Array.from({ length: i + 1 }, (_, n) => n));
+    cluster.partition(["n4"], others);
+    cluster.broadcast("n1", i);
+    await cluster.pass(300);
+    cluster.heal();
+    // The first loss takes longer, because no node is checking for gaps yet.
+    await cluster.pass(i === 0 ? 8_000 : 2_500);
+    await cluster.assertAllRead(...Array.from({ length: i + 1 }, (_, n) => n));
   }
 });
 
-Deno.test("broadcast: a node whose timers are late tells what it knows", async () => {
+Deno.test("broadcast: a node whose timers fire late still sends its values", async () => {
   let areLate = false;
-  const it = new Cluster((node: Node) => {
+  const cluster = new Cluster((node: Node) => {
     const every = node.every.bind(node);
     node.every = (ms, task) =>
       every(ms, () => areLate && node.id === "n0" ? undefined : task());
     broadcast(node);
   }, { nodes: 5, latency: 100 });
-  await it.pass(3_000);
-  it.partition(["n0"], it.ids.slice(1));
-  it.broadcast("n0", "a");
-  areLate = true; // as when its clock is set back
-  await it.pass(300);
-  it.heal();
-  await it.pass(9000);
-  await it.assertAllRead("a");
+  await cluster.pass(3_000);
+  cluster.partition(["n0"], cluster.ids.slice(1));
+  cluster.broadcast("n0", "a");
+  areLate = true; // This happens when the clock is set back.
+  await cluster.pass(300);
+  cluster.heal();
+  await cluster.pass(9000);
+  await cluster.assertAllRead("a");
 });
 
 const patient = ["--max-wait", "3000"];
 
 script(
-  "the last batch of patient nodes is repaired as soon as any",
+  "a long --max-wait does not delay the repair of the last batch",
   9,
-  async (it) => {
-    await it.pass(10);
-    it.partition(["n4"], it.ids.filter((id) => id !== "n4"));
-    it.broadcast("n1", "a");
-    await it.pass(1_000);
-    it.heal();
-    await it.pass(5_000);
-    await it.assertAllRead("a");
+  async (cluster) => {
+    await cluster.pass(10);
+    cluster.partition(["n4"], cluster.ids.filter((id) => id !== "n4"));
+    cluster.broadcast("n1", "a");
+    await cluster.pass(1_000);
+    cluster.heal();
+    await cluster.pass(5_000);
+    await cluster.assertAllRead("a");
   },
   patient,
 );
 
 script(
-  "a value's turn comes, however often others send before it",
+  "a value is not starved by peers that keep sending earlier",
   9,
-  async (it) => {
-    await it.pass(10);
+  async (cluster) => {
+    await cluster.pass(10);
     for (let i = 0; i < 3; i++) {
-      it.kill("n5");
-      it.start("n5");
-      await it.pass(10);
-      it.broadcast("n5", `n5 sends at once, ${i}`); // it knows of no batch
-      await it.pass(500);
-      if (i === 0) it.broadcast("n1", "a");
-      await it.pass(1_500);
+      cluster.kill("n5");
+      cluster.start("n5");
+      await cluster.pass(10);
+      cluster.broadcast("n5", `n5 sends at once, ${i}`); // n5 has seen no batch yet.
+      await cluster.pass(500);
+      if (i === 0) cluster.broadcast("n1", "a");
+      await cluster.pass(1_500);
     }
-    for (const read of await it.reads()) {
+    for (const read of await cluster.reads()) {
       assert(Array.isArray(read) && read.includes("a"));
     }
   },
   patient,
 );
 
-Deno.test("broadcast: 3d and 3e at once, without faults", async () => {
+Deno.test("broadcast: one fault-free run meets the limits of both 3d and 3e", async () => {
   const { valid, net, journal } = await workload("economy");
   assert.equal(valid, true);
   assert(Number(net.servers.msgsPerOp) < 2.9, `${net.servers.msgsPerOp}`);
@@ -412,8 +444,8 @@ Deno.test("broadcast: 3d and 3e at once, without faults", async () => {
   assert.equal(digests.length, 0, "nothing is lost");
 });
 
-Deno.test("broadcast: in a deep tree one root speaks, and few values go up twice", async () => {
-  // As deep as the tree of 1,600 nodes.
+Deno.test("broadcast: a deep tree has one active root and few duplicate values", async () => {
+  // A fan-out of 3 makes this tree as deep as one with 1,600 nodes.
   const { journal } = await workload("deep", "--", "--fan-out", "3");
   const sent = journal.events.filter(({ type }) => type === "send")
     .map(({ packet }) => packet.body);
@@ -428,7 +460,7 @@ Deno.test("broadcast: in a deep tree one root speaks, and few values go up twice
   );
 });
 
-Deno.test("broadcast: lowest latency is one hop", async () => {
+Deno.test("broadcast: the lowest latency is one hop", async () => {
   const { valid, workload: check } = await workload(
     "direct",
     "--delivery",
@@ -489,7 +521,7 @@ const faults = {
   ],
 };
 
-Deno.test("broadcast: --durable loses nothing to kills either", async () => {
+Deno.test("broadcast: --durable loses no value when nodes are killed", async () => {
   for (const seed of triedOf(["a", "b", "c"])) {
     const { valid, explanation } = await workload(
       seed,
@@ -518,7 +550,7 @@ Deno.test("broadcast: --durable loses nothing to kills either", async () => {
   }
 });
 
-Deno.test("broadcast: --durable, restarted nodes are complete in 10 s", async () => {
+Deno.test("broadcast: with --durable, restarted nodes catch up within 10 s", async () => {
   for (const seed of triedOf(["a", "b", "c"])) {
     const { valid, explanation } = await workload(
       seed,
@@ -543,8 +575,8 @@ Deno.test("broadcast: --durable, restarted nodes are complete in 10 s", async ()
   }
 });
 
-Deno.test("broadcast: --durable, a lost reply costs a restart a second", async () => {
-  for (const seed of triedOf(["d/1", "d/2", "d/3"])) { // d/1 took longer than 10 s
+Deno.test("broadcast: with --durable, a lost reply delays recovery by only a second", async () => {
+  for (const seed of triedOf(["d/1", "d/2", "d/3"])) {
     const { valid, explanation } = await workload(
       seed,
       "--node-count",
@@ -570,7 +602,7 @@ Deno.test("broadcast: --durable, a lost reply costs a restart a second", async (
   }
 });
 
-Deno.test("broadcast: patient nodes are equal in 10 s too", async () => {
+Deno.test("broadcast: nodes with a long --max-wait also converge within 10 s", async () => {
   for (const seed of triedOf(["a", "b", "c", "d", "e", "f"])) {
     const { valid, explanation } = await workload(
       seed,

@@ -27,7 +27,7 @@ for (const workload of ["g-counter", "pn-counter"]) {
   });
 }
 
-Deno.test("counter: at most one message between servers an operation", async () => {
+Deno.test("counter: an operation needs at most one message between servers", async () => {
   const result = await run(
     1,
     "-w g-counter --node-count 3 --rate 100 --time-limit 20 --nemesis partition",
@@ -39,18 +39,18 @@ Deno.test("counter: at most one message between servers an operation", async () 
   );
 });
 
-Deno.test("counter: a peer that shows old sums is told again", async () => {
-  const it = new TestCluster(counter, { nodes: 2, latency: 10 });
-  await it.ready();
+Deno.test("counter: sums are sent again to a peer that reports old ones", async () => {
+  const cluster = new TestCluster(counter, { nodes: 2, latency: 10 });
+  await cluster.ready();
   for (let sum = 1; sum <= 5; sum++) {
-    it.partition(["n0"], ["n1"]);
-    it.request("n0", { type: "add", delta: 1 });
-    await it.pass(700); // it told its peer in vain
-    it.heal();
-    it.send("n1", "n0", { type: "gossip", sums: {} });
-    await it.pass(400);
-    const { replies } = it.request("n1", { type: "read" });
-    await it.pass(1);
+    cluster.partition(["n0"], ["n1"]);
+    cluster.request("n0", { type: "add", delta: 1 });
+    await cluster.pass(700); // The update to the peer is lost.
+    cluster.heal();
+    cluster.send("n1", "n0", { type: "gossip", sums: {} });
+    await cluster.pass(400);
+    const { replies } = cluster.request("n1", { type: "read" });
+    await cluster.pass(1);
     assert.equal(replies[0]?.value, sum);
   }
 });

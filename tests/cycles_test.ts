@@ -1,27 +1,26 @@
 /**
- * The house stands on levels: a module imports what lies on its own level or
- * below it, and none imports itself by way of others. So each can be read after
- * those below it.
+ * Checks the layering of the code. A module may import only from its own layer
+ * or a lower one, and there are no import cycles.
  */
 import assert from "node:assert/strict";
 import { importsOf, modulesBelow } from "./support/modules.ts";
 
 /**
- * The parts of each level from the lowest up, by how the paths of their files
- * begin. The longest one counts, so a folder's door is above its parts.
+ * The path prefixes of each layer, lowest first. The longest matching prefix
+ * wins, so a folder's entry point can be above the rest of the folder.
  */
 const levels = {
-  "what a node needs": ["lib/", "lib/blocks/", "lib/maelstrom.ts"],
+  "node library": ["lib/", "lib/blocks/", "lib/maelstrom.ts"],
   "programs": ["", "beyond/", "lessons/"],
-  "judges of histories": [
+  "checkers": [
     "checkers/",
     "checkers/formats/",
     "checkers/normalize/",
     "checkers/models/",
     "checkers/mod.ts",
   ],
-  "what draws a run": ["viewer/"],
-  "what runs clusters": [
+  "viewer": ["viewer/"],
+  "workbench": [
     "workbench/cluster/",
     "workbench/workloads/",
     "workbench/store/",
@@ -36,29 +35,29 @@ const levels = {
 };
 const parts = Object.values(levels).flat();
 
-/** How far up a module is. */
+/** Returns the position of a module in the layer order. */
 function heightOf(path: string): number {
   const lengths = parts.map((it) => path.startsWith(it) ? it.length : -1);
   return lengths.indexOf(Math.max(...lengths));
 }
 
-/** Whether it is no package. */
+/** Returns whether an import refers to a project file rather than a package. */
 const isOurs = (path: string) => /\.tsx?$/.test(path);
 
 type Imports = ReadonlyMap<string, readonly string[]>;
 
-/** A sentence for each import that runs upwards. */
+/** Returns an error message for each import from a higher layer. */
 const upwards = (imports: Imports): string[] =>
   [...imports].flatMap(([path, targets]) =>
     targets.filter((it) => isOurs(it) && heightOf(it) > heightOf(path)).map((
       target,
     ) =>
-      `${path} imports ${target}, which is above it: move what both need ` +
-      `down, or let ${target} hand it over.`
+      `${path} imports ${target}, which is in a higher layer. Move the ` +
+      `shared code down, or have ${target} pass it in.`
     )
   );
 
-/** A way from a module back to itself. */
+/** Returns an import cycle, or an empty list if there is none. */
 function cycle(imports: Imports): string[] {
   const done = new Set<string>();
   const visit = (path: string, way: readonly string[]): string[] => {
@@ -88,7 +87,7 @@ const imports: Imports = new Map(
   ours.flatMap(modulesBelow).map((path) => [path, importsOf(path)]),
 );
 
-Deno.test("modules: none imports what is above it", () => {
+Deno.test("modules: no module imports from a higher layer", () => {
   const lower = [...imports].filter(([path]) =>
     !/^(package|bench)\//.test(path)
   );
@@ -96,21 +95,21 @@ Deno.test("modules: none imports what is above it", () => {
   assert.deepEqual(upwards(new Map(lower)), []);
 });
 
-Deno.test("modules: an import that runs upwards is told in a sentence", () => {
+Deno.test("modules: an import from a higher layer is reported", () => {
   const lab = new Map([["viewer/a.ts", ["lib/node.ts", "lab/b.ts"]]]);
   assert.deepEqual(upwards(lab), [
-    "viewer/a.ts imports lab/b.ts, which is above it: move what both " +
-    "need down, or let lab/b.ts hand it over.",
+    "viewer/a.ts imports lab/b.ts, which is in a higher layer. Move the " +
+    "shared code down, or have lab/b.ts pass it in.",
   ]);
   const door = new Map([["lib/node.ts", ["lib/maelstrom.ts"]]]);
   assert.equal(upwards(door).length, 1);
 });
 
-Deno.test("modules: none imports itself by way of others, not even for types", () => {
+Deno.test("modules: there are no import cycles, even for types", () => {
   assert.deepEqual(cycle(imports), []);
 });
 
-Deno.test("modules: two that import each other would be found", () => {
+Deno.test("modules: a cycle of two modules is detected", () => {
   const imports = new Map([["a", ["b"]], ["b", ["c"]], ["c", ["b"]]]);
   assert.deepEqual(cycle(imports), ["b", "c", "b"]);
 });

@@ -16,7 +16,7 @@ Deno.test("echo: every request is answered at once, even during partitions", asy
   assert.equal(result.net.servers.msgsPerOp, 0);
 });
 
-Deno.test("echo: the refusal of a value that cannot be preserved gives the reason", async (t) => {
+Deno.test("echo: a value that cannot be preserved is rejected with the reason", async (t) => {
   const cluster = new TestCluster(echo, { nodes: 1 });
   await cluster.ready();
   const refusal = async (body: string) =>

@@ -11,13 +11,13 @@ const folder = new URL("golden/", import.meta.url);
 const files = [...Deno.readDirSync(folder)].map(({ name }) => name).toSorted();
 
 for (const file of files) {
-  Deno.test(`golden: ${file} is what happens`, async () => {
+  Deno.test(`golden: the run matches ${file}`, async () => {
     const path = new URL(file, folder);
     assertFileText(path, await play(await Deno.readTextFile(path)));
   });
 }
 
-Deno.test("golden: who loses a message, and who has to wait for it, is told", async () => {
+Deno.test("golden: a trace marks lost and delayed messages", async () => {
   const played = await play(`cluster txn.ts nodes=3 latency=10
 skip 500
 drop n0 -> n1 delta
@@ -40,7 +40,7 @@ advance 50
   assert.match(played, /n0 -> n1 {2}delta .* \(lost: cut off\)$/m);
 });
 
-Deno.test("golden: a line that is no command is named", async () => {
+Deno.test("golden: an invalid command is reported with its line number", async () => {
   await assert.rejects(
     play("cluster echo.ts\n\n# a\nfly n0"),
     new SyntaxError("line 4: fly n0: no such command"),

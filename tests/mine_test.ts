@@ -1,4 +1,6 @@
-/** The folder for users' own files, which the project leaves alone. */
+/**
+ * Tests that the project's checks ignore `mine/`, the folder for users' files.
+ */
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { dirname } from "node:path";
@@ -7,12 +9,12 @@ import { TRIES_ALL } from "./support/tries.ts";
 
 const root = fileURLToPath(new URL("../", import.meta.url));
 
-/** A file whose types, format and style are wrong, and a test that fails. */
+/** A file with type, format and lint errors, and a failing test. */
 const careless = `export const n: number   = "1"; debugger
 Deno.test("this fails", () => { throw new Error("it was run") })
 `;
 
-/** What settings name: most of it stands for itself in an empty file each. */
+/** The files to copy. Other files that the settings name are created empty. */
 const copied = [
   "deno.json",
   "deno.lock",
@@ -44,7 +46,10 @@ const files = {
   "mine/careless_test.ts": careless,
 };
 
-/** A small copy of the project; given what runs Deno there. */
+/**
+ * Creates a minimal copy of the project, and passes on a function that runs
+ * Deno in it.
+ */
 async function withProject(
   test: (
     deno: (...args: string[]) => Promise<{ success: boolean; text: string }>,
@@ -72,7 +77,7 @@ async function withProject(
   }
 }
 
-Deno.test("mine/: a file there is checked and tested when it is named", () =>
+Deno.test("mine/: a file is checked and tested when it is named explicitly", () =>
   withProject(async (deno) => {
     const tested = await deno("test", "--no-check", "mine/right_test.ts");
     assert.ok(tested.success, tested.text);
@@ -87,7 +92,7 @@ Deno.test("mine/: a file there is checked and tested when it is named", () =>
     assert.match(failed.text, /it was run/);
   }));
 
-Deno.test("mine/: the project's own checks leave it alone", () =>
+Deno.test("mine/: the project's own checks ignore the folder", () =>
   withProject(async (deno) => {
     for (
       const args of [

@@ -1,10 +1,11 @@
 /**
- * No request, however odd, breaks a script: arbitrary JSON goes to every handler,
- * of clients' and of peers' messages alike, and then normal requests must get
- * right answers on all nodes. What was acknowledged must be there as it was sent.
+ * Checks that unusual requests cannot break a solution. Every handler, for
+ * clients and for peers, receives arbitrary JSON. Afterward, every node must
+ * still answer normal requests correctly and return acknowledged values
+ * unchanged.
  *
- * A peer is the same program: what it sends has the right form, or none at all.
- * Well-formed lies are not among the faults that a script promises to bear.
+ * Peer messages are either correct or malformed. The solutions do not tolerate
+ * Byzantine faults, so well-formed but false messages are not generated.
  */
 import fc from "fast-check";
 import assert from "node:assert/strict";
@@ -28,7 +29,7 @@ import { copyJson, stringifyJson } from "../checkers/util/json.ts";
 import { TestCluster } from "../workbench/testing.ts";
 import { tries } from "./support/tries.ts";
 
-// ------------------------------------------------------------------- odd JSON
+// --------------------------------------------------------------- unusual JSON
 
 const leaves = [
   "null",
@@ -70,7 +71,7 @@ const deep = [100, 199, 499, 600, 1200].flatMap((depth) => [
   '{"a":'.repeat(depth) + "1" + "}".repeat(depth),
 ]);
 
-/** JSON as text: some of it no value in JavaScript stands for. */
+/** Arbitrary JSON text, including numbers that JavaScript cannot represent. */
 const { anything } = fc.letrec<{ anything: string; key: string }>((tie) => ({
   key: fc.oneof(
     fc.constantFrom(...keys, '"\\ud800"', '"toString"'),
@@ -95,7 +96,7 @@ const { anything } = fc.letrec<{ anything: string; key: string }>((tie) => ({
   ),
 }));
 
-/** What a field may be so that the request has a chance. */
+/** Plausible values for each field, so that some requests are accepted. */
 const likely: Readonly<Record<string, fc.Arbitrary<string>>> = {
   delta: fc.constantFrom("1", "-5", "9007199254740991", "9007199254740993"),
   key: fc.constantFrom(...keys),
@@ -112,7 +113,9 @@ const likely: Readonly<Record<string, fc.Arbitrary<string>>> = {
   ).map((ops) => `[${ops}]`),
 };
 
-/** A request as the text of a body without its end and `msg_id`. */
+/**
+ * Generates the text of a request body, without `msg_id` or the closing brace.
+ */
 function requestOf(type: string, { fields = [] }: Shape<unknown>) {
   const values = fields.map((field) =>
     fc.option(
@@ -135,7 +138,7 @@ function requestOf(type: string, { fields = [] }: Shape<unknown>) {
   );
 }
 
-/** What no field of a peer's message ever is. */
+/** Values that are invalid in every field of a peer message. */
 const never = fc.constantFrom(
   "null",
   "true",
@@ -151,14 +154,14 @@ const never = fc.constantFrom(
 
 type Step =
   | { readonly do: "ask"; readonly body: string }
-  /** The n-th message between nodes so far, with one field that is odd. */
+  /** A copy of the nth message between nodes, with one field corrupted. */
   | {
     readonly do: "tell";
     readonly n: number;
     readonly field: number;
     readonly value: string | null;
   }
-  /** A message that nodes send each other, from nothing. */
+  /** A peer message of a known type with an arbitrary body. */
   | { readonly do: "invent"; readonly n: number; readonly body: string }
   | { readonly do: "pass"; readonly ms: number };
 
@@ -216,7 +219,7 @@ class Cluster extends TestCluster {
     super(program, { nodes: 3, args });
   }
 
-  /** Sends what an odd client says. */
+  /** Sends raw request text from a client. */
   ask(id: string, text: string): void {
     const { replies } = this.request(id, `${text}}`, "c9");
     const { body } = parseMessage(
@@ -225,7 +228,7 @@ class Cluster extends TestCluster {
     this.odd.push({ request: body, replies });
   }
 
-  /** Messages that nodes send each other, requests and others. */
+  /** Returns the bodies of the messages that nodes have sent each other. */
   spoken(): Body[] {
     return this.journal.events.flatMap(({ type, packet }) =>
       type === "send" && packet.src.startsWith("n") &&
@@ -255,7 +258,7 @@ class Cluster extends TestCluster {
     this.send(src, id, `{${text}}`);
   }
 
-  /** A normal request; its reply must come. */
+  /** Sends a normal request and requires a reply. */
   async get(id: string, body: Body): Promise<Body> {
     const { replies } = this.request(id, body);
     for (let i = 0; i < 100 && replies.length === 0; i++) await this.pass(50);
@@ -269,7 +272,10 @@ class Cluster extends TestCluster {
   }
 }
 
-/** The same for equal values, and what no JSON stands for is no JSON. */
+/**
+ * Returns canonical text for a value. Non-JSON values get text that is not
+ * valid JSON.
+ */
 function textOf(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value !== "object" || value === null) return `${value}`;
@@ -286,7 +292,7 @@ function assertAlike(all: readonly unknown[], what: string): void {
   }
 }
 
-/** Odd requests of a type that were acknowledged. */
+/** Returns the unusual requests of one type that were acknowledged. */
 const acknowledged = (it: Cluster, type: string) =>
   it.odd.filter(({ request, replies }) =>
     request.type === type &&
@@ -300,9 +306,9 @@ interface Case {
   readonly workload: Workload;
   readonly program: Program;
   readonly args?: readonly string[];
-  /** Normal requests, right after the start, so that nodes speak. */
+  /** Sends normal requests first, so that nodes exchange messages. */
   warmUp?(it: Cluster): Promise<void>;
-  /** Normal requests, and whether they are answered rightly. */
+  /** Sends normal requests and checks the replies. */
   check(it: Cluster): Promise<void>;
 }
 
@@ -381,7 +387,8 @@ const cases: readonly Case[] = [
       );
       await it.pass(15_000);
       const odd = acknowledged(it, "add").map(({ request }) => request.element);
-      // What `never` has of a well-formed state: a peer is believed.
+      // Some `never` values form a well-formed state, which a node accepts from
+      // a peer.
       const others = (texts: readonly string[]) =>
         texts.filter((it) => it !== "[[null]]").sort();
       const expected = new Set(["first", ...own, ...odd].map(textOf));
@@ -394,7 +401,7 @@ const cases: readonly Case[] = [
       assert.deepEqual(
         others(texts[0]),
         others([...expected]),
-        "an element is lost, made up, or there twice",
+        "an element is lost, unexpected or duplicated",
       );
     },
   },
@@ -492,7 +499,7 @@ const cases: readonly Case[] = [
 ];
 
 for (const { name, workload, program, args = [], warmUp, check } of cases) {
-  Deno.test(`odd requests: nothing that anyone says breaks ${name}`, async () => {
+  Deno.test(`odd requests: arbitrary messages do not break ${name}`, async () => {
     await fc.assert(
       fc.asyncProperty(steps(workload), async (steps) => {
         const it = new Cluster(program, args);

@@ -1,4 +1,7 @@
-/** `run.sh` as a person runs it, with stand-ins for what it would download. */
+/**
+ * Tests `run.sh` as users run it, with fakes for the programs that it
+ * downloads.
+ */
 import assert from "node:assert/strict";
 import { join, resolve } from "node:path";
 import { maintainerCommands } from "../workbench/cli/command_table.ts";
@@ -9,7 +12,7 @@ import { lineIn } from "./support/processes.ts";
 const ROOT = resolve(import.meta.dirname ?? "", "..");
 const SYSTEM = "/usr/bin:/bin";
 
-/** Where Deno keeps what it has downloaded already. */
+/** Deno's cache folder. */
 const { denoDir: DENO_DIR }: { denoDir: string } = JSON.parse(
   new TextDecoder().decode(
     new Deno.Command(Deno.execPath(), { args: ["info", "--json"] })
@@ -26,7 +29,7 @@ interface Ended {
 interface Machine {
   /** An empty folder, deleted after the test. */
   readonly folder: string;
-  /** Makes an executable in the folder. */
+  /** Creates an executable script in the folder. */
   script(name: string, text: string): Promise<string>;
 }
 
@@ -39,7 +42,7 @@ async function withMachine(test: (machine: Machine) => Promise<void>) {
       folder,
       async script(name, text) {
         const path = join(folder, name);
-        await Deno.remove(path).catch(() => {}); // never through a link
+        await Deno.remove(path).catch(() => {}); // Do not write through a symlink.
         await Deno.writeTextFile(path, text, { mode: 0o755 });
         return path;
       },
@@ -49,7 +52,10 @@ async function withMachine(test: (machine: Machine) => Promise<void>) {
   }
 }
 
-/** A command with the stand-ins first on PATH, and no environment besides. */
+/**
+ * Creates a command with the fakes first on PATH and an otherwise empty
+ * environment.
+ */
 function command(
   { folder }: Machine,
   file: string,
@@ -83,7 +89,7 @@ const runSh = (
   env?: Record<string, string>,
 ) => output(command(machine, join(ROOT, "run.sh"), args, env));
 
-Deno.test("run.sh: what it does not know gets one sentence and exit 2", () =>
+Deno.test("run.sh: an unknown argument prints one sentence and exits with 2", () =>
   withMachine(async (machine) => {
     const messages: string[] = [];
     for (
@@ -110,7 +116,7 @@ Deno.test("run.sh: help names every challenge and exits 0", () =>
     }
   }));
 
-Deno.test("run.sh: help names every command that it has", () =>
+Deno.test("run.sh: help lists every command", () =>
   withMachine(async (machine) => {
     const { out } = await runSh(machine, ["help"]);
     const script = (await Deno.readTextFile(join(ROOT, "run.sh")))
@@ -125,7 +131,7 @@ Deno.test("run.sh: help names every command that it has", () =>
     for (const name of names) assert.ok(out.includes(`/run.sh ${name} `), name);
   }));
 
-Deno.test("run.sh: what it prints to be typed again begins as it was called", () =>
+Deno.test("run.sh: suggested commands use the path by which the script was called", () =>
   withMachine(async (machine) => {
     const run = join(ROOT, "run.sh");
     const program = join(ROOT, "tests/nodes/forgetful.ts");
@@ -148,15 +154,15 @@ Deno.test("run.sh: what it prints to be typed again begins as it was called", ()
     );
   }));
 
-Deno.test("run.sh: a challenge is run for real, and a valid one exits 0", () =>
+Deno.test("run.sh: a valid challenge runs as real processes and exits with 0", () =>
   withMachine(async (machine) => {
     const { code, out, err } = await runSh(machine, ["1", "--time-limit", "1"]);
     assert.equal(code, 0, out + err);
     assert.match(out, /^1 +Echo +valid +\d+ +0\.00/m);
-    assert.ok(!out.includes("\x1b"), "colour is for terminals only");
+    assert.ok(!out.includes("\x1b"), "color is for terminals only");
   }));
 
-Deno.test("run.sh: --bin judges another program, and says what is wrong", () =>
+Deno.test("run.sh: --bin tests another program and explains its failure", () =>
   withMachine(async (machine) => {
     const bin = await machine.script("mute", "#!/bin/sh\nexit 7\n");
     const args = ["1", "--bin", bin, "--time-limit", "1"];
@@ -172,7 +178,7 @@ Deno.test("run.sh: --bin judges another program, and says what is wrong", () =>
     assert.equal(json.stories[0].id, json.challenges[0].stories[0].id);
   }));
 
-Deno.test("run.sh: a missing folder for temporary files is no fault of a node's", () =>
+Deno.test("run.sh: a missing temporary folder is not blamed on the node", () =>
   withMachine(async (machine) => {
     const { code, err } = await runSh(machine, ["1"], { TMPDIR: "/no/folder" });
     assert.equal(code, 2);
@@ -213,7 +219,7 @@ echo '{:stats {:count 42}, :net {:servers {:msgs-per-op 2.5}},
              :valid? ${valid}}, :valid? ${valid}}' >store/latest/results.edn
 `;
 
-Deno.test("run.sh: --maelstrom runs the same command there, in the same table", () =>
+Deno.test("run.sh: --maelstrom runs the challenge on Maelstrom and prints the same table", () =>
   withMachine(async (machine) => {
     const path = await machine.script("maelstrom", fakeMaelstrom(true));
     for (
@@ -231,7 +237,7 @@ Deno.test("run.sh: --maelstrom runs the same command there, in the same table", 
     assert.equal(args, line + line);
   }));
 
-Deno.test("run.sh: an invalid verdict of Maelstrom's is shown and exits 1", () =>
+Deno.test("run.sh: an invalid verdict from Maelstrom is shown and exits with 1", () =>
   withMachine(async (machine) => {
     const path = await machine.script("maelstrom", fakeMaelstrom(false));
     const { code, out } = await runSh(machine, ["3a", "--maelstrom", path]);
@@ -240,7 +246,7 @@ Deno.test("run.sh: an invalid verdict of Maelstrom's is shown and exits 1", () =
     assert.match(out, /lost: \[9\]/);
   }));
 
-Deno.test("run.sh: a Maelstrom that leaves no results is quoted", () =>
+Deno.test("run.sh: Maelstrom's output is shown if it writes no results", () =>
   withMachine(async (machine) => {
     const text = "#!/bin/sh\necho 'java: not found' >&2\nexit 127\n";
     const path = await machine.script("maelstrom", text);
@@ -251,7 +257,9 @@ Deno.test("run.sh: a Maelstrom that leaves no results is quoted", () =>
 
 // ------------------------------------------------------------ fetching Deno
 
-/** A copy of run.sh in a project that only says which Deno it runs on. */
+/**
+ * Copies run.sh into a project whose commands only print the version of Deno.
+ */
 async function copyOfProject(machine: Machine): Promise<string> {
   const project = join(machine.folder, "project");
   await Deno.mkdir(join(project, "workbench/cli"), { recursive: true });
@@ -269,7 +277,7 @@ async function copyOfProject(machine: Machine): Promise<string> {
   return join(project, "run.sh");
 }
 
-Deno.test("run.sh: without a recent Deno, npm's is fetched once, also without HOME", () =>
+Deno.test("run.sh: Deno is installed from npm once if it is missing or old, even without HOME", () =>
   withMachine(async (machine) => {
     const run = await copyOfProject(machine);
     await machine.script(
@@ -287,7 +295,7 @@ ln -s ${Deno.execPath()} node_modules/@deno/any/deno
       );
       assert.equal(code, 0, err);
       assert.match(err, message);
-      // What a script's shebang finds is the one that was fetched.
+      // Shebang lines must find the installed Deno too.
       assert.match(out, new RegExp(`^1,2 deno ${Deno.version.deno} `));
     }
     const fetched = await Deno.readTextFile(join(machine.folder, "fetched"));
@@ -296,7 +304,7 @@ ln -s ${Deno.execPath()} node_modules/@deno/any/deno
     assert.ok(!left.some(({ name }) => name.startsWith("install")));
   }));
 
-Deno.test("run.sh: every command finds the Deno that was fetched, and hears how it was called", () =>
+Deno.test("run.sh: every command gets the installed Deno and the path of the script", () =>
   withMachine(async (machine) => {
     const run = await copyOfProject(machine);
     const project = join(machine.folder, "project");
@@ -327,7 +335,7 @@ Deno.test("run.sh: every command finds the Deno that was fetched, and hears how 
     }
   }));
 
-Deno.test("run.sh: without npm, Deno's own installer is asked for that version", () =>
+Deno.test("run.sh: without npm, Deno's installer provides the pinned version", () =>
   withMachine(async (machine) => {
     const run = await copyOfProject(machine);
     for (
@@ -356,7 +364,7 @@ echo 'ln -s ${Deno.execPath()} $DENO_INSTALL/bin/deno'
     assert.match(asked, /^v\d+\.\d+\.\d+\n$/);
   }));
 
-Deno.test("run.sh: a fetch that fails ends it and leaves nothing half done", () =>
+Deno.test("run.sh: a failed download stops the script and leaves no partial files", () =>
   withMachine(async (machine) => {
     const run = await copyOfProject(machine);
     await machine.script("bin/npm", "#!/bin/sh\necho no network >&2\nexit 1\n");
@@ -367,7 +375,7 @@ Deno.test("run.sh: a fetch that fails ends it and leaves nothing half done", () 
     assert.ok(!left.some(({ name }) => name.startsWith("install")));
   }));
 
-Deno.test("run.sh: a machine that no download of Deno is made for is told so", () =>
+Deno.test("run.sh: an unsupported platform gets a clear error", () =>
   withMachine(async (machine) => {
     const run = await copyOfProject(machine);
     await machine.script("bin/npm", "#!/bin/sh\nexit 0\n");
@@ -387,7 +395,7 @@ Deno.test("run.sh: a machine that no download of Deno is made for is told so", (
     );
   }));
 
-Deno.test("run.sh: links to it start it too", () =>
+Deno.test("run.sh: the script works through a symlink", () =>
   withMachine(async (machine) => {
     await copyOfProject(machine);
     await machine.script(
@@ -411,7 +419,7 @@ Deno.test("run.sh: compile fails if the executable does not answer init", () =>
     assert.match(err, /echo\.ts did not answer init.*\nDENORT_BIN is set to /);
   }));
 
-Deno.test("echo.ts: its shebang starts it, and it ends with its input", () =>
+Deno.test("echo.ts: the shebang starts the node, which exits when stdin closes", () =>
   withMachine(async (machine) => {
     const init =
       '{"id":0,"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,' +
@@ -427,7 +435,7 @@ Deno.test("echo.ts: its shebang starts it, and it ends with its input", () =>
     });
   }));
 
-Deno.test("run.sh: what judges has the versions of all else, and none of the large packages", () => {
+Deno.test("run.sh: judge.json uses the project's versions and omits the large packages", () => {
   const importsIn = (file: string): Record<string, string> =>
     JSON.parse(Deno.readTextFileSync(`${ROOT}/${file}`)).imports;
   const all = importsIn("deno.json");

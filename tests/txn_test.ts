@@ -13,7 +13,7 @@ import {
 } from "../workbench/testing.ts";
 import { tries } from "./support/tries.ts";
 
-/** Reads and writes: `r x`, `w x 1`. */
+/** Parses reads and writes such as `r x` and `w x 1`. */
 function operations(text: string): RegisterOp[] {
   return text.split(", ").map((one) => {
     const [f, key, value] = one.split(" ");
@@ -21,7 +21,7 @@ function operations(text: string): RegisterOp[] {
   });
 }
 
-/** Of a transaction that was answered: what it read, in order. */
+/** Returns the values that a completed transaction read, in order. */
 function reads({ replies }: Answer): unknown[] {
   assert.equal(replies.length, 1);
   const [reply] = replies;
@@ -42,7 +42,7 @@ class Database extends TestCluster {
   }
 }
 
-/** Long enough for a batch, at no latency. */
+/** The time in which a batch is delivered when there is no latency, in ms. */
 const BATCH = 60;
 const BOOT = 500;
 
@@ -50,27 +50,27 @@ async function database(
   size: number,
   options?: TestClusterOptions,
 ): Promise<Database> {
-  const it = new Database(txn, { nodes: size, ...options });
-  await it.pass(BOOT);
-  return it;
+  const cluster = new Database(txn, { nodes: size, ...options });
+  await cluster.pass(BOOT);
+  return cluster;
 }
 
-Deno.test("txn: what a node was told by another comes with what that had seen", async () => {
-  const it = await database(3);
-  it.partition(["n0", "n1"], ["n2"]);
-  it.run("n0", "w x 1, w y 1");
-  await it.pass(BATCH);
-  await it.assertReads("n1", "r x, w z 1", 1);
-  // n2 hears n1, but not n0.
-  it.partition(["n0"], ["n1", "n2"]);
-  await it.pass(2000);
-  await it.assertReads("n2", "r z, r x, r y", 1, 1, 1);
+Deno.test("txn: a replicated write arrives together with its causal dependencies", async () => {
+  const cluster = await database(3);
+  cluster.partition(["n0", "n1"], ["n2"]);
+  cluster.run("n0", "w x 1, w y 1");
+  await cluster.pass(BATCH);
+  await cluster.assertReads("n1", "r x, w z 1", 1);
+  // n2 can reach n1 but not n0.
+  cluster.partition(["n0"], ["n1", "n2"]);
+  await cluster.pass(2000);
+  await cluster.assertReads("n2", "r z, r x, r y", 1, 1, 1);
 });
 
-Deno.test("txn: no state shows a part of a transaction", async () => {
-  // Each transaction writes one number to two keys; batches are lost, doubled
-  // and overtaken.
-  const it = await database(4, {
+Deno.test("txn: no read sees part of a transaction", async () => {
+  // Each transaction writes one number to two keys. Batches are dropped,
+  // duplicated and reordered.
+  const cluster = await database(4, {
     latency: 30,
     latencyDist: "exponential",
     pLoss: 0.2,
@@ -78,184 +78,190 @@ Deno.test("txn: no state shows a part of a transaction", async () => {
   });
   const answers: Answer[] = [];
   for (let i = 1; i <= 500; i++) {
-    it.run(it.random.pick(it.ids), `w x ${i}, w y ${i}`);
-    answers.push(it.run(it.random.pick(it.ids), "r x, r y"));
-    await it.pass(10);
+    cluster.run(cluster.random.pick(cluster.ids), `w x ${i}, w y ${i}`);
+    answers.push(cluster.run(cluster.random.pick(cluster.ids), "r x, r y"));
+    await cluster.pass(10);
   }
   const seen = answers.map(reads);
   for (const [x, y] of seen) assert.equal(x, y);
   assert(new Set(seen.map(([x]) => x)).size > 50);
 });
 
-Deno.test("txn: who does not wait for init_ok is answered from the restored state", async () => {
-  const it = await database(3, { latency: 20 });
-  for (let i = 1; i <= 20; i++) it.run("n0", `w x ${i}`);
-  await it.pass(1000);
-  it.kill("n1");
-  await it.pass(1000);
-  const init = it.start("n1");
-  const early = it.run("n1", "r x, w x 200");
-  await it.pass(10);
+Deno.test("txn: a request that arrives before init_ok sees the restored state", async () => {
+  const cluster = await database(3, { latency: 20 });
+  for (let i = 1; i <= 20; i++) cluster.run("n0", `w x ${i}`);
+  await cluster.pass(1000);
+  cluster.kill("n1");
+  await cluster.pass(1000);
+  const init = cluster.start("n1");
+  const early = cluster.run("n1", "r x, w x 200");
+  await cluster.pass(10);
   assert.deepEqual([init.replies, early.replies], [[], []]);
-  await it.pass(1000);
+  await cluster.pass(1000);
   assert.deepEqual(reads(early), [20]);
-  for (const id of it.ids) await it.assertReads(id, "r x", 200);
+  for (const id of cluster.ids) await cluster.assertReads(id, "r x", 200);
 });
 
-Deno.test("txn: two that restart at once do not take each other for the cluster", async () => {
+Deno.test("txn: two nodes that restart together do not recover only from each other", async () => {
   for (let seed = 0; seed < tries(20); seed++) {
-    const it = await database(3, { seed: `${seed}`, latency: 20 });
-    it.run("n0", "w x 1");
-    await it.pass(1000);
-    for (const id of ["n1", "n2"]) it.kill(id);
-    for (const id of ["n1", "n2"]) it.start(id);
-    const early = it.run("n1", "r x");
-    await it.pass(1000);
+    const cluster = await database(3, { seed: `${seed}`, latency: 20 });
+    cluster.run("n0", "w x 1");
+    await cluster.pass(1000);
+    for (const id of ["n1", "n2"]) cluster.kill(id);
+    for (const id of ["n1", "n2"]) cluster.start(id);
+    const early = cluster.run("n1", "r x");
+    await cluster.pass(1000);
     assert.deepEqual(reads(early), [1], `seed ${seed}`);
-    // The same while the node that knows is out of reach for a while.
-    for (const id of ["n1", "n2"]) it.kill(id);
-    it.partition(["n0"], ["n1", "n2"]);
-    for (const id of ["n1", "n2"]) it.start(id);
-    await it.pass(500);
-    it.heal();
-    await it.pass(2000);
-    await it.assertReads("n2", "r x", 1);
+    // Repeat the restart while the only node with the data is unreachable.
+    for (const id of ["n1", "n2"]) cluster.kill(id);
+    cluster.partition(["n0"], ["n1", "n2"]);
+    for (const id of ["n1", "n2"]) cluster.start(id);
+    await cluster.pass(500);
+    cluster.heal();
+    await cluster.pass(2000);
+    await cluster.assertReads("n2", "r x", 1);
   }
 });
 
-Deno.test("txn: what one peer alone was told is back after a restart", async () => {
-  const it = await database(5);
-  it.partition(["n0", "n1"], ["n2", "n3", "n4"]);
-  it.run("n0", "w x 1");
-  await it.pass(BATCH);
-  it.kill("n0");
-  it.partition(["n0", "n1", "n2", "n3", "n4"]);
-  it.start("n0");
-  await it.pass(5);
-  await it.assertReads("n0", "r x", 1);
+Deno.test("txn: a restarted node recovers a write that only one peer received", async () => {
+  const cluster = await database(5);
+  cluster.partition(["n0", "n1"], ["n2", "n3", "n4"]);
+  cluster.run("n0", "w x 1");
+  await cluster.pass(BATCH);
+  cluster.kill("n0");
+  cluster.partition(["n0", "n1", "n2", "n3", "n4"]);
+  cluster.start("n0");
+  await cluster.pass(5);
+  await cluster.assertReads("n0", "r x", 1);
 });
 
-Deno.test("txn: a restarted node waits for who answers last, as it may know most", async () => {
-  const it = await database(3);
-  it.run("n0", "w x 1");
-  await it.pass(1000);
-  it.partition(["n0", "n2"], ["n1"]);
-  it.run("n0", "w x 2");
-  await it.pass(BATCH);
-  it.kill("n0");
-  it.partition(["n0", "n1"], ["n2"]);
-  it.start("n0");
-  const early = it.run("n0", "r x");
-  await it.pass(250);
-  it.heal();
-  await it.pass(500);
+Deno.test("txn: a restarted node waits for its slowest peer, which may have the newest data", async () => {
+  const cluster = await database(3);
+  cluster.run("n0", "w x 1");
+  await cluster.pass(1000);
+  cluster.partition(["n0", "n2"], ["n1"]);
+  cluster.run("n0", "w x 2");
+  await cluster.pass(BATCH);
+  cluster.kill("n0");
+  cluster.partition(["n0", "n1"], ["n2"]);
+  cluster.start("n0");
+  const early = cluster.run("n0", "r x");
+  await cluster.pass(250);
+  cluster.heal();
+  await cluster.pass(500);
   assert.deepEqual(reads(early), [2]);
 });
 
-Deno.test("txn: nothing that a node forgot in a kill undoes what it accepts later", async () => {
-  const it = await database(3);
-  it.run("n0", "w x 0, w y 0");
-  await it.pass(2000);
-  it.partition(["n0", "n2"], ["n1"]);
-  for (let i = 1; i <= 5; i++) it.run("n0", `w x ${i}, w y ${i}`);
-  await it.pass(BATCH);
-  // Only n2 knows of them, and it can't be asked.
-  it.kill("n0");
-  it.partition(["n0", "n1"], ["n2"]);
-  it.start("n0");
-  await it.pass(4000);
-  await it.assertReads("n0", "r x, w x 6, w z 6", 0);
-  it.heal();
-  await it.pass(2000);
-  for (const id of it.ids) await it.assertReads(id, "r x, r y, r z", 6, 5, 6);
+Deno.test("txn: writes from before a kill do not override later writes", async () => {
+  const cluster = await database(3);
+  cluster.run("n0", "w x 0, w y 0");
+  await cluster.pass(2000);
+  cluster.partition(["n0", "n2"], ["n1"]);
+  for (let i = 1; i <= 5; i++) cluster.run("n0", `w x ${i}, w y ${i}`);
+  await cluster.pass(BATCH);
+  // Only n2 has these writes, and it is unreachable.
+  cluster.kill("n0");
+  cluster.partition(["n0", "n1"], ["n2"]);
+  cluster.start("n0");
+  await cluster.pass(4000);
+  await cluster.assertReads("n0", "r x, w x 6, w z 6", 0);
+  cluster.heal();
+  await cluster.pass(2000);
+  for (const id of cluster.ids) {
+    await cluster.assertReads(id, "r x, r y, r z", 6, 5, 6);
+  }
 });
 
-Deno.test("txn: a late message of a node's last life undoes nothing", async () => {
+Deno.test("txn: a late message from a previous incarnation does not undo a write", async () => {
   for (let seed = 0; seed < tries(20); seed++) {
-    const it = await database(2, {
+    const cluster = await database(2, {
       seed: `${seed}`,
       latency: 200,
       latencyDist: "exponential",
     });
-    await it.pass(3000);
+    await cluster.pass(3000);
     for (let i = 1; i <= 100; i++) {
-      it.run("n0", `w x ${i}`);
-      await it.pass(10);
+      cluster.run("n0", `w x ${i}`);
+      await cluster.pass(10);
     }
-    it.kill("n0");
-    const init = it.start("n0");
-    while (init.replies.length === 0) await it.pass(1);
-    it.run("n0", "w x 101");
-    await it.pass(5000);
-    for (const id of it.ids) await it.assertReads(id, "r x", 101);
+    cluster.kill("n0");
+    const init = cluster.start("n0");
+    while (init.replies.length === 0) await cluster.pass(1);
+    cluster.run("n0", "w x 101");
+    await cluster.pass(5000);
+    for (const id of cluster.ids) await cluster.assertReads(id, "r x", 101);
   }
 });
 
-Deno.test("txn: if all are killed at once, all is lost and nobody waits for long", async () => {
-  const it = await database(3);
-  it.run("n0", "w x 1");
-  await it.pass(1000);
-  for (const id of it.ids) it.kill(id);
-  const inits = it.ids.map((id) => it.start(id));
-  await it.pass(200);
+Deno.test("txn: after all nodes are killed, the cluster restarts empty and promptly", async () => {
+  const cluster = await database(3);
+  cluster.run("n0", "w x 1");
+  await cluster.pass(1000);
+  for (const id of cluster.ids) cluster.kill(id);
+  const inits = cluster.ids.map((id) => cluster.start(id));
+  await cluster.pass(200);
   for (const { replies } of inits) assert.equal(replies[0]?.type, "init_ok");
-  await it.assertReads("n1", "r x, w x 2", null);
-  await it.pass(BATCH);
-  await it.assertReads("n0", "r x", 2);
+  await cluster.assertReads("n1", "r x, w x 2", null);
+  await cluster.pass(BATCH);
+  await cluster.assertReads("n0", "r x", 2);
 });
 
 Deno.test("txn: nodes that start one after another do not wait for long", async () => {
-  const it = await database(3);
-  for (const id of it.ids) it.kill(id);
+  const cluster = await database(3);
+  for (const id of cluster.ids) cluster.kill(id);
   const inits: Answer[] = [];
-  for (const id of it.ids) {
-    inits.push(it.start(id));
-    await it.pass(30);
+  for (const id of cluster.ids) {
+    inits.push(cluster.start(id));
+    await cluster.pass(30);
   }
-  await it.pass(200);
+  await cluster.pass(200);
   for (const { replies } of inits) assert.equal(replies[0]?.type, "init_ok");
 });
 
-Deno.test("txn: a restarted node goes on alone if nobody is in reach", async () => {
-  const it = await database(2);
-  it.kill("n1");
-  it.kill("n0");
-  const { replies } = it.start("n0");
-  await it.pass(5000);
+Deno.test("txn: a restarted node serves requests even if no peer is reachable", async () => {
+  const cluster = await database(2);
+  cluster.kill("n1");
+  cluster.kill("n0");
+  const { replies } = cluster.start("n0");
+  await cluster.pass(5000);
   assert.equal(replies[0].type, "init_ok");
-  await it.assertReads("n0", "w x 1, r x", 1);
+  await cluster.assertReads("n0", "w x 1, r x", 1);
 });
 
-Deno.test("txn: what a node keeps for a dead peer grows with keys, not writes", async () => {
-  const it = await database(2);
-  it.kill("n1");
-  for (let i = 1; i <= 2000; i++) it.run("n0", `w k${i % 10} ${i}`);
-  await it.pass(1000);
-  const before = it.journal.events.length;
-  it.start("n1");
-  await it.pass(1000);
+Deno.test("txn: the backlog for a dead peer grows with keys, not writes", async () => {
+  const cluster = await database(2);
+  cluster.kill("n1");
+  for (let i = 1; i <= 2000; i++) cluster.run("n0", `w k${i % 10} ${i}`);
+  await cluster.pass(1000);
+  const before = cluster.journal.events.length;
+  cluster.start("n1");
+  await cluster.pass(1000);
   const longest = Math.max(
-    ...it.journal.events.slice(before).map(({ packet }) => packet.line.length),
+    ...cluster.journal.events.slice(before).map(({ packet }) =>
+      packet.line.length
+    ),
   );
   assert(longest < 1000, `a message of ${longest} characters`);
-  await it.assertReads("n1", "r k1, r k0", 1991, 2000);
+  await cluster.assertReads("n1", "r k1, r k0", 1991, 2000);
 });
 
 Deno.test("txn: a write is sent once and not returned, and idle nodes send little", async () => {
-  const it = await database(2);
-  await it.pass(1000);
+  const cluster = await database(2);
+  await cluster.pass(1000);
   const count = () =>
-    it.journal.events.filter(({ type, packet }) =>
+    cluster.journal.events.filter(({ type, packet }) =>
       type === "send" && packet.line.includes('"delta"')
     ).length;
   const idle = count();
-  await it.pass(10_000);
-  // Each is asked twice a second.
+  await cluster.pass(10_000);
+  // Each node is probed twice a second.
   assert(count() - idle <= 60, `${count() - idle} messages in 10 s`);
-  const before = it.journal.events.length;
-  it.run("n0", "w x 123456");
-  await it.pass(10_000);
-  const copies = it.journal.events.slice(before).filter(({ type, packet }) =>
+  const before = cluster.journal.events.length;
+  cluster.run("n0", "w x 123456");
+  await cluster.pass(10_000);
+  const copies = cluster.journal.events.slice(before).filter((
+    { type, packet },
+  ) =>
     type === "send" && packet.line.includes('"delta"') &&
     packet.line.includes("123456")
   );
@@ -265,31 +271,31 @@ Deno.test("txn: a write is sent once and not returned, and idle nodes send littl
 /** How long after the last fault nodes may still differ, in ms. */
 const CONVERGENCE = 1500;
 
-Deno.test("txn: nodes are equal soon after the last fault, whatever it was", async () => {
+Deno.test("txn: nodes converge soon after the last fault of any kind", async () => {
   for (let seed = 0; seed < tries(30); seed++) {
     const random = new Random(`convergence ${seed}`);
     const size = 2 + random.integer(6);
-    const it = await database(size, {
+    const cluster = await database(size, {
       seed: `${seed}`,
       latency: 20,
       latencyDist: "exponential",
     });
     const down = new Set<string>();
     const victim: Victim = {
-      nodeIds: it.ids,
-      partition: (...grudge) => it.network.partition(...grudge),
-      disturb: (disturbance) => it.network.disturb(disturbance),
+      nodeIds: cluster.ids,
+      partition: (...grudge) => cluster.network.partition(...grudge),
+      disturb: (disturbance) => cluster.network.disturb(disturbance),
       kill: (ids) =>
         ids.forEach((id) => {
           down.add(id);
-          it.kill(id);
+          cluster.kill(id);
         }),
       start: () => {
-        for (const id of down) it.start(id);
+        for (const id of down) cluster.start(id);
         down.clear();
       },
-      pause: (ids) => ids.forEach((id) => it.pause(id)),
-      resume: () => it.ids.forEach((id) => it.resume(id)),
+      pause: (ids) => ids.forEach((id) => cluster.pause(id)),
+      resume: () => cluster.ids.forEach((id) => cluster.resume(id)),
       ask() {},
       after() {},
     };
@@ -301,19 +307,19 @@ Deno.test("txn: nodes are equal soon after the last fault, whatever it was", asy
     );
     for (let i = 0; i < 300; i++) {
       const key = `k${random.integer(20)}`;
-      it.run(
-        random.pick(it.ids),
+      cluster.run(
+        random.pick(cluster.ids),
         `w ${key} ${i}, w k${random.integer(20)} ${i}`,
       );
       if (random.chance(0.05)) random.pick(cycles).begin()?.apply(nobody);
       if (random.chance(0.05)) random.pick(cycles).end()?.apply(nobody);
-      await it.pass(20 * random.float());
+      await cluster.pass(20 * random.float());
     }
     for (const cycle of cycles) cycle.end()?.apply(nobody);
-    await it.pass(CONVERGENCE);
+    await cluster.pass(CONVERGENCE);
     const all = Array.from({ length: 20 }, (_, k) => `r k${k}`).join(", ");
-    const answers = it.ids.map((id) => it.run(id, all));
-    await it.pass(10);
+    const answers = cluster.ids.map((id) => cluster.run(id, all));
+    await cluster.pass(10);
     const states = answers.map(reads);
     for (const state of states) {
       assert.deepEqual(state, states[0], `seed ${seed}`);
@@ -321,14 +327,20 @@ Deno.test("txn: nodes are equal soon after the last fault, whatever it was", asy
   }
 });
 
-Deno.test("txn: nodes become equal even if half of all messages are lost", async () => {
+Deno.test("txn: nodes converge even if half of all messages are lost", async () => {
   for (let seed = 0; seed < tries(100); seed++) {
-    const it = await database(3, { seed: `${seed}`, latency: 20, pLoss: 0.5 });
-    await it.pass(15_000); // all have heard from lin-tso
-    for (const id of it.ids) it.run(id, `w ${id} 1`);
-    await it.pass(10_000);
-    const answers = it.ids.map((id) => it.run(id, "r n0, r n1, r n2"));
-    await it.pass(10);
+    const cluster = await database(3, {
+      seed: `${seed}`,
+      latency: 20,
+      pLoss: 0.5,
+    });
+    await cluster.pass(15_000); // Wait until every node has reached lin-tso.
+    for (const id of cluster.ids) cluster.run(id, `w ${id} 1`);
+    await cluster.pass(10_000);
+    const answers = cluster.ids.map((id) =>
+      cluster.run(id, "r n0, r n1, r n2")
+    );
+    await cluster.pass(10);
     for (const answer of answers) {
       assert.deepEqual(reads(answer), [1, 1, 1], `seed ${seed}`);
     }
@@ -381,16 +393,22 @@ for (
   });
 }
 
-Deno.test("txn: what a restarted node sends is not taken for what followed before", async () => {
+Deno.test("txn: updates from a restarted node are not confused with its earlier ones", async () => {
   for (const [since, expected] of [[1, null], [0, 1]]) {
-    const it = await database(2);
-    it.run("n0", "w y 1, w z 1");
-    await it.pass(BATCH); // n1 has the first two changes of n0
+    const cluster = await database(2);
+    cluster.run("n0", "w y 1, w z 1");
+    await cluster.pass(BATCH); // n1 has the first two changes of n0
     const writes = [['"x"', 1, [1, "n0.another"]]];
     const header = { from: "n0.another", to: "", serial: 1 };
-    it.send("n0", "n1", { type: "delta", ...header, since, upTo: 2, writes });
-    await it.pass(1);
-    await it.assertReads("n1", "r x", expected);
+    cluster.send("n0", "n1", {
+      type: "delta",
+      ...header,
+      since,
+      upTo: 2,
+      writes,
+    });
+    await cluster.pass(1);
+    await cluster.assertReads("n1", "r x", expected);
   }
 });
 
@@ -415,7 +433,7 @@ for (
   });
 }
 
-Deno.test("txn: an idle node of a large cluster sends no more than one of ten", async () => {
+Deno.test("txn: an idle node sends no more in a large cluster than in a cluster of ten", async () => {
   async function sentByEach(nodes: number): Promise<number> {
     const sentIn = async (seconds: number) => {
       const flags = "-w txn-rw-register --bin - --seed test --rate 0.1 " +

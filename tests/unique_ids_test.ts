@@ -3,7 +3,7 @@ import uniqueIds from "../unique_ids.ts";
 import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { simulate } from "../workbench/run/run.ts";
 
-Deno.test("unique_ids: unique under every fault", async () => {
+Deno.test("unique_ids: IDs are unique under every fault", async () => {
   const flags =
     "-w unique-ids --bin - --seed test --node-count 3 --rate 1000 " +
     "--time-limit 20 --nemesis partition,kill,pause --nemesis-interval 3 " +

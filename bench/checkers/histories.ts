@@ -1,6 +1,6 @@
 /**
- * Histories of as many clients as operations: what they cost beside the same
- * ones of ten clients, to read and to make a report of.
+ * Checks that reading a history and composing its report do not slow down when
+ * every operation has its own client. The baseline has ten clients.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { atMost, type Row } from "../row.ts";
 const area = "histories";
 const OPERATIONS = 100_000;
 
-/** Each operation's client, by the operation's number. */
+/** Functions that assign a client to the operation with a given index. */
 const clients = {
   "ten clients": (i: number) => i % 10,
   "a client for each operation": (i: number) => i,
@@ -30,8 +30,8 @@ function fileOf(clientOf: (i: number) => number | string): Blob {
   return new Blob(lines);
 }
 
-/** CPU time in seconds. */
-async function secondsOf<T>(work: () => T | Promise<T>) {
+/** Runs a function and returns its result and its CPU time in seconds. */
+async function timed<T>(work: () => T | Promise<T>) {
   const before = process.cpuUsage();
   const result = await work();
   const { user, system } = process.cpuUsage(before);
@@ -53,23 +53,23 @@ const pageOf = ({ history, notes }: ReadHistory) =>
 
 export async function* rows(): AsyncGenerator<Row> {
   const few = fileOf(clients["ten clients"]);
-  await readHistory(few.stream()); // compiles
-  let least: { reading: number; page: number } | undefined;
+  await readHistory(few.stream()); // Warm up the JIT compiler.
+  let baseline: { reading: number; page: number } | undefined;
   for (const [name, clientOf] of Object.entries(clients)) {
     const file = fileOf(clientOf);
-    const read = await secondsOf(() => readHistory(file.stream()));
-    const page = await secondsOf(() => pageOf(read.result));
+    const read = await timed(() => readHistory(file.stream()));
+    const page = await timed(() => pageOf(read.result));
     const cost = { reading: read.seconds, page: page.seconds };
-    if (least === undefined) {
-      least = cost;
+    if (baseline === undefined) {
+      baseline = cost;
       continue;
     }
     for (const part of ["reading", "page"] as const) {
       yield atMost(4, {
         area,
         figure: `100,000 operations, ${name}: CPU time of the ${part}`,
-        value: cost[part] / least[part],
-        unit: "x ten clients'",
+        value: cost[part] / baseline[part],
+        unit: "x the time with ten clients",
         peer: "own target",
       });
     }

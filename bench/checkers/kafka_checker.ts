@@ -1,6 +1,6 @@
 /**
- * The kafka checker on long histories: time, memory, and that the size of
- * offsets does not matter.
+ * Measures the time and memory of the Kafka checker on long histories, and
+ * checks that large offsets do not slow it down.
  *
  * @module
  */
@@ -16,12 +16,13 @@ const PROCESSES = 5;
 const BATCH = 10;
 
 /**
- * Processes that all work at the same time: each sends to keys of its own, one
- * after the other, and polls those of its neighbour. Every message is polled
- * once.
+ * Builds a history of concurrent clients. Each client sends to its own keys,
+ * one key at a time, and polls the keys of the next client. Every message is
+ * polled once.
  *
- * @param messagesPerKey how many there are before the next key is taken
- * @param scale what offsets are multiplied with
+ * @param messagesPerKey the number of messages before a client moves to a new
+ * key
+ * @param scale the factor by which offsets are multiplied
  */
 function makeHistory(messagesPerKey: number, scale: number): History {
   const history: Op[] = [];
@@ -59,7 +60,7 @@ function makeHistory(messagesPerKey: number, scale: number): History {
   return history;
 }
 
-/** User time of the fastest of some checks, in s. */
+/** Returns the user CPU time of the fastest of three checks, in seconds. */
 function measure(history: History): number {
   let fastest = Infinity;
   for (let i = 0; i < 3; i++) {
@@ -77,7 +78,7 @@ export function* rows(): Generator<Row> {
   const peer = "own target";
   yield atMost(5, {
     area,
-    figure: `${figure}, 16 a key: CPU time`,
+    figure: `${figure}, 16 per key: CPU time`,
     value: measure(makeHistory(16, 1)),
     unit: "s",
     peer,
@@ -94,7 +95,7 @@ export function* rows(): Generator<Row> {
   const sparse = measure(makeHistory(MESSAGES, 1e9));
   yield atMost(1.5, {
     area,
-    figure: "the same with offsets times 1e9, to the time of that",
+    figure: "offsets multiplied by 1e9: CPU time relative to dense offsets",
     value: sparse / dense,
     unit: "",
     peer: "Jepsen's grows with offsets until memory runs out",

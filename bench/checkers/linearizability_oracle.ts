@@ -1,6 +1,6 @@
 /**
- * The searches for an order against trying every one: of 100,000 random small
- * histories of each model, how many they get wrong.
+ * Compares the linearizability checkers with a brute-force search on 100,000
+ * small random histories per model, and counts the disagreements.
  *
  * @module
  */
@@ -15,12 +15,11 @@ export function* rows(): Generator<Row> {
     if (wrong.length > 0) console.error(wrong[0]);
     yield atMost(0, {
       area: "linearizability_oracle",
-      figure:
-        `${name}, ${linearizable} histories with an order and ${others} ` +
-        "without: verdicts or orders that are wrong",
+      figure: `${name}, ${linearizable} linearizable histories and ${others} ` +
+        "others: wrong verdicts or orders",
       value: wrong.length,
       unit: "",
-      peer: "every order tried",
+      peer: "brute-force search",
     });
   }
 }

@@ -1,5 +1,5 @@
 /**
- * How fast linearizability is decided.
+ * Measures the speed of the linearizability checker.
  *
  * @module
  */
@@ -13,19 +13,20 @@ import {
 import { Random } from "../../workbench/cluster/clock/random.ts";
 import { atMost, type Row } from "../row.ts";
 
-/** What a history of a register is made of. */
+/** The parameters of a generated register history. */
 interface Shape {
   readonly count: number;
   readonly clients: number;
-  /** The share of those that never return; half of them never happen. */
+  /** The share of writes that never return. Half of them never take effect. */
   readonly unknown: number;
-  /** So many different values; undefined: each is written once. */
+  /** The number of distinct values. If undefined, every write is unique. */
   readonly values?: number;
 }
 
 /**
- * Operations of so many clients on one register, which takes each at some moment
- * while it runs, or later if it never returns.
+ * Generates a linearizable history of one register. Each operation takes effect
+ * between its invocation and completion, or at any later time if it never
+ * returns.
  */
 function registerHistory(
   { count, clients, unknown, values }: Shape,
@@ -42,12 +43,12 @@ function registerHistory(
   let fresh = 0;
   const value = () =>
     `${1 + (values === undefined ? fresh++ : random.integer(values))}`;
-  const take = (operation: RegisterOperation) => {
+  const apply = (operation: RegisterOperation) => {
     const next = casRegister.step(register, operation);
     if (next !== undefined) register = next;
     return next !== undefined;
   };
-  const some = (): RegisterOperation => {
+  const randomOperation = (): RegisterOperation => {
     const kind = random.integer(3);
     if (kind === 0) return { f: "read", value: register };
     if (kind === 1) return { f: "write", value: value() };
@@ -64,28 +65,28 @@ function registerHistory(
   };
   for (let time = 0; intervals.length < count; time++) {
     if (late.length > 0 && random.chance(0.02)) {
-      take(late.splice(random.integer(late.length), 1)[0]);
+      apply(late.splice(random.integer(late.length), 1)[0]);
     }
     const client = random.integer(clients);
     const current = running[client];
     if (current === undefined) running[client] = { begin: time };
     else if (current.operation !== undefined) finish(client, time);
     else {
-      const operation = some();
+      const operation = randomOperation();
       if (operation.f !== "read" && random.chance(unknown)) {
         current.operation = operation;
         if (random.chance(0.5)) late.push(operation);
         finish(client, undefined);
-      } else if (take(operation)) current.operation = operation;
-      else running[client] = undefined; // it failed: it is not in the history
+      } else if (apply(operation)) current.operation = operation;
+      else running[client] = undefined; // Failed operations are left out.
     }
   }
   for (let client = 0; client < clients; client++) finish(client, undefined);
   return intervals;
 }
 
-/** The same, but the last read saw what was there at the beginning. */
-function spoiled(
+/** Corrupts a history by making its last read return an early value. */
+function withStaleRead(
   intervals: readonly Interval<RegisterOperation>[],
 ): Interval<RegisterOperation>[] {
   const reads = intervals.filter(({ operation }) => operation.f === "read");
@@ -104,7 +105,7 @@ function seconds(
   if (linearizable !== (expected ?? linearizable)) {
     throw new Error(`the verdict is ${linearizable}, not ${expected}`);
   }
-  if (linearizable === "unknown") throw new Error("the search was given up");
+  if (linearizable === "unknown") throw new Error("the search gave up");
   return (performance.now() - start) / 1000;
 }
 
@@ -125,7 +126,7 @@ export function* rows(): Generator<Row> {
   for (
     const [words, unknown] of [
       ["10,000 operations, 10 clients", 0],
-      ["the same, 1 write in 2,000 of unknown fate", 0.0005],
+      ["the same, with 1 write in 2,000 indeterminate", 0.0005],
     ] as const
   ) {
     const shape = { count: 10_000, clients: 10, unknown, values: 5 };
@@ -143,7 +144,7 @@ export function* rows(): Generator<Row> {
       figure,
       value: seconds(registerHistory(shape, random), true),
       unit: "s",
-      peer: "0.1 ms for each",
+      peer: "0.1 ms per operation",
     });
   }
   for (const crashed of [10, 20, 40]) {
@@ -157,8 +158,8 @@ export function* rows(): Generator<Row> {
     );
     yield slowest(
       10,
-      `${words}, and a read too late`,
-      () => seconds(spoiled(registerHistory(shape, random)), false),
+      `${words}, with a stale read`,
+      () => seconds(withStaleRead(registerHistory(shape, random)), false),
     );
   }
   for (const clients of [20, 30]) {
@@ -170,9 +171,8 @@ export function* rows(): Generator<Row> {
     );
     yield slowest(
       10,
-      `1,000 operations, ${clients} clients, all values different, and a read ` +
-        "too late",
-      () => seconds(spoiled(registerHistory(shape, random)), false),
+      `1,000 operations, ${clients} clients, unique values, with a stale read`,
+      () => seconds(withStaleRead(registerHistory(shape, random)), false),
     );
   }
 }

@@ -1,7 +1,7 @@
 /**
- * The checkers of transactions: on a right history and on one of stale reads,
- * whose cycles are many and long; and for each model, on right histories of up
- * to a million transactions, how time grows.
+ * Benchmarks the transaction checkers on a valid history and on one with stale
+ * reads, which has many long cycles. Also measures how the time for each model
+ * grows, up to a million transactions.
  *
  * @module
  */
@@ -25,7 +25,10 @@ type Name = keyof typeof checkers;
 
 const names: readonly Name[] = ["rw-register", "list-append"];
 
-/** Each model, a database that has it or more, and how time may grow. */
+/**
+ * The models to check, each with an isolation level that satisfies it and a
+ * limit on the exponent of its running time.
+ */
 const models: readonly {
   readonly model: string;
   readonly isolation: Isolation;
@@ -45,7 +48,10 @@ const models: readonly {
   { model: "strict-serializable", isolation: "strict-serializable" },
 ];
 
-/** One order of all, without times or without an order that there could be. */
+/**
+ * Cases that require a search for a total order, because the history has no
+ * timestamps or is invalid.
+ */
 const searches: readonly (Pick<Job, "model" | "isolation" | "lacksTimes">)[] = [
   {
     model: "strong-session-serializable",
@@ -62,7 +68,7 @@ const searches: readonly (Pick<Job, "model" | "isolation" | "lacksTimes">)[] = [
 ];
 
 interface Job {
-  /** Process after process, as in files that know no times. */
+  /** Whether to group operations by client, as files without timestamps do. */
   readonly lacksTimes?: boolean;
   readonly name: Name;
   readonly model: string;
@@ -72,7 +78,7 @@ interface Job {
 
 interface Measurement {
   readonly valid: unknown;
-  /** CPU time of the check, of all threads, in seconds. */
+  /** The CPU time of the check across all threads, in seconds. */
   readonly seconds: number;
   /** Peak memory of the whole process, history included, in MB. */
   readonly megabytes: number;
@@ -104,11 +110,11 @@ function measure(
 }
 
 /**
- * In a process of its own, so that the memory is all that it takes.
+ * Measures a job in a separate process, so that its peak memory is isolated.
  *
- * @param expected the verdicts that are not wrong
+ * @param expected the acceptable verdicts
  */
-async function measureApart(
+async function measureInSubprocess(
   job: Job,
   ...expected: readonly unknown[]
 ): Promise<Measurement> {
@@ -130,23 +136,23 @@ async function measureApart(
 }
 
 export async function* rows(): AsyncGenerator<Row> {
-  const own = { area, peer: "own target" };
+  const common = { area, peer: "own target" };
   for (const name of names) {
     for (const isolation of ["strict-serializable", "serializable"] as const) {
       const model = "strict-serializable";
-      const isRight = isolation === model;
+      const isValid = isolation === model;
       const job = { name, model, isolation, count: 100_000 };
-      const { seconds, megabytes } = await measureApart(job, isRight);
-      const history = isRight ? "a right history" : "stale reads";
+      const { seconds, megabytes } = await measureInSubprocess(job, isValid);
+      const history = isValid ? "a valid history" : "stale reads";
       const figure = `${name}, 100,000 transactions, ${history}`;
       yield atMost(3, {
-        ...own,
+        ...common,
         figure: `${figure}: CPU time`,
         value: seconds,
         unit: "s",
       });
       yield atMost(1000, {
-        ...own,
+        ...common,
         figure: `${figure}: peak memory`,
         value: megabytes,
         unit: "MB",
@@ -161,10 +167,14 @@ export async function* rows(): AsyncGenerator<Row> {
         lacksTimes,
         ...search,
       } as const;
-      const { seconds, valid } = await measureApart(job, lacksTimes, "unknown");
+      const { seconds, valid } = await measureInSubprocess(
+        job,
+        lacksTimes,
+        "unknown",
+      );
       const how = lacksTimes ? "valid, without times" : "invalid";
       yield {
-        ...own,
+        ...common,
         figure: `rw-register, ${search.model}, ${
           count.toLocaleString("en")
         }, ${how}: CPU time`,
@@ -180,24 +190,24 @@ export async function* rows(): AsyncGenerator<Row> {
       const times: number[] = [];
       for (const count of [10_000, 100_000, 1_000_000]) {
         const job = { name, model, isolation, count };
-        const { seconds, megabytes } = await measureApart(job, true);
+        const { seconds, megabytes } = await measureInSubprocess(job, true);
         times.push(seconds);
         const figure = `${name}, ${model}, ${count.toLocaleString("en")}`;
         yield noTarget({
-          ...own,
+          ...common,
           figure: `${figure}: CPU time`,
           value: seconds,
           unit: "s",
         });
         yield atMost(4000, {
-          ...own,
+          ...common,
           figure: `${figure}: peak memory`,
           value: megabytes,
           unit: "MB",
         });
       }
       const growth = {
-        ...own,
+        ...common,
         figure: `${name}, ${model}: time grows from 100,000 to 1,000,000 by ` +
           `an exponent of`,
         value: Math.log10(times[2] / times[1]),

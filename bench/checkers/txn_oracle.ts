@@ -1,9 +1,9 @@
 /**
- * The checkers of transactions against the oracle: of 100,000 random small
- * histories of each kind, how many each model's check gets wrong.
+ * Compares the transaction checkers with a brute-force oracle on 100,000 small
+ * random histories per model, and counts the disagreements.
  *
- * `deno run --allow-all bench/checkers/txn_oracle.ts append read-committed 1000` does the
- * same for one model, and names the seeds.
+ * To check one model and list the failing seeds, run `deno run --allow-all
+ * bench/checkers/txn_oracle.ts append read-committed 1000`.
  *
  * @module
  */
@@ -16,8 +16,8 @@ import { atMost, type Row } from "../row.ts";
 
 const area = "txn_oracle";
 const COUNT = 100_000;
-/** Models that registers leave open where no stronger one holds. */
-const open: ReadonlySet<OracleModel> = new Set([
+/** Models for which the register checker may answer Unknown. */
+const incomplete: ReadonlySet<OracleModel> = new Set([
   "consistent-view",
   "parallel-snapshot-isolation",
 ]);
@@ -32,16 +32,16 @@ export function* rows(): Generator<Row> {
     for (const model of oracleModels) {
       const { allowed, forbidden, unknown, undecided, falseAlarms, missed } =
         compare(write, model, seeds(COUNT));
-      const isOpen = write === "w" && open.has(model);
+      const mayBeUnknown = write === "w" && incomplete.has(model);
       yield atMost(0, {
         area,
         figure: `${writes[write]}, ${model}: false alarms and misses`,
         value: falseAlarms.length + missed.length +
-          (isOpen ? 0 : undecided.length),
+          (mayBeUnknown ? 0 : undecided.length),
         unit: "",
         peer:
-          `all orders of ${allowed} right histories (${unknown} unknown), ` +
-          `${forbidden} broken (${undecided.length} unknown)`,
+          `brute force on ${allowed} valid histories (${unknown} unknown) and ` +
+          `${forbidden} invalid ones (${undecided.length} unknown)`,
       });
     }
   }
@@ -52,7 +52,9 @@ if (import.meta.main) {
   const isModel = (name: string): name is OracleModel =>
     oracleModels.some((it) => it === name);
   if ((write !== "w" && write !== "append") || !isModel(model)) {
-    throw new TypeError(`w or append, and one of ${oracleModels.join(", ")}`);
+    throw new TypeError(
+      `expected w or append, then one of ${oracleModels.join(", ")}`,
+    );
   }
   console.log(compare(write, model, seeds(Number(count))));
 }

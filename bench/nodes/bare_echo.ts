@@ -1,6 +1,6 @@
 /**
- * Echo without a library: as little as a fast answer takes. It knows nothing of
- * handlers, errors, timers, RPC or bad input.
+ * A minimal echo node that serves as a baseline for the library. It has no
+ * handlers, error handling, timers or RPC.
  */
 const decoder = new TextDecoder();
 const encoder = new TextEncoder();

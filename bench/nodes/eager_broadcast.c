@@ -1,5 +1,6 @@
-// go_broadcast in C: each value to all others, until they say that they have it.
-// It reads only the JSON that the workbench and its own kind write.
+// A C version of go_broadcast, which resends each value to every peer until it
+// is acknowledged. It parses only the JSON that the workbench and its peers
+// write.
 #include <assert.h>
 #include <poll.h>
 #include <stdbool.h>
@@ -13,7 +14,8 @@ enum { NODES = 32, VALUES = 4096, PATIENCE = 1000 /* ms */ };
 
 static int self, node_count;
 static bool known[VALUES];
-// Since when a node has not said that it has a value; 0 if nobody waits for that.
+// When each unacknowledged value was sent to each node, or 0 if none is
+// pending.
 static long long unsent[NODES][VALUES];
 
 static long long now(void) {
@@ -88,7 +90,7 @@ static void repeat(long long before) {
         tell(peer, "value", value);
 }
 
-// Handles the whole lines that have come; false at the end of stdin.
+// Handles all complete lines. Returns false at the end of stdin.
 static bool read_lines(void) {
   static char input[1 << 16];
   static size_t size;

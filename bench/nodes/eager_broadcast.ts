@@ -1,4 +1,7 @@
-/** go_broadcast in TypeScript: each value to all others, until they have it. */
+/**
+ * A TypeScript version of go_broadcast, which resends each value to every peer
+ * until it is acknowledged.
+ */
 import { integer, message, type Node } from "../../lib/maelstrom.ts";
 
 const value = message("value", { message: integer });
@@ -6,7 +9,7 @@ const valueOk = message("value_ok", { message: integer });
 
 export default function broadcast(node: Node): void {
   const values = new Set<number>();
-  /** Since when a peer has not said that it has a value. */
+  /** For each peer, when each unacknowledged value was sent to it. */
   const unsent = new Map<string, Map<number, number>>();
   node.onInit(() => {
     for (const peer of node.peers) unsent.set(peer, new Map());

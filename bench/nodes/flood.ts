@@ -1,4 +1,7 @@
-/** Broadcast at its dearest: each value goes to each node, which says thanks. */
+/**
+ * A deliberately expensive broadcast, in which every node acknowledges every
+ * value.
+ */
 import { json, message, type Node, run } from "../../lib/maelstrom.ts";
 
 const value = message("value", { message: json }, {});

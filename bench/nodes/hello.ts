@@ -1,2 +1,2 @@
-/** The least that Deno can be started for. */
+/** The smallest possible program, as a baseline for Deno's startup time. */
 console.log("hello");

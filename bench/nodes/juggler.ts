@@ -1,5 +1,7 @@
 #!/usr/bin/env -S deno run
-/** A node that throws every ball that it catches back to where it came from. */
+/**
+ * A node that returns every `ball` message to its sender, to load the network.
+ */
 import {
   integer,
   message,

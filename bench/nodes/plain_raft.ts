@@ -1,11 +1,11 @@
 #!/usr/bin/env -S deno run --allow-read=data --allow-write=data
 /**
- * What beyond/lin_kv.ts is held against: the plain Raft of Ongaro and
- * Ousterhout's Figure 2. Every request goes to the leader by itself, every one,
- * reads too, is an entry, and every entry goes to all others by itself. The rest
- * is lib/blocks/raft.ts's: pre-votes, pipelining, group commit to the disk.
+ * The baseline for beyond/lin_kv.ts: basic Raft as in Figure 2 of Ongaro and
+ * Ousterhout. Each request, including a read, is forwarded to the leader
+ * separately and becomes one log entry, which is replicated without batching.
+ * Pre-votes, pipelining and group commit still come from lib/blocks/raft.ts.
  *
- * Nothing is tried again: of what got no answer nobody knows whether it is done.
+ * Requests are never retried, because an unanswered one may have taken effect.
  */
 import {
   type Op,

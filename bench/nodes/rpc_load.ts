@@ -1,7 +1,7 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Answers an echo after as many reads of lin-kv as `--reads` says, `--at-once`
- * of them under way at any time.
+ * Performs `--reads` reads of lin-kv before it answers an echo, with
+ * `--at-once` of them in flight at a time.
  */
 import { type Node, run } from "../../lib/maelstrom.ts";
 

@@ -1,8 +1,8 @@
 /**
- * What the commands use of Deno's own functions, made of Node.js's.
+ * Implements the Deno APIs that the commands use on top of Node.js.
  *
- * In Deno it is Deno itself. A bundle that begins with an import of this module
- * runs in both.
+ * Under Deno, this module exports the real `Deno` object. A bundle that imports
+ * it first therefore runs in both runtimes.
  *
  * @module
  */
@@ -38,7 +38,7 @@ class AddrInUse extends Error {}
 class WouldBlock extends Error {}
 class NotCapable extends Error {}
 
-/** Deno's error for each code of the system's that anybody asks for. */
+/** The Deno error class for each system error code that callers check. */
 const errorOf: Readonly<Record<string, new (message: string) => Error>> = {
   ENOENT: NotFound,
   ESRCH: NotFound,
@@ -54,7 +54,7 @@ function translated(error: unknown): unknown {
   return type === undefined ? error : new type(error.message);
 }
 
-/** The same, with Deno's errors. */
+/** Wraps a function so that it throws Deno's error classes. */
 const withErrors =
   <A extends readonly unknown[], R>(act: (...args: A) => R) =>
   (...args: A): R => {
@@ -65,8 +65,8 @@ const withErrors =
     }
   };
 
-/** The same, of what takes time. */
-const laterWithErrors =
+/** Wraps an async function so that it rejects with Deno's error classes. */
+const withErrorsAsync =
   <A extends readonly unknown[], R>(act: (...args: A) => Promise<R>) =>
   (...args: A): Promise<R> =>
     act(...args).catch((error) => {
@@ -103,10 +103,10 @@ class File {
   }
 
   /**
-   * Node.js can't lock a file. Its text says whose it is, for as long as that
-   * process lives; a folder has none.
+   * Emulates a file lock, which Node.js lacks. The file stores the ID of the
+   * owning process, and the lock lasts while that process is alive.
    *
-   * @throws {Error} it is a folder
+   * @throws {Error} if the path is a folder
    */
   tryLockSync(): boolean {
     if (statSync(this.path).isDirectory()) throw new Error("not to be locked");
@@ -170,8 +170,8 @@ const stdio = (
         : asked ?? otherwise
     );
 
-/** How a process ended. */
-const ending = (code: number | null, signal: NodeJS.Signals | null) => ({
+/** Converts an exit code and a signal to Deno's command status. */
+const toStatus = (code: number | null, signal: NodeJS.Signals | null) => ({
   success: code === 0,
   code: code ?? 1,
   signal,
@@ -182,7 +182,7 @@ class Child {
   readonly stdin: WritableStream<Uint8Array>;
   readonly stdout: ReadableStream<Uint8Array>;
   readonly stderr: ReadableStream<Uint8Array>;
-  readonly status: Promise<ReturnType<typeof ending>>;
+  readonly status: Promise<ReturnType<typeof toStatus>>;
   readonly #child: ChildProcess;
 
   constructor(child: ChildProcess) {
@@ -194,7 +194,7 @@ class Child {
     this.stdout = Readable.toWeb(stdout ?? none) as ReadableStream;
     this.stderr = Readable.toWeb(stderr ?? none) as ReadableStream;
     this.status = new Promise((resolve) =>
-      child.once("exit", (code, signal) => resolve(ending(code, signal)))
+      child.once("exit", (code, signal) => resolve(toStatus(code, signal)))
     );
   }
 
@@ -224,7 +224,11 @@ class Command {
     return { args: [...args], cwd, env: { ...process.env, ...env }, detached };
   }
 
-  /** @throws {NotFound | PermissionDenied} it can't be started */
+  /**
+   * Starts the process.
+   *
+   * @throws {NotFound | PermissionDenied} if it cannot be started
+   */
   spawn(): Child {
     const { args, ...options } = this.#given;
     const child = spawn(this.path, args, {
@@ -232,7 +236,7 @@ class Command {
       stdio: stdio(this.options, ["inherit", "inherit"]),
     });
     if (child.pid !== undefined) return new Child(child);
-    child.on("error", () => {}); // it is told here
+    child.on("error", () => {}); // The code below reports the failure.
     withErrors(accessSync)(this.path, constants.X_OK);
     throw new NotFound(`${this.path} can't be started`);
   }
@@ -245,7 +249,7 @@ class Command {
       { ...options, stdio: stdio(this.options, ["ignore", "pipe"]) },
     );
     if (error !== undefined) throw translated(error);
-    return { ...ending(status, signal), stdout, stderr };
+    return { ...toStatus(status, signal), stdout, stderr };
   }
 }
 
@@ -253,7 +257,7 @@ type Signal = NodeJS.Signals;
 
 // ------------------------------------------------------------ standard streams
 
-/** Reads stdin as it comes. A pipe that does not block is asked again. */
+/** Reads from stdin, and retries if a non-blocking pipe has no data yet. */
 function readStdin(bytes: Uint8Array): Promise<number | null> {
   const { promise, resolve, reject } = Promise.withResolvers<number | null>();
   const ask = () =>
@@ -303,8 +307,8 @@ const made = {
     Promise.resolve(path).then((it) =>
       open(it, { write: true, create: true, truncate: true })
     ),
-  readFile: laterWithErrors((path: string) => readFile(path)),
-  rename: laterWithErrors((from: string, to: string) => rename(from, to)),
+  readFile: withErrorsAsync((path: string) => readFile(path)),
+  rename: withErrorsAsync((from: string, to: string) => rename(from, to)),
   mkdirSync: withErrors((path: string, options?: Deno.MkdirOptions) => {
     mkdirSync(path, options);
   }),
@@ -315,10 +319,10 @@ const made = {
   ),
 };
 
-/** Deno, or what stands in for the part of it that is used. */
+/** The real `Deno` object, or a shim for the parts that the project uses. */
 export const Deno: Real = globalThis.Deno ?? made as unknown as Real;
 
-// A program's own errors come as events in Deno.
+// Deno reports uncaught errors as events, so do the same in Node.js.
 if (globalThis.Deno === undefined) {
   globalThis.addEventListener ??= ((type: string, listen: EventListener) => {
     if (type === "unhandledrejection") {

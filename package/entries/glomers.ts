@@ -28,7 +28,7 @@ if (first === "--version") {
 const names = workbenchCommands.map(({ name }) => name);
 const asksForHelp = wantsHelp(process.argv.slice(2));
 
-// Node.js has no sandbox in which programs of strangers could run.
+// Node.js has no sandbox for untrusted programs, so these commands need Deno.
 if (
   command === "simulate" && process.versions.deno === undefined && !asksForHelp
 ) {

@@ -1,8 +1,9 @@
 /**
- * Runs a program in Node.js that was written for Deno: its types are stripped,
- * and it need not ask `import.meta.main`, which older versions don't have.
+ * Runs a node program that was written for Deno in Node.js. It strips the types
+ * and starts the default export, because older versions of Node.js have no
+ * `import.meta.main`.
  *
- * `node run_program.js FILE [ARGUMENTS]`
+ * Usage: `node run_program.js FILE [ARGUMENTS]`
  *
  * @module
  */

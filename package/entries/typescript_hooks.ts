@@ -1,5 +1,5 @@
 /**
- * How Node.js loads TypeScript, in versions that don't do it by themselves.
+ * Module hooks that load TypeScript in versions of Node.js that cannot.
  *
  * @module
  */
@@ -9,7 +9,9 @@ import { transform } from "sucrase";
 
 type Next<C, R> = (specifier: string, context: C) => Promise<R>;
 
-/** The node library, for programs by its name, or by where its source lies. */
+/**
+ * The bundled node library, which programs import by name or by source path.
+ */
 const library = new URL("./maelstrom.js", import.meta.url).href;
 const source = new URL("../../lib/maelstrom.ts", import.meta.url).href;
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { quickTests } from "../support/runner/quick.ts";
 
-Deno.test("quick: tests that start processes are left out, also if others do it for them", () => {
+Deno.test("quick: tests that start processes are excluded, even if they do so through a helper", () => {
   const quick = quickTests();
   assert.ok(quick.includes("tests/txn_test.ts"));
   assert.ok(!quick.includes("tests/run_sh_test.ts"), "it runs commands");

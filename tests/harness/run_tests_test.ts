@@ -6,7 +6,7 @@ const main = fileURLToPath(
   new URL("../support/runner/run_tests.ts", import.meta.url),
 );
 
-Deno.test("run_tests: each file is in one thread, and pages come first", () => {
+Deno.test("run_tests: each file is assigned to one thread, and browser tests run first", () => {
   const paths = Array.from({ length: 50 }, (_, i) => `tests/a${i}_test.ts`);
   const all = [...paths, "tests/the_page_test.ts"];
   const threads = shared(all);
@@ -15,7 +15,7 @@ Deno.test("run_tests: each file is in one thread, and pages come first", () => {
   assert.deepEqual(threads.flat().toSorted(), all.toSorted());
 });
 
-Deno.test("run_tests: of files that are named it runs no other, and says how they ended", async () => {
+Deno.test("run_tests: only the named files run, and their results are reported", async () => {
   const folder = await Deno.makeTempDir();
   try {
     for (const [name, code] of [["right", 0], ["wrong", 1]] as const) {

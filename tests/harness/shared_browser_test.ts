@@ -8,19 +8,23 @@ const module =
   new URL("../support/browser/shared_browser.ts", import.meta.url).href;
 const config = fileURLToPath(new URL("../../deno.json", import.meta.url));
 
-/** Connects twice, and tells the browser's processes and folder. */
-const program = (told: string) => `
+/**
+ * Returns a program that connects twice and reports the browser's processes and
+ * folder.
+ */
+const program = (reportPath: string) => `
   import { connect } from ${JSON.stringify(module)};
   const browsers = [await connect(), await connect()];
   const session = await browsers[0].newBrowserCDPSession();
   const { processInfo } = await session.send("SystemInfo.getProcessInfo");
   const ids = processInfo.map(({ id }) => id);
-  Deno.writeTextFileSync(${JSON.stringify(told)},
+  Deno.writeTextFileSync(${JSON.stringify(reportPath)},
     JSON.stringify([ids, Deno.env.get("TEST_BROWSER")]) + "\\n");
   setInterval(() => {}, 1000);`;
 
 Deno.test({
-  name: "shared browser: it ends with its process, also when that is killed",
+  name:
+    "shared browser: the browser exits with its parent, even if the parent is killed",
   ignore: CHROMIUM === undefined,
   async fn() {
     const folder = Deno.makeTempDirSync();
@@ -54,7 +58,9 @@ Deno.test({
   },
 });
 
-/** The environment, but for the browser that other tests share. */
+/**
+ * Returns the environment without the variable that names the shared browser.
+ */
 function withoutBrowser(): Record<string, string> {
   const { TEST_BROWSER: _, ...others } = Deno.env.toObject();
   return others;

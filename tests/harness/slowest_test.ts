@@ -7,7 +7,7 @@ Deno.test("it's slow", (t) => t.step("in part", () => {}));
 Deno.test("middling", () => {});
 `;
 
-Deno.test("slowest: of what Deno writes come the slowest tests, with their names as they are", async () => {
+Deno.test("slowest: the slowest tests in Deno's JUnit report are listed with unescaped names", async () => {
   const folder = await Deno.makeTempDir();
   try {
     await Deno.writeTextFile(`${folder}/some_test.ts`, tests);
@@ -17,7 +17,7 @@ Deno.test("slowest: of what Deno writes come the slowest tests, with their names
       stdout: "null",
     }).output();
     assert.ok(success);
-    // How long they took is the machine's business.
+    // Replace the real durations, which depend on the machine.
     const times = [["quick", 0.001], ["slow", 60], ["middling", 7.5]] as const;
     const junit = (await Deno.readTextFile(`${folder}/junit.xml`)).replaceAll(
       /(<testcase name="(.*?)".*?time=)"[\d.]+"/g,

@@ -1,6 +1,6 @@
 /**
- * The package for npm: packed, installed, and used in Node.js and in a browser,
- * it says what the library says in Deno.
+ * Packs and installs the checkers package, and checks that it gives the same
+ * results in Node.js and in a browser as the library does in Deno.
  */
 import assert from "node:assert/strict";
 import ts from "typescript";
@@ -17,13 +17,15 @@ import { runDatabase } from "../support/oracles/txn_database.ts";
 const root = new URL("../../", import.meta.url);
 
 if (!HAS_NPM) {
-  console.log("skipped: no node and npm on PATH, so no package was tried");
+  console.log("skipped: the package tests require node and npm on PATH");
 }
 
 const jsonl = (history: History) =>
   history.map((op) => `${JSON.stringify(op)}\n`).join("");
 
-/** As Jepsen writes it; functions of micro-operations stay strings. */
+/**
+ * Writes a history as Jepsen's EDN, but with strings for micro-operation names.
+ */
 const edn = (history: History) =>
   history.map((op) => `${toEdn(op).replaceAll("\n", " ")}\n`).join("");
 
@@ -44,7 +46,7 @@ function registerHistory(last: number): History {
   }));
 }
 
-/** Two transactions read the same, and each writes another key. */
+/** Write skew: two transactions read the same keys and write different ones. */
 const skewed: History = ["invoke", "ok"].flatMap((type, i) =>
   [0, 1].map((process) => ({
     process,
@@ -66,7 +68,8 @@ const files: Readonly<Record<string, string>> = {
   "register.jsonl": jsonl(registerHistory(2)),
   "register.edn": edn(registerHistory(2)),
   "stale_register.jsonl": jsonl(registerHistory(1)),
-  // Neither fits a number: an integer beyond 2^53, and a float that is whole.
+  // A JavaScript number cannot preserve an integer above 2^53 or a float like
+  // 1.0.
   "large.jsonl":
     `{"process":0,"type":"invoke","f":"add","value":9007199254740993}
 {"process":0,"type":"ok","f":"add","value":9007199254740993}
@@ -81,7 +84,7 @@ const inDeno = () =>
 const trialText = () =>
   Deno.readTextFileSync(new URL("tests/support/trial.js", root));
 
-/** The code blocks of the package's page in a language. */
+/** Returns the code blocks of one language in the package's README. */
 const examples = (language: string): string[] =>
   [
     ...Deno.readTextFileSync(new URL("package/README.md", root))
@@ -100,7 +103,7 @@ function testPackage(name: string, perform: () => Promise<void>): void {
   Deno.test({ name, ignore: !HAS_NPM || !TRIES_ALL, fn: perform });
 }
 
-Deno.test("package: what is tried finds right and wrong histories, each at its model", async () => {
+Deno.test("package: the trial covers valid and invalid histories of each model", async () => {
   const lines = await inDeno();
   const verdict = (name: string, model?: string) =>
     lines.map((line): unknown[] => JSON.parse(line)).find(([it, options]) =>
@@ -126,7 +129,7 @@ Deno.test("package: what is tried finds right and wrong histories, each at its m
 });
 
 testPackage(
-  "package: in Node.js it says what the library says in Deno",
+  "package: Node.js gives the same results as Deno",
   async () => {
     const app = await installedOnce();
     await app.write("trial.js", trialText());
@@ -146,7 +149,7 @@ testPackage(
   },
 );
 
-testPackage("package: what its page shows runs in Node.js", async () => {
+testPackage("package: the README's examples run in Node.js", async () => {
   const app = await installedOnce();
   await app.write("history.edn", files["stale_lists.edn"]);
   const [file, own] = examples("js");
@@ -154,11 +157,13 @@ testPackage("package: what its page shows runs in Node.js", async () => {
   assert.match(await app.node(own), /read/);
 });
 
-testPackage("package: its types say what it takes and gives", async () => {
-  const app = await installedOnce();
-  await app.write(
-    "main.ts",
-    `import { check, type CheckResult, type Model, readHistory } from "gossip-glomers-checkers";
+testPackage(
+  "package: the type declarations check arguments and results",
+  async () => {
+    const app = await installedOnce();
+    await app.write(
+      "main.ts",
+      `import { check, type CheckResult, type Model, readHistory } from "gossip-glomers-checkers";
 const counter: Model<number> = {
   name: "counter",
   init: 0,
@@ -166,36 +171,37 @@ const counter: Model<number> = {
 };
 const read = await readHistory(new Blob([""]).stream());
 export const results: CheckResult[] = [check(read, counter), check(read.history, "set")];
-// @ts-expect-error a history is no text
+// @ts-expect-error A history cannot be a string.
 check("", counter);
-// @ts-expect-error models are names
+// @ts-expect-error Models must be strings.
 check(read, "rw-register", { consistencyModels: [1] });
 `,
-  );
-  for (const bundler of [false, true]) {
-    const program = ts.createProgram([`${app.folder}/main.ts`], {
-      lib: ["lib.es2022.d.ts", "lib.dom.d.ts", "lib.dom.asynciterable.d.ts"],
-      module: bundler ? ts.ModuleKind.ESNext : ts.ModuleKind.NodeNext,
-      moduleResolution: bundler
-        ? ts.ModuleResolutionKind.Bundler
-        : ts.ModuleResolutionKind.NodeNext,
-      noEmit: true,
-      skipLibCheck: bundler, // once is enough
-      strict: true,
-      target: ts.ScriptTarget.ES2022,
-      types: [],
-    });
-    const faults = ts.getPreEmitDiagnostics(program).map((it) =>
-      `${it.file?.fileName}: ${
-        ts.flattenDiagnosticMessageText(it.messageText, "\n")
-      }`
     );
-    assert.deepEqual(faults, []);
-  }
-});
+    for (const bundler of [false, true]) {
+      const program = ts.createProgram([`${app.folder}/main.ts`], {
+        lib: ["lib.es2022.d.ts", "lib.dom.d.ts", "lib.dom.asynciterable.d.ts"],
+        module: bundler ? ts.ModuleKind.ESNext : ts.ModuleKind.NodeNext,
+        moduleResolution: bundler
+          ? ts.ModuleResolutionKind.Bundler
+          : ts.ModuleResolutionKind.NodeNext,
+        noEmit: true,
+        skipLibCheck: bundler, // Check the declarations in only one configuration.
+        strict: true,
+        target: ts.ScriptTarget.ES2022,
+        types: [],
+      });
+      const faults = ts.getPreEmitDiagnostics(program).map((it) =>
+        `${it.file?.fileName}: ${
+          ts.flattenDiagnosticMessageText(it.messageText, "\n")
+        }`
+      );
+      assert.deepEqual(faults, []);
+    }
+  },
+);
 
 testPackage(
-  "package: it has code, types, a licence and a page, and no more",
+  "package: it contains only code, types, the license and the README",
   async () => {
     const { packed } = await installedOnce();
     const names = packed.files.map(({ path }) => path);
@@ -206,7 +212,7 @@ testPackage(
   },
 );
 
-Deno.test("package: what Node.js 20 lacks is brought along", () => {
+Deno.test("package: it includes the polyfills that Node.js 20 needs", () => {
   const brought = Deno.readTextFileSync(
     new URL("viewer/older_engines.ts", root),
   );
@@ -235,7 +241,7 @@ Deno.test("package: what Node.js 20 lacks is brought along", () => {
   );
 });
 
-/** A server of the package, the trial, its files, and a page. */
+/** Serves the package, the trial script, its input files and an HTML page. */
 function serve(folder: string, html: string): Deno.HttpServer<Deno.NetAddr> {
   const types: Readonly<Record<string, string>> = {
     html: "text/html",
@@ -265,7 +271,7 @@ function serve(folder: string, html: string): Deno.HttpServer<Deno.NetAddr> {
 
 if (HAS_NPM && TRIES_ALL) {
   testPage(
-    "package: in a browser it says what the library says in Deno",
+    "package: a browser gives the same results as Deno",
     async () => {
       const { folder } = await installedOnce();
       await using server = serve(
@@ -289,7 +295,7 @@ if (HAS_NPM && TRIES_ALL) {
   );
 
   testPage(
-    "package: the page of its page tells the verdict on a file",
+    "package: the README's HTML example shows the verdict for a file",
     async () => {
       const { folder } = await installedOnce();
       const [html] = examples("html");

@@ -1,7 +1,7 @@
 /**
- * What deno.json exports can be published, and is documented: every public
- * symbol has an example, and those on the library's page and in docstrings do
- * what they say.
+ * Checks that the exports in deno.json can be published and are documented.
+ * Every public symbol needs an example, and the examples in doc comments and in
+ * docs/library.md must run.
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
@@ -34,7 +34,7 @@ async function deno(...args: string[]): Promise<Ran> {
   return { success, stdout, text: stdout + stderr };
 }
 
-/** What `deno doc --json` says of a symbol, or of a method of a class. */
+/** The output of `deno doc --json` for a symbol or a method. */
 interface Documented {
   readonly name: string;
   readonly kind?: string;
@@ -57,7 +57,7 @@ interface Documentation {
   }>;
 }
 
-/** The code of all examples, by symbol; of a class also by its methods. */
+/** Returns the example code of each symbol and method, by name. */
 function examplesOf({ nodes }: Documentation): Map<string, string[]> {
   const found = new Map<string, string[]>();
   const add = (
@@ -97,7 +97,7 @@ async function readDocumentation(): Promise<Documentation> {
 let read: Promise<Documentation> | undefined;
 const documentation = () => read ??= readDocumentation();
 
-Deno.test("publishing: a dry run succeeds, and takes no tests and no scripts along", async () => {
+Deno.test("publishing: a dry run succeeds and excludes tests and solutions", async () => {
   // `deno task check` checks the types.
   const { success, text } = await deno(
     "publish",
@@ -115,19 +115,19 @@ Deno.test("publishing: a dry run succeeds, and takes no tests and no scripts alo
   assert.deepEqual(files.filter((file) => !isPublic.test(file)), []);
 });
 
-Deno.test("examples: every public symbol is documented, as is all that it names", async () => {
+Deno.test("examples: every public symbol and every type that it uses is documented", async () => {
   const { success, text } = await deno("doc", "--lint", ...entries);
   assert.ok(success, text);
 });
 
-Deno.test("examples: every public function and class has one, methods too", async () => {
+Deno.test("examples: every public function, class and method has an example", async () => {
   const examples = examplesOf(await documentation());
   const without = [...examples].filter(([, codes]) => codes.length === 0);
   assert.deepEqual(without.map(([name]) => name), []);
   assert.ok(examples.has("Node.rpc") && examples.has("TestCluster.call"));
 });
 
-Deno.test("docs: the library's page names what there is", async () => {
+Deno.test("docs: docs/library.md matches the library's exports", async () => {
   const { nodes } = await documentation();
   const known = Object.values(nodes).flatMap(({ symbols }) =>
     symbols.flatMap(({ name, declarations }) => [
@@ -150,7 +150,7 @@ Deno.test("docs: the library's page names what there is", async () => {
   assert.deepEqual(named.filter((name) => !known.includes(name)), []);
 });
 
-Deno.test("examples: what has none is found", () => {
+Deno.test("examples: a symbol without an example is detected", () => {
   const tag = { kind: "example", doc: "```ts\nf();\n```" };
   const of = (...tags: { kind: string; doc?: string }[]) => ({ tags });
   const examples = examplesOf({
@@ -191,14 +191,14 @@ Deno.test("examples: what has none is found", () => {
   );
 });
 
-Deno.test("examples: each compiles, is formatted, and does what it says", async () => {
+Deno.test("examples: each example is formatted, compiles and runs", async () => {
   const examples = examplesOf(await documentation());
   for (const page of ["library", "checkers", "extending"]) {
     const name = `docs/${page}.md`;
     examples.set(name, codeIn(Deno.readTextFileSync(path(name))));
   }
   const folder = await Deno.makeTempDir();
-  // Files of the page are in mine/, and import each other from there.
+  // The docs put files in mine/, so their relative imports need rewriting.
   const fromHere = (code: string) => code.replaceAll('"../', `"${root}`);
   try {
     const names: string[] = [];
@@ -216,7 +216,7 @@ Deno.test("examples: each compiles, is formatted, and does what it says", async 
     for (const name of names) {
       await write(name, fromHere(await Deno.readTextFile(`${folder}/${name}`)));
     }
-    // Others on the pages import these by name.
+    // Other examples import these files by name.
     const node = "max_register_node.ts";
     await write(node, codeOf("docs/extending.md", node));
     await write("watch.ts", codeOf("docs/library.md", "watch.ts"));

@@ -1,6 +1,6 @@
 /**
- * The package as its users have it: in an empty folder, with an empty HOME, and
- * without Deno.
+ * Tests the `glomers` package as users install it: in an empty folder, with an
+ * empty HOME and without Deno.
  */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
@@ -12,10 +12,10 @@ import { TRIES_ALL } from "../support/tries.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
-/** Each `sh` or `yaml` block of the page that shows what to copy. */
+/** The page whose `sh` and `yaml` blocks the tests run. */
 const page = Deno.readTextFileSync(`${root}docs/your_repository.md`);
 
-/** A node in Python: it answers what it is asked, or something else. */
+/** Returns a Python echo node that replies with the given expression. */
 const pythonNode = (answer: string) =>
   `#!/usr/bin/env python3
 import json, sys
@@ -64,8 +64,8 @@ const register = [
   { process: 1, type: "ok", f: "read", value: 2 },
 ].map((op) => `${JSON.stringify(op)}\n`).join("");
 
-/** A folder of somebody's, where the package was installed. */
-class Somewhere implements AsyncDisposable {
+/** A user's project folder with the package installed. */
+class UserProject implements AsyncDisposable {
   readonly folder = Deno.makeTempDirSync();
 
   constructor() {
@@ -77,7 +77,7 @@ class Somewhere implements AsyncDisposable {
     await Deno.writeTextFile(path, text, { mode: 0o755 });
   }
 
-  /** Runs a line as a shell of theirs would. */
+  /** Runs a shell command in the project. */
   async run(line: string, variables: Readonly<Record<string, string>> = {}) {
     const { code, stdout, stderr } = await new Deno.Command("sh", {
       args: ["-c", line],
@@ -112,7 +112,7 @@ function hasDeno(folder: string): boolean {
   }
 }
 
-/** Where this machine has npm's packages from, if it says so in its settings. */
+/** Returns the npm registry that this machine is configured to use, if any. */
 const registry = () =>
   Object.fromEntries(
     Object.entries(Deno.env.toObject()).filter(([name]) =>
@@ -123,7 +123,7 @@ const registry = () =>
 
 let packed: Promise<string> | undefined;
 
-/** The package's file, made once. */
+/** Packs the package on first use and returns the tarball. */
 const packedOnce = () =>
   packed ??= (async () => {
     buildGlomers();
@@ -138,8 +138,8 @@ const packedOnce = () =>
     return `${folder}/${new TextDecoder().decode(stdout).trim()}`;
   })();
 
-async function installed(): Promise<Somewhere> {
-  const there = new Somewhere();
+async function installed(): Promise<UserProject> {
+  const there = new UserProject();
   await Deno.copyFile(
     await packedOnce(),
     `${there.folder}/glomers-${readVersion()}.tgz`,
@@ -160,7 +160,7 @@ function testPackage(
 }
 
 testPackage(
-  "its file judges nodes and histories in Node.js alone",
+  "the tarball tests nodes and checks histories with only Node.js",
   async (test) => {
     await using there = await installed();
     const SHORT = "--time-limit 1";
@@ -168,12 +168,12 @@ testPackage(
     await there.write("wrong.py", pythonNode("1"));
     await there.write("history.jsonl", register);
 
-    await test.step("a right node: 0, and nothing is said if nothing is asked", async () => {
+    await test.step("a correct node exits with 0 and no extra output", async () => {
       const line = `npx glomers 1 --bin ./right.py ${SHORT} --quiet`;
       const { code, out, err } = await there.run(line);
       assert.deepEqual([code, out], [0, ""], err);
     });
-    await test.step("a wrong node: 1, with what is wrong", async () => {
+    await test.step("a broken node exits with 1 and an explanation", async () => {
       const line = `npx glomers 1 --bin ./wrong.py ${SHORT} --json`;
       const { code, out, err } = await there.run(line, {
         GITHUB_ACTIONS: "true",
@@ -184,7 +184,7 @@ testPackage(
       assert.ok(findings[0].startsWith(headline));
       assert.ok(err.includes(`::error title=1::${headline}`), err);
     });
-    await test.step("a closed pipe: 141, and no stack trace", async () => {
+    await test.step("a closed pipe exits with 141 and no stack trace", async () => {
       const command =
         "npx glomers test -w echo --bin ./right.py --log-net-send";
       const { err } = await there.run(
@@ -192,7 +192,7 @@ testPackage(
       );
       assert.equal(err, "exit code 141\n");
     });
-    await test.step("a TypeScript node that imports it", async () => {
+    await test.step("a TypeScript node can import the package", async () => {
       const [, code] = /^```ts\n(.*?)^```$/ms.exec(page) ?? assert.fail();
       await there.write("my_node.ts", code);
       const line = `npx glomers 1 --bin my_node.ts ${SHORT}`;
@@ -205,7 +205,7 @@ testPackage(
       assert.equal(code, 1, out);
       assert.match(out, /\bnonlinearizable\b/);
     });
-    await test.step("help speaks of commands that there are", async () => {
+    await test.step("the help lists only commands that exist", async () => {
       const { code, out } = await there.run("npx glomers");
       assert.equal(code, 0);
       assert.match(out, /^.*\n {2}npx glomers CHALLENGE/);
@@ -218,7 +218,7 @@ testPackage(
   },
 );
 
-testPackage("what the page shows for CI judges a node", async (test) => {
+testPackage("the documented CI commands test a node", async (test) => {
   await using there = await installed();
   await there.write("main.go", goNode);
   await there.write("go.mod", "module node\n\ngo 1.21\n");
@@ -244,16 +244,16 @@ testPackage("what the page shows for CI judges a node", async (test) => {
   }
 });
 
-testPackage("Deno would publish the command", async () => {
+testPackage("a dry run of deno publish succeeds", async () => {
   await packedOnce();
-  await using there = new Somewhere();
+  await using there = new UserProject();
   const line = `cp -r "${root}dist" . && cd dist && ` +
     `"${Deno.execPath()}" publish --dry-run --allow-dirty`;
   const { code, err } = await there.run(line);
   assert.equal(code, 0, err);
 });
 
-testPackage("simulate fetches Deno, and finds a seed that fails", async () => {
+testPackage("simulate downloads Deno and finds a failing seed", async () => {
   await using there = await installed();
   await there.write(
     "forgetful.ts",
@@ -282,11 +282,11 @@ export default function forgetful(node: Node): void {
 });
 
 testPackage(
-  "a clone's address installs it, and Deno its module",
+  "the package installs from a Git URL and imports in Deno",
   async (test) => {
     const isClone = existsSync(`${root}.git`);
     for (const way of isClone ? ["deno", "git"] : ["deno"]) {
-      await using there = new Somewhere();
+      await using there = new UserProject();
       await there.write("right.py", pythonNode('body["echo"]'));
       await test.step(way, async () => {
         const line = way === "git"

@@ -1,4 +1,6 @@
-/** Programs that were written for a released library run on this one. */
+/**
+ * Checks that programs written for earlier releases run on the current library.
+ */
 import assert from "node:assert/strict";
 import {
   type Body,
@@ -38,7 +40,7 @@ const FAULTS =
 
 for (const [commit, scripts] of Object.entries(released)) {
   for (const [name, flags] of Object.entries(scripts)) {
-    Deno.test(`released: ${name}.ts of ${commit} holds what it promised`, async () => {
+    Deno.test(`released: ${name}.ts of ${commit} keeps its guarantees`, async () => {
       const module: { default: Program } = await import(
         `./${commit}/${name}.ts`
       );
@@ -55,7 +57,7 @@ for (const [commit, scripts] of Object.entries(released)) {
   }
 }
 
-/** A counter, with all that only the library's first release had. */
+/** A counter that uses every API that only the first release documented. */
 function older(node: Node): void {
   const seen = new Set<string>();
   let sum = 0;
@@ -71,7 +73,7 @@ function older(node: Node): void {
     return { type: "delta_ok", wait, isLoud };
   });
   node.on("hint", object({}), () => void (sum = -1000));
-  node.on("hint", object({}), () => {}); // the last one counts
+  node.on("hint", object({}), () => {}); // The last handler for a type wins.
   node.serve("g-counter", {
     async add({ delta }) {
       const id = `${node.id}/${++adds}`;
@@ -102,7 +104,7 @@ function older(node: Node): void {
   });
 }
 
-Deno.test("released: what the first release's docs tell of a node works", async () => {
+Deno.test("released: the node API of the first release works as documented", async () => {
   const args = ["--wait", "-7.5", "--loud", "--unknown"];
   const cluster = new TestCluster(older, { nodes: 3, args });
   await cluster.ready();
@@ -127,8 +129,8 @@ Deno.test("released: what the first release's docs tell of a node works", async 
   });
 });
 
-Deno.test("a name where a type of message is wanted is told in a sentence", async () => {
-  // What somebody writes who has not read the types.
+Deno.test("passing a string instead of a message type gives a helpful error", async () => {
+  // Call the method as an untyped JavaScript program would.
   const on = (node: Node, ...args: unknown[]) =>
     Reflect.apply(node.on, node, args);
   for (const args of [["hello", () => {}], [undefined, () => {}], ["hello"]]) {
@@ -140,7 +142,7 @@ Deno.test("a name where a type of message is wanted is told in a sentence", asyn
   }
 });
 
-Deno.test("released: who runs a node's promise jobs is told of them", async () => {
+Deno.test("released: a runtime is notified when a node has pending promise jobs", async () => {
   const due: (() => void)[] = [];
   let told = 0;
   const node = new Node({

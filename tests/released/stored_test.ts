@@ -1,4 +1,7 @@
-/** What released versions have stored opens whole in this one. */
+/**
+ * Checks that runs and disks stored by earlier releases still open without
+ * loss.
+ */
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { ErrorCode } from "../../lib/maelstrom.ts";
@@ -18,7 +21,7 @@ interface Message {
   readonly body: Readonly<Record<string, unknown>>;
 }
 
-/** Three processes of a script, in a folder with their disks. */
+/** Three processes of a solution, with their disks in one folder. */
 class Processes implements AsyncDisposable {
   readonly #ids = ["n0", "n1", "n2"];
   readonly #children: ReadonlyMap<string, Deno.ChildProcess>;
@@ -57,7 +60,7 @@ class Processes implements AsyncDisposable {
     await this.#writers.get(message.dest)?.write(line);
   }
 
-  /** Asks a node, as the one client that there is. */
+  /** Sends a request as the only client and returns the reply. */
   async ask(dest: string, body: Message["body"]): Promise<Message["body"]> {
     const { promise, resolve } = Promise.withResolvers<Message["body"]>();
     this.#answered = resolve;
@@ -115,7 +118,7 @@ const runs = [
 ];
 
 for (const { of, name, operations, messages } of runs) {
-  Deno.test(`released: a run of ${of} is drawn whole, and judged as it was, ${name}`, async () => {
+  Deno.test(`released: a run of ${of} renders fully and keeps its verdict, ${name}`, async () => {
     const folder = `${root}tests/released/${of}/${name}`;
     const run = await readStoredRun(folder);
     assert.deepEqual([run.valid, run.notes], [true, []]);
@@ -129,17 +132,25 @@ for (const { of, name, operations, messages } of runs) {
       JSON.parse(Deno.readTextFileSync(`${folder}/results.json`));
     const then = resultsIn(folder);
     const now = resultsIn(`${desk.path}/store/latest`);
-    assert.partialDeepStrictEqual(now.workload, told(then.workload));
-    assert.partialDeepStrictEqual(now.stats, told(then.stats));
+    assert.partialDeepStrictEqual(
+      now.workload,
+      withoutEmptyExplanation(then.workload),
+    );
+    assert.partialDeepStrictEqual(
+      now.stats,
+      withoutEmptyExplanation(then.stats),
+    );
   });
 }
 
-/** The first release wrote explanations of nothing, too. */
-function told({ explanation, ...result }: CheckResult): Partial<CheckResult> {
+/** Drops an empty explanation, which the first release included in results. */
+function withoutEmptyExplanation(
+  { explanation, ...result }: CheckResult,
+): Partial<CheckResult> {
   return (explanation ?? []).length === 0 ? result : { ...result, explanation };
 }
 
-Deno.test("released: a history that a kill has cut off is not judged as a whole one", async () => {
+Deno.test("released: a history truncated by a kill is not treated as complete", async () => {
   const folder = await Deno.makeTempDir();
   try {
     cpSync(linKv, folder, { recursive: true });
@@ -160,7 +171,7 @@ Deno.test("released: a history that a kill has cut off is not judged as a whole 
   }
 });
 
-Deno.test("released: what a later version has written is refused with the reason", async () => {
+Deno.test("released: a run in a newer format is rejected with the reason", async () => {
   const folder = await Deno.makeTempDir();
   try {
     cpSync(linKv, folder, { recursive: true });
@@ -175,7 +186,7 @@ Deno.test("released: what a later version has written is refused with the reason
   }
 });
 
-Deno.test("released: what 9ad586c stored of a checked file tells the file's format, not its own", () => {
+Deno.test("released: a check stored by 9ad586c distinguishes the input format from the storage format", () => {
   const told = { workload: "bank", own: {}, file: "history.edn" };
   assert.deepEqual(storedOptions({ ...told, format: "edn" }), told);
 });

@@ -1,9 +1,9 @@
 /**
- * Nothing that a release offered vanishes: exported names and their signatures,
- * commands, flags, addresses of the lab. `surface.txt` has what there was.
+ * Checks that every export, signature, command, flag and lab URL of a release
+ * still exists. Each release's `surface.txt` lists them.
  *
- * A signature that became wider goes into {@linkcode wider}, with a program that
- * still runs in `scripts_test.ts`.
+ * If a signature is widened, add it to {@linkcode wider}, and add a program
+ * that uses the old form to `scripts_test.ts`.
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
@@ -23,7 +23,7 @@ const modules = [
   "workbench/cluster/nemeses/nemesis.ts",
 ].map((path) => root + path);
 
-/** Flags and commands that a help names. */
+/** Returns the flags and commands that a help text lists. */
 function helpOf(script: string, ...args: readonly string[]): string[] {
   const { stdout } = new Deno.Command(Deno.execPath(), {
     args: ["run", "--allow-all", "--quiet", root + script, ...args],
@@ -39,7 +39,7 @@ const releasedBy = (commit: string): string[] =>
   Deno.readTextFileSync(`${root}tests/released/${commit}/surface.txt`)
     .trim().split("\n");
 
-/** The name alone: `node.rpc` of its signature. */
+/** Extracts the name, such as `node.rpc`, from a signature. */
 const nameOf = (line: string): string =>
   line.replace(/(: |\.)(readonly|get|function|type) /, "$1")
     .replace(/^(\S+: [^(<:?= ]+).*/, "$1");
@@ -56,7 +56,7 @@ const now = new Set([
   ...helpOf("workbench/cli/run_challenges.ts", "help"),
 ]);
 
-/** Signatures that take more than they did, by what they were. */
+/** The old forms of signatures that now accept more. */
 const wider: ReadonlySet<string> = new Set([
   "maelstrom.ts: WriteAheadLog.constructor(node: Node, { kv, name, value, apply }: WriteAheadLogOptions<T>)",
   "mod.ts: async function readHistory(chunks: AsyncIterable<Uint8Array> | ReadableStream<Uint8Array>, { format?: name }: ReadOptions): Promise<ReadHistory>",
@@ -75,13 +75,13 @@ for (const commit of ["9ad586c", "d4a792c"]) {
   });
 }
 
-Deno.test("released: all names that 79bc596 offered are there", () => {
+Deno.test("released: every name that 79bc596 exported still exists", () => {
   const names = new Set([...now].map(nameOf));
   const gone = releasedBy("79bc596").filter((it) => !names.has(nameOf(it)));
   assert.deepEqual(gone, []);
 });
 
-Deno.test("released: the lab's addresses lead where they led, with steps and code", async () => {
+Deno.test("released: old lab URLs open the same screens, faults and code", async () => {
   const withCode = await planIn(
     "#hunt/-w+broadcast+--program+broadcast.ts+--node-count+5+--latency+100+" +
       "--nemesis+partition+--seed+a%26b+--topology+line+--+--max-wait+300&" +

@@ -1,5 +1,5 @@
 /**
- * The command `check`, as people call it.
+ * Runs the `check` command as a subprocess.
  *
  * @module
  */
@@ -9,7 +9,7 @@ const main = fileURLToPath(
   new URL("../../glomers.ts", import.meta.url),
 );
 
-/** A folder in which the command is called. */
+/** A temporary folder in which the command runs. */
 export class Desk implements Disposable {
   readonly path = Deno.makeTempDirSync();
 
@@ -26,7 +26,7 @@ export class Desk implements Disposable {
     return { code, out, err };
   }
 
-  /** Its stdout is to be read. */
+  /** Starts the command. The caller must read its stdout. */
   start(...args: readonly string[]): Deno.ChildProcess {
     return this.#command(args, "null").spawn();
   }

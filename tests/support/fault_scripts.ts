@@ -1,12 +1,12 @@
-/** Scripts of faults, as a hand might write them. */
+/** Generates arbitrary fault scripts for property tests. */
 import fc from "fast-check";
 import { type FaultStep } from "../../workbench/cluster/nemeses/fault_script.ts";
 
 /**
- * Steps for a cluster: also such that find nothing to do, and in any order.
+ * Generates fault steps in any order, including steps that have no effect.
  *
- * @param until ms, after which there are none
- * @param messages ids are below this
+ * @param until the latest time of a step, in ms
+ * @param messages the exclusive upper bound of message IDs
  */
 export function scriptsFor(
   nodes: readonly string[],

@@ -1,9 +1,9 @@
 /**
- * Golden traces: a file tells what is done to a cluster, and below it stands
- * every message that came of it.
+ * Runs golden traces. A trace file lists commands for a cluster, each followed
+ * by the messages that resulted.
  *
- * A file is made of blocks with empty lines between them. A block is comments
- * (`# ...`), commands, a line `----`, and what was sent:
+ * A file consists of blocks separated by empty lines. Each block has comments
+ * (`# ...`), commands, a line `----`, and the messages:
  *
  * ```text
  * # The value goes up the tree.
@@ -14,23 +14,23 @@
  * 100  n3 -> n0  up tree=0 runs=[["n3@1",0,["a"]]]
  * ```
  *
- * A message stands there when it arrives, or when it is lost. Times are ms since
- * the cluster began; what clients say and hear takes none. `n3@1` is n3's first
- * incarnation. What the client asks stands in the commands only.
+ * A message is listed when it arrives or is dropped. Times are in ms since the
+ * cluster started, and client messages have no latency. `n3@1` is the first
+ * incarnation of n3. Client requests appear only as commands.
  *
- * | command                             | does                                 |
- * | ----------------------------------- | ------------------------------------ |
- * | cluster FILE nodes=3 latency=100    | starts one, and waits until it is    |
- * |                                     | ready; further words are arguments   |
- * | n0 <- TYPE name=JSON ...            | a client asks n0, or `all`           |
- * | n1 -> n0 TYPE name=JSON ...         | n0 hears this from n1                |
- * | advance 100                         | so many ms pass, and all of the last |
- * | skip 1000                           | the same, and nobody looks           |
- * | drop n0 -> n1 TYPE                  | such messages are lost from now on,  |
- * |                                     | of this type if there is one         |
- * | partition n0 n1 \| n2               | these hear only each other           |
- * | heal                                | nothing is lost, nobody is cut off   |
- * | kill, start, pause, resume n0 n1    | nodes                                |
+ * | command                          | effect                                 |
+ * | -------------------------------- | -------------------------------------- |
+ * | cluster FILE nodes=3 latency=100 | starts a cluster and waits until it is |
+ * |                                  | ready; other words are node arguments  |
+ * | n0 <- TYPE name=JSON ...         | sends a client request to n0, or `all` |
+ * | n1 -> n0 TYPE name=JSON ...      | delivers a message from n1 to n0       |
+ * | advance 100                      | runs for 100 ms, including the last ms |
+ * | skip 1000                        | runs without listing the messages      |
+ * | drop n0 -> n1 TYPE               | drops later messages on this link, of  |
+ * |                                  | the given type or of any type          |
+ * | partition n0 n1 \| n2            | partitions the nodes into groups       |
+ * | heal                             | removes all drops and partitions       |
+ * | kill, start, pause, resume n0 n1 | applies the action to these nodes      |
  */
 import { type Program } from "../../lib/maelstrom.ts";
 import { type Packet } from "../../workbench/cluster/network/journal.ts";
@@ -39,7 +39,7 @@ import { TestCluster } from "../../workbench/testing.ts";
 
 const ROOT = new URL("../../", import.meta.url);
 
-/** A block of a file, as it was read. */
+/** A parsed block of a trace file. */
 interface Block {
   /** Comments and commands. */
   readonly lines: readonly string[];
@@ -60,10 +60,10 @@ function blocksOf(text: string): Block[] {
 }
 
 /**
- * Does what a file says.
+ * Executes the commands of a trace file.
  *
- * @returns the file as it should be: with all that came of its commands
- * @throws {SyntaxError} of a command that is none, with the number of its line
+ * @returns the file with the messages that the commands actually produced
+ * @throws {SyntaxError} if a command is invalid, with its line number
  */
 export async function play(text: string): Promise<string> {
   const stage = new Stage();
@@ -87,7 +87,7 @@ export async function play(text: string): Promise<string> {
   return played.join("\n\n") + "\n";
 }
 
-/** What is lost from now on. */
+/** A rule that drops matching messages. */
 interface Drop {
   readonly src: string;
   readonly dest: string;
@@ -100,12 +100,12 @@ class Stage {
   #drops: Drop[] = [];
   readonly #down = new Set<string>();
   readonly #paused = new Set<string>();
-  /** How many of the journal's events were looked at. */
+  /** The number of journal events that have been processed. */
   #seen = 0;
-  /** Messages that have not arrived, and when they should. */
-  readonly #underWay = new Map<Packet, number>();
+  /** The messages in flight and their expected arrival times. */
+  readonly #inFlight = new Map<Packet, number>();
   /** Incarnations in the order of their appearance, by node. */
-  readonly #lives = new Map<string, string[]>();
+  readonly #incarnations = new Map<string, string[]>();
   #came: { time: number; way: string; text: string }[] = [];
 
   get #it(): TestCluster {
@@ -179,16 +179,16 @@ class Stage {
         (drop.type ?? body.type) === body.type
       );
       if (!isLost) return false;
-      this.#look();
+      this.#recordArrivals();
       this.#note(it.now(), src, dest, stringifyJson(body), "lost");
       return true;
     };
     await it.ready();
-    this.#look();
+    this.#recordArrivals();
     this.#came = [];
   }
 
-  /** Lets time pass, and all happen that happens at the very last moment. */
+  /** Advances the clock, including events that are due exactly at the end. */
   async #advance(ms: number): Promise<void> {
     if (!(ms >= 0)) throw new SyntaxError("expected a time in ms");
     await this.#it.pass(ms);
@@ -196,21 +196,21 @@ class Stage {
       before = this.#it.journal.events.length;
       await this.#it.pass(0);
     }
-    this.#look();
+    this.#recordArrivals();
     for (const [{ src, dest, text }, due] of this.#late()) {
       this.#note(due, src, dest, text, "lost: cut off");
     }
   }
 
-  /** Notes what has arrived. */
-  #look(): void {
+  /** Records the messages that have arrived since the last call. */
+  #recordArrivals(): void {
     const { journal } = this.#it;
     for (const { time, type, packet } of journal.events.slice(this.#seen)) {
       const { src, dest, text } = packet;
       const isClients = src.startsWith("c") || dest.startsWith("c");
       if (type === "send") {
-        this.#underWay.set(packet, time + (isClients ? 0 : this.#latency));
-      } else if (this.#underWay.delete(packet) && !src.startsWith("c")) {
+        this.#inFlight.set(packet, time + (isClients ? 0 : this.#latency));
+      } else if (this.#inFlight.delete(packet) && !src.startsWith("c")) {
         const fate = this.#down.has(dest)
           ? `lost: ${dest} is down`
           : this.#paused.has(dest)
@@ -222,10 +222,13 @@ class Stage {
     this.#seen = journal.events.length;
   }
 
-  /** What should have arrived by now, but that somebody was cut off. */
+  /**
+   * Returns the messages that are overdue because their receiver is
+   * unreachable.
+   */
   #late(): [Packet, number][] {
-    const late = [...this.#underWay].filter(([, due]) => due <= this.#it.now());
-    for (const [packet] of late) this.#underWay.delete(packet);
+    const late = [...this.#inFlight].filter(([, due]) => due <= this.#it.now());
+    for (const [packet] of late) this.#inFlight.delete(packet);
     return late;
   }
 
@@ -247,12 +250,12 @@ class Stage {
   }
 
   #life(incarnation: string, id: string): string {
-    const lives = this.#lives.getOrInsert(id, []);
+    const lives = this.#incarnations.getOrInsert(id, []);
     if (!lives.includes(incarnation)) lives.push(incarnation);
     return `${id}@${lives.indexOf(incarnation) + 1}`;
   }
 
-  /** What came of the last commands, a line for each message. */
+  /** Returns one line for each message since the last call. */
   take(): string[] {
     const came = this.#came.toSorted((a, b) => a.time - b.time);
     this.#came = [];
@@ -265,7 +268,7 @@ class Stage {
   }
 }
 
-/** `TYPE name=JSON name=JSON` as a message's body. */
+/** Parses `TYPE name=JSON name=JSON` into a message body. */
 function bodyOf(text: string): string {
   const [type, ...fields] = text.split(/ (?=\w+=)/);
   const members = fields.map((field) => {

@@ -1,5 +1,5 @@
 /**
- * Reads histories from texts, for tests of formats.
+ * Reads histories from strings, for tests of the file formats.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import {
 import { stringifyJson } from "../../checkers/util/json.ts";
 import { type History } from "../../checkers/history.ts";
 
-/** A file's bytes in pieces of so many. */
+/** Yields a file's bytes in chunks of a given size. */
 async function* chunksOf(
   bytes: Uint8Array,
   size: number,
@@ -19,7 +19,7 @@ async function* chunksOf(
   for (let i = 0; i < bytes.length; i += size) yield bytes.slice(i, i + size);
 }
 
-/** @param size of the pieces in which the file comes */
+/** Reads a history from text that arrives in chunks of `size` bytes. */
 export function readText(
   text: string | Uint8Array,
   size = 1 << 16,
@@ -30,7 +30,7 @@ export function readText(
   return readHistory(chunksOf(bytes, size));
 }
 
-/** What is said of a file that can't be read. */
+/** Returns the error message for a file that cannot be read. */
 export async function faultOf(text: string | Uint8Array): Promise<string> {
   try {
     await readText(text);
@@ -41,13 +41,13 @@ export async function faultOf(text: string | Uint8Array): Promise<string> {
   return "none";
 }
 
-/** What matters of events, a line each. */
+/** Summarizes each event in one line. */
 export const told = (history: History): string[] =>
   history.map(({ process, type, f, value }) =>
     `${process} ${type} ${f} ${JSON.stringify(value)}`
   );
 
-/** Events in JSON, a line each. */
+/** Serializes events as JSON Lines. */
 export const jsonLines = (events: readonly unknown[]): string =>
   events.map((it) => stringifyJson(it) + "\n").join("");
 

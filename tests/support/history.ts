@@ -1,20 +1,22 @@
 /**
- * Histories for tests, short to write.
+ * Concise builders for test histories.
  *
  * @module
  */
 
 import { type History, type Op } from "../../checkers/history.ts";
 
-/** An event of a history; its place gives it the index and the time. */
+/** An event whose index and time default to its position in the history. */
 export type Event = Pick<Op, "process" | "type" | "f"> & Partial<Op>;
 
-/** Fills in indices, and times of one ms each. */
+/** Builds a history with consecutive indices and events 1 ms apart. */
 export function history(...events: readonly Event[]): History {
   return events.map((event, index) => ({ index, time: index * 1e6, ...event }));
 }
 
-/** An operation that nothing else overlaps. */
+/**
+ * Returns the invocation and completion of an operation that overlaps no other.
+ */
 export function op(
   process: number,
   f: string,
@@ -30,17 +32,17 @@ export function op(
 }
 
 /**
- * Transactions, one a line: micro-operations with commas between, `_` for
- * `null`, and in front, if it is not the line's number and `ok`, the process
- * and how the transaction ended.
+ * Parses one transaction per line. Micro-operations are separated by commas,
+ * and `_` means `null`. A line may start with a process and an outcome, which
+ * default to the line number and `ok`.
  *
  * ```text
  *         w x 1, r y _
  * 0 fail: append x 2, r x [1 2]
  * ```
  *
- * Transactions on neighbouring lines run at the same time; an empty line, or
- * the next transaction of the same process, waits for those before it to end.
+ * Transactions on adjacent lines are concurrent. An empty line, or a second
+ * transaction of the same process, waits for the earlier ones to complete.
  */
 export function transactionHistory(text: string): History {
   const events: Event[] = [];
@@ -84,7 +86,7 @@ function microOperation(text: string): [string, string, unknown] {
   return [f, key, JSON.parse(value.replaceAll(" ", ","))];
 }
 
-/** A history whose processes talk to these nodes. */
+/** Returns a copy of a history in which each process is assigned to a node. */
 export function atNodes(
   nodeOf: (process: number) => string,
   history: History,

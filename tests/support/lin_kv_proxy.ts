@@ -1,11 +1,11 @@
 /**
- * A key-value store that is one of Maelstrom's.
+ * A key-value node that is backed by one of Maelstrom's services.
  *
  * @module
  */
 import { type KV, type Node, type Program } from "../../lib/maelstrom.ts";
 
-/** Hands all requests to a service. */
+/** Returns a program that forwards every request to a service. */
 export function proxy(service: (node: Node) => KV): Program {
   return (node) => {
     const name = (key: unknown) => JSON.stringify(key);

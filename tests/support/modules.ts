@@ -1,14 +1,15 @@
 /**
- * Which modules of the project import which.
+ * Reads the project's import graph.
  *
  * @module
  */
 const root = new URL("../../", import.meta.url);
 
 /**
- * The modules in a folder, as paths in the project.
+ * Lists the modules in a folder as paths relative to the project root.
  *
- * @param folder such as `lib/`; empty: those at the top, and in no folder
+ * @param folder a path such as `lib/`, or an empty string for top-level files
+ * only
  */
 export function modulesBelow(folder: string): string[] {
   return [...Deno.readDirSync(new URL(folder || ".", root))].flatMap(
@@ -23,8 +24,8 @@ export function modulesBelow(folder: string): string[] {
 }
 
 /**
- * What a module imports, at once or later: modules as paths in the project,
- * others by name.
+ * Returns the static and dynamic imports of a module. Project modules appear as
+ * paths and packages as names.
  */
 export function importsOf(path: string): string[] {
   const url = new URL(path, root);
@@ -42,7 +43,7 @@ export function importsOf(path: string): string[] {
   );
 }
 
-/** All that a module needs, by way of others too, types as well. */
+/** Returns the transitive imports of a module, including type imports. */
 export function needsOf(path: string): Set<string> {
   const found = new Set([path]);
   for (const name of found) {

@@ -1,5 +1,5 @@
 /**
- * The package for npm, packed and installed as others would, without a network.
+ * Packs the checkers package and installs it without using the network.
  *
  * @module
  */
@@ -17,12 +17,15 @@ export const HAS_NPM: boolean = ["node", "npm"].every((name) =>
   })
 );
 
-/** The folder of a package that the test's own Deno has. */
+/** The folder of core-js in Deno's cache. */
 const coreJs = fileURLToPath(
   new URL("../../", import.meta.resolve("core-js/actual/json/parse.js")),
 );
 
-/** Those of all packages that it needs: each version's is in its name's. */
+/**
+ * Returns the cached folders of the dependencies, which are stored by name and
+ * version.
+ */
 const packagesFor = (
   { dependencies }: { readonly dependencies: Readonly<Record<string, string>> },
 ): string[] =>
@@ -30,11 +33,11 @@ const packagesFor = (
     `${coreJs}../../${name}/${version}`
   );
 
-/** A folder in which somebody has installed the package. */
+/** A temporary project with the package installed. */
 export class Installed implements AsyncDisposable {
   private constructor(
     readonly folder: string,
-    /** What `npm pack` said of it. */
+    /** The output of `npm pack`. */
     readonly packed: {
       readonly size: number;
       readonly files: readonly { readonly path: string }[];
@@ -73,7 +76,7 @@ export class Installed implements AsyncDisposable {
     await Deno.writeTextFile(`${this.folder}/${name}`, text);
   }
 
-  /** What a program in Node.js prints. */
+  /** Runs a program in Node.js and returns its output. */
   async node(text: string): Promise<string> {
     await this.write("main.js", text);
     return await run(this.folder, "node", "main.js");

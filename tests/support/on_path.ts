@@ -1,7 +1,7 @@
-/** Programs that some tests need, and that a machine may not have. */
+/** Finds optional programs that some tests need. */
 import { existsSync } from "node:fs";
 
-/** Where a program is; undefined if PATH has none. */
+/** Returns the path of a program, or undefined if it is not on PATH. */
 export const onPath = (name: string): string | undefined =>
   (Deno.env.get("PATH") ?? "").split(":")
     .map((folder) => `${folder}/${name}`)

@@ -1,15 +1,15 @@
 /**
- * The code that pages of docs/ show, to be run as their readers would.
+ * Extracts code and expected output from documentation pages.
  *
  * @module
  */
 const root = new URL("../../", import.meta.url);
 
 /**
- * What a page puts into a file of `mine/`: the first block after it names the
- * file. Imports lead to where the project is.
+ * Returns the first code block after a page mentions `mine/FILE`, with its
+ * imports rewritten to absolute paths.
  *
- * @throws {RangeError} there is none
+ * @throws {RangeError} if there is no such block
  */
 export function codeOf(page: string, file: string): string {
   const text = Deno.readTextFileSync(new URL(page, root));
@@ -22,11 +22,11 @@ export function codeOf(page: string, file: string): string {
 }
 
 /**
- * What a page says that a command prints. A line `...` in it stands for any that
- * the page leaves out.
+ * Returns a pattern for the output that a page shows for a command. A line
+ * `...` matches any omitted lines.
  *
- * @param command as the page has it, on one line
- * @throws {RangeError} the page does not have it
+ * @param command the command as it appears on the page, joined into one line
+ * @throws {RangeError} if the page does not show the command
  */
 export function outputOf(page: string, command: string): RegExp {
   const text = Deno.readTextFileSync(new URL(page, root));

@@ -1,16 +1,16 @@
 /**
- * What runs on this machine.
+ * Inspects and waits for operating system processes.
  *
  * @module
  */
 
-/** Whether a process runs, or at least could: what waits to be buried can't. */
+/** Returns whether a process exists and is not a zombie. */
 export function isAlive(pid: number): boolean {
   const state = /\) (\S)/.exec(read(`/proc/${pid}/stat`))?.[1];
   return state !== undefined && state !== "Z" && state !== "X";
 }
 
-/** The processes that a process has started and that are still there. */
+/** Returns the IDs of a process's live children. */
 export function childrenOf(parent: number): number[] {
   return [...Deno.readDirSync("/proc")].map(({ name }) => Number(name))
     .filter((pid) =>
@@ -18,7 +18,7 @@ export function childrenOf(parent: number): number[] {
     );
 }
 
-/** Waits until something is so, for a minute at most. */
+/** Waits up to a minute for a condition to become true. */
 export async function until(
   what: string,
   isSo: () => boolean | Promise<boolean>,
@@ -27,16 +27,16 @@ export async function until(
     if (await isSo()) return;
     await new Promise((resolve) => setTimeout(resolve, 10));
   }
-  throw new Error(`waited in vain until ${what}`);
+  throw new Error(`timed out waiting until ${what}`);
 }
 
-/** What a process says of itself in a file, in one line: waits for it. */
+/** Waits until a process has written a line to a file, and returns the line. */
 export async function lineIn(path: string): Promise<string> {
   await until(`${path} has a line`, () => read(path).endsWith("\n"));
   return read(path).trimEnd();
 }
 
-/** A file's text, or nothing if there is no such file any more. */
+/** Returns the text of a file, or an empty string if it does not exist. */
 export function read(path: string): string {
   try {
     return Deno.readTextFileSync(path);

@@ -1,5 +1,5 @@
 /**
- * Runs of lin_kv.ts, or of a copy of it, on disks.
+ * Simulates lin_kv.ts, or a modified copy of it, with disks.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * Seeds that run in the test's own process, where that is all the same: to start
- * others takes longer than most runs.
+ * Runs seeds in the test's own process, because starting worker processes takes
+ * longer than most runs.
  *
  * @module
  */
@@ -16,7 +16,7 @@ export class SeedsHere implements SeedRunner, AsyncDisposable {
   async run(job: SeedJob): Promise<Verdict> {
     const verdict = await perform(job);
     if ("unusable" in verdict) throw new UnusableProgram(verdict.unusable);
-    // As it comes from another process.
+    // Pass the verdict through JSON, as a worker process would.
     return parseJson(stringifyJson(verdict)) as Verdict;
   }
 
@@ -33,7 +33,7 @@ export class SeedsHere implements SeedRunner, AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {}
 }
 
-/** What somebody prints to stdout, and the exit code. */
+/** Runs a function and returns its stdout and exit code. */
 export async function printed(
   run: () => Promise<number> | number,
 ): Promise<{ code: number; text: string }> {

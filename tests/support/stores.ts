@@ -1,7 +1,7 @@
-/** Folders of runs, as the workbench and Maelstrom leave them. */
+/** Fixtures for the run folders that the workbench and Maelstrom write. */
 import { join } from "node:path";
 
-/** Files by their names, in a folder that is deleted after the test. */
+/** Writes files to a temporary folder that is deleted after the test. */
 export async function withStore(
   files: Readonly<Record<string, string>>,
   test: (store: string) => Promise<void>,
@@ -19,10 +19,12 @@ export async function withStore(
   }
 }
 
-/** The name of a run that began at 3 o'clock; no process has this number. */
+/**
+ * The folder name of a run that began at 03:00. Its process ID cannot exist.
+ */
 export const OURS = "echo/2026-11-25T030000.000Z-999999999";
 
-/** A valid run of echo, by the workbench. */
+/** Returns the files of a valid echo run, as the workbench stores them. */
 export const ours = (
   folder = OURS,
   results: Readonly<Record<string, unknown>> = {},
@@ -63,7 +65,10 @@ export const ours = (
 
 export const MAELSTROMS = "broadcast/20240106T150751.664+0530";
 
-/** A run of broadcast that lost a value, by Maelstrom. */
+/**
+ * Returns the files of a broadcast run with a lost value, as Maelstrom stores
+ * them.
+ */
 export const maelstroms = (): Record<string, string> => ({
   [`${MAELSTROMS}/results.edn`]: `{:perf {:valid? true},
  :stats {:valid? true, :count 3},

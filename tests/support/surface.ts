@@ -1,15 +1,15 @@
 /**
- * What a project offers to those who import it: every exported name, and every
- * public member of classes and interfaces, with its signature.
+ * Lists the public API of modules: every export and every public member of a
+ * class or interface, with its signature.
  *
- * `deno run -A tests/support/surface.ts MODULE...` prints it.
+ * `deno run -A tests/support/surface.ts MODULE...` prints the list.
  *
  * @module
  */
 import { basename } from "node:path";
 import ts from "typescript";
 
-/** A line each, sorted. */
+/** Returns one line per export or member, sorted. */
 export function surfaceOf(modules: readonly string[]): string[] {
   const program = ts.createProgram([...modules], {
     allowImportingTsExtensions: true,
@@ -56,7 +56,10 @@ function linesOf(name: string, declaration: ts.Declaration): string[] {
   ];
 }
 
-/** What is called by one name; with overloads the last one only carries it out. */
+/**
+ * Returns a symbol's declarations, without the implementation if it has
+ * overloads.
+ */
 function overloads(declarations: readonly ts.Declaration[]): ts.Declaration[] {
   const bodiless = declarations.filter((it) => bodyOf(it) === undefined);
   return declarations.length > 1 && bodiless.length > 0
@@ -67,7 +70,7 @@ function overloads(declarations: readonly ts.Declaration[]): ts.Declaration[] {
 const bodyOf = (it: ts.Declaration): ts.Node | undefined =>
   ts.isFunctionLike(it) && "body" in it ? it.body as ts.Node : undefined;
 
-/** A declaration without what it does, or begins with. */
+/** Returns the text of a declaration without its body or initializer. */
 function signature(declaration: ts.Declaration): string {
   const body = bodyOf(declaration) ??
     (ts.isVariableDeclaration(declaration) ||

@@ -1,9 +1,9 @@
 /**
- * What is tried of the library wherever it runs: in Deno, in Node.js and in a
- * browser. Plain JavaScript, since all of them take this very file.
+ * Exercises the checkers library in Deno, Node.js and a browser. The file is
+ * plain JavaScript so that all three can load it unchanged.
  */
 
-/** A register whose first value is nothing. */
+/** A custom model of a register that is initially empty. */
 const register = {
   name: "register",
   init: null,
@@ -37,9 +37,11 @@ const checks = [
 ];
 
 /**
- * @param library the library
- * @param open gives a file's bytes
- * @returns a line of JSON for each of the checks, and for each format
+ * Runs every check and reads every format.
+ *
+ * @param library the exports of the checkers package
+ * @param open returns the bytes of a file
+ * @returns one line of JSON for each check and each format
  */
 export async function trial({ check, formats, models, readHistory }, open) {
   const written = (value) =>

@@ -1,6 +1,6 @@
 /**
- * How long tests look for a counterexample: each time at a tenth of the cases,
- * the same ones, and with `TRIES=all` at all of them, as CI does.
+ * Controls how many cases a search for counterexamples tries. By default it
+ * tries a fixed tenth of them. With `TRIES=all`, which CI sets, it tries all.
  *
  * @module
  */
@@ -17,14 +17,16 @@ export const TRIES_ALL: boolean = access.state === "granted" &&
 
 const SHARE = TRIES_ALL ? 1 : 10;
 
-/** How many of so many cases are tried. */
+/** Returns the number of cases to try out of a given total. */
 export const tries = (all: number): number => Math.ceil(all / SHARE);
 
-/** The cases that are tried, the first among them. */
+/** Returns the leading cases of a list that should be tried. */
 export const triedOf = <T>(all: readonly T[]): readonly T[] =>
   all.filter((_, i) => i % SHARE === 0);
 
-/** The same for fast-check, which finds new cases only where it tries all. */
+/**
+ * Returns fast-check parameters. The seed is fixed unless all cases are tried.
+ */
 export const trials = (
   all: number,
 ): { readonly numRuns: number; readonly seed?: number } => ({

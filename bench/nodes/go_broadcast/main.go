@@ -1,5 +1,5 @@
-// A plain broadcast: each value goes to all others, and again until they say that
-// they have it. eager_broadcast.ts is the same in TypeScript.
+// A simple broadcast that resends each value to every peer until it is
+// acknowledged. eager_broadcast.ts is the TypeScript version.
 package main
 
 import (
@@ -42,7 +42,7 @@ var (
 	output = json.NewEncoder(os.Stdout)
 )
 
-// The caller has the mutex.
+// The caller must hold the mutex.
 func send(dest string, body body) {
 	output.Encode(message{id, dest, body})
 }

@@ -1,4 +1,4 @@
-// Echo on Maelstrom's own library for Go.
+// An echo node that uses Maelstrom's Go library.
 package main
 
 import (

@@ -1,35 +1,39 @@
 /**
- * Pages in a real browser: headless Chromium, if the machine has one.
+ * Opens pages in headless Chromium, if it is installed.
  *
  * @module
  */
 import { type Browser, chromium, type Page } from "playwright-core";
 import { onPath } from "../on_path.ts";
 
-/** Where it is; undefined if PATH has none. */
+/** The path of Chromium, or undefined if it is not on PATH. */
 export const CHROMIUM: string | undefined = onPath("chromium");
 
-/** Tells that something is left out for want of a browser. */
+/** Returns the message for work that is skipped because Chromium is missing. */
 export const skipped = (what: string) =>
   `skipped: no chromium on PATH, so ${what} (apt-get install chromium)`;
 
 export const FLAGS: readonly string[] = [
-  // As root, as in a container, Chromium has no sandbox.
+  // Chromium's sandbox does not work as root, which is common in containers.
   "--no-sandbox",
   "--disable-dev-shm-usage",
-  // All pages are ours: none needs a process to itself, nor one in reserve.
+  // The pages are trusted, so they need neither separate nor spare processes.
   "--disable-site-isolation-trials",
 ];
 
-/** @throws {Error} there is no Chromium, or it does not start */
+/**
+ * Starts Chromium.
+ *
+ * @throws {Error} if it is missing or does not start
+ */
 export function launch(): Promise<Browser> {
   return chromium.launch({ executablePath: CHROMIUM, args: [...FLAGS] });
 }
 
-/** A page, and what it should not have done. */
+/** An open page and the problems that it has caused. */
 export interface Opened extends AsyncDisposable {
   readonly page: Page;
-  /** Errors, warnings, and requests to anybody else. */
+  /** Errors, warnings, and requests to other origins. */
   readonly complaints: readonly string[];
 }
 
@@ -44,17 +48,17 @@ export interface PageSettings {
 
 const SIZE = { width: 1440, height: 900 };
 
-/** So long a page may take for what is waited for, in ms. */
-const PATIENCE = 120_000;
+/** The timeout for page operations, in ms. */
+const TIMEOUT = 120_000;
 
-/** One page, in which one address is opened after the other. */
+/** A browser tab that is reused for one URL after another. */
 export class Tab {
   #complaints: string[] = [];
   #isOwn: (url: string) => boolean = () => true;
 
   private constructor(private readonly page: Page) {
-    // A machine that has other work takes its time.
-    page.setDefaultTimeout(PATIENCE);
+    // The timeout is long because the machine may be busy.
+    page.setDefaultTimeout(TIMEOUT);
     page.on("console", (message) => {
       if (["error", "warning"].includes(message.type())) {
         this.#complaints.push(`${message.type()}: ${message.text()}`);
@@ -74,9 +78,9 @@ export class Tab {
   }
 
   /**
-   * Opens a file as a person would, by its path, or what a server of ours has.
+   * Opens a local file or a URL of a test server.
    *
-   * @param end what becomes of the tab when nobody looks at the page any more
+   * @param end called when the returned page is disposed
    */
   async open(
     path: string | URL,
@@ -102,7 +106,7 @@ export class Tab {
     };
   }
 
-  /** Ends all that its page does, and what was made of its surroundings. */
+  /** Stops the current page and resets the tab's settings. */
   async clear(): Promise<void> {
     await this.page.goto("about:blank");
     await this.page.context().setOffline(false);
@@ -113,7 +117,10 @@ export class Tab {
   }
 }
 
-/** What a page may ask for: itself, or all that its server has. */
+/**
+ * Returns a test for the URLs that a page may request: its own file or its
+ * server.
+ */
 function owns(path: string | URL): (url: string) => boolean {
   if (!(path instanceof URL)) {
     return (url) => url.split("#")[0] === `file://${path}`;
@@ -122,7 +129,7 @@ function owns(path: string | URL): (url: string) => boolean {
   return (url) => url.startsWith(own) || url.startsWith(`blob:${own}`);
 }
 
-/** Opens a page of its own, which is closed when nobody looks at it any more. */
+/** Opens a page in a new tab, which closes when the page is disposed. */
 export async function open(
   browser: Browser,
   path: string | URL,

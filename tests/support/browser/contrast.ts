@@ -1,17 +1,20 @@
 /**
- * Finds words on a page that are hard to read: as WCAG 2 asks for, level AA.
+ * Finds text whose contrast is below level AA of WCAG 2.
  *
  * @module
  */
 import { type Page } from "playwright-core";
 
 /**
- * @returns a line for each text whose contrast with its ground is too low; words
- * in pictures are not looked at
+ * Returns one line for each text with too little contrast against its
+ * background. Text in images is not checked.
  */
 export const paleWords = (page: Page): Promise<string[]> => page.evaluate(LOOK);
 
-/** Runs in the page: 4.5 is asked for, 3 of large words. */
+/**
+ * The script that runs in the page. It requires a ratio of 4.5, or 3 for large
+ * text.
+ */
 const LOOK = `(() => {
   const canvas = new OffscreenCanvas(1, 1);
   const pen = canvas.getContext("2d", { willReadFrequently: true });

@@ -1,5 +1,5 @@
 /**
- * The playground, in the browser that tests share.
+ * Helpers that drive the lab in the shared browser.
  *
  * @module
  */
@@ -20,9 +20,9 @@ let site: Site | undefined;
 Deno.test.afterAll(async () => await site?.[Symbol.asyncDispose]());
 
 /**
- * Opens a run in the playground, and waits until it can be played.
+ * Opens a run in the lab and waits until it is ready to play.
  *
- * @param flags of `simulate`
+ * @param flags the flags of `simulate`
  */
 export async function play(
   flags: string,
@@ -33,7 +33,10 @@ export async function play(
   return shown;
 }
 
-/** A test that looks at a run in the playground, which never complains. */
+/**
+ * Defines a test that opens a run in the lab and requires that the page logs no
+ * errors.
+ */
 export function testRun(
   name: string,
   flags: string,
@@ -48,9 +51,10 @@ export function testRun(
 }
 
 /**
- * JavaScript for `before`: all workers of a page do something before their own.
+ * Returns a script for the `before` option that prepends code to every worker.
  *
- * @param code may call `rest(ms)`, which holds up its worker, but no processor
+ * @param code may call `rest(ms)`, which blocks the worker without using the
+ * CPU
  */
 export const inWorkers = (code: string): string => `
   const { Blob } = globalThis;
@@ -65,7 +69,7 @@ export const inWorkers = (code: string): string => `
     }
   };`;
 
-/** Defines `rest` before there is a guard, which keeps programs from waiting. */
+/** Defines `rest` before the worker's guard disables blocking waits. */
 const REST = `
   const { wait } = Atomics;
   const { buffer } = new WebAssembly.Memory(
@@ -73,28 +77,28 @@ const REST = `
   );
   globalThis.rest = (ms) => wait(new Int32Array(buffer), 0, 0, ms);`;
 
-/** Where a program is written. */
+/** Locates the program editor. */
 export const editor = (page: Page) =>
   page.getByRole("textbox", { name: "Source code" });
 
-/** Writes another program, which runs a moment later. */
+/** Replaces the program's text, which triggers a run after a short delay. */
 export async function write(page: Page, text: string): Promise<void> {
   await editor(page).click();
   await page.keyboard.press("ControlOrMeta+a");
   await page.keyboard.insertText(text);
 }
 
-/** Where the playhead is: a slider. */
+/** Locates the playhead slider. */
 export const timeOf = (page: Page) =>
   page.getByRole("slider", { name: "Time" });
 
-/** Moves the playhead to a place on its strip, from 0 to 1. */
+/** Moves the playhead to a position between 0 and 1. */
 export async function seek(page: Page, share: number): Promise<void> {
   const { width = 0 } = await timeOf(page).boundingBox() ?? {};
   await timeOf(page).click({ position: { x: width * share, y: 30 } });
 }
 
-/** Where the playhead is, in whole ms. */
+/** Returns the time of the playhead in whole ms. */
 export const timeNow = async (page: Page): Promise<number> =>
   Number(await timeOf(page).getAttribute("aria-valuenow"));
 
@@ -135,13 +139,13 @@ export async function nextAlert(
   return text ?? "";
 }
 
-/** Opens the settings, which stand where the words were. */
+/** Opens the settings panel, which replaces the lesson text. */
 export async function openSettings(page: Page): Promise<void> {
   await page.getByRole("button", { name: "All settings" }).click();
   await page.getByRole("region", { name: "All settings" }).waitFor();
 }
 
-/** Waits until something is so. */
+/** Waits until a condition is true. */
 export async function until(
   isSo: () => Promise<boolean>,
   what: string,
@@ -150,14 +154,14 @@ export async function until(
     if (await isSo()) return;
     await new Promise((resolve) => setTimeout(resolve, 25));
   }
-  throw new Error(`it never came to this: ${what}`);
+  throw new Error(`timed out waiting until ${what}`);
 }
 
-/** What the page says to type, to have the same run. */
+/** Locates the command that replays the current run. */
 export const command = (page: Page) =>
   page.getByRole("region", { name: "The command that repeats this run" });
 
-/** Runs a command of the page's in a folder, as a person would in a shell. */
+/** Runs a command from the page in a shell in the given folder. */
 export async function repeat(words: string, cwd: string) {
   const [, args] = /^\.\/run\.sh workbench (.*)$/.exec(words) ?? [];
   assert.ok(args, words);
@@ -175,18 +179,18 @@ export async function repeat(words: string, cwd: string) {
   return { code, out: decode(stdout) + decode(stderr) };
 }
 
-/** Has a worker of the page do a job, and waits for what it says last. */
+/** Runs a job in one of the page's workers and returns its final message. */
 export const perform = async (page: Page, job: Job): Promise<Answer> =>
   (await performAll(page, [job]))[0];
 
 interface WorkerSettings {
-  /** Programs in WebAssembly, by their files' names. */
+  /** WebAssembly programs by file name. */
   readonly modules?: Readonly<Record<string, Uint8Array<ArrayBuffer>>>;
   /** JavaScript that runs before the worker's own. */
   readonly before?: string;
 }
 
-/** The same for several jobs, one after the other, in one worker. */
+/** Runs several jobs in sequence in one worker. */
 export const performAll = (
   page: Page,
   jobs: readonly Job[],

@@ -1,5 +1,5 @@
 /**
- * Tests that open pages, in one browser for all tests.
+ * Defines browser tests, which all share one browser.
  *
  * @module
  */
@@ -21,10 +21,13 @@ let browser: Promise<Browser> | undefined;
 
 Deno.test.afterAll(async () => await (await browser)?.close());
 
-/** Tabs that nobody looks at: a new one takes far more than a new address. */
+/**
+ * Unused tabs. Navigating an existing tab is much faster than opening a new
+ * one.
+ */
 const idle: Tab[] = [];
 
-/** Opens a file, or what a server of ours has, in the browser. */
+/** Opens a local file or a URL of a test server. */
 export async function show(
   path: string | URL,
   settings: PageSettings = {},
@@ -36,16 +39,18 @@ export async function show(
   });
 }
 
-/** When a test is run. */
+/** Options that control when a browser test runs. */
 export interface TestSettings {
   /**
-   * Only where all is tried, as each page takes seconds: what other tests would
-   * mostly notice, too. @default false
+   * Whether the test runs only with `TRIES=all`. Each page takes seconds, so
+   * use this for behavior that other tests mostly cover.
+   *
+   * @default false
    */
   readonly isForCi?: boolean;
 }
 
-/** A test that needs the browser, and is ignored if there is none. */
+/** Defines a browser test, which is ignored if Chromium is missing. */
 export function testPage(
   name: string,
   perform: (t: Deno.TestContext) => Promise<void>,
@@ -55,7 +60,7 @@ export function testPage(
     name,
     ignore: CHROMIUM === undefined || isForCi && !TRIES_ALL,
     fn: perform,
-    // The browser is there before the test, and after it.
+    // The shared browser outlives the test.
     sanitizeOps: false,
     sanitizeResources: false,
   });

@@ -1,5 +1,5 @@
 /**
- * Runs under virtual time, and their reports as files.
+ * Stores simulated runs and their reports for browser tests.
  *
  * @module
  */
@@ -9,15 +9,15 @@ import { writeReport } from "../../../workbench/store/write_report.ts";
 import { type TestResult } from "../../../workbench/store/test_result.ts";
 import { replay } from "../../../workbench/run/run.ts";
 
-/** A run that left its folder. */
+/** A run that is stored in a temporary folder. */
 export interface Kept extends Disposable {
   readonly folder: string;
   readonly result: TestResult;
-  /** Writes its report; the path. */
+  /** Writes the report and returns its path. */
   report(): Promise<string>;
 }
 
-/** Runs a program, and keeps what the workbench would keep, for a while. */
+/** Simulates a program and stores the run until the result is disposed. */
 export async function keep(program: Program, flags: string): Promise<Kept> {
   const folder = Deno.makeTempDirSync();
   const options = parseRun([

@@ -1,6 +1,6 @@
 /**
- * One headless Chromium for all test files of a `deno test`, which run in one
- * process: what a page is made of is compiled once.
+ * Shares one headless Chromium among all test files of a `deno test` process,
+ * so that the browser compiles each page's scripts only once.
  *
  * @module
  */
@@ -8,13 +8,15 @@ import { type Browser, chromium } from "playwright-core";
 import { CHROMIUM, FLAGS } from "./chromium.ts";
 import { read, until } from "../processes.ts";
 
-/** Names the browser's folder to all threads of this process. */
+/**
+ * The environment variable that passes the browser's folder to other threads.
+ */
 const VARIABLE = "TEST_BROWSER";
 
 /**
- * Runs a browser until the process $0 has ended, however it did, then removes
- * the folder $1. It outlives signals to all that a terminal or a time limit
- * ends; what a shell has in the background ignores Ctrl-C anyway.
+ * A shell script that runs the browser until process $0 exits, and then removes
+ * the folder $1. It survives the signals that a terminal or a timeout sends to
+ * the whole process group, so that it can still clean up.
  */
 const WATCH = `{
   trap : HUP TERM
@@ -28,12 +30,12 @@ const WATCH = `{
   for try in 1 2 3 4 5 6 7 8 9; do rm -rf "$folder" && break; sleep 0.5; done
 } </dev/null >/dev/null 2>&1 &`;
 
-/** What Playwright sets as well when it starts a browser itself. */
+/** The flags that Playwright passes when it launches a browser itself. */
 const AS_PLAYWRIGHT = [
   "--headless",
   "--hide-scrollbars",
   "--force-color-profile=srgb",
-  // It asks nobody for anything, and offers nothing.
+  // Disable background network traffic and prompts.
   "--disable-background-networking",
   "--disable-component-update",
   "--disable-sync",
@@ -46,13 +48,13 @@ const AS_PLAYWRIGHT = [
   "NetworkTimeServiceQuerying,PaintHolding,HttpsUpgrades",
   "--password-store=basic",
   "--metrics-recording-only",
-  // A page that is behind others works as fast, and as often as it likes.
+  // Do not throttle pages in the background.
   "--disable-background-timer-throttling",
   "--disable-backgrounding-occluded-windows",
   "--disable-renderer-backgrounding",
   "--disable-hang-monitor",
   "--disable-ipc-flooding-protection",
-  // There is a mouse.
+  // Emulate a mouse.
   "--blink-settings=primaryHoverType=2,availableHoverTypes=2," +
   "primaryPointerType=4,availablePointerTypes=4",
 ];
@@ -72,10 +74,10 @@ async function start(folder: string): Promise<void> {
       "--no-startup-window",
     ],
   }).output();
-  if (!success) throw new Error("no shell starts the browser");
+  if (!success) throw new Error("could not start the browser's shell script");
 }
 
-/** Connects to the browser; who does so first starts it. */
+/** Connects to the browser, and starts it on first use. */
 export async function connect(): Promise<Browser> {
   let folder = Deno.env.get(VARIABLE);
   if (folder === undefined) {
@@ -85,7 +87,7 @@ export async function connect(): Promise<Browser> {
   }
   const address = () =>
     /^(\d+)\n(\S+)/.exec(read(`${folder}/DevToolsActivePort`));
-  await until("the browser says where it listens", () => address() !== null);
+  await until("the browser prints its address", () => address() !== null);
   const [, port, path] = address() ?? [];
   return await chromium.connectOverCDP(`ws://127.0.0.1:${port}${path}`);
 }

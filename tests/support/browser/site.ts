@@ -1,5 +1,5 @@
 /**
- * The playground, served as any static host would.
+ * Serves the lab as a static host would.
  *
  * @module
  */
@@ -13,7 +13,7 @@ const types: Readonly<Record<string, string>> = {
 
 let files: Map<string, string> | undefined;
 
-/** A server of the playground's files, on a port of its own. */
+/** A static file server for the lab on a free port. */
 export class Site implements AsyncDisposable {
   readonly #server = Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen: () => {} },
@@ -29,12 +29,12 @@ export class Site implements AsyncDisposable {
     },
   );
 
-  /** @param hash such as `#lesson/broadcast` */
+  /** Returns the URL for a fragment such as `#lesson/broadcast`. */
   address(hash: string): URL {
     return new URL(`http://127.0.0.1:${this.#server.addr.port}/${hash}`);
   }
 
-  /** Where a run is played. @param flags of `simulate` */
+  /** Returns the URL that plays a run with the given flags of `simulate`. */
   addressOf(flags: string): URL {
     const words = flags.split(" ").map(encodeURIComponent).join("+");
     return this.address(`#play/${words}`);

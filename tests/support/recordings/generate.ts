@@ -58,7 +58,9 @@ export const WORKLOADS: Readonly<Record<string, Workload>> = {
   "sequential": databases.sequential,
 };
 
-/** An operation as it really happened, before any recorder wrote it down. */
+/**
+ * The true course of an operation, independent of how a recorder reports it.
+ */
 export interface Operation {
   readonly process: number;
   readonly f: string;
@@ -90,7 +92,7 @@ export interface Plan {
 export interface Generated {
   /** The operations, in the order of their invocations. */
   readonly operations: readonly Operation[];
-  /** Further operations of the same system, which begin after those. */
+  /** Operations of the same system that begin after all of `operations`. */
   readonly continuation: readonly Operation[];
   /** The name of the planted violation. */
   readonly violation?: string;
@@ -100,7 +102,10 @@ const CLIENTS = 3;
 const KEYS = ["x", "y"];
 const CONTINUATION_LENGTH = 4;
 
-/** The fates of requests, repeated in proportion to their frequency. */
+/**
+ * The possible outcomes of a delivery, repeated in proportion to their
+ * frequency.
+ */
 const DELIVERIES = [
   "ok",
   "ok",
@@ -114,7 +119,7 @@ const DELIVERIES = [
 /** `lost` and `unanswered` both time out, but only the latter takes effect. */
 type Delivery = typeof DELIVERIES[number];
 
-/** An object under its key. */
+/** An object and its key. */
 interface Target {
   readonly key?: string;
   readonly implementation: Implementation;

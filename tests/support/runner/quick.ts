@@ -1,6 +1,6 @@
 /**
- * The files of those tests that start no process: no browser, no npm, no
- * command of the project's; and without the longest runs.
+ * Selects the quick test files, which start no process and include no long
+ * runs.
  *
  * @module
  */
@@ -14,12 +14,15 @@ const root = fileURLToPath(new URL("../../../", import.meta.url));
 const STARTS =
   /\b(Deno\.Command|SeedPool|ProcessNode)\b|"playwright-core"|\/(bundle|mutants)\.ts"/;
 
-/** Raft under all faults, and broken nodes that run until they are caught. */
+/** The folders with long runs: Raft under all faults, and the broken nodes. */
 const LONG = /^tests\/(beyond|broken)\//;
 
-/** Whether a file of tests/ does, or one there that it imports. */
+/**
+ * Returns whether a test file, or a test helper that it imports, starts a
+ * process.
+ */
 function startsProcesses(path: string, seen: Set<string> = new Set()): boolean {
-  // Tests may have programs in them whose imports lead nowhere.
+  // Programs that are quoted in a test can import files that do not exist.
   const isNew = path.startsWith("tests/") && !seen.has(path) &&
     existsSync(root + path);
   if (!isNew) return false;
@@ -28,7 +31,7 @@ function startsProcesses(path: string, seen: Set<string> = new Set()): boolean {
     importsOf(path).some((it) => startsProcesses(it, seen));
 }
 
-/** As paths in the project. */
+/** Returns the paths of the quick test files, relative to the project. */
 export const quickTests = (): string[] =>
   findTestFiles()
     .filter((path) => !LONG.test(path))

@@ -1,7 +1,8 @@
 /**
- * Runs test files, many of them in each thread: what they import is loaded and
- * compiled once for all of these, where `deno test` does it for each file anew.
- * `--quick` leaves out those that start processes; other arguments are those of
+ * Runs many test files in each thread, so that their shared imports are loaded
+ * once. `deno test` would load them again for every file.
+ *
+ * `--quick` skips the files that start processes. Other arguments are passed to
  * `deno test`.
  *
  * @module
@@ -15,17 +16,22 @@ import { quickTests } from "./quick.ts";
 
 const root = new URL("../../../", import.meta.url);
 
-/** So many files share a thread: fewer of those that open pages, which take long. */
+/**
+ * The number of files per thread. Browser tests are slow, so they get smaller
+ * groups.
+ */
 const SHARE = { pages: 5, others: 16 };
 
-/** Many tests wait: for other processes, for pages, for time to pass. */
+/**
+ * One more thread than there are cores, because many tests spend time waiting.
+ */
 const THREADS = navigator.hardwareConcurrency + 1;
 
 /**
- * The test files by the thread that they share. Neighbours need much the same;
- * pages come first, as their tests take longest.
+ * Groups test files by thread. Adjacent files stay together because they have
+ * similar imports, and browser tests come first because they take longest.
  *
- * @param paths in the project
+ * @param paths paths relative to the project
  */
 export function shared(paths: readonly string[]): string[][] {
   const all = paths.toSorted();
@@ -39,7 +45,10 @@ export function shared(paths: readonly string[]): string[][] {
 const chunks = <T>(all: readonly T[], size: number): T[][] =>
   all.flatMap((_, i) => i % size === 0 ? [all.slice(i, i + size)] : []);
 
-/** Writes a file for each thread, which imports the test files; their paths. */
+/**
+ * Writes one module per thread that imports its test files, and returns the
+ * paths.
+ */
 function write(folder: string, isQuick: boolean): string[] {
   return shared(isQuick ? quickTests() : findTestFiles()).map((paths, i) => {
     const file = `${folder}/${i}.ts`;
@@ -74,7 +83,7 @@ async function run(args: readonly string[]): Promise<number> {
       ],
       env: {
         DENO_JOBS: Deno.env.get("DENO_JOBS") ?? `${THREADS}`,
-        // What commands print to be typed again depends on who called them.
+        // The commands that the CLI suggests must not depend on the caller.
         RUN_SH: "",
       },
       stdout: "piped",
@@ -82,7 +91,7 @@ async function run(args: readonly string[]): Promise<number> {
     for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
       Deno.addSignalListener(signal, () => child.kill(signal));
     }
-    // A test's name says more than its thread's file.
+    // Omit the generated file names, which mean nothing to the reader.
     const lines = createInterface({ input: Readable.fromWeb(child.stdout) });
     for await (const line of lines) {
       console.log(line.replace(/[./\w]*\/tests_\w+\/\d+\.ts => /, ""));

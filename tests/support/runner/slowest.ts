@@ -1,6 +1,5 @@
 /**
- * Prints the tests that took longest, from the file that `deno test --junit-path`
- * has written.
+ * Prints the slowest tests in a report from `deno test --junit-path`.
  *
  * @module
  */
@@ -9,7 +8,7 @@ const COUNT = 10;
 interface Took {
   readonly name: string;
   readonly file: string;
-  /** In seconds. */
+  /** The duration in seconds. */
   readonly time: number;
 }
 
@@ -30,7 +29,9 @@ export function ignoredTests(junit: string): string[] {
   return [...cases].map(([, name]) => unescape(name));
 }
 
-/** The slowest tests of a JUnit file, the slowest first; steps count with them. */
+/**
+ * Returns the slowest tests in descending order. Steps count toward their test.
+ */
 export function slowest(junit: string, count: number = COUNT): Took[] {
   const cases = junit.matchAll(
     /<testcase name="([^"]*)" classname="([^"]*)" time="([\d.]+)"/g,
