@@ -12,6 +12,9 @@ import { Arguments, type Command, usage } from "../workbench/run/arguments.ts";
 import { toggle, UsageError } from "../checkers/util/flags.ts";
 import { RunError } from "../workbench/cluster/nodes/node_host.ts";
 import { linesOf } from "../checkers/util/lines.ts";
+import { markdown as markdownTable } from "../workbench/store/table.ts";
+import { measuredAt } from "../tools/measured_at.ts";
+import { documented } from "./documented.ts";
 import { type Row } from "./row.ts";
 import { sources } from "./sources.ts";
 
@@ -64,8 +67,6 @@ const areas: Record<
   lab: () => import("./lab.ts"),
 };
 
-const columns = ["", "figure", "value", "target", "held against"];
-
 function cells({ figure, value, unit, target, peer, pass }: Row) {
   const verdict = target === "-" ? "" : pass ? "pass" : "MISS";
   const digits = Math.abs(value) >= 100 ? 0 : Math.abs(value) >= 10 ? 1 : 2;
@@ -73,41 +74,46 @@ function cells({ figure, value, unit, target, peer, pass }: Row) {
   return [verdict, figure, shown.trim(), target, peer];
 }
 
-function table(rows: readonly Row[]): string {
-  return [columns, columns.map(() => "---"), ...rows.map(cells)]
-    .map((row) => row.map((cell) => cell === "own target" ? "" : cell))
-    .map((row) => `| ${row.join(" | ")} |`).join("\n");
-}
+function markdown(rows: readonly Row[]): string {
+  const tables = Object.entries(documented).map(([heading, selections]) => {
+    const lines = selections.flatMap(([area, figure, label]) => {
+      const row = rows.find((row) =>
+        row.area === area && figure.test(row.figure)
+      );
+      if (row === undefined) {
+        console.error(
+          `bench/documented.ts: ${figure} matches no row of ${area}`,
+        );
+        return [];
+      }
+      const [, , value, target] = cells(row);
+      return [[label, value, row.pass ? target : `${target} (missed)`]];
+    });
+    const table = markdownTable(["figure", "value", "target"], lines);
+    return `## ${heading}\n\n${table}`;
+  });
+  const machine = `${cpus().length} cores of ` +
+    `${cpus()[0]?.model ?? "an unknown processor"} ` +
+    `(${Deno.build.os}, Deno ${Deno.version.deno})`;
+  return `# Benchmark figures
 
-function markdown(rows: readonly Row[], seconds: number): string {
-  const tables = [...Map.groupBy(rows, ({ area }) => area)].map((
-    [area, rows],
-  ) => `## ${area}\n\n${table(rows)}`);
-  const missed = rows.filter((row) => !row.pass);
-  return `# Results, measured
+These figures were measured by \`./run.sh bench\` at ${measuredAt()}, on
+${machine}. The command prints several hundred more, and
+\`./run.sh bench AREA\` runs a single area, such as \`broadcast\`.
 
-Written by \`deno task bench\`, in \
-${Math.round(seconds / 60)} minutes, on ${cpus().length} cores of \
-${cpus()[0]?.model ?? "an unknown processor"}, ${Deno.build.os}, Deno \
-${Deno.version.deno}. ${rows.length} figures, ${missed.length} missed.
-
-Counts of messages come from runs under virtual time and are exact. Times depend
-on the machine and on what else it does. [Results](../results.md)
-explains those that miss their target. Targets without a source are our own.
+Message counts and stable latencies come from simulation unless a row says
+otherwise, so they are reproducible. Other times depend on the machine and its
+load. The targets are the project's own, and
+[Results](../results.md#missed-targets) explains the ones that are missed.
 
 ${tables.join("\n\n")}
 
 ## Sources
 
-What others have measured on Maelstrom with fly.io's command. The figures are
-their own unless a row says otherwise. The tables above refer to them by name.
+Other authors measured these figures on Maelstrom with fly.io's commands, unless a
+row says otherwise.
 
 ${sources()}
-
-fly.io itself asks for less than 30 msgs/op, a median below 400 ms and a maximum
-below 600 ms in [3d](https://fly.io/dist-sys/3d/), and for less than 20 msgs/op,
-1 s and 2 s in [3e](https://fly.io/dist-sys/3e/). It gives no figures for the
-other challenges.
 `;
 }
 
@@ -151,7 +157,6 @@ async function main(signal: AbortSignal): Promise<number> {
     }
     return 0;
   }
-  const start = performance.now();
   const rows: Row[] = [];
   for (const area of wanted) {
     for await (const row of measure(area, signal)) {
@@ -167,8 +172,7 @@ async function main(signal: AbortSignal): Promise<number> {
   console.log(`\n${rows.length} figures, ${missed} missed`);
   if (given.length === 0) {
     const path = new URL("../docs/data/results.md", import.meta.url);
-    const seconds = (performance.now() - start) / 1000;
-    Deno.writeTextFileSync(path, markdown(rows, seconds));
+    Deno.writeTextFileSync(path, markdown(rows));
     console.log("written to docs/data/results.md");
   }
   return 0;

@@ -16,6 +16,6 @@ export function sources(): string {
     it.median === undefined ? "" : `${it.median} / ${it.max}`,
     it.note,
   ]);
-  const head = ["", "author", "msgs/op", "median / max, ms", "what it is"];
+  const head = ["challenge", "author", "msgs/op", "median / max, ms", "design"];
   return markdown(head, rows);
 }

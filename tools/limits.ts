@@ -16,6 +16,7 @@ import { type SimulatedRun } from "../workbench/cluster/run_options.ts";
 import { SeedPool } from "../workbench/search/seed_pool.ts";
 import { type SeedJob } from "../workbench/search/verdict.ts";
 import { named, programsOf, type Subject } from "./subjects.ts";
+import { measuredAt } from "./measured_at.ts";
 
 const commandFlags = {
   "seeds": number("count", {
@@ -120,31 +121,31 @@ const SLOW = "--latency 20 --latency-dist exponential";
 const dials: readonly Dial[] = [
   {
     name: "Loss",
-    unit: "share of messages lost",
+    unit: "the fraction of messages that are lost",
     values: [0.05, 0.1, 0.2, 0.3, 0.5],
     flags: (p) => `${SLOW} --p-loss ${p}`,
   },
   {
     name: "Latency",
-    unit: "mean ms between nodes, exponential",
+    unit: "the mean latency between nodes, in ms",
     values: [50, 100, 200, 500, 1000, 2000],
     flags: (ms) => `--latency ${ms} --latency-dist exponential`,
   },
   {
     name: "Clocks",
-    unit: "ms by which a node's clock may jump",
+    unit: "the largest jump of a node's clock, in ms",
     values: [1000, 5000, 10_000, 20_000],
     flags: (ms) => `${SLOW} --clock-skew ${ms}`,
   },
   {
     name: "Load",
-    unit: "operations per second, over the whole cluster",
+    unit: "operations per second across the cluster",
     values: [200, 1000, 5000],
     flags: (n) => `${SLOW} --rate ${n}`,
   },
   {
     name: "Size",
-    unit: "nodes",
+    unit: "the number of nodes",
     values: [10, 25, 60],
     flags: (n) => `${SLOW} --node-count ${n}`,
   },
@@ -221,12 +222,16 @@ export async function holding(
   return count;
 }
 
-/** What a cell says that is not known to hold. */
-function show({ valid, unknown, seeds }: Count): string {
-  const failed = seeds - valid - unknown;
-  const text = `${failed} of ${seeds}`;
-  const open = unknown > 0 ? `, ${unknown}?` : "";
-  return (failed > 0 ? `**${text}**` : text) + open;
+/** Formats the highest value of a row that passed, and the lowest that failed. */
+function formatLimit(
+  row: readonly Cell[],
+  counts: ReadonlyMap<Cell, Count>,
+  held: ReadonlySet<Cell>,
+): string {
+  const format = (cell?: Cell) => cell?.value.toLocaleString("en") ?? "-";
+  const passed = format(row.findLast((cell) => held.has(cell)));
+  const failed = row.find((cell) => counts.get(cell)?.example !== undefined);
+  return failed === undefined ? passed : `${passed} (${format(failed)})`;
 }
 
 function markdown(
@@ -235,64 +240,60 @@ function markdown(
   held: ReadonlySet<Cell>,
   base: string,
 ): string {
-  const tables = dials.map((dial) => {
-    const here = cells.filter((cell) => cell.dial === dial);
-    if (here.length === 0) return "";
-    const rows = subjects.flatMap((subject) =>
-      [false, true].map((withFaults) => {
-        const row = here.filter((cell) =>
-          cell.subject === subject && cell.withFaults === withFaults
-        );
-        if (row.length === 0) return "";
-        const faults = withFaults ? subject.faults.join(", ") : "none";
-        const texts = dial.values.map((value) => {
-          const cell = row.find((cell) => cell.value === value);
-          const count = cell && counts.get(cell);
-          if (cell === undefined || count === undefined) return "-";
-          return held.has(cell) ? "holds" : show(count);
-        });
-        return `| \`${subject.name}\` | ${faults} | ${texts.join(" | ")} |`;
-      })
-    ).filter((row) => row !== "");
-    const names = dial.values.map((value) => value.toLocaleString("en"));
-    return [
-      `## ${dial.name}: ${dial.unit}`,
-      "",
-      `| script | faults | ${names.join(" | ")} |`,
-      `| --- | --- |${names.map(() => " --: |").join("")}`,
-      ...rows,
-      "",
-    ].join("\n");
-  });
-  const failures = cells.flatMap((cell) => {
-    const example = counts.get(cell)?.example;
-    if (example === undefined) return [];
-    const { subject, dial, value } = cell;
-    const where = `${subject.name}, ${dial.name.toLowerCase()} ${value}`;
-    return [`# ${where}: ${example.kinds.join(", ")}\n${example.command}`];
-  });
-  return `# Where the promises end
+  const legend = dials.map(({ name, unit }) => `- **${name}**: ${unit}`);
+  const rows = [...Map.groupBy(cells, ({ subject }) => subject)].flatMap((
+    [subject, subjectCells],
+  ) =>
+    [false, true].map((withFaults) => [
+      `\`${subject.name}\``,
+      withFaults ? subject.faults.join(", ") : "none",
+      ...dials.map((dial) =>
+        formatLimit(
+          subjectCells.filter((cell) =>
+            cell.dial === dial && cell.withFaults === withFaults
+          ),
+          counts,
+          held,
+        )
+      ),
+    ])
+  );
+  const header = ["solution", "faults", ...dials.map(({ name }) => name)];
+  const table = [header, header.map(() => "---"), ...rows]
+    .map((row) => `| ${row.join(" | ")} |`).join("\n");
+  const failures = dials.flatMap((dial) =>
+    cells.filter((cell) => cell.dial === dial).flatMap((cell) => {
+      const example = counts.get(cell)?.example;
+      if (example === undefined) return [];
+      const { subject, value } = cell;
+      const where = `${subject.name}, ${dial.name.toLowerCase()} ${value}`;
+      return [`# ${where}: ${example.kinds.join(", ")}\n${example.command}`];
+    }).slice(0, 1)
+  );
+  return `# Limits of the guarantees
 
-Up to which loss, latency, clock jumps, load and size the scripts keep their
-[promises](../solutions.md#what-they-promise). [Results](../results.md#where-promises-end)
-has this in short. Written by \`deno task limits\`, seed base \`${base}\`.
+This page shows how much message loss, latency, clock skew, load and cluster size
+the solutions tolerate before their [guarantees](../solutions.md#guarantees) fail.
+It was generated by \`./run.sh limits\` at ${measuredAt()}, with the seed prefix
+\`${base}\`.
 
-The runs are under virtual time: 20 s of load, faults every 4 s if the column
-"faults" names some, and exponential latencies with a mean of 20 ms. Each table
-changes one of these:
+Each simulated run has 20 seconds of load and exponentially distributed latencies
+with a mean of 20 ms. The listed faults occur about every 4 seconds. Each column
+raises one parameter:
 
-- holds: of ${PROOF} seeds in this cell, or in one further right, none failed. Had
-  one in a hundred failed, 19 of 20 such tries would have shown it.
-- **3 of 20**: three of 20 seeds broke the promise.
-- 0 of 3: none did, and that is too few to say more, because such a run takes long.
-- 0 of 20, 2?: in two runs too little happened to tell.
-- A dash: not run, because such a run is too large.
+${legend.join("\n")}
 
-${tables.join("\n")}
-## How they end
+A cell shows the highest value at which all ${PROOF} seeds passed. That many seeds
+detect a failure rate of 1% with a probability of 95%. If a seed failed at a higher
+value, the lowest such value follows in parentheses. The largest loads and clusters
+are slow to simulate, so they are tested with only a few seeds.
 
-One failed seed of each cell that has some: what was found, and the command that
-repeats it.
+${table}
+
+## Example failures
+
+For each parameter that caused a failure, one command reproduces a failing run. The
+comment above the command names the findings.
 
 \`\`\`sh
 ${failures.join("\n") || "# none"}

@@ -26,10 +26,10 @@ for (const claim of claims) {
 
   if (breaks === undefined) continue;
   Deno.test(`ladder: ${rung}, ${workload}: the page's seed shows that it is not ${breaks}`, async () => {
-    const title = `### ${rung} is not ${breaks}, ${workload}`;
+    const title = `### ${rung} is weaker than ${breaks} (${workload})`;
     const [, section = ""] = page.split(`${title}\n`);
     const [, command = ""] = /\n```sh\n(.*)\n```/.exec(section) ?? [];
-    const [, anomaly] = /```text\n(\S+) \(/.exec(section) ?? [];
+    const [, anomaly] = /!\[Anomaly: (\S+)\]/.exec(section) ?? [];
     const words = command.split(" simulate ")[1]?.split(" ") ?? [];
     const run = parseRun(words);
     assert.deepEqual(

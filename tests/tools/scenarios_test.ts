@@ -13,7 +13,6 @@ import {
 import { scripts } from "../../tools/scenarios/scripts.ts";
 import { type Subject } from "../../tools/subjects.ts";
 import { SeedsHere } from "../support/seeds.ts";
-import { assertMentions } from "../support/mentions.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -37,7 +36,6 @@ async function run() {
 
 Deno.test("scenarios: a small grid becomes a page and pictures", async () => {
   const { page, pictures } = await run();
-  assertMentions(page, 6);
   assert.match(page, /\| `forgetful` +\| constant +\|/);
   assert.deepEqual(Object.keys(pictures).toSorted(), [
     "faults.svg",

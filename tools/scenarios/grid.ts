@@ -73,7 +73,7 @@ export interface Grid {
 
 export const whole: Grid = {
   latencies: [1, 10, 30, 100, 300, 1000],
-  spreads: ["constant", "uniform", "exponential"],
+  spreads: ["constant", "exponential"],
   sizes: [1, 3, 5, 10, 25, 50],
   faults,
   faultLatencies: [10, 100, 1000],
@@ -131,8 +131,6 @@ export interface Figures {
   readonly ok: number;
   /** The share that was answered; the mean. */
   readonly answered: number;
-  /** Operations that clients began, per second of load; the mean. */
-  readonly perSecond: number;
   /** Between servers, services included, for each operation; the mean. */
   readonly messages: number;
   /**
@@ -177,7 +175,6 @@ function figuresOf(
     kinds: [...new Set(broken.flatMap(([, { kinds }]) => kinds))].toSorted(),
     ok: Math.min(...all.map((it) => it.ok)),
     answered: mean(all.map((it) => it.answered)),
-    perSecond: mean(verdicts.map((it) => it.mainOperations)) / TIME_LIMIT,
     messages: mean(all.map((it) => it.messages)),
     latency: together(all.map(({ latency }) => latency)),
     stable: together(all.map(({ stable }) => stable)),
