@@ -1,15 +1,16 @@
 /**
- * A history: what clients asked of a cluster and what they were told, in the
- * order in which it happened. It is all that a checker sees.
+ * Defines histories. A history records the requests of clients and their
+ * results in chronological order. It is the only input of a checker.
  *
  * @module
  */
 import { NONE, tableOf } from "./util/operation_table.ts";
 
 /**
- * `invoke` begins an operation of a process. Then exactly one of these ends it:
- * `ok`, it happened; `fail`, it did not happen and never will; `info`, nobody
- * knows. A process whose operation ends in `info` invokes no other.
+ * The type of an event. An operation begins with `invoke` and ends with `ok`
+ * (it took effect), `fail` (it did not take effect and never will) or `info`
+ * (its outcome is indeterminate). After an `info`, the process invokes no
+ * further operations.
  */
 export type OpType = "invoke" | "ok" | "fail" | "info";
 
@@ -17,7 +18,8 @@ export const isOpType = (value: unknown): value is OpType =>
   value === "invoke" || value === "ok" || value === "fail" || value === "info";
 
 /**
- * The process of operations that the fault injector performs, all `info`.
+ * The `process` of the events that record injected faults. These events always
+ * have the type `info`.
  *
  * @example
  * ```ts
@@ -34,31 +36,41 @@ export const NEMESIS = "nemesis";
 
 /** One event in a history. */
 export interface Op {
-  /** Position in the history, from 0, without gaps. */
+  /**
+   * The event's position in the history. Indices start at 0 and have no gaps.
+   */
   readonly index: number;
-  /** Nanoseconds since the run began. */
+  /** The time in nanoseconds since the run began. */
   readonly time: number;
-  /** Whether it begins an operation, or how it ended. */
+  /**
+   * `invoke` if the event begins an operation, otherwise the operation's
+   * outcome.
+   */
   readonly type: OpType;
-  /** A single-threaded client, or the nemesis. */
+  /** The number of a single-threaded client, or `"nemesis"` for a fault. */
   readonly process: number | typeof NEMESIS;
-  /** What is done: `read`, `add`, `txn`, ... */
+  /** The operation's function, such as `read`, `add` or `txn`. */
   readonly f: string;
   /** The operation's argument or result; its form depends on `f`. */
   readonly value?: unknown;
-  /** The node that was asked, where the history knows it. */
+  /** The node that received the request, if it was recorded. */
   readonly node?: string;
-  /** Why the operation failed, or why its fate is unknown. */
+  /** The reason why the operation failed or is indeterminate. */
   readonly error?: unknown;
-  /** One of the reads after the last fault has ended. */
+  /**
+   * Whether this is a final read, which is made after the last fault has ended.
+   */
   readonly final?: boolean;
-  /** A final read that is made once more, some time after the first ones. */
+  /**
+   * Whether this is a final read that was repeated some time after the first
+   * round.
+   */
   readonly again?: boolean;
-  /** What else a workload needs to know of its operations. */
+  /** Additional fields that are specific to a workload. */
   readonly [extra: string]: unknown;
 }
 
-/** All events, in the order in which they happened. */
+/** A list of events in chronological order. */
 export type History = readonly Op[];
 
 /** Names the client of an operation by its process number: `client 3 (n0)`. */
@@ -68,7 +80,7 @@ export function who({ process, node }: Pick<Op, "process" | "node">): string {
     : `client ${process}${node === undefined ? "" : ` (${node})`}`;
 }
 
-/** An operation's two ends. `complete` is absent if the run ended before. */
+/** An invocation and its completion, which is absent if the run ended first. */
 export interface Pair {
   readonly invoke: Op;
   readonly complete?: Op;
@@ -109,5 +121,5 @@ function pairEvents(history: History): Pair[] {
   return result;
 }
 
-/** Whether somebody in a network is a client, by the name. */
+/** Checks whether a network address belongs to a client, such as `c1`. */
 export const isClient = (id: string) => id.charCodeAt(0) === 99; // c

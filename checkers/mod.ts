@@ -1,7 +1,7 @@
 /**
- * Checkers of histories. They decide whether a consistency model allows the
- * results that clients of a database, a queue or a lock got. They run wherever
- * JavaScript does: in Deno, in Node.js and in browsers.
+ * Checks recorded histories for consistency. A checker decides whether a
+ * consistency model allows the results that the clients of a database, a queue
+ * or a lock received. This module runs in Deno, in Node.js and in browsers.
  *
  * @example
  * ```ts

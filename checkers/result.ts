@@ -1,9 +1,10 @@
 /**
- * What a checker finds, and how the findings of several become one.
+ * Defines the result of a checker, and combines the results of several
+ * checkers.
  *
- * A checker is a function of a history. All that others look at has a name
- * here; what is peculiar to a checker stands in its `details`, which are
- * written to the results and which nobody else reads.
+ * A checker is a function from a history to a {@linkcode CheckResult}. The
+ * fields that other code reads are declared here. Data that is specific to one
+ * checker belongs in `details`, which is only written to the result files.
  *
  * @module
  */
@@ -13,113 +14,143 @@ import { type Draft, type Finding } from "./findings/finding.ts";
 import { findingsOf } from "./findings/from_prose.ts";
 import { reported, type Story } from "./findings/stories.ts";
 
-/** `"unknown"`: neither proven right nor wrong, e.g. nothing was ever read. */
+/**
+ * A verdict. It is `"unknown"` if the history proves neither validity nor a
+ * violation, for example because no read succeeded.
+ */
 export type Validity = boolean | "unknown";
 
-/** Something that is wrong, or that leaves open whether all is right. */
+/** A type of violation, or a problem that makes the verdict unknown. */
 export interface Anomaly {
-  /** Its name, the same for all of its kind: `lost`, `G1a`. */
+  /** The name of the anomaly, such as `lost` or `G1a`. */
   readonly type: string;
-  /** How often it was found. */
+  /** The number of occurrences. */
   readonly count: number;
-  /** Some of the times that it was found, each a paragraph for a person. */
+  /** Explanations of some of the occurrences, one paragraph each. */
   readonly explanation?: readonly string[];
-  /** Indices of operations in the history that show it. */
+  /** The history indices of operations that demonstrate the anomaly. */
   readonly operations?: readonly number[];
 }
 
-/** Why one transaction or operation comes before another, in a cycle. */
+/**
+ * An edge of a dependency cycle, which orders one operation before the next.
+ */
 export interface CycleStep {
-  /** Index in the history of the one that comes first, to the next step's. */
+  /**
+   * The history index of the operation that precedes the next step's operation.
+   */
   readonly operation: number;
-  /** `ww`, `wr`, `rw`, `process` or `realtime`. */
+  /** The type of dependency: `ww`, `wr`, `rw`, `process` or `realtime`. */
   readonly kind: string;
-  /** In words, where `T1` is the first step's operation. */
+  /**
+   * An explanation of the dependency, in which `T1` is the first step's
+   * operation.
+   */
   readonly why: string;
-  /** The key that they share; absent for the orders of time. */
+  /**
+   * The key that both operations access. It is absent for `process` and
+   * `realtime` edges.
+   */
   readonly key?: unknown;
-  /** What the first one wrote or read there. */
+  /** The value that the earlier operation wrote to the key or read from it. */
   readonly value?: unknown;
-  /** What the second one put in its place, if it did. */
+  /** The value with which the later operation replaced it, if any. */
   readonly next?: unknown;
 }
 
-/** What a picture of a finding needs beyond the history. */
+/** The data that a diagram of a finding needs in addition to the history. */
 export type Evidence =
-  /** Each step comes before the next one, and the last before the first. */
+  /**
+   * A dependency cycle. Each step precedes the next, and the last precedes the
+   * first.
+   */
   | {
     readonly kind: "cycle";
     readonly anomaly: string;
     readonly steps: readonly CycleStep[];
   }
-  /** The longest order of a key's operations that works, by their indices. */
+  /**
+   * The longest valid linearization of a key's operations, as history indices.
+   */
   | {
     readonly kind: "linearization";
     readonly key: unknown;
     readonly order: readonly number[];
-    /** How many operations of the order come before those of `order`. */
+    /** The number of operations that were omitted from the start of `order`. */
     readonly omitted: number;
-    /** What fits nowhere after it. */
+    /** The operations that cannot be linearized after `order`. */
     readonly stuck: readonly number[];
   }
-  /** Operations that show an anomaly at a key. */
+  /** Operations that demonstrate an anomaly on one key. */
   | {
     readonly kind: "operations";
     readonly anomaly: string;
-    /** In words. */
+    /** An explanation of the anomaly. */
     readonly why: string;
     readonly operations: readonly number[];
     readonly key: unknown;
-    /** What was read or written there and is at issue; absent: everything. */
+    /** The values that are involved. If this is absent, all values are. */
     readonly values?: readonly unknown[];
-    /** In a log, the place at issue. */
+    /** The offset that is involved, if the key is a log. */
     readonly offset?: unknown;
   };
 
 /** Maelstrom's verdict on the same history. */
 export interface MaelstromVerdict {
-  /** It may be another one: it looks at less. */
+  /**
+   * The verdict, which may differ from ours because Maelstrom checks fewer
+   * properties.
+   */
   readonly valid: Validity;
-  /** What it does not look at, as nouns: `values that nobody sent`. */
+  /** The problems that Maelstrom does not check for, as noun phrases. */
   readonly ignores: readonly string[];
 }
 
-/** Times in ms by quantile: 0, 0.5, 0.95, 0.99, 1. */
+/** Durations in ms, keyed by quantile: 0, 0.5, 0.95, 0.99 and 1. */
 export type Quantiles = Readonly<Record<string, number>>;
 
-/** What JSON has no type for, and EDN has. */
+/** A hint for writing a field as EDN, which has more types than JSON. */
 export type Form =
-  /** A name: `:ok`. */
+  /** A keyword, such as `:ok`. */
   | "keyword"
-  /** A list of names. */
+  /** A list of keywords. */
   | "keywords"
-  /** A set of names. */
+  /** A set of keywords. */
   | "keyword-set"
   /** A list `(...)`. */
   | "list"
-  /** What a client or a node said: its strings and keys are no names of ours. */
+  /**
+   * Data from a client or a node, whose strings and keys must not become
+   * keywords.
+   */
   | "value"
   /** A list of such values. */
   | "values"
-  /** An object whose keys are such values, as JSON. */
+  /** An object whose keys are such values, encoded as JSON. */
   | "by-value"
-  /** A number that is no integer, even if it looks like one. */
+  /** A floating-point number, even if its value is an integer. */
   | "float";
 
-/** The forms of fields, by their names, wherever they stand in the details. */
+/**
+ * The forms of fields by name. An entry applies at any depth of the details.
+ */
 export type Forms = Readonly<Record<string, Form>>;
 
-/** What a checker found. Everything in it can be written as JSON. */
+/** The result of a check. It can be serialized as JSON. */
 export interface CheckResult {
   /** The verdict. */
   readonly valid: Validity;
-  /** Set if Maelstrom's verdict would be another one, or less. */
+  /**
+   * Maelstrom's verdict, if it would differ or would cover fewer properties.
+   */
   readonly asMaelstrom?: MaelstromVerdict;
-  /** What is wrong, or in doubt, most telling first. */
+  /** The anomalies that were found, most important first. */
   readonly anomalies?: readonly Anomaly[];
-  /** What is written to the results besides, in the order in which it stands. */
+  /**
+   * Checker-specific data, which is written to the result files in this order.
+   */
   readonly details?: Readonly<Record<string, unknown>>;
-  /** For pictures. */
+  /** The data for diagrams of the findings. */
   readonly evidence?: readonly Evidence[];
   /**
    * The problems that were found, most important first. A user's own checker
@@ -129,39 +160,44 @@ export interface CheckResult {
   /** The readable parts of the findings. */
   readonly stories?: readonly Story[];
   /**
-   * How details are written where JSON says too little.
+   * Hints for writing the details as EDN.
    *
    * @internal
    */
   readonly forms?: Forms;
   /**
-   * From when an element is known until every read shows it.
+   * The time from when an element is known to exist until every read returns
+   * it.
    *
    * @internal
    */
   readonly stableLatencies?: Quantiles;
   /**
-   * From when a lost element was known until no read showed it any more.
+   * The time from when a lost element was known to exist until reads stopped
+   * returning it.
    *
    * @internal
    */
   readonly lostLatencies?: Quantiles;
   /**
-   * What the report says besides: `forgiven` is `3, known to ...`.
+   * Additional lines for the summary, keyed by a label such as `forgiven`.
    *
    * @internal
    */
   readonly figures?: Readonly<Record<string, string>>;
   /**
-   * What is wrong, for a person, most telling first; each a paragraph that
-   * names the operations involved. Empty if valid.
+   * One paragraph for each problem, most important first, that names the
+   * operations involved. It is empty if the history is valid.
    */
   readonly explanation?: readonly string[];
-  /** What is odd, but allowed, each a paragraph. */
+  /** Paragraphs about behavior that is unusual but allowed. */
   readonly notes?: readonly string[];
 }
 
-/** The worst of several verdicts: invalid over unknown over valid. */
+/**
+ * Returns the worst verdict. Invalid is worse than unknown, which is worse than
+ * valid.
+ */
 export function worst(verdicts: Iterable<Validity>): Validity {
   let result: Validity = true;
   for (const verdict of verdicts) {
@@ -172,38 +208,46 @@ export function worst(verdicts: Iterable<Validity>): Validity {
 }
 
 /**
- * One result of several: as valid as the worst of them, with all that they
- * found. Lists among the details that share a name are joined; else the last
- * one with a field of some name counts.
+ * Merges several results into one that has the worst verdict and all of the
+ * findings. Lists in the details are concatenated if they have the same name.
+ * For any other field, the last result that sets it wins.
  */
 export function combine(...results: readonly CheckResult[]): CheckResult {
   const last: CheckResult = results.reduce(
-    (all, result) => ({ ...all, ...result }),
+    (merged, result) => ({ ...merged, ...result }),
     { valid: true },
   );
-  /** A field that somebody set. */
+  /** Merges a field, unless it is unset. */
   const merge = <K extends keyof CheckResult>(
     key: K,
     merged: () => CheckResult[K],
   ) => last[key] === undefined ? {} : { [key]: merged() };
-  const all = <T>(of: (result: CheckResult) => readonly T[] | undefined): T[] =>
-    results.flatMap((result) => of(result) ?? []);
-  const details = () => results.map((it) => it.details ?? {}).reduce(join, {});
+  const collect = <T>(
+    of: (result: CheckResult) => readonly T[] | undefined,
+  ): T[] => results.flatMap((result) => of(result) ?? []);
+  const details = () =>
+    results.map((result) => result.details ?? {}).reduce(mergeDetails, {});
   return {
     ...last,
     valid: worst(results.map(({ valid }) => valid)),
     ...merge("asMaelstrom", () => asMaelstrom(results)),
-    ...merge("anomalies", () => all((it) => it.anomalies)),
+    ...merge("anomalies", () => collect((result) => result.anomalies)),
     ...merge("details", details),
-    ...merge("evidence", () => all((it) => it.evidence)),
-    ...merge("forms", () => Object.assign({}, ...all((it) => [it.forms]))),
-    ...merge("figures", () => Object.assign({}, ...all((it) => [it.figures]))),
-    ...(last.explanation ?? last.findings) && reported(all(findingsOf)),
-    ...merge("notes", () => all((it) => it.notes)),
+    ...merge("evidence", () => collect((result) => result.evidence)),
+    ...merge(
+      "forms",
+      () => Object.assign({}, ...collect((result) => [result.forms])),
+    ),
+    ...merge(
+      "figures",
+      () => Object.assign({}, ...collect((result) => [result.figures])),
+    ),
+    ...(last.explanation ?? last.findings) && reported(collect(findingsOf)),
+    ...merge("notes", () => collect((result) => result.notes)),
   };
 }
 
-function join(
+function mergeDetails(
   a: Readonly<Record<string, unknown>>,
   b: Readonly<Record<string, unknown>>,
 ): Readonly<Record<string, unknown>> {
@@ -236,12 +280,14 @@ export function withStricterFindings(
   });
 }
 
-/** What Maelstrom would say of a run with these results. */
+/** Returns the verdict that Maelstrom would give a run with these results. */
 export function asMaelstrom(results: readonly CheckResult[]): MaelstromVerdict {
   return {
     valid: worst(results.map((result) => (result.asMaelstrom ?? result).valid)),
     ignores: [
-      ...new Set(results.flatMap((it) => it.asMaelstrom?.ignores ?? [])),
+      ...new Set(
+        results.flatMap((result) => result.asMaelstrom?.ignores ?? []),
+      ),
     ],
   };
 }
@@ -249,23 +295,25 @@ export function asMaelstrom(results: readonly CheckResult[]): MaelstromVerdict {
 export const wordOf = (valid: Validity): "valid" | "invalid" | "unknown" =>
   valid === "unknown" ? valid : valid ? "valid" : "invalid";
 
-/** Such as `Maelstrom would say: valid; it does not look at ...` */
+/** Formats Maelstrom's verdict as a sentence. */
 export function tellMaelstroms({ valid, ignores }: MaelstromVerdict): string {
-  const but = ignores.length > 0
+  const caveat = ignores.length > 0
     ? `; it does not look at ${ignores.join(", nor at ")}`
     : "";
-  return `Maelstrom would say: ${wordOf(valid)}${but}.`;
+  return `Maelstrom would say: ${wordOf(valid)}${caveat}.`;
 }
 
-/** The types of what is wrong; `wrong` of what has no name. */
+/**
+ * Lists the types of the anomalies, or `wrong` if an invalid result names none.
+ */
 export function anomalyTypes({ valid, anomalies = [] }: CheckResult): string[] {
   if (anomalies.length === 0 && valid === false) return ["wrong"];
   return anomalies.map(({ type }) => type);
 }
 
 /**
- * The same for people, as their stories call them: `write skew (G2-item)`.
- * Those without a story are left out, if any has one.
+ * Lists the types of the anomalies with their common names, as in `write skew
+ * (G2-item)`. Types without a finding are omitted, unless no type has one.
  */
 export function explainedTypes(result: CheckResult): string[] {
   const types = anomalyTypes(result);
@@ -277,7 +325,10 @@ export function explainedTypes(result: CheckResult): string[] {
   return explained.length > 0 ? explained : types;
 }
 
-/** Quantiles of times in ms; undefined if there are none. */
+/**
+ * Computes the quantiles of durations in ms, or returns undefined for an empty
+ * list.
+ */
 export function quantiles(values: readonly number[]): Quantiles | undefined {
   if (values.length === 0) return undefined;
   const sorted = values.toSorted((a, b) => a - b);

@@ -1,24 +1,26 @@
 /**
- * Lines out of text that comes in pieces, for formats with an event a line.
+ * Splits streamed text into lines, for formats that have one event per line.
  *
  * @module
  */
 import { HistoryError, MAX_LENGTH, type Reader, tooLong } from "./format.ts";
 
-/** What a terminal takes for a colour, and copies along. */
-const COLOUR = /\p{Cc}\[[\d;]*m/gu;
+/** ANSI color codes, which appear in logs that were copied from a terminal. */
+const ANSI_COLOR = /\p{Cc}\[[\d;]*m/gu;
 
 export class ByLine implements Reader {
   #line = 0;
-  /** What no newline has ended yet; joined only when one comes. */
+  /**
+   * The chunks of the current line, which are joined when its newline arrives.
+   */
   #pieces: string[] = [];
   #length = 0;
 
   /**
-   * @param take gets each line that isn't blank, and its number, from 1; it
-   * throws a `HistoryError` for what it can't read
+   * @param onLine receives each non-blank line and its number, starting at 1.
+   * It throws a `HistoryError` if the line is malformed.
    */
-  constructor(private readonly take: (text: string, line: number) => void) {}
+  constructor(private readonly onLine: (text: string, line: number) => void) {}
 
   add(text: string): void {
     let begin = 0;
@@ -44,8 +46,8 @@ export class ByLine implements Reader {
       this.#finish();
     } catch (error) {
       if (!(error instanceof HistoryError)) throw error;
-      // A recorder that is killed leaves half a line. Without a newline,
-      // what can't be read is more likely that than anything else.
+      // A recorder that is killed leaves a partial line, so a malformed last
+      // line without a newline is probably truncated.
       throw new HistoryError(
         `${error.fault} (the file ends here, without a newline: is it cut ` +
           `off after ${rest.length} characters of this line?)`,
@@ -61,7 +63,7 @@ export class ByLine implements Reader {
     this.#pieces = [];
     this.#length = 0;
     this.#line++;
-    if (text.includes("\x1b")) text = text.replaceAll(COLOUR, "");
-    if (/\S/.test(text)) this.take(text, this.#line);
+    if (text.includes("\x1b")) text = text.replaceAll(ANSI_COLOR, "");
+    if (/\S/.test(text)) this.onLine(text, this.#line);
   }
 }

@@ -1,29 +1,32 @@
 /**
- * Bytes that come in pieces.
+ * Helpers for streams of bytes.
  *
  * @module
  */
 
-export function joined(pieces: readonly Uint8Array[]): Uint8Array {
-  const length = pieces.reduce((sum, it) => sum + it.length, 0);
+export function joined(chunks: readonly Uint8Array[]): Uint8Array {
+  const length = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
   const bytes = new Uint8Array(length);
   let at = 0;
-  for (const piece of pieces) {
-    bytes.set(piece, at);
-    at += piece.length;
+  for (const chunk of chunks) {
+    bytes.set(chunk, at);
+    at += chunk.length;
   }
   return bytes;
 }
 
-/** Goes through a stream's pieces; Safari's streams can't be iterated over. */
+/**
+ * Returns an iterator over a stream's chunks, even in Safari, whose streams are
+ * not iterable.
+ */
 export function iteratorOf(
   chunks: AsyncIterable<Uint8Array> | ReadableStream<Uint8Array>,
 ): AsyncIterator<Uint8Array> {
   if (Symbol.asyncIterator in chunks) return chunks[Symbol.asyncIterator]();
-  return piecesOf(chunks);
+  return chunksOf(chunks);
 }
 
-async function* piecesOf(
+async function* chunksOf(
   stream: Pick<ReadableStream<Uint8Array>, "getReader">,
 ): AsyncGenerator<Uint8Array> {
   const reader = stream.getReader();
@@ -34,6 +37,6 @@ async function* piecesOf(
       yield value;
     }
   } finally {
-    await reader.cancel(); // as an iteration that ends early does
+    await reader.cancel(); // Matches what a native iterator does on early exit.
   }
 }

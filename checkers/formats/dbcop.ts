@@ -1,7 +1,8 @@
 /**
- * DBCop's `history.bincode`, in which PolySI's and Plume's collections are, too:
- * sessions of transactions of reads and writes, without times, as Rust's bincode
- * writes them, all integers in eight bytes, little-endian.
+ * Reads DBCop's `history.bincode`, which the data sets of PolySI and Plume also
+ * use. A file contains sessions of read-write transactions without timestamps.
+ * It is encoded with Rust's bincode, so every integer has eight bytes in
+ * little-endian order.
  *
  * https://github.com/rnbguy/dbcop
  *
@@ -20,7 +21,8 @@ export const dbcop: BinaryFormat = {
   hasRealTime: false,
   matches: (head) => {
     if (head.length < HEADER + WORD) return false;
-    // Small numbers and the length of a short text; no text has their zeros.
+    // The file begins with small integers, whose high bytes are zero. A text
+    // file has no zero bytes.
     const view = new DataView(head.buffer, head.byteOffset, head.byteLength);
     for (let at = 0; at <= HEADER; at += WORD) {
       if (view.getUint32(at + 4, true) !== 0) return false;
@@ -45,13 +47,21 @@ export const dbcop: BinaryFormat = {
 
 const WORD = 8;
 
-/** An id, and how many nodes, keys, transactions and events there are. */
+/**
+ * The size of the header: an ID and the numbers of nodes, keys, transactions
+ * and events.
+ */
 const HEADER = 5 * WORD;
 
-/** How long each of the texts is at most: a comment, and two dates. */
+/**
+ * The maximum length of the strings after the header, which are a comment and
+ * two dates.
+ */
 const MAX_TEXT = 1 << 16;
 
-/** @throws {HistoryError} they are none, or not all */
+/**
+ * Parses the file, and throws a `HistoryError` if it is malformed or truncated.
+ */
 function read(bytes: Uint8Array, transactions: Transactions): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   let at = HEADER;
@@ -73,7 +83,7 @@ function read(bytes: Uint8Array, transactions: Transactions): void {
   };
   const count = (): number => {
     const found = integer();
-    // Each of them has at least a byte.
+    // Each item takes at least one byte.
     if (typeof found === "number") need(found);
     else need(Infinity);
     return Number(found);
@@ -103,7 +113,7 @@ function read(bytes: Uint8Array, transactions: Transactions): void {
         const step: Step = [flag() ? "w" : "r", integer(), integer()];
         if (flag()) steps.push(step);
       }
-      // Whether a commit that failed has taken effect nobody knows.
+      // A transaction whose commit failed may still have taken effect.
       transactions.begin(session, flag() ? "ok" : "info", steps, 1);
     }
   }
@@ -114,11 +124,13 @@ function read(bytes: Uint8Array, transactions: Transactions): void {
   );
 }
 
-/** Session 0 writes 5 to key 1, and session 1 reads it. */
+/**
+ * Builds a file in which session 0 writes 5 to key 1 and session 1 reads it.
+ */
 function exampleOf(): Uint8Array {
   const transaction = (isWrite: number) => [
     ...word(1),
-    ...word(1), // of one event
+    ...word(1), // The number of events.
     isWrite,
     ...word(1),
     ...word(5),

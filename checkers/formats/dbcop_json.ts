@@ -1,6 +1,6 @@
 /**
- * DBCop's histories as its present versions keep them, in JSON: sessions of
- * transactions of reads and writes, without times.
+ * Reads the JSON format of recent versions of DBCop. A file contains sessions
+ * of read-write transactions without timestamps.
  *
  * https://github.com/rnbguy/dbcop
  *
@@ -51,21 +51,30 @@ export const dbcopJson: TextFormat = {
   },
 };
 
-/** @throws {HistoryError} it holds no sessions */
+/** Reads the sessions, and throws a `HistoryError` if they are malformed. */
 function read(value: unknown, transactions: Transactions): void {
   const sessions = isObject(value) ? value.data : value;
-  for (const [session, all] of listIn(sessions, '"data"').entries()) {
-    for (const [i, it] of listIn(all, `session ${session}`).entries()) {
+  for (const [session, entries] of listIn(sessions, '"data"').entries()) {
+    for (
+      const [i, transaction] of listIn(entries, `session ${session}`).entries()
+    ) {
       const where = `transaction ${i} of session ${session}`;
-      if (!isObject(it) || typeof it.committed !== "boolean") {
+      if (
+        !isObject(transaction) || typeof transaction.committed !== "boolean"
+      ) {
         throw new HistoryError(
           `${where} does not say whether it was "committed"`,
         );
       }
-      const steps = listIn(it.events, `"events" of ${where}`)
+      const steps = listIn(transaction.events, `"events" of ${where}`)
         .map((event) => stepIn(event, where));
-      // Whether a commit that failed has taken effect nobody knows.
-      transactions.begin(session, it.committed ? "ok" : "info", steps, 1);
+      // A transaction whose commit failed may still have taken effect.
+      transactions.begin(
+        session,
+        transaction.committed ? "ok" : "info",
+        steps,
+        1,
+      );
     }
   }
 }
@@ -75,7 +84,10 @@ function listIn(value: unknown, name: string): readonly unknown[] {
   throw new HistoryError(`${name} is no list: is this a history of DBCop's?`);
 }
 
-/** `{"Read": {"variable": 1, "version": 5}}`, or `["r", 1, 5]`. */
+/**
+ * Parses an event such as `{"Read": {"variable": 1, "version": 5}}` or `["r",
+ * 1, 5]`.
+ */
 function stepIn(event: unknown, where: string): Step {
   const [f, variable, version] = Array.isArray(event) ? event : partsOf(event);
   if (isInteger(variable)) {

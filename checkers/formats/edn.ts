@@ -1,11 +1,12 @@
 /**
- * Reads EDN as Clojure prints it. Keywords and symbols become strings, lists
- * and sets arrays, maps objects; a tag is left out, so that a record is its map.
- * Integers that a number can't hold become bigints; ratios and `##NaN` stay
- * texts.
+ * Parses EDN as Clojure prints it. Keywords and symbols become strings, lists
+ * and sets become arrays, and maps become objects. Tags are dropped, so a
+ * record becomes a plain object. Integers that are too large for a number
+ * become bigints. Ratios and `##NaN` become strings.
  *
- * edn-data is several times slower, wants all of a text at once and doesn't tell
- * where a fault is: histories are long, come in pieces, and may be cut off.
+ * The edn-data package is unsuitable for long, streamed and possibly truncated
+ * histories. It is several times slower, requires the whole text at once, and
+ * does not report the position of an error.
  *
  * https://github.com/edn-format/edn
  *
@@ -20,17 +21,17 @@ import {
 import { describeDuplicate } from "./json/duplicate_keys.ts";
 import { show } from "./format.ts";
 
-/** What is wrong with a text, and where. */
+/** A syntax error in EDN. */
 export class EdnError extends Error {
   override readonly name: string = "EdnError";
 
-  /** @param position in the text */
+  /** @param position the offset of the error in the text */
   constructor(message: string, readonly position: number) {
     super(message);
   }
 }
 
-/** The text ends before the form does: more of it may make it whole. */
+/** The text ends in the middle of a form, which more input could complete. */
 export class EdnEndError extends EdnError {
   override readonly name = "EdnEndError";
 }
@@ -46,7 +47,7 @@ export class EdnLimitError extends EdnError {
  */
 const MAX_KEY_GROWTH = 16;
 
-/** Characters by their codes, which compare fastest. */
+// Character codes, which are faster to compare than strings.
 const TAB = 9;
 const SPACE = 32;
 const QUOTE = 34;
@@ -67,7 +68,10 @@ const UNDERSCORE = 95;
 const OPEN_BRACE = 123;
 const CLOSE_BRACE = 125;
 
-/** @throws {EdnError} it is no form, or more than one */
+/**
+ * Parses a text, and throws an {@linkcode EdnError} unless it is exactly one
+ * form.
+ */
 export function parseEdn(text: string): unknown {
   const reader = new EdnReader(text);
   const form = reader.read();
@@ -76,19 +80,22 @@ export function parseEdn(text: string): unknown {
   throw new EdnError("it goes on after its form", reader.position);
 }
 
-/** Reads one form after the other from a text. */
+/** Reads consecutive forms from a text. */
 export class EdnReader {
-  /** Where the next form is looked for. */
+  /** The offset at which reading continues. */
   position = 0;
   #depth = 0;
   /** Items of the sequences that are being read. */
   readonly #stack: unknown[] = [];
   #top = 0;
 
-  /** @param isWhole whether nothing follows the text: its last atom is whole */
+  /**
+   * @param isWhole whether the input ends with this text, so that its last atom
+   * is complete
+   */
   constructor(readonly text: string, private readonly isWhole = true) {}
 
-  /** Goes past white space, comments and what `#_` leaves out. */
+  /** Skips white space, comments and forms that `#_` discards. */
   skip(): void {
     const { text } = this;
     for (;;) {
@@ -114,7 +121,12 @@ export class EdnReader {
     }
   }
 
-  /** @throws {EdnError} it is none; `EdnEndError` if it isn't all there */
+  /**
+   * * Reads the next form.
+   * *
+   * * @throws {EdnError} if the form is malformed
+   * * @throws {EdnEndError} if the form is incomplete
+   */
   read(): unknown {
     this.skip();
     const { text } = this;
@@ -175,9 +187,12 @@ export class EdnReader {
     this.position++;
   }
 
-  /** @returns whether there is another form before the closing character */
+  /**
+   * Checks whether another form precedes the closing bracket, and consumes the
+   * bracket if not.
+   */
   #hasNext(closing: number): boolean {
-    // Mostly a single space: the loop of skip is dearer.
+    // The separator is usually one space, so avoid the slower loop in `skip`.
     const { text } = this;
     let char = text.charCodeAt(this.position);
     if (char === SPACE) char = text.charCodeAt(++this.position);
@@ -193,7 +208,8 @@ export class EdnReader {
 
   #sequence(closing: number): unknown[] {
     this.#enter();
-    // An array that grows holds room for more, which most would never use.
+    // Collect items on a shared stack, because a growing array reserves unused
+    // capacity.
     const stack = this.#stack;
     const begin = this.#top;
     while (this.#hasNext(closing)) {
@@ -288,12 +304,12 @@ export class EdnReader {
         this.position += 2;
         return `##${text.slice(begin + 2, this.#endOfToken(begin))}`;
       }
-      case APOSTROPHE: // a var
+      case APOSTROPHE: // A var, as in #'name.
         this.position += 2;
         return this.#prefixed();
     }
     if (Number.isNaN(next)) this.#endError();
-    // A tag, and the form that it is of.
+    // Skip the tag and return the form that follows it.
     const begin = this.position++;
     const end = this.#endOfToken(begin);
     if (end === begin + 1) throw new EdnError("# has no tag", begin);
@@ -304,7 +320,7 @@ export class EdnReader {
     const { text } = this;
     const begin = this.position;
     if (begin + 1 >= text.length) this.#endError();
-    this.position += 2; // it may be one that ends others
+    this.position += 2; // The character itself may be a delimiter.
     const name = text.slice(begin + 1, this.#endOfToken(begin));
     const named = characters.get(name);
     if (named !== undefined) return named;
@@ -314,11 +330,11 @@ export class EdnReader {
     return name;
   }
 
-  /** Goes to where a token ends. */
+  /** Advances to the end of the current token and returns that position. */
   #endOfToken(begin: number): number {
     const { text } = this;
     let end = this.position;
-    while (end < text.length && !isEnd(text.charCodeAt(end))) end++;
+    while (end < text.length && !isDelimiter(text.charCodeAt(end))) end++;
     if (end === text.length && !this.isWhole) {
       this.position = begin;
       this.#endError();
@@ -327,9 +343,10 @@ export class EdnReader {
   }
 
   /**
-   * The same string for the same keyword: a history has few, and often.
+   * Returns a keyword's name from a cache, because a history repeats a few
+   * keywords many times.
    *
-   * @throws {EdnError} it has no name
+   * @throws {EdnError} if the name is empty
    */
   #keyword(begin: number, end: number): string {
     const { text } = this;
@@ -342,20 +359,20 @@ export class EdnReader {
     return keywords[slot] = copied(text.slice(begin, end));
   }
 
-  /** A keyword, a symbol or a number. */
+  /** Reads a keyword, a symbol or a number. */
   #atom(first: number): unknown {
     const { text } = this;
     const begin = this.position;
     const end = this.#endOfToken(begin);
     if (first === COLON) return this.#keyword(begin + 1, end);
     if (first >= ZERO && first <= NINE) {
-      // Most are short integers.
-      if (end - begin > 15) return numberIn(text.slice(begin, end), begin);
+      // Fast path for short integers, the most common case.
+      if (end - begin > 15) return parseNumber(text.slice(begin, end), begin);
       let number = 0;
       for (let i = begin; i < end; i++) {
         const digit = text.charCodeAt(i) - ZERO;
         if (digit < 0 || digit > 9) {
-          return numberIn(text.slice(begin, end), begin);
+          return parseNumber(text.slice(begin, end), begin);
         }
         number = number * 10 + digit;
       }
@@ -365,14 +382,17 @@ export class EdnReader {
     if (token === "nil") return null;
     if (token === "true") return true;
     if (token === "false") return false;
-    return /^[-+]\d/.test(token) ? numberIn(token, begin) : token;
+    return /^[-+]\d/.test(token) ? parseNumber(token, begin) : token;
   }
 }
 
-/** A part of a text would keep all of it in memory. */
+/**
+ * Copies a substring, because V8 would otherwise keep the whole source text in
+ * memory.
+ */
 const copied = (part: string) => part.length < 13 ? part : ` ${part}`.slice(1);
 
-/** Keywords by a hash of theirs. */
+/** A cache of keyword names, indexed by hash. */
 const keywords: string[] = new Array(256).fill("");
 
 const ESCAPE = /\\(u[0-9a-fA-F]{4}|[0-7]{1,3}|.|$)/gs;
@@ -402,8 +422,8 @@ function isSpace(char: number): boolean {
     (char >= TAB && char <= 13) || char === 0xa0;
 }
 
-/** Whether a character ends a keyword, a symbol or a number. */
-function isEnd(char: number): boolean {
+/** Checks whether a character ends a keyword, a symbol or a number. */
+function isDelimiter(char: number): boolean {
   if (char > SEMICOLON) {
     return char === OPEN_BRACE || char === CLOSE_BRACE ||
       char === OPEN_BRACKET || char === CLOSE_BRACKET ||
@@ -413,8 +433,13 @@ function isEnd(char: number): boolean {
     char === OPEN || char === CLOSE || isSpace(char);
 }
 
-/** @throws {EdnError} it is none */
-function numberIn(token: string, position: number): number | bigint | string {
+/**
+ * Parses a number, and throws an {@linkcode EdnError} if the token is not one.
+ */
+function parseNumber(
+  token: string,
+  position: number,
+): number | bigint | string {
   const integer = /^[-+]?\d+(?=N?$)/.exec(token)?.[0];
   if (integer !== undefined) {
     const number = Number(integer);

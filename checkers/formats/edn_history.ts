@@ -1,7 +1,7 @@
 /**
- * Histories in EDN: what Jepsen, Maelstrom and Knossos write, and elle-cli
- * reads. Events stand one after the other, or in one vector or list; they are
- * maps or records (`#jepsen.history.Op{...}`).
+ * Reads histories in EDN, the format of Jepsen, Maelstrom, Knossos and
+ * elle-cli. Events are maps or records (`#jepsen.history.Op{...}`), either at
+ * the top level or in a single vector or list.
  *
  * https://github.com/jepsen-io/history
  *
@@ -34,16 +34,19 @@ export const edn: TextFormat = {
   reader: (emit) => new EdnEvents(emit),
 };
 
-/** How long a tag may be that stands before the vector. */
+/** The maximum length of a tag before the enclosing vector. */
 const MAX_TAG = 200;
 
 export class EdnEvents implements Reader {
-  /** What is not read yet, and the line on which it begins. */
+  /** The unparsed text, and the line on which it begins. */
   #text = "";
   #line = 1;
-  /** As long as a text has to be until it is worth to try again. */
-  #enough = 0;
-  /** What ends the events; undefined: the file; "": nothing may follow. */
+  /** The length that the text must reach before it is parsed again. */
+  #retryLength = 0;
+  /**
+   * The bracket that ends the events. It is undefined if they are at the top
+   * level, and "" once it has been read.
+   */
   #closing: "]" | ")" | "" | undefined;
   #hasBegun = false;
 
@@ -51,7 +54,7 @@ export class EdnEvents implements Reader {
 
   add(text: string): void {
     this.#text += text;
-    if (this.#text.length >= this.#enough) this.#read(false);
+    if (this.#text.length >= this.#retryLength) this.#read(false);
     if (this.#text.length > MAX_LENGTH) tooLong("the event", this.#line);
   }
 
@@ -91,13 +94,16 @@ export class EdnEvents implements Reader {
     } catch (error) {
       if (!(error instanceof EdnError)) throw error;
       if (error instanceof EdnEndError && !isWhole) {
-        this.#enough = 2 * (this.#text.length - counted);
-      } else throw this.#fault(error, counted);
+        this.#retryLength = 2 * (this.#text.length - counted);
+      } else throw this.#toHistoryError(error, counted);
     }
     this.#text = this.#text.slice(counted);
   }
 
-  /** Looks whether a vector or a list holds the events. */
+  /**
+   * Consumes the bracket of an enclosing vector or list, if any. Returns false
+   * if more text is needed.
+   */
   #begin(reader: EdnReader, isWhole: boolean): boolean {
     const { text, position } = reader;
     if (!isWhole && text.length - position < MAX_TAG) return false;
@@ -146,7 +152,7 @@ export class EdnEvents implements Reader {
     );
   }
 
-  #fault(error: EdnError, counted: number): HistoryError {
+  #toHistoryError(error: EdnError, counted: number): HistoryError {
     if (error instanceof EdnEndError) {
       return new HistoryError(
         "the file ends in the middle of the event that begins here: is it " +

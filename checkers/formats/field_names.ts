@@ -48,7 +48,10 @@ const AMBIGUOUS_NAMES: Record<AmbiguousRole, string> = {
   "end-or-output": "return returned response complete completed done",
 };
 
-/** Names that often mean something else, so that any other name outranks them. */
+/**
+ * Names that often have another meaning. Any other name for the same role takes
+ * precedence.
+ */
 const VAGUE_NAMES = new Set(
   ("pid tid cid proc actor session sessionid t ts k v data payload kind " +
     "method command cmd in out req request res resp ret").split(" "),
@@ -125,7 +128,7 @@ function roleOfTimeName(name: string): Role | undefined {
   return role === "end" || role === "end-or-output" ? "end" : undefined;
 }
 
-/** Checks whether a name is that of a point in time. */
+/** Checks whether a name denotes a point in time. */
 export function isTimeName(name: string): boolean {
   const role = roleOfName(name);
   return role === "time" || role === "start" || role === "end" ||
@@ -137,7 +140,9 @@ export function isDuration(name: string): boolean {
   return /latency|dur|elapsed|took|timeout|ttl|rtt/i.test(name);
 }
 
-/** Checks whether a record has the start of a whole operation. */
+/**
+ * Checks whether a record has a start time, and so describes a whole operation.
+ */
 export function hasStartField(record: object): boolean {
   return Object.entries(record).some(([name, value]) =>
     roleOfName(name) === "start" && isTimeLike(value)

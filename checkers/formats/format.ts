@@ -1,5 +1,5 @@
 /**
- * What the readers of history files have in common.
+ * Types and helpers that the readers of all history formats share.
  *
  * @module
  */
@@ -7,7 +7,8 @@ import { abridgeText } from "../findings/abridge.ts";
 import { stringifyJson } from "../util/json.ts";
 
 /**
- * A file that can't be read as a history; the message names line and fault.
+ * The error for a file that cannot be read as a history. Its message gives the
+ * line and the problem.
  *
  * @example
  * ```ts
@@ -24,23 +25,23 @@ import { stringifyJson } from "../util/json.ts";
  * ```
  */
 export class HistoryError extends Error {
-  /** "HistoryError". */
+  /** The name of the error class. */
   override readonly name = "HistoryError";
   /** Entries for the option `map` that would most likely resolve the problem. */
   readonly suggestions: readonly string[] = [];
 
   /**
-   * A fault of a file.
+   * Creates an error about one line or about the whole file.
    *
-   * @param fault in words
-   * @param line from 1; undefined: it is the file as a whole
+   * @param fault a description of the problem
+   * @param line the line number, starting at 1, or undefined for the whole file
    */
   constructor(readonly fault: string, readonly line?: number) {
     super(abridgeText(line === undefined ? fault : `line ${line}: ${fault}`));
   }
 }
 
-/** An event's fields as its file has them, by the names of an `Op`'s. */
+/** The unvalidated fields of an event, as they appear in the file. */
 export interface Fields {
   readonly process?: unknown;
   readonly type?: unknown;
@@ -51,38 +52,44 @@ export interface Fields {
   readonly [extra: string]: unknown;
 }
 
-/** Takes an event, and the line that it stands on. */
+/** A callback that receives an event and its line number. */
 export type Emit = (fields: Fields, line: number) => void;
 
-/** Reads a file's text, or its bytes, which come in pieces of any size. */
+/**
+ * An incremental parser that receives a file's text or bytes in chunks of any
+ * size.
+ */
 export interface Reader<Content = string> {
   add(content: Content): void;
-  /** Nothing more comes. */
+  /** Signals the end of the file. */
   end(): void;
-  /** What the format leaves open, in sentences; asked for after the end. */
+  /**
+   * Sentences about the assumptions that the reader made. They are complete
+   * after `end`.
+   */
   readonly notes?: readonly string[];
 }
 
-/** A kind of file that histories are kept in. */
+/** A description of a file format for histories. */
 export interface FormatInfo {
-  /** As `readHistory`'s option names it. */
+  /** The name that the `format` option of `readHistory` accepts. */
   readonly name: string;
-  /** Whose format it is, in a few words. */
+  /** A short description that names the tools that use the format. */
   readonly about: string;
-  /** A small file. */
+  /** The contents of a small example file. */
   readonly example: string | Uint8Array;
-  /** A model that the format implies. */
+  /** The name of the model that the format implies, if any. */
   readonly model?: string;
   /**
-   * Whether events that follow one another in the file did so in time, and an
-   * operation that ended before another began really came first.
+   * Whether the file records real-time order, so that an operation that
+   * completes before another is invoked really happened first.
    *
    * @default {true}
    */
   readonly hasRealTime?: boolean;
   /**
-   * Whether the order of the lines counts even if the times go backward, as
-   * those of a wall clock can.
+   * Whether the order of the lines takes precedence over the timestamps, which
+   * can go backward if they come from a wall clock.
    *
    * @default {false}
    */
@@ -90,15 +97,17 @@ export interface FormatInfo {
 }
 
 interface FormatOf<Content extends string | Uint8Array> extends FormatInfo {
-  /** A small file. */
+  /** The contents of a small example file. */
   readonly example: Content;
-  /** @param head what the file begins with: some KiB, or all of it */
+  /** Checks whether a file has this format, given its first few KiB. */
   matches(head: Content): boolean;
-  /** @throws {HistoryError} by its `add` and `end` */
+  /**
+   * Creates a reader whose methods throw a `HistoryError` for malformed input.
+   */
   reader(emit: Emit): Reader<Content>;
 }
 
-/** One that is text. */
+/** A format whose files are text. */
 export interface TextFormat extends FormatOf<string> {
   readonly isBinary?: false;
 }
@@ -109,17 +118,20 @@ export interface BinaryFormat extends FormatOf<Uint8Array> {
 
 export type Format = TextFormat | BinaryFormat;
 
-/** The longest line, or event, that is read, in characters: 64 Mi. */
+/** The maximum length of a line or an event, in characters. */
 export const MAX_LENGTH = 1 << 26;
 
-/** @throws {HistoryError} always */
+/**
+ * Throws the error for a line, an event or a file that exceeds its length
+ * limit.
+ */
 export function tooLong(
-  what: string,
+  subject: string,
   line: number,
-  most = MAX_LENGTH,
+  limit = MAX_LENGTH,
 ): never {
   throw new HistoryError(
-    `${what} is longer than ${most} characters, the most that is read`,
+    `${subject} is longer than ${limit} characters, the most that is read`,
     line,
   );
 }
@@ -139,7 +151,7 @@ export function quoted(text: string): string {
   return `"${excerpt(line)}"`;
 }
 
-/** Writes the start of a value's JSON for a message. */
+/** Formats the start of a value's JSON for a message. */
 export function show(value: unknown): string {
   return value === undefined ? "undefined" : excerpt(stringifyJson(value));
 }

@@ -1,6 +1,7 @@
 /**
- * Events as Jepsen prints them: columns of process, type, function, value, and
- * perhaps an error, in a log among other things, or alone as in `history.txt`.
+ * Reads events as Jepsen prints them, in columns for the process, type,
+ * function, value and an optional error. They appear among other lines in a
+ * log, or by themselves in `history.txt`.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/print.clj
  *
@@ -19,14 +20,14 @@ import {
 } from "./format.ts";
 
 /**
- * Versions of Jepsen have had several layouts, and what collects or quotes a log
- * puts something of its own before its lines.
+ * The name of the logger. It may appear anywhere in a line, because the layout
+ * differs between versions of Jepsen and log collectors add their own prefixes.
  */
 const LOGGER = /\bjepsen\.(?:util|print)(?![\w$./(])/;
 const COLUMNS_IN_LOG = /^\s*[-–:]?\s+(:?\w+\s+:.*)$/s;
 const DATE = /\d{4}-\d\d-\d\d \d\d:\d\d:\d\d[,.]\d{3}/;
 
-/** What columns have to have, whatever follows. */
+/** The three required columns, followed by the rest of the line. */
 const COLUMNS = /^(:?\w+)\s+:(\w+)\s+:(\S+)(?:\s+(\S.*))?$/s;
 
 /** The type and function columns, on a line from any logger or from none. */
@@ -49,15 +50,15 @@ INFO  jepsen.util - 1\t:info\t:read\t:timed-out
   reader: (emit) => new JepsenLog(emit),
 };
 
-/** How Jepsen's logs begin, long before the first event. */
+/** The setup lines of a Jepsen log, which come long before the first event. */
 const SETUP = /(\bINFO\b|\d{4}-\d\d-\d\d \d\d:\d\d:\d\d).*\bjepsen\./;
 
 class JepsenLog implements Reader {
-  readonly #lines = new ByLine((text, line) => this.#take(text, line));
-  /** When the first event was, in ms since 1970. */
+  readonly #lines = new ByLine((text, line) => this.#parseLine(text, line));
+  /** The time of the first event, in ms since 1970. */
   #begin: number | undefined;
   /** The numbers of the ignored lines that resemble operations. */
-  readonly #others: number[] = [];
+  readonly #ignoredLines: number[] = [];
 
   constructor(private readonly emit: Emit) {}
 
@@ -70,34 +71,36 @@ class JepsenLog implements Reader {
   }
 
   get notes(): readonly string[] {
-    const [first] = this.#others;
+    const [first] = this.#ignoredLines;
     if (first === undefined) return [];
     return [
-      `Ignored ${counted(this.#others.length, "line")} that may describe ` +
+      `Ignored ${
+        counted(this.#ignoredLines.length, "line")
+      } that may describe ` +
       `operations but could not be read as such, first on line ${first}.`,
     ];
   }
 
-  #take(text: string, line: number): void {
+  #parseLine(text: string, line: number): void {
     const found = loggedIn(text);
-    if (found === undefined) return this.#leaveOut(text, line);
+    if (found === undefined) return this.#skipLine(text, line);
     const fields = columnsIn(found.columns, line);
     const { time } = found;
     if (Number.isNaN(time)) return this.emit(fields, line);
-    // ns since 1970 would be more than a number holds exactly.
+    // Use relative times, because ns since 1970 exceed the safe integer range.
     this.#begin ??= time;
     this.emit({ ...fields, time: (time - this.#begin) * MS }, line);
   }
 
-  /** @throws {HistoryError} if the line is a damaged operation */
-  #leaveOut(text: string, line: number): void {
+  /** Skips a line, but throws a `HistoryError` if it is a damaged operation. */
+  #skipLine(text: string, line: number): void {
     const at = text.search(LOGGER);
-    const said = text.slice(Math.max(at, 0));
-    if (at >= 0 && /\s:(?:invoke|ok|fail|info)\b/.test(said)) {
-      columnsIn(said, line);
+    const message = text.slice(Math.max(at, 0));
+    if (at >= 0 && /\s:(?:invoke|ok|fail|info)\b/.test(message)) {
+      columnsIn(message, line);
     }
-    if (at >= 0 || RESEMBLES_OPERATION.test(said)) {
-      this.#others.push(line);
+    if (at >= 0 || RESEMBLES_OPERATION.test(message)) {
+      this.#ignoredLines.push(line);
     }
   }
 }
@@ -120,8 +123,8 @@ const jepsenText: TextFormat = {
 export { jepsenLog, jepsenText };
 
 /**
- * What a line of a log tells of an operation, and when it was written, in ms
- * since 1970; NaN if it doesn't say.
+ * Extracts the columns of an event from a log line, with its timestamp in ms
+ * since 1970. The timestamp is NaN if the line has none.
  */
 export function loggedIn(
   line: string,
@@ -136,7 +139,10 @@ export function loggedIn(
   return { columns, time };
 }
 
-/** @throws {HistoryError} if the text is not an event */
+/**
+ * Parses the columns of an event, and throws a `HistoryError` if they are
+ * malformed.
+ */
 export function columnsIn(text: string, line: number): Fields {
   const [, process, type, f, rest = "nil"] = COLUMNS.exec(text.trim()) ?? [];
   if (f === undefined) {

@@ -1,6 +1,7 @@
 /**
- * porcupine's logs of a key-value store: Jepsen's events, with the key in a field
- * of its own, and get, put and append to the string at that key.
+ * Reads Porcupine's logs of a key-value store. They contain Jepsen events with
+ * a separate `key` field, whose functions `get`, `put` and `append` act on a
+ * string.
  *
  * https://github.com/anishathalye/porcupine
  *
@@ -25,7 +26,7 @@ export const kv: TextFormat = {
   matches: (head) =>
     /^\s*\{[^{}]*:f :(get|put|append)\b[^{}]*:key\b/.test(head),
   reader: (emit) => {
-    // Files that only resemble porcupine's are left to the normalize stage.
+    // Files that only resemble Porcupine's are left to the normalize stage.
     let isPorcupine: boolean | undefined;
     return new EdnEvents((record, line) => {
       isPorcupine ??= isOpType(record.type) && record.value !== undefined;

@@ -7,7 +7,9 @@
 import { MAX_DEPTH, NestingError } from "../util/json.ts";
 import { HistoryError } from "./format.ts";
 
-/** @throws {HistoryError} if a record is nested too deeply or contains itself */
+/**
+ * Throws a `HistoryError` if a record is nested too deeply or contains itself.
+ */
 export function refuseDeepRecords(records: readonly unknown[]): void {
   const position = records.findIndex((record) => exceeds(record, MAX_DEPTH));
   if (position < 0) return;

@@ -1,6 +1,6 @@
 /**
- * Reads the records of a history file as it streams in. This stage knows only
- * syntax. It uses web APIs alone, so it also runs in browsers and Node.js.
+ * Reads the records of a history file as it streams in. This stage handles only
+ * syntax. It uses only web APIs, so it also runs in browsers and Node.js.
  *
  * @module
  */
@@ -40,10 +40,13 @@ export interface Records {
   readonly notes: readonly string[];
 }
 
-/** The limit on records. A million operations take about 1.3 GB to check. */
+/**
+ * The maximum number of records. A million operations take about 1.3 GB to
+ * check.
+ */
 const MAX_RECORDS = 5_000_000;
 
-/** In the order in which they are tried. */
+/** The text formats, in the order in which detection tries them. */
 const textFormats: readonly TextFormat[] = [
   jsonl,
   jsonArray,
@@ -64,7 +67,7 @@ const allFormats: readonly Format[] = [
 ];
 
 /**
- * All formats that {@linkcode readHistory} knows.
+ * The formats that {@linkcode readHistory} supports.
  *
  * @example
  * ```ts
@@ -78,13 +81,15 @@ const allFormats: readonly Format[] = [
  */
 export const formats: readonly FormatInfo[] = allFormats;
 
-/** So many bytes are looked at to tell what is no text. */
-const BEGIN = 64;
+/** The number of bytes that are examined to detect a binary file. */
+const BINARY_PROBE_LENGTH = 64;
 
-/** So many characters are looked at to tell a format. */
-const HEAD = 1 << 16;
+/** The number of characters that are examined to detect a text format. */
+const TEXT_PROBE_LENGTH = 1 << 16;
 
 /**
+ * Parses a file into records.
+ *
  * @param name the name of a format, which is otherwise detected
  * @throws {HistoryError} if the file is malformed or too large
  */
@@ -94,11 +99,12 @@ export async function readRecords(
   maxRecords = MAX_RECORDS,
 ): Promise<Required<Records>> {
   const named = name === undefined ? undefined : formatNamed(name);
-  const { head, bytes } = await begin(chunks);
-  const format = named ?? binaryFormats.find((it) => it.matches(head));
+  const { head, bytes } = await peek(chunks);
+  const format = named ??
+    binaryFormats.find((candidate) => candidate.matches(head));
   if (format?.isBinary) {
     const reading = new Reading(format, format.reader, maxRecords);
-    for await (const piece of bytes) reading.reader.add(piece);
+    for await (const chunk of bytes) reading.reader.add(chunk);
     return reading.end();
   }
   let text = "";
@@ -109,9 +115,9 @@ export async function readRecords(
     started.reader.add(text);
     return started;
   };
-  for await (const piece of textOf(bytes)) {
-    if (reading !== undefined) reading.reader.add(piece);
-    else if ((text += piece).length >= HEAD) reading = start();
+  for await (const chunk of textOf(bytes)) {
+    if (reading !== undefined) reading.reader.add(chunk);
+    else if ((text += chunk).length >= TEXT_PROBE_LENGTH) reading = start();
   }
   if (text.trim() === "") throw new HistoryError("the file is empty");
   return (reading ?? start()).end();
@@ -149,41 +155,47 @@ class Reading<Content> {
   }
 }
 
-/** All bytes, of which the first piece is enough to tell what is no text. */
-async function begin(
+/**
+ * Reads enough bytes to detect a binary file. Returns them with a stream of the
+ * whole file.
+ */
+async function peek(
   chunks: AsyncIterable<Uint8Array> | ReadableStream<Uint8Array>,
 ): Promise<{ head: Uint8Array; bytes: AsyncIterable<Uint8Array> }> {
   const rest = iteratorOf(chunks);
   const first: Uint8Array[] = [];
-  for (let length = 0; length < BEGIN;) {
+  for (let length = 0; length < BINARY_PROBE_LENGTH;) {
     const { done, value } = await rest.next();
     if (done) break;
     first.push(value);
     length += value.length;
   }
   const head = joined(first);
-  async function* all() {
+  async function* allBytes() {
     try {
       yield head;
       yield* { [Symbol.asyncIterator]: () => rest };
     } finally {
-      await rest.return?.(); // also if nobody wants more than the head
+      await rest.return?.(); // Closes the source even if only the head was read.
     }
   }
-  return { head, bytes: all() };
+  return { head, bytes: allBytes() };
 }
 
 function formatNamed(name: string): Format {
-  const found = allFormats.find((it) => it.name === name);
+  const found = allFormats.find((candidate) => candidate.name === name);
   if (found !== undefined) return found;
   throw new HistoryError(
-    `there is no format ${name}: there are ${listed()}`,
+    `there is no format ${name}: there are ${formatNames()}`,
   );
 }
 
 function textFormatOf(head: string): TextFormat {
-  // Its events would be taken for those of other JSON.
-  const found = [dbcopJson, ...textFormats].find((it) => it.matches(head));
+  // Try DBCop first, because its events would also match the other JSON
+  // formats.
+  const found = [dbcopJson, ...textFormats].find((candidate) =>
+    candidate.matches(head)
+  );
   if (found !== undefined) return found;
   if (/^[\s[]*\{\s*'/.test(head)) {
     throw new HistoryError(
@@ -195,8 +207,8 @@ function textFormatOf(head: string): TextFormat {
     `the format of a file that starts with ${
       quoted(head)
     } is not recognized. ` +
-      `The formats are ${listed()}. Remove any text before the first record`,
+      `The formats are ${formatNames()}. Remove any text before the first record`,
   );
 }
 
-const listed = () => formats.map(({ name }) => name).join(", ");
+const formatNames = () => formats.map(({ name }) => name).join(", ");

@@ -1,13 +1,13 @@
 /**
- * A history file's bytes as text.
+ * Decodes the bytes of a history file as text.
  *
  * @module
  */
 import { HistoryError } from "./format.ts";
 
-/** What begins a file that is no text, and what to do with it. */
-const magics: readonly (readonly [bytes: readonly number[], fault: string])[] =
-  [
+/** The magic numbers of binary files, each with its error message. */
+const magicNumbers:
+  readonly (readonly [bytes: readonly number[], fault: string])[] = [
     [[0x1f, 0x8b], "the file is compressed by gzip: unpack it first"],
     [
       [0x28, 0xb5, 0x2f, 0xfd],
@@ -22,19 +22,21 @@ const magics: readonly (readonly [bytes: readonly number[], fault: string])[] =
     ],
   ];
 
-/** What Windows' PowerShell, for one, marks its files with. */
-const marks:
+/**
+ * The byte order marks of UTF-16, which Windows PowerShell writes, for example.
+ */
+const byteOrderMarks:
   readonly (readonly [bytes: readonly number[], encoding: string])[] = [[[
     0xff,
     0xfe,
   ], "utf-16le"], [[0xfe, 0xff], "utf-16be"]];
 
 /**
- * The text, whose lines end in "\n", whatever they end in in the file.
+ * Decodes chunks of bytes and converts all line endings to "\n".
  *
- * @param chunks of which the first is long enough to tell what a file is
- * @throws {HistoryError} they are no text, and what they are instead; or the line
- * on which they are not UTF-8's
+ * @param chunks the file's bytes. The first chunk must be long enough to
+ * identify the type of file.
+ * @throws {HistoryError} if the file is binary or its encoding is invalid
  */
 export async function* textOf(
   chunks: AsyncIterable<Uint8Array>,
@@ -51,10 +53,11 @@ export async function* textOf(
       const name = decoder.encoding.toUpperCase();
       throw new HistoryError(
         `it has bytes that are no ${name}: save the file as UTF-8`,
-        name === "UTF-8" ? line + linesBeforeFault(bytes) : undefined,
+        name === "UTF-8" ? line + linesBeforeInvalidBytes(bytes) : undefined,
       );
     }
-    // A "\r" has become a whole line's end, and a "\n" may belong to it.
+    // A "\r\n" may be split across chunks, and its "\r" has already been
+    // converted.
     if (endsInReturn && text.startsWith("\n")) text = text.slice(1);
     else if (text === "") continue;
     endsInReturn = text.endsWith("\r");
@@ -76,16 +79,20 @@ export async function* textOf(
   }
 }
 
-/** @throws {HistoryError} it is no text */
+/**
+ * Selects a decoder from the first bytes, and throws a `HistoryError` for a
+ * binary file.
+ */
 function decoderFor(head: Uint8Array): TextDecoder {
   const begins = ([magic]: readonly [readonly number[], string]) =>
     magic.every((byte, i) => head[i] === byte);
-  const found = magics.find(begins);
+  const found = magicNumbers.find(begins);
   if (found !== undefined) throw new HistoryError(found[1]);
-  const mark = marks.find(begins);
+  const mark = byteOrderMarks.find(begins);
   if (mark !== undefined) return new TextDecoder(mark[1], { fatal: true });
   const [first, second] = head;
-  // Letters of ASCII, in UTF-16 without its mark.
+  // Alternating zero bytes suggest ASCII text in UTF-16 without a byte order
+  // mark.
   if ((first === 0) !== (second === 0) && head.length > 1) {
     throw new HistoryError(
       "the file is no text, or in UTF-16: save it as UTF-8",
@@ -102,12 +109,15 @@ function newlines(text: string): number {
   return count;
 }
 
-/** How many lines of a chunk end before the first that is no UTF-8. */
-function linesBeforeFault(bytes: Uint8Array): number {
+/**
+ * Counts the lines of a chunk that precede the first line with invalid UTF-8.
+ */
+function linesBeforeInvalidBytes(bytes: Uint8Array): number {
   const [NEWLINE, RETURN] = [10, 13];
   const lineEnd = bytes.includes(NEWLINE) ? NEWLINE : RETURN;
   let begin = 0;
-  // It may begin with the rest of a character.
+  // Skip the continuation bytes of a character that began in the previous
+  // chunk.
   while (begin < 3 && (bytes[begin] & 0xc0) === 0x80) begin++;
   for (let lines = 0;; lines++) {
     const end = bytes.indexOf(lineEnd, begin);
@@ -117,7 +127,7 @@ function linesBeforeFault(bytes: Uint8Array): number {
     } catch {
       return lines;
     }
-    if (end < 0) return 0; // then it is that rest that is none
+    if (end < 0) return 0; // The skipped continuation bytes were the invalid ones.
     begin = end + 1;
   }
 }

@@ -1,9 +1,9 @@
 /**
- * Transactions of registers as PolySI, Plume and IsoVista keep them: a read or a
- * write a line, with its key, value, session and transaction.
+ * Reads register transactions in the format of PolySI, Plume and IsoVista. Each
+ * line is one read or write, with its key, value, session and transaction.
  *
- * Their sessions are the processes of this history. When a transaction began and
- * ended is not in the file, so that only the order of each session is known.
+ * Sessions become the processes of the history. The file has no timestamps, so
+ * only the order within each session is known.
  *
  * https://github.com/hengxin/PolySI-PVLDB2023-Artifacts,
  * https://github.com/hengxin/IsoVista
@@ -39,7 +39,7 @@ const STEP =
 
 class TransactionLines implements Reader {
   readonly #transactions: Transactions;
-  readonly #lines = new ByLine((text, line) => this.#take(text, line));
+  readonly #lines = new ByLine((text, line) => this.#parseLine(text, line));
 
   constructor(emit: Emit) {
     this.#transactions = new Transactions(emit);
@@ -58,7 +58,7 @@ class TransactionLines implements Reader {
     this.#transactions.end();
   }
 
-  #take(text: string, line: number): void {
+  #parseLine(text: string, line: number): void {
     const match = STEP.exec(text);
     if (match === null) {
       throw new HistoryError(
@@ -73,7 +73,7 @@ class TransactionLines implements Reader {
     const process = Number(session);
     const transactions = this.#transactions;
     if (id !== "-1") return transactions.add(process, integer(id), step, line);
-    // One that was aborted; what it read is of no interest.
+    // The ID -1 marks an aborted transaction, whose reads are irrelevant.
     if (f === "w") transactions.add(process, undefined, step, line);
   }
 }

@@ -1,12 +1,13 @@
 /**
- * Transactions of registers that come as reads and writes, without times.
+ * Builds a history from the reads and writes of transactions that have no
+ * timestamps.
  *
  * @module
  */
 import { type OpType } from "../history.ts";
 import { type Emit, type Fields, HistoryError } from "./format.ts";
 
-/** `r` or `w`, the key, and the value. */
+/** A read or a write within a transaction. */
 export type Step = [f: "r" | "w", key: Key, value: Key | null];
 
 type Key = number | bigint;
@@ -18,22 +19,25 @@ interface Transaction {
   readonly line: number;
 }
 
-/** ns between events, which have no times. */
+/** The interval between the synthetic timestamps of events, in ns. */
 const STEP = 1e6;
 
 export class Transactions {
-  readonly #all: Transaction[] = [];
-  readonly #named = new Map<Key, Transaction>();
-  #hasBeginnings = false;
+  readonly #transactions: Transaction[] = [];
+  readonly #byId = new Map<Key, Transaction>();
+  #hasInitialReads = false;
 
   constructor(private readonly emit: Emit) {}
 
-  /** What is assumed; asked for after the end. */
+  /**
+   * Sentences about the assumptions that were made. They are complete after
+   * `end`.
+   */
   get notes(): readonly string[] {
     return [
       "The file has no times: only the order of each session is known, so " +
       "that nothing can be said of models that are about real time.",
-      ...this.#hasBeginnings
+      ...this.#hasInitialReads
         ? [
           "A read of 0, which nobody wrote to that key, is taken to have " +
           "found nothing.",
@@ -43,10 +47,11 @@ export class Transactions {
   }
 
   /**
-   * Takes a step of a transaction.
+   * Adds a step to a transaction.
    *
-   * @param id undefined: one of its own, that was aborted
-   * @throws {HistoryError} the transaction is another session's
+   * @param id the transaction's ID, or undefined for a separate, aborted
+   * transaction
+   * @throws {HistoryError} if the transaction belongs to another session
    */
   add(
     process: number,
@@ -54,11 +59,11 @@ export class Transactions {
     step: Step,
     line: number,
   ): void {
-    const known = id === undefined ? undefined : this.#named.get(id);
+    const known = id === undefined ? undefined : this.#byId.get(id);
     if (known === undefined) {
       const type = id === undefined ? "fail" : "ok";
       const begun = this.begin(process, type, [step], line);
-      if (id !== undefined) this.#named.set(id, begun);
+      if (id !== undefined) this.#byId.set(id, begun);
     } else if (known.process === process) known.steps.push(step);
     else {
       throw new HistoryError(
@@ -69,7 +74,7 @@ export class Transactions {
     }
   }
 
-  /** Takes a whole transaction, or one to which steps are added. */
+  /** Adds a transaction. More steps can be appended to it later. */
   begin(
     process: number,
     type: OpType,
@@ -77,14 +82,14 @@ export class Transactions {
     line: number,
   ): Transaction {
     const begun = { process, type, steps, line };
-    this.#all.push(begun);
+    this.#transactions.push(begun);
     return begun;
   }
 
-  /** Nothing more comes: the events are made. */
+  /** Emits the events of all transactions at the end of the file. */
   end(): void {
     const zeroes = new Set<Key>();
-    for (const { steps } of this.#all) {
+    for (const { steps } of this.#transactions) {
       for (const [f, key, value] of steps) {
         if (f === "w" && value === 0) zeroes.add(key);
       }
@@ -94,18 +99,18 @@ export class Transactions {
       this.emit({ ...fields, index, time: index * STEP }, line);
       index++;
     };
-    for (const { process, type, steps, line } of this.#all) {
-      const asked = steps.map((step): Step =>
+    for (const { process, type, steps, line } of this.#transactions) {
+      const requested = steps.map((step): Step =>
         step[0] === "r" ? ["r", step[1], null] : step
       );
       for (const step of steps) {
         const [f, key, value] = step;
         if (f === "w" || value !== 0 || zeroes.has(key)) continue;
         step[2] = null;
-        this.#hasBeginnings = true;
+        this.#hasInitialReads = true;
       }
       const fields = { process, f: "txn" };
-      emit({ type: "invoke", ...fields, value: asked }, line);
+      emit({ type: "invoke", ...fields, value: requested }, line);
       emit({ type, ...fields, value: steps }, line);
     }
   }

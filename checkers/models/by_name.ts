@@ -1,5 +1,5 @@
 /**
- * All models by their names. Nothing here needs more than what the web has.
+ * Looks up the built-in models by name. This module uses only web APIs.
  *
  * @module
  */
@@ -14,9 +14,9 @@ import * as schemas from "./schemas.ts";
 import { smallJudges } from "./simple_models.ts";
 import { checkRwRegisterFromInitial } from "./transaction_starts.ts";
 
-const ofTransactions = {
+const transactional = {
   flags: { "consistency-models": consistencyModels },
-  // Only some models ask for an order that only clocks tell.
+  // Only some consistency models depend on real-time order.
   needsRealTime(options: TxnOptions) {
     const prohibited = prohibitedBy(options);
     return prohibited.has("G0-key-realtime") ||
@@ -30,8 +30,8 @@ const rwRegister = judge({
   about: "transactions read and write registers, each value once a key, and " +
     "satisfy the consistency models",
   schema: schemas.rwRegister,
-  ...ofTransactions,
-  flags: { ...ofTransactions.flags, initial },
+  ...transactional,
+  flags: { ...transactional.flags, initial },
   check: checkRwRegisterFromInitial,
 });
 
@@ -40,7 +40,7 @@ const listAppend = judge({
   about: "transactions read lists and append to them, each element once a " +
     "key, and satisfy the consistency models",
   schema: schemas.listAppend,
-  ...ofTransactions,
+  ...transactional,
   check: checkListAppend,
 });
 
@@ -52,7 +52,7 @@ const kafka = judge({
   check: (history) => checkKafka(history),
 });
 
-/** All models, in the order of the docs. */
+/** All models, in the order in which the docs list them. */
 export const judges: readonly Judge[] = [
   listAppend,
   rwRegister,
@@ -61,7 +61,7 @@ export const judges: readonly Judge[] = [
   ...smallJudges,
 ];
 
-/** A model by its name, or by what others call it. */
+/** Finds a model by its name or an alias. */
 export const knownModel = (name: string): Judge | undefined =>
-  judges.find((it) => it.name === name) ??
+  judges.find((model) => model.name === name) ??
     judges.find(({ aliases = [] }) => aliases.includes(name));

@@ -24,19 +24,21 @@ import { type Judge, type ModelOptions } from "./definition.ts";
 import { judges, knownModel } from "./by_name.ts";
 import { judgeRecording, normalizeFor } from "./pipeline.ts";
 
-/** What is asked of a history besides its model. */
+/** Options for {@linkcode check}. */
 export interface CheckOptions {
   /**
-   * What transactions must satisfy: some of {@linkcode consistencyModelNames}.
+   * The consistency models that transactions must satisfy, chosen from
+   * {@linkcode consistencyModelNames}.
    *
-   * @default {["strict-serializable"]}, or the strongest that can be told
-   * without real time, where the history has none
+   * @default {["strict-serializable"]}, or, if the history has no real-time
+   * order, the strongest model that does not need it
    */
   readonly consistencyModels?: readonly string[];
   /**
-   * When the search for an order is given up, for a model of one's own.
+   * The limits at which the search for a linearization gives up. They apply
+   * only to a custom model.
    *
-   * @default 20 million configurations, 900 MB: about a minute
+   * @default 20 million configurations or 900 MB, which takes about a minute
    */
   readonly limits?: Limits;
   /**
@@ -46,24 +48,24 @@ export interface CheckOptions {
   readonly map?: MapEntries;
   /** Whether to refuse a history that needs any interpretation. @default false */
   readonly strict?: boolean;
-  /** Other options of a model, which {@linkcode models} lists. */
+  /** Model-specific options, which {@linkcode models} lists. */
   readonly [name: string]: unknown;
 }
 
 /**
- * Holds a history against a model.
+ * Checks a history against a model.
  *
- * An operation's evidence and explanation name it by its `index`. What was
- * assumed to read the history is among the result's notes.
+ * The result refers to operations by their `index`. Its notes include any
+ * assumptions that were made to interpret the history.
  *
- * @param history an array of events, which may lack index and time as if it had
- * been read from a file, or what {@linkcode readHistory} gave
- * @param model the name of one of {@linkcode models}, or an alias of it; or an
- * object of one's own: then it is decided whether the history is linearizable
- * @throws {HistoryError} the history is not well-formed, has operations that
- * the model does not, or tells no real time although the options need it
- * @throws {TypeError} there is no such model, it has no such option, or the
- * option has no such value
+ * @param history the result of {@linkcode readHistory}, or an array of events.
+ * As in a file, `index` and `time` are optional.
+ * @param model the name or an alias of one of {@linkcode models}, or a custom
+ * model, against which the history is checked for linearizability
+ * @throws {HistoryError} if the history is malformed, has operations that the
+ * model does not support, or lacks the real-time order that the options require
+ * @throws {TypeError} if the model or an option is unknown, or an option's
+ * value is invalid
  *
  * @example
  * ```ts
@@ -91,13 +93,16 @@ export function check(
   model: string,
   options?: CheckOptions,
 ): CheckResult;
-/** Decides whether a history is linearizable. */
+/** Checks whether a history is linearizable with respect to a custom model. */
 export function check<State>(
   history: History | ReadHistory,
   model: Model<State>,
   options?: Pick<CheckOptions, "limits" | "map" | "strict">,
 ): CheckResult;
-/** Decides whether a history is linearizable. */
+/**
+ * Checks whether a history is linearizable with respect to a custom {@linkcode
+ * HistoryModel}.
+ */
 export function check<State, Operation>(
   history: History | ReadHistory,
   model: HistoryModel<State, Operation>,
@@ -199,7 +204,7 @@ function judgeOfModel<State>(model: Model<State>, limits?: Limits): Judge {
   };
 }
 
-/** The values of a model's flags. */
+/** Validates a model's options and fills in the defaults. */
 function valuesOf(
   { name, flags = {} }: Judge,
   options: ModelOptions,
@@ -207,31 +212,37 @@ function valuesOf(
   const byName = new Map(
     Object.entries(flags).map(([name, flag]) => [camel(name), flag]),
   );
-  const odd = Object.keys(options).find((it) => !byName.has(it));
-  if (odd !== undefined) {
+  const unknown = Object.keys(options).find((option) => !byName.has(option));
+  if (unknown !== undefined) {
     const known = [...byName.keys()].join(", ") || "none";
-    throw new TypeError(`${name} has no option ${odd}; it has: ${known}`);
+    throw new TypeError(`${name} has no option ${unknown}; it has: ${known}`);
   }
   return Object.fromEntries(
     byName.entries().map(([name, flag]) => {
       const value = options[name];
       return [
         name,
-        value === undefined ? flag.default : valid(name, flag, value),
+        value === undefined ? flag.default : validateOption(name, flag, value),
       ];
     }),
   );
 }
 
-/** @throws {TypeError} the flag can't have this value */
-function valid(name: string, flag: Flag<unknown>, value: unknown): unknown {
+/**
+ * Returns an option's value, or throws a `TypeError` if its flag rejects it.
+ */
+function validateOption(
+  name: string,
+  flag: Flag<unknown>,
+  value: unknown,
+): unknown {
   try {
     const isSwitch = flag.value === undefined;
     if (isSwitch && typeof value === "boolean") return value;
     if (!isSwitch) return flag.read(flag.write(value), name, flag.default);
     throw new TypeError("it is true or false");
   } catch (error) {
-    const fault = messageOf(error).replace(/^--\S+ /, "");
-    throw new TypeError(`option ${name}: ${fault}`);
+    const problem = messageOf(error).replace(/^--\S+ /, "");
+    throw new TypeError(`option ${name}: ${problem}`);
   }
 }

@@ -1,7 +1,7 @@
 import { consistencyModelNames } from "../dependencies/consistency_models.ts";
 import { type Flag, someOf } from "../util/flags.ts";
 
-/** What is asked of transactions. */
+/** The flag that selects the consistency models for transactions. */
 export const consistencyModels: Flag<readonly string[]> = someOf(
   consistencyModelNames,
   {

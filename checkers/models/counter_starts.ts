@@ -1,5 +1,5 @@
 /**
- * The initial values of counters.
+ * Determines the initial values of counters.
  *
  * @module
  */
@@ -11,17 +11,21 @@ import { stringifyJson } from "../util/json.ts";
 import { type CheckResult } from "../result.ts";
 import { type Starts } from "./initial_values.ts";
 
-/** Checks a history with a function that returns the start of each counter. */
+/**
+ * Checks a history, given a function that returns the initial value of each
+ * counter.
+ */
 type CheckCounters = (
   startOf: (counter: History) => bigint,
 ) => CheckResult;
 
 /**
- * Returns the starts of counters. An empty counter is 0.
+ * Returns the checks of counters from different initial values. An empty
+ * counter is 0.
  *
- * A start is observed by a read that completed before any add began, or by an
- * add that returned its sum. A start computed from later reads would excuse a
- * lost or repeated add.
+ * An initial value is observed by a read that completed before any add began,
+ * or by an add that returned its sum. Later reads are not used, because a value
+ * derived from them could hide a lost or repeated add.
  */
 export function counterStarts(check: CheckCounters): Starts {
   return {

@@ -18,7 +18,10 @@ export interface Judge<F extends Flags = Flags> {
   readonly name: string;
   /** The model's names in elle-cli, Knossos and jepsen.tests. */
   readonly aliases?: readonly string[];
-  /** The requirement, as a Markdown sentence without its period. */
+  /**
+   * The guarantee that the model checks, as a Markdown sentence without its
+   * period.
+   */
   readonly about: string;
   /** The operations of the model, or the kind of consumer if it has no schema. */
   readonly schema: Schema | Schemaless;
@@ -37,7 +40,7 @@ export interface Judge<F extends Flags = Flags> {
   needsRealTime?(options: Values<F>): boolean;
   /** The default options for a history without real-time order. */
   readonly withoutRealTime?: Partial<Values<F>>;
-  /** Functions that never succeed, and need not. @default none */
+  /** Returns the functions that are not expected to succeed. @default none */
   neverOk?(options: Values<F>): readonly string[] | undefined;
   check(history: History, options: Values<F>): CheckResult;
 }

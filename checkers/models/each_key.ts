@@ -14,7 +14,7 @@ import { reported } from "../findings/stories.ts";
 import { nameOf } from "../findings/words.ts";
 import { type Judge } from "./definition.ts";
 
-/** Returns a judge that treats each key as an object of its own. */
+/** Returns a judge that treats each key as an independent object. */
 export function ofEachKey<F extends Flags>(judge: Judge<F>): Judge<F> {
   return {
     ...judge,
@@ -35,10 +35,10 @@ export function checkEachKey(
   isConstrained: (object: History) => boolean = hasSuccess,
 ): CheckResult {
   if (!looksKeyed(history)) return check(history);
-  const all = byKey(history);
-  const constrained = all.filter(({ history }) => isConstrained(history));
+  const objects = byKey(history);
+  const constrained = objects.filter(({ history }) => isConstrained(history));
   return combine(
-    ...(constrained.length > 0 ? constrained : all)
+    ...(constrained.length > 0 ? constrained : objects)
       .map(({ key, history }) => withKey(key, check(history))),
   );
 }

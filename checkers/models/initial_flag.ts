@@ -1,12 +1,13 @@
 /**
- * The option `--initial`: the value of every key before the history.
+ * Defines `--initial`, which sets the value of every key before the history
+ * begins.
  *
  * @module
  */
 import { type Flag } from "../util/flags.ts";
 import { parseJson, stringifyJson } from "../util/json.ts";
 
-/** The option's value that lets each key start with a value of its own. */
+/** The option value that allows each key to have a different initial value. */
 export const ANY = "any";
 
 /** A value that is meant as data although it looks like {@linkcode ANY}. */

@@ -1,9 +1,9 @@
 /**
- * The rule that decides which initial values a verdict may rest on.
+ * Decides which initial values a verdict may assume.
  *
- * Only two starts can make a history valid without the user's confirmation:
- * nothing for every key, and 0 for every key. Neither depends on the history,
- * so appending operations cannot turn a violation into a pass.
+ * Without the user's confirmation, a history is valid only if all keys start
+ * empty or all keys start at 0. Neither assumption depends on the history, so
+ * appending operations cannot turn a violation into a pass.
  *
  * @module
  */
@@ -14,19 +14,20 @@ import { type CheckResult } from "../result.ts";
 import { ANY, initial, optionStating, statedValue } from "./initial_flag.ts";
 import { unknownResult } from "./unknown_result.ts";
 
-/** The checks of one history from different starts. */
+/** Functions that check one history under different initial values. */
 export interface Starts {
   /**
    * Checks with one initial value for every key. `null` means no value.
    *
-   * @param isProbe whether a violation will be discarded, and needs no explanation
+   * @param isProbe whether a violation will be discarded, so that it needs no
+   * explanation
    */
   from(value: unknown, isProbe?: boolean): CheckResult;
   /** Checks with the initial value that the history shows for each key. */
   fromObserved(): Inferred;
 }
 
-/** The number of observed values that are tried as the start of every key. */
+/** The number of observed values to try as the initial value of every key. */
 const MAX_CANDIDATES = 4;
 
 const ZERO_NOTE = "Every key is assumed to start at 0, because the history " +
@@ -52,10 +53,11 @@ export function checkFromInitial(option: unknown, starts: Starts): CheckResult {
 }
 
 /**
- * Returns the verdict for a history that needs a start that was not stated.
+ * Returns the verdict for a history that needs an initial value that the user
+ * did not state.
  *
  * @param common the value that works for every key, if there is one
- * @param violation what is wrong if the keys start empty
+ * @param violation the explanation of the violation if the keys start empty
  */
 export function unconfirmedStart(
   common: unknown,

@@ -11,7 +11,7 @@ import { type Recording } from "../normalize/records/interpret.ts";
 /** The number of operations that an inspection shows. */
 const SAMPLE_SIZE = 5;
 
-/** How a history was read. */
+/** A description of how a history was interpreted. */
 export interface Inspection {
   /** The name of the file's format. It is absent for an array of events. */
   readonly format?: string;
@@ -19,7 +19,10 @@ export interface Inspection {
   readonly style: "events" | "operations" | "completions";
   /** The roles of each field. A field that was not used has none. */
   readonly fields: Readonly<Record<string, readonly string[]>>;
-  /** The number of operations by function and outcome. Open ones are `info`. */
+  /**
+   * The number of operations by function and outcome. Incomplete operations
+   * count as `info`.
+   */
   readonly counts: Readonly<
     Record<string, Readonly<Record<"ok" | "fail" | "info", number>>>
   >;

@@ -1,5 +1,5 @@
 /**
- * The models, for whoever lists them.
+ * Describes the built-in models for users of the library.
  *
  * @module
  */
@@ -7,34 +7,40 @@ import { camel } from "../util/flags.ts";
 import { functionsOf } from "./definition.ts";
 import { judges } from "./by_name.ts";
 
-/** What can be asked of a history besides its model. */
+/** A model-specific option of {@linkcode check}. */
 export interface ModelOption {
-  /** As {@linkcode CheckOptions} has it. */
+  /** The name of the property in {@linkcode CheckOptions}. */
   readonly name: string;
-  /** What it does, in Markdown. */
+  /** A description in Markdown. */
   readonly about: string;
-  /** If it is not given. */
+  /** The value that is used if the option is not given. */
   readonly default: unknown;
-  /** What it may be, or be made of, where that is a list. */
+  /**
+   * The allowed values, if the option takes one or more names from a fixed
+   * list.
+   */
   readonly names?: readonly string[];
 }
 
-/** A model that histories can be held against. */
+/** A description of a built-in model. */
 export interface ModelInfo {
-  /** As {@linkcode check} takes it. */
+  /** The name to pass to {@linkcode check}. */
   readonly name: string;
-  /** What others call it: elle-cli, Knossos, Jepsen. */
+  /** Other accepted names, such as those in elle-cli, Knossos and Jepsen. */
   readonly aliases: readonly string[];
-  /** What must hold, in Markdown. */
+  /** The guarantee that the model checks, in Markdown. */
   readonly about: string;
-  /** What operations look like: of each function a completed one's value, in JSON. */
+  /**
+   * For each of the model's functions, an example of a completed operation's
+   * value, as JSON.
+   */
   readonly functions: Readonly<Record<string, string>>;
-  /** What can be asked besides. */
+  /** The options that the model accepts. */
   readonly options: readonly ModelOption[];
 }
 
 /**
- * All models that {@linkcode check} knows by name.
+ * The built-in models, which {@linkcode check} accepts by name.
  *
  * @example
  * ```ts

@@ -1,5 +1,6 @@
 /**
- * Objects that must be linearizable.
+ * Defines the models of linearizable objects, such as registers, locks and
+ * queues.
  *
  * @module
  */
@@ -77,7 +78,10 @@ const casRegister = judge({
   schema: schemas.casRegister,
 });
 
-/** A model's judge, under the model's name. */
+/**
+ * Returns a judge that checks linearizability against a model and has the
+ * model's name.
+ */
 function linearizable<State, Operation>(
   model: HistoryModel<State, Operation>,
   about: string,
@@ -91,7 +95,7 @@ function linearizable<State, Operation>(
   };
 }
 
-/** In the order of the docs. */
+/** The models of objects, in the order in which the docs list them. */
 export const objectJudges: readonly Judge[] = [
   register,
   casRegister,

@@ -1,5 +1,6 @@
 /**
- * The one path from a recording to a verdict, for the command and the library.
+ * Turns a recording into a verdict. Both the command line and the library use
+ * this pipeline.
  *
  * @module
  */
@@ -16,7 +17,7 @@ import { counted } from "../findings/words.ts";
 import { type Judge, type ModelOptions } from "./definition.ts";
 import { unknownResult } from "./unknown_result.ts";
 
-/** A verdict, and the history that it is about. */
+/** A verdict and the history that it applies to. */
 export interface Judgment {
   readonly history: History;
   /** The options that were checked, which may be weaker without real time. */
@@ -33,7 +34,11 @@ export interface Requested {
   readonly isExplicit: boolean;
 }
 
-/** @throws {HistoryError} if the history cannot be checked against the model */
+/**
+ * * Normalizes a recording and checks it against a model.
+ * *
+ * * @throws {HistoryError} if the history cannot be checked against the model
+ */
 export function judgeRecording(
   recording: Recording,
   judge: Judge,
@@ -166,7 +171,8 @@ function requireSuccess(history: History, result: CheckResult): CheckResult {
  * Returns the options to use instead if the requested ones need real time and
  * the history has none.
  *
- * @throws {HistoryError} if the model has no such options, or the user chose them
+ * @throws {HistoryError} if the model has no fallback, or the user chose the
+ * options explicitly
  */
 function withoutRealTime(
   { hasRealTime, file: { format } }: Recording,

@@ -242,7 +242,7 @@ function counterOf(example: string, result: Update["result"]): Schema {
 }
 
 export const counter = counterOf("1", "sum");
-/** Its adds may return a stale sum, which therefore proves nothing. */
+/** A counter whose adds may return a stale sum, which is therefore ignored. */
 export const pnCounter = counterOf("-1", "count");
 
 const opaque: Opaque = { kind: "opaque" };

@@ -1,5 +1,5 @@
 /**
- * Models of sets, counters, queues, and those of Jepsen's small tests.
+ * Defines the models of sets, counters, queues and Jepsen's smaller tests.
  *
  * @module
  */
@@ -34,7 +34,7 @@ import {
   withGaps,
 } from "./unjudged.ts";
 
-/** For histories that tell which of their reads are the last. */
+/** The flag for histories that mark their final reads. */
 const convergence = {
   "check-convergence": toggle("all final reads must be the same"),
 };
@@ -229,7 +229,7 @@ const sequential = judge({
   check: checkSequential,
 });
 
-/** In the order of the docs. */
+/** The models of this module, in the order in which the docs list them. */
 export const smallJudges: readonly Judge[] = [
   counter,
   pnCounter,

@@ -1,5 +1,5 @@
 /**
- * The initial values of registers that are used in transactions.
+ * Checks the initial values of registers that are used in transactions.
  *
  * @module
  */
@@ -14,18 +14,24 @@ import { eventName } from "../findings/words.ts";
 import { ANY, statedValue } from "./initial_flag.ts";
 import { unconfirmedStart } from "./initial_values.ts";
 
-/** A read of a value that no transaction wrote to the key. Both are JSON. */
+/**
+ * A read of a value that no transaction wrote to the key. The key and value are
+ * JSON.
+ */
 interface InitialRead {
   readonly op: Op;
   readonly key: string;
   readonly value: string;
 }
 
-/** The starts, as JSON, that need no confirmation if all keys share one. */
+/**
+ * The initial values, as JSON, that need no confirmation if all keys share one.
+ */
 const DEFAULT_STARTS: readonly string[] = ["null", "0"];
 
 /**
- * Checks transactions, and that their reads agree on the initial values.
+ * Checks the transactions and verifies that their reads agree on the initial
+ * values.
  *
  * Without `initial`, only `null`, `0`, `""` and `false` can be initial values.
  * Any other value that no transaction wrote is a `garbage-read`.

@@ -1,6 +1,6 @@
 /**
- * Completed operations that a checker cannot judge. They make the verdict
- * Unknown, because skipping them could hide a violation.
+ * Finds completed operations that a checker cannot judge. They make the verdict
+ * unknown, because skipping them could hide a violation.
  *
  * @module
  */
@@ -24,7 +24,10 @@ export interface Gap {
   find(history: History): readonly Op[];
 }
 
-/** Returns a judge whose verdict is not Valid if an operation is in a gap. */
+/**
+ * Wraps a judge so that a valid verdict becomes unknown if any operation was
+ * skipped.
+ */
 export function withGaps<F extends Flags>(
   judge: Judge<F>,
   ...gaps: readonly Gap[]

@@ -1,5 +1,5 @@
 /**
- * Unknown verdicts that name their cause.
+ * Builds unknown verdicts that name their cause.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { describedDraft } from "../findings/build.ts";
 import { reported } from "../findings/stories.ts";
 
 /**
- * Returns an Unknown verdict with one anomaly of the given type.
+ * Returns an unknown verdict with one anomaly of the given type.
  *
  * @param operations the indices of the events that the text refers to
  */

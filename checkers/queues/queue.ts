@@ -73,10 +73,10 @@ function queueOf(history: History): Queue {
       if (complete?.type === "ok") message.acknowledged.push(complete);
     } else if (invoke.f === "dequeue" || invoke.f === "drain") {
       lastTry = invoke;
-      const some = takenBy({ invoke, complete });
-      if (typeof some === "number") mayBeTaken += some;
+      const removed = takenBy({ invoke, complete });
+      if (typeof removed === "number") mayBeTaken += removed;
       else if (complete) {
-        taken.push(...some.map((value) => ({ value, op: complete })));
+        taken.push(...removed.map((value) => ({ value, op: complete })));
       }
     }
   }
@@ -102,7 +102,7 @@ function takenBy({ invoke, complete }: Pair): readonly unknown[] | number {
  * often than it may have been enqueued. Messages may remain in the queue. Jepsen
  * treats failed enqueues as successful and does not support `drain`.
  *
- * Time: n log n for n messages.
+ * Runs in O(n log n) time for n messages.
  */
 export function checkQueue(history: History): CheckResult {
   const { messages } = queueOf(history);
@@ -135,7 +135,7 @@ const IGNORES_FAILURES = "messages whose enqueue failed";
  * indeterminate dequeues could have removed all missing messages, the result is
  * unknown. Jepsen reports both cases as lost, and accepts failed enqueues.
  *
- * Time: n log n for n messages.
+ * Runs in O(n log n) time for n messages.
  *
  * @example
  *
@@ -331,7 +331,10 @@ const attempts = (messages: readonly Message[]) =>
     0,
   );
 
-/** Reports a message that was dequeued without a valid enqueue, if it is one. */
+/**
+ * Reports the message if it was dequeued without a valid enqueue, and returns
+ * the anomaly's type.
+ */
 function originOf(
   { value, begun, failed, taken }: Message,
   anomalies: Anomalies,

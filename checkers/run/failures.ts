@@ -56,7 +56,9 @@ export function errorWords(op: Op): string {
     : `${kind}: ${truncate(text.split("\n", 1)[0], MAX_TEXT)}`;
 }
 
-/** Kinds of failure that are listed; the rest are counted. */
+/**
+ * The maximum number of kinds of failure to list. The rest are only counted.
+ */
 const MAX_KINDS = 8;
 
 /**
@@ -71,10 +73,10 @@ export function summarizeFailures(
 ): string[] {
   const groups = new Map<string, { count: number; invoke: Op; end: Op }>();
   let failed = 0;
-  let all = 0;
+  let total = 0;
   for (const { invoke, complete } of pairs(history)) {
     if (neverOk.includes(invoke.f)) continue;
-    all++;
+    total++;
     if (complete === undefined || complete.type === "ok") continue;
     failed++;
     const key = `${complete.f}: ${kindOf(complete)}`;
@@ -90,7 +92,7 @@ export function summarizeFailures(
   );
   const more = sorted.length - lines.length;
   return [
-    `${failed} of ${all} operations did not succeed:`,
+    `${failed} of ${total} operations did not succeed:`,
     ...lines,
     ...(more > 0 ? [`  and ${more} more kinds`] : []),
   ];

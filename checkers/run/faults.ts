@@ -1,32 +1,47 @@
 import { type History, isClient, NEMESIS, type Op } from "../history.ts";
 import { seconds } from "../findings/words.ts";
 
-/** A fault in a history, from its begin to its end. */
+/** The period during which a fault was active. */
 export interface FaultPeriod {
   /**
-   * `kill`, `pause`, `start-partition`, `remove-member`, or what a user's own
-   * calls itself.
+   * The type of fault: `kill`, `pause`, `start-partition`, `remove-member`, or
+   * the name of a custom fault.
    */
   readonly f: string;
-  /** `byHand` if it is a step of a script of faults. */
+  /**
+   * The event that started the fault. It has `byHand` set if it came from a
+   * fault script.
+   */
   readonly begin: Op;
-  /** The same as the begin, if it has no length. Absent if the run ended before. */
+  /**
+   * The event that ended the fault. It equals `begin` for an instantaneous
+   * fault, and is absent if the run ended first.
+   */
   readonly end?: Op;
-  /** Whom it befell, if not all that the begin names: a hand ended it for some. */
+  /**
+   * The affected nodes, if they differ from those in `begin`, for example
+   * because the fault was ended manually for some nodes.
+   */
   readonly only?: readonly string[];
-  /** Whether it is unknown if it came to be: the request had no clear answer. */
+  /**
+   * Whether the request that started the fault had an indeterminate outcome.
+   */
   readonly isUnsure?: boolean;
 }
 
 /**
- * The requests of `--nemesis membership`: each is two events, of which the
- * second says how it `ended`. Around them stand what was planned.
+ * The requests of `--nemesis membership`. Each request is recorded as two
+ * events, and the second has the outcome in its `ended` field. The events in
+ * `plans` surround them and record what the nemesis intended.
  */
 const REMOVAL = "remove-member";
 const ADDITION = "add-member";
 const plans: ReadonlySet<string> = new Set(["remove-members", "add-members"]);
 
-/** Whose membership a request is about; undefined: it is no such request. */
+/**
+ * Returns the node that a membership request adds or removes, or undefined for
+ * other events.
+ */
 function subjectOf({ f, value }: Op): string | undefined {
   return (f === REMOVAL || f === ADDITION) && typeof value === "object" &&
       value !== null && "node" in value && "asked" in value
@@ -34,7 +49,10 @@ function subjectOf({ f, value }: Op): string | undefined {
     : undefined;
 }
 
-/** What ends each of ours. Of users' own the history has the numbers. */
+/**
+ * The event that ends each built-in fault. Custom faults are matched by their
+ * `fault` number instead.
+ */
 const ends = new Map([
   ["kill", "start"],
   ["pause", "resume"],
@@ -42,8 +60,10 @@ const ends = new Map([
   ["start-one-way", "stop-one-way"],
 ]);
 
-/** What ends each step of a hand's; others have no length. */
-const handEnds = new Map([
+/**
+ * The event that ends each manual fault. Other manual faults are instantaneous.
+ */
+const manualEnds = new Map([
   ["kill", "start"],
   ["pause", "resume"],
   ["cut", "heal"],
@@ -55,40 +75,46 @@ const namesIn = (value: unknown): string[] =>
   Array.isArray(value) ? value.map(String) : [];
 
 /**
- * What of a hand's ends together: this node's kill with its start, this link's
- * cut with its heal, whatever others do meanwhile.
+ * Returns the key that matches a manual fault with its end, such as the kill of
+ * a node with the restart of the same node, even if other faults overlap it.
  */
-const handKey = (end: string, names: readonly string[]) =>
+const manualKey = (end: string, names: readonly string[]) =>
   JSON.stringify([end, ...names.toSorted()]);
 
-/** All faults, in the order in which they began. */
+/** Returns the periods of all faults, in the order in which they began. */
 export function faultPeriods(history: History): FaultPeriod[] {
   const periods: Mutable<FaultPeriod>[] = [];
-  /** By what ends them: a name, or a user's fault's number. */
-  const inForce = new Map<unknown, typeof periods>();
+  /**
+   * The active faults, keyed by the event that ends them or by a custom fault's
+   * number.
+   */
+  const active = new Map<unknown, typeof periods>();
   const close = (key: unknown, op: Op) => {
-    for (const period of inForce.get(key) ?? []) period.end = op;
-    inForce.delete(key);
+    for (const period of active.get(key) ?? []) period.end = op;
+    active.delete(key);
   };
-  /** The nemesis' end for one node, which the others wait for. */
+  /**
+   * Ends a fault of the nemesis for one node. It stays active for the other
+   * nodes.
+   */
   const release = (end: string, node: string, op: Op) => {
-    for (const period of inForce.get(end) ?? []) {
+    for (const period of active.get(end) ?? []) {
       const names = period.only ?? namesIn(period.begin.value);
       if (!names.includes(node)) continue;
-      period.only = names.filter((it) => it !== node);
+      period.only = names.filter((name) => name !== node);
       const released = { ...period, only: [node], end: op };
       periods.splice(periods.indexOf(period), 0, released);
     }
   };
-  const takeByHand = (op: Op) => {
+  const addManualEvent = (op: Op) => {
     const { f, value } = op;
     const names = namesIn(value);
-    const end = handEnds.get(f);
-    const isEnd = handEnds.values().some((it) => it === f);
-    // Who is dead is paused no more.
+    const end = manualEnds.get(f);
+    const isEnd = manualEnds.values().some((name) => name === f);
+    // Killing a node also ends its pause.
     const over = f === "kill" ? "resume" : isEnd ? f : undefined;
     if (over !== undefined) {
-      close(handKey(over, names), op);
+      close(manualKey(over, names), op);
       for (const node of names) release(over, node, op);
     }
     if (isEnd) return;
@@ -96,9 +122,9 @@ export function faultPeriods(history: History): FaultPeriod[] {
       ? { f, begin: op, end: op }
       : { f, begin: op };
     periods.push(period);
-    if (end !== undefined) inForce.set(handKey(end, names), [period]);
+    if (end !== undefined) active.set(manualKey(end, names), [period]);
   };
-  const takeRequest = (op: Op, node: string) => {
+  const addMembershipEvent = (op: Op, node: string) => {
     const { f, ended } = op;
     const key = JSON.stringify([REMOVAL, node]);
     if (f === ADDITION) {
@@ -106,11 +132,11 @@ export function faultPeriods(history: History): FaultPeriod[] {
     } else if (ended === undefined) {
       const period = { f, begin: op, only: [node], isUnsure: true };
       periods.push(period);
-      inForce.set(key, [...inForce.get(key) ?? [], period]);
+      active.set(key, [...active.get(key) ?? [], period]);
     } else if (ended === "ok") {
-      for (const period of inForce.get(key) ?? []) delete period.isUnsure;
+      for (const period of active.get(key) ?? []) delete period.isUnsure;
     } else if (ended === "fail") {
-      const refused = inForce.get(key)?.pop();
+      const refused = active.get(key)?.pop();
       if (refused) periods.splice(periods.indexOf(refused), 1);
     }
   };
@@ -120,27 +146,27 @@ export function faultPeriods(history: History): FaultPeriod[] {
     if (plans.has(f)) continue;
     const subject = subjectOf(op);
     if (subject !== undefined) {
-      takeRequest(op, subject);
+      addMembershipEvent(op, subject);
       continue;
     }
     if (op.byHand === true) {
-      takeByHand(op);
+      addManualEvent(op);
       continue;
     }
     if (f === "kill") {
       for (const node of namesIn(op.value)) {
-        close(handKey("resume", [node]), op);
+        close(manualKey("resume", [node]), op);
       }
     }
-    const isOurEnd = ends.values().some((end) => end === f);
-    const key = ends.get(f) ?? (isOurEnd ? f : fault);
-    const open = inForce.get(key) ?? [];
+    const isBuiltInEnd = ends.values().some((end) => end === f);
+    const key = ends.get(f) ?? (isBuiltInEnd ? f : fault);
+    const open = active.get(key) ?? [];
     const begins = ends.has(f) ||
-      !isOurEnd && fault !== undefined && open.length === 0;
+      !isBuiltInEnd && fault !== undefined && open.length === 0;
     if (begins) {
       const period = { f, begin: op };
       periods.push(period);
-      inForce.set(key, [...open, period]);
+      active.set(key, [...open, period]);
     } else {
       close(key, op);
     }
@@ -148,14 +174,17 @@ export function faultPeriods(history: History): FaultPeriod[] {
   return periods.filter(({ only }) => only?.length !== 0);
 }
 
-/** A node that ended itself: nobody killed it. */
+/** The kind of fault for a node that exited without being killed. */
 const STOP = "kill by itself";
 
-/** Why a node ended itself, if it did so. */
+/**
+ * Returns the reason why a node exited by itself, if the event records such an
+ * exit.
+ */
 export const stopOf = ({ f, why }: Op): string | undefined =>
   f === "kill" && typeof why === "string" ? why : undefined;
 
-/** What ours are called, one and many. */
+/** The singular and plural names of the built-in faults. */
 const nouns = new Map([
   ["kill", ["kill", "kills"]],
   [STOP, ["node that stopped by itself", "nodes that stopped by themselves"]],
@@ -196,27 +225,32 @@ function kindOfFault(begin: Op): string {
   return begin.byHand !== true && stopOf(begin) !== undefined ? STOP : begin.f;
 }
 
-/** Whether a node was killed or paused by it. */
+/** Checks whether a fault killed or paused the node. */
 export function isDown(node: string, { f, begin, only }: FaultPeriod) {
   return (f === "kill" || f === "pause") &&
     (only ?? namesIn(begin.value)).includes(node);
 }
 
-/** Whether a hand dropped or delayed a message between a node and a client. */
+/**
+ * Checks whether a manual fault dropped or delayed a message between a node and
+ * a client.
+ */
 export function isKeptFromClient(op: Op, node?: string): boolean {
   const { names } = pointOf(op) ?? {};
   return (op.f === "drop" || op.f === "delay") && names !== undefined &&
     (node === undefined || names.includes(node)) && names.some(isClient);
 }
 
-/** Whom a partition, in both directions or in one, kept a node from hearing. */
+/**
+ * Returns the nodes whose messages could not reach `node` during a partition.
+ */
 export function unheardBy(
   node: string,
   { f, begin: { value, byHand } }: FaultPeriod,
 ): string[] {
   if (f === "cut" && byHand === true && Array.isArray(value)) {
     return value.includes(node)
-      ? value.map(String).filter((it) => it !== node)
+      ? value.map(String).filter((peer) => peer !== node)
       : [];
   }
   return f === "start-partition" || f === "start-one-way"
@@ -224,13 +258,13 @@ export function unheardBy(
     : [];
 }
 
-/** Who does not hear a node that goes on hearing them. */
-const deafTo = (node: string, period: FaultPeriod) =>
+/** Returns the nodes that `node` could not reach during a one-way partition. */
+const unreachableFrom = (node: string, period: FaultPeriod) =>
   period.f === "start-one-way"
-    ? victimsOf(period).filter((it) => unheardBy(it, period).includes(node))
+    ? victimsOf(period).filter((peer) => unheardBy(peer, period).includes(node))
     : [];
 
-/** All nodes that a fault befell, as far as it names them. */
+/** Returns the affected nodes that a fault's event names. */
 export function victimsOf(
   { begin, only }: Pick<FaultPeriod, "begin" | "only">,
 ): string[] {
@@ -246,7 +280,8 @@ export function victimsOf(
 }
 
 /**
- * What a hand did at one point of time: to whom or between whom, and in words.
+ * Returns the participants and a description of an instantaneous manual fault,
+ * such as a dropped message or a clock change.
  */
 export function pointOf(
   { byHand, f, value }: Op,
@@ -274,12 +309,13 @@ export function pointOf(
   return undefined;
 }
 
-/** Faults that are told of one value; the rest are counted. */
+/** The maximum number of faults in one sentence. The rest are only counted. */
 const MAX_FAULTS = 4;
 
 /**
- * What happened to the nodes of some operations between the first and the last
- * of these, as a sentence; else what happened to others; empty if nothing did.
+ * Describes in one sentence the faults that affected the nodes of `ops` between
+ * the first and the last of those operations. If there were none, it describes
+ * the faults of other nodes in that period, or returns an empty string.
  */
 export function meanwhile(
   periods: readonly FaultPeriod[],
@@ -291,14 +327,17 @@ export function meanwhile(
     begin.time <= to && (end?.time ?? Infinity) >= from
   );
   const concerned = ops.flatMap(({ node }) => node ?? []);
-  const told = tell(within, concerned) ||
-    tell(within, within.flatMap(victimsOf));
-  return told === "" ? "" : `Meanwhile ${told}.`;
+  const description = describeFaults(within, concerned) ||
+    describeFaults(within, within.flatMap(victimsOf));
+  return description === "" ? "" : `Meanwhile ${description}.`;
 }
 
-function tell(periods: readonly FaultPeriod[], ids: readonly string[]): string {
+function describeFaults(
+  periods: readonly FaultPeriod[],
+  ids: readonly string[],
+): string {
   const nodes = [...new Set(ids)];
-  const told = periods.flatMap((period) => {
+  const clauses = periods.flatMap((period) => {
     const { f, begin, end } = period;
     const until = end === undefined ? "the end" : seconds(end);
     const when = `from ${seconds(begin)} to ${until}`;
@@ -316,7 +355,7 @@ function tell(periods: readonly FaultPeriod[], ids: readonly string[]): string {
     const byHand = begin.byHand === true ? " by hand" : "";
     if (!ends.has(f) && byHand === "") {
       const names = victimsOf(period);
-      // One that names nobody befalls all.
+      // A fault that names no nodes affects the whole cluster.
       if (names.length === 0) return [`there was ${f} ${when}`];
       const found = names.filter((name) => nodes.includes(name));
       return found.length > 0
@@ -335,7 +374,7 @@ function tell(periods: readonly FaultPeriod[], ids: readonly string[]): string {
         return [`${node} was ${what} ${when}`];
       }
       const cut = unheardBy(node, period);
-      const deaf = deafTo(node, period);
+      const deaf = unreachableFrom(node, period);
       const what = [
         ...cut.length > 0 ? [`did not hear ${list(cut)}`] : [],
         ...deaf.length > 0 ? [`was not heard by ${list(deaf)}`] : [],
@@ -345,14 +384,16 @@ function tell(periods: readonly FaultPeriod[], ids: readonly string[]): string {
         : [`${node} ${what} ${when}` + (byHand && ", cut by hand")];
     });
   });
-  const more = told.length - MAX_FAULTS;
-  if (more > 0) told.splice(MAX_FAULTS, more, `and ${more} more`);
-  return told.join("; ");
+  const more = clauses.length - MAX_FAULTS;
+  if (more > 0) clauses.splice(MAX_FAULTS, more, `and ${more} more`);
+  return clauses.join("; ");
 }
 
 function list(names: readonly string[]): string {
-  const most = 6;
-  return names.length <= most
+  const maxNames = 6;
+  return names.length <= maxNames
     ? names.join(", ")
-    : `${names.slice(0, most).join(", ")} and ${names.length - most} more`;
+    : `${names.slice(0, maxNames).join(", ")} and ${
+      names.length - maxNames
+    } more`;
 }

@@ -1,5 +1,5 @@
 /**
- * Problems that nodes reported in their logs, as data.
+ * Types for the problems that nodes report in their logs.
  *
  * @module
  */

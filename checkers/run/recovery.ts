@@ -24,7 +24,7 @@ import { failureStep, requestStep } from "./unanswered.ts";
 import { capital, seconds } from "../findings/words.ts";
 
 /** Errors that only a working node returns. */
-const reasons: ReadonlySet<number | undefined> = new Set([
+const applicationErrors: ReadonlySet<number | undefined> = new Set([
   ErrorCode.notSupported,
   ErrorCode.malformedRequest,
   ErrorCode.keyDoesNotExist,
@@ -34,17 +34,17 @@ const reasons: ReadonlySet<number | undefined> = new Set([
 ]);
 
 const isServed = (op: Op): boolean =>
-  op.type === "ok" || reasons.has(codeOf(op));
+  op.type === "ok" || applicationErrors.has(codeOf(op));
 
 /** How a node handled one type of request after the last fault. */
 interface Recovery {
   readonly node: string;
   readonly f: string;
-  /** The first such request since then. */
+  /** The first request of this type after the fault. */
   readonly asked: Op;
-  /** The end of the first one that was served. */
+  /** The completion of the first request that was served. */
   readonly served?: Op;
-  /** The end of the last one. */
+  /** The completion of the last request. */
   readonly last?: Op;
 }
 
@@ -61,25 +61,28 @@ function recoveryOf(requests: readonly Pair[]): Recovery {
   };
 }
 
-/** What clients went through since the last fault. */
+/** How the nodes handled requests after the last fault. */
 interface Aftermath {
-  /** The fault's end; the first request of a run without faults. */
+  /**
+   * The end of the last fault, or the first request if the run had no faults.
+   */
   readonly since: Op;
-  /** Of each node, for each kind of request that it was asked for. */
+  /** One entry for each node and each type of request that it received. */
   readonly recoveries: readonly Recovery[];
 }
 
 /**
- * What clients went through since the last fault; undefined if one lasted until
- * the end, or nobody asked for anything.
+ * Determines how the nodes handled requests after the last fault. Returns
+ * undefined if a fault lasted until the end of the run or there were no
+ * requests.
  *
- * @param neverOk kinds of operation that can't succeed, and so don't count
+ * @param neverOk the types of operation that are not expected to succeed
  */
 export function aftermathOf(
   history: History,
   neverOk: readonly string[] = [],
 ): Aftermath | undefined {
-  const since = calmSince(history);
+  const since = faultFreeSince(history);
   if (since === undefined) return undefined;
   const requests = pairs(history).filter(({ invoke: { f, index } }) =>
     index >= since.index && !neverOk.includes(f)
@@ -91,7 +94,7 @@ export function aftermathOf(
   return { since, recoveries: [...kinds.values()].map(recoveryOf) };
 }
 
-function calmSince(history: History): Op | undefined {
+function faultFreeSince(history: History): Op | undefined {
   const ends = faultPeriods(history)
     // A node that stops by itself is not an injected fault.
     .filter(({ begin }) => stopOf(begin) === undefined)
@@ -116,9 +119,9 @@ export function checkRecovery(
   within: number | undefined,
   neverOk?: readonly string[],
 ): CheckResult {
-  const right: CheckResult = { valid: true };
+  const validResult: CheckResult = { valid: true };
   const aftermath = aftermathOf(history, neverOk);
-  if (aftermath === undefined) return right;
+  if (aftermath === undefined) return validResult;
   const { since, recoveries } = aftermath;
   const isLong = (from: Op, to: Op | undefined) =>
     to !== undefined && to.time - from.time > (within ?? DEFAULT_LIMIT) * 1e9;
@@ -131,9 +134,9 @@ export function checkRecovery(
     );
     // `checkStats` reports the types that never succeeded at all.
     const notable = stuck.filter(({ f }) => possible.has(f));
-    if (notable.length === 0) return right;
+    if (notable.length === 0) return validResult;
     return {
-      ...right,
+      ...validResult,
       notes: [`${capital(plain(describeStuck(since, notable)))}.`],
     };
   }
@@ -173,10 +176,10 @@ export function checkRecovery(
         details,
       }],
     );
-  }, right);
+  }, validResult);
 }
 
-/** More nodes than this are counted. */
+/** The maximum number of nodes to name. Larger groups are only counted. */
 const SHOWN = 3;
 
 function nodesOf(recoveries: readonly Recovery[]): Sentence {
@@ -186,7 +189,7 @@ function nodesOf(recoveries: readonly Recovery[]): Sentence {
 
 const isFault = ({ process }: Op) => process === NEMESIS;
 
-const whenCalm = (since: Op): string =>
+const describeStart = (since: Op): string =>
   isFault(since)
     ? `after the last fault had ended at ${seconds(since)}`
     : `from the first request on, at ${seconds(since)}`;
@@ -195,7 +198,7 @@ function describeStuck(since: Op, stuck: readonly Recovery[]): Sentence {
   const kinds = [...Map.groupBy(stuck, ({ f }) => f)].map(([f, group]) =>
     say`no \`${f}\` succeeded at ${nodesOf(group)}`
   );
-  return say`${whenCalm(since)}, ${and(kinds)} until the end`;
+  return say`${describeStart(since)}, ${and(kinds)} until the end`;
 }
 
 function describeLate(since: Op, late: readonly Recovery[]): Sentence {
@@ -204,7 +207,7 @@ function describeLate(since: Op, late: readonly Recovery[]): Sentence {
     const time = seconds({ time: last - since.time });
     return say`it took ${time} until a \`${f}\` succeeded at ${nodesOf(group)}`;
   });
-  return say`${whenCalm(since)}, ${and(kinds)}`;
+  return say`${describeStart(since)}, ${and(kinds)}`;
 }
 
 function stepsOf(since: Op, { f, asked, served, last }: Recovery): Step[] {

@@ -27,11 +27,11 @@ export function checkStats(
     failCount: 0,
     infoCount: 0,
   });
-  const all = none();
+  const totals = none();
   const byF = new Map<string, Counts>();
   for (const { process, type, f } of history) {
     if (process === NEMESIS || type === "invoke") continue;
-    for (const counts of [all, byF.getOrInsertComputed(f, none)]) {
+    for (const counts of [totals, byF.getOrInsertComputed(f, none)]) {
       counts.count++;
       counts[`${type}Count`]++;
     }
@@ -46,13 +46,13 @@ export function checkStats(
   return {
     ...(never.length > 0
       ? { valid: "unknown", asMaelstrom: { valid: false, ignores: [] } }
-      : all.count > 0
+      : totals.count > 0
       ? { valid: true }
       : {
         valid: "unknown",
         asMaelstrom: { valid: true, ignores: ["whether anything happened"] },
       }),
-    details: { ...all, byF: Object.fromEntries(byF) },
+    details: { ...totals, byF: Object.fromEntries(byF) },
     ...reported(
       never.length > 0 ? [neverOkDraft(history, never, explanation)] : [],
     ),

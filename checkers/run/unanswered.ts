@@ -63,7 +63,7 @@ function describeFailures(
 }
 
 /**
- * Builds the one finding for all types of operation that never succeeded.
+ * Builds a single finding for all types of operation that never succeeded.
  *
  * @param details a paragraph for each type
  */
@@ -72,10 +72,10 @@ export function neverOkDraft(
   types: readonly string[],
   details: readonly string[],
 ): Draft {
-  const all = pairs(history);
-  const isTotal = all.every(({ complete }) => complete?.type !== "ok");
+  const operations = pairs(history);
+  const isTotal = operations.every(({ complete }) => complete?.type !== "ok");
   const failures = failuresIn(
-    all.filter(({ invoke }) => types.includes(invoke.f)),
+    operations.filter(({ invoke }) => types.includes(invoke.f)),
   );
   return {
     type: "never-ok",
@@ -89,13 +89,17 @@ export function neverOkDraft(
 
 /** Builds the finding for a run in which too few requests succeeded. */
 export function unavailableDraft(history: History, details: string): Draft {
-  const all = pairs(history);
-  const { length } = all.filter(({ complete }) => complete?.type !== "ok");
+  const operations = pairs(history);
+  const { length } = operations.filter(({ complete }) =>
+    complete?.type !== "ok"
+  );
   return {
     type: "unavailable",
-    headline: say`${length} of ${all.length} requests did not succeed`,
+    headline: say`${length} of ${operations.length} requests did not succeed`,
     ...describeFailures(
-      failuresIn(all).filter(({ complete }) => complete.error !== undefined),
+      failuresIn(operations).filter(({ complete }) =>
+        complete.error !== undefined
+      ),
     ),
     details: [details],
   };

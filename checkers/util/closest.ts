@@ -1,24 +1,28 @@
 /**
- * What someone meant who mistyped a name.
+ * Suggests corrections for mistyped names.
  *
  * @module
  */
 
 /**
- * The end of a sentence about an unknown name; empty if no other is like it.
+ * Returns a "did you mean" suffix for an error about an unknown name, or an
+ * empty string if no known name is similar.
  *
- * @param before what stands before each name where it is typed
+ * @param prefix the text that precedes a name when it is typed, such as `--`
  */
 export function meant(
   name: string,
   names: readonly string[],
-  before = "",
+  prefix = "",
 ): string {
   const similar = name === "" ? undefined : closest(name, names);
-  return similar === undefined ? "" : `; did you mean ${before}${similar}?`;
+  return similar === undefined ? "" : `; did you mean ${prefix}${similar}?`;
 }
 
-/** The name that someone may have meant, if there is one. */
+/**
+ * Returns the known name that is most similar to `name`, if any is close
+ * enough.
+ */
 export function closest(
   name: string,
   names: readonly string[],
@@ -32,7 +36,10 @@ export function closest(
   return best.distance <= Math.max(1, name.length / 3) ? best.known : undefined;
 }
 
-/** How many letters must be put in, taken out, replaced or swapped. */
+/**
+ * Counts the insertions, deletions, substitutions and transpositions that turn
+ * `a` into `b`.
+ */
 function editDistance(a: string, b: string): number {
   let before: number[] = [];
   let row = Array.from({ length: b.length + 1 }, (_, j) => j);

@@ -1,6 +1,7 @@
 /**
- * How many of the numbers from 0 to `length` fulfil a condition that all of
- * them fulfil up to some one, and none after it: a binary search.
+ * Counts the indices below `length` that satisfy `isLeading`, using binary
+ * search. The predicate must be true for a prefix of the indices and false for
+ * the rest.
  */
 export function countLeading(
   length: number,

@@ -1,54 +1,67 @@
 /**
- * Flags as a table: of each what it may be, and what the help and the docs tell
- * of it.
+ * Declares command-line flags. Each declaration parses and validates the flag's
+ * value and supplies its text for the help and the docs.
  *
  * @module
  */
 import { meant } from "./closest.ts";
 
-/** A wrong command line. The message says what is wrong with it. */
+/** An error in the command line. The message explains what is wrong. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }
 
-/** One flag. */
+/** The declaration of a command-line flag whose value has the type `T`. */
 export interface Flag<T> {
   /**
    * A clearer name, which the help and printed commands use. The flag's original
    * name is still accepted, and names its value in options and stored runs.
    */
   readonly alias?: string;
-  /** A letter that stands for its name. */
+  /** A single-letter abbreviation. */
   readonly short?: string;
-  /** What stands for its value in the help, such as `FILE`; none: a switch. */
+  /**
+   * The placeholder for the value in the help, such as `FILE`. A switch has
+   * none.
+   */
   readonly value?: string;
-  /** What it does; may have Markdown's backticks. */
+  /** The description in the help. It may contain Markdown code spans. */
   readonly help: string;
-  /** A link to more about it, for the docs. */
+  /** A link to further documentation. */
   readonly see?: string;
-  /** What it may be, or be made of, where that is a list. */
+  /**
+   * The allowed values, if the flag takes one or more names from a fixed list.
+   */
   readonly names?: readonly string[];
-  /** If it is not given. */
+  /** The value that is used if the flag is not given. */
   readonly default: T;
-  /** The default in words, where its text does not say enough. */
+  /**
+   * A description of the default, for cases in which the value itself is
+   * unclear.
+   */
   readonly defaultText?: string;
   /**
-   * Of a workload's own: whether it is taken for all workloads, as Maelstrom
-   * does, without effect for those that have no such flag.
+   * Whether this workload-specific flag is accepted, as in Maelstrom, with
+   * every workload. Workloads that do not declare the flag ignore it.
    *
    * @default false
    */
   readonly anywhere?: boolean;
-  /** Of a workload's own: what else to say where it is refused. */
+  /**
+   * A hint that is added to the error when this flag is used with another
+   * workload.
+   */
   readonly besides?: string;
   /**
-   * @param text what was given as its value; empty for a switch
-   * @param name its own, for errors
-   * @param earlier what was given before, for flags that add up
-   * @throws {UsageError}
+   * Parses the flag's value.
+   *
+   * @param text the argument, which is empty for a switch
+   * @param name the flag's name, for error messages
+   * @param earlier the value so far, for flags that can be repeated
+   * @throws {UsageError} if the argument is invalid
    */
   read(text: string, name: string, earlier: T): T;
-  /** What {@linkcode read} takes for this value. */
+  /** Formats a value as an argument that {@linkcode read} accepts. */
   write(value: T): string;
 }
 
@@ -58,7 +71,7 @@ type Camel<S extends string> = S extends `${infer A}-${infer B}`
   ? `${A}${Capitalize<Camel<B>>}`
   : S;
 
-/** The values of a table's flags, by their names in camel case. */
+/** The parsed values of a set of flags, keyed by their names in camel case. */
 export type Values<F extends Flags> = {
   readonly [N in keyof F & string as Camel<N>]: F[N] extends Flag<infer T> ? T
     : never;
@@ -69,7 +82,7 @@ type Description<T> = Pick<
   "help" | "see" | "value" | "short" | "defaultText" | "anywhere"
 >;
 
-/** Given or not. */
+/** Declares a switch, which is true if it is given. */
 export function toggle(help: string, see?: string): Flag<boolean> {
   return {
     help,
@@ -80,7 +93,7 @@ export function toggle(help: string, see?: string): Flag<boolean> {
   };
 }
 
-/** Any text. */
+/** Declares a flag that takes any string. */
 export function text(
   about: Description<string | undefined>,
 ): Flag<string | undefined> {
@@ -92,7 +105,7 @@ export function text(
   };
 }
 
-/** A flag that may as well not be given. */
+/** Makes a flag optional, so that its value is undefined if it is not given. */
 export function optional<T>(flag: Flag<T>): Flag<T | undefined> {
   return {
     ...flag,
@@ -104,7 +117,7 @@ export function optional<T>(flag: Flag<T>): Flag<T | undefined> {
 
 const isPositive = (n: number) => n > 0 && n < Infinity;
 
-/** Kinds of number: a check, and what it wants in words. */
+/** The kinds of number, each with a predicate and a description for errors. */
 const numbers = {
   positive: [isPositive, "a positive number"],
   notNegative: [
@@ -120,33 +133,41 @@ const numbers = {
 } as const;
 
 /**
- * A number of a kind: `count`, an integer from 1; `natural`, an integer from 0;
- * `positive`, above 0; `notNegative`, from 0; `share`, from 0 to 1.
+ * Declares a numeric flag.
  *
- * @param kind what the command line may say
- * @param wants instead of the usual words in the error for what it may not
- * @throws {UsageError} there is no such kind, or the default is not of it
+ * @param kind the allowed values: `count` (an integer of at least 1), `natural`
+ * (an integer of at least 0), `positive`, `notNegative` or `share` (from 0 to
+ * 1)
+ * @param expected a custom description of the allowed values, for error
+ * messages
+ * @throws {UsageError} if the kind is unknown or does not allow the default
  */
 export function number(
   kind: keyof typeof numbers,
   about: Description<number> & { readonly default: number },
-  wants?: string,
+  expected?: string,
 ): Flag<number> {
-  const flag = numberOf(kind, about, wants);
-  refuseDefault("number", `${about.default}`, flag);
+  const flag = numberOf(kind, about, expected);
+  validateDefault("number", `${about.default}`, flag);
   return flag;
 }
 
-/** Says what is wrong with a table's entry to whoever writes it. */
-function refuseDefault<T>(made: string, text: string, flag: Flag<T>): void {
+/**
+ * Throws an error for the flag's author if the flag rejects its own default.
+ */
+function validateDefault<T>(
+  factoryName: string,
+  text: string,
+  flag: Flag<T>,
+): void {
   try {
     flag.read(text, "", flag.default);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    const [, wants] = /wants (.*), got/.exec(error.message) ?? [];
+    const [, expected] = /wants (.*), got/.exec(error.message) ?? [];
     throw new UsageError(
-      `the default of a flag, ${text}, is not what its ${made}(...) takes: ` +
-        wants,
+      `the default of a flag, ${text}, is not what its ${factoryName}(...) takes: ` +
+        expected,
     );
   }
 }
@@ -154,7 +175,7 @@ function refuseDefault<T>(made: string, text: string, flag: Flag<T>): void {
 function numberOf(
   kind: keyof typeof numbers,
   about: Description<number> & { readonly default: number },
-  wants?: string,
+  expected?: string,
 ): Flag<number> {
   if (!Object.hasOwn(numbers, kind)) {
     const known = Object.entries(numbers).map(([name, [, words]]) =>
@@ -169,28 +190,34 @@ function numberOf(
   return {
     ...about,
     read(text, name) {
-      const n = numberIn(text);
+      const n = parseNumber(text);
       if (isValid(n)) return n;
-      throw new UsageError(`--${name} wants ${wants ?? words}, got "${text}"`);
+      throw new UsageError(
+        `--${name} wants ${expected ?? words}, got "${text}"`,
+      );
     },
     write: String,
   };
 }
 
-/** Also of a ratio such as `1/2`, as Maelstrom has it; NaN if it is none. */
-function numberIn(text: string): number {
-  const [, over, under = 1] = /^([^/]+)(?:\/([^/]+))?$/.exec(text.trim()) ?? [];
-  return Number(over) / Number(under);
+/**
+ * Parses a number or, as Maelstrom does, a ratio such as `1/2`. Returns NaN for
+ * other text.
+ */
+function parseNumber(text: string): number {
+  const [, numerator, denominator = 1] =
+    /^([^/]+)(?:\/([^/]+))?$/.exec(text.trim()) ?? [];
+  return Number(numerator) / Number(denominator);
 }
 
-/** A number, or one word. */
+/** Declares a flag that takes either a number or the given word. */
 export function numberOr<W extends string>(
   word: W,
   kind: keyof typeof numbers,
   about: Description<number | W> & { readonly default: number | W },
-  wants?: string,
+  expected?: string,
 ): Flag<number | W> {
-  const plain = numberOf(kind, { ...about, default: 0 }, wants);
+  const plain = numberOf(kind, { ...about, default: 0 }, expected);
   return {
     ...about,
     read: (text, name) => text === word ? word : plain.read(text, name, 0),
@@ -198,14 +225,14 @@ export function numberOr<W extends string>(
   };
 }
 
-// As Clojure's keywords, too: those who copy from results.edn have colons.
-const known = <T extends string>(text: string, names: readonly T[]) =>
+// Accept a leading colon, because users copy keywords from results.edn.
+const findName = <T extends string>(text: string, names: readonly T[]) =>
   names.find((name) => name === text.replace(/^:/, ""));
 
 /**
- * One of several names.
+ * Declares a flag that takes one of the given names.
  *
- * @throws {UsageError} the default is none of them
+ * @throws {UsageError} if the default is not one of the names
  */
 export function oneOf<T extends string>(
   names: readonly T[],
@@ -215,7 +242,7 @@ export function oneOf<T extends string>(
     ...about,
     names,
     read(text, name) {
-      const found = known(text, names);
+      const found = findName(text, names);
       if (found !== undefined) return found;
       throw new UsageError(
         `--${name} wants one of ${names.join(", ")}, got "${text}"` +
@@ -224,11 +251,11 @@ export function oneOf<T extends string>(
     },
     write: (value) => value,
   };
-  refuseDefault("oneOf", about.default, flag);
+  validateDefault("oneOf", about.default, flag);
   return flag;
 }
 
-/** Some of several names, separated by commas. */
+/** Declares a flag that takes a comma-separated list of the given names. */
 export function someOf<T extends string>(
   names: readonly T[],
   about: Description<readonly T[]> & { readonly default: readonly T[] },
@@ -237,19 +264,21 @@ export function someOf<T extends string>(
     ...about,
     names,
     read: (text, name) =>
-      list(text).map((it) => {
-        const found = known(it, names);
+      list(text).map((item) => {
+        const found = findName(item, names);
         if (found !== undefined) return found;
         throw new UsageError(
-          `--${name} wants some of ${names.join(",")}, got "${it}"` +
-            meant(it, names),
+          `--${name} wants some of ${names.join(",")}, got "${item}"` +
+            meant(item, names),
         );
       }),
     write: (value) => value.join(),
   };
 }
 
-/** Numbers as in `3,7-9`, or `none`. */
+/**
+ * Declares a flag that takes numbers and ranges, such as `3,7-9`, or `none`.
+ */
 export function ranges(
   about: Description<readonly number[]>,
 ): Flag<readonly number[] | undefined> {
@@ -280,12 +309,16 @@ export function ranges(
   });
 }
 
-/** The parts between commas. */
+/** Splits a comma-separated list and drops empty items. */
 export function list(text: string): string[] {
-  return text.split(",").map((it) => it.trim()).filter((it) => it !== "");
+  return text.split(",").map((item) => item.trim()).filter((item) =>
+    item !== ""
+  );
 }
 
-/** `nodeCount` for `node-count`. */
+/**
+ * Converts a flag's name to camel case, such as `node-count` to `nodeCount`.
+ */
 export const camel = (name: string) =>
   name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 

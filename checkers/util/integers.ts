@@ -1,6 +1,6 @@
 /**
- * Integers of any size, as JSON has them: a number where that is exact, else a
- * bigint. So equal ones are the same (`===`), and `<` compares them all.
+ * Handles integers of any size. An integer is a number if that is exact and a
+ * bigint otherwise, so `===` and `<` work on any two of them.
  *
  * @module
  */
@@ -11,7 +11,7 @@ export function isInteger(value: unknown): value is Integer {
   return Number.isInteger(value) || typeof value === "bigint";
 }
 
-/** The integer that a bigint stands for. */
+/** Converts a bigint to a number if that is exact. */
 export function integerOf(value: bigint): Integer {
   const number = Number(value);
   return Number.isSafeInteger(number) ? number : value;
@@ -27,7 +27,7 @@ export function max(a: Integer, b: Integer): Integer {
   return a < b ? b : a;
 }
 
-/** For sorting. */
+/** Compares two integers for sorting in ascending order. */
 export function compare(a: Integer, b: Integer): number {
   return a < b ? -1 : Number(a > b);
 }

@@ -1,6 +1,7 @@
 /**
- * JSON without loss: integers beyond 2^53, such as Snowflake ids, stay exact,
- * and 2.0 is another value than 2, as in Maelstrom, where it is no integer.
+ * Parses and writes JSON without losing information. Integers beyond 2^53, such
+ * as Snowflake IDs, stay exact. As in Maelstrom, 2.0 is a float and differs
+ * from 2.
  *
  * @module
  */
@@ -8,7 +9,9 @@ import { isRawJSON, parse, rawJSON, stringify } from "../../lib/json.ts";
 
 export { canonicalJson } from "../../lib/json.ts";
 
-/** Whether there may be a float; the second is slow, but no uuid fulfils it. */
+/**
+ * Patterns that detect floats. The second is slower but does not match UUIDs.
+ */
 const mayBeFloat = /\d[.eE][-+\d]/;
 const looksLikeFloat = /(?:^|[\s:,[])-?\d+[.eE]/;
 
@@ -28,9 +31,10 @@ export class NestingError extends SyntaxError {
 }
 
 /**
- * Parses JSON that is to be judged, like {@linkcode parseJson}.
+ * Parses JSON like {@linkcode parseJson}, but limits its nesting depth.
  *
- * @throws {SyntaxError} it is none, or, as a {@linkcode NestingError}, too deep
+ * @throws {SyntaxError} if the text is not JSON
+ * @throws {NestingError} if a value is nested too deeply
  */
 export function parseShallow(text: string): unknown {
   if (text.length > 2 * MAX_DEPTH && isDeep(text)) throw new NestingError();
@@ -38,20 +42,20 @@ export function parseShallow(text: string): unknown {
 }
 
 /**
- * Parses JSON. Integers that a number can't hold become bigints, and floats
- * whose value is an integer become what `JSON.rawJSON` makes of their text.
+ * Parses JSON. Integers that are too large for a number become bigints. Floats
+ * with an integer value, such as 2.0, become `JSON.rawJSON` objects.
  */
 export function parseJson(text: string): unknown {
   return hasFloat(text)
     ? JSON.parse(text, (_key, value: unknown, context?: JsonContext) => {
       if (typeof value !== "number") return value;
-      return exactly(value, context?.source ?? "");
+      return exactNumber(value, context?.source ?? "");
     })
     : parseNumbers(text);
 }
 
 function isDeep(text: string): boolean {
-  let openings = 0; // in strings, too
+  let openings = 0; // Includes brackets inside strings.
   for (let i = 0; i < text.length && openings <= MAX_DEPTH; i++) {
     if (isOpening(text.charCodeAt(i))) openings++;
   }
@@ -69,16 +73,19 @@ function isDeep(text: string): boolean {
   return false;
 }
 
-/** Of an array or an object, whose characters differ in one bit. */
+/** Matches `[` and `{`, whose character codes differ in one bit. */
 const isOpening = (code: number) => (code | 32) === 123;
 const isClosing = (code: number) => (code | 32) === 125;
 
-/** The same, where floats are numbers like others, as for a JavaScript node. */
+/**
+ * Parses JSON like {@linkcode parseJson}, but treats 2.0 as 2, as a JavaScript
+ * node would.
+ */
 export const parseNumbers: (text: string) => unknown = parse;
 
 const isDigits = (source: string) => /^-?\d+$/.test(source);
 
-function exactly(value: number, source: string): unknown {
+function exactNumber(value: number, source: string): unknown {
   if (isDigits(source)) {
     return Number.isSafeInteger(value) ? value : BigInt(source);
   }
@@ -88,7 +95,9 @@ function exactly(value: number, source: string): unknown {
   return rawJSON(text.includes("e") ? text : `${text}.0`);
 }
 
-/** The text of a float whose value is an integer. */
+/**
+ * Returns the text of a float such as 2.0, or undefined for any other object.
+ */
 export function floatText(value: object): string | undefined {
   return "rawJSON" in value && isRawJSON(value)
     ? stringifyJson(value)
@@ -103,7 +112,10 @@ interface JsonContext {
 export const stringifyJson: (value: unknown, space?: number) => string =
   stringify;
 
-/** What {@linkcode parseNumbers} would make of a value's JSON. */
+/**
+ * Copies a value as if it were serialized and then parsed with {@linkcode
+ * parseNumbers}.
+ */
 export function copyJson<T>(value: T): T;
 export function copyJson(value: unknown): unknown {
   if (typeof value === "number") return Number.isFinite(value) ? value : null;
@@ -120,10 +132,11 @@ export function copyJson(value: unknown): unknown {
   return copy;
 }
 
-/** Whether two JSON values are the same, whatever the order of keys. */
+/** Checks whether two JSON values are equal, ignoring the order of keys. */
 export function sameJson(a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  // 1e20 is a number, and its digits are a bigint.
+  // The same integer is a number if written as 1e20 and a bigint if written in
+  // full.
   if (isNumber(a) && isNumber(b)) return a == b;
   if (typeof a !== "object" || typeof b !== "object") return false;
   if (a === null || b === null) return false;

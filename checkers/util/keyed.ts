@@ -1,6 +1,6 @@
 /**
- * Histories of several objects in one: values are `[key, value]`, as
- * `jepsen.independent` makes them.
+ * Splits histories that cover several independent objects. Their values have
+ * the form `[key, value]`, as produced by `jepsen.independent`.
  *
  * @module
  */
@@ -8,25 +8,28 @@ import { canonicalJson, sameJson } from "./json.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
 import { tableOf } from "./operation_table.ts";
 
-/** What happened to one of several objects. */
+/** The history of one object. */
 export interface Keyed {
-  /** Undefined if there is but one, and values have no key. */
+  /** The object's key, or undefined if the history has no keys. */
   readonly key: unknown;
-  /** Operations have the indices that they have in the history of all. */
+  /** The object's events, which keep their indices from the full history. */
   readonly history: History;
 }
 
-/** What asks for no value, so that a pair with it names a key. */
+/**
+ * Functions that take no argument, so a pair in their invocation must contain a
+ * key.
+ */
 const READS: ReadonlySet<string> = new Set(["read", "get"]);
 
 /**
- * Whether values are `[key, value]`. A normalized history states this. In any
- * other, all that was asked is so, and some
- * of it can hardly be anything else: `[key, null]`, which leaves the value open,
- * a read that does not, or a compare-and-set of `[key, [from, to]]` or
- * `[key, from, to]`.
+ * Checks whether values have the form `[key, value]`. A normalized history
+ * declares this. In any other history, every invocation must have that form,
+ * and at least one must be unambiguous: `[key, null]`, a read with a pair as
+ * its argument, or a compare-and-set of `[key, [from, to]]` or `[key, from,
+ * to]`.
  *
- * @param mayBePairs whether values without a key may be pairs, too
+ * @param mayBePairs whether values without a key can also be pairs
  */
 export function looksKeyed(
   events: Iterable<Pick<Op, "process" | "type" | "f" | "value">>,
@@ -40,13 +43,13 @@ export function looksKeyed(
     if (!isPair(value) && !isFlatCas(f, value)) return false;
     const [key, argument = null] = value;
     if (key === null) return false;
-    isSure ||= !mayBePairs || isOpen(argument) || READS.has(f) ||
+    isSure ||= !mayBePairs || isPlaceholder(argument) || READS.has(f) ||
       f === "cas" && (Array.isArray(argument) || value.length > 2);
   }
   return isSure;
 }
 
-/** Whether it is a compare-and-set of `[key, from, to]`. */
+/** Checks whether an operation is a compare-and-set of `[key, from, to]`. */
 export function isFlatCas(
   f: string,
   value: unknown,
@@ -55,9 +58,9 @@ export function isFlatCas(
 }
 
 /**
- * What was asked of an object that has a key, or what it answered.
+ * Returns an event's argument or result without its key.
  *
- * @param key what was asked for: an answer may leave it out
+ * @param key the key of the invocation, which the completion may omit
  */
 export function valueAtKey(
   { f, value }: Pick<Op, "f" | "value">,
@@ -68,7 +71,7 @@ export function valueAtKey(
   return value.length === 2 ? value[1] : value;
 }
 
-/** A history by the keys of its values, in order of their first operations. */
+/** Splits a history by key, in the order in which the keys first appear. */
 export function byKey(history: History): Keyed[] {
   if (!looksKeyed(history, false)) return [{ key: undefined, history }];
   const result = new Map<string, { key: unknown; history: Op[] }>();
@@ -87,13 +90,16 @@ export function byKey(history: History): Keyed[] {
   return [...result.values()];
 }
 
-/** Whether it is nothing, or has nothing in it as `[version, value]` may. */
-function isOpen(value: unknown): boolean {
+/**
+ * Checks whether a value is null or a list of nulls, such as an empty
+ * `[version, value]`.
+ */
+function isPlaceholder(value: unknown): boolean {
   return value === null ||
-    Array.isArray(value) && value.length > 0 && value.every(isOpen);
+    Array.isArray(value) && value.length > 0 && value.every(isPlaceholder);
 }
 
-/** Whether it is a list of two. */
+/** Checks whether a value is an array of two elements. */
 export function isPair(value: unknown): value is readonly [unknown, unknown] {
   return Array.isArray(value) && value.length === 2;
 }

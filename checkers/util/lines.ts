@@ -1,21 +1,27 @@
 /**
- * Lines out of bytes that come in pieces, such as what a process prints, or a
- * file. Only a newline ends a line: `node:readline` takes U+2028 and U+2029 for
- * ends too, which JSON may have within a text.
+ * Splits a stream of bytes, such as a file or a process's output, into lines.
+ * Only a newline ends a line. `node:readline` is unsuitable because it also
+ * splits at U+2028 and U+2029, which may occur in JSON strings.
  *
- * A node's own loop (`lib/stdio.ts`) has another way: it reads stdin into one
- * buffer, without a stream in between, since its speed is what a node's is.
+ * The node library (`lib/stdio.ts`) does not use this module. It reads stdin
+ * directly into a buffer, because that loop limits a node's throughput.
  *
  * @module
  */
 
 export class Lines {
   readonly #decoder = new TextDecoder();
-  /** Joined only when a newline comes: a long line has many pieces. */
+  /**
+   * The chunks of the current line. A long line has many, so they are joined
+   * only once.
+   */
   #pieces: string[] = [];
   #length = 0;
 
-  /** @returns the lines that end in this piece, without their newlines */
+  /**
+   * Adds a chunk and returns the lines that it completes, without their
+   * newlines.
+   */
   add(bytes: Uint8Array): string[] {
     const text = this.#decoder.decode(bytes, { stream: true });
     const lines = text.split("\n");
@@ -30,18 +36,18 @@ export class Lines {
     return lines;
   }
 
-  /** What no newline has ended yet. */
+  /** The text after the last newline. */
   get rest(): string {
     return this.#pieces.join("");
   }
 
-  /** How many characters that has. */
+  /** The length of {@linkcode rest}. */
   get restLength(): number {
     return this.#length;
   }
 }
 
-/** The lines of a stream; the last needs no newline. */
+/** Yields the lines of a stream, including a last line without a newline. */
 export async function* linesOf(
   stream: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<string> {

@@ -19,7 +19,9 @@ export interface OperationTable {
   readonly keyIds: Int32Array;
   /** The distinct keys, as canonical JSON. */
   readonly keys: readonly string[];
-  /** Whether values are `[key, value]`. It is undefined if no schema says. */
+  /**
+   * Whether values are `[key, value]`, or undefined if no schema specifies it.
+   */
   readonly isKeyed: boolean | undefined;
   /** Whether the order of the events of different processes is known. */
   readonly hasRealTime: boolean;

@@ -1,6 +1,7 @@
 /**
- * Jepsen's bank: money moves between accounts, and every read of all accounts
- * returns the same total, as snapshot isolation guarantees.
+ * Checks Jepsen's bank test. Clients transfer money between accounts, and every
+ * read of all accounts must return the same total, as snapshot isolation
+ * guarantees.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/tests/bank.clj
  *
@@ -29,13 +30,13 @@ export interface BankOptions {
   /**
    * Names of all accounts.
    *
-   * @default {those of the first read, and of all transfers}
+   * @default {the accounts in the first read and in all transfers}
    */
   readonly accounts?: readonly (string | number)[];
   /**
    * The sum of all balances.
    *
-   * @default {that of the first read}
+   * @default {the total of the first read}
    */
   readonly totalAmount?: number | bigint;
   /**
@@ -68,7 +69,7 @@ type Balances = readonly (readonly [account: string, balance: unknown])[];
  * Missing options are inferred from the history, and a note says so. If reads then
  * disagree on the total, one of them is certainly wrong, but which one is a guess.
  *
- * Time: m for m balances.
+ * Runs in O(m) time for m balances.
  *
  * @example
  *
@@ -128,16 +129,16 @@ export function checkBank(
   const anomalies = new Anomalies(history);
   const errors = new Map<string, BankRead[]>();
   let firstError: BankRead | undefined;
-  let lastRight: Op | undefined;
+  let lastCorrect: Op | undefined;
   let errorCount = 0;
   for (const read of reads) {
     const error = errorOf(read, accounts, total, allowNegativeBalances);
     if (error === undefined) {
-      lastRight = read.op;
+      lastCorrect = read.op;
       continue;
     }
     const [type, why] = error;
-    const right = lastRight;
+    const correct = lastCorrect;
     const isFirst = type === "wrong-total" && !errors.has(type);
     firstError ??= read;
     errorCount++;
@@ -147,10 +148,10 @@ export function checkBank(
       key: "bank",
       keys: [],
       explanation: `bank: the read at ${eventName(read.op)} ${why()}.` +
-        (isFirst ? suspectsOf(history, right, read.op) : ""),
+        (isFirst ? suspectsOf(history, correct, read.op) : ""),
       describe: () =>
         type === "wrong-total"
-          ? describeWrongTotal(history, right, read, total)
+          ? describeWrongTotal(history, correct, read, total)
           : { headline: say`A read ${why()}` },
     }));
   }
@@ -285,7 +286,8 @@ function errorOf(
   total: bigint | undefined,
   allowNegative: boolean,
 ): readonly [type: string, why: () => string] | undefined {
-  const names = (some: Balances) => some.map(([account]) => account).join(", ");
+  const names = (subset: Balances) =>
+    subset.map(([account]) => account).join(", ");
   const foreign = balances.filter(([account]) =>
     accounts !== undefined && (accounts.get(account) ?? Infinity) > op.index
   );
@@ -322,13 +324,13 @@ const MAX_TRANSFERS = 5;
 /** Lists the transfers that completed between a correct read and a wrong one. */
 function suspectsOf(
   history: History,
-  right: Op | undefined,
+  correct: Op | undefined,
   wrong: Op,
 ): string {
-  if (right === undefined) return "";
+  if (correct === undefined) return "";
   const ended = pairs(history).filter(({ invoke, complete }) =>
     invoke.f === "transfer" && complete !== undefined &&
-    complete.index > right.index && complete.index < wrong.index
+    complete.index > correct.index && complete.index < wrong.index
   );
   if (ended.length === 0) return "";
   const named = ended.slice(-MAX_TRANSFERS).map(
@@ -347,7 +349,7 @@ function suspectsOf(
     },
   );
   const rest = ended.length - named.length;
-  return ` Since the last correct read, op ${right.index}, these transfers ` +
+  return ` Since the last correct read, op ${correct.index}, these transfers ` +
     `completed: ${rest > 0 ? `${rest} others; ` : ""}${named.join("; ")}.`;
 }
 
@@ -355,18 +357,18 @@ function suspectsOf(
  * Describes a wrong total. A transfer is named as the cause only if it is the one
  * recent transfer whose amount equals the difference.
  *
- * @param right the last correct read
+ * @param correct the last correct read
  */
 function describeWrongTotal(
   history: History,
-  right: Op | undefined,
+  correct: Op | undefined,
   { op, total: found = 0n }: BankRead,
   total = 0n,
 ): Description {
   const difference = found > total ? found - total : total - found;
   const possible = pairs(history).filter(({ invoke, complete }) =>
     invoke.f === "transfer" && invoke.index < op.index &&
-    (complete === undefined || complete.index > (right?.index ?? -1))
+    (complete === undefined || complete.index > (correct?.index ?? -1))
   );
   const exact = possible.filter(({ invoke: { value } }) =>
     isTransfer(value) && isInteger(value.amount) &&

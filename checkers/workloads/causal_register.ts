@@ -1,7 +1,7 @@
 /**
- * Jepsen's `causal`. On each register, a client reads 0, writes 1, reads it, writes
- * 2 and reads it. Causal consistency guarantees that these operations appear to
- * happen in that order.
+ * Checks Jepsen's `causal` test. On each register, a client reads 0, writes 1,
+ * reads it, writes 2 and reads it. Causal consistency guarantees that these
+ * operations appear to happen in that order.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/tests/causal.clj
  *
@@ -39,7 +39,7 @@ interface Register {
  * written values is not checked. Jepsen's checker continues in these cases and
  * reports the next operation as wrong.
  *
- * Time: n for n operations.
+ * Runs in O(n) time for n operations.
  */
 export function checkCausalRegister(history: History): CheckResult {
   const anomalies = new Anomalies(history);

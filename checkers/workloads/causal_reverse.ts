@@ -1,6 +1,7 @@
 /**
- * Jepsen's `causal-reverse`, also known as CockroachDB's `comments`: of two
- * consecutive writes, the second is never visible without the first.
+ * Checks Jepsen's `causal-reverse` test, also known as CockroachDB's `comments`
+ * test. If one write completes before another begins, the second must never be
+ * visible without the first.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/tests/causal_reverse.clj
  *
@@ -22,7 +23,7 @@ import { type History } from "../history.ts";
  * As in Jepsen, values that the history does not write are ignored, because they
  * may predate it.
  *
- * Time: m + n log n, for n operations that show m values.
+ * Runs in O(m + n log n) time for n operations that return m values.
  */
 export function checkCausalReverse(history: History): CheckResult {
   const anomalies = new Anomalies(history);

@@ -1,5 +1,5 @@
 /**
- * Jepsen's `adya` G2 and `sequential` tests.
+ * Checks Jepsen's `adya` G2 and `sequential` tests.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import { type History, type Op, pairs } from "../history.ts";
  * Checks Jepsen's `adya` G2 test. Two transactions each `insert` a row under a key,
  * as `[key, ids]`, provided that they find no row there. If both succeed, their
  * predicate reads form an anti-dependency cycle (`G2`), which serializability
- * forbids. Time: n.
+ * forbids. Runs in linear time.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/tests/adya.clj
  */
@@ -28,9 +28,9 @@ export function checkG2(history: History): CheckResult {
     );
     if (complete?.type === "ok") attempts.ok.push(complete);
   }
-  const all = [...inserts.values()];
-  const illegal = all.filter(({ ok }) => ok.length > 1);
-  const legal = all.filter(({ ok }) => ok.length === 1);
+  const attemptsByKey = [...inserts.values()];
+  const illegal = attemptsByKey.filter(({ ok }) => ok.length > 1);
+  const legal = attemptsByKey.filter(({ ok }) => ok.length === 1);
   if (illegal.length + legal.length === 0) {
     return nothingRead("No insert succeeded");
   }
@@ -47,7 +47,7 @@ export function checkG2(history: History): CheckResult {
   return {
     ...verdictOf(anomalies),
     details: {
-      keyCount: all.length,
+      keyCount: attemptsByKey.length,
       legalCount: legal.length,
       illegalCount: illegal.length,
       illegal: Object.fromEntries(
@@ -62,7 +62,7 @@ export function checkG2(history: History): CheckResult {
  * Checks CockroachDB's `sequential` test. One client writes the parts of a key in
  * order, and another reads them in reverse order, as `[key, parts]`. A read that
  * finds a part must find all earlier ones, so no null may follow a value
- * (`trailing-nil`). Time: m for m parts.
+ * (`trailing-nil`). Runs in linear time.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/cockroachdb/src/jepsen/cockroach/sequential.clj
  */

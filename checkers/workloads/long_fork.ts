@@ -1,7 +1,8 @@
 /**
- * Jepsen's `long-fork`: keys are written once each, and read in groups. No two
- * reads of a group each see a write that the other one misses. Snapshot
- * isolation forbids it, parallel snapshot isolation does not.
+ * Checks Jepsen's `long-fork` test, in which each key is written once and keys
+ * are read in groups. A long fork occurs when two reads of a group each observe
+ * a write that the other misses. Snapshot isolation forbids this, but parallel
+ * snapshot isolation allows it.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/tests/long_fork.clj
  *
@@ -23,7 +24,7 @@ export interface LongForkOptions {
   /**
    * The number of keys in each read.
    *
-   * @default {as many as the first read}
+   * @default {the number of keys in the first read}
    */
   readonly groupSize?: number;
 }
@@ -45,7 +46,7 @@ const COMPARED = 64;
  * write `["w", key, value]`, whatever their function. The result is unknown if a
  * key has several values or the groups differ in size.
  *
- * Time: m log m for m values that were read.
+ * Runs in O(m log m) time for m values that were read.
  */
 export function checkLongFork(
   history: History,

@@ -67,7 +67,11 @@ export function checkUniqueIds(history: History): CheckResult {
   };
 }
 
-/** @param groups the occurrences of each duplicate ID, including `group` */
+/**
+ * * Builds the finding for one duplicate ID.
+ * *
+ * * @param groups the occurrences of each duplicate ID, including `group`
+ */
 function duplicateDraft(
   history: History,
   group: readonly Op[],

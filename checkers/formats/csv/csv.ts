@@ -49,7 +49,7 @@ class Table implements Reader {
   #previousTime = -Infinity;
   #text = "";
   /** The length that the text must reach before it is parsed again. */
-  #enough = 0;
+  #retryLength = 0;
   #row = 0;
   #line = 1;
 
@@ -70,12 +70,12 @@ class Table implements Reader {
 
   add(text: string): void {
     if (this.#layout === undefined) {
-      this.#layout = layoutOf(text) ?? noTable(text);
+      this.#layout = layoutOf(text) ?? throwNotATable(text);
       const { columns, delimiter } = this.#layout;
       this.#columns = columns.map((name) => new Column(name, delimiter));
     }
     this.#text += text;
-    if (this.#text.length >= this.#enough) this.#read(this.#layout, false);
+    if (this.#text.length >= this.#retryLength) this.#read(this.#layout, false);
     if (this.#text.length > MAX_LENGTH) tooLong("the row", this.#line);
   }
 
@@ -87,9 +87,9 @@ class Table implements Reader {
     const { delimiter, columns, above } = layout;
     const parser = new Papa.Parser({ delimiter, newline: "\n" });
     const { data, errors, meta } = parser.parse(this.#text, 0, !isWhole);
-    const [fault] = errors;
+    const [firstError] = errors;
     for (const [i, cells] of data.entries()) {
-      if (i === fault?.row) {
+      if (i === firstError?.row) {
         throw new HistoryError(
           "a quoted cell is not closed properly. Double each quote inside a " +
             'cell, as in "[""x"",1]"',
@@ -99,7 +99,7 @@ class Table implements Reader {
       const isLast = isWhole && i === data.length - 1 &&
         !this.#text.endsWith("\n");
       if (this.#row++ >= above && !isBlank(cells)) {
-        if (isLast && cells.length < columns.length) this.#cutOff();
+        if (isLast && cells.length < columns.length) this.#throwTruncated();
         if (layout.hasHeader && cells.length < columns.length) {
           this.#firstShortRow ??= this.#line;
         }
@@ -112,7 +112,7 @@ class Table implements Reader {
       this.#line++;
     }
     this.#text = this.#text.slice(meta.cursor);
-    this.#enough = 2 * this.#text.length;
+    this.#retryLength = 2 * this.#text.length;
   }
 
   #refuseRepeatedHeader(
@@ -176,7 +176,7 @@ class Table implements Reader {
     );
   }
 
-  #cutOff(): never {
+  #throwTruncated(): never {
     throw new HistoryError(
       "the file ends in a row with missing cells and no newline. It may be " +
         "truncated",
@@ -185,8 +185,8 @@ class Table implements Reader {
   }
 }
 
-/** @throws {HistoryError} always */
-function noTable(text: string): never {
+/** Throws the error for a file that does not begin like a table. */
+function throwNotATable(text: string): never {
   throw new HistoryError(
     `${quoted(text)} is not the start of a table. Begin the file with a ` +
       `header such as ${STANDARD_COLUMNS.join(",")}`,

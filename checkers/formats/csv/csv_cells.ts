@@ -36,7 +36,12 @@ export class Column {
     return [...this.#notes.values()];
   }
 
-  /** @throws {HistoryError} if the cell is a malformed or too deep collection */
+  /**
+   * * Converts the text of a cell to a value.
+   * *
+   * * @throws {HistoryError} if the cell is a malformed or too deeply nested
+   * collection
+   */
   read(text: string, line: number): unknown {
     if (text === "") return null;
     if (this.name === "type" || this.name === "f") return text;
@@ -97,7 +102,9 @@ export class Column {
   }
 }
 
-/** @throws {SyntaxError} if the text is neither */
+/**
+ * Parses JSON or a Python literal, and throws a `SyntaxError` for other text.
+ */
 function jsonOrPython(text: string, line: number): unknown {
   let value: unknown;
   try {

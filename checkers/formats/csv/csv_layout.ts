@@ -82,7 +82,10 @@ function sampleOf(head: string, delimiter: string): Sample {
   };
 }
 
-/** A record such as `0,invoke,put,k,v` also has known names, but a number too. */
+/**
+ * Checks for a row of known column names. A row with a number is a record, such
+ * as `0,invoke,put,k,v`.
+ */
 function isKnownHeader(row: Row): boolean {
   return row.filter(roleOfName).length >= MIN_NAMES &&
     !row.some((cell) => /^-?[\d.]+$/.test(cell));

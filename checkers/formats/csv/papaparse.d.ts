@@ -1,11 +1,14 @@
-/** Papa Parse, as far as it is used: the parser that takes a text in pieces. */
+/**
+ * The result of Papa Parse's incremental parser, the only part of it that we
+ * use.
+ */
 interface Rows {
   readonly data: string[][];
   readonly errors: readonly {
     readonly code: string;
     readonly row: number;
   }[];
-  /** How far the text was read. */
+  /** `cursor` is the position at which parsing stopped. */
   readonly meta: { readonly cursor: number };
 }
 
@@ -13,8 +16,10 @@ declare const Papa: {
   readonly Parser: new (
     config: { readonly delimiter: string; readonly newline: "\n" },
   ) => {
-    /** @param leavesLast whether the last row may go on in the next piece */
-    parse(text: string, begin: number, leavesLast: boolean): Rows;
+    /**
+     * @param ignoreLastRow whether the last row may continue in the next chunk
+     */
+    parse(text: string, begin: number, ignoreLastRow: boolean): Rows;
   };
 };
 

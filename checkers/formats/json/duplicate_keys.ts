@@ -25,6 +25,8 @@ export function describeDuplicate(
 }
 
 /**
+ * Checks that no object in a JSON text has conflicting values for a key.
+ *
  * @param text valid JSON, except perhaps for trailing commas
  * @param parsed the value of that text
  * @throws {HistoryError} if an object has two different values for one key

@@ -1,6 +1,6 @@
 /**
- * Events in one JSON array, as elle-cli reads them, or in one that an object
- * holds.
+ * Reads events from a JSON array, as elle-cli does. The array is either the
+ * whole file or a field of a wrapper object.
  *
  * https://github.com/ligurio/elle-cli
  *
@@ -39,13 +39,16 @@ export const jsonArray: TextFormat = {
   reader: (emit) => new JsonArray(emit),
 };
 
-/** What may come next, outside of events. */
+/** The token that is expected next between events. */
 type Expected = "[" | "event-or-]" | "comma-or-]" | "nothing";
 
 class JsonArray implements Reader {
   #expected: Expected = "[";
   readonly #objects: JsonObjects;
-  /** What stands before and after the events of an object that holds them. */
+  /**
+   * The text of the wrapper object before and after the array, if there is a
+   * wrapper.
+   */
   #around: string[] | undefined;
   #length = 0;
   #first: Fields | undefined;
@@ -96,12 +99,12 @@ class JsonArray implements Reader {
       isOpen ? begin : line,
     );
   }
-  /** Takes a character that stands between events, or begins one. */
+  /** Handles a character between events, or the first character of an event. */
   #between(char: string, rest: () => string): boolean {
     const expected = this.#expected;
     if (char === "[" && expected === "[") this.#expected = "event-or-]";
     else if (char === "," && expected === "comma-or-]") {
-      this.#expected = "event-or-]"; // a comma too many does no harm
+      this.#expected = "event-or-]"; // A trailing comma is allowed.
     } else if (char === "]" && expected.endsWith("]")) {
       this.#expected = "nothing";
       return this.#around === undefined;

@@ -1,17 +1,16 @@
 /**
- * JSON objects out of text that comes in pieces, on one line or on many, with
- * whatever stands between them.
+ * Splits streamed text into JSON objects, which may span several lines.
  *
  * @module
  */
 import { MAX_LENGTH, tooLong } from "../format.ts";
 
 export class JsonObjects {
-  /** The line that is read, from 1. */
+  /** The current line, starting at 1. */
   line = 1;
   /** The line on which the last object began. */
   begin = 1;
-  /** The object that has begun: its text so far, and where in it we are. */
+  /** The text of the current object so far. */
   #pieces: string[] = [];
   #length = 0;
   #depth = 0;
@@ -19,12 +18,13 @@ export class JsonObjects {
   #isEscaped = false;
 
   /**
-   * @param take gets each object's text
-   * @param between gets each character between objects that is no white space,
-   * and gives the text from it on; after a false the rest is left alone
+   * @param onObject receives the text of each object and its first line number
+   * @param between receives each character between objects that is not white
+   * space, and a function that returns the text from there on. If it returns
+   * false, the rest of the chunk is not read.
    */
   constructor(
-    private readonly take: (text: string, line: number) => void,
+    private readonly onObject: (text: string, line: number) => void,
     private readonly between: (char: string, rest: () => string) => boolean,
   ) {}
 
@@ -33,9 +33,9 @@ export class JsonObjects {
     return this.#depth > 0;
   }
 
-  /** @returns where in the text the reading ended */
+  /** Reads a chunk and returns the position at which reading stopped. */
   add(text: string, begin = 0): number {
-    let from = begin; // where the object's part in this piece begins
+    let from = begin; // The start of the current object within this chunk.
     for (let i = begin; i < text.length; i++) {
       const char = text[i];
       if (char === "\n") this.line++;
@@ -57,7 +57,7 @@ export class JsonObjects {
         const whole = this.#pieces.join("");
         this.#pieces = [];
         this.#length = 0;
-        this.take(whole, this.begin);
+        this.onObject(whole, this.begin);
       }
     }
     if (this.#depth === 0) return text.length;

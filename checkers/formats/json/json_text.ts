@@ -1,5 +1,5 @@
 /**
- * Parses JSON, and tolerates trailing commas.
+ * Parses JSON that may have trailing commas.
  *
  * @module
  */
@@ -9,7 +9,10 @@ import { NestingError, parseShallow } from "../../util/json.ts";
 import { endOfString, refuseDuplicateKeys } from "./duplicate_keys.ts";
 import { type Fields, HistoryError, quoted } from "../format.ts";
 
-/** @throws {HistoryError} if the text is not an unambiguous JSON object */
+/**
+ * Parses a record, and throws a `HistoryError` unless it is a JSON object
+ * without conflicting keys.
+ */
 export function eventIn(text: string, line: number): Fields {
   const value = valueIn(text, line);
   if (!isObject(value)) {
@@ -23,7 +26,10 @@ export function eventIn(text: string, line: number): Fields {
   return value;
 }
 
-/** @throws {HistoryError} if the text is not JSON, or is nested too deeply */
+/**
+ * Parses a value, and throws a `HistoryError` if it is not JSON or is nested
+ * too deeply.
+ */
 export function valueIn(text: string, line?: number): unknown {
   try {
     return parseLeniently(text);
@@ -37,7 +43,10 @@ export function valueIn(text: string, line?: number): unknown {
   }
 }
 
-/** @throws {SyntaxError} if the text is not JSON, or is nested too deeply */
+/**
+ * Parses a value, and throws a `SyntaxError` if it is not JSON or is nested too
+ * deeply.
+ */
 export function parseLeniently(text: string): unknown {
   try {
     return parseShallow(text);

@@ -158,8 +158,8 @@ function arrayOfRecordsIn(
 /** Checks whether a value is certainly an event or a whole operation. */
 export function isEvent(value: unknown): boolean {
   return isObject(value) && (isOpType(value.type) || hasStartField(value) ||
-    Object.values(value).some((it) =>
-      typeof it === "string" && /^:?invoke$/i.test(it)
+    Object.values(value).some((field) =>
+      typeof field === "string" && /^:?invoke$/i.test(field)
     ));
 }
 

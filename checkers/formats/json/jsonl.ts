@@ -1,10 +1,10 @@
 /**
- * An event a line in JSON: what a run of this workbench leaves in its
- * `history.jsonl`, and what a recorder of one's own writes. Every field means
- * what it does in an `Op`; `index` and `time` may be left out. An event may also
- * go over several lines, and commas may stand between them.
+ * Reads JSON Lines with one event per line. This is the format of a run's
+ * `history.jsonl`, and the usual choice for a custom recorder. Fields have the
+ * same meaning as in an `Op`, but `index` and `time` are optional. An event may
+ * also span several lines, and events may be separated by commas.
  *
- * Numbers stay exact, as in the run: integers beyond 2^53 are bigints.
+ * Integers beyond 2^53 become bigints, so they stay exact.
  *
  * @module
  */
@@ -37,9 +37,12 @@ export const jsonl: TextFormat = {
 };
 
 class JsonLines implements Reader {
-  readonly #lines = new ByLine((text, line) => this.#take(text, line));
+  readonly #lines = new ByLine((text, line) => this.#parseLine(text, line));
   readonly #objects: JsonObjects;
-  /** Whether each line has been an event: then nothing else is looked for. */
+  /**
+   * Whether every line so far was exactly one event, which allows a faster
+   * parser.
+   */
   #isPlain = true;
 
   constructor(private readonly emit: Emit) {
@@ -58,10 +61,10 @@ class JsonLines implements Reader {
 
   end(): void {
     this.#lines.end();
-    if (this.#objects.isOpen) this.#cutOff("the file ends");
+    if (this.#objects.isOpen) this.#throwTruncated("the file ends");
   }
 
-  #take(text: string, line: number): void {
+  #parseLine(text: string, line: number): void {
     if (this.#isPlain) {
       const event = plainEventIn(text);
       if (event !== undefined) {
@@ -72,13 +75,13 @@ class JsonLines implements Reader {
     }
     const mayBeCut = this.#objects.isOpen && WHOLE.test(text);
     if (mayBeCut && isEvent(plainEventIn(text))) {
-      this.#cutOff(`line ${line} begins another one`);
+      this.#throwTruncated(`line ${line} begins another one`);
     }
     this.#objects.line = line;
     this.#objects.add(`${text}\n`);
   }
 
-  #cutOff(what: string): never {
+  #throwTruncated(what: string): never {
     throw new HistoryError(
       `${what} in the middle of the event that begins here: is it cut off?`,
       this.#objects.begin,
@@ -86,16 +89,17 @@ class JsonLines implements Reader {
   }
 }
 
-/** What a line looks like that may be an event. */
+/** Matches a line that may be a complete event. */
 const WHOLE = /^\s*\{.*\}\s*$/s;
 
-/** A line's event, if it is a whole one and nothing else. */
+/** Parses a line that is exactly one event, or returns undefined. */
 function plainEventIn(text: string): Fields | undefined {
   try {
     const value = parseShallow(text);
     return isObject(value) ? value : undefined;
   } catch (error) {
-    if (error instanceof SyntaxError) return undefined; // told when it is read
+    // The general parser reports the error later.
+    if (error instanceof SyntaxError) return undefined;
     throw error;
   }
 }
