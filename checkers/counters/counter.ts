@@ -1,5 +1,6 @@
 /**
- * Maelstrom's `g-counter` and `pn-counter`: eventually consistent counters.
+ * Checks Maelstrom's `g-counter` and `pn-counter`, which are eventually
+ * consistent counters.
  *
  * @module
  */
@@ -116,7 +117,7 @@ export function checkCounter(
       isAcknowledged: complete?.type === "ok",
     });
   }
-  // An add that began after a read had ended can neither excuse nor fault it.
+  // An add that began after a read completed cannot affect that read.
   const sumsByCount = new Map<number, Sums>();
   const sumsBefore = (index: number): Sums =>
     sumsByCount.getOrInsertComputed(
@@ -257,8 +258,8 @@ interface OutOfBounds {
 }
 
 /**
- * Adds the reads that are above the sum of all positive adds that had begun, or
- * below that of all negative ones.
+ * Extends a result with the reads that exceed the sum of all positive adds that
+ * had begun, or fall below the sum of all negative ones.
  *
  * @param known reads that are already reported
  */

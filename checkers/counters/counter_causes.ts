@@ -83,7 +83,8 @@ export function explainWrongRead(
     adds,
     allows: (change) => isPossible(initial + change),
   };
-  // Patterns in many reads are stronger evidence than the arithmetic of one.
+  // A pattern in many reads is stronger evidence than the value of a single
+  // read.
   const explanation = onlyOwnAdds(wrong) ?? onlyLastDelta(wrong) ??
     failedAdds(wrong) ?? appliedTwice(wrong) ?? onlyIncrements(wrong);
   return { steps, ...explanation };
@@ -116,8 +117,10 @@ function onlyOwnAdds(
   if (lastReads.size < 2 || lastReads.has(undefined)) return undefined;
   const samples = [...lastReads.values()];
   const isOwnSum = (sample: Read): boolean => {
-    const own = adds.filter(({ invoke }) => invoke.node === sample.invoke.node);
-    return isExactSum(sample, own);
+    const nodeAdds = adds.filter(({ invoke }) =>
+      invoke.node === sample.invoke.node
+    );
+    return isExactSum(sample, nodeAdds);
   };
   const nonzero = samples.filter(({ change }) => change !== 0n);
   if (nonzero.length < 2 || !samples.every(isOwnSum)) return undefined;
@@ -155,10 +158,10 @@ function onlyLastDelta(wrong: WrongRead): Description | undefined {
   const changes = new Set(reads.map(({ change }) => change));
   const isVaried = changes.difference(new Set([0n])).size > 1;
   if (!isVaried || !changes.isSubsetOf(deltas)) return undefined;
-  const own = acknowledged.filter(({ invoke }) =>
+  const nodeAdds = acknowledged.filter(({ invoke }) =>
     invoke.node === read.invoke.node
   );
-  const last = [own.at(-1), acknowledged.at(-1)]
+  const last = [nodeAdds.at(-1), acknowledged.at(-1)]
     .find((add) => add?.delta === read.change);
   return last && {
     steps: timeline(wrong, [last]),
@@ -284,7 +287,9 @@ function causedBy(
   return { cause: { type, text, facts: events.map(eventFact) } };
 }
 
-/** Returns the steps for the last few of some adds and for the wrong read. */
+/**
+ * Returns the steps for the last few of the given adds and for the wrong read.
+ */
 function timeline({ history, read }: WrongRead, adds: readonly Add[]): Step[] {
   const shown = adds.slice(-MAX_STEPS).map(({ invoke }) => invoke);
   return inHistoryOrder([

@@ -1,7 +1,8 @@
 /**
- * A linearizable counter. Each read must include every add that completed before
- * the read began, and may include any add that began before the read completed.
- * Jepsen's `counter` checks these bounds, but only for nonnegative adds.
+ * Checks a linearizable counter. Each read must include every add that
+ * completed before the read began, and may include any add that began before
+ * the read completed. Jepsen's `counter` checks these bounds, but only for
+ * nonnegative adds.
  *
  * If all adds have the same delta, `countersOrder` also decides whether the reads
  * and adds have a valid order. Otherwise even one read poses a subset-sum problem,
@@ -51,7 +52,7 @@ const ignoredByJepsen: Readonly<Record<string, string>> = {
 /**
  * Checks every read of a linearizable counter whose initial value defaults to 0.
  *
- * Time: n log n for n operations.
+ * Runs in O(n log n) time for n operations.
  *
  * @example A read that misses an earlier add
  *
@@ -174,7 +175,7 @@ function findOrder(
 ): void {
   const sign = signOf(adds);
   if (sign === undefined) return;
-  findReturns(reads, sign, anomalies);
+  findRegressions(reads, sign, anomalies);
   const unit = unitOf(adds);
   if (unit === undefined || anomalies.counts.size > 0) return;
   const invalid = reads.filter(({ value }) => (value - initial) % unit !== 0n);
@@ -234,7 +235,7 @@ function unitOf(adds: readonly Add[]): bigint | undefined {
 }
 
 /** Reports reads that are behind a read that completed before they began. */
-function findReturns(
+function findRegressions(
   reads: readonly Read[],
   sign: bigint,
   anomalies: Anomalies,
@@ -277,24 +278,27 @@ interface Misfit {
 type Counted = Read & { readonly count: number };
 
 /**
- * Decides whether reads and adds of one size have an order that real
- * time allows, given that each read is within its bounds, and none behind one
- * that ended before it began.
+ * Decides whether reads and adds with a single delta have an order that
+ * respects real time. It assumes that each read is within its bounds and that
+ * no read is behind a read that completed before it began.
  *
- * Let step v be the moment at which the counter becomes v. It comes after the
- * begin of every read of less, and before the end of every read of v or more;
- * both bounds grow with v. An add can be step v if it overlaps that window, so
- * the steps that it can be are consecutive: the graph of adds and steps is
- * convex. An order exists iff some matching gives each acknowledged add a step,
- * and each step up to the last one that was read an add: two steps whose adds'
- * times contradict their order can swap adds, as the windows' bounds grow.
+ * Let step v be the moment at which the counter includes v adds. It lies in a
+ * window that starts when the last read of less than v begins and ends when the
+ * first read of at least v completes. Both bounds increase with v. An add can
+ * be step v if it overlaps that window, so its possible steps are consecutive,
+ * and the bipartite graph of adds and steps is convex. An order exists if and
+ * only if some matching assigns a step to every acknowledged add and an add to
+ * every step up to the highest value read. If the times of two matched adds
+ * contradict the order of their steps, the adds can be swapped, because the
+ * bounds increase.
  *
- * Steps never lack adds alone. Fill them one by one, each with the add that has
- * the least time left; if step v gets none, at least v adds had begun by then,
- * as reads are within bounds, so one of them ended without a step. What remains
- * is a greedy matching of the acknowledged adds (F. Glover, Maximum matching in
- * a convex bipartite graph, 1967): the add with the earliest last step takes
- * the first free step.
+ * The second condition follows from the first. Fill the steps in order, each
+ * with the available add that completes soonest. If step v gets no add, then at
+ * least v adds had begun by that time, because the reads are within bounds, so
+ * one of them completed without a step. It is therefore enough to match the
+ * acknowledged adds greedily (F. Glover, "Maximum matching in a convex
+ * bipartite graph", 1967): the add with the earliest last step takes the first
+ * free step.
  */
 function countersOrder(
   adds: readonly Add[],
@@ -302,7 +306,8 @@ function countersOrder(
 ): Misfit | undefined {
   const last = reads.reduce((most, { count }) => Math.max(most, count), 0);
   const total = last + adds.length;
-  // Of reads of less than v, the last to begin; of v or more, the first to end.
+  // For each v, the last read of less than v to begin, and the first read of at
+  // least v to complete.
   const after: (Counted | undefined)[] = Array(total + 2);
   const before: (Counted | undefined)[] = Array(total + 2);
   for (const read of reads) {
@@ -328,7 +333,7 @@ function countersOrder(
       last: countLeading(total, (i) => (after[i + 1]?.begin ?? -1) < end),
     }));
   const unplaced = unmatched(windows, total);
-  return unplaced && crowded(unplaced, windows, before, after);
+  return unplaced && findOverfullRange(unplaced, windows, before, after);
 }
 
 interface Window {
@@ -341,7 +346,8 @@ function unmatched(
   windows: readonly Window[],
   steps: number,
 ): Window | undefined {
-  // The first free step from each on, found by path halving.
+  // A union-find structure with path halving, which finds the first free step
+  // at or after each step.
   const next = Int32Array.from({ length: steps + 2 }, (_, v) => v);
   const freeFrom = (v: number) => {
     while (next[v] !== v) v = next[v] = next[next[v]];
@@ -356,7 +362,7 @@ function unmatched(
 }
 
 /** Finds a range of steps, around an unmatched window, with too many adds. */
-function crowded(
+function findOverfullRange(
   { first, last }: Window,
   windows: readonly Window[],
   before: readonly (Counted | undefined)[],

@@ -1,6 +1,6 @@
 /**
- * Counters that only grow: TiDB's test `monotonic`, and Elle's graph of
- * monotonic keys with real time.
+ * Checks counters that only increase, as in TiDB's `monotonic` test. It uses
+ * Elle's dependency graph of monotonic keys with real-time edges.
  *
  * https://github.com/jepsen-io/elle/blob/main/src/elle/core.clj
  *
@@ -35,14 +35,17 @@ interface Observation {
 /** The key of the counter in a history without keys. */
 const ONLY = "";
 
-/** The number of operations from which a shortest cycle is searched. */
+/**
+ * The maximum number of operations at which the search for a shortest cycle
+ * starts.
+ */
 const MAX_STARTS = 64;
 
 /**
  * Checks that the operations have an order that respects real time and in which no
  * counter decreases. An `inc` counts as a read of the value that it produced.
  *
- * Time: m log m for m counts that were read.
+ * Runs in O(m log m) time for m counts that were read.
  */
 export function checkMonotonic(history: History): CheckResult {
   const observations: Observation[] = [];

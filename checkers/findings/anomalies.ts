@@ -63,21 +63,21 @@ export const MAX_FINDINGS = 3;
 /**
  * Returns a result that is valid if no anomaly was found.
  *
- * @param ours the types that Jepsen's checker does not look for, each with a noun
- * phrase for the property that it ignores
+ * @param ignoredByJepsen the types that Jepsen's checker does not look for, each with a
+ * noun phrase for the property that it ignores
  */
 export function verdictOf(
   anomalies: Anomalies,
-  ours: Readonly<Record<string, string>> = {},
+  ignoredByJepsen: Readonly<Record<string, string>> = {},
 ): CheckResult {
   const types = [...anomalies.counts.keys()];
-  const stricter = types.filter((type) => type in ours);
+  const stricter = types.filter((type) => type in ignoredByJepsen);
   return {
     valid: types.length === 0,
     ...(stricter.length > 0 && {
       asMaelstrom: {
         valid: types.length === stricter.length,
-        ignores: [...new Set(stricter.map((type) => ours[type]))],
+        ignores: [...new Set(stricter.map((type) => ignoredByJepsen[type]))],
       },
     }),
     ...(types.length > 0 && {
@@ -112,14 +112,17 @@ const MAX_DIAGRAMS = 40;
 export class Anomalies {
   readonly #shown = new Map<string, Instance[]>();
   readonly #evidence = new Map<string, Evidence[]>();
-  /** The complete instances, by the subset of their fields that results include. */
+  /** Maps the reduced instances that results include to the complete ones. */
   readonly #whole = new Map<Instance, Instance>();
   readonly counts = new Map<string, number>();
 
   /** @param history the history to which the instances refer */
   constructor(private readonly history: History) {}
 
-  /** @param describe called only for the first instances of a type */
+  /**
+   * Counts an anomaly. `describe` is called only for the first few of each
+   * type.
+   */
   add(type: string, describe: () => Instance): void {
     const count = this.counts.get(type) ?? 0;
     this.counts.set(type, count + 1);

@@ -1,5 +1,5 @@
 /**
- * The name, definition and default headlines of each type of anomaly.
+ * Defines the name, meaning and default headlines of each type of anomaly.
  *
  * @module
  */

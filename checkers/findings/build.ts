@@ -134,7 +134,10 @@ export function meaningOf(
   }${meaning.slice(1)}`;
 }
 
-/** @param affected the value to use if the instance names none */
+/**
+ * Returns the keys and values that a finding is about, using `affected` if the
+ * instance names no value.
+ */
 function focusOf(instance: Instance, affected: unknown): Focus {
   const { evidence, skipped, messages, element, value } = instance;
   const { values } = evidence?.kind === "operations" ? evidence : instance;

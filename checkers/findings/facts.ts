@@ -1,6 +1,6 @@
 /**
- * Facts: the statements about a history or a journal on which a finding rests.
- * Each one can be verified against the recorded events alone, which is what
+ * Defines facts, the statements about a history or a journal that support a
+ * finding. Each fact can be verified against the recorded events alone, as
  * `tests/evidence/` does.
  *
  * @module

@@ -1,6 +1,6 @@
 /**
- * Findings: the problems that a check or a run has found, as data. The terminal,
- * `--json`, the report and the lab all render this one type.
+ * Defines findings, which describe the problems that a check or a run has
+ * found. The terminal, `--json`, the report and the lab all render this type.
  *
  * A finding refers to operations by their indices in the history, and to
  * messages by their IDs in the journal.

@@ -1,7 +1,7 @@
 /**
- * The adapter for results that describe their problems only in prose: those of
- * users' own checkers, and those stored by earlier releases. No other module
- * recovers data from text.
+ * Derives findings from results that describe their problems only in prose.
+ * Such results come from custom checkers and from runs stored by earlier
+ * releases. No other module recovers data from text.
  *
  * @module
  */

@@ -88,7 +88,7 @@ export const and = (parts: readonly Sentence[]): Sentence =>
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { check, plain, readHistory } from "@gossip-glomers/maelstrom/checkers";
+ * import { check, plain, readHistory } from "glomers/checkers";
  *
  * const file = new Blob([`
  * {"process":0,"type":"invoke","f":"add","value":1}

@@ -1,6 +1,5 @@
 /**
- * The `explanation` and `stories` fields of a result. Both are derived from its
- * findings.
+ * Derives the `explanation` and `stories` fields of a result from its findings.
  *
  * @module
  */
@@ -24,7 +23,10 @@ export interface StoryStep {
   readonly message?: number;
 }
 
-/** The readable parts of a {@linkcode Finding}, which new code should use. */
+/**
+ * The readable parts of a finding. New code should use {@linkcode Finding}
+ * instead.
+ */
 export interface Story {
   /** The type of anomaly, such as `lost` or `G1a`. */
   readonly type: string;

@@ -1,5 +1,5 @@
 /**
- * The cause of findings that arise because a timeout was recorded as `fail`.
+ * Detects findings that arise because a timeout was recorded as `fail`.
  *
  * @module
  */

@@ -10,7 +10,7 @@ import { drawn, isNothing, nameOf } from "./words.ts";
 /** The keys and values that a finding is about. Long lists are reduced to them. */
 export interface Focus {
   readonly key?: unknown;
-  /** @default the key */
+  /** The keys to describe. It defaults to `key` alone. */
   readonly keys?: readonly unknown[];
   readonly values: readonly unknown[];
 }
@@ -23,8 +23,9 @@ export const isTransaction = (
   value: unknown,
 ): value is readonly MicroOperation[] =>
   Array.isArray(value) && value.length > 0 &&
-  value.every((it) =>
-    Array.isArray(it) && ["r", "w", "append", "send", "poll"].includes(it[0])
+  value.every((item) =>
+    Array.isArray(item) &&
+    ["r", "w", "append", "send", "poll"].includes(item[0])
   );
 
 /** The maximum number of parts of a transaction, or messages of a poll, to list. */
@@ -32,14 +33,14 @@ const PARTS = 5;
 
 /** Describes a transaction, limited to the keys in focus if it accesses any. */
 export function describeTransaction(
-  all: readonly MicroOperation[],
+  microOperations: readonly MicroOperation[],
   focus: Focus,
 ): Sentence {
   const keys = focus.keys ?? (focus.key === undefined ? [] : [focus.key]);
-  const atKeys = all.filter(([f, name]) =>
+  const atKeys = microOperations.filter(([f, name]) =>
     f === "poll" || keys.some((key) => sameJson(key, name))
   );
-  const parts = groupAdjacent(atKeys.length > 0 ? atKeys : all)
+  const parts = groupAdjacent(atKeys.length > 0 ? atKeys : microOperations)
     .map((some) => part(some, focus));
   return and(
     parts.length > PARTS ? [...parts.slice(0, PARTS), say`more`] : parts,
@@ -47,13 +48,15 @@ export function describeTransaction(
 }
 
 /** Groups adjacent micro-operations that have the same function and key. */
-function groupAdjacent(all: readonly MicroOperation[]): MicroOperation[][] {
+function groupAdjacent(
+  microOperations: readonly MicroOperation[],
+): MicroOperation[][] {
   const groups: MicroOperation[][] = [];
-  for (const it of all) {
+  for (const item of microOperations) {
     const [[f, key] = []] = groups.at(-1) ?? [];
-    if (f === it[0] && f !== "poll" && sameJson(key, it[1])) {
-      groups[groups.length - 1].push(it);
-    } else groups.push([it]);
+    if (f === item[0] && f !== "poll" && sameJson(key, item[1])) {
+      groups[groups.length - 1].push(item);
+    } else groups.push([item]);
   }
   return groups;
 }
@@ -81,20 +84,22 @@ function part(some: readonly MicroOperation[], focus: Focus): Sentence {
   }
 }
 
-/** @param answer the offsets and messages of each key */
+/**
+ * Describes the result of a poll, given the offsets and messages of each key.
+ */
 function polled(answer: unknown, { key, values }: Focus): Sentence {
   const logs = typeof answer === "object" && answer !== null
     ? Object.entries(answer)
     : [];
   const messages = logs.flatMap(([name, log]) =>
     (key === undefined || sameJson(name, key)) && Array.isArray(log)
-      ? log.map((it) => Array.isArray(it) ? it[1] : it)
+      ? log.map((item) => Array.isArray(item) ? item[1] : item)
       : []
   );
   if (messages.length === 0) return say`polled nothing`;
   if (messages.length <= PARTS) return say`polled ${list(messages.map(drawn))}`;
   const isThere = (value: unknown) =>
-    messages.some((it) => sameJson(it, value));
+    messages.some((item) => sameJson(item, value));
   const shown = values.filter(isThere);
   if (shown.length > 0) return say`polled ${list(shown.map(drawn))}`;
   const missed = values.length === 0

@@ -19,8 +19,9 @@ import { reported } from "./stories.ts";
 import { capital, counted, drawn } from "./words.ts";
 
 /**
- * Adds a finding to a result that is not valid if a value changed its type. The
- * finding comes first, because the others are often its consequences.
+ * Adds a finding about a value that changed its type, unless the result is
+ * valid. The finding comes first, because the others are often its
+ * consequences.
  *
  * @example
  * ```ts
@@ -171,7 +172,9 @@ function accessesOf(operation: Pair, event: Op, isKeyed: boolean): Access[] {
   );
 }
 
-/** Removes the marks of a type from JSON, so that `"2"`, `2.0` and `2` are equal. */
+/**
+ * Strips type information from JSON, so that `"2"`, `2.0` and `2` are equal.
+ */
 export function withoutType(json: string): string {
   return json.replaceAll("\\", "").replace(/^"+|"+$/g, "")
     .replace(/^(-?\d+)\.0+$/, "$1");

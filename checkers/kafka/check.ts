@@ -41,13 +41,13 @@ export interface KafkaOptions {
 const allowed: ReadonlySet<string> = new Set(["int-send-skip", "stale-commit"]);
 
 /** Anomalies that are allowed with `subscribe`, because partitions may be reassigned. */
-const whereSubscribed: ReadonlySet<string> = new Set([
+const allowedWithSubscribe: ReadonlySet<string> = new Set([
   "poll-skip",
   "nonmonotonic-poll",
 ]);
 
 /** Anomalies that Maelstrom does not look for, with the property that it ignores. */
-const ours: Readonly<Record<string, string>> = {
+const ignoredByMaelstrom: Readonly<Record<string, string>> = {
   "commit-skip": "committed offsets",
   "lost-commit": "committed offsets",
   "nonmonotonic-commit": "committed offsets",
@@ -59,10 +59,10 @@ const ours: Readonly<Record<string, string>> = {
 const undecided: ReadonlySet<string> = new Set(["empty-transaction-graph"]);
 
 /**
- * Looks for everything that Jepsen's kafka workload calls an anomaly in a
- * history of `send`, `poll` (or `txn`, of both), `assign` and `subscribe`
- * operations, and for committed offsets that are wrong. Time and memory grow
- * with the number of messages, whatever their offsets.
+ * Checks a history of `send`, `poll`, `txn`, `assign` and `subscribe`
+ * operations for every anomaly in Jepsen's Kafka workload, and for wrong
+ * committed offsets. Time and memory grow with the number of messages, not with
+ * the size of their offsets.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/tests/kafka.clj
  */
@@ -105,16 +105,16 @@ function check(
   );
   const subscribes = history.some(({ f }) => f === "subscribe");
   const isAllowed = (type: string) =>
-    allowed.has(type) || subscribes && whereSubscribed.has(type);
+    allowed.has(type) || subscribes && allowedWithSubscribe.has(type);
   const bad = types.filter((type) => !isAllowed(type) && !undecided.has(type));
   const open = types.filter((type) => undecided.has(type));
   const finalAssigns = logs.calls.filter((call) =>
     assigns(call.op.f) && isFinal(call)
   );
-  // Whether offsets were asked for in the end, and no node answered.
+  // Whether clients requested the final committed offsets and no node answered.
   const lacksFinalOffsets = checkConvergence && finalAssigns.length > 0 &&
     !finalAssigns.some(({ status }) => status === Status.ok);
-  const stricter = bad.filter((type) => type in ours);
+  const stricter = bad.filter((type) => type in ignoredByMaelstrom);
   return {
     valid: bad.length > 0
       ? false
@@ -125,7 +125,9 @@ function check(
       {
         asMaelstrom: {
           valid: bad.length === stricter.length && open.length + late === 0,
-          ignores: [...new Set(stricter.map((type) => ours[type]))],
+          ignores: [
+            ...new Set(stricter.map((type) => ignoredByMaelstrom[type])),
+          ],
         },
       }),
     anomalies: anomalies.found(bad),

@@ -32,7 +32,7 @@ interface Commit {
   readonly call: Call;
 }
 
-/** By key. */
+/** Commits, indexed by the number of their key. */
 type Commits = Commit[];
 
 /** The commits that precede the invocation of an assign. */
@@ -50,7 +50,7 @@ export function findCommitAnomalies(
   checkConvergence: boolean,
 ): void {
   const asked: Commits = [];
-  // By key, the lowest offset that anyone tried to commit.
+  // The lowest offset that any client tried to commit, for each key.
   const lowest: Integer[] = [];
   const acknowledged: Commits = [];
   // The commits that each node acknowledged, and those that it also reported.
@@ -98,7 +98,10 @@ export function findCommitAnomalies(
     commits[key] = { offset, call };
   }
 
-  /** A client commits all that it has polled. */
+  /**
+   * Yields the offsets that a call committed. A client commits everything that
+   * it polls.
+   */
   function* committedBy(call: Call): Iterable<[key: number, offset: Integer]> {
     for (let r = call.firstRun; r < call.endRun; r++) {
       if (logs.runIsSend.at(r) || logs.runEnd[r] === -Infinity) continue;
@@ -153,7 +156,7 @@ export function findCommitAnomalies(
       if (!isInteger(offset)) continue;
       const number = logs.find(key);
       if (number !== NONE) raise(here, number, offset, call);
-      const said = `${capital(format.whoAndWhen(op))}, got ` +
+      const description = `${capital(format.whoAndWhen(op))}, got ` +
         (offset === NONE ? "no committed offset" : `offset ${offset}`) +
         ` for key "${key}"`;
       const due = dueOf(call, number);
@@ -167,7 +170,7 @@ export function findCommitAnomalies(
           committed: least,
           ops: [commit.call.op.index, op.index],
           describe: () => describeOffsets(key, commit, { call, offset }),
-          explanation: `${said} in the final phase, although ` +
+          explanation: `${description} in the final phase, although ` +
             `${format.whoAndWhen(commit.call.op)}, had committed ` +
             `${commit.offset}` +
             (checkConvergence
@@ -182,7 +185,7 @@ export function findCommitAnomalies(
           ops: [mine.call.op.index, op.index],
           describe: () => describeOffsets(key, mine, { call, offset }),
           explanation:
-            `${said}, although ${format.whoAndWhen(mine.call.op)}, ` +
+            `${description}, although ${format.whoAndWhen(mine.call.op)}, ` +
             (assigns(mine.call.op.f) ? "had got " : "had committed ") +
             `${mine.offset} there.`,
         }));
@@ -193,7 +196,7 @@ export function findCommitAnomalies(
           committed: earlier.offset,
           ops: [earlier.call.op.index, op.index],
           describe: () => describeOffsets(key, earlier, { call, offset }),
-          explanation: `${said}, although ` +
+          explanation: `${description}, although ` +
             `${format.whoAndWhen(earlier.call.op)}, had ` +
             `committed ${earlier.offset}.`,
         }));
@@ -212,7 +215,7 @@ export function findCommitAnomalies(
           } is ${`${offset}`}, but no client had committed that far`,
           steps: [offsetStep(call, key, offset)],
         }),
-        explanation: `${said}, although ` +
+        explanation: `${description}, although ` +
           (highest === NONE
             ? "no client had committed an offset"
             : `the highest committed offset was ${highest}`) +

@@ -94,10 +94,12 @@ function hasEdges(logs: Logs): boolean {
 }
 
 /**
- * If each operation only sends or only polls, then a wr edge leads from a send
- * to a poll, and the cycle goes on in real time. So, if each send began before
- * what polled its message had ended, each send of a cycle would begin after the
- * one before it: there is no cycle, and no need for the graph of a long history.
+ * Checks whether the history can have a cycle, to avoid building a large graph.
+ *
+ * Suppose that each operation only sends or only polls. Then every wr edge
+ * leads from a send to a poll, and a cycle must continue with a real-time edge.
+ * If every send also began before the polls of its message completed, each send
+ * in a cycle would begin after the previous one, which is impossible.
  */
 function mayHaveCycles(logs: Logs): boolean {
   const { calls, runIsSend } = logs;

@@ -1,6 +1,7 @@
 /**
- * The headlines, timelines and causes of anomalies in the contents and order of
- * logs. Messages and entries are given by their numbers in {@linkcode Logs}.
+ * Builds the headlines, timelines and causes of anomalies in the contents and
+ * order of logs. Messages and entries are identified by their numbers in
+ * {@linkcode Logs}.
  *
  * @module
  */
@@ -331,7 +332,10 @@ export class Describer {
     return poll ? [pollStep(logs, poll, [entry])] : sendSteps(logs, message);
   }
 
-  /** @param entry NONE if the poll reported no offset */
+  /**
+   * Returns the step for a poll of a message. `entry` is NONE if the poll
+   * reported no offset.
+   */
   #poll(call: Call, message: number, entry: number): Step {
     if (entry !== NONE) return pollStep(this.logs, call, [entry]);
     const value = this.#value(message);

@@ -1,5 +1,5 @@
 /**
- * How far polls lag behind sends.
+ * Measures how far polls lag behind sends.
  *
  * @module
  */
@@ -10,20 +10,22 @@ import { Status } from "../findings/anomalies.ts";
 import { countLeading } from "../util/count_leading.ts";
 import { assigns, type Logs, NONE } from "./logs.ts";
 
-/** The worst lag of a poll, and whose it was; times in seconds. */
+/**
+ * The largest lag of any poll, with its process and key. Times are in seconds.
+ */
 export interface Lag {
   readonly lag: number;
-  /** When the poll began, since the beginning of the run. */
+  /** The time at which the poll began, since the start of the run. */
   readonly time: number;
   readonly process?: Op["process"];
   readonly key?: string;
 }
 
 /**
- * For how long, at least, a process had not seen the newest message of a key
- * that it polled: from when a later message was known to exist until the poll
- * began. Between two changes of what a process has seen of a key, its last poll
- * lags most, so only that one is looked at.
+ * Finds the poll with the largest lag. The lag of a poll is the time from when
+ * a message that its process has not seen was known to exist until the poll
+ * began. While a process makes no progress on a key, its last poll lags the
+ * most, so only that poll is examined.
  */
 export function worstLag(logs: Logs): Lag {
   const growth = logs.keys.map((): Growth => ({ offsets: [], times: [] }));
@@ -70,7 +72,7 @@ export function worstLag(logs: Logs): Lag {
         measure(process, consumer, key, place);
         if (!assigned.has(key)) places.delete(key);
       }
-      // No poll so far has missed anything of what is assigned only now.
+      // Earlier polls cannot lag on keys that are only now assigned.
       consumer.lastPoll = -Infinity;
       for (const key of assigned) {
         if (f !== "assign" || key === NONE || places.has(key)) continue;
@@ -96,7 +98,7 @@ export function worstLag(logs: Logs): Lag {
   return worst;
 }
 
-/** How far a log was known to reach, and since when; both ascend. */
+/** The highest known offset of a log over time. Both lists are ascending. */
 interface Growth {
   readonly offsets: Integer[];
   readonly times: number[];
@@ -105,17 +107,17 @@ interface Growth {
 interface Place {
   /** The highest offset seen. */
   readonly offset: Integer;
-  /** When a higher offset was known to be in use. */
+  /** The time at which a higher offset was known to be in use. */
   readonly until: number;
 }
 
 interface Consumer {
   readonly places: Map<number, Place>;
-  /** When the last poll began. */
+  /** The time at which the last poll began. */
   lastPoll: number;
 }
 
-/** When an offset was no longer the highest. */
+/** Returns the time at which an offset stopped being the highest in its log. */
 function overtaken({ offsets, times }: Growth, offset: Integer): number {
   const first = countLeading(offsets.length, (i) => offsets[i] <= offset);
   return times[first] ?? Infinity;

@@ -1,7 +1,8 @@
 /**
- * The compact form of a history of sends and polls. Keys, messages and operations are
- * small integers, and polled messages are stored in flat lists. A log is a sorted
- * list of the offsets in use, so time and memory do not depend on their size.
+ * Stores a history of sends and polls in compact form. Keys, messages and
+ * operations are small integers, and polled messages are stored in flat lists.
+ * A log is a sorted list of the offsets in use, so time and memory do not
+ * depend on the size of the offsets.
  *
  * @module
  */
@@ -20,11 +21,14 @@ export const NONE = -1;
 /** A client's request and its outcome. */
 export interface Call {
   readonly invocation: Op;
-  /** The completion; the invocation if there is none. */
+  /** The completion, or the invocation if there is none. */
   op: Op;
-  /** One of {@linkcode Status}; `info` if the run ended before the call. */
+  /** A {@linkcode Status}, which is `info` if the call never completed. */
   status: number;
-  /** Its runs are `firstRun` .. `endRun`. */
+  /**
+   * The call's runs are numbered from `firstRun` up to, but not including,
+   * `endRun`.
+   */
   firstRun: number;
   endRun: number;
 }
@@ -48,65 +52,71 @@ export const seeksToBeginning = (op: Op): boolean =>
 export function wasRebalanced({ op }: Call, key: string): boolean {
   const log = op["rebalance-log"];
   return Array.isArray(log) &&
-    log.some((it: unknown) =>
-      typeof it === "object" && it !== null && "keys" in it &&
-      Array.isArray(it.keys) && it.keys.some((name) => `${name}` === key)
+    log.some((entry: unknown) =>
+      typeof entry === "object" && entry !== null && "keys" in entry &&
+      Array.isArray(entry.keys) && entry.keys.some((name) => `${name}` === key)
     );
 }
 
 type Pair = readonly [offset: Integer | null, message: unknown];
 
 /**
- * The logs behind a history.
+ * The logs that a history implies.
  *
- * A *message* is a value of one key; messages of all keys are numbered
- * together, as are *entries*, the offsets at which messages are known to be. A
- * correct log has one entry for each message. A *run* is the part of a
- * micro-operation that concerns one key: one sent message, or several polled ones.
+ * A *message* is a value that was sent to one key. An *entry* is an offset at
+ * which a message was observed. A correct log has one entry for each message.
+ * Messages and entries are each numbered across all keys. A *run* is the part
+ * of a micro-operation that concerns one key, which is either one sent message
+ * or several polled ones.
  */
 export class Logs {
-  /** In the order of their invocation. */
+  /** The calls in order of invocation. */
   readonly calls: Call[] = [];
-  /** The history's events in order: call `c` began, or `~c` ended. */
+  /**
+   * The history's events in order, as `c` for the invocation of call `c` and
+   * `~c` for its completion.
+   */
   readonly events = new IntList();
 
   readonly keys: string[] = [];
   readonly #keyNumbers = new Map<string, number>();
   readonly #messageNumbers: MessageNumbers[] = [];
 
-  // By message.
+  // Columns indexed by message.
   readonly keyOf = new IntList();
   readonly values: unknown[] = [];
-  /** The call that sent it. */
+  /** The call that sent each message. */
   readonly writer: number[] = [];
-  /** The first `ok` call that polled it. */
+  /** The first successful call that polled each message. */
   readonly reader: number[] = [];
-  /** Its first entry. */
+  /** The first entry of each message. */
   readonly #entryOf: number[] = [];
-  /** All entries of messages that have several, by offset. */
+  /** For each message that has several entries, its entries by offset. */
   readonly moved = new Map<number, Map<Integer, number>>();
 
-  // By entry.
+  // Columns indexed by entry.
   readonly messageAt = new IntList();
   readonly offsetAt: Integer[] = [];
   /** The position of each entry in its log, from 0 and without gaps. */
   #rankAt = new Int32Array(0);
 
-  // By run.
+  // Columns indexed by run.
   readonly runCall = new IntList();
   readonly runKey = new IntList();
   readonly runIsSend = new IntList();
   /** The messages of run `r` are at `runStart[r]` .. `runStart[r+1]`. */
   readonly runStart = new IntList();
   readonly messages = new IntList();
-  /** Beside `messages`; NaN if unknown. */
+  /** The offset of each element of `messages`, or NaN if it is unknown. */
   readonly offsets: Integer[] = [];
-  /** By run: the highest offset, -Infinity if there is none. */
+  /** The highest offset of each run, or -Infinity if it has none. */
   readonly runEnd: Integer[] = [];
 
-  /** Ranks of the first and the last entry of messages that have several. */
+  /**
+   * For each message that has several entries, the ranks of its first and last.
+   */
   readonly #ends = new Map<number, readonly [first: number, last: number]>();
-  /** Entries by key, then offset. */
+  /** All entries, sorted by key and then by offset. */
   #log = new Int32Array(0);
   #logStart = new Int32Array(0);
 
@@ -118,7 +128,7 @@ export class Logs {
     this.#sortLogs();
   }
 
-  // ---- reading
+  // ---- construction
 
   #readCalls(history: History): void {
     const open = new Map<Op["process"], number>();
@@ -311,7 +321,7 @@ export class Logs {
     }
   }
 
-  // ---- questions
+  // ---- queries
 
   /** Returns the entries of a key, sorted by offset. */
   log(key: number): Int32Array {

@@ -190,7 +190,7 @@ export function findDisorder(
   }
 }
 
-/** @param delta the difference between the ranks of two entries */
+/** Describes a jump, given the difference between the ranks of two entries. */
 function describeJump(delta: number): string {
   if (delta > 1) return `skipping ${counted(delta - 1, "message")}`;
   return delta === 0 ? "which is the same offset" : "which is a lower offset";

@@ -1,5 +1,5 @@
 /**
- * The log of how a history was interpreted.
+ * Records the assumptions that were made to interpret a history.
  *
  * @module
  */
@@ -16,7 +16,9 @@ export interface Assumption {
   readonly lines: readonly number[];
 }
 
-/** A reading that is stricter than the file justifies. */
+/**
+ * An ambiguity in the file that was resolved with the stricter interpretation.
+ */
 export interface Doubt {
   /** The ambiguity, as a sentence. */
   readonly text: string;
@@ -53,7 +55,10 @@ export class Assumptions {
     if (line !== undefined && lines.at(-1) !== line) lines.push(line);
   }
 
-  /** Records a fact that the user should know, and that changes nothing. */
+  /**
+   * Records a fact that the user should know but that does not change the
+   * history.
+   */
   observe(text: string): void {
     this.#observations.add(text);
   }

@@ -1,5 +1,6 @@
 /**
- * The user's statement of what a file means: the entries of `--map`.
+ * Parses the entries of `--map`, with which the user states what a file's
+ * fields and words mean.
  *
  * @module
  */
@@ -144,7 +145,7 @@ export function asFlags(...entries: readonly string[]): string {
   return quoted(entries.flatMap((entry) => ["--map", entry]));
 }
 
-/** A refusal that entries of `--map` can resolve. */
+/** An error about a history that entries of `--map` can resolve. */
 export class MappingError extends HistoryError {
   /**
    * @param problem the cause, without a final period

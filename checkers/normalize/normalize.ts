@@ -1,6 +1,6 @@
 /**
- * Normalization: the only stage that interprets its input. It turns a recording
- * into the standard form of a model, or refuses it.
+ * Converts a recording into the standard form of a model, or rejects it. This
+ * is the only stage that interprets its input.
  *
  * @module
  */
@@ -99,10 +99,17 @@ export interface Normalized {
 
 const UNDECLARED: OperationSchema = { kind: "opaque" };
 
-/** A start time after which a clock cannot have begun with the history, in ns. */
+/**
+ * The time in ns above which a first timestamp shows that the clock started
+ * before the history.
+ */
 const LATE_START = 1e10;
 
-/** @throws {HistoryError} if the history cannot be read without guessing */
+/**
+ * * Applies a model's rules to a recording and builds its history.
+ * *
+ * * @throws {HistoryError} if the history cannot be read without guessing
+ */
 export function normalize(
   recording: Recording,
   { name, schema }: Target,

@@ -82,7 +82,7 @@ export function lineOf({ recorded }: Operation): number {
   return recorded.responseLine;
 }
 
-/** Returns the refusal of an operation. */
+/** Returns an error about an operation, with its line. */
 export function refusal(operation: Operation, problem: string): HistoryError {
   return new HistoryError(problem, lineOf(operation));
 }

@@ -51,7 +51,8 @@ const origins = new WeakMap<History, { recording: Recording; copy: History }>();
  *
  * @param chunks the file's bytes in pieces of any size, as from Node.js's
  * `createReadStream`, the `body` of a response, or a `Blob`'s `stream()`
- * @throws {HistoryError} naming the line and the problem, but not the file
+ * @throws {HistoryError} if the file is malformed. The message gives the line
+ * and the problem, but not the file's name.
  * @throws {TypeError} if an entry of `map` is malformed
  *
  * @example

@@ -1,5 +1,6 @@
 /**
- * The declaration of a model's operations. `normalize` reads a history by it.
+ * Declares the operations of a model, which guide how `normalize` reads a
+ * history.
  *
  * @module
  */

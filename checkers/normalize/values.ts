@@ -1,5 +1,5 @@
 /**
- * Tests for the shapes of recorded values.
+ * Predicates for the shapes of recorded values.
  *
  * @module
  */

@@ -1,7 +1,8 @@
 /**
- * Session guarantees for sets and counters: read your writes and monotonic reads.
- * Eventual consistency implies neither, so they are checked only with
- * `--check-sessions`. For transactions, consistency models cover them.
+ * Checks two session guarantees for sets and counters: read your writes and
+ * monotonic reads. Eventual consistency implies neither, so they are checked
+ * only with `--check-sessions`. For transactions, consistency models cover
+ * them.
  *
  * A session consists of one client's operations on one node. It ends when that
  * node is killed, because the node loses its memory.

@@ -1,5 +1,6 @@
 /**
- * Jepsen's `set`: clients add elements, and the last read must contain them all.
+ * Checks Jepsen's `set` test, in which clients add elements and the last read
+ * must contain them all.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/checker.clj
  *
@@ -24,7 +25,7 @@ import { type History } from "../history.ts";
  * Jepsen's checker also reports elements that were acknowledged after the last
  * read began, and accepts elements whose add failed.
  *
- * Time: m log m for m elements.
+ * Runs in O(m log m) time for m elements.
  *
  * @example
  *

@@ -1,5 +1,5 @@
 /**
- * The headlines, timelines and causes of the anomalies of sets.
+ * Builds the headlines, timelines and causes of anomalies in sets.
  *
  * @module
  */

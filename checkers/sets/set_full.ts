@@ -1,5 +1,5 @@
 /**
- * Jepsen's `set-full`, which checks every read of a grow-only set.
+ * Checks every read of a grow-only set, as Jepsen's `set-full` does.
  *
  * @module
  */
@@ -88,7 +88,10 @@ export interface Knowers {
 export interface SetFullOptions {
   /** The function of the operations that add an element. */
   readonly add: "broadcast" | "add";
-  /** The record with which losses in killed nodes are excused. */
+  /**
+   * The record that is used to excuse the loss of elements that only killed
+   * nodes knew.
+   */
   readonly knowledge?: Knowers;
   /**
    * Whether the set must be linearizable. See `set_order.ts`.
@@ -242,7 +245,7 @@ function findStale(
   }
 }
 
-/** Checks whether the last read that could contain an element does. */
+/** Checks whether an element is in the last read that could contain it. */
 const isStable = ({ lastPresent, lastAbsent }: Element) =>
   index(lastAbsent) < index(lastPresent);
 
@@ -517,7 +520,10 @@ const locate = (op: Op): string => `op ${op.index}, ${seconds(op)}, ${who(op)}`;
 
 /** A gap without the elements that are excused or reported as lost. */
 interface RemainingGap extends Gap {
-  /** The number of known elements that the read lacks, including those. */
+  /**
+   * The number of known elements that the read lacks, including the excused and
+   * lost ones.
+   */
   readonly total: number;
 }
 

@@ -7,9 +7,10 @@
  * contains them. That order can contradict real time in four ways:
  *
  * - A read precedes a read with fewer elements, so the second is stale.
- * - A read precedes an add whose element element contains, which is too early.
+ * - A read precedes an add whose element it contains, which is too early.
  * - An add precedes a read that lacks its element, so the read is stale.
- * - An add precedes an add that is read without element, which is a causal reverse.
+ * - An add precedes another add whose element is read without the first one's,
+ *   which is a causal reverse.
  *
  * @module
  */
@@ -28,7 +29,7 @@ import { drawn, eventName } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type Op } from "../history.ts";
 
-/** A read that contains an element but lacks one that was added before element. */
+/** A read that contains an element but lacks another that was added earlier. */
 export interface Reversal {
   readonly read: SetRead;
   /** The element in the read whose add began last. */
@@ -45,9 +46,9 @@ const MAX_MISSING = 32;
 
 /**
  * Finds reads that contain an element but lack one that was acknowledged before
- * its add began, as in Jepsen's `causal-reverse`
+ * its add began, as in Jepsen's `causal-reverse`.
  *
- * Time: m + n log n.
+ * Runs in O(m + n log n) time for n operations that return m elements.
  */
 export function findReversals({ added, reads }: SetElements): Reversal[] {
   const ended = [...added.values()].flatMap((element) =>
@@ -127,7 +128,8 @@ export function addReversals(
 
 /**
  * Reports pairs of reads in which each has an element that the other lacks. There
- * is such a pair unless the reads are totally ordered. Time: m + n log n.
+ * is such a pair unless the reads are totally ordered. Runs in O(m + n log n)
+ * time.
  */
 export function addForks(
   { reads }: SetElements,

@@ -1,4 +1,7 @@
-/** Checkers of simple workloads, on histories whose verdict is known. */
+/**
+ * Property tests of the simple checkers, on generated histories with known
+ * verdicts.
+ */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { checkCounter } from "../../checkers/counters/counter.ts";
@@ -6,7 +9,7 @@ import { checkSetFull } from "../../checkers/sets/set_full.ts";
 import { checkUniqueIds } from "../../checkers/workloads/unique_ids.ts";
 import { type History, type Op, type OpType } from "../../checkers/history.ts";
 
-/** Operations of one client, one after the other. */
+/** Builds a history of operations that do not overlap. */
 function sequential(
   ops: readonly {
     readonly f: string;
@@ -21,7 +24,7 @@ function sequential(
       index: 2 * i,
       time: 2e6 * i,
       type: "invoke",
-      process: i, // an operation of unknown fate ends its process
+      process: i, // An indeterminate operation ends its process.
       f,
       value: asked,
       final,
@@ -38,11 +41,14 @@ function sequential(
   ]);
 }
 
-const ending = fc.constantFrom<OpType>("ok", "info", "fail");
+const outcome = fc.constantFrom<OpType>("ok", "info", "fail");
 
-/** A set that is right: adds of unknown fate happen or not. */
+/**
+ * Operations on a correct set, in which indeterminate adds may or may not take
+ * effect.
+ */
 const sets = fc.array(
-  fc.record({ isRead: fc.boolean(), type: ending, happens: fc.boolean() }),
+  fc.record({ isRead: fc.boolean(), type: outcome, happens: fc.boolean() }),
   { maxLength: 30 },
 ).map((steps) => {
   const elements: number[] = [];
@@ -62,7 +68,7 @@ const sets = fc.array(
 const check = (ops: Parameters<typeof sequential>[0]) =>
   checkSetFull(sequential(ops), { add: "add" });
 
-Deno.test("set: a right history is never invalid, nor ever stale", () => {
+Deno.test("set: a correct history has no lost or stale elements", () => {
   fc.assert(fc.property(sets, ({ ops, elements }) => {
     const { valid, details: { lostCount, staleCount, stableCount } = {} } =
       check(ops);
@@ -73,14 +79,14 @@ Deno.test("set: a right history is never invalid, nor ever stale", () => {
   }));
 });
 
-Deno.test("set: exactly what the last read forgets is lost", () => {
+Deno.test("set: an element that the final read omits is reported as lost", () => {
   fc.assert(fc.property(sets, fc.nat(), ({ ops, acknowledged }, n) => {
     fc.pre(acknowledged.length > 0);
     const gone = acknowledged[n % acknowledged.length];
     const { valid, details: { lost } = {} } = check(
       ops.map((op) =>
         op.final && Array.isArray(op.value)
-          ? { ...op, value: op.value.filter((it) => it !== gone) }
+          ? { ...op, value: op.value.filter((element) => element !== gone) }
           : op
       ),
     );
@@ -89,7 +95,7 @@ Deno.test("set: exactly what the last read forgets is lost", () => {
   }));
 });
 
-Deno.test("set: exactly what a read repeats is duplicated", () => {
+Deno.test("set: an element that a read repeats is reported as duplicated", () => {
   fc.assert(fc.property(sets, fc.nat(), ({ ops, elements }, n) => {
     fc.pre(elements.length > 0);
     const twice = elements[n % elements.length];
@@ -105,16 +111,16 @@ Deno.test("set: exactly what a read repeats is duplicated", () => {
   }));
 });
 
-Deno.test("counter: a final read is right if some subset of the adds makes it", () => {
+Deno.test("counter: a final read is valid if it is a possible sum of the adds", () => {
   const adds = fc.array(
-    fc.record({ delta: fc.integer({ min: -5, max: 5 }), type: ending }),
+    fc.record({ delta: fc.integer({ min: -5, max: 5 }), type: outcome }),
     { maxLength: 9 },
   );
   fc.assert(
     fc.property(adds, fc.integer({ min: -20, max: 20 }), (adds, sum) => {
       const sums = adds.reduce((sums, { delta, type }) => {
         if (type === "fail") return sums;
-        const more = [...sums].map((it) => it + delta);
+        const more = [...sums].map((sum) => sum + delta);
         return new Set(type === "ok" ? more : [...sums, ...more]);
       }, new Set([0]));
       const { valid, details: { errors } = {} } = checkCounter(sequential([
@@ -124,7 +130,7 @@ Deno.test("counter: a final read is right if some subset of the adds makes it", 
           type,
           value: delta,
         })),
-        { f: "read", type: "ok", value: 0 }, // not final: may be old
+        { f: "read", type: "ok", value: 0 }, // Not final, so it may be stale.
         { f: "read", type: "ok", value: sum, final: true },
       ]));
       assert.equal(valid, sums.has(sum));
@@ -134,7 +140,7 @@ Deno.test("counter: a final read is right if some subset of the adds makes it", 
   );
 });
 
-Deno.test("unique-ids: as many ids are found as were given out twice", () => {
+Deno.test("unique-ids: every ID that was generated twice is counted", () => {
   const ids = fc.array(
     fc.oneof(fc.nat(9), fc.constantFrom("1", "a", [1], [1, 2], null)),
     { maxLength: 12 },
@@ -146,7 +152,7 @@ Deno.test("unique-ids: as many ids are found as were given out twice", () => {
       ),
     );
     const texts = ids.map((id) => JSON.stringify(id));
-    const twice = new Set(texts.filter((it, i) => texts.indexOf(it) < i));
+    const twice = new Set(texts.filter((text, i) => texts.indexOf(text) < i));
     assert.equal(duplicatedCount, twice.size);
     assert.equal(valid, ids.length === 0 ? "unknown" : twice.size === 0);
   }));

@@ -100,11 +100,18 @@ Deno.test("results: an invalid result without anomalies has the type wrong", () 
 });
 
 Deno.test("as Maelstrom: anomalies that it ignores leave its verdict valid", () => {
-  const right = { valid: true, explanation: [] } as const;
-  assert.equal(withIgnored(right, anomaly("phantom"), "phantoms"), right);
-  const ours = withIgnored(right, anomaly("phantom", "a phantom"), "phantoms");
+  const validResult = { valid: true, explanation: [] } as const;
+  assert.equal(
+    withIgnored(validResult, anomaly("phantom"), "phantoms"),
+    validResult,
+  );
+  const ours = withIgnored(
+    validResult,
+    anomaly("phantom", "a phantom"),
+    "phantoms",
+  );
   assert.equal(ours.valid, false);
-  assert.deepEqual(asMaelstrom([right, ours]), {
+  assert.deepEqual(asMaelstrom([validResult, ours]), {
     valid: true,
     ignores: ["phantoms"],
   });
@@ -179,7 +186,7 @@ function stutter(node: Node): void {
   });
 }
 
-Deno.test("--as-maelstrom: the results have both verdicts, and ours decides", async () => {
+Deno.test("--as-maelstrom: the results have both verdicts, and the stricter one applies", async () => {
   const run = (...flags: string[]) =>
     simulate(
       parseTestOptions([

@@ -1,5 +1,5 @@
 /**
- * Gives roles to the fields of a record, by their names and shapes.
+ * Assigns roles to the fields of a record, based on their names and shapes.
  *
  * @module
  */
@@ -73,7 +73,11 @@ export class Decoder {
     this.#assumptions = assumptions;
   }
 
-  /** @throws {MappingError} if two fields have the same role and disagree */
+  /**
+   * * Assigns roles to the fields of a record.
+   * *
+   * * @throws {MappingError} if two fields have the same role and disagree
+   */
   decode(record: Fields, line: number): Parts {
     if (!this.#mapping.hasFields && this.#isStandard(record)) {
       return record as Parts;

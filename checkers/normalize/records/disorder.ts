@@ -1,5 +1,5 @@
 /**
- * Detection of files whose events are not in the order of time, such as the
+ * Detects files whose events are not in chronological order, such as the
  * concatenated logs of several clients.
  *
  * @module
@@ -12,8 +12,9 @@ import {
 } from "./recording.ts";
 
 /**
- * The largest step back that threads racing for one log can cause, both in ns
- * and, because the unit of times may be unknown, as a share of the history.
+ * The largest backward step in time that threads racing to write one log can
+ * cause. It is limited both in ns and, because the unit may be unknown, as a
+ * fraction of the history's duration.
  */
 const MAX_JITTER = 1e7;
 const MAX_JITTER_SHARE = 0.001;
@@ -26,7 +27,10 @@ export interface Disorder {
   readonly steppedBack: number;
   /** The position of the event that makes this step. */
   readonly at: number;
-  /** The positions in order of time, or undefined if the file's order counts. */
+  /**
+   * The positions in chronological order, or undefined if the file's order
+   * applies.
+   */
   readonly order?: readonly number[];
 }
 

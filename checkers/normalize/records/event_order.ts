@@ -1,5 +1,5 @@
 /**
- * The order and times of a history that is recorded as events.
+ * Determines the order and times of a history that is recorded as events.
  *
  * @module
  */
@@ -18,7 +18,7 @@ import {
 } from "./recording.ts";
 import { Times } from "./times.ts";
 
-/** A step back in time that one recorder's clock would not make, in ns. */
+/** The largest backward step that is plausible for a single clock, in ns. */
 const MAX_STEP_BACK = 1e9;
 
 /** The indices of a file's events. */
@@ -31,10 +31,10 @@ interface Indices {
 }
 
 /**
- * Puts events in order. The order of the file counts unless it consists of
- * several logs, which are merged by time.
+ * Puts events in order. The order of the file applies unless the file consists
+ * of several logs, which are merged by time.
  *
- * @param areLinesOrdered whether the file's order counts regardless of times
+ * @param areLinesOrdered whether the file's order applies regardless of times
  * @throws {HistoryError} if the order cannot be determined
  */
 export function orderEvents(

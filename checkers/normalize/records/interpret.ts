@@ -38,7 +38,9 @@ export interface Recording {
   readonly operations: readonly Readonly<RecordedOperation>[];
   readonly timeline: Timeline;
   readonly hasProcesses: boolean;
-  /** Whether an operation that completes before another's invocation was first. */
+  /**
+   * Whether the order of events from different processes reflects real time.
+   */
   readonly hasRealTime: boolean;
   /** The roles of the file's fields. */
   readonly fields: ReadonlyMap<string, ReadonlySet<string>>;
@@ -46,6 +48,8 @@ export interface Recording {
 }
 
 /**
+ * Decodes, pairs and orders the records of a file.
+ *
  * @throws {HistoryError} if the records are not a well-formed history
  * @throws {TypeError} if an entry of the map is malformed
  */

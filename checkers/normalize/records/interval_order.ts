@@ -1,6 +1,6 @@
 /**
- * The order and times of a history whose records are whole operations with a
- * start and an end, as in Porcupine.
+ * Determines the order and times of a history whose records are whole
+ * operations with a start and an end, as in Porcupine.
  *
  * @module
  */
@@ -183,10 +183,10 @@ function orderSimultaneous(
       .values(),
   ];
   const isInvocation = (event: EventId) => !isCompletion(event);
-  const first = byProcess.flatMap((own) =>
-    isInvocation(own[0]) ? own.splice(0, 1) : []
+  const first = byProcess.flatMap((events) =>
+    isInvocation(events[0]) ? events.splice(0, 1) : []
   );
-  const continuing = byProcess.filter((own) => own.some(isInvocation));
+  const continuing = byProcess.filter((events) => events.some(isInvocation));
   if (continuing.length > 1) {
     log.apply(
       "order",
@@ -195,8 +195,8 @@ function orderSimultaneous(
         "Record finer times to avoid a false alarm.",
     );
   }
-  const middle = continuing.flatMap((own) =>
-    own.splice(0, own.findLastIndex(isInvocation) + 1)
+  const middle = continuing.flatMap((events) =>
+    events.splice(0, events.findLastIndex(isInvocation) + 1)
   );
   return [...first, ...middle, ...byProcess.flat()];
 }

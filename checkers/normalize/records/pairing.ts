@@ -43,7 +43,10 @@ export class Pairing {
   readonly #open = new Map<number, number>();
   /** The processes that have completed an operation with `info`. */
   readonly #crashed = new Set<number>();
-  /** The refusal of the first completion, in case an invocation follows it. */
+  /**
+   * The error for a first completion without an invocation. It is thrown only
+   * if an invocation follows.
+   */
   #orphan: HistoryError | undefined;
   readonly #mapping: Mapping;
   readonly #log: Assumptions;
@@ -63,7 +66,10 @@ export class Pairing {
     return this.#style ?? "events";
   }
 
-  /** @throws {HistoryError} if the record cannot follow the earlier ones */
+  /**
+   * Adds a record, and throws a `HistoryError` if it cannot follow the earlier
+   * ones.
+   */
   add(parts: Parts, line: number): void {
     if (parts.process === NEMESIS) {
       const position = this.#begin(NEMESIS, parts, line, parts);
@@ -83,7 +89,9 @@ export class Pairing {
     }
   }
 
-  /** Finishes the numbering of processes and logs what the file leaves open. */
+  /**
+   * Finishes the numbering of processes, and adds notes about missing events.
+   */
   end(): void {
     const { size } = this.#open;
     if (size > 0) {

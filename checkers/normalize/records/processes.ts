@@ -1,5 +1,5 @@
 /**
- * The numbering of processes, which a file may identify by name.
+ * Assigns numbers to processes, which a file may identify by name.
  *
  * @module
  */

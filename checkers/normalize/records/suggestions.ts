@@ -1,6 +1,6 @@
 /**
- * Refusals for records that lack a required field, with the entries of `--map`
- * that would most likely supply it.
+ * Builds the errors for records that lack a required field. Each error suggests
+ * the entries of `--map` that would most likely supply the field.
  *
  * @module
  */
@@ -26,7 +26,7 @@ export function unusedFields(
   return Object.keys(unused).filter((name) => test(unused[name]));
 }
 
-/** Returns a refusal that offers the first candidate field for a role. */
+/** Returns an error that suggests the first candidate field for a role. */
 export function missingField(
   problem: string,
   line: number,
@@ -44,7 +44,7 @@ export function missingField(
   );
 }
 
-/** Returns the refusal of a record that is neither an event nor an operation. */
+/** Returns the error for a record that is neither an event nor an operation. */
 export function unclassifiable(parts: Parts, line: number): HistoryError {
   const types = unusedFields(
     parts,
@@ -66,7 +66,10 @@ export function unclassifiable(parts: Parts, line: number): HistoryError {
     ]);
 }
 
-/** Returns a refusal if the record seems to have the times of an operation. */
+/**
+ * Returns an error if the record seems to have a start and an end under unknown
+ * names.
+ */
 export function missingInterval(
   parts: Parts,
   line: number,
@@ -97,7 +100,7 @@ export function missingInterval(
   );
 }
 
-/** Returns the refusal of a word that is not in the closed list. */
+/** Returns the error for an unrecognized type or outcome word. */
 export function unknownWord(
   field: string,
   value: unknown,

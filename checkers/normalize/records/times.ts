@@ -39,7 +39,7 @@ const SPARSE = 10;
 
 export class Times {
   /** The times in the file's unit, relative to `#begin` if that is set. */
-  readonly #all: number[] = [];
+  readonly #times: number[] = [];
   #count = 0;
   #kind: "number" | "date" | undefined;
   /** The first time, if it is too large for a number. */
@@ -63,10 +63,13 @@ export class Times {
     return this.#count;
   }
 
-  /** @throws {HistoryError} if it is not a time of the same kind as the others */
+  /**
+   * Adds a time, and throws a `HistoryError` unless it is of the same kind as
+   * the others.
+   */
   add(time: unknown, field: string, line: number): void {
     if (time === undefined || time === null) {
-      this.#all.push(NaN);
+      this.#times.push(NaN);
       return;
     }
     this.#fields.add(field);
@@ -95,7 +98,7 @@ export class Times {
     if (typeof found === "bigint" && this.#count === 0) this.#begin = found;
     this.#count++;
     const begin = this.#begin ?? 0n;
-    this.#all.push(
+    this.#times.push(
       typeof found === "bigint" ? Number(found - begin) : found - Number(begin),
     );
   }
@@ -119,7 +122,7 @@ export class Times {
           "a change of daylight saving time.",
       );
     }
-    const all = this.#all;
+    const all = this.#times;
     const unit = this.#kind === "number" ? this.#unit() : NANOSECONDS;
     this.#chosenUnit = unit;
     this.#isUnitKnown ||= this.#kind === "date";
@@ -171,7 +174,7 @@ export class Times {
   #likelyUnit(): Unit {
     let least = Infinity;
     let most = -Infinity;
-    for (const time of this.#all) {
+    for (const time of this.#times) {
       if (time < least) least = time;
       if (time > most) most = time;
     }

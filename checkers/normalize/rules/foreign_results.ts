@@ -1,6 +1,7 @@
 /**
- * The refusal of a history whose reads all return another type than was written.
- * Such results are wrapped in a way that no rule knows, as in `"Ok(Some(1))"`.
+ * Rejects a history whose reads all return a different type than was written.
+ * Such results are wrapped in a way that no rule recognizes, as in
+ * `"Ok(Some(1))"`.
  *
  * @module
  */
@@ -9,10 +10,12 @@ import { isInteger } from "../../util/integers.ts";
 import { type Operation, refusal } from "../operation.ts";
 import { isNothing, isScalar } from "../values.ts";
 
-/** The number of foreign results that cannot be one corrupt read. */
+/** The number of such results that rules out a single corrupt read. */
 const MIN_RESULTS = 2;
 
-/** @throws {HistoryError} if only integers are written, and none is read */
+/**
+ * Throws a `HistoryError` if only integers are written but no read returns one.
+ */
 export function refuseForeignResults(operations: readonly Operation[]): void {
   const reads: Operation[] = [];
   let hasWrites = false;

@@ -1,5 +1,6 @@
 /**
- * The rule that gives each operation the name and schema of the model.
+ * The rule that maps each operation's function to the model's name and schema
+ * for it.
  *
  * @module
  */
@@ -13,7 +14,7 @@ import { isNothing } from "../values.ts";
 /** Aliases that act on opposite ends of a list, so they are not synonyms. */
 const OPPOSITES = [["lpush", "rpush"], ["lpop", "rpop"]];
 
-/** The number of unknown functions that a refusal lists. */
+/** The maximum number of unknown functions that an error lists. */
 const MAX_LISTED = 8;
 
 export const functionNames: Rule = {

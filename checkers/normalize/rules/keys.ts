@@ -56,7 +56,10 @@ function canHaveKey({ schema: { kind } }: Operation): boolean {
   return kind === "query" || kind === "update" || kind === "deletion";
 }
 
-/** Leaves a key that the model has no use for to the rule `unused-fields`. */
+/**
+ * Marks a key as unused if the model has no keys, so that the rule
+ * `unused-fields` handles it.
+ */
 function disownKey(operation: Operation): void {
   const { key, recorded: { request } } = operation;
   if (key === undefined) return;
@@ -193,7 +196,7 @@ function removeKeyFromResult(operation: Operation): void {
   }
 }
 
-/** Refuses the argument of a query that has no key to make of it. */
+/** Rejects a query whose argument cannot be interpreted as a key. */
 function refuseUnusedArgument(operation: Operation, { style }: Context): void {
   const { schema, argument, recorded: { request } } = operation;
   if (schema.kind === "update" || isZeroValue(argument)) return;

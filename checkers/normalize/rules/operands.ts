@@ -199,7 +199,7 @@ function readNamedArguments(
   }
 }
 
-/** Returns the refusal of a write whose new value may be an unset field. */
+/** Returns the error for a write whose new value may be an unset field. */
 function refuseUnsetArgument(
   { f, recorded: { line } }: Operation,
   named: Parts,

@@ -32,7 +32,7 @@ import { isCompareAndSet } from "../schema.ts";
 import { isNothing, isRecord, isZeroValue } from "../values.ts";
 
 /**
- * What one signal says, beyond the meanings of words.
+ * The interpretation of one signal, which is a word's meaning or one of these:
  *
  * - `unsuccessful`: a flag such as `success: false`, without a reason.
  * - `not-found`: a flag `found: false`, which is also the default of a struct.
@@ -99,7 +99,8 @@ export const outcomes: Rule = {
 
 /**
  * Reads an event such as `{type: "fail", error: "empty"}`. Jepsen discards such
- * an operation, but its error says that it found nothing, which can be a lie.
+ * an operation, but its error claims that it found nothing, and that claim can
+ * be checked.
  */
 function readErrorOfFailure(
   operation: Operation,
@@ -143,7 +144,7 @@ function decide(
   const isStatedOk = readings.has("ok") ||
     operation.recorded.response?.type === "ok";
   const statedFailure = readings.get("fail");
-  // The standard word `fail` is a promise that the operation did not happen.
+  // The standard word `fail` guarantees that the operation did not happen.
   if (statedFailure?.role === "status" && statedFailure.value === "fail") {
     readings.delete("info");
     readings.delete("timeout-message");

@@ -52,7 +52,10 @@ class Unwrapper {
     this.#assume = assume;
   }
 
-  /** The written values, which a history in the standard form never needs. */
+  /**
+   * The written values, computed lazily because a history in the standard form
+   * never needs them.
+   */
   get written(): WrittenValues {
     return this.#written ??= new WrittenValues(this.#context.operations);
   }

@@ -1,7 +1,7 @@
 /**
  * The rule for fields without a role. A field that looks like a key, a value, a
- * time, a process, an outcome or a condition is refused if it could change the verdict. The
- * others are listed once.
+ * time, a process, an outcome or a condition causes an error if it could change
+ * the verdict. Other such fields are listed in one note.
  *
  * @module
  */

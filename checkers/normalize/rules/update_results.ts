@@ -1,6 +1,7 @@
 /**
- * The rule for the result of an update: an acknowledgement, a count, a refusal
- * or a fencing token. Each result is read on its own, by its shape.
+ * The rule that interprets the result of an update as an acknowledgment, a
+ * count, a refusal or a fencing token. Each result is interpreted
+ * independently, based on its shape.
  *
  * @module
  */

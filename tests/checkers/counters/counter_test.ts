@@ -9,7 +9,7 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-Deno.test("counter: a sum that no subset of the adds makes is found", () => {
+Deno.test("counter: a final read that is not a possible sum is invalid", () => {
   const read = (value: number) =>
     op(1, "read", null, value, "ok", { final: true });
   const adds = [

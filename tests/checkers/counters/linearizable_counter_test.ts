@@ -16,7 +16,7 @@ const wording = await loadWording(import.meta.url);
 const check = (...events: readonly Event[]) =>
   checkLinearizableCounter(history(...events));
 
-Deno.test("counter: the verdicts of Jepsen's own tests", () => {
+Deno.test("counter: verdicts match those in Jepsen's tests", () => {
   const begin = (process: number, f: string, value?: number): Event => ({
     process,
     type: "invoke",
@@ -77,7 +77,7 @@ Deno.test("counter: the verdicts of Jepsen's own tests", () => {
   assert.deepEqual(rolling.details?.errors, [[1, 5, 3]]);
 });
 
-Deno.test("counter: a read that misses an add that had ended is found, in the middle of a run", (t) => {
+Deno.test("counter: a read that misses a completed add is invalid, even if it is not final", (t) => {
   const stale = check(
     ...op(0, "add", 2),
     ...op(1, "read", null, 0),
@@ -98,7 +98,7 @@ Deno.test("counter: a negative add may lower a read", (t) => {
   }
 });
 
-Deno.test("counter: reads that go back are found, though each is within bounds", () => {
+Deno.test("counter: decreasing reads are invalid even if each is within bounds", () => {
   const back = check(
     { process: 0, type: "invoke", f: "add", value: 7 },
     { process: 3, type: "invoke", f: "add", value: 9 },
@@ -109,8 +109,9 @@ Deno.test("counter: reads that go back are found, though each is within bounds",
   assert.equal(back.asMaelstrom?.valid, true);
 });
 
-Deno.test("counter: an add that fits between no two reads is found", (t) => {
-  // Both adds may be in the first read; but one is in neither.
+Deno.test("counter: an add that cannot be ordered among the reads is reported", (t) => {
+  // The first read includes the first add, so the second read must include
+  // both.
   const crowded = check(
     { process: 0, type: "invoke", f: "add", value: 1 },
     ...op(1, "read", null, 1),
@@ -122,7 +123,7 @@ Deno.test("counter: an add that fits between no two reads is found", (t) => {
   wording.assert(t, `${crowded.explanation}`);
 });
 
-Deno.test("counter: unknown if nothing was read", (t) => {
+Deno.test("counter: the result is unknown if nothing was read", (t) => {
   const result = check(...op(0, "add", 1), ...op(1, "read", null, null));
   assert.equal(result.valid, "unknown");
   wording.assert(t, `${result.explanation}`);
@@ -137,7 +138,7 @@ Deno.test("counter: sums above 2^53 are exact", () => {
   assert.equal(check(...adds, ...op(0, "read", null, sum + 1n)).valid, false);
 });
 
-/** Adds of some sizes, and reads of small values. */
+/** Generates concurrent histories of adds and reads with the given values. */
 const histories = (deltas: readonly number[], reads: readonly number[]) =>
   concurrent(
     fc.oneof(
@@ -151,7 +152,7 @@ const histories = (deltas: readonly number[], reads: readonly number[]) =>
     { maxLength: 7 },
   );
 
-/** Tries all orders. */
+/** Checks linearizability by trying every order. */
 const isCounter = (history: History) =>
   isLinearizable(history, 0, (state, { f, value, result }) => {
     if (f === "add") return state + Number(value);
@@ -161,7 +162,9 @@ const isCounter = (history: History) =>
 const hasRead = (history: History) =>
   history.some(({ f, type }) => f === "read" && type === "ok");
 
-/** Has each read show something between what it must and what it may. */
+/**
+ * Replaces each read's result with a value between its lower and upper bounds.
+ */
 const inBounds = (history: History, choices: readonly number[]): History =>
   history.map((op, i) => {
     if (op.f !== "read" || op.type !== "ok") return op;
@@ -169,12 +172,14 @@ const inBounds = (history: History, choices: readonly number[]): History =>
       process === op.process && type === "invoke"
     );
     const failed = new Set(
-      history.filter(({ type }) => type === "fail").map((it) => it.process),
+      history.filter(({ type }) => type === "fail").map((event) =>
+        event.process
+      ),
     );
     const count = (type: string, end: number) =>
-      history.filter((it, at) =>
-        it.f === "add" && it.type === type && at < end &&
-        !failed.has(it.process)
+      history.filter((event, at) =>
+        event.f === "add" && event.type === type && at < end &&
+        !failed.has(event.process)
       ).length;
     const [least, most] = [count("ok", begin), count("invoke", i)];
     const chosen = choices[Number(op.process)] % (most - least + 1);
@@ -182,13 +187,13 @@ const inBounds = (history: History, choices: readonly number[]): History =>
   });
 
 Deno.test("counter: reads within bounds are invalid exactly if no order exists", () => {
-  const some = fc.tuple(
+  const generated = fc.tuple(
     histories([1], [0]),
     fc.array(fc.nat(9), { minLength: 7, maxLength: 7 }),
   ).map(([history, choices]) => inBounds(history, choices));
   const verdicts = new Map<unknown, number>();
   fc.assert(
-    fc.property(some, (history) => {
+    fc.property(generated, (history) => {
       fc.pre(hasRead(history));
       const { valid, details: { errors } = {} } = checkLinearizableCounter(
         history,
@@ -204,9 +209,9 @@ Deno.test("counter: reads within bounds are invalid exactly if no order exists",
 
 for (const unit of [1, -2]) {
   Deno.test(`counter: with adds of ${unit}, a history is invalid exactly if no order exists`, () => {
-    const some = histories([unit], [0, unit, 2 * unit, 3 * unit]);
+    const generated = histories([unit], [0, unit, 2 * unit, 3 * unit]);
     fc.assert(
-      fc.property(some, (history) => {
+      fc.property(generated, (history) => {
         fc.pre(hasRead(history));
         const { valid } = checkLinearizableCounter(history);
         assert.equal(valid, isCounter(history));
@@ -217,9 +222,9 @@ for (const unit of [1, -2]) {
 }
 
 Deno.test("counter: with different deltas, no linearizable history is invalid", () => {
-  const some = histories([1, 2, -1, 3], [-1, 0, 1, 2, 3]);
+  const generated = histories([1, 2, -1, 3], [-1, 0, 1, 2, 3]);
   fc.assert(
-    fc.property(some, (history) => {
+    fc.property(generated, (history) => {
       fc.pre(hasRead(history) && isCounter(history));
       assert.equal(checkLinearizableCounter(history).valid, true);
     }),

@@ -1,4 +1,7 @@
-/** Counters that only grow, against the definition and in all their forms. */
+/**
+ * Tests the checker of monotonic counters against a brute-force search, and
+ * with each form of value.
+ */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { checkMonotonic } from "../../../checkers/counters/monotonic.ts";
@@ -14,15 +17,18 @@ interface Read {
   readonly counts: Counts;
 }
 
-/** Whether some order keeps real time, in which nothing gets smaller. */
-function fits(reads: readonly Read[], least: Counts = {}): boolean {
+/**
+ * Checks whether the reads have an order that respects real time and in which
+ * no counter decreases.
+ */
+function hasValidOrder(reads: readonly Read[], least: Counts = {}): boolean {
   return reads.length === 0 || reads.some((read, i) => {
     const rest = reads.toSpliced(i, 1);
     return rest.every(({ end }) => end > read.begin) &&
-      Object.entries(read.counts).every(([key, it]) =>
-        it >= (least[key] ?? 0)
+      Object.entries(read.counts).every(([key, count]) =>
+        count >= (least[key] ?? 0)
       ) &&
-      fits(rest, { ...least, ...read.counts });
+      hasValidOrder(rest, { ...least, ...read.counts });
   });
 }
 
@@ -35,9 +41,9 @@ Deno.test("monotonic: a history is invalid exactly if no order exists", () => {
   });
   const seen = new Set<unknown>();
   fc.assert(
-    fc.property(fc.array(read, { maxLength: 6 }), (all) => {
-      // No two events are at the same moment.
-      const reads = all.map(({ begin, length, counts }, i) => ({
+    fc.property(fc.array(read, { maxLength: 6 }), (generated) => {
+      // The offsets give every event a distinct time.
+      const reads = generated.map(({ begin, length, counts }, i) => ({
         begin: begin + i / 100,
         end: begin + length + i / 100 + 0.5,
         counts: { ...counts, always: 1 },
@@ -48,7 +54,10 @@ Deno.test("monotonic: a history is invalid exactly if no order exists", () => {
       ]).sort((a, b) => a.time - b.time);
       const { valid } = checkMonotonic(history(...events));
       seen.add(valid);
-      assert.equal(valid, reads.length === 0 ? "unknown" : fits(reads));
+      assert.equal(
+        valid,
+        reads.length === 0 ? "unknown" : hasValidOrder(reads),
+      );
     }),
     { seed: 7, numRuns: 2000 },
   );
@@ -57,7 +66,8 @@ Deno.test("monotonic: a history is invalid exactly if no order exists", () => {
 
 const forms: Readonly<Record<string, readonly Event[]>> = {
   "a single counter": [op(0, "read", null, 5), op(1, "read", null, 4)].flat(),
-  "what an inc made": [op(0, "inc", null, 5), op(1, "read", null, 4)].flat(),
+  "the result of an inc": [op(0, "inc", null, 5), op(1, "read", null, 4)]
+    .flat(),
   "pairs with a key": [
     ...op(0, "read", ["x", null], ["x", 5]),
     ...op(1, "read", ["x", null], ["x", 4]),
@@ -71,19 +81,19 @@ const forms: Readonly<Record<string, readonly Event[]>> = {
     ...op(0, "read", null, { x: 2n ** 60n + 1n }),
     ...op(1, "read", null, { x: 2n ** 60n }),
   ],
-  "a counter that is gone": [
+  "a counter that disappears": [
     ...op(0, "read", null, { x: 5 }),
     ...op(1, "read", null, { x: null }),
   ],
 };
 for (const [name, events] of Object.entries(forms)) {
-  Deno.test(`monotonic: ${name} must not get smaller`, () => {
+  Deno.test(`monotonic: a decrease is detected in ${name}`, () => {
     assert.equal(checkMonotonic(history(...events)).valid, false);
-    // If all of them overlap, they may come in another order.
-    const of = (type: string) =>
-      events.filter((it) => it.type === type)
-        .map((it, process) => ({ ...it, process }));
-    const overlapping = [...of("invoke"), ...of("ok")];
+    // If the operations overlap, they can be linearized in another order.
+    const eventsOfType = (type: string) =>
+      events.filter((event) => event.type === type)
+        .map((event, process) => ({ ...event, process }));
+    const overlapping = [...eventsOfType("invoke"), ...eventsOfType("ok")];
     assert.equal(checkMonotonic(history(...overlapping)).valid, true);
   });
 }

@@ -1,4 +1,7 @@
-/** The causes that the simple checkers name, and similar histories without one. */
+/**
+ * Tests the causes that the simple checkers report, and that similar histories
+ * get no cause.
+ */
 import assert from "node:assert/strict";
 import { checkCounter } from "../../../checkers/counters/counter.ts";
 import { checkLinearizableCounter } from "../../../checkers/counters/linearizable_counter.ts";
@@ -25,7 +28,7 @@ type Case = readonly [
   cause?: string,
 ];
 
-/** A successful operation by the client of the node with this number. */
+/** Builds a successful operation by the client of the given node. */
 const on = (
   node: number,
   f: string,

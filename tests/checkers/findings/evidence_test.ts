@@ -17,7 +17,7 @@ const wording = await loadWording(import.meta.url);
 
 const models = (...consistencyModels: string[]) => ({ consistencyModels });
 
-/** The first evidence of a kind. */
+/** Returns a result's first piece of evidence of the given kind. */
 function first<K extends Evidence["kind"]>(
   { evidence = [] }: CheckResult,
   kind: K,
@@ -31,7 +31,7 @@ const is = <K extends Evidence["kind"]>(
   kind: K,
 ): value is Extract<Evidence, { kind: K }> => value.kind === kind;
 
-const wrong: Readonly<Record<string, CheckResult>> = {
+const invalidResults: Readonly<Record<string, CheckResult>> = {
   register: checkLinearizableRegisters(history(
     ...op(0, "write", [5, 1]),
     ...op(1, "write", [6, 1]),
@@ -63,8 +63,8 @@ const wrong: Readonly<Record<string, CheckResult>> = {
   )),
 };
 
-Deno.test("evidence: the longest order of a register's operations, and what fits nowhere", () => {
-  assert.deepEqual(first(wrong.register, "linearization"), {
+Deno.test("evidence: a register has its longest linearization and the stuck operations", () => {
+  assert.deepEqual(first(invalidResults.register, "linearization"), {
     kind: "linearization",
     key: 5,
     order: [0, 4],
@@ -73,17 +73,20 @@ Deno.test("evidence: the longest order of a register's operations, and what fits
   });
 });
 
-Deno.test("evidence: the read that found nothing fits nowhere after what was written", () => {
-  assert.deepEqual(first(wrong["forgotten register"], "linearization"), {
-    kind: "linearization",
-    key: 5,
-    order: [0],
-    omitted: 0,
-    stuck: [2],
-  });
+Deno.test("evidence: a read of nil cannot be linearized after a completed write", () => {
+  assert.deepEqual(
+    first(invalidResults["forgotten register"], "linearization"),
+    {
+      kind: "linearization",
+      key: 5,
+      order: [0],
+      omitted: 0,
+      stuck: [2],
+    },
+  );
 });
 
-Deno.test("evidence: a long order by its end, and after ten keys less of value", () => {
+Deno.test("evidence: only the end of a long linearization is kept, and less of it after ten keys", () => {
   const result = checkLinearizableRegisters(history(
     ...Array.from({ length: 12 }, (_, key) => [
       ...Array.from({ length: 1100 }, () => op(0, "write", [key, 1])).flat(),
@@ -98,8 +101,8 @@ Deno.test("evidence: a long order by its end, and after ten keys less of value",
   assert.deepEqual([order.length, omitted, order[999]], [1000, 100, 2198]);
 });
 
-Deno.test("evidence: a cycle by its steps, with keys and values", (t) => {
-  const { anomaly, steps } = first(wrong.cycle, "cycle");
+Deno.test("evidence: the steps of a cycle have keys and values", (t) => {
+  const { anomaly, steps } = first(invalidResults.cycle, "cycle");
   assert.equal(anomaly, "G2-item");
   assert.deepEqual(
     steps.map(({ kind, value, next }) => [kind, value, next]),
@@ -109,7 +112,7 @@ Deno.test("evidence: a cycle by its steps, with keys and values", (t) => {
   wording.assert(t, steps.map(({ why }) => why).join("\n"));
 });
 
-Deno.test("evidence: no more than five cycles of a type", () => {
+Deno.test("evidence: at most five cycles of each type are kept", () => {
   const cycle = (key: number) =>
     `append ${key} 1, r ${key + 1} _\nappend ${key + 1} 1, r ${key} _`;
   const cycles = Array.from({ length: 9 }, (_, i) => cycle(10 * i + 10));
@@ -121,32 +124,40 @@ Deno.test("evidence: no more than five cycles of a type", () => {
   assert.equal(evidence?.length, 5);
 });
 
-Deno.test("evidence: who read and who wrote what an aborted transaction left, and which value", () => {
+Deno.test("evidence: an aborted read has its reader, writer and value", () => {
   const { anomaly, operations, key, values, why } = first(
-    wrong["aborted read"],
+    invalidResults["aborted read"],
     "operations",
   );
   assert.deepEqual([anomaly, key, values], ["G1a", "x", [1]]);
   assert.equal(operations.length, 2);
-  assert.equal(why, wrong["aborted read"].anomalies?.[0].explanation?.[0]);
+  assert.equal(
+    why,
+    invalidResults["aborted read"].anomalies?.[0].explanation?.[0],
+  );
 });
 
-Deno.test("evidence: what a fractured read missed", () => {
-  const { anomaly, key, values } = first(wrong["fractured read"], "operations");
+Deno.test("evidence: a fractured read has the value that it missed", () => {
+  const { anomaly, key, values } = first(
+    invalidResults["fractured read"],
+    "operations",
+  );
   assert.deepEqual([anomaly, key, values], ["fractured-read", "y", [1]]);
 });
 
-Deno.test("evidence: the message that is lost, and those that a poll passed over", () => {
-  const all = wrong.kafka.evidence?.filter((value) => is(value, "operations"));
-  assert.deepEqual(all?.map(({ anomaly, values }) => [anomaly, values]), [
+Deno.test("evidence: a Kafka log has the lost and skipped messages", () => {
+  const evidence = invalidResults.kafka.evidence?.filter((value) =>
+    is(value, "operations")
+  );
+  assert.deepEqual(evidence?.map(({ anomaly, values }) => [anomaly, values]), [
     ["lost-write", [1]],
     ["int-poll-skip", [1]],
     ["unseen", [1]],
   ]);
 });
 
-for (const [name, result] of Object.entries(wrong)) {
-  Deno.test(`evidence: neither Maelstrom's results nor the verdict know of value: ${name}`, () => {
+for (const [name, result] of Object.entries(invalidResults)) {
+  Deno.test(`evidence: it does not appear in results.edn and is kept when results are combined: ${name}`, () => {
     const { evidence, ...without } = result;
     assert.ok(evidence);
     assert.equal(result.valid, false);

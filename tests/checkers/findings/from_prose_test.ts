@@ -1,4 +1,7 @@
-/** Findings of results that have only prose, and the completion of drafts. */
+/**
+ * Tests how findings are derived from results that have only prose, and how
+ * drafts are completed.
+ */
 import assert from "node:assert/strict";
 import {
   completeFindings,

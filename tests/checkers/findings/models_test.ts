@@ -1,4 +1,6 @@
-/** The first finding that each kind of model reports for a small history. */
+/**
+ * Tests the first finding that each kind of model reports for a small history.
+ */
 import assert from "node:assert/strict";
 import { type Finding } from "../../../checkers/findings/finding.ts";
 import { type History } from "../../../checkers/history.ts";
@@ -30,8 +32,9 @@ interface Case {
 
 const TIMEOUT = "timeout-recorded-as-failure";
 
-const of = (...operations: readonly (Event | readonly Event[])[]): History =>
-  history(...operations.flat());
+const historyOf = (
+  ...operations: readonly (Event | readonly Event[])[]
+): History => history(...operations.flat());
 
 const begin = (process: number, f: string, value: unknown): Event => ({
   process,
@@ -77,7 +80,7 @@ function testCases(group: string, cases: readonly Case[]): void {
 }
 
 const readOfFailedWrite = (error: unknown): History =>
-  of(write(0, 1), op(1, "write", 2, 2, "fail", { error }), read(2, 2));
+  historyOf(write(0, 1), op(1, "write", 2, 2, "fail", { error }), read(2, 2));
 
 const manyReads = Array.from(
   { length: 300 },
@@ -113,7 +116,7 @@ testCases("linearizable", [
   {
     title: "overlapping operations",
     model: "cas-register",
-    history: of(
+    history: historyOf(
       write(1, 4),
       begin(3, "cas", [4, 2]),
       write(1, 0),
@@ -125,20 +128,20 @@ testCases("linearizable", [
   {
     title: "a value that was never written",
     model: "register",
-    history: of(write(0, 1), read(1, 0)),
+    history: historyOf(write(0, 1), read(1, 0)),
     type: "nonlinearizable",
   },
   {
     title: "a replaced initial value",
     model: "register",
-    history: of(write(0, 1), read(1, 0)),
+    history: historyOf(write(0, 1), read(1, 0)),
     options: { initial: 0 },
     type: "stale",
   },
   {
     title: "a stale read next to a correct one",
     model: "register",
-    history: of(
+    history: historyOf(
       write(0, 1),
       write(0, 2),
       begin(1, "read", null),
@@ -151,7 +154,7 @@ testCases("linearizable", [
   {
     title: "an indeterminate write that was read",
     model: "register",
-    history: of(
+    history: historyOf(
       write(0, 1),
       op(0, "write", 2, 2, "info"),
       read(1, 2),
@@ -162,14 +165,14 @@ testCases("linearizable", [
   {
     title: "a stale read in a long history",
     model: "register",
-    history: of(...manyReads, write(1, 3), read(2, 4)),
+    history: historyOf(...manyReads, write(1, 3), read(2, 4)),
     type: "stale",
     maxSteps: 3,
   },
   {
     title: "a rejected compare-and-set is not blamed",
     model: "cas-register",
-    history: of(
+    history: historyOf(
       write(0, 1),
       op(1, "cas", [5, 1], [5, 1], "fail", { error: [22, "another value"] }),
       write(0, 2),
@@ -180,7 +183,7 @@ testCases("linearizable", [
   {
     title: "a write that was read before it completed",
     model: "register",
-    history: of(
+    history: historyOf(
       read(2, null),
       begin(0, "write", 1),
       read(2, 1),
@@ -193,14 +196,14 @@ testCases("linearizable", [
   {
     title: "two holders after many turns",
     model: "mutex",
-    history: of(...manyTurns, lock(1), lock(2)),
+    history: historyOf(...manyTurns, lock(1), lock(2)),
     type: "nonlinearizable",
     maxSteps: 2,
   },
   {
     title: "a queue out of order",
     model: "fifo-queue",
-    history: of(
+    history: historyOf(
       op(0, "enqueue", 1),
       op(0, "enqueue", 2),
       op(2, "dequeue", null, 2),
@@ -211,7 +214,7 @@ testCases("linearizable", [
   {
     title: "two increments that return the same sum",
     model: "counter",
-    history: of(
+    history: historyOf(
       op(0, "add", 1, 1, "ok", { sumAfter: 1 }),
       op(1, "add", 1, 1, "ok", { sumAfter: 1 }),
     ),
@@ -231,31 +234,34 @@ testCases("simple", [
   {
     title: "a long fork",
     model: "long-fork",
-    history: of(readBoth(2, 1, null), readBoth(3, null, 1)),
+    history: historyOf(readBoth(2, 1, null), readBoth(3, null, 1)),
     type: "long-fork",
   },
   {
     title: "a missing earlier part",
     model: "sequential",
-    history: of(op(1, "read", [1, null], [1, ["1_1", null]])),
+    history: historyOf(op(1, "read", [1, null], [1, ["1_1", null]])),
     type: "trailing-nil",
   },
   {
     title: "a counter that decreases",
     model: "monotonic",
-    history: of(read(0, { x: 3 }), read(1, { x: 2 })),
+    history: historyOf(read(0, { x: 3 }), read(1, { x: 2 })),
     type: "non-monotonic",
   },
   {
     title: "a missed own write",
     model: "causal",
-    history: of(write(0, ["k", 1]), op(0, "read", ["k", null], ["k", 0])),
+    history: historyOf(
+      write(0, ["k", 1]),
+      op(0, "read", ["k", null], ["k", 0]),
+    ),
     type: "wrong-read",
   },
   {
     title: "a causal reverse",
     model: "causal-reverse",
-    history: of(write(0, 1), write(0, 2), read(1, [2])),
+    history: historyOf(write(0, 1), write(0, 2), read(1, [2])),
     type: "causal-reverse",
   },
 ]);
@@ -364,7 +370,7 @@ testCases("transactions", [
   {
     title: "a skipped message",
     model: "kafka",
-    history: of(
+    history: historyOf(
       ...[7, 8, 9].map((value, offset) =>
         op(0, "send", [["send", "k", value]], [["send", "k", [offset, value]]])
       ),
@@ -380,7 +386,7 @@ testCases("transactions", [
 
 Deno.test("findings: a search that gives up is undecided", (t) => {
   const values = Array.from({ length: 12 }, (_, i) => i);
-  const events = of(
+  const events = historyOf(
     ...values.map((value) => begin(10 + value, "write", value)),
     ...values.toReversed().map((value) => read(1, value)),
   );

@@ -1,4 +1,7 @@
-/** Tables of events, as spreadsheets, data frames and people save them. */
+/**
+ * Tests the CSV reader on tables from spreadsheets, data frames and text
+ * editors.
+ */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { readText, refusalAt, told } from "../../support/histories.ts";
@@ -20,7 +23,7 @@ const events = [
   '1 ok read "a, b\\nc"',
 ];
 
-Deno.test("csv: how a table was saved makes no difference", async (t) => {
+Deno.test("csv: delimiters, line endings and titles do not affect the history", async (t) => {
   const clean = await readText(table);
   assert.equal(clean.format, "csv");
   assert.deepEqual(told(clean.history), events);
@@ -46,7 +49,7 @@ Deno.test("csv: how a table was saved makes no difference", async (t) => {
   }
 });
 
-Deno.test("csv: columns stand in any order, or in that of the page without names", async (t) => {
+Deno.test("csv: columns may be in any order, and default to the standard order without a header", async (t) => {
   const other = await readText(
     "time;f;key;type;value;process;note\n1;write;x;invoke;a b;n1;\n" +
       "2;write;x;ok;TRUE;n1;what, ever\n",
@@ -72,7 +75,7 @@ Deno.test("csv: a row may be a whole operation", async () => {
   ]);
 });
 
-Deno.test("csv: values may stand there as Python prints them", async () => {
+Deno.test("csv: values may be Python literals", async () => {
   const values = {
     "['a', None]": '["a",null]',
     "('x', (1, 2))": '["x",[1,2]]',
@@ -92,7 +95,7 @@ Deno.test("csv: values may stand there as Python prints them", async () => {
   }
 });
 
-Deno.test("csv: times may have a decimal comma where that is no delimiter", async () => {
+Deno.test("csv: times may have a decimal comma if the delimiter is not a comma", async () => {
   const { history } = await readText(
     "process;type;f;value;time\n0;invoke;write;1,5;0,5\n0;ok;write;1,5;2,0\n",
   );
@@ -100,24 +103,24 @@ Deno.test("csv: times may have a decimal comma where that is no delimiter", asyn
   assert.equal(history[0].value, "1,5");
 });
 
-Deno.test("csv: what can't be read is told with its line, and what to do", async (t) => {
-  const faults = [
+Deno.test("csv: an error gives the line and a remedy", async (t) => {
+  const malformed = [
     ["2,invoke,cas,[1,2],5000\n", 7],
     ['2,invoke,cas,"[1,2",5000\n', 7],
     ['2,invoke,cas,"1"2,5000\n', 7],
     ["2,invoke,cas\n3,invoke,cas", 8],
     [`2,invoke,cas,${"[".repeat(600)}${"]".repeat(600)},1\n`, 7],
   ] as const;
-  for (const [row, line] of faults) {
+  for (const [row, line] of malformed) {
     await wording.rejects(t, readText(table + row), refusalAt(line));
   }
 });
 
-Deno.test("csv: any value is read again that is saved as JSON", async () => {
+Deno.test("csv: any JSON value in a cell is read unchanged", async () => {
   const quote = (text: string) => `"${text.replaceAll('"', '""')}"`;
   await fc.assert(
     fc.asyncProperty(
-      fc.array(fc.json().map((it) => `[${it}]`), { minLength: 1 }),
+      fc.array(fc.json().map((json) => `[${json}]`), { minLength: 1 }),
       fc.constantFrom(",", ";", "\t"),
       fc.integer({ min: 1, max: 99 }),
       async (values, delimiter, size) => {
@@ -141,7 +144,7 @@ Deno.test("csv: any value is read again that is saved as JSON", async () => {
   );
 });
 
-Deno.test("csv: a time of the day without the day is refused as what it is", async (t) => {
+Deno.test("csv: a time of day without a date is rejected with an explanation", async (t) => {
   const rows = "client,f,value,start,end\n0,write,1,10:00:00,10:00:01\n";
   await wording.rejects(t, readText(rows), refusalAt(2));
 });

@@ -12,7 +12,10 @@ const files = formats.map(({ example }) =>
   typeof example === "string" ? new TextEncoder().encode(example) : example
 );
 
-/** A file that somebody has overwritten, cut, or joined with another one. */
+/**
+ * Files that were partly overwritten, truncated, or concatenated with another
+ * file.
+ */
 const damaged = fc.record({
   file: fc.constantFrom(...files),
   other: fc.constantFrom(...files),
@@ -33,24 +36,24 @@ const damaged = fc.record({
   );
 });
 
-Deno.test("histories: a damaged file is a history that is well-formed, or an error in words", async () => {
+Deno.test("histories: a damaged file yields a well-formed history or a HistoryError", async () => {
   await fc.assert(
     fc.asyncProperty(
       damaged,
       fc.integer({ min: 1, max: 99 }),
-      async (it, n) => {
-        // Whatever else is thrown is thrown here, too.
-        if (await faultOf(it) !== "none") return;
-        const { history } = await readText(it, n);
+      async (file, chunkSize) => {
+        // `faultOf` rethrows any error other than a HistoryError.
+        if (await faultOf(file) !== "none") return;
+        const { history } = await readText(file, chunkSize);
         assert.ok(history.length > 0);
-        pairs(history); // throws, if an end has no begin
+        pairs(history); // Throws if a completion has no invocation.
       },
     ),
     { numRuns: 1000 },
   );
 });
 
-Deno.test("histories: two files of one format, one after the other, are not one history", async (t) => {
+Deno.test("histories: two concatenated files are rejected", async (t) => {
   const index = (text: string) => (text.match(/index/g) ?? []).length > 0;
   for (const { example } of formats) {
     if (typeof example !== "string") {

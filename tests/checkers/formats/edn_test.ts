@@ -9,7 +9,7 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-Deno.test("edn: whatever Clojure prints is read", () => {
+Deno.test("edn: every kind of form that Clojure prints is parsed", () => {
   const forms: [string, unknown][] = [
     ["nil", null],
     ["[true false]", [true, false]],
@@ -42,7 +42,7 @@ Deno.test("edn: whatever Clojure prints is read", () => {
   }
 });
 
-Deno.test("edn: what is none is refused, never with another error", () => {
+Deno.test("edn: malformed input always throws an EdnError", () => {
   const texts = [
     ...'[1 ; (1] ; {:a} ; 12x ; "a ; ] ; # ; "\\q" ; 1 2 ; {:a 1 ; \\'.split(
       " ; ",
@@ -64,7 +64,7 @@ const { tree } = fc.letrec<{ tree: unknown }>((tie) => ({
     fc.maxSafeInteger(),
     fc.bigInt({ min: 2n ** 60n, max: 2n ** 90n }),
     fc.double({ noInteger: true, noNaN: true, noDefaultInfinity: true }),
-    fc.string({ unit: "binary" }).filter((it) => !it.includes("\0")),
+    fc.string({ unit: "binary" }).filter((text) => !text.includes("\0")),
     fc.array(tie("tree")),
     fc.dictionary(fc.stringMatching(/^[a-z][a-z0-9?!*-]*$/), tie("tree"), {
       noNullPrototype: true,
@@ -72,7 +72,7 @@ const { tree } = fc.letrec<{ tree: unknown }>((tie) => ({
   ),
 }));
 
-/** As Clojure would print it. */
+/** Prints a value as Clojure would. */
 function print(value: unknown): string {
   if (value === null) return "nil";
   if (typeof value === "string") return printString(value);
@@ -92,14 +92,14 @@ const escapes: Readonly<Record<string, string>> = {
 };
 
 const printString = (text: string) =>
-  `"${text.replaceAll(/["\\\n\r\t]/g, (it) => escapes[it])}"`;
+  `"${text.replaceAll(/["\\\n\r\t]/g, (char) => escapes[char])}"`;
 
-Deno.test("edn: what is printed is read again, as edn-data reads it too", () => {
+Deno.test("edn: printed values are parsed back, and agree with edn-data", () => {
   fc.assert(fc.property(tree, (value) => {
     const text = print(value);
     const read = parseEdn(text);
     assert.deepEqual(read, value);
-    // It gives back NaN for an integer beyond 2^53, and doesn't know -0.
+    // edn-data returns NaN for integers beyond 2^53 and does not support -0.
     if (/\d{16}|-0|[\\]/.test(text)) return;
     assert.deepEqual(
       parseEDNString(text, {
@@ -113,14 +113,14 @@ Deno.test("edn: what is printed is read again, as edn-data reads it too", () => 
   }));
 });
 
-/** Histories that are well-formed, with whatever values. */
+/** Well-formed histories with arbitrary values. */
 const histories = fc.array(
   fc.record({
     process: fc.integer({ min: 0, max: 5 }),
     type: fc.constantFrom<Op["type"]>("ok", "fail", "info"),
     f: fc.constantFrom("read", "write", "cas", "txn"),
-    asked: tree,
-    told: tree.filter((it) => it !== null),
+    argument: tree,
+    result: tree.filter((value) => value !== null),
   }),
   { minLength: 1 },
 ).map((operations) => {
@@ -130,25 +130,25 @@ const histories = fc.array(
     const index = history.length;
     history.push({ ...op, index, time: index * 1000 } as Op);
   };
-  for (const { process, type, f, asked, told } of operations) {
+  for (const { process, type, f, argument, result } of operations) {
     const begun = open.get(process);
     if (begun === undefined) {
-      const op = { process, type: "invoke", f, value: asked } as const;
+      const op = { process, type: "invoke", f, value: argument } as const;
       add(op);
       open.set(process, { ...op, index: 0, time: 0 });
     } else {
-      add({ process, type, f: begun.f, value: told });
+      add({ process, type, f: begun.f, value: result });
       open.delete(process);
     }
   }
   return history;
 });
 
-/** An event as Jepsen prints it. */
+/** Prints an event as Jepsen would. */
 const printed = ({ type, f, ...fields }: Op) =>
   `${print(fields).slice(0, -1)}, :type :${type}, :f :${f}}`;
 
-Deno.test("histories: what is written in JSON or EDN, line by line or in one list, is read again", async () => {
+Deno.test("histories: JSON and EDN round-trip, both as lines and as a single list", async () => {
   await fc.assert(
     fc.asyncProperty(
       histories,
@@ -161,7 +161,7 @@ Deno.test("histories: what is written in JSON or EDN, line by line or in one lis
           `[${json.join(",\n")}]`,
           edn.join("\n") + "\n",
           `[${edn.join(" ")}]`,
-          edn.map((it) => `#jepsen.history.Op${it}\r\n`).join(""),
+          edn.map((event) => `#jepsen.history.Op${event}\r\n`).join(""),
           `; all of it\n(${edn.join("; an event\n")})`,
         ];
         for (const text of texts) {
@@ -174,7 +174,7 @@ Deno.test("histories: what is written in JSON or EDN, line by line or in one lis
   );
 });
 
-Deno.test("edn: a history's fault is told with its line", async (t) => {
+Deno.test("edn: an error in a history gives its line", async (t) => {
   const event = "{:type :invoke, :process 0, :f :read, :value nil}";
   const faults = [
     [`${event}\n{:type :ok, :process\n`, 2],
@@ -190,7 +190,7 @@ Deno.test("edn: a history's fault is told with its line", async (t) => {
   }
 });
 
-Deno.test("edn: a form that is larger than a piece is read once it is there", async () => {
+Deno.test("edn: a form that spans several chunks is parsed", async () => {
   const value = `[${"1 ".repeat(100_000)}]`;
   const { history } = await readText(
     `{:type :invoke, :process 0, :f :read, :value nil}\n` +

@@ -6,7 +6,7 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-Deno.test("histories: each format's example is told to be of it, however it comes", async () => {
+Deno.test("histories: each format's example is detected, whatever the chunk size", async () => {
   for (const { name, example } of formats) {
     const whole = await readText(example);
     assert.equal(whole.format, name);
@@ -16,7 +16,7 @@ Deno.test("histories: each format's example is told to be of it, however it come
   }
 });
 
-Deno.test("histories: no example that is cut off gives half an event", async () => {
+Deno.test("histories: a truncated example never yields a partial event", async () => {
   for (const { name, example } of formats) {
     const { history } = await readText(example);
     const bytes = typeof example === "string"
@@ -29,7 +29,7 @@ Deno.test("histories: no example that is cut off gives half an event", async () 
       } catch {
         continue;
       }
-      // Columns and lines may end where a value does.
+      // In column and line formats, a truncated last value may still be valid.
       const whole = read.map((op) => ({ ...op, time: 0 }));
       if (name === "transaction-lines") continue;
       assert.deepEqual(
@@ -41,21 +41,24 @@ Deno.test("histories: no example that is cut off gives half an event", async () 
   }
 });
 
-Deno.test("histories: a format can be named, and only one that there is", async (t) => {
+Deno.test("histories: an unknown format name is rejected", async (t) => {
   await wording.rejects(
     t,
     readHistory(new Blob(["{}"]).stream(), { format: "xml" }),
   );
 });
 
-Deno.test("histories: a stream is read where streams can't be iterated, and closed after a fault", async () => {
+Deno.test("histories: a stream is read even if it is not iterable, and is closed after an error", async () => {
   for (const text of ["Dear diary", '{"type":ok}', "\x1f\x8b"]) {
     let isClosed = false;
     const endless = () =>
       new ReadableStream<Uint8Array>({
-        pull: (it) =>
-          it.enqueue(
-            Uint8Array.from(`${text}\n`.repeat(99), (it) => it.charCodeAt(0)),
+        pull: (controller) =>
+          controller.enqueue(
+            Uint8Array.from(
+              `${text}\n`.repeat(99),
+              (char) => char.charCodeAt(0),
+            ),
           ),
         cancel: () => void (isClosed = true),
       });
@@ -71,7 +74,7 @@ Deno.test("histories: a stream is read where streams can't be iterated, and clos
   }
 });
 
-Deno.test("json: an array in one line or in many, with its events in any place", async () => {
+Deno.test("json: line breaks within an array do not affect the history", async () => {
   const spread = `
 [
   {"type": "invoke", "f": "add",
@@ -89,7 +92,7 @@ Deno.test("json: an array in one line or in many, with its events in any place",
   ]);
 });
 
-Deno.test("json: damage is told with its line", async (t) => {
+Deno.test("json: an error in a damaged array gives its line", async (t) => {
   const event = '{"type":"invoke","f":"a","process":0}';
   const faults = [
     [`[${event},\n{"type":,}]`, 2],
@@ -106,7 +109,7 @@ Deno.test("json: damage is told with its line", async (t) => {
   }
 });
 
-Deno.test("kv: the key stands in the value", async () => {
+Deno.test("kv: the key is moved into the value", async () => {
   const { history, model } = await readText(
     '{:process 0, :type :invoke, :f :get, :key "a", :value nil}\n' +
       '{:process 0, :type :ok, :f :get, :key "a", :value ""}\n',
@@ -119,7 +122,7 @@ Deno.test("kv: the key stands in the value", async () => {
   assert.equal("key" in history[0], false);
 });
 
-Deno.test("jepsen-log: events are found in all layouts that Jepsen has had, between other lines", async () => {
+Deno.test("jepsen-log: events are found among other lines in every log layout of Jepsen", async () => {
   const events = [
     "0\t:invoke\t:cas\t[1 2]",
     "1\t:invoke\t:read\tnil",
@@ -159,7 +162,7 @@ Deno.test("jepsen-log: events are found in all layouts that Jepsen has had, betw
   assert.deepEqual(history.map(({ time }) => time), [0, 1e6, 2e6, 3e6, 4e6]);
 });
 
-Deno.test("jepsen-log: an event that is cut off is not taken for another line", async (t) => {
+Deno.test("jepsen-log: a truncated event is rejected instead of ignored", async (t) => {
   const text = "INFO  jepsen.util - 0\t:invoke\t:read\tnil\n";
   await wording.rejects(
     t,
@@ -173,7 +176,7 @@ Deno.test("jepsen-log: an event that is cut off is not taken for another line", 
   );
 });
 
-Deno.test("transaction-lines: steps are gathered by transaction, and sessions are processes", async () => {
+Deno.test("transaction-lines: steps are grouped by transaction, and sessions become processes", async () => {
   const { history, model, hasRealTime, notes } = await readText(
     "w(1,7,5,0)\nr(1,7,6,1)\nr(2,0,5,0)\nw(2,8,6,1)\nw(3,9,5,-1)\nr(3,1,5,-1)\n",
   );
@@ -190,12 +193,12 @@ Deno.test("transaction-lines: steps are gathered by transaction, and sessions ar
   ]);
 });
 
-Deno.test("transaction-lines: a 0 that was written is a value", async () => {
+Deno.test("transaction-lines: a read of 0 is kept if 0 was written", async () => {
   const { history } = await readText("w(1,0,0,0)\nr(1,0,1,1)\n");
   assert.deepEqual(history[3].value, [["r", 1, 0]]);
 });
 
-Deno.test("transaction-lines: what is none is told with its line", async (t) => {
+Deno.test("transaction-lines: an error for a malformed step gives its line", async (t) => {
   await wording.rejects(t, readText("w(1,2,3,4)\nw(1,2,3)\n"), refusalAt(2));
   await wording.rejects(t, readText("w(1,2,3,4)\nw(1,5,4,4)\n"), refusalAt(2));
 });
@@ -216,7 +219,7 @@ Deno.test("dbcop: sessions are processes, and their transactions have no times",
   ]);
 });
 
-Deno.test("dbcop: what did not commit may have happened, and a step that failed is none", async () => {
+Deno.test("dbcop: an uncommitted transaction is indeterminate, and a failed step is dropped", async () => {
   const bytes = dbcop.slice();
   bytes[bytes.length - 1] = 0;
   bytes[bytes.length - 2] = 0;
@@ -226,7 +229,7 @@ Deno.test("dbcop: what did not commit may have happened, and a step that failed 
   ]);
 });
 
-Deno.test("dbcop: a file that is cut off or damaged is told to be", async (t) => {
+Deno.test("dbcop: a truncated or damaged file is rejected", async (t) => {
   for (let i = 48; i < dbcop.length; i++) {
     const cut = readText(dbcop.slice(0, i));
     await assert.rejects(cut, ({ message }: HistoryError) => {
@@ -250,7 +253,7 @@ const dbcopTxn = (committed: boolean, ...events: unknown[]) => ({
   committed,
 });
 
-Deno.test("dbcop-json: sessions are processes, whether events are short or long", async () => {
+Deno.test("dbcop-json: sessions become processes, with events as arrays or as objects", async () => {
   for (
     const [write, read] of [
       [["w", 1, 5], ["r", 1, null]],
@@ -278,7 +281,7 @@ Deno.test("dbcop-json: sessions are processes, whether events are short or long"
   }
 });
 
-Deno.test("dbcop-json: what is none is told with its transaction", async (t) => {
+Deno.test("dbcop-json: an error for a malformed event names its transaction", async (t) => {
   const read = (transaction: unknown) =>
     readText(JSON.stringify([[dbcopTxn(true), transaction]]));
   await wording.rejects(t, read(dbcopTxn(true, ["w", 1, null])), HistoryError);

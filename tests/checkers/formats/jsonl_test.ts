@@ -15,7 +15,7 @@ const events = [
 ];
 const lines = jsonLines(events);
 
-Deno.test("jsonl: pieces of any size give the same history", async () => {
+Deno.test("jsonl: the chunk size does not affect the history", async () => {
   const whole = await readText(lines);
   assert.equal(whole.format, "jsonl");
   for (let size = 1; size < 40; size++) {
@@ -36,7 +36,7 @@ Deno.test("jsonl: a BOM, CRLF, blank lines and a last line without newline make 
   }
 });
 
-Deno.test("jsonl: a file cut anywhere is no history, unless it is cut between lines", async (t) => {
+Deno.test("jsonl: a truncated file is rejected unless it ends between lines", async (t) => {
   const bytes = new TextEncoder().encode(lines);
   const firstEnds = bytes.indexOf(10);
   const whole = [firstEnds, firstEnds + 1, bytes.length - 1];
@@ -55,12 +55,12 @@ Deno.test("jsonl: a file cut anywhere is no history, unless it is cut between li
   wording.assert(t, [...faults].join("\n"));
 });
 
-Deno.test("jsonl: what is no event is told with its line", async (t) => {
+Deno.test("jsonl: an error for a malformed event gives its line", async (t) => {
   await wording.rejects(t, readText(`${lines}{"type":}\n`), refusalAt(3));
   await wording.rejects(t, readText(`${lines}[1]\n`), refusalAt(3));
 });
 
-Deno.test("histories: a file that is no text is told what it is", async (t) => {
+Deno.test("histories: a file that is not text is rejected with an explanation", async (t) => {
   const gzip = new Uint8Array(
     await new Response(
       new Blob([lines]).stream().pipeThrough(new CompressionStream("gzip")),
@@ -69,12 +69,12 @@ Deno.test("histories: a file that is no text is told what it is", async (t) => {
   await wording.rejects(t, readText(gzip), HistoryError);
   const utf16 = new Uint8Array(
     Uint16Array.from(
-      [...`\ufeff${lines}`].map((it) => it.charCodeAt(0)),
+      [...`\ufeff${lines}`].map((char) => char.charCodeAt(0)),
     ).buffer,
   );
   await wording.rejects(t, readText(utf16.slice(2)), HistoryError);
   await wording.rejects(t, readText(`${lines}\0`), refusalAt(3));
-  const latin1 = new Uint8Array([...lines].map((it) => it.charCodeAt(0)));
+  const latin1 = new Uint8Array([...lines].map((char) => char.charCodeAt(0)));
   await wording.rejects(t, readText(latin1), refusalAt(1));
   for (const text of ["", "\n \n"]) {
     await wording.rejects(t, readText(text), HistoryError);
@@ -82,7 +82,7 @@ Deno.test("histories: a file that is no text is told what it is", async (t) => {
   await wording.rejects(t, readText("Dear diary,\n"), HistoryError);
 });
 
-Deno.test("histories: a line without end is given up before memory is full", async (t) => {
+Deno.test("histories: an endless line is rejected before it exhausts memory", async (t) => {
   let given = 0;
   const piece = new TextEncoder().encode(`{"value":"${"x".repeat(1 << 20)}`);
   async function* endless() {
@@ -95,7 +95,7 @@ Deno.test("histories: a line without end is given up before memory is full", asy
   assert.ok(given < 1.1 * MAX_LENGTH);
 });
 
-Deno.test("jsonl: a run's own file is the run's history, exactly", async () => {
+Deno.test("jsonl: a run's stored history is read back unchanged", async () => {
   const runs = [
     "-w broadcast --program broadcast.ts --nemesis partition",
     "-w unique-ids --program unique_ids.ts",
@@ -113,7 +113,7 @@ Deno.test("jsonl: a run's own file is the run's history, exactly", async () => {
     const { default: program } = await import(`file://${options.program}`);
     const { history } = await simulate(options, program);
     const stored = history.map((op) => stringifyJson(op));
-    const read = await readText(stored.map((it) => `${it}\n`).join(""));
+    const read = await readText(stored.map((line) => `${line}\n`).join(""));
     assert.deepEqual(read.notes, [], run);
     assert.deepEqual(read.history, stored.map(parseJson), run);
   }

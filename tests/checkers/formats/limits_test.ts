@@ -1,4 +1,4 @@
-/** Values that are nested very deeply or are very large. */
+/** Tests the handling of very large and very deeply nested values. */
 import assert from "node:assert/strict";
 import { abridge } from "../../../checkers/findings/abridge.ts";
 import { refuseDeepRecords } from "../../../checkers/formats/nesting.ts";

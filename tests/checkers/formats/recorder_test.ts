@@ -1,4 +1,4 @@
-/** The page on histories is true: its examples, its recorders, its schema. */
+/** Verifies the examples, the recorders and the schema in docs/histories.md. */
 import assert from "node:assert/strict";
 import { checkSetFull } from "../../../checkers/sets/set_full.ts";
 import { formats } from "../../../checkers/formats/read.ts";
@@ -19,7 +19,7 @@ const blocks = (language: string): string[] =>
   [...page.matchAll(/^```(\w+)\n(.*?)^```$/gms)]
     .flatMap(([, name, code]) => name === language ? [code] : []);
 
-Deno.test("docs: each format stands on the page, with the example that is read", () => {
+Deno.test("docs: every format is listed with its example", () => {
   for (const { name, about, example } of formats) {
     assert.ok(page.includes(`| \`${name}\``), name);
     assert.ok(page.includes(about), name);
@@ -29,7 +29,7 @@ Deno.test("docs: each format stands on the page, with the example that is read",
   }
 });
 
-Deno.test("docs: the page's first history is judged as the page says", async () => {
+Deno.test("docs: the first example history gives the documented output", async () => {
   using desk = new Desk();
   const name = "history.jsonl";
   desk.write(name, codeOf("docs/histories.md", name));
@@ -39,10 +39,10 @@ Deno.test("docs: the page's first history is judged as the page says", async () 
   assert.match(out, outputOf("docs/histories.md", command));
 });
 
-/** Runs a recorder and its clients, and checks what they have recorded. */
+/** Runs a recorder with its clients and checks the recorded history. */
 async function record(
   language: string,
-  ending: string,
+  extension: string,
   command: string,
   args: readonly string[],
 ): Promise<void> {
@@ -51,11 +51,11 @@ async function record(
   assert.ok((recorder.match(/^.*\S.*$/gm)?.length ?? Infinity) <= 30, "short");
   const folder = await Deno.makeTempDir();
   try {
-    await Deno.writeTextFile(`${folder}/recorder.${ending}`, recorder);
-    await Deno.writeTextFile(`${folder}/clients.${ending}`, clients);
+    await Deno.writeTextFile(`${folder}/recorder.${extension}`, recorder);
+    await Deno.writeTextFile(`${folder}/clients.${extension}`, clients);
     const file = `${folder}/history.jsonl`;
     const { code, stderr } = await new Deno.Command(command, {
-      args: [...args, `${folder}/clients.${ending}`, file],
+      args: [...args, `${folder}/clients.${extension}`, file],
     }).output();
     assert.equal(code, 0, new TextDecoder().decode(stderr));
     const { history, format, notes } = await readText(
@@ -64,11 +64,12 @@ async function record(
     assert.equal(format, "jsonl");
     assert.deepEqual(notes, []);
     assert.ok(history.length > 600);
-    const check = (it: readonly Op[]) => checkSetFull(it, { add: "add" }).valid;
+    const check = (events: readonly Op[]) =>
+      checkSetFull(events, { add: "add" }).valid;
     assert.equal(check(history), true);
     const lost = history.map((op) =>
       op.f === "read" && Array.isArray(op.value)
-        ? { ...op, value: op.value.filter((it) => it !== 7) }
+        ? { ...op, value: op.value.filter((element) => element !== 7) }
         : op
     );
     assert.equal(check(lost), false);
@@ -77,7 +78,7 @@ async function record(
   }
 }
 
-Deno.test("docs: the recorder in TypeScript records a history that is judged", async () => {
+Deno.test("docs: the TypeScript recorder produces a history that can be checked", async () => {
   await record("ts", "ts", Deno.execPath(), [
     "run",
     "--check",
@@ -93,7 +94,7 @@ const hasPython = await new Deno.Command("python3", {
 }).output().then(({ success }) => success, () => false);
 
 Deno.test({
-  name: "docs: the recorder in Python records a history that is judged",
+  name: "docs: the Python recorder produces a history that can be checked",
   ignore: !hasPython,
 }, async () => {
   await record("python", "py", "python3", []);
@@ -109,12 +110,15 @@ interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;
 }
 
-/** Whether a value fits, as far as this schema has rules. */
-function fits(schema: Schema, value: unknown): boolean {
+/**
+ * Validates a value against the subset of JSON Schema that the history schema
+ * uses.
+ */
+function conforms(schema: Schema, value: unknown): boolean {
   const { type, minimum = -Infinity, minLength = 0, properties = {} } = schema;
   if (schema.enum !== undefined) return schema.enum.includes(value);
   if (schema.anyOf !== undefined) {
-    return schema.anyOf.some((it) => fits(it, value));
+    return schema.anyOf.some((option) => conforms(option, value));
   }
   if (type === "null") return value === null;
   if (type === "integer") {
@@ -126,23 +130,25 @@ function fits(schema: Schema, value: unknown): boolean {
   if (type !== "object") return type === undefined || typeof value === type;
   if (typeof value !== "object" || value === null) return false;
   const fields = new Map<string, unknown>(Object.entries(value));
-  return (schema.required ?? []).every((it) => fields.has(it)) &&
-    [...fields].every(([name, field]) => fits(properties[name] ?? {}, field));
+  return (schema.required ?? []).every((name) => fields.has(name)) &&
+    [...fields].every(([name, field]) =>
+      conforms(properties[name] ?? {}, field)
+    );
 }
 
-Deno.test("docs: the schema lets pass what is read, and refuses what is not", async () => {
+Deno.test("docs: the schema accepts the same events as the reader", async () => {
   const schema: Schema = JSON.parse(
     await Deno.readTextFile(
       new URL("checkers/formats/history.schema.json", root),
     ),
   );
   const event = { type: "invoke", process: 0, f: "read" };
-  const right = [
+  const valid = [
     event,
     { ...event, process: "a", value: null, time: 1.5, index: 7, more: {} },
     { ...event, process: "nemesis", type: "info", error: [1], time: null },
   ];
-  const wrong = [
+  const invalid = [
     3,
     null,
     [event],
@@ -157,17 +163,17 @@ Deno.test("docs: the schema lets pass what is read, and refuses what is not", as
     { ...event, index: 0.5 },
     { type: "ok", process: 0 },
   ];
-  for (const it of right) {
-    assert.equal(fits(schema, it), true, JSON.stringify(it));
-    assert.equal(await faultOf(jsonLines([it])), "none");
+  for (const record of valid) {
+    assert.equal(conforms(schema, record), true, JSON.stringify(record));
+    assert.equal(await faultOf(jsonLines([record])), "none");
   }
-  for (const it of wrong) {
-    assert.equal(fits(schema, it), false, JSON.stringify(it));
-    // Behind one that is right, so that the format is beyond doubt.
+  for (const record of invalid) {
+    assert.equal(conforms(schema, record), false, JSON.stringify(record));
+    // A valid event comes first, so that the format is detected.
     await assert.rejects(
-      readText(jsonLines([{ ...event, process: 9 }, it])),
+      readText(jsonLines([{ ...event, process: 9 }, record])),
       refusalAt(2),
-      JSON.stringify(it),
+      JSON.stringify(record),
     );
   }
 });

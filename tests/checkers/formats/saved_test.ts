@@ -1,4 +1,6 @@
-/** Histories as editors, shells and people save and paste them. */
+/**
+ * Tests histories that were altered by editors, shells, or copying and pasting.
+ */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { formats, readRecords } from "../../../checkers/formats/read.ts";
@@ -27,20 +29,21 @@ function utf16(text: string, isLittleEndian: boolean): Uint8Array {
   return new Uint8Array(view.buffer);
 }
 
-/** What makes no difference in any format. */
+/** Transformations that must not affect the history in any format. */
 const saved: Readonly<Record<string, (text: string) => string | Uint8Array>> = {
-  "lines that end in CR": (it) => it.replaceAll("\n", "\r"),
-  "lines that end in CRLF": (it) => it.replaceAll("\n", "\r\n"),
-  "a byte order mark": (it) => `\ufeff${it}`,
-  "UTF-16, little-endian": (it) => utf16(`\ufeff${it}`, true),
-  "UTF-16, big-endian": (it) => utf16(`\ufeff${it}`, false),
-  "blank lines": (it) => `\n${it.replaceAll("\n", "\n \n")}\n`,
-  "no last newline": (it) => it.trimEnd(),
-  "lines but the first indented": (it) => it.replaceAll("\n", "\n "),
-  "spaces after lines": (it) => it.replaceAll("\n", "  \n"),
+  "lines that end in CR": (content) => content.replaceAll("\n", "\r"),
+  "lines that end in CRLF": (content) => content.replaceAll("\n", "\r\n"),
+  "a byte order mark": (content) => `\ufeff${content}`,
+  "UTF-16, little-endian": (content) => utf16(`\ufeff${content}`, true),
+  "UTF-16, big-endian": (content) => utf16(`\ufeff${content}`, false),
+  "blank lines": (content) => `\n${content.replaceAll("\n", "\n \n")}\n`,
+  "no last newline": (content) => content.trimEnd(),
+  "indented lines after the first": (content) =>
+    content.replaceAll("\n", "\n "),
+  "spaces after lines": (content) => content.replaceAll("\n", "  \n"),
 };
 
-Deno.test("histories: how a file was saved makes no difference, in any format", async () => {
+Deno.test("histories: encoding and white space do not affect any format", async () => {
   for (const { name, example } of texts) {
     const clean = await readText(example);
     for (const [how, save] of Object.entries(saved)) {
@@ -57,13 +60,13 @@ const events = [
   { type: "invoke", process: 1, f: "read", value: null },
 ];
 
-Deno.test("json: however events are laid out, they are the same", async () => {
+Deno.test("json: the layout of events does not affect the history", async () => {
   const { history } = await readText(jsonLines(events));
   const pretty = (value: unknown) => JSON.stringify(value, null, 2);
   const layouts = [
     events.map(pretty).join("\n"),
     events.map(pretty).join(",\n"),
-    events.map((it) => JSON.stringify(it)).join(""),
+    events.map((content) => JSON.stringify(content)).join(""),
     `${JSON.stringify(events[0])}\n${events.slice(1).map(pretty).join("\n")}`,
     jsonLines(events).replaceAll("}\n", "},\n"),
     jsonLines(events).replaceAll("}\n", ",}\n"),
@@ -81,7 +84,7 @@ Deno.test("json: however events are laid out, they are the same", async () => {
   }
 });
 
-Deno.test("json: an object around events is read whole, and has no others", async (t) => {
+Deno.test("json: a wrapper object must be complete and have only one array of events", async (t) => {
   const text = JSON.stringify({ first: events, second: events });
   await wording.rejects(t, readText(text), refusalAt(1));
   const cut = JSON.stringify({ history: events, more: 1 }).slice(0, -1);
@@ -90,7 +93,7 @@ Deno.test("json: an object around events is read whole, and has no others", asyn
   }
 });
 
-Deno.test("json: what only looks like it is told what it is", async (t) => {
+Deno.test("json: Python dicts and arrays of arrays are rejected with an explanation", async (t) => {
   await wording.rejects(
     t,
     readText("{'type': 'invoke', 'process': 0, 'value': None}\n"),
@@ -103,7 +106,7 @@ Deno.test("json: what only looks like it is told what it is", async (t) => {
   );
 });
 
-Deno.test("json: a value that has events in it is a value", async () => {
+Deno.test("json: events inside a value are not mistaken for the history", async () => {
   const value = [{ type: "invoke", f: "x" }];
   for (
     const event of [
@@ -116,8 +119,8 @@ Deno.test("json: a value that has events in it is a value", async () => {
   }
 });
 
-Deno.test("jsonl: an event that is cut off in the middle of a file is named", async (t) => {
-  const [first, ...others] = events.map((it) => JSON.stringify(it));
+Deno.test("jsonl: a truncated event in the middle of a file is reported", async (t) => {
+  const [first, ...others] = events.map((content) => JSON.stringify(content));
   for (let length = 2; length < first.length; length++) {
     const text = [first.slice(0, length), ...others].join("\n");
     await assert.rejects(
@@ -133,7 +136,7 @@ Deno.test("jsonl: an event that is cut off in the middle of a file is named", as
   );
 });
 
-Deno.test("json: what is nested too deeply is refused with its line", async (t) => {
+Deno.test("json: an error for excessive nesting gives its line", async (t) => {
   const nested = (depth: number) =>
     `{"type":"invoke","process":0,"f":"write","value":${
       "[".repeat(depth)
@@ -153,12 +156,12 @@ Deno.test("json: what is nested too deeply is refused with its line", async (t) 
   assert.equal(await faultOf(jsonLines([flat])), "none");
 });
 
-Deno.test("jepsen-log: events are found whatever stands before them, or are missed aloud", async (t) => {
+Deno.test("jepsen-log: line prefixes are ignored, and unreadable events are reported", async (t) => {
   const log = "INFO  jepsen.util - 0\t:invoke\t:write\t3\n" +
     "INFO  jepsen.util - 0\t:ok\t:write\t3\n";
   const { history } = await readText(log);
-  const colour = "\x1b[32m";
-  for (const before of [" ", "\t", "> ", "n1 | ", "[n1] ", "12: ", colour]) {
+  const color = "\x1b[32m";
+  for (const before of [" ", "\t", "> ", "n1 | ", "[n1] ", "12: ", color]) {
     const text = log.replaceAll(/^/gm, before);
     assert.deepEqual((await readText(text)).history, history, before);
   }
@@ -174,7 +177,7 @@ Deno.test("jepsen-log: events are found whatever stands before them, or are miss
   wording.assert(t, notes[0]);
 });
 
-Deno.test("json: any values are read alike, in lines and with commas too many", async () => {
+Deno.test("json: trailing commas are accepted with arbitrary values", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(fc.json(), { minLength: 1 }), async (values) => {
       const lines = values.map((value, process) =>

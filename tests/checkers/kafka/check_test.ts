@@ -11,11 +11,11 @@ const wording = await loadWording(import.meta.url);
 
 type Pairs = readonly (readonly [offset: number, message: unknown])[];
 
-/** A send that was acknowledged, at this offset. */
+/** Builds a send that was acknowledged with the given offset. */
 const send = (process: number, key: string, offset: number, msg: unknown) =>
   op(process, "send", [["send", key, msg]], [["send", key, [offset, msg]]]);
-/** A send that was not. */
-const sendNot = (
+/** Builds a send that failed or is indeterminate. */
+const unacknowledgedSend = (
   process: number,
   type: Op["type"],
   key: string,
@@ -28,17 +28,17 @@ const poll = (
 ) => op(process, "poll", [["poll"]], [["poll", msgs]], type);
 const assign = (process: number, keys: readonly string[], extra = {}) =>
   op(process, "assign", keys, keys, "ok", extra);
-const txn = (process: number, asked: unknown, done: unknown) =>
-  op(process, "txn", asked, done);
+const txn = (process: number, request: unknown, result: unknown) =>
+  op(process, "txn", request, result);
 
-/** Sends of `a`, `b`, ... to the offsets 0, 1, ... of key `k`. */
+/** Builds sends of the messages to the offsets 0, 1, ... of key `k`. */
 const sends = (...messages: string[]) =>
   messages.flatMap((msg, offset) => send(9, "k", offset, msg));
 
 const check = (...events: Event[]) => checkKafka(history(...events));
 
-/** Two nodes, which take turns, and owe each other's commits. */
-const onTwo = (...events: Event[]) =>
+/** Builds a history in which even processes use n0 and odd processes use n1. */
+const onTwoNodes = (...events: Event[]) =>
   atNodes((process) => `n${process % 2}`, history(...events));
 const converging = { checkConvergence: true };
 
@@ -61,7 +61,7 @@ function assertFound(anomalies: readonly string[], ...events: Event[]) {
   ].join("\n");
 }
 
-// ------------------------------------------------------------------ sound logs
+// ------------------------------------------------------------------ valid logs
 
 Deno.test("kafka: a log that is read in order is valid, however large and sparse its offsets", () => {
   assertValid(
@@ -73,7 +73,7 @@ Deno.test("kafka: a log that is read in order is valid, however large and sparse
   );
 });
 
-Deno.test("kafka: messages may be any JSON, and equal ones of two keys are two messages", () => {
+Deno.test("kafka: messages may be any JSON, and equal messages under different keys are distinct", () => {
   assertValid(
     ...send(0, "k", 0, { a: [1, null] }),
     ...send(0, "l", 5, { a: [1, null] }),
@@ -87,7 +87,7 @@ Deno.test("kafka: messages may be any JSON, and equal ones of two keys are two m
   );
 });
 
-Deno.test("kafka: who is assigned other keys begins anew with those that are new to it", () => {
+Deno.test("kafka: an assign resets the positions of newly assigned keys", () => {
   assertValid(
     ...sends("a", "b", "c"),
     ...poll(1, { k: [[0, "a"], [1, "b"]] }),
@@ -100,7 +100,7 @@ Deno.test("kafka: who is assigned other keys begins anew with those that are new
   );
 });
 
-Deno.test("kafka: who seeks to the beginning may go back", () => {
+Deno.test("kafka: a client that seeks to the beginning may poll earlier offsets", () => {
   assertValid(
     ...sends("a", "b"),
     ...poll(1, { k: [[0, "a"], [1, "b"]] }),
@@ -109,7 +109,7 @@ Deno.test("kafka: who seeks to the beginning may go back", () => {
   );
 });
 
-Deno.test("kafka: a new process, as after a crash, begins where it likes", () => {
+Deno.test("kafka: a new process after a crash may start at any offset", () => {
   assertValid(
     ...sends("a", "b", "c"),
     ...poll(1, { k: [[0, "a"], [1, "b"], [2, "c"]] }),
@@ -118,20 +118,20 @@ Deno.test("kafka: a new process, as after a crash, begins where it likes", () =>
   );
 });
 
-Deno.test("kafka: a send with an unknown outcome may be polled or not", () => {
+Deno.test("kafka: an indeterminate send may or may not be polled", () => {
   assertValid(
-    ...sendNot(0, "info", "k", "a"),
-    ...sendNot(1, "info", "k", "b"),
+    ...unacknowledgedSend(0, "info", "k", "a"),
+    ...unacknowledgedSend(1, "info", "k", "b"),
     ...poll(2, { k: [[0, "b"]] }),
   );
 });
 
-Deno.test("kafka: a send may be polled while it is under way", () => {
+Deno.test("kafka: a send may be polled while it is in flight", () => {
   const [begin, end] = send(0, "k", 0, "a");
   assertValid(begin, ...poll(1, { k: [[0, "a"]] }), end);
 });
 
-Deno.test("kafka: a send that the end of the run cut off may be polled", () => {
+Deno.test("kafka: a send that never completed may be polled", () => {
   const [begin] = send(0, "k", 0, "a");
   assertValid(begin, ...poll(1, { k: [[0, "a"]] }));
 });
@@ -139,14 +139,14 @@ Deno.test("kafka: a send that the end of the run cut off may be polled", () => {
 Deno.test("kafka: a failed send leaves no gap", () => {
   assertValid(
     ...send(0, "k", 0, "a"),
-    ...sendNot(0, "fail", "k", "b"),
+    ...unacknowledgedSend(0, "fail", "k", "b"),
     ...send(0, "k", 2, "c"),
     ...poll(1, { k: [[0, "a"]] }),
     ...poll(1, { k: [[2, "c"]] }),
   );
 });
 
-Deno.test("kafka: a poll that failed moves nobody on", () => {
+Deno.test("kafka: a failed poll does not advance the client's position", () => {
   assertValid(
     ...sends("a", "b", "c"),
     ...poll(1, { k: [[0, "a"]] }),
@@ -155,7 +155,7 @@ Deno.test("kafka: a poll that failed moves nobody on", () => {
   );
 });
 
-Deno.test("kafka: clients that are behind one another are fine", () => {
+Deno.test("kafka: one client may lag behind another", () => {
   assertValid(
     ...sends("a", "b", "c"),
     ...poll(1, { k: [[0, "a"], [1, "b"], [2, "c"]] }),
@@ -185,7 +185,7 @@ Deno.test("kafka: an acknowledged message after all polled ones is unseen, not l
   );
 });
 
-Deno.test("kafka: a message that only a poll with an unknown outcome returned is lost", () => {
+Deno.test("kafka: a message that only an indeterminate poll returned is lost", () => {
   assertFound(
     ["lost-write", "unseen"],
     ...sends("a", "b"),
@@ -194,7 +194,7 @@ Deno.test("kafka: a message that only a poll with an unknown outcome returned is
   );
 });
 
-Deno.test("kafka: a message that another one has replaced is lost", () => {
+Deno.test("kafka: an overwritten message is lost", () => {
   assertFound(
     ["lost-write", "inconsistent-offsets", "unseen"],
     ...send(0, "k", 0, "a"),
@@ -204,25 +204,25 @@ Deno.test("kafka: a message that another one has replaced is lost", () => {
   );
 });
 
-Deno.test("kafka: of an operation with an unknown outcome all is lost that was not polled, if some was", () => {
-  const unsure = [
+Deno.test("kafka: if part of an indeterminate transaction was polled, its other messages can be lost", () => {
+  const indeterminate = [
     ...op(0, "txn", [["send", "k", "a"], ["send", "l", "b"]], [
       ["send", "k", "a"],
       ["send", "l", [0, "b"]],
     ], "info"),
-    ...sendNot(1, "info", "l", "c"),
+    ...unacknowledgedSend(1, "info", "l", "c"),
     ...poll(2, { l: [[1, "c"]] }),
   ];
-  assertValid(...unsure);
+  assertValid(...indeterminate);
   assertFound(
     ["lost-write"],
-    ...unsure,
+    ...indeterminate,
     ...poll(3, { k: [[0, "a"]] }),
   );
 });
 
-Deno.test("kafka: a send with an unknown outcome takes no offset unless it was polled", () => {
-  const unsure = [
+Deno.test("kafka: an indeterminate send takes no offset unless it was polled", () => {
+  const indeterminate = [
     ...op(0, "txn", [["send", "k", 1], ["send", "l", 1]], [
       ["send", "k", [0, 1]],
       ["send", "l", 1],
@@ -230,24 +230,24 @@ Deno.test("kafka: a send with an unknown outcome takes no offset unless it was p
     ...send(1, "k", 0, 2),
     ...poll(1, { k: [[0, 2]] }),
   ];
-  assertValid(...unsure);
+  assertValid(...indeterminate);
   assertFound(
     ["lost-write", "inconsistent-offsets"],
-    ...unsure,
+    ...indeterminate,
     ...poll(2, { l: [[5, 1]] }),
   );
 });
 
-Deno.test("kafka: G1a, a failed send is polled", (t) => {
+Deno.test("kafka: polling a failed send is G1a", (t) => {
   const text = assertFound(
     ["G1a"],
-    ...sendNot(0, "fail", "k", "a"),
+    ...unacknowledgedSend(0, "fail", "k", "a"),
     ...poll(1, { k: [[0, "a"]] }),
   );
   wording.assert(t, text);
 });
 
-Deno.test("kafka: a message that nobody sent is polled", () => {
+Deno.test("kafka: polling a message that was never sent is a garbage read", () => {
   assertFound(
     ["garbage-read"],
     ...sends("a"),
@@ -255,7 +255,7 @@ Deno.test("kafka: a message that nobody sent is polled", () => {
   );
 });
 
-Deno.test("kafka: a message at two offsets is a duplicate, and nothing else", (t) => {
+Deno.test("kafka: a message at two offsets is reported only as a duplicate", (t) => {
   const text = assertFound(
     ["duplicate"],
     ...send(0, "k", 1, "a"),
@@ -265,7 +265,7 @@ Deno.test("kafka: a message at two offsets is a duplicate, and nothing else", (t
   wording.assert(t, text);
 });
 
-Deno.test("kafka: a duplicate that a failed poll shows is one", () => {
+Deno.test("kafka: a duplicate is reported even if the poll that returned it failed", () => {
   assertFound(
     ["duplicate"],
     ...send(0, "k", 1, "a"),
@@ -274,7 +274,7 @@ Deno.test("kafka: a duplicate that a failed poll shows is one", () => {
   );
 });
 
-Deno.test("kafka: one offset twice in a poll is out of order, no duplicate", () => {
+Deno.test("kafka: a repeated offset within a poll is out of order but not a duplicate", () => {
   assertFound(
     ["int-nonmonotonic-poll"],
     ...sends("a"),
@@ -293,7 +293,7 @@ Deno.test("kafka: two messages at one offset are inconsistent", (t) => {
   wording.assert(t, text);
 });
 
-Deno.test("kafka: a poll that leaves out a message", (t) => {
+Deno.test("kafka: a gap within a poll is a skip", (t) => {
   const text = assertFound(
     ["int-poll-skip"],
     ...sends("a", "b", "c"),
@@ -303,7 +303,7 @@ Deno.test("kafka: a poll that leaves out a message", (t) => {
   wording.assert(t, text);
 });
 
-Deno.test("kafka: a poll that leaves out a message which another sent only later", () => {
+Deno.test("kafka: a gap within a poll is a skip even if the missing send completed later", () => {
   const [begin, end] = send(9, "k", 1, "b");
   assertFound(
     ["int-poll-skip"],
@@ -316,7 +316,7 @@ Deno.test("kafka: a poll that leaves out a message which another sent only later
   );
 });
 
-Deno.test("kafka: a poll that goes back within itself", () => {
+Deno.test("kafka: decreasing offsets within a poll are reported", () => {
   assertFound(
     ["int-nonmonotonic-poll"],
     ...sends("a", "b"),
@@ -330,11 +330,11 @@ for (
     "after an assign that keeps the key": assign(1, ["l", "k"]),
     "after an assign that failed": op(1, "assign", ["l"], ["l"], "fail"),
     "after an empty poll": poll(1, { k: [] }),
-    "after a poll with an unknown outcome": poll(1, { k: [[1, "b"]] }, "fail"),
+    "after a failed poll": poll(1, { k: [[1, "b"]] }, "fail"),
     "after another process's assign": assign(2, ["l"]),
   })
 ) {
-  Deno.test(`kafka: a poll that skips a message ${how}`, (t) => {
+  Deno.test(`kafka: a poll that skips a message ${how} is reported`, (t) => {
     const text = assertFound(
       ["poll-skip"],
       ...sends("a", "b", "c"),
@@ -346,7 +346,7 @@ for (
     wording.assert(t, text);
   });
 
-  Deno.test(`kafka: a poll that goes back ${how}`, (t) => {
+  Deno.test(`kafka: a poll that goes back ${how} is reported`, (t) => {
     const text = assertFound(
       ["nonmonotonic-poll"],
       ...sends("a", "b", "c"),
@@ -358,7 +358,7 @@ for (
   });
 }
 
-Deno.test("kafka: a poll with an unknown outcome can be the one that skips", () => {
+Deno.test("kafka: a skip by an indeterminate poll is reported", () => {
   assertFound(
     ["poll-skip"],
     ...sends("a", "b", "c"),
@@ -368,7 +368,7 @@ Deno.test("kafka: a poll with an unknown outcome can be the one that skips", () 
   );
 });
 
-Deno.test("kafka: one client's sends out of order", (t) => {
+Deno.test("kafka: one client's sends must have increasing offsets", (t) => {
   const text = assertFound(
     ["nonmonotonic-send"],
     ...send(0, "k", 1, "b"),
@@ -378,16 +378,16 @@ Deno.test("kafka: one client's sends out of order", (t) => {
   wording.assert(t, text);
 });
 
-Deno.test("kafka: where a send with an unknown outcome stands, polls tell", () => {
+Deno.test("kafka: polls determine the offset of an indeterminate send", () => {
   assertFound(
     ["nonmonotonic-send"],
     ...send(0, "k", 7, "b"),
-    ...sendNot(0, "info", "k", "a"),
+    ...unacknowledgedSend(0, "info", "k", "a"),
     ...poll(1, { k: [[3, "a"], [7, "b"]] }),
   );
 });
 
-Deno.test("kafka: two clients' sends in any order, and one's with others between", () => {
+Deno.test("kafka: the sends of different clients may interleave in any order", () => {
   assertValid(
     ...send(0, "k", 1, "b"),
     ...send(1, "k", 0, "a"),
@@ -396,7 +396,7 @@ Deno.test("kafka: two clients' sends in any order, and one's with others between
   );
 });
 
-Deno.test("kafka: an operation's sends out of order", () => {
+Deno.test("kafka: the sends within a transaction must have increasing offsets", () => {
   assertFound(
     ["int-nonmonotonic-send"],
     ...txn(0, [["send", "k", "a"], ["send", "k", "b"]], [
@@ -407,7 +407,7 @@ Deno.test("kafka: an operation's sends out of order", () => {
   );
 });
 
-Deno.test("kafka: messages of others between an operation's own are allowed", () => {
+Deno.test("kafka: other messages may appear between the sends of a transaction", () => {
   const result = assertValid(
     ...send(1, "k", 1, "b"),
     ...txn(0, [["send", "k", "a"], ["send", "k", "c"]], [
@@ -419,7 +419,7 @@ Deno.test("kafka: messages of others between an operation's own are allowed", ()
   assert.deepEqual(result.details?.errorTypes, ["int-send-skip"]);
 });
 
-Deno.test("kafka: a transaction that polls what it sends", () => {
+Deno.test("kafka: a transaction must not poll its own sends", () => {
   assertFound(
     ["precommitted-read"],
     ...txn(0, [["send", "k", "a"], ["poll"]], [
@@ -430,7 +430,7 @@ Deno.test("kafka: a transaction that polls what it sends", () => {
   );
 });
 
-Deno.test("kafka: G1c, two transactions that poll what the other sends", (t) => {
+Deno.test("kafka: two transactions that poll each other's sends are G1c", (t) => {
   const [begin, end] = txn(0, [["send", "k", "a"], ["poll"]], [
     ["send", "k", [0, "a"]],
     ["poll", { l: [[0, "b"]] }],
@@ -447,7 +447,7 @@ Deno.test("kafka: G1c, two transactions that poll what the other sends", (t) => 
   wording.assert(t, text);
 });
 
-Deno.test("kafka: G1c-realtime, a message is polled before it is sent", () => {
+Deno.test("kafka: polling a message before it is sent is G1c-realtime", () => {
   assertFound(
     ["G1c-realtime"],
     ...poll(1, { k: [[0, "a"]] }),
@@ -455,7 +455,7 @@ Deno.test("kafka: G1c-realtime, a message is polled before it is sent", () => {
   );
 });
 
-Deno.test("kafka: sends in another order than that of time, between clients, are allowed", () => {
+Deno.test("kafka: the offsets of different clients need not follow real time", () => {
   assertValid(
     ...send(0, "k", 5, "b"),
     ...send(1, "k", 4, "a"),
@@ -476,7 +476,7 @@ Deno.test("kafka: a run in which nothing was sent or polled proves nothing", (t)
 
 // ------------------------------------------------------------ from the beginning
 
-Deno.test("kafka: start-skip, a first poll that does not begin where it was to", (t) => {
+Deno.test("kafka: a first poll that begins after its assigned position is a start-skip", (t) => {
   const log: Pairs = [[0, "a"], [1, "b"], [2, "c"]];
   const events = (extra: object, from: number) => [
     ...sends("a", "b", "c"),
@@ -499,11 +499,11 @@ Deno.test("kafka: start-skip, a first poll that does not begin where it was to",
   assertValid(...events({ seek_to_beginning: true }, 0));
   assertValid(...events({ committed: { k: 0 } }, 1));
   assertValid(...events({ committed: { k: 1 } }, 2));
-  // Where it is not said from where.
+  // Without a known start position, the poll may begin anywhere.
   assertValid(...events({}, 2));
 });
 
-Deno.test("kafka: where a first poll begins is forgotten with the key, and kept with it", () => {
+Deno.test("kafka: a key's start position is kept until the key is unassigned", () => {
   const begin = { committed: {} };
   const later = { committed: { k: 2 } };
   const events = (keys: string[]) => [
@@ -518,7 +518,7 @@ Deno.test("kafka: where a first poll begins is forgotten with the key, and kept 
   assertFound(["start-skip"], ...events(["k", "l"]));
 });
 
-Deno.test("kafka: unseen-at-node, who polls from the beginning in the end and gets nothing more for seconds", (t) => {
+Deno.test("kafka: final polls that stop returning messages for seconds are unseen-at-node", (t) => {
   const last = (polls: number, gap: number, seen: boolean) => {
     const events = [
       ...sends("a", "b", "c"),
@@ -543,7 +543,7 @@ Deno.test("kafka: unseen-at-node, who polls from the beginning in the end and ge
   const { explanation, details: { badErrorTypes } = {} } = last(10, 1e9, true);
   assert.deepEqual(badErrorTypes, ["unseen-at-node"]);
   wording.assert(t, `${explanation}`);
-  // Messages that others see only later may come later here too.
+  // A message that other clients poll only later may also arrive late here.
   wording.assert(t, `${last(10, 1e9, false).explanation}`);
   assert.deepEqual(last(4, 1e9, true).details?.badErrorTypes, []);
   assert.deepEqual(last(10, 1e8, true).details?.badErrorTypes, []);
@@ -551,7 +551,7 @@ Deno.test("kafka: unseen-at-node, who polls from the beginning in the end and ge
 
 // ----------------------------------------------------------- committed offsets
 
-Deno.test("kafka: committed offsets, or the ones after them, are where clients go on", () => {
+Deno.test("kafka: a client may resume at the committed offset or at the next one", () => {
   for (const k of [1, 2]) {
     const result = assertValid(
       ...sends("a", "b", "c"),
@@ -564,7 +564,7 @@ Deno.test("kafka: committed offsets, or the ones after them, are where clients g
   }
 });
 
-Deno.test("kafka: commit-skip, a committed offset that nobody committed", (t) => {
+Deno.test("kafka: a listed offset that no client committed is a commit-skip", (t) => {
   const text = assertFound(
     ["commit-skip"],
     ...sends("a", "b", "c"),
@@ -575,7 +575,7 @@ Deno.test("kafka: commit-skip, a committed offset that nobody committed", (t) =>
   wording.assert(t, text);
 });
 
-Deno.test("kafka: offsets that someone tried to commit may be committed", () => {
+Deno.test("kafka: an indeterminate commit may take effect", () => {
   const [begin, end] = op(1, "poll", [["poll"]], [["poll"]], "info", {
     commit: { k: 2 },
   });
@@ -589,7 +589,7 @@ Deno.test("kafka: offsets that someone tried to commit may be committed", () => 
   assert.deepEqual(result.details?.errorTypes, []);
 });
 
-Deno.test("kafka: a committed offset that went back is allowed, and reported", (t) => {
+Deno.test("kafka: a committed offset that decreases is allowed but gets a note", (t) => {
   const events = (k?: number) => [
     ...sends("a", "b", "c"),
     ...poll(1, { k: [[0, "a"], [1, "b"], [2, "c"]] }),
@@ -604,7 +604,7 @@ Deno.test("kafka: a committed offset that went back is allowed, and reported", (
   }
 });
 
-Deno.test("kafka: lost-commit, a commit that a node does not know in the end, if convergence is checked", (t) => {
+Deno.test("kafka: with convergence checks, a commit that a node lacks at the end is a lost-commit", (t) => {
   const events = (committed: Record<string, number>, final = true) => [
     ...sends("a", "b", "c"),
     ...poll(1, { k: [[0, "a"], [1, "b"]] }),
@@ -614,7 +614,7 @@ Deno.test("kafka: lost-commit, a commit that a node does not know in the end, if
     ...poll(3, { k: [[0, "a"], [1, "b"], [2, "c"]] }),
   ];
   const found = (committed: Record<string, number>, final?: boolean) =>
-    checkKafka(onTwo(...events(committed, final)), converging);
+    checkKafka(onTwoNodes(...events(committed, final)), converging);
   for (const committed of [{ k: 0 }, {} as Record<string, number>]) {
     const { explanation, details: { badErrorTypes } = {} } = found(committed);
     assert.deepEqual(badErrorTypes, ["lost-commit"]);
@@ -624,7 +624,7 @@ Deno.test("kafka: lost-commit, a commit that a node does not know in the end, if
       ["stale-commit"],
     );
   }
-  // What is committed after the recovery may be on its way.
+  // A commit made after the recovery may still be in flight.
   assert.deepEqual(found({ k: 1 }).details?.errorTypes, ["stale-commit"]);
   assert.deepEqual(found({ k: 2 }).details?.errorTypes, []);
   assert.deepEqual(found({ k: 1 }, false).details?.errorTypes, [
@@ -632,10 +632,10 @@ Deno.test("kafka: lost-commit, a commit that a node does not know in the end, if
   ]);
 });
 
-Deno.test("kafka: lost-commit, a node that in the end knows no offset that was committed, though it acknowledged some", () => {
+Deno.test("kafka: a node that ends up with none of the commits it acknowledged has a lost-commit", () => {
   const found = (process: number, committed: Record<string, number>) =>
     checkKafka(
-      onTwo(
+      onTwoNodes(
         ...sends("a", "b", "c", "d"),
         ...poll(3, { k: [[0, "a"], [1, "b"]] }),
         ...poll(5, { k: [[0, "a"], [1, "b"], [2, "c"]] }),
@@ -645,14 +645,15 @@ Deno.test("kafka: lost-commit, a node that in the end knows no offset that was c
     ).details?.badErrorTypes;
   assert.deepEqual(found(1, {}), ["lost-commit"]);
   assert.deepEqual(found(1, { k: 0 }), ["lost-commit"]);
-  // It may have been overwritten, or have come to the other node alone.
+  // The commit may have been overwritten, or may have reached only the other
+  // node.
   assert.deepEqual(found(1, { k: 1 }), []);
   assert.deepEqual(found(2, {}), []);
 });
 
 Deno.test("kafka: the timeline of a lost commit has the commit and the reply", (t) => {
   const stepsOf = (committed: Record<string, number>) =>
-    checkKafka(onTwo(
+    checkKafka(onTwoNodes(
       ...sends("a", "b"),
       ...poll(3, { k: [[0, "a"], [1, "b"]] }),
       ...assign(1, ["k"], { final: true, committed }),
@@ -663,7 +664,7 @@ Deno.test("kafka: the timeline of a lost commit has the commit and the reply", (
   }
 });
 
-Deno.test("kafka: nonmonotonic-commit, a node that tells less than it told or acknowledged, if convergence is checked", () => {
+Deno.test("kafka: with convergence checks, a node's committed offset must not decrease", () => {
   const found = (process: number, first: number, later: number) => {
     const events = [
       ...sends("a", "b", "c"),
@@ -673,7 +674,7 @@ Deno.test("kafka: nonmonotonic-commit, a node that tells less than it told or ac
       ...assign(process, ["k"], { committed: { k: later } }),
     ];
     const { details: { errorTypes } = {} } = checkKafka(
-      onTwo(...events),
+      onTwoNodes(...events),
       converging,
     );
     assert.deepEqual(
@@ -689,20 +690,20 @@ Deno.test("kafka: nonmonotonic-commit, a node that tells less than it told or ac
   assert.deepEqual(found(4, 2, 1), ["nonmonotonic-commit"]);
 });
 
-Deno.test("kafka: unknown, if nobody tells the committed offsets in the end, and convergence is checked", (t) => {
+Deno.test("kafka: with convergence checks, the result is unknown without final committed offsets", (t) => {
   const value = ["k"];
   const events = [
     ...sends("a"),
     ...poll(1, { k: [[0, "a"]] }),
     ...op(2, "assign", value, value, "fail", { final: true }),
   ];
-  const { valid, explanation } = checkKafka(onTwo(...events), converging);
+  const { valid, explanation } = checkKafka(onTwoNodes(...events), converging);
   assert.equal(valid, "unknown");
   wording.assert(t, `${explanation}`);
   assertValid(...events);
 });
 
-Deno.test("kafka: a committed offset may be that of a moment while the assign ran", () => {
+Deno.test("kafka: an assign may return the committed offset from any moment during its execution", () => {
   const [begin, end] = assign(2, ["k"], { committed: {} });
   const result = assertValid(
     ...sends("a"),
@@ -715,7 +716,7 @@ Deno.test("kafka: a committed offset may be that of a moment while the assign ra
 
 // ------------------------------------------------------------------ the result
 
-Deno.test("kafka: the result counts all and shows some, under the anomaly's name", () => {
+Deno.test("kafka: the details count every occurrence of an anomaly but list only some", () => {
   const messages = Array.from({ length: 100 }, (_, i) => `m${i}`);
   const result = check(
     ...sends(...messages, "last"),
@@ -744,7 +745,7 @@ Deno.test("kafka: the details of a lost message name the kills around it", (t) =
     { process: NEMESIS, type: "info", f, value }
   );
   const { explanation } = checkKafka(
-    onTwo(
+    onTwoNodes(
       ...sends("a", "b"),
       kill("kill", ["n1"]),
       kill("start", null),
@@ -754,7 +755,7 @@ Deno.test("kafka: the details of a lost message name the kills around it", (t) =
   wording.assert(t, `${explanation}`);
 });
 
-Deno.test("kafka: the worst lag, from when a message was known to when a poll without it began", () => {
+Deno.test("kafka: lag is the time from a message's acknowledgment to the start of a poll that lacks it", () => {
   const at = (s: number, [begin, end]: Event[]) => [
     { ...begin, time: s * 1e9 },
     { ...end, time: (s + 1) * 1e9 },
@@ -780,7 +781,7 @@ Deno.test("kafka: the worst lag, from when a message was known to when a poll wi
     process: 0,
     key: "k",
   });
-  // What is assigned anew was not seen at all: 17 s behind "a".
+  // A reassigned key starts from nothing, so the poll is 17 s behind "a".
   assert.deepEqual(
     lagOf(
       ...events,
@@ -791,15 +792,16 @@ Deno.test("kafka: the worst lag, from when a message was known to when a poll wi
   );
 });
 
-Deno.test("kafka: what is no history of sends and polls can't be checked", (t) => {
+Deno.test("kafka: a malformed poll makes the result unknown", (t) => {
   const result = check(...op(0, "poll", [["poll"]], [["poll", { k: 1 }]]));
   assert.equal(result.valid, "unknown");
   wording.assert(t, `${result.explanation}`);
 });
 
-// ---------------------------------------------------- as Jepsen's clients tell
+// ------------------------------------------------- histories from Jepsen's
+// clients
 
-Deno.test("kafka: an acknowledged send may tell no offset", () => {
+Deno.test("kafka: an acknowledged send may lack an offset", () => {
   assertValid(
     ...op(0, "send", [["send", 7, 1]]),
     ...op(0, "send", [["send", 7, 2]], [["send", 7, [null, 2]]]),
@@ -813,7 +815,7 @@ Deno.test("kafka: an acknowledged send may tell no offset", () => {
   );
 });
 
-Deno.test("kafka: who subscribes may be sent back or on between polls, not within one", (t) => {
+Deno.test("kafka: a subscriber's position may jump between polls but not within a poll", (t) => {
   const back: Event[] = [
     ...sends("a", "b", "c"),
     ...poll(1, { k: [[0, "a"], [1, "b"], [2, "c"]] }),
@@ -841,7 +843,7 @@ Deno.test("kafka: who subscribes may be sent back or on between polls, not withi
   assertValid(...within({ "rebalance-log": [{ keys: ["l", "k"] }] }));
 });
 
-Deno.test("kafka: Jepsen's name for seeking to the beginning counts as ours", () => {
+Deno.test("kafka: Jepsen's seek-to-beginning? field is recognized", () => {
   const again = (extra: Partial<Op>) => [
     ...sends("a", "b"),
     ...assign(1, ["k"]),
@@ -853,7 +855,7 @@ Deno.test("kafka: Jepsen's name for seeking to the beginning counts as ours", ()
   assertValid(...again({ "seek-to-beginning?": true }));
 });
 
-Deno.test("kafka: what was acknowledged after the last poll had begun need not be in any", (t) => {
+Deno.test("kafka: a message acknowledged after the last poll began need not be polled", (t) => {
   const { notes, asMaelstrom } = assertValid(
     ...sends("a"),
     ...poll(1, { k: [[0, "a"]] }),

@@ -8,16 +8,19 @@ import { trials, tries } from "../../support/tries.ts";
 type Pair = [offset: number, message: unknown];
 type Messages = Record<string, Pair[]>;
 
-// ----------------------------------------------- a log that does what it should
+// --------------------------------------------------------------- a correct log
 
-/** What a process does next; if it is at work, its work ends. */
+/**
+ * The next action of a process. If it has an operation in flight, that
+ * operation completes instead.
+ */
 const step = fc.record({
   process: fc.nat(2),
   f: fc.integer({ min: 0, max: 15 }).map((n) =>
     n < 7 ? "send" : n < 14 ? "poll" : n < 15 ? "assign" : "crash"
   ),
   key: fc.constantFrom("k", "l"),
-  /** Offsets are given out with gaps. */
+  /** The distance from the previous offset, because offsets may be sparse. */
   gap: fc.constantFrom(1, 1, 2, 2 ** 40),
   end: fc.constantFrom<Op["type"]>(
     "ok",
@@ -29,21 +32,23 @@ const step = fc.record({
     "fail",
     "info",
   ),
-  /** Whether an operation of unknown fate happens. */
+  /** Whether an indeterminate operation takes effect. */
   happens: fc.boolean(),
-  /** How many messages of a key a poll returns at most. */
+  /** The maximum number of messages per key that a poll returns. */
   limit: fc.integer({ min: 1, max: 4 }),
 });
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 const steps = fc.array(step, { minLength: 100, maxLength: 200 });
 
-/** A poll, and which messages the same process polled before, by key. */
+/**
+ * A poll, with the last message of each key that its process had polled before.
+ */
 interface Continuation {
   readonly event: Event;
   readonly before: Readonly<Record<string, Pair>>;
 }
 
-/** Runs of clients against one log a key. */
+/** Simulates clients of a correct service with one log per key. */
 function runLog(steps: readonly Step[]) {
   const events: Event[] = [];
   const continuations: Continuation[] = [];
@@ -124,14 +129,14 @@ function runLog(steps: readonly Step[]) {
       client.last = {};
     }
   }
-  const all = Object.fromEntries(
+  const allMessages = Object.fromEntries(
     [...logs].map(([key, log]) => [key, log.slice()]),
   );
-  events.push(...op(99, "poll", [["poll"]], [["poll", all]]));
+  events.push(...op(99, "poll", [["poll"]], [["poll", allMessages]]));
   return { events, continuations, logs };
 }
 
-/** The same events with what was polled changed. */
+/** Returns the events with the results of polls transformed. */
 function mapPolls(
   events: readonly Event[],
   change: (pairs: readonly Pair[], key: string, event: Event) => Pair[],
@@ -150,7 +155,7 @@ const check = (events: readonly Event[]) =>
     checkConvergence: true,
   });
 
-Deno.test("kafka: whatever a sound log gives its clients is valid", () => {
+Deno.test("kafka: every history of a correct log is valid", () => {
   fc.assert(fc.property(steps, (steps) => {
     const { valid, explanation, details: { errorTypes } = {} } = check(
       runLog(steps).events,
@@ -160,11 +165,12 @@ Deno.test("kafka: whatever a sound log gives its clients is valid", () => {
   }));
 });
 
-// ------------------------------------------------------------ and what it should not
+// ------------------------------------------------------------ injected
+// anomalies
 
 type Run = ReturnType<typeof runLog>;
 
-/** Acknowledged sends of a run, with the offsets that they got. */
+/** Yields the acknowledged sends of a run with their offsets. */
 function* acknowledged({ events }: Run) {
   for (const event of events) {
     if (event.f !== "send" || event.type !== "ok") continue;
@@ -173,7 +179,10 @@ function* acknowledged({ events }: Run) {
   }
 }
 
-/** Polls of a key with at least so many messages, but for the last of all. */
+/**
+ * Yields the polls that returned at least `count` messages of a key, except the
+ * final poll.
+ */
 function* polls({ events }: Run, count: number) {
   for (const event of events) {
     if (event.f !== "poll" || event.type !== "ok") continue;
@@ -185,7 +194,7 @@ function* polls({ events }: Run, count: number) {
   }
 }
 
-/** Polls that go on where others left off. */
+/** Yields the polls that continue an earlier poll by the same process. */
 function* continued(run: Run, count: number) {
   for (const poll of polls(run, count)) {
     const found = run.continuations.find(({ event }) => event === poll.event);
@@ -194,7 +203,7 @@ function* continued(run: Run, count: number) {
   }
 }
 
-/** Ways to damage a run; each yields damaged ones. */
+/** Generators that yield variants of a run with one anomaly injected. */
 const damages: Record<string, (run: Run) => IteratorObject<Event[]>> = {
   *"lost-write"(run) {
     for (const { key, pair } of acknowledged(run)) {
@@ -292,7 +301,9 @@ const damages: Record<string, (run: Run) => IteratorObject<Event[]>> = {
   *"inconsistent-offsets"(run) {
     const sent = [...acknowledged(run)];
     for (const { event, key, pairs: [[offset]] } of polls(run, 1)) {
-      const other = sent.find((it) => it.key === key && it.pair[0] !== offset);
+      const other = sent.find((send) =>
+        send.key === key && send.pair[0] !== offset
+      );
       if (other === undefined) continue;
       const [, message] = other.pair;
       yield mapPolls(
@@ -311,12 +322,12 @@ const damages: Record<string, (run: Run) => IteratorObject<Event[]>> = {
     ];
   },
   *"nonmonotonic-send"(run) {
-    // Two sends of one process change places, for all who see them.
+    // Swap two sends of one process, in their acknowledgments and in all polls.
     const last = new Map<string, { event: Event; key: string; pair: Pair }>();
     for (const send of acknowledged(run)) {
-      const of = `${send.event.process}, ${send.key}`;
-      const before = last.get(of);
-      last.set(of, send);
+      const processAndKey = `${send.event.process}, ${send.key}`;
+      const before = last.get(processAndKey);
+      last.set(processAndKey, send);
       if (before === undefined) continue;
       const isAssigned = run.events
         .slice(run.events.indexOf(before.event), run.events.indexOf(send.event))
@@ -385,7 +396,7 @@ const damages: Record<string, (run: Run) => IteratorObject<Event[]>> = {
 };
 
 for (const [anomaly, damage] of Object.entries(damages)) {
-  Deno.test(`kafka: ${anomaly} is found wherever it is put`, () => {
+  Deno.test(`kafka: ${anomaly} is found wherever it is injected`, () => {
     let found = 0;
     const isFound = fc.property(steps, fc.nat(), (steps, which) => {
       const damaged = [...damage(runLog(steps)).take(which % 20 + 1)].at(-1);
@@ -400,7 +411,8 @@ for (const [anomaly, damage] of Object.entries(damages)) {
   });
 }
 
-// ------------------------------------------------- against the definitions
+// ------------------------------------------- comparison with a brute-force
+// checker
 
 const sendMop = fc.tuple(
   fc.constant("send" as const),
@@ -429,7 +441,10 @@ const arbitraryCall = fc.record({
   knowsOffset: fc.boolean(),
 });
 
-/** Calls that begin and end in the order in which processes take turns. */
+/**
+ * Interleaves the invocations and completions of calls in the order given by
+ * `turns`.
+ */
 function arbitraryEvents(
   calls:
     readonly (typeof arbitraryCall extends fc.Arbitrary<infer T> ? T : never)[],
@@ -469,7 +484,7 @@ function arbitraryEvents(
   return events;
 }
 
-/** Anomalies by their definitions, without regard to time. */
+/** Finds anomalies directly from their definitions, however slowly. */
 function bruteForce(events: readonly Event[]): string[] {
   const found = new Set<string>();
   const calls = events.flatMap((begin, i) => {
@@ -498,12 +513,12 @@ function bruteForce(events: readonly Event[]): string[] {
   type Place = (typeof calls)[0]["sends"][0];
   const same = (a: Place, b: Place) =>
     a.key === b.key && a.message === b.message;
-  const isRead = (it: Place) =>
+  const isRead = (target: Place) =>
     calls.some(({ event, polls }) =>
-      event.type === "ok" && polls.some((p) => same(p, it))
+      event.type === "ok" && polls.some((p) => same(p, target))
     );
-  const writerOf = (it: Place) =>
-    calls.filter(({ sends }) => sends.some((s) => same(s, it)))
+  const writerOf = (target: Place) =>
+    calls.filter(({ sends }) => sends.some((s) => same(s, target)))
       .sort((a, b) => a.end - b.end).at(-1);
   const happened = ({ event, sends }: (typeof calls)[0]) =>
     event.type === "ok" || event.type === "info" && sends.some(isRead);
@@ -517,13 +532,14 @@ function bruteForce(events: readonly Event[]): string[] {
       entries.filter((e) => e.key === key && e.offset < offset)
         .map((e) => e.offset),
     ).size;
-  const rank = (it: Place) => {
-    const all = entries.filter((e) => same(e, it));
-    const exact = all.find(({ offset }) => offset === it.offset) ?? all[0];
-    return exact === undefined ? NaN : rankOf(it.key, exact.offset);
+  const rank = (target: Place) => {
+    const matches = entries.filter((e) => same(e, target));
+    const exact = matches.find(({ offset }) => offset === target.offset) ??
+      matches[0];
+    return exact === undefined ? NaN : rankOf(target.key, exact.offset);
   };
-  const ranks = (it: Place) =>
-    entries.filter((e) => same(e, it)).map((e) => rankOf(e.key, e.offset));
+  const ranks = (target: Place) =>
+    entries.filter((e) => same(e, target)).map((e) => rankOf(e.key, e.offset));
 
   const isLost = (a: Place) => {
     const writer = writerOf(a);
@@ -552,7 +568,8 @@ function bruteForce(events: readonly Event[]): string[] {
   const lastPoll = Math.max(
     ...calls.filter(({ begin }) => {
       const { f, value } = events[begin];
-      return f !== "assign" && (value as Mop[]).some(([it]) => it === "poll");
+      return f !== "assign" &&
+        (value as Mop[]).some(([kind]) => kind === "poll");
     }).map(({ begin }) => begin),
   );
   for (const { sends } of calls) {
@@ -573,8 +590,8 @@ function bruteForce(events: readonly Event[]): string[] {
   };
   for (const process of new Set(events.map((event) => event.process))) {
     const last = { poll: new Map<string, Place>(), send: new Map() };
-    const mine = calls.filter((call) => call.event.process === process);
-    for (const { event, polls, sends, end } of mine) {
+    const processCalls = calls.filter((call) => call.event.process === process);
+    for (const { event, polls, sends, end } of processCalls) {
       if (end === Infinity) continue;
       if (event.f === "assign" && event.type !== "fail") {
         for (const key of ["k", "l"]) {
@@ -600,15 +617,16 @@ function bruteForce(events: readonly Event[]): string[] {
     }
   }
 
-  // Operations here only send or only poll: see the checker on cycles.
+  // Each operation here only sends or only polls, so every cycle involves real
+  // time.
   const dataCalls = calls.filter(({ event }) => event.f !== "assign");
   let hasEdge = false;
   for (const a of dataCalls) {
     for (const b of dataCalls) {
       const isBefore = a.event.type === "ok" && a.end < b.begin;
-      const isPolled = b.polls.some((it) => writerOf(it) === a);
+      const isPolled = b.polls.some((place) => writerOf(place) === a);
       hasEdge ||= isBefore || isPolled;
-      if (a.polls.some((it) => writerOf(it) === b) && isBefore) {
+      if (a.polls.some((place) => writerOf(place) === b) && isBefore) {
         found.add("G1c-realtime");
       }
     }
@@ -617,7 +635,7 @@ function bruteForce(events: readonly Event[]): string[] {
   return [...found].sort();
 }
 
-Deno.test("kafka: the anomalies of any small history are those of their definitions", () => {
+Deno.test("kafka: the checker agrees with a brute-force search on small histories", () => {
   const seen = new Set<string>();
   fc.assert(
     fc.property(

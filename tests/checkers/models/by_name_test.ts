@@ -1,4 +1,4 @@
-/** All models, each on a history that is right and one that is broken. */
+/** Tests each model on a valid history and an invalid one. */
 import assert from "node:assert/strict";
 import { judges, knownModel } from "../../../checkers/models/by_name.ts";
 import { models } from "../../../checkers/models/listing.ts";
@@ -6,11 +6,11 @@ import { objectJudges } from "../../../checkers/models/objects.ts";
 import { parseCheckOptions } from "../../../workbench/cli/commands/check/options.ts";
 import { type Event, history, op } from "../../support/history.ts";
 
-/** Of each model a right and a broken history, and flags. */
+/** For each model, a valid history, an invalid history and any flags. */
 const cases: Readonly<
   Record<
     string,
-    readonly [right: Event[][], broken: Event[][], ...flags: string[]]
+    readonly [valid: Event[][], broken: Event[][], ...flags: string[]]
   >
 > = {
   "list-append": [
@@ -104,26 +104,26 @@ const cases: Readonly<
   ],
 };
 
-Deno.test("judges: each has a case here, a name of its own, and tells of its operations", () => {
+Deno.test("judges: every model has a test case, a unique name and valid examples", () => {
   const names = judges.flatMap(({ name, aliases = [] }) => [name, ...aliases]);
   assert.equal(new Set(names).size, names.length);
   for (const { name, about, functions } of models) {
-    const isObject = objectJudges.some((it) => it.name === name);
+    const isObject = objectJudges.some((judge) => judge.name === name);
     assert.ok(isObject || Object.hasOwn(cases, name), name); // objects_test.ts
     assert.doesNotMatch(about, /\.$/, name);
     for (const example of Object.values(functions)) JSON.parse(example);
   }
 });
 
-for (const [name, [right, broken, ...flags]] of Object.entries(cases)) {
-  Deno.test(`judges: ${name} takes what is right, and finds what is broken`, () => {
+for (const [name, [valid, broken, ...flags]] of Object.entries(cases)) {
+  Deno.test(`judges: ${name} accepts a valid history and rejects an invalid one`, () => {
     const judge = knownModel(name);
     assert.ok(judge !== undefined);
     const options = parseCheckOptions(["file", "--model", name, ...flags]);
-    const own = options.valuesFor(judge);
+    const modelOptions = options.valuesFor(judge);
     const verdict = (events: Event[][]) =>
-      judge.check(history(...events.flat()), own);
-    const good = verdict(right);
+      judge.check(history(...events.flat()), modelOptions);
+    const good = verdict(valid);
     assert.equal(good.valid, true, good.explanation?.join("\n"));
     const bad = verdict(broken);
     assert.equal(bad.valid, false);

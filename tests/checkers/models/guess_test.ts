@@ -1,11 +1,13 @@
-/** Which model a history is of, where nobody says. */
+/**
+ * Tests how a history's model is inferred when the user does not specify one.
+ */
 import assert from "node:assert/strict";
 import { guessModel } from "../../../checkers/models/guess.ts";
 import { type Event, history, op } from "../../support/history.ts";
 
 const guess = (...events: Event[][]) => guessModel(history(...events.flat()));
 
-Deno.test("guess: operations of one model tell it", () => {
+Deno.test("guess: a model is inferred if it is the only one that fits the operations", () => {
   assert.equal(guess(op(0, "write", 1), op(1, "read", null, 1)), "register");
   assert.equal(
     guess(op(0, "write", ["k", 1]), op(1, "read", ["k", null], ["k", 1])),
@@ -16,7 +18,7 @@ Deno.test("guess: operations of one model tell it", () => {
   assert.equal(guess(op(0, "txn", [["append", "x", 1]])), "list-append");
 });
 
-Deno.test("guess: where several have such operations, nothing is guessed", () => {
+Deno.test("guess: no model is inferred if several fit the operations", () => {
   assert.equal(guess(op(0, "write", 1), op(1, "read", null, [1])), undefined);
   assert.equal(guess(op(0, "acquire", { client: 1, fence: 3 })), undefined);
   assert.equal(guess(op(0, "add", 1), op(1, "read", null, 1)), undefined);

@@ -1,4 +1,4 @@
-/** The initial values that a verdict may rest on. */
+/** Tests which initial values a verdict may assume. */
 import assert from "node:assert/strict";
 import { initial } from "../../../checkers/models/initial_flag.ts";
 import { check, type CheckResult } from "../../../checkers/mod.ts";
@@ -39,7 +39,7 @@ function judged(
   return check(history(...events.flat()), model, { initial });
 }
 
-/** Returns the flag that an Unknown verdict asks for. */
+/** Returns the flag that an unknown verdict suggests. */
 function requestedFlag(result: CheckResult): string | undefined {
   assert.equal(result.valid, "unknown");
   assert.deepEqual(anomalyTypes(result), ["unconfirmed-initial-value"]);
@@ -62,7 +62,7 @@ for (const [model, { read, write }] of Object.entries(registers)) {
     assert.equal(mentionsInitial(judged(model, zeros, 0)), false);
   });
 
-  Deno.test(`initial values: ${model} asks to confirm any other start`, () => {
+  Deno.test(`initial values: ${model} requires confirmation of any other initial value`, () => {
     const sevens = [read("a", 7), read("b", 7), write("a", 7)];
     assert.equal(requestedFlag(judged(model, sevens)), "--initial 7");
     assert.equal(judged(model, sevens, 7).valid, true);
@@ -83,7 +83,7 @@ for (const [model, { read, write }] of Object.entries(registers)) {
     assert.equal(judged(model, [read("a", 7)], literal).valid, false);
   });
 
-  Deno.test(`initial values: ${model} is invalid if no start explains it`, () => {
+  Deno.test(`initial values: ${model} is invalid if no initial value explains the history`, () => {
     for (const start of [undefined, "any"]) {
       const stale = [read("a", 7), write("a", 1), read("a", 7)];
       assert.equal(judged(model, stale, start).valid, false);
@@ -92,7 +92,7 @@ for (const [model, { read, write }] of Object.entries(registers)) {
     }
   });
 
-  Deno.test(`initial values: appending to ${model} never repairs it`, () => {
+  Deno.test(`initial values: appending operations never makes an invalid ${model} valid`, () => {
     const random = new Random(`appending ${model}`);
     for (let i = 0; i < 60; i++) {
       const events: Event[][] = [];
@@ -112,21 +112,21 @@ for (const [model, { read, write }] of Object.entries(registers)) {
   });
 }
 
-Deno.test("initial values: a violation is explained from the start that fits longest", () => {
+Deno.test("initial values: a violation is explained with the initial value that fits the longest prefix", () => {
   const { read, write } = registers.register;
   const events = [read("a", 7), write("a", 1), write("a", 2), read("a", 1)];
   const [evidence] = judged("register", events).evidence ?? [];
   assert.deepEqual(evidence.kind === "linearization" && evidence.stuck, [6]);
 });
 
-Deno.test("initial values: the value of a failed write is not taken for a start", () => {
+Deno.test("initial values: the value of a failed write is not assumed to be the initial value", () => {
   const failed = op(0, "write", 3, 3, "fail");
   const events = [failed, op(1, "read", null, 3)];
   assert.equal(judged("register", events).valid, false);
   assert.equal(judged("register", events, 3).valid, true);
 });
 
-Deno.test("initial values: a key with only refused compare-and-sets is judged", () => {
+Deno.test("initial values: a key with only rejected compare-and-sets is checked", () => {
   const refused = (from: unknown, code: number): Event[] =>
     op(0, "cas", ["a", [from, 1]], ["a", [from, 1]], "fail", {
       error: [code, "refused"],
@@ -142,7 +142,7 @@ for (const model of ["counter", "pn-counter"]) {
   const read = (key: string, value: number, final = true): Event[] =>
     op(0, "read", [key, null], [key, value], "ok", { final });
 
-  Deno.test(`initial values: ${model} starts at 0 unless another start is confirmed`, () => {
+  Deno.test(`initial values: ${model} starts at 0 unless another value is confirmed`, () => {
     const seven = [read("a", 7, false), add("a"), read("a", 8)];
     assert.equal(requestedFlag(judged(model, seven)), "--initial 7");
     assert.equal(judged(model, seven, 7).valid, true);
@@ -153,14 +153,14 @@ for (const model of ["counter", "pn-counter"]) {
     assert.equal(judged(model, [add("a"), read("a", 1)], null).valid, true);
   });
 
-  Deno.test(`initial values: no start of ${model} excuses a lost add`, () => {
+  Deno.test(`initial values: no initial value of ${model} excuses a lost add`, () => {
     assert.equal(judged(model, [add("a"), read("a", 0)]).valid, false);
     const lost = [read("a", 7, false), add("a"), read("a", 7)];
     assert.equal(judged(model, lost).valid, false);
   });
 }
 
-Deno.test("initial values: transactions must agree on the start of registers", () => {
+Deno.test("initial values: transactions must agree on the initial values of registers", () => {
   const { read, write } = transactions;
   const verdict = (events: Event[][], start?: unknown): CheckResult =>
     judged("rw-register", [...events, write("a", 1), read("a", 1)], start);

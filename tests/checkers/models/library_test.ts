@@ -1,4 +1,6 @@
-/** The checkers as a library: what it decides, refuses, and is made of. */
+/**
+ * Tests the public API of the checkers: its verdicts, errors and dependencies.
+ */
 import assert from "node:assert/strict";
 import {
   check,
@@ -16,20 +18,29 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** Operations of one process after the other: function, what was asked, result. */
+/**
+ * Builds a history of operations that do not overlap, each by a new process.
+ */
 function history(
   ...operations:
-    readonly (readonly [f: string, asked: unknown, told: unknown])[]
+    readonly (readonly [f: string, argument: unknown, result: unknown])[]
 ): Op[] {
-  return operations.flatMap(([f, asked, told], i): Op[] => [
-    { index: 2 * i, time: 2 * i, type: "invoke", process: i, f, value: asked },
+  return operations.flatMap(([f, argument, result], i): Op[] => [
+    {
+      index: 2 * i,
+      time: 2 * i,
+      type: "invoke",
+      process: i,
+      f,
+      value: argument,
+    },
     {
       index: 2 * i + 1,
       time: 2 * i + 1,
       type: "ok",
       process: i,
       f,
-      value: told,
+      value: result,
     },
   ]);
 }
@@ -44,39 +55,42 @@ const register: Model<number> = {
   },
 };
 
-/** One transaction overwrites what another one reads later; without real time. */
+/**
+ * A file without timestamps in which a session reads a value and then the older
+ * one that it replaced.
+ */
 const STALE = "w(1,10,0,0)\nw(1,20,0,1)\nr(1,20,1,2)\nr(1,10,1,3)\n";
 
-Deno.test("library: every model has its name, words, and functions with values in JSON", () => {
+Deno.test("library: every model has a unique name, a description and valid examples", () => {
   assert.ok(models.length >= 5);
   for (const { name, about, functions, aliases } of models) {
     assert.match(name, /^[a-z][a-z0-9-]*$/);
     assert.match(about, /^[a-z`].*[^.]$/s, name);
     for (const value of Object.values(functions)) JSON.parse(value);
     for (const alias of aliases) {
-      assert.ok(!models.some((it) => it.name === alias), alias);
+      assert.ok(!models.some((model) => model.name === alias), alias);
     }
   }
   const names = models.flatMap(({ name, aliases }) => [name, ...aliases]);
   assert.equal(new Set(names).size, names.length);
 });
 
-Deno.test("library: a model of one's own decides whether a history is linearizable", (t) => {
-  const right = history(["write", 1, 1], ["read", null, 1]);
+Deno.test("library: a custom model is checked for linearizability", (t) => {
+  const correct = history(["write", 1, 1], ["read", null, 1]);
   const wrong = history(["write", 1, 1], ["read", null, 0]);
-  assert.equal(check(right, register).valid, true);
+  assert.equal(check(correct, register).valid, true);
   const { valid, findings, evidence } = check(wrong, register);
   assert.equal(valid, false);
   assert.deepEqual(findings?.[0].operations, [0, 2]);
   assert.equal(evidence?.[0].kind, "linearization");
   wording.throws(
     t,
-    () => check(right, { ...register, functions: ["read", "cas"] }),
+    () => check(correct, { ...register, functions: ["read", "cas"] }),
     HistoryError,
   );
 });
 
-Deno.test("library: a search that is given up says unknown, not valid", () => {
+Deno.test("library: a search that reaches its limits is not reported as valid", () => {
   const read = history(["write", 1, 1], ["read", null, 0]);
   const limits = { configurations: 1, bytes: 1000 };
   const many = read.concat(
@@ -92,25 +106,25 @@ Deno.test("library: a search that is given up says unknown, not valid", () => {
   assert.notEqual(check(many, register, { limits }).valid, true);
 });
 
-Deno.test("library: without real time, transactions are held against what sessions tell, and a note says so", async (t) => {
+Deno.test("library: without real time, transactions are checked against a session model with a note", async (t) => {
   const read = await readText(STALE);
   const { valid, notes = [] } = check(read, "rw-register");
   assert.equal(valid, false);
   wording.assert(t, notes.join("\n"));
-  const asked = (...consistencyModels: string[]) =>
+  const verdictFor = (...consistencyModels: string[]) =>
     check(read, "rw-register", { consistencyModels }).valid;
-  assert.equal(asked("read-committed"), true);
-  wording.throws(t, () => asked("strict-serializable"), HistoryError);
+  assert.equal(verdictFor("read-committed"), true);
+  wording.throws(t, () => verdictFor("strict-serializable"), HistoryError);
   assert.throws(() => check(read, register), HistoryError);
 });
 
-Deno.test("library: what was assumed to read a file is told with the verdict", async (t) => {
+Deno.test("library: assumptions about the file appear in the result's notes", async (t) => {
   const read = await readText('{"process":0,"type":"invoke","f":"generate"}');
   const { notes = [] } = check(read, "unique-ids");
   wording.assert(t, notes.join("\n"));
 });
 
-Deno.test("library: an array that is no history gets no verdict", (t) => {
+Deno.test("library: a malformed array of events throws a HistoryError", (t) => {
   const [invoke, ok] = history(["generate", null, 1]);
   const malformed: readonly Op[][] = [
     [ok],
@@ -123,7 +137,7 @@ Deno.test("library: an array that is no history gets no verdict", (t) => {
   }
 });
 
-Deno.test("library: wrong models and options are refused in words", async (t) => {
+Deno.test("library: an unknown model or option throws a TypeError", async (t) => {
   const read = await readText(STALE);
   const attempts: readonly (() => unknown)[] = [
     () => check(read, "rw"),
@@ -134,7 +148,7 @@ Deno.test("library: wrong models and options are refused in words", async (t) =>
   for (const attempt of attempts) wording.throws(t, attempt, TypeError);
 });
 
-Deno.test("library: a stream that can't be iterated over, as Safari's, is read", async () => {
+Deno.test("library: a stream that is not iterable, as in Safari, can be read", async () => {
   const bytes = new TextEncoder().encode(STALE);
   const stream = new Blob([bytes.slice(0, 20), bytes.slice(20)]).stream();
   Object.defineProperty(stream, Symbol.asyncIterator, { value: undefined });
@@ -146,32 +160,32 @@ Deno.test("library: a stream that can't be iterated over, as Safari's, is read",
   assert.equal(format, "transaction-lines");
 });
 
-Deno.test("library: formats tell what they are by name and example", () => {
+Deno.test("library: every format has a name, a description and an example", () => {
   assert.ok(formats.length >= 6);
   for (const { name, about, example } of formats) {
     assert.ok(name && about && example.length > 0);
   }
 });
 
-Deno.test("library: the checkers need neither nodes, workloads nor a command line, and nothing that only Deno or Node.js has", () => {
+Deno.test("library: the checkers depend on neither the workbench nor APIs specific to Deno or Node.js", () => {
   const names = [...needsOf("checkers/mod.ts")];
   assert.ok(names.includes("checkers/result.ts"));
-  const isOwn = /^checkers\/|^lib\/(errors|json|shapes)\.ts$|^papaparse$/;
-  assert.deepEqual(names.filter((name) => !isOwn.test(name)), []);
+  const allowed = /^checkers\/|^lib\/(errors|json|shapes)\.ts$|^papaparse$/;
+  assert.deepEqual(names.filter((name) => !allowed.test(name)), []);
   for (const name of names.filter((name) => name.endsWith(".ts"))) {
     const code = Deno.readTextFileSync(name).replaceAll(/^ *\*.*$/gm, "");
     assert.doesNotMatch(code, /\b(Deno|process\.env|Buffer)\b\./, name);
   }
 });
 
-Deno.test("library: a module that needs Node.js by way of others would be found", () => {
+Deno.test("library: the dependency check detects indirect imports of Node.js modules", () => {
   const names = needsOf("workbench/cli/commands/check/check.ts");
   assert.ok(names.has("node:path"));
   assert.ok(names.has("node:fs"));
   assert.ok(names.has("@pkgjs/parseargs"));
 });
 
-Deno.test("library: times are told from the first event on where the clock began long before", (t) => {
+Deno.test("library: large timestamps are shown relative to the first event", (t) => {
   const UPTIME = 864000e9;
   const events = history(["generate", null, 1], ["generate", null, 1])
     .map((op, i) => ({ ...op, time: UPTIME + i * 1e9 }));

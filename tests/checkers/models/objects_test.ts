@@ -4,7 +4,7 @@ import { objectJudges } from "../../../checkers/models/objects.ts";
 import { type Op } from "../../../checkers/history.ts";
 import { type Event, history, op } from "../../support/history.ts";
 
-/** One operation after another: process, function, argument or result. */
+/** An operation: its process, its function, and its argument or result. */
 type Step = readonly [
   process: number,
   f: string,
@@ -18,14 +18,14 @@ const steps = (...list: readonly Step[]) =>
     return op(process, f, isAnswer ? null : value, value, type);
   });
 
-interface Twins {
+interface HistoryPair {
   readonly right: readonly Event[];
   readonly broken: readonly Event[];
 }
 
 const client = (client: string, fence?: number) => ({ client, fence });
 
-const twins: Readonly<Record<string, Twins>> = {
+const cases: Readonly<Record<string, HistoryPair>> = {
   "register": {
     right: steps([0, "write", 1], [1, "read", 1]),
     broken: steps([0, "write", 1], [0, "write", 2], [1, "read", 1]),
@@ -126,8 +126,8 @@ const twins: Readonly<Record<string, Twins>> = {
 const verdict = (name: string, events: readonly Event[]) =>
   knownModel(name)?.check(history(...events), {});
 
-for (const [name, { right, broken }] of Object.entries(twins)) {
-  Deno.test(`objects: ${name}: what is right passes, what is not is caught`, () => {
+for (const [name, { right, broken }] of Object.entries(cases)) {
+  Deno.test(`objects: ${name} accepts a valid history and rejects an invalid one`, () => {
     const passed = verdict(name, right);
     assert.equal(passed?.valid, true, passed?.explanation?.join("\n"));
     const caught = verdict(name, broken);
@@ -138,15 +138,15 @@ for (const [name, { right, broken }] of Object.entries(twins)) {
   });
 }
 
-Deno.test("objects: each has its twins, but the one that allows anything", () => {
-  const names = objectJudges.map(({ name }) => name).filter((it) =>
-    it !== "noop"
+Deno.test("objects: every model except noop has a test case", () => {
+  const names = objectJudges.map(({ name }) => name).filter((name) =>
+    name !== "noop"
   );
-  assert.deepEqual(names, Object.keys(twins));
-  assert.equal(verdict("noop", twins.stack.broken)?.valid, true);
+  assert.deepEqual(names, Object.keys(cases));
+  assert.equal(verdict("noop", cases.stack.broken)?.valid, true);
 });
 
-Deno.test("objects: registers may be called as what every object has", () => {
+Deno.test("objects: keys may have the names of Object.prototype properties", () => {
   for (const key of ["constructor", "__proto__", "toString"]) {
     const txn = (f: string, value: number) => op(0, "txn", [[f, key, value]]);
     const right = [...txn("r", 0), ...txn("w", 1), ...txn("r", 1)];
@@ -156,31 +156,31 @@ Deno.test("objects: registers may be called as what every object has", () => {
   }
 });
 
-Deno.test("objects: keys are told by values that are pairs", () => {
+Deno.test("objects: values that are pairs are recognized as keyed", () => {
   const keyed = (events: readonly Event[], key: string) =>
-    events.map((it) => ({ ...it, value: [key, it.value] }));
-  const { right, broken } = twins.stack;
+    events.map((event) => ({ ...event, value: [key, event.value] }));
+  const { right, broken } = cases.stack;
   const result = verdict("stack", [
     ...keyed(right, "x"),
     ...keyed(broken, "y"),
   ]);
   assert.deepEqual(result?.details, { keyCount: 2, failures: ["y"] });
   const registers = verdict("cas-register", [
-    ...keyed(twins["cas-register"].right, "x"),
-    ...keyed(twins["cas-register"].broken, "y"),
+    ...keyed(cases["cas-register"].right, "x"),
+    ...keyed(cases["cas-register"].broken, "y"),
   ]);
   assert.deepEqual(registers?.details?.failures, ["y"]);
 });
 
-Deno.test("objects: a queue's values each are on their own where there is no order", () => {
+Deno.test("objects: an unordered queue checks each value independently", () => {
   const { details } = verdict("unordered-queue", [
-    ...twins["unordered-queue"].broken,
+    ...cases["unordered-queue"].broken,
     ...steps([0, "enqueue", "y"], [0, "dequeue", null, "info"]),
   ]) ?? {};
   assert.deepEqual(details, { keyCount: 2, failures: [1] });
 });
 
-Deno.test("objects: what isn't one of the model's operations is refused by name", () => {
+Deno.test("objects: an unknown function is rejected by name", () => {
   for (const { name } of objectJudges) {
     if (name === "noop") continue;
     assert.throws(

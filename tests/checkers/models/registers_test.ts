@@ -1,4 +1,4 @@
-/** Registers as people record them, judged by the library. */
+/** Tests the library on the common ways of recording register operations. */
 import assert from "node:assert/strict";
 import {
   check,
@@ -20,15 +20,15 @@ const judged = (
   model = "cas-register",
 ): CheckResult => check(history(...events), model, options);
 
-const words = ({ explanation = [], notes = [] }: CheckResult) =>
+const textOf = ({ explanation = [], notes = [] }: CheckResult) =>
   [...explanation, ...notes].join("\n");
 
 const read = (value: unknown, process = 0) => op(process, "read", null, value);
 const write = (value: unknown) => op(0, "write", value);
 
-/** The same events on a key. */
+/** Adds a key to the values of events. */
 const at = (key: string, events: readonly Event[]) =>
-  events.map((it) => ({ ...it, value: [key, it.value] }));
+  events.map((event) => ({ ...event, value: [key, event.value] }));
 
 // ------------------------------------------------------------------------ keys
 
@@ -37,23 +37,23 @@ Deno.test("registers: keys are recognized in every common notation", () => {
   const written = op(0, "write", ["a", 1]);
   const forms: Readonly<Record<string, readonly Event[]>> = {
     "cas [key, from, to]": [...written, ...op(0, "cas", ["a", 1, 2]), ...open],
-    "no value where nobody knows": [
+    "no value in failed and indeterminate completions": [
       ...written,
       ...op(2, "write", ["a", 3], "timeout", "info"),
       ...op(3, "cas", ["a", [1, 9]], null, "fail"),
       ...open,
     ],
-    "answers without a key": [
+    "results without a key": [
       ...op(0, "write", ["a", 1], "OK"),
       ...op(1, "read", ["a", null], 1),
       ...open,
     ],
-    "reads that ask for the key alone": [
+    "reads whose argument is only the key": [
       ...written,
       ...op(1, "read", "a", 1),
       ...op(1, "read", "b", null),
     ],
-    "a field of its own": [
+    "a separate key field": [
       ...op(0, "write", 1, 1, "ok", { key: "a" }),
       ...op(0, "cas", [1, 2], [1, 2], "ok", { key: "a" }),
       ...op(0, "cas", [2, 3], [2, 3], "ok", { key: "a" }),
@@ -89,7 +89,10 @@ Deno.test("registers: ambiguous values are rejected with a remedy", (t) => {
 
 // -------------------------------------------------------------------- versions
 
-/** As Jepsen's test of etcd: `[version, value]`, open where it is asked. */
+/**
+ * Operations on `[version, value]`, as in Jepsen's etcd test. The version is
+ * null in invocations.
+ */
 const versioned = {
   write: (value: unknown, version: number | null, process = 0) =>
     op(process, "write", [null, value], [version, value]),
@@ -99,7 +102,7 @@ const versioned = {
     op(0, "cas", [null, [from, to]], [version, [from, to]]),
 };
 
-const right = [
+const correct = [
   ...versioned.read(null, null),
   ...versioned.write(3, 1),
   ...versioned.read(3, 1),
@@ -107,7 +110,7 @@ const right = [
   ...versioned.read(4, 2),
 ];
 
-Deno.test("registers: values with versions are judged by both", (t) => {
+Deno.test("registers: both the values and their versions are checked", (t) => {
   const wrong: readonly (readonly [readonly Event[], string])[] = [
     [versioned.read(3, 2), "nonlinearizable"],
     [versioned.read(4, 1), "old-version"],
@@ -116,11 +119,11 @@ Deno.test("registers: values with versions are judged by both", (t) => {
   ];
   const withoutKey = (events: readonly Event[]) => events;
   for (const place of [withoutKey, at.bind(null, "k")]) {
-    const fine = judged(place(right));
-    assert.equal(fine.valid, true, words(fine));
-    wording.assert(t, words(fine));
+    const fine = judged(place(correct));
+    assert.equal(fine.valid, true, textOf(fine));
+    wording.assert(t, textOf(fine));
     for (const [events, type] of wrong) {
-      const result = judged(place([...right, ...events]));
+      const result = judged(place([...correct, ...events]));
       assert.equal(result.valid, false, type);
       const finding = result.findings?.find((found) => found.type === type);
       assert.ok(finding, type);
@@ -130,7 +133,7 @@ Deno.test("registers: values with versions are judged by both", (t) => {
   }
 });
 
-Deno.test("registers: a version is of one value, even among concurrent writes", () => {
+Deno.test("registers: a version identifies one value, even among concurrent writes", () => {
   const [begin, end] = versioned.write(5, 1, 2);
   const result = judged([begin, ...versioned.write(3, 1), end]);
   assert.equal(result.valid, false);
@@ -138,14 +141,15 @@ Deno.test("registers: a version is of one value, even among concurrent writes", 
   assert.deepEqual(result.findings[0].operations, [2, 3]);
 });
 
-Deno.test("guess: registers with versions are registers, lists are not", () => {
-  const plain = right.filter(({ f }) => f !== "cas");
+Deno.test("guess: versioned values suggest a register, but lists do not", () => {
+  const plain = correct.filter(({ f }) => f !== "cas");
   assert.equal(guessModel(history(...plain)), "register");
   assert.equal(guessModel(history(...at("k", plain))), "register");
   assert.equal(guessModel(history(...write(1), ...read([1]))), undefined);
 });
 
-// ------------------------------------------------------- what nobody had written
+// ----------------------------------------------- values that were never
+// written
 
 Deno.test("registers: a value that changed its type is reported first", (t) => {
   const firstFinding = (written: unknown, seen: unknown) =>
@@ -169,7 +173,7 @@ Deno.test("check: other models also report changed types", () => {
     op(
       0,
       "txn",
-      micros.map(([f, key, it]) => [f, key, f === "r" ? null : it]),
+      micros.map(([f, key, value]) => [f, key, f === "r" ? null : value]),
       micros,
     );
   const models: Readonly<Record<string, readonly Event[]>> = {
@@ -230,17 +234,20 @@ Deno.test("objects: an observed timeout that is recorded as failed is the cause"
 
 Deno.test("registers: keys are recognized if a read's invocation already has its result", () => {
   const beside = (key: string, events: readonly Event[]) =>
-    events.map((it) => ({ ...it, key }));
-  const told = (value: unknown) => op(1, "read", value, value);
+    events.map((event) => ({ ...event, key }));
+  const readWithResult = (value: unknown) => op(1, "read", value, value);
   for (const keyed of [beside, at]) {
-    const right = [
+    const correct = [
       ...keyed("apples", write(5)),
       ...keyed("pears", write(3)),
-      ...keyed("apples", told(5)),
-      ...keyed("pears", told(3)),
+      ...keyed("apples", readWithResult(5)),
+      ...keyed("pears", readWithResult(3)),
     ];
-    assert.equal(judged(right).valid, true);
-    assert.equal(judged(right, {}, "kv").valid, true);
-    assert.equal(judged([...right, ...keyed("pears", told(5))]).valid, false);
+    assert.equal(judged(correct).valid, true);
+    assert.equal(judged(correct, {}, "kv").valid, true);
+    assert.equal(
+      judged([...correct, ...keyed("pears", readWithResult(5))]).valid,
+      false,
+    );
   }
 });

@@ -1,4 +1,7 @@
-/** Models of Jepsen's small tests by their names, with their flags. */
+/**
+ * Tests the models of Jepsen's smaller tests, selected by name and with their
+ * flags.
+ */
 import assert from "node:assert/strict";
 import {
   functionsOf,
@@ -15,7 +18,7 @@ function modelNamed(name: string): Judge {
   return found;
 }
 
-/** A verdict with flags as the command line would read them. */
+/** Returns a model's verdict, with flags parsed as on the command line. */
 function verdict(
   name: string,
   events: readonly Event[],
@@ -24,16 +27,16 @@ function verdict(
   const judge = modelNamed(name);
   const camel = (name: string) =>
     name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
-  const own = Object.fromEntries(
+  const options = Object.fromEntries(
     Object.entries(judge.flags ?? {}).map(([name, flag]) => [
       camel(name),
       name in given ? flag.read(given[name], name, flag.default) : flag.default,
     ]),
   );
-  return judge.check(history(...events), own).valid;
+  return judge.check(history(...events), options).valid;
 }
 
-Deno.test("models: elle-cli's and jepsen.tests' names are known", () => {
+Deno.test("models: the names from elle-cli and jepsen.tests are recognized", () => {
   const names = [
     "bank",
     "long-fork",
@@ -50,7 +53,7 @@ Deno.test("models: elle-cli's and jepsen.tests' names are known", () => {
   for (const name of names) modelNamed(name);
 });
 
-Deno.test("models: of each function there is a value as an example", () => {
+Deno.test("models: every function has an example in valid JSON", () => {
   for (const judge of smallJudges) {
     for (const value of Object.values(functionsOf(judge))) JSON.parse(value);
   }
@@ -93,14 +96,14 @@ for (const [model, events, flags, valid] of cases) {
   const words = Object.entries(flags).map(([name, value]) =>
     `--${name} ${value}`.trim()
   );
-  Deno.test(`models: ${[model, ...words].join(" ")} says ${valid} of a small history`, () => {
+  Deno.test(`models: ${[model, ...words].join(" ")} gives ${valid} for a small history`, () => {
     assert.equal(verdict(model, events, flags), valid);
   });
 }
 
-// ------------------------------------------------------------ from files in EDN
+// ------------------------------------------------------------------- EDN files
 
-/** A history as Jepsen writes it, read and judged. */
+/** Reads and checks a history in Jepsen's EDN format. */
 async function judged(model: string, ...lines: readonly string[]) {
   const bytes = new TextEncoder().encode(lines.join("\n"));
   const chunks = async function* () {
@@ -115,10 +118,15 @@ async function judged(model: string, ...lines: readonly string[]) {
   return judge.check(history, Object.fromEntries(defaults));
 }
 
-/** An operation's two lines. */
-const lines = (process: number, f: string, asked: string, told = asked) => [
-  `{:process ${process}, :type :invoke, :f :${f}, :value ${asked}}`,
-  `{:process ${process}, :type :ok, :f :${f}, :value ${told}}`,
+/** Returns the two lines of a successful operation. */
+const lines = (
+  process: number,
+  f: string,
+  argument: string,
+  result = argument,
+) => [
+  `{:process ${process}, :type :invoke, :f :${f}, :value ${argument}}`,
+  `{:process ${process}, :type :ok, :f :${f}, :value ${result}}`,
 ];
 
 const files: readonly (readonly [
@@ -198,7 +206,7 @@ const files: readonly (readonly [
   ],
 ];
 for (const [model, good, bad] of files) {
-  Deno.test(`models: ${model} judges what Jepsen writes`, async () => {
+  Deno.test(`models: ${model} checks a history in Jepsen's format`, async () => {
     const right = await judged(model, ...good);
     assert.deepEqual([right.valid, right.explanation], [true, []]);
     assert.equal((await judged(model, ...bad)).valid, false);

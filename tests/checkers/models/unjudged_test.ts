@@ -1,9 +1,11 @@
-/** A completed operation is judged, or the verdict is Unknown. */
+/**
+ * Tests that the verdict is unknown if a completed operation cannot be judged.
+ */
 import assert from "node:assert/strict";
 import { check, type Validity } from "../../../checkers/mod.ts";
 import { type Event, history, op } from "../../support/history.ts";
 
-function holds(process: number, fence: unknown): Event[] {
+function acquireAndRelease(process: number, fence: unknown): Event[] {
   return [
     ...op(process, "acquire", null, { fence }),
     ...op(process, "release", null),
@@ -27,13 +29,22 @@ const cases: readonly (readonly [
   events: readonly Event[][],
   valid: Validity,
 ])[] = [
-  ["fenced-mutex", "a first fence of 0", [holds(0, 0), holds(1, 1)], true],
-  ["fenced-mutex", "a repeated fence of 0", [holds(0, 0), holds(1, 0)], false],
-  ["fenced-mutex", "a large fence that goes back", [
-    holds(0, BIG),
-    holds(1, BIG - 1n),
+  ["fenced-mutex", "a first fence of 0", [
+    acquireAndRelease(0, 0),
+    acquireAndRelease(1, 1),
+  ], true],
+  ["fenced-mutex", "a repeated fence of 0", [
+    acquireAndRelease(0, 0),
+    acquireAndRelease(1, 0),
   ], false],
-  ["fenced-mutex", "a missing fence", [holds(0, 5), holds(1, null)], "unknown"],
+  ["fenced-mutex", "a large fence that goes back", [
+    acquireAndRelease(0, BIG),
+    acquireAndRelease(1, BIG - 1n),
+  ], false],
+  ["fenced-mutex", "a missing fence", [
+    acquireAndRelease(0, 5),
+    acquireAndRelease(1, null),
+  ], "unknown"],
   [
     "set",
     "a key that is never read",

@@ -1,4 +1,7 @@
-/** Later operations cannot hide a violation, whatever their style. */
+/**
+ * Tests that later operations cannot hide a violation, whatever their recording
+ * style.
+ */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import {

@@ -13,12 +13,12 @@ const ok = { type: "ok", process: 0, f: "read", value: 3 };
 const read = (...events: unknown[]) =>
   readText(jsonLines([invoke, ok, ...events]));
 
-Deno.test("histories: an end that nothing began is named by its line", async (t) => {
+Deno.test("histories: a completion without an invocation is rejected with its line", async (t) => {
   await wording.rejects(t, read(ok), refusalAt(3));
   await wording.rejects(t, readText(jsonLines([ok, invoke])), refusalAt(1));
 });
 
-Deno.test("histories: a process does one operation at a time", async (t) => {
+Deno.test("histories: a process cannot have two operations in flight", async (t) => {
   await wording.rejects(
     t,
     read(invoke, { ...invoke, f: "write", value: 1 }),
@@ -26,11 +26,11 @@ Deno.test("histories: a process does one operation at a time", async (t) => {
   );
 });
 
-Deno.test("histories: an end has its invocation's function", async (t) => {
+Deno.test("histories: a completion must have the function of its invocation", async (t) => {
   await wording.rejects(t, read(invoke, { ...ok, f: "write" }), refusalAt(4));
 });
 
-Deno.test("histories: an index that goes back shows a second history", async (t) => {
+Deno.test("histories: a decreasing index is rejected as a second history", async (t) => {
   await wording.rejects(
     t,
     readText(jsonLines([
@@ -43,7 +43,7 @@ Deno.test("histories: an index that goes back shows a second history", async (t)
 });
 
 Deno.test("histories: a missing or malformed field is named", async (t) => {
-  const faults = [
+  const malformed = [
     { ...invoke, type: "req" },
     { process: 0, f: "read" },
     { ...invoke, process: -1 },
@@ -54,13 +54,13 @@ Deno.test("histories: a missing or malformed field is named", async (t) => {
     { ...invoke, index: 1.5 },
     { ...invoke, f: [10n ** 20n] },
   ] as const;
-  for (const event of faults) {
+  for (const event of malformed) {
     await wording.rejects(t, read(event), refusalAt(3));
   }
-  await assert.rejects(read(faults[0]), refusalAt(3, "status.req=invoke"));
+  await assert.rejects(read(malformed[0]), refusalAt(3, "status.req=invoke"));
 });
 
-Deno.test("histories: a write's end has its invocation's value, if it has none itself", async () => {
+Deno.test("histories: a write's completion without a value inherits that of its invocation", async () => {
   for (const type of ["ok", "fail", "info"]) {
     const { history } = await readText(jsonLines([
       { type: "invoke", process: 0, f: "write", value: ["x", 1] },
@@ -70,25 +70,25 @@ Deno.test("histories: a write's end has its invocation's value, if it has none i
   }
 });
 
-Deno.test("histories: what a read found is not made up", async (t) => {
-  const asked = { ...invoke, f: "txn", value: [["r", "x", null]] };
+Deno.test("histories: a successful read without a result is rejected", async (t) => {
+  const request = { ...invoke, f: "txn", value: [["r", "x", null]] };
   await wording.rejects(
     t,
-    read(asked, { type: "ok", process: 0, f: "txn" }),
+    read(request, { type: "ok", process: 0, f: "txn" }),
     refusalAt(4),
   );
-  const failed = [asked, { type: "fail", process: 0, f: "txn" }];
+  const failed = [request, { type: "fail", process: 0, f: "txn" }];
   const { history } = await readText(jsonLines(failed));
-  assert.deepEqual(history[1].value, asked.value);
+  assert.deepEqual(history[1].value, request.value);
 });
 
-Deno.test("histories: times that are missing are a ms apart, and a note says so", async (t) => {
+Deno.test("histories: missing times are set 1 ms apart, with a note", async (t) => {
   const { history, notes } = await readText(jsonLines([invoke, ok]));
   assert.deepEqual(history.map(({ time }) => time), [0, 1e6]);
   wording.assert(t, notes.join());
 });
 
-Deno.test("histories: where times go backwards the file's order counts, which is said once", async (t) => {
+Deno.test("histories: if times go backward, the file's order is used, with one note", async (t) => {
   const { history, notes } = await readText(jsonLines([
     { ...invoke, time: 5e6 },
     { ...ok, time: 3e6 },
@@ -108,7 +108,7 @@ Deno.test("histories: times since 1970 are exact to the ns", async () => {
   assert.deepEqual(history.map(({ time }) => time), [0, 3]);
 });
 
-Deno.test("histories: gaps in indices stay", async () => {
+Deno.test("histories: gaps in indices are preserved", async () => {
   const { history } = await readText(jsonLines([
     { ...invoke, index: 1 },
     { ...ok, index: 7 },
@@ -116,7 +116,7 @@ Deno.test("histories: gaps in indices stay", async () => {
   assert.deepEqual(history.map(({ index }) => index), [1, 7]);
 });
 
-Deno.test("histories: processes that have names are numbered after the others", async (t) => {
+Deno.test("histories: named processes are numbered after the numeric ones", async (t) => {
   const { history, notes } = await readText(jsonLines([
     { ...invoke, process: "alice" },
     { ...invoke, process: 4 },
@@ -127,7 +127,7 @@ Deno.test("histories: processes that have names are numbered after the others", 
   wording.assert(t, notes.join("\n"));
 });
 
-Deno.test("histories: who goes on after info is noted", async (t) => {
+Deno.test("histories: a process that continues after an info gets a note", async (t) => {
   const { notes } = await readText(jsonLines([
     { ...invoke, time: 1 },
     { ...invoke, type: "info", time: 2 },
@@ -138,7 +138,7 @@ Deno.test("histories: who goes on after info is noted", async (t) => {
   wording.assert(t, notes[1]);
 });
 
-Deno.test("histories: without processes, an operation ends with what fits it alone", async (t) => {
+Deno.test("histories: without processes, a completion must match exactly one invocation", async (t) => {
   const write = (type: string, value: number) => ({ type, f: "write", value });
   const { history, hasProcesses } = await readText(jsonLines([
     write("invoke", 1),
@@ -159,7 +159,10 @@ Deno.test("histories: without processes, an operation ends with what fits it alo
   );
 });
 
-/** Times of the history that comes of an operation with these, in ns. */
+/**
+ * Reads events with the given timestamps, and returns their times in ns and the
+ * notes.
+ */
 async function timesOf(...times: unknown[]) {
   const { history, notes } = await readText(jsonLines(
     times.map((time, i) => ({ ...i % 2 === 0 ? invoke : ok, time })),
@@ -167,7 +170,7 @@ async function timesOf(...times: unknown[]) {
   return [history.map(({ time }) => time), notes.join(" ")] as const;
 }
 
-Deno.test("histories: times in another unit are read where it is plain, which is noted", async (t) => {
+Deno.test("histories: times in other units are converted if the unit is clear, with a note", async (t) => {
   const units = [
     [1795000000.5, 1795000000.75, true],
     [86400.5, 86400.75, true],
@@ -188,10 +191,10 @@ Deno.test("histories: times in another unit are read where it is plain, which is
   wording.assert(t, notes);
 });
 
-Deno.test("histories: nanoseconds stay what they are, also as texts", async () => {
+Deno.test("histories: nanoseconds are unchanged, even as strings", async () => {
   for (
     const times of [
-      [864000001000000, 864000002000000], // up for ten days
+      [864000001000000, 864000002000000], // An uptime of ten days.
       [1795000000500000, 1795000010500000],
       [0, 1],
       [-5, -3],
@@ -219,7 +222,7 @@ Deno.test("histories: times of two kinds are refused", async (t) => {
   );
 });
 
-/** A write that takes a time unit. */
+/** Builds a write that lasts one unit of time. */
 const write = (process: unknown, value: number, begin: number, unit = 1e9) =>
   ["invoke", "ok"].map((type, i) => ({
     type,
@@ -229,7 +232,7 @@ const write = (process: unknown, value: number, begin: number, unit = 1e9) =>
     time: (begin + i) * unit,
   }));
 
-Deno.test("histories: joined logs of several clients are put into the order of time", async (t) => {
+Deno.test("histories: concatenated logs of several clients are sorted by time", async (t) => {
   for (const unit of [1e9, 2e6]) {
     const log = (process: number, ...begins: number[]) =>
       begins.flatMap((begin) => write(process, begin, begin, unit))
@@ -247,7 +250,7 @@ Deno.test("histories: joined logs of several clients are put into the order of t
   }
 });
 
-Deno.test("histories: events at the same time overlap where joined logs allow it", async () => {
+Deno.test("histories: in concatenated logs, operations with equal timestamps overlap", async () => {
   const { history } = await readText(
     jsonLines([...write(1, 1, 2), ...write(0, 2, 1), ...write(0, 3, 2)]),
   );
@@ -257,7 +260,7 @@ Deno.test("histories: events at the same time overlap where joined logs allow it
   );
 });
 
-Deno.test("histories: whose order nobody knows is refused", async (t) => {
+Deno.test("histories: events whose order is ambiguous are rejected", async (t) => {
   const joined = [...write(0, 1, 5), ...write(0, 2, 1)];
   await wording.rejects(
     t,
@@ -266,12 +269,12 @@ Deno.test("histories: whose order nobody knows is refused", async (t) => {
   );
   await wording.rejects(
     t,
-    readText(jsonLines(joined.map((it, i) => ({ ...it, index: i % 2 })))),
+    readText(jsonLines(joined.map((event, i) => ({ ...event, index: i % 2 })))),
     refusalAt(3),
   );
 });
 
-Deno.test("histories: finished operations alone tell only the order of each process", async (t) => {
+Deno.test("histories: completions without invocations give only the order within each process", async (t) => {
   const txn = { type: "ok", f: "txn", value: [["r", "x", [1]]] };
   for (const process of [3, undefined]) {
     const { history, hasRealTime, notes } = await readText(

@@ -1,4 +1,6 @@
-/** Events whose fields have other names are read where that is plain. */
+/**
+ * Tests that nonstandard field names are recognized if their meaning is clear.
+ */
 import assert from "node:assert/strict";
 import {
   faultOf,
@@ -10,18 +12,18 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** A write and a read with fields of these names. */
+/** Builds a write and a read that use the given field names. */
 const events = (
   type: string,
   process: string,
   f: string,
-  ...[asked, told = asked]: readonly string[]
+  ...[input, output = input]: readonly string[]
 ) =>
   jsonLines([
-    { [type]: "invoke", [process]: 0, [f]: "write", [asked]: 1 },
-    { [type]: "ok", [process]: 0, [f]: "write", [told]: 1 },
-    { [type]: "invoke", [process]: 1, [f]: "read", [asked]: null },
-    { [type]: "ok", [process]: 1, [f]: "read", [told]: 2 },
+    { [type]: "invoke", [process]: 0, [f]: "write", [input]: 1 },
+    { [type]: "ok", [process]: 0, [f]: "write", [output]: 1 },
+    { [type]: "invoke", [process]: 1, [f]: "read", [input]: null },
+    { [type]: "ok", [process]: 1, [f]: "read", [output]: 2 },
   ]);
 
 const named: readonly (readonly [string, ...string[]])[] = [
@@ -73,12 +75,12 @@ Deno.test("fields: a standard name outranks an alias, and an alias a vague name"
   }
 });
 
-Deno.test("fields: the type of an event has any letter case", async () => {
+Deno.test("fields: the type of an event is case-insensitive", async () => {
   const { history } = await readText(jsonLines([{ ...event, type: "INVOKE" }]));
   assert.equal(history[0].type, "invoke");
 });
 
-Deno.test("fields: a missing type names the field that could be it", async () => {
+Deno.test("fields: the error for a missing type suggests a field", async () => {
   const record = { process: 0, f: "read", stage: "invoke" };
   assert.match(await faultOf(jsonLines([record])), /--map type=stage/);
 });

@@ -1,4 +1,7 @@
-/** Files in the styles of real recorders: verdicts, refusals, `map` and `strict`. */
+/**
+ * Tests verdicts, errors, `map` and `strict` on files in the styles of real
+ * recorders.
+ */
 import assert from "node:assert/strict";
 import {
   check,

@@ -1,4 +1,7 @@
-/** `map` resolves refusals of unknown names, and `strict` changes no verdict. */
+/**
+ * Tests that `map` resolves unknown names, and that `strict` never changes a
+ * verdict.
+ */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import {

@@ -1,4 +1,6 @@
-/** The way in which a history is recorded never reverses its verdict. */
+/**
+ * Tests that the way in which a history is recorded never reverses its verdict.
+ */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { formats, models, readHistory } from "../../../checkers/mod.ts";

@@ -1,4 +1,7 @@
-/** What was asked and what was answered, told apart before anything is judged. */
+/**
+ * Tests how normalization separates the arguments of operations from their
+ * results.
+ */
 import assert from "node:assert/strict";
 import { check, HistoryError } from "../../../checkers/mod.ts";
 import { type Event, history, op } from "../../support/history.ts";
@@ -6,8 +9,11 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** What is said of a small history: valid or not, or why it is refused. */
-function said(model: string, ...events: readonly Event[]) {
+/**
+ * Returns the verdict and notes for a small history, or the reason why it was
+ * rejected.
+ */
+function outcomeOf(model: string, ...events: readonly Event[]) {
   try {
     const { valid, notes = [] } = check(history(...events), model);
     return { valid, text: notes.join("\n"), suggestions: [] };
@@ -32,7 +38,7 @@ type Case = readonly [
   expected?: typeof NOTED | { readonly suggestion: string },
 ];
 
-/** An operation whose value is told only when it ends. */
+/** Builds an operation whose value appears only in its completion. */
 const late = (f: string, value: unknown, type: Event["type"] = "ok") => [
   { process: 0, type: "invoke", f } as const,
   { process: 0, type, f, value },
@@ -40,7 +46,7 @@ const late = (f: string, value: unknown, type: Event["type"] = "ok") => [
 
 const cases: readonly Case[] = [
   [
-    "a set that answers how many it added",
+    "adds that return a count",
     "set-full",
     [
       ...op(0, "add", 1, 1),
@@ -52,19 +58,19 @@ const cases: readonly Case[] = [
     NOTED,
   ],
   [
-    "a set that answers OK",
+    "an add that returns OK",
     "set-full",
     [...op(0, "add", 7, "OK"), ...op(1, "read", null, [7])],
     true,
   ],
   [
-    "a counter that answers the new sum",
+    "adds that return the new sum",
     "counter",
     [...op(0, "add", 5, 5), ...op(0, "add", 3, 8), ...op(1, "read", null, 8)],
     true,
   ],
   [
-    "a write of which all but one repeat what was asked",
+    "writes that all echo their argument except one",
     "register",
     [
       ...op(0, "write", 10),
@@ -76,7 +82,7 @@ const cases: readonly Case[] = [
     { suggestion: "result.*=ok" },
   ],
   [
-    "a queue that answers with its length",
+    "enqueues that return the queue's length",
     "fifo-queue",
     [
       ...op(0, "enqueue", 10, 1),
@@ -87,14 +93,14 @@ const cases: readonly Case[] = [
     false,
   ],
   [
-    "a write that is answered by what nobody can tell",
+    "a write with an unrecognizable result",
     "register",
     [...op(0, "write", 5, 12), ...op(1, "read", null, 7)],
     "refused",
     NOTED,
   ],
   [
-    "a key's value that is answered without the key",
+    "results that omit the key",
     "register",
     [
       ...op(0, "write", ["x", 1], "OK"),
@@ -103,25 +109,25 @@ const cases: readonly Case[] = [
     ],
     true,
   ],
-  ...[false, 0, ["k", false]].map((told): Case => [
-    `a compare-and-set that is answered by ${JSON.stringify(told)}`,
+  ...[false, 0, ["k", false]].map((result): Case => [
+    `a compare-and-set that returns ${JSON.stringify(result)}`,
     "cas-register",
-    Array.isArray(told)
+    Array.isArray(result)
       ? [
         ...op(0, "write", ["k", 1]),
-        ...op(0, "cas", ["k", [3, 2]], told),
+        ...op(0, "cas", ["k", [3, 2]], result),
         ...op(1, "read", ["k", null], ["k", 1]),
       ]
       : [
         ...op(0, "write", 1),
-        ...op(0, "cas", [3, 2], told),
+        ...op(0, "cas", [3, 2], result),
         ...op(1, "read", null, 1),
       ],
     true,
     NOTED,
   ]),
   [
-    "a compare-and-set that is answered by nothing where others say true",
+    "a compare-and-set that returns null while others return true",
     "cas-register",
     [
       ...op(0, "write", 1),
@@ -133,14 +139,14 @@ const cases: readonly Case[] = [
     { suggestion: "cas.null=fail" },
   ],
   [
-    "a lock that was tried, and not had",
+    "an acquire that returns false",
     "mutex",
     [...op(0, "acquire", null, true), ...op(1, "acquire", null, false)],
     true,
     NOTED,
   ],
   [
-    "an insert that found another one",
+    "an insert that returns false",
     "adya-g2",
     [
       ...op(0, "insert", ["k", [1, null]], true),
@@ -149,7 +155,7 @@ const cases: readonly Case[] = [
     true,
   ],
   [
-    "fences that stand alone",
+    "fences as plain numbers",
     "fenced-mutex",
     [
       ...op(0, "acquire", null, 7),
@@ -166,14 +172,14 @@ const cases: readonly Case[] = [
     { suggestion: "output=value.token" },
   ],
   [
-    "an element that is told only at the end",
+    "an element that appears only in the completion",
     "total-queue",
     [...late("enqueue", 1), ...op(1, "drain", null, [])],
     false,
     NOTED,
   ],
   [
-    "keys that are told only at the end",
+    "keys that appear only in completions",
     "register",
     [
       ...late("write", ["x", 1]),
@@ -183,7 +189,7 @@ const cases: readonly Case[] = [
     true,
   ],
   [
-    "a failed add that nobody knows more of",
+    "a failed add without an element",
     "set-full",
     [
       ...late("add", 1),
@@ -193,14 +199,14 @@ const cases: readonly Case[] = [
     true,
   ],
   [
-    "an add of unknown fate that tells no element",
+    "an indeterminate add without an element",
     "set-full",
     [...late("add", undefined, "info"), ...op(1, "read", null, [1])],
     "refused",
     NOTED,
   ],
   [
-    "reads that tell nothing",
+    "a read without a result",
     "register",
     [
       ...op(0, "write", 1),
@@ -211,14 +217,14 @@ const cases: readonly Case[] = [
     { suggestion: "output=seen" },
   ],
   [
-    "ids that are none",
+    "IDs that are null",
     "unique-ids",
     [...op(0, "generate", null, null), ...op(0, "generate", null, null)],
     "refused",
     NOTED,
   ],
   [
-    "transactions that are called by another name",
+    "a transaction under another function name",
     "rw-register",
     [
       ...op(0, "write", [["w", "x", 1]]),
@@ -240,18 +246,18 @@ const cases: readonly Case[] = [
     NOTED,
   ]),
   [
-    "keys that stand in a field of their own",
+    "keys in a separate field",
     "register",
     [
       ...[...op(0, "write", 1), ...op(1, "read", null, 1)]
-        .map((it) => ({ ...it, key: "x" })),
-      ...op(0, "write", 2).map((it) => ({ ...it, key: "y" })),
-      ...op(1, "read", null, 1).map((it) => ({ ...it, key: "x" })),
+        .map((event) => ({ ...event, key: "x" })),
+      ...op(0, "write", 2).map((event) => ({ ...event, key: "y" })),
+      ...op(1, "read", null, 1).map((event) => ({ ...event, key: "x" })),
     ],
     true,
   ],
   [
-    "reads that ask for a key alone",
+    "reads whose argument is only the key",
     "register",
     [
       ...op(0, "write", ["x", 1], "OK"),
@@ -261,14 +267,14 @@ const cases: readonly Case[] = [
     true,
   ],
   [
-    "a compare-and-set that is answered by what was there",
+    "a compare-and-set that returns the current value",
     "cas-register",
     [...op(0, "write", 5), ...op(0, "cas", [3, 2], 5)],
     "refused",
     NOTED,
   ],
   [
-    "a compare-and-set whose values have names",
+    "a compare-and-set with named arguments",
     "cas-register",
     [
       ...op(0, "write", 1),
@@ -285,14 +291,14 @@ const cases: readonly Case[] = [
     NOTED,
   ],
   [
-    "adds that are texts",
+    "adds whose arguments are strings",
     "pn-counter",
     [...op(0, "add", "1"), ...op(1, "read", null, 0, "ok", { final: true })],
     false,
     NOTED,
   ],
   [
-    "balances that are texts",
+    "balances that are strings",
     "bank",
     [
       ...op(0, "read", null, { a: "10", b: "5" }),
@@ -313,7 +319,7 @@ const cases: readonly Case[] = [
     NOTED,
   ],
   [
-    "rows of a key",
+    "rows as the results of keyed reads",
     "register",
     [...op(0, "write", ["x", 5]), ...op(1, "read", ["x", null], ["x", [5]])],
     true,
@@ -329,14 +335,14 @@ const cases: readonly Case[] = [
     false,
   ],
   [
-    "records of which nobody knows what the value is",
+    "records with an ambiguous value field",
     "register",
     [...op(0, "write", 5), ...op(1, "read", null, { a: 5, b: 1 })],
     "refused",
     { suggestion: "value=a" },
   ],
   [
-    "records that somebody wrote",
+    "records that were written as values",
     "register",
     [
       ...op(0, "write", { value: 5 }),
@@ -355,11 +361,11 @@ const cases: readonly Case[] = [
     ],
     true,
   ],
-  ...[false, "empty", []].map((told): Case => [
-    `an empty queue that answers ${JSON.stringify(told)}`,
+  ...[false, "empty", []].map((result): Case => [
+    `an empty queue that returns ${JSON.stringify(result)}`,
     "fifo-queue",
     [
-      ...op(1, "dequeue", null, told),
+      ...op(1, "dequeue", null, result),
       ...op(0, "enqueue", 5),
       ...op(1, "dequeue", null, 5),
     ],
@@ -367,23 +373,26 @@ const cases: readonly Case[] = [
     NOTED,
   ]),
   [
-    "a queue that says it is empty, and is not",
+    "a non-empty queue that returns null",
     "fifo-queue",
     [...op(0, "enqueue", 5), ...op(1, "dequeue", null, null)],
     false,
   ],
   ...(["success", "ok"] as const).map((flag): Case => [
-    `an ok beside which "${flag}" is false`,
+    `an ok event whose "${flag}" field is false`,
     "register",
     [
-      ...op(0, "write", 5).map((it) => ({ ...it, [flag]: it.type !== "ok" })),
+      ...op(0, "write", 5).map((event) => ({
+        ...event,
+        [flag]: event.type !== "ok",
+      })),
       ...op(1, "read", null, null),
     ],
     true,
     NOTED,
   ]),
   [
-    "a queue that answers with its length, which was shorter before",
+    "enqueues that return the length after a dequeue",
     "fifo-queue",
     [
       ...op(0, "enqueue", 1),
@@ -396,7 +405,7 @@ const cases: readonly Case[] = [
     true,
   ],
   [
-    "increments that answer the new sum",
+    "increments that return the new sum",
     "counter",
     [
       ...op(0, "incr", null, 1),
@@ -407,7 +416,7 @@ const cases: readonly Case[] = [
     NOTED,
   ],
   [
-    "adds that tell but their sum",
+    "adds that record only the new sum",
     "counter",
     [
       ...op(0, "add", null, 1),
@@ -436,19 +445,19 @@ const cases: readonly Case[] = [
     set: ["add", "read", [2]],
     "set-full": ["add", "read", [2]],
     queue: ["enqueue", "dequeue", 2],
-  }).flatMap(([model, [put, take, told]]) =>
+  }).flatMap(([model, [put, take, result]]) =>
     [false, true].map((isBeside): Case => {
-      const at = (key: string, f: unknown, value: unknown, told = value) =>
+      const at = (key: string, f: unknown, value: unknown, result = value) =>
         isBeside
-          ? op(0, `${f}`, value, told).map((it) => ({ ...it, key }))
-          : op(0, `${f}`, [key, value], [key, told]);
+          ? op(0, `${f}`, value, result).map((event) => ({ ...event, key }))
+          : op(0, `${f}`, [key, value], [key, result]);
       return [
         `two keys, ${isBeside ? "beside" : "in"} the value`,
         model,
         [
           ...at("x", put, 1),
           ...at("y", put, 2),
-          ...at("x", take, null, told),
+          ...at("x", take, null, result),
         ],
         false,
       ];
@@ -463,7 +472,7 @@ const cases: readonly Case[] = [
 ];
 for (const [about, model, events, valid, expected] of cases) {
   Deno.test(`operations: ${about}, judged as ${model}: ${valid}`, (t) => {
-    const found = said(model, ...events);
+    const found = outcomeOf(model, ...events);
     assert.equal(found.valid, valid, found.text);
     if (expected !== undefined) wording.assert(t, found.text);
     if (typeof expected === "object") {

@@ -1,4 +1,4 @@
-/** Histories in which a record is a whole operation. */
+/** Tests histories in which each record is a whole operation. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import {
@@ -14,7 +14,7 @@ const wording = await loadWording(import.meta.url);
 const eventsOf = async (records: readonly unknown[]) =>
   told((await readText(jsonLines(records))).history);
 
-Deno.test("intervals: an operation is two events in the order of time, under many names", async () => {
+Deno.test("intervals: each record becomes two events in time order, whatever its field names", async () => {
   const input = (op: string, value: unknown) => ({ op, value });
   const day = "2026-01-02T03:04:05";
   const written = [
@@ -77,7 +77,7 @@ Deno.test("intervals: an operation is two events in the order of time, under man
   }
 });
 
-Deno.test("intervals: keys stand in the value", async () => {
+Deno.test("intervals: keys are moved into the value", async () => {
   const written = [
     {
       ClientId: 0,
@@ -116,7 +116,7 @@ Deno.test("intervals: keys stand in the value", async () => {
   ]);
 });
 
-Deno.test("intervals: what has no answer may have happened, and a refusal is none", async (t) => {
+Deno.test("intervals: the outcome is derived from the end time, output and error", async (t) => {
   const call = { client: 0, f: "cas", input: [1, 2] };
   const ends = [
     [{ return: null }, undefined],
@@ -142,7 +142,7 @@ Deno.test("intervals: what has no answer may have happened, and a refusal is non
   );
 });
 
-Deno.test("intervals: a status or a flag tells what became of it", async () => {
+Deno.test("intervals: a status or a success flag determines the outcome", async () => {
   const record = { client: 0, f: "write", value: 1, call: 10, return: 20 };
   const outcomes = [
     [{ success: true }, "ok"],
@@ -157,7 +157,7 @@ Deno.test("intervals: a status or a flag tells what became of it", async () => {
   }
 });
 
-Deno.test("intervals: a function without a name is asked for one", async (t) => {
+Deno.test("intervals: a numeric function is rejected", async (t) => {
   const record = {
     ClientId: 0,
     Input: { Op: 1, Value: 1 },
@@ -167,7 +167,7 @@ Deno.test("intervals: a function without a name is asked for one", async (t) => 
   await wording.rejects(t, readText(jsonLines([record])), refusalAt(1));
 });
 
-Deno.test("intervals: at the same time, an operation begins before another client's ends", async (t) => {
+Deno.test("intervals: at equal times, an invocation precedes another client's completion", async (t) => {
   const op = (client: number, value: number, call: number, end: number) => ({
     client,
     f: "write",
@@ -199,7 +199,7 @@ Deno.test("intervals: at the same time, an operation begins before another clien
   wording.assert(t, notes.join("\n"));
 });
 
-Deno.test("intervals: events that have other times, too, stay events", async (t) => {
+Deno.test("intervals: events with start and end fields remain events", async (t) => {
   const times = { start: 1, end: 2 };
   const records = [
     { type: "invoke", process: 0, f: "read", value: null, ...times },
@@ -214,16 +214,16 @@ Deno.test("intervals: events that have other times, too, stay events", async (t)
     readText(
       jsonLines(
         [{ process: 1, f: "read", ...times }, records[0]].map((
-          { end: _, ...it },
+          { end: _, ...fields },
           i,
-        ) => i === 0 ? { ...it, end: 2 } : { ...it, start: null }),
+        ) => i === 0 ? { ...fields, end: 2 } : { ...fields, start: null }),
       ),
     ),
     refusalAt(2),
   );
 });
 
-Deno.test("intervals: clients that do one thing at a time make a history, in whatever order it is written", async () => {
+Deno.test("intervals: any sequential clients produce a well-formed history", async () => {
   const client = fc.array(fc.tuple(fc.nat(2), fc.nat(2)), { maxLength: 5 });
   await fc.assert(
     fc.asyncProperty(fc.array(client, { minLength: 1 }), async (clients) => {
@@ -240,8 +240,8 @@ Deno.test("intervals: clients that do one thing at a time make a history, in wha
       assert.equal(history.length, 2 * records.length);
       const begun = new Map<unknown, number>();
       for (const { type, process, value, time } of history) {
-        const record = records.find((it) =>
-          it.client === process && it.value === value
+        const record = records.find((candidate) =>
+          candidate.client === process && candidate.value === value
         );
         assert.equal(time, type === "invoke" ? record?.call : record?.return);
         if (type === "invoke") begun.set(process, time);

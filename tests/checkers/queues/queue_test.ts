@@ -23,7 +23,7 @@ const begin = (process: number, f: string, value?: unknown): Event => ({
   value,
 });
 
-Deno.test("total-queue: the verdicts of Jepsen's own tests", (t) => {
+Deno.test("total-queue: verdicts match those in Jepsen's tests", (t) => {
   const sane = total(
     begin(1, "enqueue", 1),
     ...op(2, "enqueue", 2),
@@ -77,7 +77,7 @@ Deno.test("total-queue: a drain removes every message that it returns", (t) => {
   assert.equal(total(...sent, ...op(1, "drain", null, [2, 1])).valid, true);
   const short = total(...sent, ...op(1, "drain", null, [2]));
   assert.deepEqual([short.valid, short.details?.lost], [false, [1]]);
-  // What it took before it crashed, nobody knows.
+  // An indeterminate drain may have removed any number of messages.
   const crashed = total(...sent, ...op(1, "drain", null, null, "info"));
   assert.equal(crashed.valid, "unknown");
   wording.assert(t, `${crashed.explanation}`);
@@ -104,7 +104,7 @@ Deno.test("total-queue: the result is unknown without a dequeue", () => {
   assert.equal(total(...op(0, "enqueue", 1)).valid, "unknown");
 });
 
-Deno.test("queue: a message whose enqueue failed does not come out", (t) => {
+Deno.test("queue: a message whose enqueue failed must not be dequeued", (t) => {
   const failed = op(0, "enqueue", 1, 1, "fail");
   const taken = op(1, "dequeue", null, 1);
   for (const check of [total, bag]) {
@@ -114,7 +114,7 @@ Deno.test("queue: a message whose enqueue failed does not come out", (t) => {
   }
 });
 
-Deno.test("queue: a message comes out once, and not before it went in; it may stay in", () => {
+Deno.test("queue: a message may be dequeued at most once, and only after its enqueue began", () => {
   const put = op(0, "enqueue", 1);
   const take = op(1, "dequeue", null, 1);
   assert.equal(bag(...put, ...put, ...take).valid, true);
@@ -143,7 +143,7 @@ Deno.test("queue: a history is invalid exactly if no order explains it", () => {
         [] as readonly unknown[],
         (state, { f, value, result }) => {
           if (f === "enqueue") return [...state, value];
-          if (result === undefined) return state; // it crashed, or took none
+          if (result === undefined) return state; // No message was returned.
           const at = state.indexOf(result);
           return at < 0 ? undefined : state.toSpliced(at, 1);
         },

@@ -1,4 +1,7 @@
-/** How the verdict reports error replies and replies that match no request. */
+/**
+ * Tests how the verdict reports error replies and replies that match no
+ * request.
+ */
 import assert from "node:assert/strict";
 import { summarizeFailures } from "../../../checkers/run/failures.ts";
 import { type Op } from "../../../checkers/history.ts";
@@ -35,7 +38,7 @@ async function judge(
           body: { type: "echo_ok", echo: request.echo, ...body },
         });
       }
-      return new Promise<never>(() => {}); // what was sent is all
+      return new Promise<never>(() => {}); // Prevents the automatic reply.
     });
   };
   const flags =

@@ -44,7 +44,7 @@ Deno.test("faults: each kind is counted, and custom faults keep their names", (t
   wording.assert(t, counts.join("\n"));
 });
 
-Deno.test("faults: the ends that come at the end of the load count as none", () => {
+Deno.test("faults: the cleanup events at the end of a run are not counted", () => {
   const ends = [
     "start",
     "resume",
@@ -72,7 +72,7 @@ Deno.test("faults: a one-way partition is described for both ends", (t) => {
   wording.assert(t, texts.join("\n"), [TIMES]);
 });
 
-Deno.test("faults: a member is gone from its removal to its addition, according to the replies", (t) => {
+Deno.test("faults: a node is not a member between its removal and its successful addition", (t) => {
   const request = (f: string, node: string, ended?: string): Op => ({
     ...fault(f, 0),
     value: { node, asked: "n0" },

@@ -14,7 +14,7 @@ const wording = await loadWording(import.meta.url);
 
 type Step = Partial<Op> & { readonly at: number };
 
-/** An event that says when it was, in s. */
+/** Builds a history from events whose `at` field is their time in seconds. */
 const history = (...steps: readonly Step[]): History =>
   steps.map(({ at, ...op }, index) => ({
     index,
@@ -28,8 +28,8 @@ const history = (...steps: readonly Step[]): History =>
 const kill = { at: 1, value: ["n1"], fault: 0 };
 const start = { at: 2, f: "start", fault: 0 };
 
-/** A request to n1 that ends 10 ms after it began. */
-function asked(at: number, f: string, error?: number): Step[] {
+/** Builds a request to n1 that takes 10 ms. */
+function request(at: number, f: string, error?: number): Step[] {
   const op = { process: 1, node: "n1", f };
   return [
     { ...op, at, type: "invoke" },
@@ -38,42 +38,56 @@ function asked(at: number, f: string, error?: number): Step[] {
       : { ...op, at: at + 0.01, type: "fail", error: [error, "no"] },
   ];
 }
-const { temporarilyUnavailable: no, keyDoesNotExist, txnConflict } = ErrorCode;
+const { temporarilyUnavailable: unavailable, keyDoesNotExist, txnConflict } =
+  ErrorCode;
 
 const typesIn = (steps: readonly Step[], within = 5) =>
   anomalyTypes(checkRecovery(history(...steps), within));
 
-Deno.test("recovery: who serves nothing after the last fault is stuck, each kind of request by itself", () => {
-  const steps = [kill, start, ...asked(3, "read"), ...asked(4, "send", no)];
-  assert.deepEqual(typesIn([...steps, ...asked(8, "send", no)]), ["stuck"]);
-  assert.deepEqual(typesIn([...steps, ...asked(6, "send")]), []);
+Deno.test("recovery: a node is stuck if it serves no request of some type after the last fault", () => {
+  const steps = [
+    kill,
+    start,
+    ...request(3, "read"),
+    ...request(4, "send", unavailable),
+  ];
+  assert.deepEqual(typesIn([...steps, ...request(8, "send", unavailable)]), [
+    "stuck",
+  ]);
+  assert.deepEqual(typesIn([...steps, ...request(6, "send")]), []);
 });
 
-Deno.test("recovery: nobody is blamed who had less time than was asked for", () => {
-  const refused = [...asked(3, "send", no), ...asked(6.9, "send", no)];
+Deno.test("recovery: a node is not stuck until the time limit has passed", () => {
+  const refused = [
+    ...request(3, "send", unavailable),
+    ...request(6.9, "send", unavailable),
+  ];
   assert.deepEqual(typesIn([kill, start, ...refused]), []);
   assert.deepEqual(typesIn([kill, start, ...refused], 4), ["stuck"]);
   const again = { ...kill, at: 8, fault: 1 };
-  const late = asked(9, "send", no);
+  const late = request(9, "send", unavailable);
   assert.deepEqual(typesIn([kill, start, ...refused, ...late, again]), []);
 });
 
-Deno.test("recovery: late is not stuck, and who was asked late is not late", () => {
-  const refused = asked(3, "send", no);
-  const late = [kill, start, ...refused, ...asked(9, "send")];
+Deno.test("recovery: a late recovery is measured from the first request after the fault", () => {
+  const refused = request(3, "send", unavailable);
+  const late = [kill, start, ...refused, ...request(9, "send")];
   assert.deepEqual(typesIn(late), ["late-recovery"]);
-  assert.deepEqual(typesIn([kill, start, ...asked(9, "send")]), []);
+  assert.deepEqual(typesIn([kill, start, ...request(9, "send")]), []);
 });
 
-Deno.test("recovery: to say no for a reason is to be at work", () => {
+Deno.test("recovery: an application-level error counts as a served request", () => {
   for (const reason of [keyDoesNotExist, txnConflict]) {
-    const steps = [...asked(3, "cas", reason), ...asked(9, "cas", reason)];
+    const steps = [...request(3, "cas", reason), ...request(9, "cas", reason)];
     assert.deepEqual(typesIn([kill, start, ...steps]), []);
   }
 });
 
-Deno.test("recovery: without faults the first request counts, and a node that ends itself is no fault", () => {
-  const refused = [...asked(3, "send", no), ...asked(9, "send", no)];
+Deno.test("recovery: without injected faults, time counts from the first request", () => {
+  const refused = [
+    ...request(3, "send", unavailable),
+    ...request(9, "send", unavailable),
+  ];
   assert.deepEqual(typesIn(refused), ["stuck"]);
   assert.deepEqual(typesIn(refused, 7), []);
   assert.deepEqual(typesIn([...refused, { ...kill, at: 10, why: "a bug" }]), [
@@ -83,11 +97,11 @@ Deno.test("recovery: without faults the first request counts, and a node that en
 
 Deno.test("recovery: the finding names the nodes, and the note says when the last fault ended", (t) => {
   const steps = [
-    ...asked(0, "send"),
+    ...request(0, "send"),
     kill,
     start,
-    ...asked(3, "send", no),
-    ...asked(13, "send", no),
+    ...request(3, "send", unavailable),
+    ...request(13, "send", unavailable),
   ];
   const { findings: [finding] = [] } = checkRecovery(
     history(...steps),
@@ -100,17 +114,17 @@ Deno.test("recovery: the finding names the nodes, and the note says when the las
   wording.assert(t, notes?.join("\n"));
 });
 
-/** Nodes that give out ids until they are killed, and never again. */
+/** Returns a node program that generates IDs only in its first incarnation. */
 function stuck(): Program {
-  const lives = new Map<string, string>();
+  const firstIncarnations = new Map<string, string>();
   return (node) =>
     node.serve("unique-ids", {
       generate() {
         const { id, incarnation } = node;
-        if (lives.getOrInsert(id, incarnation) === incarnation) {
+        if (firstIncarnations.getOrInsert(id, incarnation) === incarnation) {
           return { type: "generate_ok", id: node.random() };
         }
-        throw new RpcError(no, "not yet");
+        throw new RpcError(unavailable, "not yet");
       },
     });
 }

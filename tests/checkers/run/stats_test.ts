@@ -8,7 +8,7 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-Deno.test("stats: unknown if some kind of operation never succeeded", (t) => {
+Deno.test("stats: the result is unknown if some type of operation never succeeded", (t) => {
   const events = history(
     ...op(0, "send", 1),
     ...op(0, "crash", null, null, "info"),
@@ -29,13 +29,13 @@ Deno.test("stats: all types that never succeeded are one finding", () => {
   assert.equal(findings[0].details.length, 2);
 });
 
-Deno.test("stats: unknown if nothing happened, which Maelstrom calls valid", () => {
+Deno.test("stats: an empty history is unknown, although Maelstrom calls it valid", () => {
   const { valid, asMaelstrom } = checkStats(history());
   assert.equal(valid, "unknown");
   assert.equal(asMaelstrom?.valid, true);
 });
 
-Deno.test("stats: operations may be called as what every object has", () => {
+Deno.test("stats: functions may have the names of Object.prototype properties", () => {
   const names = ["constructor", "__proto__", "toString"];
   const result = checkStats(history(...names.flatMap((f) => op(0, f, 1))));
   assert.equal(result.valid, true);

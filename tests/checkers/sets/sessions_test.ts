@@ -65,11 +65,11 @@ Deno.test("sessions: a reply delayed across a kill belongs to the earlier incarn
     value: { message: 7, src: "n0", dest, by: 900 },
   });
   const events = (...between: Event[]) => {
-    const [asked, answered] = op(0, "add", 1, 1, "ok", at);
-    return [asked, ...between, answered, ...op(0, "read", null, [], "ok", at)];
+    const [invoke, complete] = op(0, "add", 1, 1, "ok", at);
+    return [invoke, ...between, complete, ...op(0, "read", null, [], "ok", at)];
   };
   assert.equal(set(...events(delay("c1"), kill("n0"))).valid, true);
-  // Without a delay it is of the new life, and without a kill of the same.
+  // The session ends only if a delayed reply to the client spans a kill.
   assert.equal(set(...events(kill("n0"))).valid, false);
   assert.equal(set(...events(delay("c1"))).valid, false);
   assert.equal(set(...events(delay("n1"), kill("n0"))).valid, false);
@@ -80,12 +80,12 @@ Deno.test("sessions: a counter returns a possible sum", (t) => {
   const read = (process: number, value: number) =>
     op(process, "read", undefined, value);
   assert.equal(sum(...add(0, 3), ...read(0, 3), ...read(1, 0)).valid, true);
-  assert.equal(sum(...add(0, 3), ...read(0, 2)).valid, false); // its own
+  assert.equal(sum(...add(0, 3), ...read(0, 2)).valid, false); // below its own add
   assert.equal(sum(...add(0, 3), ...read(1, 4)).valid, false); // too much
   assert.equal(sum(...read(1, 3), ...add(0, 3)).valid, false); // too early
   assert.equal(sum(...read(0, -1)).valid, false);
   const [begun] = add(0, 3);
-  assert.equal(sum(begun, ...read(1, 3)).valid, true); // under way
+  assert.equal(sum(begun, ...read(1, 3)).valid, true); // in flight
   const back = sum(...add(0, 3), ...read(1, 3), ...read(1, 0));
   wording.assert(t, `${back.explanation}`);
   // With negative adds a sum may fall.
@@ -95,7 +95,7 @@ Deno.test("sessions: a counter returns a possible sum", (t) => {
 });
 
 Deno.test("counter: final reads may differ by adds in flight unless convergence is checked", (t) => {
-  // What was under way has landed, or not, before a read is made again.
+  // Repeated final reads get no allowance for an add that takes effect late.
   const final = { final: true, again: true };
   const events = history(
     ...op(0, "add", 2, 2, "info"),
@@ -110,16 +110,19 @@ Deno.test("counter: final reads may differ by adds in flight unless convergence 
   wording.assert(t, `${explanation}`);
 });
 
-const news = message("element", { element: json });
+const elementMessage = message("element", { element: json });
 
-/** Tells at once, and shows to its own clients only later: eventually right. */
+/**
+ * A set that sends elements at once but exposes them after 200 ms, so it is
+ * only eventually consistent.
+ */
 function lateSet(node: Node): void {
   const shown: unknown[] = [];
   const learn = async (element: unknown) => {
     await node.sleep(200);
     shown.push(element);
   };
-  node.on(news, ({ element }) => {
+  node.on(elementMessage, ({ element }) => {
     learn(element);
   });
   node.serve("broadcast", {
@@ -127,7 +130,7 @@ function lateSet(node: Node): void {
     broadcast({ message: element }) {
       learn(element);
       for (const peer of node.peers) {
-        node.send(peer, news({ element }));
+        node.send(peer, elementMessage({ element }));
       }
       return { type: "broadcast_ok" };
     },
@@ -137,7 +140,10 @@ function lateSet(node: Node): void {
 
 const added = message("delta", { delta: integer });
 
-/** Tells at once, and counts only later: eventually right. */
+/**
+ * A counter that sends deltas at once but applies them after 200 ms, so it is
+ * only eventually consistent.
+ */
 function lateCounter(node: Node): void {
   let sum = 0;
   const count = async (delta: number) => {
@@ -182,11 +188,11 @@ for (const [workload, eventual, strong] of cases) {
       program,
     );
 
-  Deno.test(`sessions: an eventual ${workload} fails only if they are asked for`, async () => {
+  Deno.test(`sessions: an eventually consistent ${workload} fails only with --check-sessions`, async () => {
     const usual = await run(eventual);
     assert.equal(usual.valid, true, usual.explanation.join("\n"));
-    const asked = await run(eventual, "--check-sessions", "--as-maelstrom");
-    assert.deepEqual([asked.valid, asked.asMaelstrom?.valid], [false, true]);
+    const strict = await run(eventual, "--check-sessions", "--as-maelstrom");
+    assert.deepEqual([strict.valid, strict.asMaelstrom?.valid], [false, true]);
   });
 
   Deno.test(`sessions: the ${workload} solution meets the guarantees`, async () => {

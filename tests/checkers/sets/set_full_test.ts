@@ -20,25 +20,29 @@ Deno.test("set: every final read must contain the elements known before recovery
       { add: "add" },
     );
   assert.equal(check([7], [7]).valid, true);
-  const deaf = check([], [7]);
-  assert.deepEqual([deaf.valid, deaf.details?.missing, deaf.details?.lost], [
+  const incomplete = check([], [7]);
+  assert.deepEqual([
+    incomplete.valid,
+    incomplete.details?.missing,
+    incomplete.details?.lost,
+  ], [
     false,
     [7],
     [],
   ]);
-  assert.equal(deaf.asMaelstrom?.valid, true);
-  // Maelstrom looks at the last read too.
+  assert.equal(incomplete.asMaelstrom?.valid, true);
+  // Maelstrom also checks the last read.
   const lost = check([7], []);
   assert.deepEqual([lost.valid, lost.asMaelstrom, lost.details?.missing], [
     false,
     undefined,
     [],
   ]);
-  // What comes to light only now may be on its way.
+  // An element that first appears in the final reads may still be propagating.
   assert.equal(check([7, 8], [7], [7, 8]).valid, true);
 });
 
-Deno.test("set: reads before the last ones may miss anything", () => {
+Deno.test("set: reads before the final ones may be stale", () => {
   const result = checkSetFull(
     history(
       ...op(0, "add", 7),
@@ -65,7 +69,7 @@ Deno.test("set: an element that is read before its add is a phantom", () => {
   );
 });
 
-Deno.test("set: stable latency counts from the acknowledgement to the last miss", () => {
+Deno.test("set: stable latency runs from the acknowledgment to the last read that missed the element", () => {
   const result = checkSetFull(
     history(
       ...op(0, "broadcast", 7), // acknowledged at 1 ms
@@ -91,7 +95,7 @@ Deno.test("set: lost, unread and duplicate elements are distinguished", () => {
   const add = op(0, "add", 7);
   const lost = check(...add, ...op(1, "read", null, []));
   assert.deepEqual([lost.valid, lost.details?.lost], [false, [7]]);
-  // The read began before the add was known: it may have come first.
+  // The read began before the add was acknowledged, so it may be ordered first.
   const [invoke, ok] = op(1, "read", null, []);
   const never = check(invoke, ...add, ok);
   assert.deepEqual([never.valid, never.details?.neverRead], ["unknown", [7]]);
@@ -102,9 +106,9 @@ Deno.test("set: lost, unread and duplicate elements are distinguished", () => {
   assert.deepEqual([twice.valid, twice.details?.duplicatedCount], [false, 1]);
 });
 
-// ------------------------------------------------------ a lost value's story
+// ------------------------------------------------- explanations of lost values
 
-/** Ops at whole seconds, each with its node. */
+/** Builds a history with one event per second. */
 function atSeconds(
   ...ops: readonly (Pick<Op, "type" | "f" | "value" | "process" | "node">)[]
 ): Op[] {
@@ -117,7 +121,10 @@ const fault = (f: string, value: unknown, number?: number) =>
 const added = { process: 0, node: "n0", f: "add", value: 14 } as const;
 const readBack = { process: 1, node: "n1", f: "read" } as const;
 
-/** 14 is acknowledged by n0 at 1 s, and a read of n1 misses it at the end. */
+/**
+ * Explains a history in which n0 acknowledges 14 at 1 s and a later read on n1
+ * misses it.
+ */
 function explainLoss(...faults: readonly ReturnType<typeof fault>[]): string {
   const { valid, explanation } = checkSetFull(
     atSeconds(
@@ -146,7 +153,7 @@ Deno.test("set: the explanation of a loss names concurrent kills and partitions"
     t,
     explainLoss(fault("start-partition", { n0: ["n1"], n1: ["n0", "n2"] })),
   );
-  // Nothing befell the two that it has to do with.
+  // The fault affects neither of the two nodes involved.
   wording.assert(t, explainLoss(fault("pause", ["n2"])));
 });
 
@@ -160,7 +167,7 @@ Deno.test("set: the explanation of a loss pairs custom faults by their numbers",
     explainLoss(fault("flood", null, 4), fault("slow-node", ["n2"], 5)),
   );
   wording.assert(t, explainLoss(fault("slow-node", ["n2"], 5)));
-  // The end of a fault that had not begun, as every run has at its own end.
+  // Every run finishes with end events, even for faults that never began.
   wording.assert(t, explainLoss(fault("heal-node", null)));
 });
 

@@ -57,7 +57,7 @@ Deno.test("set: an add acknowledged after the last read began may be absent", (t
   wording.assert(t, `${notes}`);
 });
 
-Deno.test("set: an element that is added only after the last read is unexpected in it", () => {
+Deno.test("set: an element that is read before its add began is unexpected", () => {
   const early = last(...op(1, "read", null, [7]), ...op(0, "add", 7));
   assert.deepEqual(anomalyTypes(early), ["unexpected"]);
   assert.equal(early.valid, false);
@@ -70,7 +70,7 @@ Deno.test("set: the result is unknown without a successful read", (t) => {
   wording.assert(t, `${answer.explanation}`);
 });
 
-Deno.test("set: only the last read counts, which a note says", (t) => {
+Deno.test("set: only the last read is checked, with a note", (t) => {
   const { valid, notes } = last(
     ...op(0, "add", [0, "a"]),
     ...op(1, "read", null, []),
@@ -80,14 +80,14 @@ Deno.test("set: only the last read counts, which a note says", (t) => {
   wording.assert(t, `${notes}`);
 });
 
-// --------------------------------------------------------------- of every read
+// -------------------------------------------------------------------- set-full
 
 const full = (
   events: readonly Event[],
   linearizable?: boolean,
 ) => checkSetFull(history(...events), { add: "add", linearizable });
 
-Deno.test("set-full: an element whose add failed is found in a read, unless another add of it may have worked", () => {
+Deno.test("set-full: reading an element is invalid if every add of it failed", () => {
   const failed = op(0, "add", 7, 7, "fail");
   const read = op(1, "read", null, [7]);
   const aborted = full([...failed, ...read]);
@@ -97,16 +97,16 @@ Deno.test("set-full: an element whose add failed is found in a read, unless anot
   assert.equal(full([...failed, ...again, ...read]).valid, true);
 });
 
-Deno.test("set-full: a stale read is invalid only if the set is to be linearizable", () => {
+Deno.test("set-full: a stale read is invalid only if linearizability is required", () => {
   const stale = [
     ...op(0, "add", 7),
     ...op(1, "read", null, []),
     ...op(1, "read", null, [7]),
   ];
   assert.equal(full(stale).valid, true);
-  const asked = full(stale, true);
-  assert.deepEqual(anomalyTypes(asked), ["stale"]);
-  assert.equal(asked.asMaelstrom, undefined);
+  const strict = full(stale, true);
+  assert.deepEqual(anomalyTypes(strict), ["stale"]);
+  assert.equal(strict.asMaelstrom, undefined);
   // Jepsen counts in whole ms.
   const fast = history(...stale).map((op) => ({ ...op, time: op.index }));
   const result = checkSetFull(fast, { add: "add", linearizable: true });
@@ -135,7 +135,7 @@ Deno.test("set-full: incomparable reads are not linearizable", (t) => {
 const readOf = (elements: number[]) =>
   fc.subarray(elements).map((result) => ({ f: "read", value: null, result }));
 
-/** Adds of three elements, each once, and reads of any of them. */
+/** Histories of reads and of adds in which each element is added once. */
 const eachOnce = concurrent(
   fc.oneof(fc.constant({ f: "add", value: null }), readOf([0, 1, 2])),
   { maxLength: 7 },
@@ -149,8 +149,8 @@ const eachOnce = concurrent(
   );
 });
 
-/** The same of two elements, each as often as may be. */
-const againAndAgain = concurrent(
+/** Histories in which two elements may be added repeatedly. */
+const repeatedAdds = concurrent(
   fc.oneof(
     fc.constantFrom(0, 1).map((value) => ({ f: "add", value })),
     readOf([0, 1]),
@@ -158,10 +158,10 @@ const againAndAgain = concurrent(
   { maxLength: 7 },
 );
 
-/** Tries all orders. */
+/** Checks linearizability by trying every order. */
 const isSet = (history: History) =>
   isLinearizable(history, "", (state, { f, value, result }) => {
-    const elements = state.split(",").filter((it) => it !== "");
+    const elements = state.split(",").filter((element) => element !== "");
     if (f === "add") {
       return [...new Set([...elements, `${value}`])].sort().join();
     }
@@ -174,8 +174,11 @@ const hasRead = (history: History) =>
 
 for (
   const [title, histories] of [
-    ["exactly what no order explains is not linearizable", eachOnce],
-    ["so it is where elements are added again", againAndAgain],
+    ["the verdict matches a brute-force search", eachOnce],
+    [
+      "the verdict matches a brute-force search if adds are repeated",
+      repeatedAdds,
+    ],
   ] as const
 ) {
   Deno.test(`set-full: ${title}`, () => {
@@ -220,7 +223,7 @@ Deno.test("set-full: a later add does not excuse an aborted read", () => {
 const reverse = (...events: readonly Event[]) =>
   checkCausalReverse(history(...events));
 
-Deno.test("causal-reverse: the verdicts of Jepsen's own tests", (t) => {
+Deno.test("causal-reverse: verdicts match those in Jepsen's tests", (t) => {
   const two = [...op(0, "write", 1), ...op(0, "write", 2)];
   assert.equal(reverse(...two, ...op(0, "read", null, [1, 2])).valid, true);
   assert.equal(reverse(...two, ...op(0, "read", null, [1])).valid, true);
@@ -240,7 +243,7 @@ Deno.test("causal-reverse: the verdicts of Jepsen's own tests", (t) => {
   wording.assert(t, `${bad.explanation}`);
 });
 
-Deno.test("causal-reverse: writes at the same time may be seen in any order", () => {
+Deno.test("causal-reverse: concurrent writes may become visible in any order", () => {
   const [[begin1, end1], [begin2, end2]] = [
     op(0, "write", 1),
     op(1, "write", 2),
@@ -272,7 +275,7 @@ Deno.test("causal-reverse: keys are checked separately", (t) => {
   wording.assert(t, `${bad.explanation}`);
 });
 
-Deno.test("causal-reverse: unwritten values produce a note, and no reads an unknown result", (t) => {
+Deno.test("causal-reverse: unwritten values get a note, and a history without reads is unknown", (t) => {
   const { valid, notes } = reverse(
     ...op(0, "write", 425),
     ...op(0, "read", null, [2, 10, 425]),

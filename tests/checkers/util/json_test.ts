@@ -26,7 +26,7 @@ Deno.test("json: integers are exact, whatever their size", () => {
   assert.equal(stringifyJson(parseJson(text)), text);
 });
 
-Deno.test("json: a float is no integer, by its text, and stays one", () => {
+Deno.test("json: a float with an integer value remains a float", () => {
   for (
     const [text, normal] of [
       ["2.0", "2.0"],
@@ -50,7 +50,7 @@ Deno.test("json: a float is no integer, by its text, and stays one", () => {
   assert.equal(parsed("-17"), -17);
 });
 
-Deno.test("json: a canonical text knows no order of fields, but 2.0 from 2", () => {
+Deno.test("json: canonical JSON ignores the order of fields but distinguishes 2.0 from 2", () => {
   const text = (json: string) => canonicalJson(parseJson(json));
   const canonical = '{"a":[{"x":1,"y":2.0}],"b":1700000000000000001}';
   assert.equal(
@@ -62,7 +62,7 @@ Deno.test("json: a canonical text knows no order of fields, but 2.0 from 2", () 
   assert.equal(new Set(others).size, others.length);
 });
 
-Deno.test("json: what only looks like a float within a text does no harm", () => {
+Deno.test("json: strings that look like floats are unchanged", () => {
   for (
     const value of [
       { id: "3e7c2d1e-8e5a-4c2e", at: "10.0.0.1", say: "now 2.0, then 3e5" },
@@ -73,7 +73,7 @@ Deno.test("json: what only looks like a float within a text does no harm", () =>
   }
 });
 
-Deno.test("json: 2.0 is not 2, and 2.0 is 2.00", () => {
+Deno.test("json: 2.0 equals 2.00 but not 2", () => {
   const same = (a: string, b: string) => sameJson(parseJson(a), parseJson(b));
   assert.ok(same("[2.0]", "[2.00]"));
   assert.ok(!same("[2.0]", "[2]"));
@@ -81,13 +81,13 @@ Deno.test("json: 2.0 is not 2, and 2.0 is 2.00", () => {
   assert.ok(same("[2.5]", "[25e-1]"));
 });
 
-Deno.test("json: an integer is the same whether a number or a bigint holds it", () => {
+Deno.test("json: a number equals a bigint with the same value", () => {
   assert.ok(sameJson([1e20], [10n ** 20n]));
   assert.ok(!sameJson([1e20], [10n ** 20n + 1n]));
   assert.ok(!sameJson([1n], ["1"]));
 });
 
-Deno.test("json: a JavaScript node is given floats as the numbers that they are", () => {
+Deno.test("json: a JavaScript node receives floats as plain numbers", () => {
   const text = '{"type":"x","a":[2.0,{"b":1e3}],"c":2.5}';
   const expected = { type: "x", a: [2, { b: 1000 }], c: 2.5 };
   const packet = () => new Packet(0, "c0", "n0", undefined, text);
@@ -98,7 +98,7 @@ Deno.test("json: a JavaScript node is given floats as the numbers that they are"
   assert.deepEqual(copyJson(parseJson(text)), expected);
 });
 
-Deno.test("json: floats in results", () => {
+Deno.test("json: floats keep their form in EDN results", () => {
   assert.equal(
     toEdn({ value: parseJson("[2.0,2,1e300]") }),
     "{:value [2.0 2 1e+300]}",
@@ -107,7 +107,7 @@ Deno.test("json: floats in results", () => {
   assert.equal(toEdn(lost, { lost: "values" }), "{:lost (2.0)}");
 });
 
-Deno.test("integers: numbers as far as they are exact, then bigints", () => {
+Deno.test("integers: values are numbers in the safe range and bigints beyond it", () => {
   const last = Number.MAX_SAFE_INTEGER;
   assert.equal(successor(7), 8);
   assert.equal(successor(last), 2n ** 53n);

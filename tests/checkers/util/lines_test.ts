@@ -1,4 +1,4 @@
-/** Lines of what comes in pieces. */
+/** Tests the splitting of streams into lines. */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { Lines, linesOf } from "../../../checkers/util/lines.ts";
@@ -6,19 +6,19 @@ import { eachLineIn } from "../../../workbench/store/file_lines.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 
-Deno.test("lines: wherever the pieces end, the lines are the same", async () => {
+Deno.test("lines: chunk boundaries do not affect the lines", async () => {
   const whole = bytes("eins\n\nzwölf, dreizehn\nlast");
   for (let size = 1; size <= whole.length; size++) {
-    const pieces: Uint8Array[] = [];
+    const chunks: Uint8Array[] = [];
     for (let i = 0; i < whole.length; i += size) {
-      pieces.push(whole.subarray(i, i + size));
+      chunks.push(whole.subarray(i, i + size));
     }
-    const lines = await Array.fromAsync(linesOf(ReadableStream.from(pieces)));
+    const lines = await Array.fromAsync(linesOf(ReadableStream.from(chunks)));
     assert.deepEqual(lines, ["eins", "", "zwölf, dreizehn", "last"]);
   }
 });
 
-Deno.test("lines: what no newline has ended waits, and can be looked at", () => {
+Deno.test("lines: an incomplete line is buffered and available as rest", () => {
   const lines = new Lines();
   assert.deepEqual(lines.add(bytes("a\nbc")), ["a"]);
   assert.deepEqual(lines.add(bytes("d")), []);
@@ -27,7 +27,7 @@ Deno.test("lines: what no newline has ended waits, and can be looked at", () => 
   assert.deepEqual([lines.rest, lines.restLength], ["", 0]);
 });
 
-Deno.test("lines: a file's end in a newline alone, or in CRLF; JSON's texts may have what else looks like an end", async () => {
+Deno.test("lines: only LF and CRLF end a line in a file", async () => {
   const path = Deno.makeTempFileSync();
   try {
     Deno.writeTextFileSync(path, '"\u2028\u2029\x85"\r\n\r\na\rb\nlast\r');
@@ -39,7 +39,7 @@ Deno.test("lines: a file's end in a newline alone, or in CRLF; JSON's texts may 
   }
 });
 
-Deno.test("lines: nobody has a way of their own, which would end at U+2028", () => {
+Deno.test("lines: no module uses another line splitter, which might split at U+2028", () => {
   const root = new URL("../../../", import.meta.url);
   const files = ["lib", "workbench", "bench", "viewer", "lab", "tools"].flatMap(
     (folder) =>

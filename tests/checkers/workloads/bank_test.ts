@@ -18,12 +18,12 @@ const check = (events: readonly Event[], options?: BankOptions) =>
 
 Deno.test("bank: each kind of error has Jepsen's name", (t) => {
   const accounts = [0, 1, 2];
-  const of = (balances: unknown, more: BankOptions = {}) =>
+  const checkRead = (balances: unknown, more: BankOptions = {}) =>
     check(read(balances), { accounts, totalAmount: 100, ...more });
-  assert.equal(of({ 0: 60, 1: 30, 2: 10 }).valid, true);
-  assert.equal(of([[0, 60], [1, 40]]).valid, true); // pairs, and one is empty
+  assert.equal(checkRead({ 0: 60, 1: 30, 2: 10 }).valid, true);
+  assert.equal(checkRead([[0, 60], [1, 40]]).valid, true); // pairs, and one is empty
   const rows = [{ id: 0, balance: 60 }, { id: 1, balance: 40 }];
-  assert.equal(of(rows).valid, true);
+  assert.equal(checkRead(rows).valid, true);
   const wrong: [unknown, string][] = [
     [rows.slice(1), "wrong-total"],
     [{ 0: 90, 3: 10 }, "unexpected-key"],
@@ -32,11 +32,13 @@ Deno.test("bank: each kind of error has Jepsen's name", (t) => {
     [{ 0: 90, 1: -1, 2: 11 }, "negative-value"],
   ];
   for (const [balances, type] of wrong) {
-    const result = of(balances);
+    const result = checkRead(balances);
     assert.deepEqual([result.valid, anomalyTypes(result)], [false, [type]]);
     wording.assert(t, `${result.explanation}`);
   }
-  const allowed = of({ 0: 90, 1: -1, 2: 11 }, { allowNegativeBalances: true });
+  const allowed = checkRead({ 0: 90, 1: -1, 2: 11 }, {
+    allowNegativeBalances: true,
+  });
   assert.equal(allowed.valid, true);
 });
 
@@ -50,9 +52,13 @@ Deno.test("bank: missing options are inferred and noted", (t) => {
   wording.assert(t, `${good.notes}`);
   const foreign = check([...read({ a: 10 }), ...read({ a: 10, x: 0 })]);
   assert.deepEqual(anomalyTypes(foreign), ["unexpected-key"]);
-  // Accounts in a form of the test's own are not known.
-  const own = op(0, "transfer", ["a", "x", 1]);
-  const unknown = check([...read({ a: 10 }), ...own, ...read({ a: 9, x: 1 })]);
+  // Account names are not checked if transfers have a custom form.
+  const custom = op(0, "transfer", ["a", "x", 1]);
+  const unknown = check([
+    ...read({ a: 10 }),
+    ...custom,
+    ...read({ a: 9, x: 1 }),
+  ]);
   assert.equal(unknown.valid, true);
 });
 
@@ -82,7 +88,7 @@ Deno.test("bank: errors are counted as Jepsen counts them", () => {
   });
 });
 
-Deno.test("bank: the first wrong total comes with the transfers that ended since the last right one", (t) => {
+Deno.test("bank: the first wrong total lists the transfers since the last correct read", (t) => {
   const lost = { from: "a", to: "b", amount: 3 };
   const { explanation = [] } = check([
     ...move("a", "b", 1),

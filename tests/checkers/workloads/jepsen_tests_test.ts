@@ -1,4 +1,6 @@
-/** Long fork, causal register, G2, and sequential, as Jepsen has them. */
+/**
+ * Tests the checkers of Jepsen's long-fork, causal, G2 and sequential tests.
+ */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { checkCausalRegister } from "../../../checkers/workloads/causal_register.ts";
@@ -25,7 +27,7 @@ const reads = (process: number, seen: Readonly<Record<string, unknown>>) =>
 const write = (key: string, value = 1) => op(9, "write", [["w", key, value]]);
 const fork = (...events: readonly Event[]) => checkLongFork(history(...events));
 
-Deno.test("long-fork: the verdict of Jepsen's own test", (t) => {
+Deno.test("long-fork: the verdict matches that in Jepsen's test", (t) => {
   const { valid, details, explanation, evidence } = fork(
     ...reads(0, { 0: 1, 1: 1, 2: null }),
     ...reads(1, { 2: 1, 0: 1, 1: null }),
@@ -78,14 +80,14 @@ Deno.test("long-fork: a fork is found exactly if two reads are incomparable", ()
     fc.property(seen, (seen) => {
       const isFork = seen.some((a) =>
         seen.some((b) =>
-          a.some((it) => !b.includes(it)) && b.some((it) => !a.includes(it))
+          a.some((key) => !b.includes(key)) && b.some((key) => !a.includes(key))
         )
       );
-      const { valid } = fork(...seen.flatMap((some) =>
+      const { valid } = fork(...seen.flatMap((subset) =>
         reads(
           0,
           Object.fromEntries(
-            keys.map((key) => [key, some.includes(key) ? 1 : null]),
+            keys.map((key) => [key, subset.includes(key) ? 1 : null]),
           ),
         )
       ));
@@ -99,7 +101,7 @@ Deno.test("long-fork: a fork is found exactly if two reads are incomparable", ()
 
 const causal = (...events: readonly Event[]) =>
   checkCausalRegister(history(...events));
-const right = [
+const correct = [
   ...op(0, "read-init", null, 0),
   ...op(0, "write", 1),
   ...op(0, "read", null, 1),
@@ -108,14 +110,14 @@ const right = [
 ];
 
 Deno.test("causal: each client's operations happen in its order", (t) => {
-  assert.equal(causal(...right).valid, true);
+  assert.equal(causal(...correct).valid, true);
   const wrong: [Event[], string][] = [
     [
       [...op(0, "read-init", null, 7)],
       "wrong-read",
     ],
     [
-      [...right, ...op(0, "read", null, 1)],
+      [...correct, ...op(0, "read", null, 1)],
       "wrong-read",
     ],
     [
@@ -130,7 +132,7 @@ Deno.test("causal: each client's operations happen in its order", (t) => {
   }
 });
 
-Deno.test("causal: an operation links to the position of the one before", (t) => {
+Deno.test("causal: an operation must link to the position of the previous one", (t) => {
   const linked = (...links: [position: unknown, link: unknown][]) =>
     causal(
       ...links.flatMap(([position, link]) =>
@@ -144,12 +146,12 @@ Deno.test("causal: an operation links to the position of the one before", (t) =>
 });
 
 Deno.test("causal: each register is checked until its session ends", (t) => {
-  const keyed = right.map((op, i) => ({
+  const keyed = correct.map((op, i) => ({
     ...op,
     process: i % 2 && op.process,
     value: ["a", op.value],
   }));
-  const other = right.map((op) => ({ ...op, value: ["b", op.value] }));
+  const other = correct.map((op) => ({ ...op, value: ["b", op.value] }));
   assert.equal(
     causal(...keyed.slice(0, 4), ...other, ...keyed.slice(4)).valid,
     true,
@@ -158,9 +160,9 @@ Deno.test("causal: each register is checked until its session ends", (t) => {
   const found = causal(...keyed, ...other, ...bad);
   assert.equal(found.valid, false);
   wording.assert(t, `${found.explanation}`);
-  // Who does not know whether it wrote can't know what it should read.
+  // After an indeterminate write, the expected value is unknown.
   const crashed = causal(
-    ...right,
+    ...correct,
     ...op(0, "write", 3, 3, "info"),
     ...op(4, "read", null, 3),
   );
@@ -178,7 +180,7 @@ Deno.test("causal: each register is checked until its session ends", (t) => {
 
 // ----------------------------------------------------------- G2 and sequential
 
-Deno.test("G2: of two inserts under a key one may succeed", (t) => {
+Deno.test("G2: at most one of two inserts under a key may succeed", (t) => {
   const insert = (process: number, key: number, type: Event["type"]) => {
     const value = [key, process === 0 ? [1, null] : [null, 2]];
     return op(process, "insert", value, value, type);
@@ -200,7 +202,7 @@ Deno.test("G2: of two inserts under a key one may succeed", (t) => {
   assert.equal(checkG2(history(...insert(0, 1, "fail"))).valid, "unknown");
 });
 
-Deno.test("sequential: no part is missing after one that was seen", (t) => {
+Deno.test("sequential: a read that finds a part must find all earlier parts", (t) => {
   const read = (...parts: unknown[]) =>
     checkSequential(history(...op(0, "read", 7, [7, parts])));
   for (const parts of [["c", "b", "a"], [null, "b", "a"], [null, null, null]]) {

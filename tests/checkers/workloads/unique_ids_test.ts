@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { checkUniqueIds } from "../../../checkers/workloads/unique_ids.ts";
 import { history, op } from "../../support/history.ts";
 
-Deno.test("unique-ids: an id given out twice is found, whatever its type", () => {
+Deno.test("unique-ids: a duplicate ID of any type is detected", () => {
   const ids = (...values: unknown[]) =>
     checkUniqueIds(
       history(...values.flatMap((id) => op(0, "generate", undefined, id))),
