@@ -1,5 +1,6 @@
 /**
- * Makes docs/pictures/*.png: reports of seeded runs, as a browser shows them.
+ * Generates docs/pictures/*.png by taking screenshots of the lab and of the reports
+ * of seeded runs.
  *
  * @module
  */
@@ -21,7 +22,7 @@ import { torn } from "../tests/broken/txn_nodes.ts";
 interface Picture {
   readonly program: Program;
   readonly flags: string;
-  /** What a person does before the picture is taken. */
+  /** The interaction to perform before the screenshot. */
   readonly act?: (page: Page) => Promise<void>;
 }
 
@@ -37,7 +38,7 @@ const pictures: Readonly<Record<string, Picture>> = {
       " --latency 100 --nemesis partition,pause --nemesis-interval 3",
     async act(page) {
       const part = page.getByRole("region", { name: "Every message" });
-      await part.evaluate((it) => it.scrollIntoView());
+      await part.evaluate((element) => element.scrollIntoView());
       await page.keyboard.press("0");
     },
   },
@@ -48,11 +49,11 @@ const pictures: Readonly<Record<string, Picture>> = {
   },
 };
 
-/** In CSS pixels. */
+/** The viewport size, in CSS pixels. */
 const SIZE = { width: 1280, height: 800 };
 
-/** What a page of the docs can bear, in bytes. */
-const LIMIT = 250_000;
+/** The maximum size of a picture, in bytes. */
+const MAX_BYTES = 250_000;
 
 const folder = new URL("pictures/", import.meta.url);
 
@@ -61,18 +62,18 @@ async function take(
   name: string,
   part: Page | Locator = page,
 ): Promise<void> {
-  await page.waitForTimeout(500); // what moves has come to rest
+  await page.waitForTimeout(500); // let animations finish
   const path = new URL(`${name}.png`, folder).pathname;
   const { length } = await part.screenshot({ path });
   console.log(`${path}: ${Math.round(length / 1000)} kB`);
-  if (length > LIMIT) {
-    console.error(`That is more than ${LIMIT / 1000} kB.`);
+  if (length > MAX_BYTES) {
+    console.error(`The picture exceeds the limit of ${MAX_BYTES / 1000} kB.`);
     Deno.exitCode = 1;
   }
 }
 
 if (CHROMIUM === undefined) {
-  console.error(skipped("no pictures are made"));
+  console.error(skipped("no pictures were taken"));
   Deno.exit(2);
 }
 Deno.mkdirSync(folder, { recursive: true });
@@ -87,8 +88,8 @@ for (const [name, { program, flags, act }] of Object.entries(pictures)) {
   await take(page, name);
 }
 
-/** The lab: a lesson, and the moment of which it speaks. */
-async function lab(): Promise<void> {
+/** Captures a lesson in the lab at the first moment that its text links to. */
+async function captureLab(): Promise<void> {
   await using site = new Site();
   await using shown = await open(
     browser,
@@ -101,23 +102,23 @@ async function lab(): Promise<void> {
   await take(page, "lab");
 }
 
-/** The anomalies of docs/data/ladder.md, each by the command below its picture. */
-async function ladder(): Promise<void> {
+/** Captures each anomaly in docs/data/ladder.md by running the command below it. */
+async function captureAnomalies(): Promise<void> {
   const text = await Deno.readTextFile(
     new URL("data/ladder.md", import.meta.url),
   );
-  const shown =
+  const example =
     /\(\.\.\/pictures\/(ladder_.*)\.png\)\s+```sh\n.* simulate (.*)\n/g;
-  for (const [, name, words] of text.matchAll(shown)) {
-    using run = await keep(listAppend, words);
-    await using it = await open(browser, await run.report());
-    await it.page.setViewportSize(SIZE);
-    await it.page.getByRole("tab").first().click(); // the workload's own
-    await it.page.getByRole("tabpanel").scrollIntoViewIfNeeded();
-    await take(it.page, name, it.page.getByRole("tabpanel"));
+  for (const [, name, flags] of text.matchAll(example)) {
+    using run = await keep(listAppend, flags);
+    await using report = await open(browser, await run.report());
+    await report.page.setViewportSize(SIZE);
+    await report.page.getByRole("tab").first().click(); // the workload-specific tab
+    await report.page.getByRole("tabpanel").scrollIntoViewIfNeeded();
+    await take(report.page, name, report.page.getByRole("tabpanel"));
   }
 }
 
-await lab();
-await ladder();
+await captureLab();
+await captureAnomalies();
 await browser.close();

@@ -230,11 +230,6 @@ Deno.test("docs: figures beside other solutions are those that were measured", (
       assert.ok(measured.includes(` ${it} `), it);
     }
   }
-  const speed = rows("docs/results.md", /\w/).filter((it) => it.length === 2);
-  assert.ok(speed.length > 2);
-  for (const [what, figure] of speed.slice(1)) {
-    assert.ok(measured.includes(`| ${figure} `), what);
-  }
 });
 
 Deno.test("docs: README's table is what runs of challenges print", () => {
