@@ -413,7 +413,7 @@ export const simulated = {
     value: "FILE",
     help: "inject the faults in this file, one per line, such as " +
       '`{"at":1500,"do":"kill","node":"n1"}`',
-    see: "[fault scripts](simulation.md#by-hand)",
+    see: "[fault scripts](simulation.md#fault-scripts)",
     default: { file: "", steps: [] },
     read: (path) => ({ file: resolve(path), steps: readScript(path) }),
     write: ({ file }) => shortest(file),

@@ -9,7 +9,7 @@ export const setFlags = {
   "forgive-victims": {
     ...toggle(
       "allow a value to be lost if every node that had received it was killed",
-      "[killed nodes](findings.md#what-only-killed-nodes-knew)",
+      "[killed nodes](findings.md#values-lost-in-a-kill)",
     ),
     alias: "allow-loss-on-kill",
   },

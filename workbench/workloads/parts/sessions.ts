@@ -5,7 +5,7 @@ export const sessionFlags = {
   "check-sessions": {
     ...toggle(
       "clients must see what they wrote and saw",
-      "[promises](findings.md#what-must-hold)",
+      "[promises](findings.md#what-each-workload-checks)",
     ),
     besides: "transactions have --consistency-models such as PRAM",
   } satisfies Flag<boolean>,
