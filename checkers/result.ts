@@ -298,9 +298,9 @@ export const wordOf = (valid: Validity): "valid" | "invalid" | "unknown" =>
 /** Formats Maelstrom's verdict as a sentence. */
 export function tellMaelstroms({ valid, ignores }: MaelstromVerdict): string {
   const caveat = ignores.length > 0
-    ? `; it does not look at ${ignores.join(", nor at ")}`
+    ? ` (it does not check ${ignores.join(" or ")})`
     : "";
-  return `Maelstrom would say: ${wordOf(valid)}${caveat}.`;
+  return `Maelstrom would report ${wordOf(valid)}${caveat}.`;
 }
 
 /**

@@ -36,7 +36,7 @@ export class ByLine implements Reader {
     if (begin === text.length) return;
     this.#pieces.push(text.slice(begin));
     this.#length += text.length - begin;
-    if (this.#length > MAX_LENGTH) tooLong("it", this.#line + 1);
+    if (this.#length > MAX_LENGTH) tooLong("the line", this.#line + 1);
   }
 
   end(): void {
@@ -49,8 +49,8 @@ export class ByLine implements Reader {
       // A recorder that is killed leaves a partial line, so a malformed last
       // line without a newline is probably truncated.
       throw new HistoryError(
-        `${error.fault} (the file ends here, without a newline: is it cut ` +
-          `off after ${rest.length} characters of this line?)`,
+        `${error.fault} (the file ends without a newline after ` +
+          `${rest.length} characters of this line, so it may be truncated)`,
         this.#line,
       );
     }
@@ -59,7 +59,7 @@ export class ByLine implements Reader {
   #finish(): void {
     const [first] = this.#pieces;
     let text = this.#pieces.length === 1 ? first : this.#pieces.join("");
-    if (text.length > MAX_LENGTH) tooLong("it", this.#line + 1);
+    if (text.length > MAX_LENGTH) tooLong("the line", this.#line + 1);
     this.#pieces = [];
     this.#length = 0;
     this.#line++;

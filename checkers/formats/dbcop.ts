@@ -69,7 +69,7 @@ function read(bytes: Uint8Array, transactions: Transactions): void {
     if (at + length <= bytes.length) return;
     throw new HistoryError(
       `the file ends after ${bytes.length} bytes, in the middle of its ` +
-        "transactions: is it cut off?",
+        "transactions. It may be truncated",
     );
   };
   const integer = (): number | bigint => {
@@ -93,10 +93,8 @@ function read(bytes: Uint8Array, transactions: Transactions): void {
     const byte = bytes[at++];
     if (byte > 1) {
       throw new HistoryError(
-        `byte ${
-          at - 1
-        } is ${byte}, where 0 or 1 should say whether something ` +
-          "was done: is the file damaged?",
+        `byte ${at - 1} is ${byte}, but a boolean (0 or 1) ` +
+          "was expected. The file may be damaged",
       );
     }
     return byte === 1;
@@ -119,8 +117,8 @@ function read(bytes: Uint8Array, transactions: Transactions): void {
   }
   if (at === bytes.length) return;
   throw new HistoryError(
-    `${bytes.length - at} bytes follow the end of the transactions (has the ` +
-      "file two histories?)",
+    `${bytes.length - at} bytes follow the end of the transactions. The file ` +
+      "may contain two histories",
   );
 }
 

@@ -63,7 +63,7 @@ function read(value: unknown, transactions: Transactions): void {
         !isObject(transaction) || typeof transaction.committed !== "boolean"
       ) {
         throw new HistoryError(
-          `${where} does not say whether it was "committed"`,
+          `${where} has no boolean "committed" field`,
         );
       }
       const steps = listIn(transaction.events, `"events" of ${where}`)
@@ -81,7 +81,7 @@ function read(value: unknown, transactions: Transactions): void {
 
 function listIn(value: unknown, name: string): readonly unknown[] {
   if (Array.isArray(value)) return value;
-  throw new HistoryError(`${name} is no list: is this a history of DBCop's?`);
+  throw new HistoryError(`${name} must be a list in a DBCop history`);
 }
 
 /**
@@ -97,8 +97,8 @@ function stepIn(event: unknown, where: string): Step {
     }
   }
   throw new HistoryError(
-    `${show(event)} in ${where} is neither a Read nor a Write with a ` +
-      "variable and a version that are whole numbers",
+    `${show(event)} in ${where} is neither a Read nor a Write with ` +
+      "integers as its variable and its version",
   );
 }
 

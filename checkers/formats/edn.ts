@@ -77,7 +77,7 @@ export function parseEdn(text: string): unknown {
   const form = reader.read();
   reader.skip();
   if (reader.position === text.length) return form;
-  throw new EdnError("it goes on after its form", reader.position);
+  throw new EdnError("unexpected text follows the form", reader.position);
 }
 
 /** Reads consecutive forms from a text. */
@@ -148,7 +148,7 @@ export class EdnReader {
       case CLOSE_BRACKET:
       case CLOSE:
         throw new EdnError(
-          `"${text[this.position]}" closes nothing`,
+          `"${text[this.position]}" has no opening bracket`,
           this.position,
         );
       case CARET:
@@ -164,7 +164,10 @@ export class EdnReader {
   }
 
   #endError(): never {
-    throw new EdnEndError("it ends in the middle", this.position);
+    throw new EdnEndError(
+      "the text ends in the middle of a form",
+      this.position,
+    );
   }
 
   /** Reads the form after a tag, a quote, `^` or `#_`, which count as a level. */

@@ -62,8 +62,8 @@ export class EdnEvents implements Reader {
     this.#read(true);
     if (this.#closing !== undefined && this.#closing !== "") {
       throw new HistoryError(
-        `the file ends before the "${this.#closing}" that ends its events: ` +
-          "is it cut off?",
+        `the file ends before the "${this.#closing}" that closes its list ` +
+          "of events. It may be truncated",
         this.#line,
       );
     }
@@ -127,7 +127,7 @@ export class EdnEvents implements Reader {
     if (this.#closing === "") {
       throw new HistoryError(
         `${quoted(text.slice(position, position + 100))} follows the end of ` +
-          "the events (has the file two histories?)",
+          "the events. The file may contain two histories",
         this.#line,
       );
     }
@@ -146,8 +146,8 @@ export class EdnEvents implements Reader {
       return isFinal === true ? { ...fields, final: true } : fields;
     }
     throw new HistoryError(
-      `${quoted(this.#text.slice(begin, begin + 100))} is no event: one is a ` +
-        "map such as {:type :invoke, :process 0, :f :read, :value nil}",
+      `${quoted(this.#text.slice(begin, begin + 100))} is not an event. An ` +
+        "event is a map such as {:type :invoke, :process 0, :f :read, :value nil}",
       this.#line,
     );
   }
@@ -155,8 +155,8 @@ export class EdnEvents implements Reader {
   #toHistoryError(error: EdnError, counted: number): HistoryError {
     if (error instanceof EdnEndError) {
       return new HistoryError(
-        "the file ends in the middle of the event that begins here: is it " +
-          "cut off?",
+        "the file ends in the middle of the event that begins here. It " +
+          "may be truncated",
         this.#line,
       );
     }

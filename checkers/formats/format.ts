@@ -131,7 +131,7 @@ export function tooLong(
   limit = MAX_LENGTH,
 ): never {
   throw new HistoryError(
-    `${subject} is longer than ${limit} characters, the most that is read`,
+    `${subject} exceeds the limit of ${limit} characters`,
     line,
   );
 }

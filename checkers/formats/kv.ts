@@ -14,7 +14,7 @@ import { type Fields, type TextFormat } from "./format.ts";
 
 export const kv: TextFormat = {
   name: "kv",
-  about: "porcupine's logs of key-value stores",
+  about: "Porcupine's logs of key-value stores",
   example: `{:process 0, :type :invoke, :f :put, :key "x", :value "a"}
 {:process 1, :type :invoke, :f :append, :key "x", :value "b"}
 {:process 0, :type :ok, :f :put, :key "x", :value "a"}

@@ -186,7 +186,7 @@ function formatNamed(name: string): Format {
   const found = allFormats.find((candidate) => candidate.name === name);
   if (found !== undefined) return found;
   throw new HistoryError(
-    `there is no format ${name}: there are ${formatNames()}`,
+    `unknown format ${name}. The formats are ${formatNames()}`,
   );
 }
 

@@ -8,17 +8,23 @@ import { HistoryError } from "./format.ts";
 /** The magic numbers of binary files, each with its error message. */
 const magicNumbers:
   readonly (readonly [bytes: readonly number[], fault: string])[] = [
-    [[0x1f, 0x8b], "the file is compressed by gzip: unpack it first"],
+    [[0x1f, 0x8b], "the file is compressed with gzip. Decompress it first"],
     [
       [0x28, 0xb5, 0x2f, 0xfd],
-      "the file is compressed by zstd: unpack it first",
+      "the file is compressed with zstd. Decompress it first",
     ],
-    [[0x42, 0x5a, 0x68], "the file is compressed by bzip2: unpack it first"],
-    [[0xfd, 0x37, 0x7a, 0x58], "the file is compressed by xz: unpack it first"],
-    [[0x50, 0x4b, 3, 4], "the file is a zip archive: unpack it first"],
+    [
+      [0x42, 0x5a, 0x68],
+      "the file is compressed with bzip2. Decompress it first",
+    ],
+    [
+      [0xfd, 0x37, 0x7a, 0x58],
+      "the file is compressed with xz. Decompress it first",
+    ],
+    [[0x50, 0x4b, 3, 4], "the file is a zip archive. Extract it first"],
     [
       [0x4a, 0x45, 0x50, 0x53, 0x45, 0x4e],
-      "this is Jepsen's binary test.jepsen: history.edn beside it can be read",
+      "this is Jepsen's binary test.jepsen. Use the history.edn in the same folder",
     ],
   ];
 
@@ -52,7 +58,7 @@ export async function* textOf(
     } catch {
       const name = decoder.encoding.toUpperCase();
       throw new HistoryError(
-        `it has bytes that are no ${name}: save the file as UTF-8`,
+        `the text is not valid ${name}. Save the file as UTF-8`,
         name === "UTF-8" ? line + linesBeforeInvalidBytes(bytes) : undefined,
       );
     }
@@ -65,7 +71,7 @@ export async function* textOf(
     const nul = text.indexOf("\0");
     if (nul >= 0) {
       throw new HistoryError(
-        "it has a NUL byte: is the file damaged, or no text?",
+        "the line contains a NUL byte. The file may be damaged or binary",
         line + newlines(text.slice(0, nul)),
       );
     }
@@ -95,7 +101,7 @@ function decoderFor(head: Uint8Array): TextDecoder {
   // mark.
   if ((first === 0) !== (second === 0) && head.length > 1) {
     throw new HistoryError(
-      "the file is no text, or in UTF-16: save it as UTF-8",
+      "the file is binary or encoded as UTF-16. Save it as UTF-8",
     );
   }
   return new TextDecoder("utf-8", { fatal: true });

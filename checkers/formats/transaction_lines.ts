@@ -62,8 +62,8 @@ class TransactionLines implements Reader {
     const match = STEP.exec(text);
     if (match === null) {
       throw new HistoryError(
-        `${quoted(text)} is no read or write of a transaction, such as ` +
-          "r(1,10,0,3): key 1, value 10, session 0, transaction 3",
+        `${quoted(text)} is not a read or a write. An ` +
+          "example is r(1,10,0,3), for key 1, value 10, session 0 and transaction 3",
         line,
       );
     }

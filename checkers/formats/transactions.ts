@@ -35,12 +35,12 @@ export class Transactions {
    */
   get notes(): readonly string[] {
     return [
-      "The file has no times: only the order of each session is known, so " +
-      "that nothing can be said of models that are about real time.",
+      "The file has no times. Only the order within each session " +
+      "is known, so models that depend on real time cannot be checked.",
       ...this.#hasInitialReads
         ? [
-          "A read of 0, which nobody wrote to that key, is taken to have " +
-          "found nothing.",
+          "A read of 0 is treated as finding no value if no " +
+          "transaction wrote 0 to that key.",
         ]
         : [],
     ];
@@ -67,7 +67,7 @@ export class Transactions {
     } else if (known.process === process) known.steps.push(step);
     else {
       throw new HistoryError(
-        `transaction ${id} is of session ${process} here, and of session ` +
+        `transaction ${id} belongs to session ${process} here, but to session ` +
           `${known.process} on line ${known.line}`,
         line,
       );

@@ -27,8 +27,9 @@ const transactional = {
 
 const rwRegister = judge({
   name: "rw-register",
-  about: "transactions read and write registers, each value once a key, and " +
-    "satisfy the consistency models",
+  about:
+    "transactions on registers satisfy the consistency models; each value is " +
+    "written to a key only once",
   schema: schemas.rwRegister,
   ...transactional,
   flags: { ...transactional.flags, initial },
@@ -37,8 +38,8 @@ const rwRegister = judge({
 
 const listAppend = judge({
   name: "list-append",
-  about: "transactions read lists and append to them, each element once a " +
-    "key, and satisfy the consistency models",
+  about: "transactions on lists satisfy the consistency models; each element " +
+    "is appended to a key only once",
   schema: schemas.listAppend,
   ...transactional,
   check: checkListAppend,
@@ -46,7 +47,7 @@ const listAppend = judge({
 
 const kafka = judge({
   name: "kafka",
-  about: "logs lose nothing, show nothing twice, and keep their order",
+  about: "logs do not lose, duplicate or reorder messages",
   schema: schemas.kafka,
   needsRealTime: () => false,
   check: (history) => checkKafka(history),

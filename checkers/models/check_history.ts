@@ -191,7 +191,7 @@ function judgeNamed(name: string): Judge {
   const judge = knownModel(name);
   if (judge !== undefined) return judge;
   const names = judges.map(({ name }) => name).join(", ");
-  throw new TypeError(`there is no model ${name}: there are ${names}`);
+  throw new TypeError(`unknown model ${name}. The models are ${names}`);
 }
 
 function judgeOfModel<State>(model: Model<State>, limits?: Limits): Judge {
@@ -215,7 +215,9 @@ function valuesOf(
   const unknown = Object.keys(options).find((option) => !byName.has(option));
   if (unknown !== undefined) {
     const known = [...byName.keys()].join(", ") || "none";
-    throw new TypeError(`${name} has no option ${unknown}; it has: ${known}`);
+    throw new TypeError(
+      `${name} has no option ${unknown}. Its options are: ${known}`,
+    );
   }
   return Object.fromEntries(
     byName.entries().map(([name, flag]) => {
@@ -240,7 +242,7 @@ function validateOption(
     const isSwitch = flag.value === undefined;
     if (isSwitch && typeof value === "boolean") return value;
     if (!isSwitch) return flag.read(flag.write(value), name, flag.default);
-    throw new TypeError("it is true or false");
+    throw new TypeError("requires true or false");
   } catch (error) {
     const problem = messageOf(error).replace(/^--\S+ /, "");
     throw new TypeError(`option ${name}: ${problem}`);

@@ -6,8 +6,8 @@ export const consistencyModels: Flag<readonly string[]> = someOf(
   consistencyModelNames,
   {
     value: "NAMES",
-    help: "the consistency models that transactions must satisfy, by Elle's " +
-      "names, separated by commas",
+    help: "the consistency models that transactions must satisfy, as a " +
+      "comma-separated list of Elle's names",
     see: "[all names](data/models.md#all-consistency-models)",
     default: ["strict-serializable"],
     anywhere: true,

@@ -32,7 +32,7 @@ export function optionStating(value: unknown): unknown {
 
 export const initial: Flag<unknown> = {
   value: "VALUE",
-  help: "the value of every register, key or counter at the start, as JSON " +
+  help: "the initial value of every register, key or counter, as JSON " +
     "(other text is a string), or `any` to let each key start with the " +
     "value that is read first",
   default: undefined,

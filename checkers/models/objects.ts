@@ -62,7 +62,7 @@ function checkRegisters(
 const register = judge({
   name: "register",
   about:
-    "a linearizable register, or one for each key; a read of `null` found nothing",
+    "a linearizable register, or one per key; a read of `null` means that there is no value",
   schema: schemas.register,
   flags: { initial },
   check: checkRegisters,
@@ -73,8 +73,8 @@ const casRegister = judge({
   name: "cas-register",
   aliases: ["linearizable-register"],
   about:
-    "a linearizable register with compare-and-set; a refusal with error 20 or " +
-    "22 shows what was there",
+    "a linearizable register with compare-and-set; a rejection with error 20 or " +
+    "22 counts as an observation of the value",
   schema: schemas.casRegister,
 });
 
@@ -102,8 +102,8 @@ export const objectJudges: readonly Judge[] = [
   judge({
     name: "multi-register",
     about:
-      "registers, of which one operation reads and writes several; a read of " +
-      "`null` found nothing",
+      "linearizable registers with operations that access several at once; a read of `null` " +
+      "means that there is no value",
     schema: schemas.multiRegister,
     flags: { initial },
     check: (history, { initial }) =>
@@ -126,7 +126,7 @@ export const objectJudges: readonly Judge[] = [
   withGaps(
     linearizable(
       fencedMutex(),
-      "a lock that gives each holder a higher fence",
+      "a lock that gives each holder a higher fencing token",
       schemas.fencedLock,
     ),
     missingFences,
@@ -134,8 +134,8 @@ export const objectJudges: readonly Judge[] = [
   withGaps(
     linearizable(
       fencedMutex(2),
-      "a lock with fences that grow; its holder can acquire it twice, with the " +
-        "same fence",
+      "a lock with increasing fencing tokens that its holder can acquire twice " +
+        "with the same token",
       schemas.fencedLock,
     ),
     missingFences,
@@ -148,19 +148,24 @@ export const objectJudges: readonly Judge[] = [
   },
   linearizable(
     fifoQueue,
-    "a queue, first in, first out; a dequeue of `null` found it empty",
+    "a first-in, first-out queue; a dequeue returns `null` if it is empty",
     schemas.queue,
   ),
   judge({
     name: "unordered-queue",
-    about: "a queue that keeps no order; a dequeue of `null` found it empty",
+    about: "a queue in any order; a dequeue returns `null` if it is empty",
     schema: schemas.queue,
     check: checkUnorderedQueue,
   }),
-  linearizable(stack, "a stack; a pop of `null` found it empty", schemas.stack),
+  linearizable(
+    stack,
+    "a stack; a pop returns `null` if it is empty",
+    schemas.stack,
+  ),
   judge({
     name: "kv",
-    about: 'a string, or one for each key, that can be extended; at first `""`',
+    about:
+      'a linearizable string, or one per key, that supports appends and starts as `""`',
     schema: schemas.keyValue,
     comparesAsText: true,
     flags: { initial },
@@ -172,7 +177,7 @@ export const objectJudges: readonly Judge[] = [
   }),
   linearizable(
     noop,
-    "anything at all: only whether the history can be read",
+    "no requirement except that the history can be read",
     "workload",
   ),
 ];

@@ -36,7 +36,9 @@ import {
 
 /** The flag for histories that mark their final reads. */
 const convergence = {
-  "check-convergence": toggle("all final reads must be the same"),
+  "check-convergence": toggle(
+    "require all final reads to return the same value",
+  ),
 };
 
 function isRead(counter: History): boolean {
@@ -53,8 +55,8 @@ function checkOneCounter(counter: History, initial: bigint): CheckResult {
 
 const counter = judge({
   name: "counter",
-  about: "each read of a counter is what had been added, at some moment " +
-    "between its beginning and its end; if adds differ in size, a read only " +
+  about: "each read returns the sum of the adds at some " +
+    "moment between its invocation and its completion; if adds differ in size, a read only " +
     "has to lie between the lowest and the highest possible sum",
   schema: schemas.counter,
   flags: { initial },
@@ -74,8 +76,8 @@ const counter = judge({
 const pnCounter = judge({
   name: "pn-counter",
   aliases: ["g-counter"],
-  about: "each final read of a counter is what was added; other reads may be " +
-    "stale, and only have to lie between the lowest and the highest possible sum",
+  about: "each final read returns the sum of the adds; other reads may " +
+    "be stale and only have to lie between the lowest and the highest possible sum",
   schema: schemas.pnCounter,
   flags: { ...convergence, initial },
   check(history, options) {
@@ -93,7 +95,7 @@ const pnCounter = judge({
 const monotonic = judge({
   name: "monotonic",
   aliases: ["monotonic-key"],
-  about: "counters only grow: all that is read of them fits in one order; " +
+  about: "the reads have one order in which no counter decreases; " +
     "an `add` is not constrained",
   schema: schemas.monotonic,
   check: checkMonotonic,
@@ -102,7 +104,7 @@ const monotonic = judge({
 const set = ofEachKey(judge({
   name: "set",
   about:
-    "the last read has all that was added, and nothing else; earlier reads " +
+    "the last read contains every added element and no others; earlier reads " +
     "are not constrained",
   schema: schemas.set,
   check: checkSet,
@@ -111,12 +113,13 @@ const set = ofEachKey(judge({
 const setFull = ofEachKey(judge({
   name: "set-full",
   aliases: ["g-set"],
-  about: "what was added is in every read after some time, and nothing else is",
+  about:
+    "every added element is eventually in every read, and no other element is",
   schema: schemas.set,
   flags: {
     "linearizable": toggle(
-      "each read must show what was known when it began, and all fit in one " +
-        "order",
+      "require each read to contain the elements known when it began, and all reads " +
+        "to have one order",
     ),
   },
   check: (history, { linearizable }) =>
@@ -126,7 +129,7 @@ const setFull = ofEachKey(judge({
 const queue = ofEachKey(judge({
   name: "queue",
   about:
-    "a queue in any order gives out only what was put in, and nothing twice; " +
+    "only enqueued messages are dequeued, at most once and in any order; " +
     "a dequeue may find nothing at any time",
   schema: schemas.drainedQueue,
   check: checkQueue,
@@ -135,7 +138,7 @@ const queue = ofEachKey(judge({
 const totalQueue = ofEachKey(judge({
   name: "total-queue",
   about:
-    "what was put into a queue comes out of it, at least once, and nothing else; " +
+    "every enqueued message is dequeued at least once, and no other message is; " +
     "a dequeue may find nothing at any time",
   schema: schemas.drainedQueue,
   check: checkTotalQueue,
@@ -143,7 +146,7 @@ const totalQueue = ofEachKey(judge({
 
 const uniqueIds = judge({
   name: "unique-ids",
-  about: "no two of the ids that were generated are the same",
+  about: "no ID is generated twice",
   schema: schemas.uniqueIds,
   needsRealTime: () => false,
   check: checkUniqueIds,
@@ -151,14 +154,15 @@ const uniqueIds = judge({
 
 const bank = judge({
   name: "bank",
-  about: "reads of all accounts have the total that there is, and no debts",
+  about:
+    "every read of all accounts has the same total and no negative balance",
   schema: schemas.bank,
   flags: {
     "accounts": optional<readonly string[]>({
       value: "NAMES",
       help: "the names of all accounts, separated by commas",
       default: [],
-      defaultText: "those of the first read, and of all transfers",
+      defaultText: "the accounts in the first read and in all transfers",
       read: list,
       write: (names) => names.join(),
     }),
@@ -166,9 +170,9 @@ const bank = judge({
       value: "N",
       help: "the sum of all balances",
       default: 100,
-      defaultText: "that of the first read",
+      defaultText: "the total of the first read",
     })),
-    "allow-negative-balances": toggle("balances may be below 0"),
+    "allow-negative-balances": toggle("allow balances below 0"),
   },
   needsRealTime: () => false,
   check: checkBank,
@@ -182,9 +186,9 @@ const longFork = judge({
   flags: {
     "group-size": optional(number("count", {
       value: "N",
-      help: "how many keys each read asks for",
+      help: "the number of keys in each read",
       default: 3,
-      defaultText: "as many as the first read",
+      defaultText: "the number of keys in the first read",
     })),
   },
   needsRealTime: () => false,
@@ -195,7 +199,7 @@ const causalRegister = judge({
   name: "causal-register",
   aliases: ["causal"],
   about:
-    "a session finds in a register what it wrote and read before, in order; " +
+    "a session's reads of a register reflect its earlier reads and writes; " +
     "registers start empty or at 0",
   schema: schemas.causalRegister,
   needsRealTime: () => false,
@@ -206,7 +210,7 @@ const causalReverse = judge({
   name: "causal-reverse",
   aliases: ["comments"],
   about:
-    "a read that shows a write shows all writes that ended before it began",
+    "a read that includes a write also includes all writes that completed before that write began",
   schema: schemas.causalReverse,
   check: checkCausalReverse,
 });
@@ -214,7 +218,8 @@ const causalReverse = judge({
 const adyaG2 = judge({
   name: "adya-g2",
   aliases: ["g2", "adya"],
-  about: "of two inserts that each look for the other first, only one succeeds",
+  about:
+    "if two inserts each check for the other's row first, at most one succeeds",
   schema: schemas.adyaG2,
   needsRealTime: () => false,
   check: checkG2,
@@ -223,7 +228,7 @@ const adyaG2 = judge({
 const sequential = judge({
   name: "sequential",
   about:
-    "a read that shows a part of what one client wrote in order shows all before it",
+    "a read that includes one of a client's writes also includes that client's earlier writes",
   schema: schemas.sequential,
   needsRealTime: () => false,
   check: checkSequential,

@@ -196,7 +196,7 @@ const nouns = new Map([
   ["drop", ["lost message", "lost messages"]],
   ["delay", ["delayed message", "delayed messages"]],
   ["duplicate", ["duplicated message", "duplicated messages"]],
-  ["skew", ["clock set", "clocks set"]],
+  ["skew", ["clock change", "clock changes"]],
 ]);
 
 /**
@@ -217,7 +217,7 @@ export function countFaults(history: History): string[] {
     const isKnown = isManual || ends.has(f) || f === REMOVAL || f === STOP;
     const [one, many] = isKnown ? nouns.get(f) ?? [] : [];
     const noun = (group.length === 1 ? one : many) ?? `x ${f}`;
-    return `${group.length} ${noun}${isManual ? " by hand" : ""}`;
+    return `${group.length} ${noun}${isManual ? " (manual)" : ""}`;
   });
 }
 
@@ -344,44 +344,40 @@ function describeFaults(
     const point = pointOf(begin);
     if (point !== undefined) {
       return point.names.some((name) => nodes.includes(name))
-        ? [`${point.text} by hand at ${seconds(begin)}`]
+        ? [`${point.text} at ${seconds(begin)} (manual)`]
         : [];
     }
     if (f === REMOVAL) {
-      const what = period.isUnsure ? "perhaps no member" : "no member";
+      const what = period.isUnsure ? "possibly not a member" : "not a member";
       return victimsOf(period).filter((name) => nodes.includes(name))
         .map((name) => `${name} was ${what} ${when}`);
     }
-    const byHand = begin.byHand === true ? " by hand" : "";
-    if (!ends.has(f) && byHand === "") {
+    const manual = begin.byHand === true ? " (manual)" : "";
+    if (!ends.has(f) && manual === "") {
       const names = victimsOf(period);
       // A fault that names no nodes affects the whole cluster.
-      if (names.length === 0) return [`there was ${f} ${when}`];
+      if (names.length === 0) return [`the fault ${f} was active ${when}`];
       const found = names.filter((name) => nodes.includes(name));
       return found.length > 0
-        ? [`there was ${f} at ${list(found)} ${when}`]
+        ? [`the fault ${f} affected ${list(found)} ${when}`]
         : [];
     }
     return nodes.flatMap((node) => {
       if (isDown(node, period)) {
         const why = stopOf(begin);
         if (why !== undefined) {
-          return [`${node} stopped by itself (${why}), and was down ${when}`];
+          return [`${node} stopped by itself (${why}) and was down ${when}`];
         }
-        const what = f === "kill"
-          ? `killed${byHand}, and down`
-          : `paused${byHand}`;
-        return [`${node} was ${what} ${when}`];
+        const what = f === "kill" ? "killed and was down" : "paused";
+        return [`${node} was ${what} ${when}${manual}`];
       }
       const cut = unheardBy(node, period);
       const deaf = unreachableFrom(node, period);
       const what = [
-        ...cut.length > 0 ? [`did not hear ${list(cut)}`] : [],
-        ...deaf.length > 0 ? [`was not heard by ${list(deaf)}`] : [],
+        ...cut.length > 0 ? [`could not receive from ${list(cut)}`] : [],
+        ...deaf.length > 0 ? [`could not send to ${list(deaf)}`] : [],
       ].join(" and ");
-      return what === ""
-        ? []
-        : [`${node} ${what} ${when}` + (byHand && ", cut by hand")];
+      return what === "" ? [] : [`${node} ${what} ${when}${manual}`];
     });
   });
   const more = clauses.length - MAX_FAULTS;

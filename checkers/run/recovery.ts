@@ -192,7 +192,7 @@ const isFault = ({ process }: Op) => process === NEMESIS;
 const describeStart = (since: Op): string =>
   isFault(since)
     ? `after the last fault had ended at ${seconds(since)}`
-    : `from the first request on, at ${seconds(since)}`;
+    : `after the first request at ${seconds(since)}`;
 
 function describeStuck(since: Op, stuck: readonly Recovery[]): Sentence {
   const kinds = [...Map.groupBy(stuck, ({ f }) => f)].map(([f, group]) =>

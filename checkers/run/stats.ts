@@ -41,7 +41,7 @@ export function checkStats(
   ).map(([f]) => f);
   const explanation = never.map((f) =>
     `stats: no ${f} succeeded: ${countErrors(history, f)}; ` +
-    "Maelstrom calls that invalid"
+    "Maelstrom reports such a run as invalid"
   );
   return {
     ...(never.length > 0

@@ -128,7 +128,10 @@ const numbers = {
     (n: number) => Number.isInteger(n) && isPositive(n),
     "a positive integer",
   ],
-  natural: [(n: number) => Number.isInteger(n) && n >= 0, "an integer from 0"],
+  natural: [
+    (n: number) => Number.isInteger(n) && n >= 0,
+    "an integer of at least 0",
+  ],
   share: [(n: number) => n >= 0 && n <= 1, "a number between 0 and 1"],
 } as const;
 
@@ -164,9 +167,9 @@ function validateDefault<T>(
     flag.read(text, "", flag.default);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    const [, expected] = /wants (.*), got/.exec(error.message) ?? [];
+    const [, expected] = /requires (.*), got/.exec(error.message) ?? [];
     throw new UsageError(
-      `the default of a flag, ${text}, is not what its ${factoryName}(...) takes: ` +
+      `the default ${text} is invalid, because this ${factoryName}(...) flag requires ` +
         expected,
     );
   }
@@ -182,7 +185,7 @@ function numberOf(
       `"${name}", ${words}`
     );
     throw new UsageError(
-      `number("${kind}", ...): there is no such kind of number; there are ` +
+      `number("${kind}", ...): unknown kind of number. The kinds are ` +
         known.join("; "),
     );
   }
@@ -193,7 +196,7 @@ function numberOf(
       const n = parseNumber(text);
       if (isValid(n)) return n;
       throw new UsageError(
-        `--${name} wants ${expected ?? words}, got "${text}"`,
+        `--${name} requires ${expected ?? words}, got "${text}"`,
       );
     },
     write: String,
@@ -245,7 +248,7 @@ export function oneOf<T extends string>(
       const found = findName(text, names);
       if (found !== undefined) return found;
       throw new UsageError(
-        `--${name} wants one of ${names.join(", ")}, got "${text}"` +
+        `--${name} requires one of ${names.join(", ")}, got "${text}"` +
           meant(text, names),
       );
     },
@@ -268,7 +271,9 @@ export function someOf<T extends string>(
         const found = findName(item, names);
         if (found !== undefined) return found;
         throw new UsageError(
-          `--${name} wants some of ${names.join(",")}, got "${item}"` +
+          `--${name} requires one or more of ${
+            names.join(",")
+          }, got "${item}"` +
             meant(item, names),
         );
       }),
@@ -293,7 +298,7 @@ export function ranges(
           return Array.from({ length }, (_, i) => Number(first) + i);
         }
         throw new UsageError(
-          `--${name} wants numbers as in 3,7-9, got "${part}"`,
+          `--${name} requires numbers or ranges such as 3,7-9, got "${part}"`,
         );
       }),
     write(value) {

@@ -77,7 +77,7 @@ class JsonArray implements Reader {
     this.#around.push(text.slice(begin));
     this.#length += text.length - begin;
     if (this.#length > MAX_LENGTH) {
-      tooLong("what follows the events", this.#objects.line);
+      tooLong("the text after the events", this.#objects.line);
     }
   }
 
@@ -93,9 +93,9 @@ class JsonArray implements Reader {
     const { isOpen, begin, line } = this.#objects;
     throw new HistoryError(
       isOpen
-        ? "the file ends in the middle of the event that begins here: is it " +
-          "cut off?"
-        : 'the file ends before the "]" that ends its events: is it cut off?',
+        ? "the file ends in the middle of the event that begins here. It " +
+          "may be truncated"
+        : 'the file ends before the "]" that closes its list of events. It may be truncated',
       isOpen ? begin : line,
     );
   }
@@ -112,8 +112,8 @@ class JsonArray implements Reader {
       const found = quoted(rest().slice(0, 100));
       throw new HistoryError(
         expected === "nothing"
-          ? `${found} follows the end of the events (has the file two ` +
-            "histories?)"
+          ? `${found} follows the end of the events. The file ` +
+            "may contain two histories"
           : `expected ${
             EXPECTED_TEXT[expected]
           } but found ${found}. The JSON may be damaged`,

@@ -25,7 +25,7 @@ import { eventsBeginIn, isEvent } from "./json_wrapper.ts";
 
 export const jsonl: TextFormat = {
   name: "jsonl",
-  about: "an event a line in JSON: this workbench's, and one's own",
+  about: "one JSON event per line, from glomers or a custom recorder",
   example: `{"type":"invoke","process":0,"f":"write","value":["x",1]}
 {"type":"invoke","process":1,"f":"read","value":["x",null]}
 {"type":"ok","process":0,"f":"write","value":["x",1]}
@@ -75,7 +75,7 @@ class JsonLines implements Reader {
     }
     const mayBeCut = this.#objects.isOpen && WHOLE.test(text);
     if (mayBeCut && isEvent(plainEventIn(text))) {
-      this.#throwTruncated(`line ${line} begins another one`);
+      this.#throwTruncated(`line ${line} begins another event`);
     }
     this.#objects.line = line;
     this.#objects.add(`${text}\n`);
@@ -83,7 +83,7 @@ class JsonLines implements Reader {
 
   #throwTruncated(what: string): never {
     throw new HistoryError(
-      `${what} in the middle of the event that begins here: is it cut off?`,
+      `${what} in the middle of the event that begins here, which may be truncated`,
       this.#objects.begin,
     );
   }

@@ -93,8 +93,8 @@ export function orderEvents(
     );
   } else if (disorder.steppedBack > 0) {
     log.observe(
-      `The clock goes backward by up to ${stepBack}. The order of the lines ` +
-        "counts, and such an event gets the latest time before it.",
+      `The clock goes backward by up to ${stepBack}. The order of the ` +
+        "lines is used, and each such event gets the latest time that precedes it.",
     );
   }
 

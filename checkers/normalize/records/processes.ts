@@ -40,7 +40,7 @@ export class Processes {
         ? [this.#first, { parts, line }]
         : [{ parts, line }, this.#first];
       throw new MappingError(
-        `the record has no process, but the one on line ${having.line} has`,
+        `the record has no process, but the record on line ${having.line} has one`,
         lacking.line,
         [`ignore=${fieldOf(having.parts, "process")}`],
         "To treat each operation as a process of its own",
@@ -57,7 +57,9 @@ export class Processes {
     const name = typeof process === "bigint" ? `${process}` : process;
     if (typeof name !== "string" || name === "") {
       throw new HistoryError(
-        `the process ${show(process)} is neither a name nor an integer from 0`,
+        `the process ${
+          show(process)
+        } is neither a name nor a nonnegative integer`,
         line,
       );
     }

@@ -35,7 +35,7 @@ export function refuseForeignResults(operations: readonly Operation[]): void {
   throw refusal(
     read,
     `the ${read.f} returned ${show(read.result)}. Only integers are written, ` +
-      "but no result is one. Record the value itself, or null if there is none",
+      "but no read returns an integer. Record the value itself, or null if there is none",
   );
 }
 
