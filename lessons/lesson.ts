@@ -1,101 +1,113 @@
 /**
- * What a lesson is: a path from a naive program to a good one. Each step is a
- * program, a page of text, and claims, which tests/lessons_test.ts proves.
+ * Defines the structure of a lesson: a series of steps from a naive program to
+ * our solution. Each step has a program, a page of text, and claims about the
+ * program, which tests/lessons_test.ts verifies.
  *
  * @module
  */
 
-/** The article that began all this praises the challenges for these. */
+/** A theme that recurs in the lessons, as described in README.md. */
 export type Theme = "consistency models" | "partial failures" | "latencies";
 
 export interface Lesson {
-  /** Its folder: `broadcast`. */
+  /** The name of the lesson's folder, such as `broadcast`. */
   readonly id: string;
-  /** fly.io's: `3`. */
+  /** The number of fly.io's challenge, such as `3`. */
   readonly challenge: string;
   readonly title: string;
   readonly themes: readonly Theme[];
-  /** What one learns, in a sentence. */
+  /** A one-sentence summary of what the lesson teaches. */
   readonly about: string;
-  /** What its best program gives up when the network is cut: CAP, where it bites. */
+  /** The trade-off that the solution makes, especially during a partition. */
   readonly givesUp: string;
   readonly steps: readonly Step[];
-  /** What comes after the last step. */
-  readonly own: Own;
+  /** The exercise that follows the last step. */
+  readonly own: Exercise;
 }
 
-/** A program that runs, and does too little: the learner goes on from there. */
-export interface Own {
-  /** Path from the project's folder. */
+/** An incomplete starter program for the learner to finish. */
+export interface Exercise {
+  /** The program's path, relative to the project root. */
   readonly program: string;
-  /** Which of fly.io's commands judges it: `3c`. */
+  /** The challenge stage that checks the program, such as `3c`. */
   readonly challenge: string;
 }
 
 export interface Step {
-  /** `1_tell_all` */
+  /** The base name of the step's files, such as `1_tell_all`. */
   readonly id: string;
   readonly title: string;
-  /** Paths from the project's folder. */
+  /** The program's path, relative to the project root. */
   readonly program: string;
+  /** The page's path, relative to the project root. */
   readonly text: string;
   readonly claims: readonly Claim[];
 }
 
-/** Figures of a run; times in ms. */
+/** Performance figures of a run. Times are in ms. */
 export interface Figures {
-  /** Messages between servers for each operation. */
+  /** The number of messages between servers per operation. */
   readonly msgsPerOp?: number;
-  /** Stable latency where there is one, else of operations that ended ok. */
+  /**
+   * The median stable latency if the workload measures it, or else the median
+   * latency of successful operations.
+   */
   readonly median?: number;
+  /** The maximum of the same latency. */
   readonly max?: number;
 }
 
-/** Something that a lesson says of its program, and that can be tried. */
+/**
+ * A run that a step describes, together with its expected result. The page
+ * calls the first claim "run 1".
+ */
 export type Claim =
   & {
-    /** What is tried, in a few words that don't say what comes of it. */
+    /** A short label for the scenario that does not reveal the result. */
     readonly trial: string;
-    /** What one sees, in a short sentence. */
+    /** The result, as a short sentence. */
     readonly title: string;
-    /** `simulate`'s flags, but for the program and the seed. */
+    /** The path of a program to run instead of the step's program. */
+    readonly program?: string;
+    /** The flags for `simulate`, except for the program and the seed. */
     readonly flags: string;
-    /** What {@linkcode Fails} and the figures are of. */
+    /** The seed of a failing run, or the prefix of the seeds of valid runs. */
     readonly seed: string;
-    /** Each figure of that seed is below. */
+    /** Exclusive upper bounds for the figures of the displayed run. */
     readonly below?: Figures;
-    /** Each figure of that seed is above. */
+    /** Exclusive lower bounds for the figures of the displayed run. */
     readonly above?: Figures;
   }
-  & (Fails | Holds);
+  & (Fails | Passes);
 
-/** The seed fails so. */
+/** The expectation that the run is invalid. */
 export interface Fails {
-  /** The anomaly, as a verdict names it. */
+  /** The name of the anomaly in the verdict. */
   readonly fails: string;
 }
 
-/** `SEED/1` to `SEED/N` are valid. */
-export interface Holds {
+/** The expectation that the seeds `SEED/1` to `SEED/N` give valid runs. */
+export interface Passes {
+  /** The number of seeds, N. */
   readonly valid: number;
 }
 
-/** The seed that a claim is seen at. */
+/** Returns the seed of the run that is displayed for a claim. */
 export const seedOf = (claim: Claim): string =>
   "fails" in claim ? claim.seed : `${claim.seed}/1`;
 
-/** The words of `simulate` that show a claim. */
+/** Returns the arguments for `simulate` that reproduce a claim's run. */
 export const wordsOf = (step: Step, claim: Claim): string[] => [
   "--program",
-  step.program,
+  claim.program ?? step.program,
   "--seed",
   seedOf(claim),
-  ...claim.flags.split(" "), // last, since the node's own may end them
+  ...claim.flags.split(" "), // Last, because they may end in `-- ARGS`.
 ];
 
 /**
- * Steps whose files lie in their lesson's folder, by their ids; the last one's
- * program may be the project's own.
+ * Fills in the paths of each step's program and page from the step's ID. A step
+ * can override the program, as the last step does to use our solution.
  */
 export const stepsIn = (
   folder: string,

@@ -1,5 +1,5 @@
 /**
- * All lessons, in the order in which they are to be read.
+ * Lists the lessons in reading order.
  *
  * @module
  */

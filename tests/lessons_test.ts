@@ -1,4 +1,4 @@
-/** What lessons claim is so, and their pages can be followed. */
+/** Verifies the lessons' claims and the commands and links on their pages. */
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -26,8 +26,8 @@ const read = (path: string) => readFileSync(root + path, "utf8");
 const steps = lessons.flatMap((lesson) =>
   lesson.steps.map((step): [Lesson, Step] => [lesson, step])
 );
-/** The project's own scripts end some lessons; they have tests of their own. */
-const isLessons = ({ program }: Step) => program.startsWith("lessons/");
+/** Checks that a step's program is not a solution, which has its own tests. */
+const hasLessonProgram = ({ program }: Step) => program.startsWith("lessons/");
 
 function figuresOf({ net, latencies, workload }: TestResult): Figures {
   const times = workload.stableLatencies ?? latencies;
@@ -38,23 +38,23 @@ function figuresOf({ net, latencies, workload }: TestResult): Figures {
   };
 }
 
-/** Holds each figure that a claim names against the run's. */
+/** Checks a run's figures against the bounds that a claim specifies. */
 function compare(
   found: Figures,
   claimed: Figures = {},
-  isRight: (found: number, claimed: number) => boolean,
+  isWithin: (found: number, claimed: number) => boolean,
 ): void {
   for (const name of ["msgsPerOp", "median", "max"] as const) {
     const bound = claimed[name];
     if (bound === undefined) continue;
     const value = found[name] ?? NaN;
-    assert.ok(isRight(value, bound), `${name} is ${value}, claimed: ${bound}`);
+    assert.ok(isWithin(value, bound), `${name} is ${value}, claimed: ${bound}`);
   }
 }
 
-async function prove(step: Step, claim: Claim): Promise<void> {
+async function verifyClaim(step: Step, claim: Claim): Promise<void> {
   const { default: program }: { default: Program } = await import(
-    `file://${root}${step.program}`
+    `file://${root}${claim.program ?? step.program}`
   );
   const run = parseRun(wordsOf(step, claim));
   const shown = await simulate(run, program);
@@ -77,16 +77,16 @@ function checkValid({ valid, seed, explanation }: TestResult): void {
 }
 
 for (const [{ id }, step] of steps) {
-  Deno.test(`lessons: ${id}/${step.id} does what is claimed`, async () => {
+  Deno.test(`lessons: ${id}/${step.id} behaves as its claims state`, async () => {
     for (const claim of step.claims) {
-      await prove(step, claim).catch((error) => {
+      await verifyClaim(step, claim).catch((error) => {
         throw new Error(`${claim.title}: ${error.message}`);
       });
     }
   });
 }
 
-Deno.test("lessons: there are some for each step, with claims, and each has its name once", () => {
+Deno.test("lessons: each lesson has 3 to 6 steps, each with a unique ID and at least one claim", () => {
   const names = steps.map(([{ id }, step]) => `${id}/${step.id}`);
   assert.deepEqual(names, [...new Set(names)]);
   for (const { id, steps } of lessons) {
@@ -103,12 +103,12 @@ Deno.test("lessons: there are some for each step, with claims, and each has its 
 });
 
 Deno.test("lessons: programs are executable and import only the library", () => {
-  for (const [, step] of steps.filter(([, step]) => isLessons(step))) {
+  for (const [, step] of steps.filter(([, step]) => hasLessonProgram(step))) {
     const { program } = step;
     const text = read(program);
     assert.match(text, /^#!\/usr\/bin\/env -S deno run .*\n\/\*\*/);
     assert.match(text, /\nif \(import\.meta\.main\) await run\(\w+\);\n$/);
-    const imports = [...text.matchAll(/from "(.*?)"/g)].map(([, it]) => it);
+    const imports = [...text.matchAll(/from "(.*?)"/g)].map(([, path]) => path);
     assert.deepEqual(imports, ["../../lib/maelstrom.ts"], program);
     if (Deno.build.os !== "windows") {
       const { mode } = statSync(root + program);
@@ -117,7 +117,7 @@ Deno.test("lessons: programs are executable and import only the library", () => 
   }
 });
 
-/** The words of each `simulate` that a page shows. */
+/** Returns the arguments of each `simulate` command in the Markdown text. */
 const simulations = (text: string): string[][] =>
   [...text.matchAll(/^```console\n(.*?)^```$/gms)].flatMap(([, block]) =>
     block.replaceAll(/ *\\\n */g, " ").split("\n")
@@ -127,71 +127,101 @@ const simulations = (text: string): string[][] =>
     return words === undefined ? [] : [words.split(/\s+/)];
   });
 
-/** What a person types to see that a claim is so: its one seed, or all. */
-function commandsFor(step: Step, claim: Claim): string[][] {
-  const words = wordsOf(step, claim);
-  if ("fails" in claim) return [words];
-  const several = ["--seed", claim.seed, "--seeds", `${claim.valid}`];
-  return [words, words.toSpliced(words.indexOf("--seed"), 2, ...several)];
-}
-
-const meaningOf = (words: readonly string[]): string =>
+const normalize = (words: readonly string[]): string =>
   JSON.stringify(parseSimulateOptions(words));
 
-for (const [{ id }, step] of steps) {
-  Deno.test(`lessons: the page of ${id}/${step.id} shows each claim's command and no other, and its links lead somewhere`, () => {
-    const text = read(step.text);
-    const shown = simulations(text).map(meaningOf);
-    const claimed = step.claims.flatMap((claim) => {
-      const commands = commandsFor(step, claim);
-      assert.ok(
-        commands.some((words) => shown.includes(meaningOf(words))),
-        `${claim.title}: ./run.sh workbench simulate ${commands[0].join(" ")}`,
-      );
-      return commands.map(meaningOf);
-    });
-    const others = shown.filter((it) => !claimed.includes(it));
-    assert.deepEqual(others, [], "commands of no claim");
-    for (const [, link] of text.matchAll(/\]\(([^)\s]+)\)/g)) {
-      assert.doesNotThrow(() => follow(step, link), `${step.text}: ${link}`);
+for (const [index, [{ id }, step]] of steps.entries()) {
+  const name = `lessons: the page of ${id}/${step.id}`;
+
+  Deno.test(`${name} has a section with the command for each claim`, () => {
+    const [body, ...runs] = read(step.text).split(/^### Run (?=\d+$)/m);
+    assert.match(body, /^## Command line$/m);
+    assert.deepEqual(simulations(body), []);
+    assert.deepEqual(
+      runs.map((run) => ({
+        text: run.split("```")[0].replaceAll(/\s+/g, " "),
+        commands: simulations(run).map(normalize),
+      })),
+      step.claims.map((claim, i) => ({
+        text: `${i + 1} **${claim.trial}.** ${claim.title}. `,
+        commands: [normalize(wordsOf(step, claim))],
+      })),
+    );
+  });
+
+  Deno.test(`${name} starts with its title and links to its program and the next step`, () => {
+    const [title, navigation] = read(step.text).split("\n\n");
+    assert.equal(title, `# ${parseInt(step.id)}. ${step.title}`);
+    const next = steps[index + 1]?.[1].text;
+    assert.deepEqual(
+      linksIn(navigation).map(({ target }) => pathOf(step, target)),
+      [step.program, ...(next ? [next] : []), "lessons/README.md"]
+        .map((path) => join(root, path)),
+    );
+  });
+
+  Deno.test(`${name} has no broken links`, () => {
+    for (const link of linksIn(read(step.text))) {
+      assert.doesNotThrow(() => checkLink(step, link), link.target);
     }
   });
 }
 
-/** @throws {Error} a link leads nowhere */
-function follow(step: Step, link: string): void {
-  if (/^https:/.test(link)) return;
-  const [, query] = /^#set\?(.*)$/.exec(link) ?? [];
-  const [, number] = /^#claim=(\d+)$/.exec(link) ?? [];
-  if (query !== undefined) {
-    const dials = [...new URLSearchParams(query)].map(([name, value]) =>
-      value === "true" ? `--${name}` : `--${name}=${value}`
-    );
-    assert.ok(dials.length > 0);
-    // Dials come first: flags may end with the node's own.
-    parseRun([...dials, ...wordsOf(step, step.claims[0])]);
-  } else if (number !== undefined) {
-    assert.ok(step.claims[Number(number) - 1], "no such claim");
+interface Link {
+  readonly label: string;
+  readonly target: string;
+}
+
+const linksIn = (markdown: string): Link[] =>
+  [...markdown.matchAll(/\[([^[\]]*)\]\(([^)\s]+)\)/g)]
+    .map(([, label, target]) => ({ label, target }));
+
+/** Resolves the target of a link on a step's page to an absolute path. */
+const pathOf = (step: Step, target: string): string =>
+  join(root, dirname(step.text), target.replace(/#.*/, ""));
+
+/** Throws unless the link works both on GitHub and in the lab. */
+function checkLink(step: Step, { label, target }: Link): void {
+  if (target.startsWith("https:")) return;
+  if (target === "#command-line") {
+    assert.match(label, /^`--.*`$/s);
+    const flags = label.slice(1, -1).split(/\s+/);
+    for (const flag of flags) assert.match(flag, /^--[\w-]+=/);
+    // These flags go first because the claim's flags may end in `-- ARGS`.
+    parseRun([...flags, ...wordsOf(step, step.claims[0])]);
+  } else if (target.startsWith("#")) {
+    const [, number] = /^#run-(\d+)$/.exec(target) ?? [];
+    assert.ok(step.claims[Number(number) - 1], "no such run");
   } else {
-    const path = join(root, dirname(step.text), link.replace(/#.*/, ""));
-    assert.ok(existsSync(path), path);
+    assert.ok(existsSync(pathOf(step, target)), "no such file");
   }
 }
 
-Deno.test("lessons: a claim is seen at its own seed, or at the first of its seeds", () => {
+Deno.test("lessons: the first lesson opens on a valid run", () => {
+  assert.ok("valid" in lessons[0].steps[0].claims[0]);
+});
+
+Deno.test("lessons: every step has a distinct title", () => {
+  const titles = steps.map(([, step]) => step.title);
+  assert.deepEqual(titles, [...new Set(titles)]);
+});
+
+Deno.test("lessons: a failing claim uses its seed, and a valid claim uses the first of its seeds", () => {
   const claim = { trial: "Try", title: "", flags: "-w echo", seed: "a" };
   assert.equal(seedOf({ ...claim, fails: "wrong" }), "a");
   assert.equal(seedOf({ ...claim, valid: 3 }), "a/1");
 });
 
-Deno.test("lessons: their index has all, in order, and its links lead somewhere", () => {
+Deno.test("lessons: the index lists all steps in order and has no broken links", () => {
   const index = read("lessons/README.md");
-  const places = lessons.flatMap(({ id, challenge, title, steps }) => [
+  const expected = lessons.flatMap(({ id, challenge, title, steps }) => [
     `## ${challenge}. ${title}`,
     ...steps.map((step, i) => `${i + 1}. [${step.title}](${id}/${step.id}.md)`),
   ]);
-  const told = index.split("\n").filter((line) => /^(##|\d\.) .*\d/.test(line));
-  assert.deepEqual(told, places);
+  const listed = index.split("\n").filter((line) =>
+    /^(##|\d\.) .*\d/.test(line)
+  );
+  assert.deepEqual(listed, expected);
   for (const [, link] of index.matchAll(/\]\(([^)\s]+)\)/g)) {
     if (link.startsWith("https:")) continue;
     assert.ok(existsSync(`${root}lessons/${link}`), link);

@@ -1,29 +1,26 @@
 /**
- * What a lesson's page, as HTML, says of the runs beside it.
+ * Finds the places where a lesson's HTML refers to its runs.
  *
  * @module
  */
 
 /**
- * The page in two parts, between which its runs are offered: right below the
- * program, or before the first command where the page shows no program.
+ * Splits a page at the position of its list of runs. The list follows the last
+ * code sample of the introduction, or the whole introduction if it has none.
  */
 export function partedAtTrials(html: string): readonly [string, string] {
-  const [opening] = html.split("<h2", 1);
-  const program = opening.lastIndexOf('<pre class="program">');
-  const command = html.indexOf("<details>");
+  const [introduction] = html.split("<h2", 1);
+  const program = introduction.lastIndexOf('<pre class="program">');
   const at = program >= 0
     ? html.indexOf("</pre>", program) + "</pre>".length
-    : command >= 0
-    ? command
-    : html.length;
+    : introduction.length;
   return [html.slice(0, at), html.slice(at)];
 }
 
 /**
- * The moment, in ms, that the page speaks of first in the run of a claim.
+ * Returns the first time that the page mentions for a claim's run, in ms.
  *
- * @param claim from 0
+ * @param claim the claim's zero-based index
  */
 export function momentTold(html: string, claim: number): number | undefined {
   const [, time] =
@@ -32,8 +29,8 @@ export function momentTold(html: string, claim: number): number | undefined {
 }
 
 /**
- * The last moment, in ms, that is written as these seconds: what the text says of
- * "4.31 s" has happened by then.
+ * Converts a rounded time in seconds to the latest time in ms that rounds to it,
+ * so that an event described as "at 4.31 s" has already happened.
  */
 export function momentOf(seconds: string): number {
   const { length } = seconds.split(".")[1] ?? "";

@@ -1,28 +1,46 @@
 /**
- * A lesson's page as the lab shows it: beside a cluster, in a narrow column, and
- * for who has no command line at hand.
+ * Renders a lesson's Markdown page as HTML for the lab.
+ *
+ * Pages are written to work on GitHub. Each page ends with a "Command line"
+ * section that has a "Run N" heading for each claim. The lab collapses that
+ * section and makes the links to it interactive:
+ *
+ * - `[text](#run-2)` shows the run of the second claim.
+ * - A link to `#command-line` whose text is code, such as `--latency=200`,
+ *   applies those flags to the current run.
  *
  * @module
  */
 import { marked } from "marked";
 import { unbroken } from "../../viewer/ui/number_format.ts";
 
-/** @param text Markdown */
-export function lessonHtml(text: string): string {
-  const html = marked.parse(text, { async: false })
-    // It stands above, with the way through the lesson.
-    .replace(/^<h1>.*?<\/h1>\s*/s, "")
-    // What it leads to, a command, is folded away.
-    .replaceAll(/:(?=<\/p>\s*<pre><code class="language-console">)/g, ".");
+/** Converts the Markdown of a lesson page to HTML. */
+export function lessonHtml(markdown: string): string {
+  const html = marked.parse(markdown, { async: false })
+    // The lab has its own title and navigation.
+    .replace(/^<h1>.*?<\/h1>\s*(?:<p>Program:.*?<\/p>\s*)?/s, "")
+    .replace(
+      /<h2>Command line<\/h2>(.*)/s,
+      "<details><summary>Command line</summary>$1</details>",
+    );
 
-  return withMoments(withCode(withValues(withoutFiles(html))));
+  return withMoments(
+    withCode(withValues(withRunLinks(withoutDocLinks(html)))),
+  );
 }
 
-/** Numbers that are called a value, or that a node gets, says, reads or writes. */
-const VALUES =
-  /(?<=\b(?:[Vv]alue|message|gets|says|reads|writes|way\sof)\s)\d+(?:(?:,|,\sthen|\sand)\s\d+)*\b(?![.,]\d|\s(?:m?s|%|times|messages|values)\b)/g;
+/** Turns links to the "Command line" section into links that control the lab. */
+const withRunLinks = (html: string): string =>
+  html.replaceAll('href="#run-', 'href="#claim=').replaceAll(
+    /href="#command-line"(?=><code>--(.*?)<\/code>)/gs,
+    (_, flags: string) => `href="#set?${flags.split(/\s+--/).join("&amp;")}"`,
+  );
 
-/** Outside code, values are tokens, and numbers stay with their units. */
+/** Matches numbers that denote values, as in "value 32" or "writes 8 and 9". */
+const VALUES =
+  /(?<=\b(?:[Vv]alue|message|gets|receives|returns|reads|writes)\s)\d+(?:(?:,|,\sthen|\sand)\s\d+)*\b(?![.,]\d|\s(?:m?s|%|times|messages|values)\b)/g;
+
+/** Styles values as tokens and keeps numbers with their units, except in code. */
 const withValues = (html: string): string =>
   html.split(/(<code.*?<\/code>|<[^>]*>)/s).map((part) =>
     part.startsWith("<") ? part : unbroken(part).replaceAll(
@@ -31,62 +49,59 @@ const withValues = (html: string): string =>
     )
   ).join("");
 
-/** Without links to what is in the project's folder only. */
-const withoutFiles = (html: string): string =>
+/** Replaces links to pages that the lab lacks with their text and path. */
+const withoutDocLinks = (html: string): string =>
   html.replaceAll(
     /<a href="(?:\.\.\/)+([\w/]+\.md)[^"]*">(.*?)<\/a>/gs,
-    (link, path: string, words: string) =>
-      /^\w+\/\d/.test(path) ? link : `${words} (<code>${path}</code>)`,
+    (link, path: string, label: string) =>
+      /^\w+\/\d/.test(path) ? link : `${label} (<code>${path}</code>)`,
   );
 
 /**
- * Each line of code an element, so that what is too long goes on below, further
- * in; commands are folded away: what they run is to be seen beside the text.
+ * Highlights code blocks and wraps each line in an element, so that long lines
+ * can wrap with a hanging indent.
  */
 export const withCode = (html: string): string =>
   html.replaceAll(
     /<pre><code(?: class="language-(\w+)")?>(.*?)\n?<\/code><\/pre>/gs,
     (_, language: string | undefined, code: string) => {
       const lines = code.split("\n").map((line) => {
-        const words = line.trimStart();
-        const indent = line.length - words.length;
-        const coloured = language === "console" ? words : inColour(words);
-        return `<span class="line" style="--in:${indent}">${coloured}</span>`;
+        const text = line.trimStart();
+        const indent = line.length - text.length;
+        const content = language === "console" ? text : highlight(text);
+        return `<span class="line" style="--in:${indent}">${content}</span>`;
       });
       const kind = language === "ts" ? ' class="program"' : "";
-      const block = `<pre${kind}><code>${lines.join("")}</code></pre>`;
-      return language === "console"
-        ? `<details><summary>The same on the command line</summary>${block}</details>`
-        : block;
+      return `<pre${kind}><code>${lines.join("")}</code></pre>`;
     },
   );
 
 const TOKENS =
   /(&quot;.*?&quot;)|(\/\/.*$|\/\*\*.*$)|\b(async|await|const|else|export|for|function|if|import|let|new|of|return|while)\b/g;
 
-/** Words of the language, texts and comments are told apart. */
-const inColour = (line: string): string =>
+/** Marks the keywords, strings and comments in a line of code. */
+const highlight = (line: string): string =>
   line.replaceAll(
     TOKENS,
-    (all, text?: string, comment?: string) =>
+    (token, text?: string, comment?: string) =>
       `<span class="${
         text ? "text-is" : comment ? "comment" : "word-is"
-      }">${all}</span>`,
+      }">${token}</span>`,
   );
 
 /**
- * A lesson whose moments, such as 3.28 s, are links: each into the run of the
- * claim that the text has spoken of before.
+ * Turns times such as "3.28 s" into links to that moment of the run that the
+ * page linked to most recently.
  */
 export function withMoments(html: string): string {
   let claim = 1;
-  // What is code, a link or a tag stays as it is.
+  // Leave code, existing links and tags unchanged.
   const parts = html.split(
     /(<pre.*?<\/pre>|<code>.*?<\/code>|<a .*?<\/a>|<[^>]*>)/s,
   );
   return parts.map((part) => {
-    const [, named] = /^<a href="#claim=(\d+)"/.exec(part) ?? [];
-    if (named !== undefined) claim = Number(named);
+    const [, linkedClaim] = /^<a href="#claim=(\d+)"/.exec(part) ?? [];
+    if (linkedClaim !== undefined) claim = Number(linkedClaim);
     if (part.startsWith("<")) return part;
     return part.replaceAll(
       /\b(\d+\.\d{2,3})(?=\s(?:s\b|to\s\d+\.\d{2}))/g,

@@ -1,10 +1,10 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
-/** Broadcast, step 1: whoever is given a value tells it to all others, once. */
+/** Broadcast, step 1: sends each value to every peer once. */
 import { json, message, type Node, run } from "../../lib/maelstrom.ts";
 
 const news = message("news", { value: json });
 
-export default function tellAll(node: Node): void {
+export default function sendOnce(node: Node): void {
   const values = new Set<unknown>();
 
   node.on(news, ({ value }): void => {
@@ -22,4 +22,4 @@ export default function tellAll(node: Node): void {
   });
 }
 
-if (import.meta.main) await run(tellAll);
+if (import.meta.main) await run(sendOnce);

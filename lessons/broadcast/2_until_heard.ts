@@ -1,13 +1,13 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
-/** Broadcast, step 2: a value is told again until its receiver says "heard". */
+/** Broadcast, step 2: resends each value until the peer acknowledges it. */
 import { json, message, type Node, run } from "../../lib/maelstrom.ts";
 
-/** A request: it is answered with `news_ok`. */
+/** A value for a peer, which acknowledges it with `news_ok`. */
 const news = message("news", { value: json }, {});
 
-export default function untilHeard(node: Node): void {
-  /** How long to wait for an answer, in ms: `-- --patience 1000`. */
-  const patience = node.option("patience", { default: 100, min: 1 });
+export default function retryUntilAcknowledged(node: Node): void {
+  /** The retry timeout, in ms. Set it with `-- --patience 1000`. */
+  const timeout = node.option("patience", { default: 100, min: 1 });
   const values = new Set<unknown>();
 
   node.on(news, ({ value }) => {
@@ -15,10 +15,10 @@ export default function untilHeard(node: Node): void {
     return { type: "news_ok" };
   });
 
-  async function tell(peer: string, value: unknown): Promise<void> {
-    let isHeard = false;
-    while (!isHeard) {
-      isHeard = await node.rpc(peer, news({ value }), { timeout: patience })
+  async function deliver(peer: string, value: unknown): Promise<void> {
+    let isAcknowledged = false;
+    while (!isAcknowledged) {
+      isAcknowledged = await node.rpc(peer, news({ value }), { timeout })
         .then(() => true, () => false);
     }
   }
@@ -28,10 +28,10 @@ export default function untilHeard(node: Node): void {
     read: () => ({ type: "read_ok", messages: [...values] }),
     broadcast({ message }) {
       values.add(message);
-      for (const peer of node.peers) tell(peer, message);
+      for (const peer of node.peers) deliver(peer, message);
       return { type: "broadcast_ok" };
     },
   });
 }
 
-if (import.meta.main) await run(untilHeard);
+if (import.meta.main) await run(retryUntilAcknowledged);

@@ -1,7 +1,8 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Broadcast, step 3: each value is told once, and now and then a node asks
- * another what it lacks, whatever the reason.
+ * Broadcast, step 3: sends each value once and repairs losses with anti-
+ * entropy. Each node periodically sends a digest to a random peer, which
+ * replies with the missing values.
  */
 import {
   json,
@@ -14,14 +15,15 @@ import {
   versionVector,
 } from "../../lib/maelstrom.ts";
 
-/** Values in a row: whose they are, the number of the first, the values. */
+/** Ranges of consecutive values, each as `[origin, firstNumber, values]`. */
 const news = message("news", { runs: runsOf(json) });
-/** How many values of each origin somebody has. */
+/** The sender's version vector. The receiver replies with the missing values. */
 const digest = message("digest", { have: versionVector });
 
-const ROUND = 1000; // ms from one digest of a node to its next
+/** The time between a node's digests, in ms. */
+const DIGEST_INTERVAL = 1000;
 
-export default function compareNotes(node: Node): void {
+export default function antiEntropy(node: Node): void {
   const known = new Sequences<unknown>();
   const values = new Set<unknown>();
 
@@ -40,7 +42,7 @@ export default function compareNotes(node: Node): void {
 
   node.onInit(() => {
     if (node.peers.length === 0) return;
-    node.every(ROUND, () => {
+    node.every(DIGEST_INTERVAL, () => {
       const peer = node.pick(node.peers);
       node.send(peer, digest({ have: known.versions() }));
     });
@@ -59,4 +61,4 @@ export default function compareNotes(node: Node): void {
   });
 }
 
-if (import.meta.main) await run(compareNotes);
+if (import.meta.main) await run(antiEntropy);

@@ -1,7 +1,7 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Broadcast, step 4: as step 3, but a node keeps its own values for a while, and
- * tells them together.
+ * Broadcast, step 4: extends step 3 with batching. A node buffers the values
+ * from its clients and sends them to each peer in a single message.
  */
 import {
   json,
@@ -17,15 +17,16 @@ import {
 const news = message("news", { runs: runsOf(json) });
 const digest = message("digest", { have: versionVector });
 
-const ROUND = 1000; // ms from one digest of a node to its next
+/** The time between a node's digests, in ms. */
+const DIGEST_INTERVAL = 1000;
 
-export default function waitTogether(node: Node): void {
-  /** How long a value waits for others, in ms: `-- --wait 2000`. */
+export default function batching(node: Node): void {
+  /** How long to buffer values, in ms. Set it with `-- --wait 2000`. */
   const wait = node.option("wait", { default: 1000, max: 5000 });
   const known = new Sequences<unknown>();
   const values = new Set<unknown>();
-  /** Numbers of own values that the others were not told yet. */
-  let waiting: number[] = [];
+  /** The sequence numbers of this node's buffered values. */
+  let unsent: number[] = [];
 
   function learn(runs: readonly Run<unknown>[]): void {
     for (const [, , fresh] of known.add(runs)) {
@@ -33,10 +34,10 @@ export default function waitTogether(node: Node): void {
     }
   }
 
-  function tellAll(): void {
-    const runs = known.pick(node.incarnation, waiting);
+  function sendBatch(): void {
+    const runs = known.pick(node.incarnation, unsent);
     for (const peer of node.peers) node.send(peer, news({ runs }));
-    waiting = [];
+    unsent = [];
   }
 
   node.on(news, ({ runs }) => learn(runs));
@@ -48,7 +49,7 @@ export default function waitTogether(node: Node): void {
 
   node.onInit(() => {
     if (node.peers.length === 0) return;
-    node.every(ROUND, () => {
+    node.every(DIGEST_INTERVAL, () => {
       const peer = node.pick(node.peers);
       node.send(peer, digest({ have: known.versions() }));
     });
@@ -59,11 +60,11 @@ export default function waitTogether(node: Node): void {
     read: () => ({ type: "read_ok", messages: [...values] }),
     broadcast({ message }) {
       values.add(message);
-      if (waiting.length === 0) node.after(wait, tellAll);
-      waiting.push(known.append(node.incarnation, message));
+      if (unsent.length === 0) node.after(wait, sendBatch);
+      unsent.push(known.append(node.incarnation, message));
       return { type: "broadcast_ok" };
     },
   });
 }
 
-if (import.meta.main) await run(waitTogether);
+if (import.meta.main) await run(batching);

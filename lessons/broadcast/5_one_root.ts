@@ -1,7 +1,8 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Broadcast, step 5: all values go to one node, the root, which tells them to
- * all, many at a time. Comparing notes repairs what is lost, as before.
+ * Broadcast, step 5: nodes forward their values to one node, the root, which
+ * sends them to all other nodes in batches. Anti-entropy repairs losses, as in
+ * step 3.
  */
 import {
   json,
@@ -14,19 +15,20 @@ import {
   versionVector,
 } from "../../lib/maelstrom.ts";
 
-/** To the root: spread this. */
+/** New values for the root to distribute. */
 const up = message("up", { runs: runsOf(json) });
 const news = message("news", { runs: runsOf(json) });
 const digest = message("digest", { have: versionVector });
 
-const ROUND = 1000; // ms from one digest of a node to its next
+/** The time between a node's digests, in ms. */
+const DIGEST_INTERVAL = 1000;
 
 export default function oneRoot(node: Node): void {
-  /** How long a value waits at the root, in ms: `-- --wait 1000`. */
+  /** How long the root buffers values, in ms. Set it with `-- --wait 1000`. */
   const wait = node.option("wait", { default: 100, max: 5000 });
   const known = new Sequences<unknown>();
   const values = new Set<unknown>();
-  /** At the root: what all will be told. */
+  /** The values for the root's next batch. */
   let batch: Run<unknown>[] = [];
 
   function learn(runs: readonly Run<unknown>[]): void {
@@ -36,11 +38,11 @@ export default function oneRoot(node: Node): void {
   }
 
   function collect(runs: readonly Run<unknown>[]): void {
-    if (batch.length === 0) node.after(wait, tellAll);
+    if (batch.length === 0) node.after(wait, sendBatch);
     batch.push(...runs);
   }
 
-  function tellAll(): void {
+  function sendBatch(): void {
     for (const peer of node.peers) node.send(peer, news({ runs: batch }));
     batch = [];
   }
@@ -59,7 +61,7 @@ export default function oneRoot(node: Node): void {
 
   node.onInit(() => {
     if (node.peers.length === 0) return;
-    node.every(ROUND, () => {
+    node.every(DIGEST_INTERVAL, () => {
       const peer = node.pick(node.peers);
       node.send(peer, digest({ have: known.versions() }));
     });

@@ -1,14 +1,14 @@
 import { type Lesson, stepsIn } from "../lesson.ts";
 
-/** Five nodes, few values, and lines that are seen to slant. */
-const five =
+/** A small run with enough latency to make messages visible in flight. */
+const fiveNodes =
   "-w broadcast --node-count 5 --rate 10 --time-limit 10 --latency 20";
-const cut = `${five} --nemesis partition --nemesis-interval 3`;
-/** Killed nodes come back with empty hands; what died with all who knew it may be lost. */
+const partitioned = `${fiveNodes} --nemesis partition --nemesis-interval 3`;
+/** A run with kills. A value may be lost if every node that had it is killed. */
 const killed =
-  `${five} --nemesis kill --nemesis-interval 3 --allow-loss-on-kill`;
-/** fly.io's 3d and 3e, for half the time. */
-const many =
+  `${fiveNodes} --nemesis kill --nemesis-interval 3 --allow-loss-on-kill`;
+/** The workload of fly.io's stages 3d and 3e, at half the duration. */
+const largeCluster =
   "-w broadcast --node-count 25 --rate 100 --time-limit 10 --latency 100";
 
 export const broadcast: Lesson = {
@@ -16,10 +16,10 @@ export const broadcast: Lesson = {
   challenge: "3",
   title: "Broadcast",
   themes: ["partial failures", "latencies", "consistency models"],
-  about: "How a value reaches everybody where messages get lost, and how few " +
-    "messages that takes on a slow network",
-  givesUp: "Fresh reads: every node answers at once, from what it has heard. " +
-    "A value that was accepted on the other side comes after the cut is mended.",
+  about: "Deliver every value to every node over an unreliable network, then " +
+    "minimize the number of messages.",
+  givesUp: "Reads can be stale. Every node replies immediately, but values " +
+    "from the other side of a partition arrive only after it heals.",
   own: {
     program: "lessons/broadcast/your_own.ts",
     challenge: "3c",
@@ -27,27 +27,27 @@ export const broadcast: Lesson = {
   steps: stepsIn("broadcast", [
     {
       id: "1_tell_all",
-      title: "Tell all, once",
+      title: "Sending once is not enough",
       claims: [
         {
-          trial: "Leave the network alone",
-          title: "Works while the network does",
-          flags: five,
+          trial: "A healthy network",
+          title: "Every value reaches every node",
+          flags: fiveNodes,
           seed: "lesson",
           valid: 10,
           below: { max: 21 },
         },
         {
-          trial: "Cut links for 2 seconds",
-          title: "Loses values when links are cut",
-          flags: cut,
+          trial: "Partition for 2 seconds",
+          title: "Values sent during the partition are lost",
+          flags: partitioned,
           seed: "lesson/1",
           fails: "lost",
         },
         {
-          trial: "Lose 2 messages in 100",
-          title: "Two lost messages in a hundred are enough",
-          flags: `${five} --p-loss 0.02`,
+          trial: "Drop 2% of messages",
+          title: "Even a little message loss causes lost values",
+          flags: `${fiveNodes} --p-loss 0.02`,
           seed: "lesson/1",
           fails: "lost",
         },
@@ -55,26 +55,26 @@ export const broadcast: Lesson = {
     },
     {
       id: "2_until_heard",
-      title: "Tell until it is heard",
+      title: "Acknowledgments and retries",
       claims: [
         {
-          trial: "Cut links for 2 seconds",
-          title: "Loses nothing when links are cut",
-          flags: cut,
+          trial: "Partition for 2 seconds",
+          title: "Retries deliver every value after the partition heals",
+          flags: partitioned,
           seed: "lesson",
           valid: 10,
         },
         {
-          trial: "Cut links, and want every answer",
-          title: "Each request is answered all the time, and reads are old",
-          flags: `${cut} --availability total`,
+          trial: "Partition, and require total availability",
+          title: "Every request succeeds, but some reads are stale",
+          flags: `${partitioned} --availability total`,
           seed: "lesson",
           valid: 10,
           above: { max: 1000 },
         },
         {
-          trial: "Let answers take 200 ms",
-          title: "Drowns in its own messages when answers take 200 ms",
+          trial: "A round trip longer than the timeout",
+          title: "Retries never stop and flood the network",
           flags: "-w broadcast --node-count 5 --rate 10 --time-limit 2 " +
             "--latency 100",
           seed: "lesson",
@@ -82,8 +82,8 @@ export const broadcast: Lesson = {
           above: { msgsPerOp: 200 },
         },
         {
-          trial: "The same, with more patience",
-          title: "With more patience, it does not",
+          trial: "The same network with a longer timeout",
+          title: "A 1-second timeout stops the flood",
           flags: "-w broadcast --node-count 5 --rate 10 --time-limit 2 " +
             "--latency 100 -- --patience 1000",
           seed: "lesson",
@@ -92,7 +92,7 @@ export const broadcast: Lesson = {
         },
         {
           trial: "Kill nodes",
-          title: "A node that was killed never learns what it forgot",
+          title: "A restarted node never recovers its values",
           flags: killed,
           seed: "lesson/1",
           fails: "lost",
@@ -101,28 +101,27 @@ export const broadcast: Lesson = {
     },
     {
       id: "3_compare_notes",
-      title: "Compare notes",
+      title: "Gossip and anti-entropy",
       claims: [
         {
           trial: "Kill nodes",
-          title: "A node that was killed catches up",
+          title: "A restarted node catches up",
           flags: killed,
           seed: "lesson",
           valid: 20,
         },
         {
-          trial: "Cut links for 2 seconds",
-          title:
-            "Loses nothing when links are cut, for a third of the messages",
-          flags: cut,
+          trial: "Partition for 2 seconds",
+          title: "No value is lost, with less than half as many messages",
+          flags: partitioned,
           seed: "lesson",
           valid: 20,
           below: { msgsPerOp: 4 },
         },
         {
-          trial: "25 nodes, 100 ms of latency",
-          title: "25 nodes, slow network: fast, for 13 messages a request",
-          flags: many,
+          trial: "25 nodes, 100 ms latency",
+          title: "Delivery is fast but costs 13 messages per operation",
+          flags: largeCluster,
           seed: "lesson",
           valid: 2,
           above: { msgsPerOp: 12 },
@@ -132,39 +131,38 @@ export const broadcast: Lesson = {
     },
     {
       id: "4_wait_together",
-      title: "Wait, and tell together",
+      title: "Batching trades latency for fewer messages",
       claims: [
         {
-          trial: "25 nodes, and a second of waiting",
-          title: "A second of waiting saves more than half of the messages",
-          flags: many,
+          trial: "25 nodes, wait 1 second",
+          title: "Batching saves more than half of the messages",
+          flags: largeCluster,
           seed: "lesson",
           valid: 2,
           above: { median: 600 },
           below: { msgsPerOp: 6, median: 1000, max: 1200 },
         },
         {
-          trial: "A fifth of a second",
-          title: "A fifth of a second saves little",
-          flags: `${many} -- --wait 200`,
+          trial: "Wait 200 ms",
+          title: "A short wait saves few messages",
+          flags: `${largeCluster} -- --wait 200`,
           seed: "lesson",
           valid: 1,
           above: { msgsPerOp: 9, median: 200 },
           below: { max: 301 },
         },
         {
-          trial: "Four seconds",
-          title: "Four seconds save little more",
-          flags: `${many} -- --wait 4000`,
+          trial: "Wait 4 seconds",
+          title: "A much longer wait has diminishing returns",
+          flags: `${largeCluster} -- --wait 4000`,
           seed: "lesson",
           valid: 1,
           above: { msgsPerOp: 2, median: 1500 },
           below: { msgsPerOp: 3 },
         },
         {
-          trial: "Ten times as many requests",
-          title: "With ten times as many requests, a fifth of a second is " +
-            "enough",
+          trial: "Wait 200 ms at ten times the load",
+          title: "Under heavy load, a short wait is enough",
           flags: "-w broadcast --node-count 25 --rate 1000 --time-limit 10 " +
             "--latency 100 -- --wait 200",
           seed: "lesson",
@@ -175,35 +173,35 @@ export const broadcast: Lesson = {
     },
     {
       id: "5_one_root",
-      title: "One node collects",
+      title: "A single point of failure",
       claims: [
         {
-          trial: "25 nodes, and a tenth of a second",
-          title: "A tenth of a second is enough: 3 messages a request",
-          flags: many,
+          trial: "25 nodes, wait 100 ms",
+          title: "A short wait now costs only 3 messages per operation",
+          flags: largeCluster,
           seed: "lesson",
           valid: 2,
           below: { msgsPerOp: 3.5, median: 200, max: 300 },
         },
         {
-          trial: "Half a second",
-          title: "Half a second: fewer still",
-          flags: `${many} -- --wait 500`,
+          trial: "Wait 500 ms",
+          title: "A longer wait saves even more messages",
+          flags: `${largeCluster} -- --wait 500`,
           seed: "lesson",
           valid: 1,
           below: { msgsPerOp: 2, median: 500, max: 700 },
         },
         {
-          trial: "Lose 5 messages in 100",
-          title: "What is lost on the way takes seconds",
-          flags: `${many} --p-loss 0.05`,
+          trial: "Drop 5% of messages",
+          title: "Repairing a lost message takes seconds",
+          flags: `${largeCluster} --p-loss 0.05`,
           seed: "lesson",
           valid: 4,
           above: { median: 300, max: 5000 },
         },
         {
           trial: "Pause nodes",
-          title: "All wait for a root that is paused",
+          title: "No value spreads while the root is paused",
           flags: "-w broadcast --node-count 5 --rate 10 --time-limit 10 " +
             "--latency 20 --nemesis pause --nemesis-interval 3",
           seed: "lesson",
@@ -214,20 +212,20 @@ export const broadcast: Lesson = {
     },
     {
       id: "6_the_script",
-      title: "The project's own",
+      title: "Heartbeats and failover",
       program: "broadcast.ts",
       claims: [
         {
-          trial: "Lose 5 messages in 100",
-          title: "Loss is noticed at once, and mended",
-          flags: `${many} --p-loss 0.05`,
+          trial: "Drop 5% of messages",
+          title: "Nodes detect and repair losses quickly",
+          flags: `${largeCluster} --p-loss 0.05`,
           seed: "lesson",
           valid: 4,
           below: { median: 250, max: 2500, msgsPerOp: 5 },
         },
         {
           trial: "Pause nodes",
-          title: "Nobody waits long for a root that is paused",
+          title: "Another node takes over from a paused root",
           flags: "-w broadcast --node-count 5 --rate 10 --time-limit 10 " +
             "--latency 20 --nemesis pause --nemesis-interval 3",
           seed: "lesson",
@@ -235,24 +233,24 @@ export const broadcast: Lesson = {
           below: { max: 1000 },
         },
         {
-          trial: "Be as fast as it can",
-          title: "The fast end of its dial",
-          flags: many,
+          trial: "Optimize for latency",
+          title: "The default setting delivers every value within 200 ms",
+          flags: largeCluster,
           seed: "lesson",
           valid: 2,
           below: { msgsPerOp: 3, median: 120, max: 200 },
         },
         {
-          trial: "Be thrifty",
-          title: "The thrifty end",
-          flags: `${many} -- --max-wait 1300`,
+          trial: "Optimize for fewer messages",
+          title: "A longer wait needs less than one message per operation",
+          flags: `${largeCluster} -- --max-wait 1300`,
           seed: "lesson",
           valid: 2,
           below: { msgsPerOp: 1, median: 1000, max: 2000 },
         },
         {
           trial: "All faults at once",
-          title: "Holds under all faults at once",
+          title: "Every value that survives on some node reaches all nodes",
           flags: "-w broadcast --node-count 5 --rate 10 --time-limit 10 " +
             "--latency 20 --nemesis partition,kill,pause " +
             "--nemesis-interval 3 --p-loss 0.1 --p-duplicate 0.1 " +

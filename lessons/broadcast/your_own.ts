@@ -1,8 +1,8 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
-/** Broadcast, your own: so far each node keeps what it hears to itself. */
+/** Broadcast exercise: this starter program never sends values to its peers. */
 import { json, message, type Node, run } from "../../lib/maelstrom.ts";
 
-/** What nodes say to each other: `node.send(peer, news({ value }))`. */
+/** A message between nodes. Send it with `node.send(peer, news({ value }))`. */
 const news = message("news", { value: json });
 
 export default function mine(node: Node): void {
@@ -17,7 +17,7 @@ export default function mine(node: Node): void {
     read: () => ({ type: "read_ok", messages: [...values] }),
     broadcast({ message }) {
       values.add(message);
-      // Who else has to know? `node.peers` are the others.
+      // Hint: the other nodes, listed in `node.peers`, need this value too.
       return { type: "broadcast_ok" };
     },
   });

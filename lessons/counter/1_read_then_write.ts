@@ -1,7 +1,7 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * A counter, first try: the sum is kept under one key of seq-kv. To add is to
- * read the sum, and to write a larger one.
+ * Counter, step 1: stores the sum under a single key in seq-kv. To add, a node
+ * reads the sum and writes back the new one.
  */
 import { integer, type Node, run } from "../../lib/maelstrom.ts";
 
@@ -9,7 +9,7 @@ export default function counter(node: Node): void {
   node.serve("g-counter", {
     async add({ delta }) {
       const sum = await node.seqKv.readOr("sum", 0, integer);
-      // Here, while we wait, another node may read the same sum.
+      // Another node may read the same sum before this write arrives.
       await node.seqKv.write("sum", sum + delta);
       return { type: "add_ok" };
     },

@@ -1,7 +1,7 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * A counter, second try: a sum is replaced only if it is still the one that was
- * read (compare-and-set). Else another node was faster, and we begin again.
+ * Counter, step 2: updates the sum with compare-and-set. If the sum has changed
+ * since the node read it, the node starts over.
  */
 import {
   ErrorCode,

@@ -1,7 +1,7 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * A counter, third try: before a node reads, it writes something. From then on
- * seq-kv shows it nothing older. And what gets no answer is asked again.
+ * Counter, step 3: writes to seq-kv before each read so that the read is up to
+ * date. Requests that time out are retried.
  */
 import {
   ErrorCode,

@@ -1,19 +1,19 @@
 import { type Lesson, stepsIn } from "../lesson.ts";
 
-const three =
+const threeNodes =
   "-w g-counter --node-count 3 --rate 10 --time-limit 5 --latency 10";
-const far = "-w g-counter --node-count 5 --rate 50 --time-limit 5 --latency 50";
+const slowNetwork =
+  "-w g-counter --node-count 5 --rate 50 --time-limit 5 --latency 50";
 
 export const counter: Lesson = {
   id: "counter",
   challenge: "4",
-  title: "A counter",
+  title: "Counter",
   themes: ["consistency models", "partial failures"],
-  about: "What a store may answer, and how to add once, and only once, where " +
-    "answers get lost",
-  givesUp:
-    "Fresh reads: a node that is cut off answers at once, from what it " +
-    "knew before. And adds, where a node can't reach the store: they wait.",
+  about: "Learn what a consistency model guarantees and how to count each " +
+    "update exactly once when replies can be lost.",
+  givesUp: "Reads can be stale, because nodes serve them from memory. " +
+    "Additions wait while a node cannot reach the store.",
   own: {
     program: "lessons/counter/your_own.ts",
     challenge: "4",
@@ -21,26 +21,26 @@ export const counter: Lesson = {
   steps: stepsIn("counter", [
     {
       id: "1_read_then_write",
-      title: "Read, then write",
+      title: "Lost updates",
       claims: [
         {
           trial: "Three nodes",
-          title: "Three nodes lose each other's adds",
-          flags: three,
+          title: "Nodes overwrite each other's updates",
+          flags: threeNodes,
           seed: "count/4",
           fails: "wrong",
         },
         {
           trial: "One node, one client",
-          title: "One node with one client loses none",
+          title: "Without concurrency, no update is lost",
           flags:
             "-w g-counter --node-count 1 --rate 10 --time-limit 5 --latency 10",
           seed: "count",
           valid: 10,
         },
         {
-          trial: "Three nodes without latency",
-          title: "Without any latency, too, adds are lost",
+          trial: "Three nodes, no latency",
+          title: "Stale reads cause lost updates too",
           flags:
             "-w g-counter --node-count 3 --rate 10 --time-limit 5 --latency 0",
           seed: "count/4",
@@ -50,37 +50,37 @@ export const counter: Lesson = {
     },
     {
       id: "2_compare_and_set",
-      title: "Compare and set",
+      title: "Compare-and-set and stale reads",
       claims: [{
         trial: "Three nodes",
-        title: "Nothing is lost, but two nodes are told an old sum",
-        flags: three,
+        title: "No update is lost, but two nodes read a stale sum",
+        flags: threeNodes,
         seed: "count/1",
         fails: "wrong",
       }],
     },
     {
       id: "3_write_before_read",
-      title: "Write before you read",
+      title: "Retries can apply an update twice",
       claims: [
         {
-          trial: "Lose 5 messages in 100",
-          title: "An answer is lost, and an add is counted twice",
-          flags: `${three} --p-loss 0.05`,
+          trial: "Drop 5% of messages",
+          title: "A reply is lost, so an addition is counted twice",
+          flags: `${threeNodes} --p-loss 0.05`,
           seed: "count/3",
           fails: "wrong",
         },
         {
-          trial: "Lose nothing",
-          title: "Without loss all nodes read the newest sum",
-          flags: three,
+          trial: "A healthy network",
+          title: "Every node reads the latest sum",
+          flags: threeNodes,
           seed: "count",
           valid: 10,
         },
         {
-          trial: "Five nodes, 50 ms of latency",
-          title: "Five nodes fall over each other: some adds take seconds",
-          flags: far,
+          trial: "Five nodes, 50 ms latency",
+          title: "Contention makes some additions take seconds",
+          flags: slowNetwork,
           seed: "count",
           valid: 1,
           above: { max: 2000 },
@@ -89,27 +89,27 @@ export const counter: Lesson = {
     },
     {
       id: "4_one_key_each",
-      title: "A key for each node",
+      title: "Idempotent writes and the G-counter",
       claims: [
         {
-          trial: "Lose 5 messages in 100",
-          title: "What is asked twice counts once",
-          flags: `${three} --p-loss 0.05`,
+          trial: "Drop 5% of messages",
+          title: "A retried write is counted only once",
+          flags: `${threeNodes} --p-loss 0.05`,
           seed: "count",
           valid: 20,
         },
         {
-          trial: "Five nodes, 50 ms of latency",
-          title: "Five nodes do not disturb each other",
-          flags: far,
+          trial: "Five nodes, 50 ms latency",
+          title: "Nodes no longer contend for a key",
+          flags: slowNetwork,
           seed: "count",
           valid: 1,
           below: { max: 201 },
           above: { msgsPerOp: 8 },
         },
         {
-          trial: "Let messages overtake each other",
-          title: "An older total overtakes a newer one",
+          trial: "Reorder messages",
+          title: "An older total overwrites a newer one",
           flags: "-w g-counter --node-count 3 --concurrency 2n --rate 20 " +
             "--time-limit 3 --latency 50 --latency-dist exponential",
           seed: "count/38",
@@ -119,12 +119,12 @@ export const counter: Lesson = {
     },
     {
       id: "5_gossip",
-      title: "The project's own",
+      title: "Versions, group commit and gossip",
       program: "counter.ts",
       claims: [
         {
           trial: "All faults at once",
-          title: "It holds under all faults at once",
+          title: "Every acknowledged addition is counted exactly once",
           flags: "-w g-counter --node-count 3 --concurrency 2n --rate 20 " +
             "--time-limit 10 --latency 50 --latency-dist exponential " +
             "--p-loss 0.05 --p-duplicate 0.05 " +
@@ -133,8 +133,8 @@ export const counter: Lesson = {
           valid: 10,
         },
         {
-          trial: "Cut links",
-          title: "Cut off, it answers at once, and with old sums",
+          trial: "Partition the network",
+          title: "An isolated node replies immediately with a stale sum",
           flags: "-w g-counter --node-count 5 --rate 50 --time-limit 10 " +
             "--latency 50 --nemesis partition --nemesis-interval 2 " +
             "--availability total",
@@ -143,9 +143,9 @@ export const counter: Lesson = {
           below: { median: 1 },
         },
         {
-          trial: "Five nodes, 50 ms of latency",
-          title: "Reads cost nothing, and adds share",
-          flags: far,
+          trial: "Five nodes, 50 ms latency",
+          title: "Reads need no messages, and additions share writes",
+          flags: slowNetwork,
           seed: "count",
           valid: 1,
           below: { msgsPerOp: 2, median: 1 },

@@ -1,5 +1,8 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
-/** A counter, your own: so far each node counts what its own clients add. */
+/**
+ * Counter exercise: in this starter program, each node counts only the
+ * additions from its own clients.
+ */
 import { type Node, run } from "../../lib/maelstrom.ts";
 
 export default function mine(node: Node): void {
@@ -8,7 +11,7 @@ export default function mine(node: Node): void {
   node.serve("g-counter", {
     add({ delta }) {
       sum += delta;
-      // How do the others learn of it, once and only once?
+      // Hint: how can the other nodes count this addition exactly once?
       return { type: "add_ok" };
     },
     read: () => ({ type: "read_ok", value: sum }),

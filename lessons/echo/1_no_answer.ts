@@ -1,5 +1,5 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
-/** Echo, step 1: hears, and says nothing. */
+/** Echo, step 1: logs each request and never replies. */
 import { json, message, type Node, run } from "../../lib/maelstrom.ts";
 
 const echo = message("echo", { echo: json });

@@ -1,5 +1,5 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
-/** Echo, step 2: answers, after some work, with what it remembered. */
+/** Echo, step 2: keeps the text in a variable that all requests share. */
 import { type Node, run } from "../../lib/maelstrom.ts";
 
 export default function oneVariable(node: Node): void {
@@ -8,7 +8,7 @@ export default function oneVariable(node: Node): void {
   node.serve("echo", {
     async echo(request) {
       text = request.echo;
-      await node.sleep(100); // as if there were something to look up
+      await node.sleep(100); // Simulates a slow lookup.
       return { type: "echo_ok", echo: text };
     },
   });

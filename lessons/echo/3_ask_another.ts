@@ -1,8 +1,8 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
-/** Echo, step 3: lets another node do it. */
+/** Echo, step 3: forwards each request to a random peer. */
 import { json, message, type Node, run } from "../../lib/maelstrom.ts";
 
-/** A request between nodes: `ask_ok` brings the text back. */
+/** A request between nodes. Its reply, `ask_ok`, carries the same text. */
 const ask = message("ask", { text: json }, { text: json });
 
 export default function askAnother(node: Node): void {

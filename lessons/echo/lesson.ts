@@ -1,17 +1,20 @@
 import { type Lesson, stepsIn } from "../lesson.ts";
 
-const one = "-w echo --node-count 1 --rate 5 --time-limit 5";
-const three = "-w echo --node-count 3 --rate 5 --time-limit 5 --latency 50";
-const cut = `${three} --nemesis partition --nemesis-interval 2`;
+const oneNode = "-w echo --node-count 1 --rate 5 --time-limit 5";
+const threeNodes =
+  "-w echo --node-count 3 --rate 5 --time-limit 5 --latency 50";
+const partitioned = `${threeNodes} --nemesis partition --nemesis-interval 2`;
 
 export const echo: Lesson = {
   id: "echo",
   challenge: "1",
   title: "Echo",
   themes: ["partial failures", "latencies"],
-  about: "What a request is, what a client knows if no reply comes, and what " +
-    "it costs to need somebody else",
-  givesUp: "Nothing: a node that needs no other one answers on either side.",
+  about: "Learn how requests and replies work, what a timeout means, and " +
+    "what it costs to depend on another node.",
+  givesUp:
+    "None. A node that depends on no other node stays available during " +
+    "a partition.",
   own: {
     program: "lessons/echo/your_own.ts",
     challenge: "1",
@@ -19,29 +22,36 @@ export const echo: Lesson = {
   steps: stepsIn("echo", [
     {
       id: "1_no_answer",
-      title: "No answer",
+      title: "Requests, replies and timeouts",
       claims: [{
-        trial: "Ask n0 for an echo",
-        title: "The client waits five seconds, and gives up",
-        flags: one,
+        trial: "A node that replies",
+        title: "The client receives a reply to every request",
+        program: "echo.ts",
+        flags: oneNode,
+        seed: "lesson",
+        valid: 10,
+      }, {
+        trial: "A node that never replies",
+        title: "The client times out after five seconds",
+        flags: oneNode,
         seed: "lesson/1",
         fails: "wrong",
       }],
     },
     {
       id: "2_one_variable",
-      title: "One variable",
+      title: "Concurrent requests and race conditions",
       claims: [
         {
           trial: "One client",
-          title: "One client gets its own words",
-          flags: one,
+          title: "A single client always gets its own text back",
+          flags: oneNode,
           seed: "lesson",
           valid: 10,
         },
         {
-          trial: "Three clients at once",
-          title: "Three clients get each other's",
+          trial: "Three concurrent clients",
+          title: "A client receives another client's text",
           flags: "-w echo --node-count 1 --concurrency 3 --rate 10 " +
             "--time-limit 5",
           seed: "lesson/1",
@@ -51,21 +61,21 @@ export const echo: Lesson = {
     },
     {
       id: "3_ask_another",
-      title: "Ask another",
+      title: "Remote calls, latency and partitions",
       claims: [
         {
-          trial: "A network without trouble",
-          title: "An echo takes two crossings of the network",
-          flags: three,
+          trial: "A healthy network",
+          title: "Each echo takes one round trip between nodes",
+          flags: threeNodes,
           seed: "lesson",
           valid: 10,
           above: { median: 99 },
           below: { median: 101, max: 200 },
         },
         {
-          trial: "Cut links",
-          title: "Cut off from the other, there is no echo",
-          flags: `${cut} --availability total`,
+          trial: "Partition the network",
+          title: "Requests fail when a node cannot reach its peer",
+          flags: `${partitioned} --availability total`,
           seed: "lesson/1",
           fails: "unavailable",
         },
@@ -73,20 +83,20 @@ export const echo: Lesson = {
     },
     {
       id: "4_the_script",
-      title: "The project's own",
+      title: "Staying available during a partition",
       program: "echo.ts",
       claims: [
         {
-          trial: "Cut links",
-          title: "Each request is answered at once, whatever is cut",
-          flags: `${cut} --availability total`,
+          trial: "Partition the network",
+          title: "Every request succeeds immediately despite the partition",
+          flags: `${partitioned} --availability total`,
           seed: "lesson",
           valid: 10,
           below: { max: 1 },
         },
         {
           trial: "Pause nodes",
-          title: "A node that is paused answers late, or too late",
+          title: "A paused node replies late",
           flags: "-w echo --node-count 3 --rate 5 --time-limit 10 " +
             "--latency 50 --nemesis pause --nemesis-interval 2",
           seed: "lesson",

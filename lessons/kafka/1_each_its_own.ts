@@ -1,7 +1,7 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Logs, first try: each node keeps what its own clients send. The number of a
- * message, its offset, is its place in the list.
+ * Kafka-style log, step 1: each node stores only the messages from its own
+ * clients. A message's offset is its index in that node's log.
  */
 import { type Node, run } from "../../lib/maelstrom.ts";
 
@@ -17,8 +17,8 @@ export default function kafka(node: Node): void {
     },
     poll({ offsets }) {
       const msgs = Object.entries(offsets).flatMap(([key, from]) => {
-        const news = logs.get(key)?.slice(from); // a key may have no log yet
-        return news ? [[key, news.map((msg, i) => [from + i, msg])]] : [];
+        const page = logs.get(key)?.slice(from); // The log may not exist yet.
+        return page ? [[key, page.map((msg, i) => [from + i, msg])]] : [];
       });
       return { type: "poll_ok", msgs: Object.fromEntries(msgs) };
     },

@@ -1,7 +1,7 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Logs, second try: the first node keeps all logs. The others pass on what their
- * clients ask, and hand back what it answers.
+ * Kafka-style log, step 2: the first node is the leader and keeps all logs. The
+ * other nodes forward requests to it and relay its replies.
  */
 import { type Node, run, workloads } from "../../lib/maelstrom.ts";
 
@@ -24,15 +24,15 @@ export default function kafka(node: Node): void {
     poll({ offsets }) {
       if (!isLeader()) return node.rpc(leader(), poll({ offsets }));
       const msgs = Object.entries(offsets).flatMap(([key, from]) => {
-        const news = logs.get(key)?.slice(from); // a key may have no log yet
-        return news ? [[key, news.map((msg, i) => [from + i, msg])]] : [];
+        const page = logs.get(key)?.slice(from); // The log may not exist yet.
+        return page ? [[key, page.map((msg, i) => [from + i, msg])]] : [];
       });
       return { type: "poll_ok", msgs: Object.fromEntries(msgs) };
     },
     commit_offsets({ offsets }) {
       if (!isLeader()) return node.rpc(leader(), commit_offsets({ offsets }));
       for (const [key, offset] of Object.entries(offsets)) {
-        // Of two clients the slower one may speak last.
+        // A slow client must not move the committed offset backward.
         committed.set(key, Math.max(offset, committed.get(key) ?? 0));
       }
       return { type: "commit_offsets_ok" };

@@ -1,8 +1,8 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Logs, third try: no node keeps anything. Each message has a key of its own in
- * lin-kv, `log/KEY/OFFSET`, which is written once: by a compare-and-set from
- * nothing. Who finds it taken tries the next.
+ * Kafka-style log, step 3: stores each message in lin-kv under its own key,
+ * `log/KEY/OFFSET`. A node claims an offset with compare-and-set and tries the
+ * next offset if that one is taken.
  */
 import {
   ErrorCode,
@@ -16,27 +16,27 @@ import {
 export default function kafka(node: Node): void {
   const { linKv } = node;
   const retry = { retry: true };
-  /** Where the log of a key ended when this node last looked. */
+  /** The next offset to try for each key, based on this node's last attempt. */
   const ends = new Map<string, number>();
 
-  const place = (key: string, offset: number) => `log/${key}/${offset}`;
+  const entryKey = (key: string, offset: number) => `log/${key}/${offset}`;
 
   async function append(key: string, msg: unknown): Promise<number> {
     for (let offset = ends.get(key) ?? 0;; offset++) {
-      const attempt = linKv.cas(place(key, offset), null, msg, {
+      const attempt = linKv.cas(entryKey(key, offset), null, msg, {
         create: true,
       });
-      const isWritten = await attempt.then(() => true, isRefused);
-      ends.set(key, offset + 1); // taken, by this message or another
+      const isWritten = await attempt.then(() => true, falseIfRejected);
+      ends.set(key, offset + 1); // The offset is taken either way.
       if (isWritten) return offset;
     }
   }
 
-  /** The messages of a log from an offset on. */
-  async function page([key, from]: [string, number]) {
+  /** Reads a log's messages from the given offset to the end. */
+  async function readLog([key, from]: [string, number]) {
     const msgs: [offset: number, unknown][] = [];
     for (let offset = from;; offset++) {
-      const at = place(key, offset);
+      const at = entryKey(key, offset);
       const msg = await linKv.readOr(at, undefined, json, retry);
       if (msg === undefined) return [key, msgs];
       msgs.push([offset, msg]);
@@ -46,13 +46,15 @@ export default function kafka(node: Node): void {
   const committed = (key: string) =>
     linKv.readOr(`committed/${key}`, -1, integer, retry);
 
-  /** Who was slow does not set the offset back. */
+  /** Advances the committed offset. It never moves backward. */
   async function commit([key, offset]: [string, number]): Promise<void> {
     const old = await committed(key);
     if (old >= offset) return;
     const options = { create: true, ...retry };
     const attempt = linKv.cas(`committed/${key}`, old, offset, options);
-    if (!await attempt.then(() => true, isRefused)) await commit([key, offset]);
+    if (!await attempt.then(() => true, falseIfRejected)) {
+      await commit([key, offset]);
+    }
   }
 
   node.serve("kafka", {
@@ -60,9 +62,9 @@ export default function kafka(node: Node): void {
       return { type: "send_ok", offset: await append(key, msg) };
     },
     async poll({ offsets }) {
-      const pages = await Promise.all(Object.entries(offsets).map(page));
-      const some = pages.filter(([, msgs]) => msgs.length > 0);
-      return { type: "poll_ok", msgs: Object.fromEntries(some) };
+      const pages = await Promise.all(Object.entries(offsets).map(readLog));
+      const nonEmpty = pages.filter(([, msgs]) => msgs.length > 0);
+      return { type: "poll_ok", msgs: Object.fromEntries(nonEmpty) };
     },
     async commit_offsets({ offsets }) {
       await Promise.all(Object.entries(offsets).map(commit));
@@ -79,8 +81,8 @@ export default function kafka(node: Node): void {
   });
 }
 
-/** False if another value was there; other errors are thrown on. */
-function isRefused(error: unknown): false {
+/** Returns false for a rejected compare-and-set and rethrows other errors. */
+function falseIfRejected(error: unknown): false {
   if (isCode(error, ErrorCode.preconditionFailed)) return false;
   throw error;
 }

@@ -1,7 +1,8 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Logs, fourth try: all changes are one log in lin-kv, many in each slot. The
- * first node, its owner, writes it; all read it and do what it says, in order.
+ * Kafka-style log, step 4: a replicated state machine. The first node, the
+ * owner, writes batches of commands to numbered slots in lin-kv. Every node
+ * reads the slots and applies the commands in order.
  */
 import {
   array,
@@ -24,7 +25,7 @@ const append = message("append", { command }, { offset: integer });
 export default function kafka(node: Node): void {
   const logs = new Map<string, unknown[]>();
   const committed = new Map<string, number>();
-  /** What came of each slot's commands: as many as there are slots. */
+  /** The results of the applied commands, with one array per slot. */
   const outcomes: number[][] = [];
 
   function apply(command: Command): number {
@@ -39,12 +40,12 @@ export default function kafka(node: Node): void {
     return 0;
   }
 
-  /** Carries out what was written since. */
+  /** Applies all slots that this node has not applied yet. */
   async function catchUp(): Promise<void> {
     const slot = outcomes.length;
     const retry = { retry: true };
     const found = await node.linKv.readOr(`slot/${slot}`, [], commands, retry);
-    if (found.length === 0) return; // no slot is empty that was written
+    if (found.length === 0) return; // A written slot is never empty.
     if (slot === outcomes.length) outcomes.push(found.map(apply));
     await catchUp();
   }
@@ -52,7 +53,7 @@ export default function kafka(node: Node): void {
   const commit = groupCommit(node, 10, async (group: readonly Command[]) => {
     const slot = outcomes.length;
     await node.linKv.cas(`slot/${slot}`, null, group, { create: true })
-      .finally(catchUp); // no answer: it may have been written all the same
+      .finally(catchUp); // The write may have succeeded despite a timeout.
     return outcomes[slot];
   });
 
@@ -60,23 +61,24 @@ export default function kafka(node: Node): void {
   node.on(append, async ({ command }) => {
     return { type: "append_ok", offset: await commit(command) };
   });
-  const ask = (command: Command) => node.rpc(node.ids[0], append({ command }));
+  const submit = (command: Command) =>
+    node.rpc(node.ids[0], append({ command }));
 
   node.serve("kafka", {
     async send({ key, msg }) {
-      const { offset } = await ask({ key, msg });
+      const { offset } = await submit({ key, msg });
       return { type: "send_ok", offset };
     },
     async poll({ offsets }) {
       await catchUp();
       const msgs = Object.entries(offsets).flatMap(([key, from]) => {
-        const news = logs.get(key)?.slice(from); // a key may have no log yet
-        return news ? [[key, news.map((msg, i) => [from + i, msg])]] : [];
+        const page = logs.get(key)?.slice(from); // The log may not exist yet.
+        return page ? [[key, page.map((msg, i) => [from + i, msg])]] : [];
       });
       return { type: "poll_ok", msgs: Object.fromEntries(msgs) };
     },
     async commit_offsets({ offsets }) {
-      await ask({ offsets });
+      await submit({ offsets });
       return { type: "commit_offsets_ok" };
     },
     async list_committed_offsets({ keys }) {

@@ -1,23 +1,26 @@
 import { type Lesson, stepsIn } from "../lesson.ts";
 
-const few = "-w kafka --node-count 3 --rate 10 --time-limit 5 --latency 10";
-const some = "-w kafka --node-count 3 --rate 20 --time-limit 10 --latency 10";
-const far = "-w kafka --node-count 5 --concurrency 2n --rate 100 " +
+const lightLoad =
+  "-w kafka --node-count 3 --rate 10 --time-limit 5 --latency 10";
+const mediumLoad =
+  "-w kafka --node-count 3 --rate 20 --time-limit 10 --latency 10";
+const slowNetwork = "-w kafka --node-count 5 --concurrency 2n --rate 100 " +
   "--time-limit 10 --latency 50";
-const cut =
-  `${some} --nemesis partition --nemesis-interval 3 --availability 0.96`;
-const broken = `${some} --latency-dist exponential --p-loss 0.05 ` +
+const partitioned =
+  `${mediumLoad} --nemesis partition --nemesis-interval 3 --availability 0.96`;
+const manyFaults = `${mediumLoad} --latency-dist exponential --p-loss 0.05 ` +
   "--nemesis kill,pause,partition --nemesis-interval 2";
 
 export const kafka: Lesson = {
   id: "kafka",
   challenge: "5",
-  title: "A log like Kafka's",
+  title: "Kafka-style log",
   themes: ["partial failures", "latencies", "consistency models"],
-  about: "How nodes agree on one order, though some die or are cut off, and " +
-    "what that costs",
-  givesUp: "Sends where a node can't reach lin-kv, since nobody can agree " +
-    "alone; and fresh polls, since they are answered from memory.",
+  about: "Make nodes agree on a single order of messages despite crashes and " +
+    "partitions.",
+  givesUp: "Sends wait while a node cannot reach the store, because no node " +
+    "can decide the order alone. Polls can be stale, because nodes " +
+    "serve them from memory.",
   own: {
     program: "lessons/kafka/your_own.ts",
     challenge: "5b",
@@ -25,18 +28,18 @@ export const kafka: Lesson = {
   steps: stepsIn("kafka", [
     {
       id: "1_each_its_own",
-      title: "Each node its own",
+      title: "Nodes must agree on offsets",
       claims: [
         {
           trial: "Three nodes",
-          title: "Three nodes give out the same offset",
-          flags: few,
+          title: "Three nodes assign the same offset to different messages",
+          flags: lightLoad,
           seed: "log/1",
           fails: "inconsistent-offsets",
         },
         {
           trial: "One node",
-          title: "One node alone is right",
+          title: "A single node keeps a correct log",
           flags:
             "-w kafka --node-count 1 --rate 10 --time-limit 5 --latency 10",
           seed: "log",
@@ -46,26 +49,26 @@ export const kafka: Lesson = {
     },
     {
       id: "2_one_node_for_all",
-      title: "One node for all",
+      title: "A single leader and split brain",
       claims: [
         {
           trial: "Kill nodes",
-          title: "The leader dies, and with it all messages",
-          flags: `${some} --nemesis kill --nemesis-interval 3`,
+          title: "All messages are lost when the leader is killed",
+          flags: `${mediumLoad} --nemesis kill --nemesis-interval 3`,
           seed: "log/2",
           fails: "lost-write",
         },
         {
-          trial: "Cut links",
-          title: "Who can't reach the leader is not served",
-          flags: cut,
+          trial: "Partition the network",
+          title: "A node that cannot reach the leader cannot serve clients",
+          flags: partitioned,
           seed: "log/1",
           fails: "unavailable",
         },
         {
-          trial: "Break nothing",
-          title: "While nothing breaks, it is right and cheap",
-          flags: some,
+          trial: "No faults",
+          title: "The program is correct and needs few messages",
+          flags: mediumLoad,
           seed: "log",
           valid: 5,
           below: { msgsPerOp: 1.5 },
@@ -74,26 +77,26 @@ export const kafka: Lesson = {
     },
     {
       id: "3_a_key_for_each_message",
-      title: "A key for each message",
+      title: "Claiming offsets with compare-and-set",
       claims: [
         {
-          trial: "Kill, pause and cut off nodes",
-          title: "Nodes die, are paused, are cut off, and it holds",
-          flags: broken,
+          trial: "Kills, pauses and partitions",
+          title: "The log stays correct under these faults",
+          flags: manyFaults,
           seed: "log",
           valid: 10,
         },
         {
-          trial: "Let messages arrive twice",
-          title: "What arrives twice is refused, and written again",
+          trial: "Duplicate messages",
+          title: "A duplicated request causes a message to be appended twice",
           flags: "-w kafka --node-count 3 --rate 20 --time-limit 10 " +
             "--latency 20 --latency-dist exponential --p-duplicate 0.1",
           seed: "log/9",
           fails: "duplicate",
         },
         {
-          trial: "Five nodes, and two keys",
-          title: "Contention: a send takes 16 tries",
+          trial: "Five nodes, two keys",
+          title: "Contention forces one send to try 16 times",
           flags: "-w kafka --node-count 5 --rate 20 --time-limit 5 " +
             "--latency 50 --key-count 2",
           seed: "log",
@@ -101,9 +104,9 @@ export const kafka: Lesson = {
           above: { max: 1500 },
         },
         {
-          trial: "Five nodes, 50 ms of latency",
-          title: "It needs 15 messages for each request",
-          flags: far,
+          trial: "Five nodes, 50 ms latency",
+          title: "The program needs 15 messages per operation",
+          flags: slowNetwork,
           seed: "log",
           valid: 1,
           above: { msgsPerOp: 14 },
@@ -112,35 +115,35 @@ export const kafka: Lesson = {
     },
     {
       id: "4_one_log_of_all",
-      title: "One log of all",
+      title: "A replicated state machine",
       claims: [
         {
-          trial: "Five nodes, 50 ms of latency",
-          title: "Messages share a slot, but polls have to wait",
-          flags: far,
+          trial: "Five nodes, 50 ms latency",
+          title: "Commands share a slot, but polls are slow",
+          flags: slowNetwork,
           seed: "log",
           valid: 1,
           below: { msgsPerOp: 5 },
           above: { median: 300 },
         },
         {
-          trial: "Let messages arrive twice",
-          title: "What arrives twice is appended twice",
-          flags: `${some} --p-duplicate 0.05`,
+          trial: "Duplicate messages",
+          title: "A duplicated command is applied twice",
+          flags: `${mediumLoad} --p-duplicate 0.05`,
           seed: "log/3",
           fails: "duplicate",
         },
         {
-          trial: "Cut links",
-          title: "Who can't reach the owner can't send",
-          flags: cut,
+          trial: "Partition the network",
+          title: "A node that cannot reach the owner cannot append",
+          flags: partitioned,
           seed: "log/1",
           fails: "unavailable",
         },
         {
-          trial: "Kill, pause and cut off nodes",
-          title: "Nothing is lost when nodes die",
-          flags: broken,
+          trial: "Kills, pauses and partitions",
+          title: "No acknowledged message is lost",
+          flags: manyFaults,
           seed: "log",
           valid: 10,
         },
@@ -148,28 +151,28 @@ export const kafka: Lesson = {
     },
     {
       id: "5_kafka",
-      title: "The project's own",
+      title: "Deduplication and exactly-once appends",
       program: "kafka.ts",
       claims: [
         {
           trial: "All faults at once",
-          title: "It holds under all faults at once",
-          flags: `${broken} --p-duplicate 0.05`,
+          title: "Every acknowledged message is appended exactly once",
+          flags: `${manyFaults} --p-duplicate 0.05`,
           seed: "log",
           valid: 10,
         },
         {
-          trial: "Cut links",
-          title: "Cut off from the owner, a node writes by itself",
-          flags: cut,
+          trial: "Partition the network",
+          title: "A node that cannot reach the owner writes to the log itself",
+          flags: partitioned,
           seed: "log",
           valid: 10,
           above: { max: 1000 },
         },
         {
-          trial: "Five nodes, 50 ms of latency",
-          title: "A tenth of the messages, and no waiting",
-          flags: far,
+          trial: "Five nodes, 50 ms latency",
+          title: "Polls are local, and the cost is a tenth of that in step 3",
+          flags: slowNetwork,
           seed: "log",
           valid: 1,
           below: { msgsPerOp: 2, median: 100 },

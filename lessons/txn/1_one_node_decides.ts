@@ -1,7 +1,7 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Transactions, first try: the first node has the data and runs all
- * transactions, one after the other. The others pass theirs on.
+ * Transactions, step 1: the first node holds all the data and executes
+ * transactions one at a time. The other nodes forward their transactions to it.
  */
 import { type Node, run, workloads } from "../../lib/maelstrom.ts";
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Transactions, second try: each node has a copy of all data and asks nobody.
- * What it writes it tells the others at once.
+ * Transactions, step 2: each node executes transactions on its own replica and
+ * sends every write to its peers immediately.
  */
 import { json, message, type Node, run } from "../../lib/maelstrom.ts";
 

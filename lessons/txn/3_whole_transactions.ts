@@ -1,7 +1,7 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Transactions, third try: what a transaction writes is told in one message,
- * when it has ended, and only the last value of each key.
+ * Transactions, step 3: when a transaction finishes, the node sends its peers
+ * one message with the final value of each key that it wrote.
  */
 import {
   array,
@@ -32,8 +32,8 @@ export default function transactions(node: Node): void {
         else op[2] = store.get(key) ?? null;
       }
       if (writes.size > 0) {
-        const news = committed({ writes: [...writes] });
-        for (const peer of node.peers) node.send(peer, news);
+        const update = committed({ writes: [...writes] });
+        for (const peer of node.peers) node.send(peer, update);
       }
       return { type: "txn_ok", txn: ops };
     },

@@ -1,8 +1,8 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Transactions, fourth try: each transaction has a time, by a clock that counts
- * (Lamport, 1978). Of two writes of a key the later one stays, on every node, in
- * whatever order they come.
+ * Transactions, step 4: each transaction gets a timestamp from a logical clock
+ * (Lamport, 1978). Every node keeps the write with the latest timestamp,
+ * regardless of the order in which writes arrive.
  */
 import {
   array,
@@ -15,7 +15,7 @@ import {
   tuple,
 } from "../../lib/maelstrom.ts";
 
-/** When: of two that are equal, the name decides. */
+/** A Lamport timestamp. The node's name breaks ties. */
 type Time = [count: number, node: string];
 
 const committed = message("committed", {
@@ -35,7 +35,7 @@ export default function transactions(node: Node): void {
   }
 
   node.on(committed, ({ time, writes }) => {
-    clock = Math.max(clock, time[0]); // what comes next here is later
+    clock = Math.max(clock, time[0]); // Later transactions get later times.
     for (const [key, value] of writes) write(key, value, time);
   });
 
@@ -50,8 +50,8 @@ export default function transactions(node: Node): void {
       const time: Time = [++clock, node.id];
       for (const [key, value] of writes) write(key, value, time);
       if (writes.size > 0) {
-        const news = committed({ time, writes: [...writes] });
-        for (const peer of node.peers) node.send(peer, news);
+        const update = committed({ time, writes: [...writes] });
+        for (const peer of node.peers) node.send(peer, update);
       }
       return { type: "txn_ok", txn: ops };
     },

@@ -1,18 +1,20 @@
 import { type Lesson, stepsIn } from "../lesson.ts";
 
-const three = "-w txn-rw-register --node-count 3 --rate 30 --latency 20";
-const calm = `${three} --time-limit 5`;
-const cut = `${three} --time-limit 10 --nemesis partition --nemesis-interval 3`;
+const threeNodes = "-w txn-rw-register --node-count 3 --rate 30 --latency 20";
+const noFaults = `${threeNodes} --time-limit 5`;
+const partitioned =
+  `${threeNodes} --time-limit 10 --nemesis partition --nemesis-interval 3`;
 
 export const txn: Lesson = {
   id: "txn",
   challenge: "6",
   title: "Transactions",
   themes: ["consistency models", "partial failures"],
-  about: "What transactions can promise when every node answers at once, cut " +
-    "off or not",
-  givesUp: "What needs agreement: cut off, two nodes may both sell the last " +
-    "seat (lost updates, write skew). And what was not yet told dies with a node.",
+  about: "Find out which guarantees transactions can offer when every node " +
+    "must reply immediately, even during a partition.",
+  givesUp: "Concurrent transactions can conflict (lost updates and write " +
+    "skew), so two nodes may both sell the last seat. A killed node " +
+    "loses the writes that it has not sent yet.",
   own: {
     program: "lessons/txn/your_own.ts",
     challenge: "6c",
@@ -20,19 +22,19 @@ export const txn: Lesson = {
   steps: stepsIn("txn", [
     {
       id: "1_one_node_decides",
-      title: "One node decides",
+      title: "Serializability costs availability",
       claims: [
         {
-          trial: "Cut links",
-          title: "Strictly serializable, cut or not",
-          flags: `${cut} --consistency-models strict-serializable`,
+          trial: "Partition the network",
+          title: "Transactions stay strictly serializable",
+          flags: `${partitioned} --consistency-models strict-serializable`,
           seed: "txn",
           valid: 5,
         },
         {
-          trial: "Cut links, and want every answer",
-          title: "But who is cut off is not answered",
-          flags: `${cut} --consistency-models strict-serializable ` +
+          trial: "Partition, and require total availability",
+          title: "Nodes that cannot reach n0 fail their requests",
+          flags: `${partitioned} --consistency-models strict-serializable ` +
             "--availability total",
           seed: "txn/1",
           fails: "unavailable",
@@ -41,28 +43,28 @@ export const txn: Lesson = {
     },
     {
       id: "2_each_write_at_once",
-      title: "Each write at once",
+      title: "Isolation levels and intermediate reads",
       claims: [
         {
-          trial: "Cut links, and want every answer",
-          title: "All are answered, and it is read uncommitted",
-          flags: `${cut} --consistency-models read-uncommitted ` +
+          trial: "Partition, and require total availability",
+          title: "Every transaction succeeds and satisfies read uncommitted",
+          flags: `${partitioned} --consistency-models read-uncommitted ` +
             "--availability total",
           seed: "txn",
           valid: 5,
         },
         {
-          trial: "Let messages overtake each other",
-          title: "A value is read that was only on the way",
-          flags: `${calm} --latency-dist exponential ` +
+          trial: "Reorder messages",
+          title: "A transaction reads an intermediate value",
+          flags: `${noFaults} --latency-dist exponential ` +
             "--consistency-models read-committed",
           seed: "txn/1",
           fails: "G1b",
         },
         {
-          trial: "Let messages keep their order",
-          title: "It is, too, if the network keeps its order",
-          flags: `${calm} --consistency-models read-committed`,
+          trial: "Deliver messages in order",
+          title: "An intermediate read occurs even without reordering",
+          flags: `${noFaults} --consistency-models read-committed`,
           seed: "txn/1",
           fails: "G1b",
         },
@@ -70,20 +72,20 @@ export const txn: Lesson = {
     },
     {
       id: "3_whole_transactions",
-      title: "Whole transactions",
+      title: "Atomic replication and divergence",
       claims: [
         {
-          trial: "Cut links, and want every answer",
-          title: "Read committed, and totally available",
-          flags: `${cut} --latency-dist exponential ` +
+          trial: "Partition, and require total availability",
+          title: "Every transaction succeeds and satisfies read committed",
+          flags: `${partitioned} --latency-dist exponential ` +
             "--consistency-models read-committed --availability total",
           seed: "txn",
           valid: 5,
         },
         {
-          trial: "Compare all copies in the end",
-          title: "Two copies differ for ever",
-          flags: `${calm} --consistency-models read-committed ` +
+          trial: "Compare the replicas at the end",
+          title: "Two replicas disagree forever",
+          flags: `${noFaults} --consistency-models read-committed ` +
             "--check-convergence",
           seed: "txn/18",
           fails: "divergence",
@@ -92,28 +94,28 @@ export const txn: Lesson = {
     },
     {
       id: "4_the_later_write_stays",
-      title: "The later write stays",
+      title: "Lamport clocks and last-writer-wins",
       claims: [
         {
-          trial: "Let messages overtake each other",
-          title: "Copies become equal, in whatever order news comes",
-          flags: `${calm} --latency-dist exponential ` +
+          trial: "Reorder messages",
+          title: "Replicas converge regardless of the order of updates",
+          flags: `${noFaults} --latency-dist exponential ` +
             "--consistency-models read-committed --check-convergence",
           seed: "txn",
           valid: 20,
         },
         {
-          trial: "Cut links",
-          title: "What is sent across a cut is never heard",
-          flags: `${cut} --consistency-models read-committed ` +
+          trial: "Partition the network",
+          title: "Updates dropped by a partition are never resent",
+          flags: `${partitioned} --consistency-models read-committed ` +
             "--check-convergence",
           seed: "txn/1",
           fails: "divergence",
         },
         {
-          trial: "Lose 5 messages in 100",
-          title: "Neither is what gets lost",
-          flags: `${calm} --consistency-models read-committed ` +
+          trial: "Drop 5% of messages",
+          title: "Message loss also makes replicas diverge",
+          flags: `${noFaults} --consistency-models read-committed ` +
             "--check-convergence --p-loss 0.05",
           seed: "txn/1",
           fails: "divergence",
@@ -122,22 +124,23 @@ export const txn: Lesson = {
     },
     {
       id: "5_deltas",
-      title: "The project's own",
+      title: "Delta CRDTs and causal consistency",
       program: "txn.ts",
       claims: [
         {
-          trial: "All faults of a network",
-          title: "Causal, convergent, and always answered",
-          flags: `${cut} --latency-dist exponential --p-loss 0.05 ` +
+          trial: "All network faults at once",
+          title:
+            "Transactions are causally consistent and always succeed, and replicas converge",
+          flags: `${partitioned} --latency-dist exponential --p-loss 0.05 ` +
             "--p-duplicate 0.05 --availability total --consistency-models " +
             "causal-cerone,strong-session-read-committed --check-convergence",
           seed: "txn",
           valid: 10,
         },
         {
-          trial: "Ask for snapshot isolation",
-          title: "Updates get lost: nobody who always answers prevents that",
-          flags: `${calm} --consistency-models snapshot-isolation`,
+          trial: "Require snapshot isolation",
+          title: "Concurrent transactions cause a lost update",
+          flags: `${noFaults} --consistency-models snapshot-isolation`,
           seed: "txn/3",
           fails: "lost-update",
         },

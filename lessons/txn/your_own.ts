@@ -1,5 +1,8 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
-/** Transactions, your own: so far each node has data that no other one sees. */
+/**
+ * Transactions exercise: in this starter program, nodes do not replicate their
+ * writes.
+ */
 import { type Node, run } from "../../lib/maelstrom.ts";
 
 export default function mine(node: Node): void {
@@ -12,7 +15,7 @@ export default function mine(node: Node): void {
         if (f === "w") store.set(key, value);
         else op[2] = store.get(key) ?? null;
       }
-      // What do the others have to know, and when?
+      // Hint: which writes do the other nodes need, and when?
       return { type: "txn_ok", txn: ops };
     },
   });

@@ -1,5 +1,5 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
-/** Unique ids, step 1: each node counts. */
+/** Unique IDs, step 1: each node uses its own counter. */
 import { type Node, run } from "../../lib/maelstrom.ts";
 
 export default function count(node: Node): void {

@@ -1,5 +1,5 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
-/** Unique ids, step 2: each node counts, and says its name. */
+/** Unique IDs, step 2: combines the node's name with a counter. */
 import { type Node, run } from "../../lib/maelstrom.ts";
 
 export default function nameAndCount(node: Node): void {

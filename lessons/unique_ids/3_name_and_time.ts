@@ -1,5 +1,5 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
-/** Unique ids, step 3: a node's name and the time, which no restart turns back. */
+/** Unique IDs, step 3: combines the node's name with the current time. */
 import { type Node, run } from "../../lib/maelstrom.ts";
 
 export default function nameAndTime(node: Node): void {
@@ -7,7 +7,7 @@ export default function nameAndTime(node: Node): void {
 
   node.serve("unique-ids", {
     generate() {
-      // Two in one millisecond: the second takes the next one.
+      // If this millisecond is already used, take the next unused one.
       last = Math.max(Math.floor(node.now()), last + 1);
       return { type: "generate_ok", id: `${node.id}-${last}` };
     },

@@ -1,5 +1,5 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
-/** Unique ids, step 4: one node counts for all. */
+/** Unique IDs, step 4: the first node keeps a counter for the whole cluster. */
 import { integer, message, type Node, run } from "../../lib/maelstrom.ts";
 
 const next = message("next", {}, { number: integer });

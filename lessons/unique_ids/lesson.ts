@@ -1,19 +1,20 @@
 import { type Lesson, stepsIn } from "../lesson.ts";
 
-const three = "-w unique-ids --node-count 3 --rate 100 --time-limit 5";
-const cut =
-  `${three} --nemesis partition --nemesis-interval 2 --availability total`;
-const killed = `${three} --nemesis kill --nemesis-interval 1`;
+const threeNodes = "-w unique-ids --node-count 3 --rate 100 --time-limit 5";
+const partitioned =
+  `${threeNodes} --nemesis partition --nemesis-interval 2 --availability total`;
+const killed = `${threeNodes} --nemesis kill --nemesis-interval 1`;
 
 export const uniqueIds: Lesson = {
   id: "unique_ids",
   challenge: "2",
-  title: "Unique ids",
+  title: "Unique IDs",
   themes: ["partial failures", "consistency models"],
-  about: "How nodes that do not talk to each other never say the same, and " +
-    "what it costs if they talk",
-  givesUp: "Order: ids say nothing of which came first. In return each node " +
-    "hands them out alone, on either side of any cut.",
+  about: "Generate IDs that stay unique despite restarts and clock jumps, " +
+    "and see what coordination costs.",
+  givesUp:
+    "IDs are not ordered. In return, every node can generate IDs on its " +
+    "own, even during a partition.",
   own: {
     program: "lessons/unique_ids/your_own.ts",
     challenge: "2",
@@ -21,19 +22,19 @@ export const uniqueIds: Lesson = {
   steps: stepsIn("unique_ids", [
     {
       id: "1_count",
-      title: "Count",
+      title: "Nodes share no memory",
       claims: [
         {
           trial: "One node",
-          title: "One node counts right",
+          title: "A single node never repeats an ID",
           flags: "-w unique-ids --node-count 1 --rate 100 --time-limit 5",
           seed: "lesson",
           valid: 5,
         },
         {
           trial: "Three nodes",
-          title: "Three nodes all say 1",
-          flags: three,
+          title: "All three nodes return the ID 1",
+          flags: threeNodes,
           seed: "lesson/1",
           fails: "duplicated",
         },
@@ -41,18 +42,18 @@ export const uniqueIds: Lesson = {
     },
     {
       id: "2_name_and_count",
-      title: "Name and count",
+      title: "A restart erases a node's memory",
       claims: [
         {
-          trial: "Cut links",
-          title: "Needs no network at all",
-          flags: cut,
+          trial: "Partition the network",
+          title: "IDs stay unique without any network traffic",
+          flags: partitioned,
           seed: "lesson",
           valid: 10,
         },
         {
           trial: "Kill nodes",
-          title: "A node that was killed begins at 1 again",
+          title: "A restarted node counts from 1 again",
           flags: killed,
           seed: "lesson/8",
           fails: "duplicated",
@@ -61,26 +62,26 @@ export const uniqueIds: Lesson = {
     },
     {
       id: "3_name_and_time",
-      title: "Name and time",
+      title: "Clocks can jump backward",
       claims: [
         {
           trial: "Kill nodes",
-          title: "Kills do no harm while clocks are right",
+          title: "With accurate clocks, IDs stay unique across restarts",
           flags: killed,
           seed: "lesson",
           valid: 20,
         },
         {
-          trial: "Kill nodes, and turn clocks back",
-          title: "A clock that jumps back, and a restart",
+          trial: "Kill nodes and skew their clocks",
+          title: "A node repeats an ID after a restart and a clock jump",
           flags: "-w unique-ids --node-count 3 --rate 300 --time-limit 5 " +
             "--nemesis kill --nemesis-interval 1 --clock-skew 3000",
           seed: "lesson/8",
           fails: "duplicated",
         },
         {
-          trial: "5,000 ids a second, and kills",
-          title: "More ids than milliseconds, and a restart",
+          trial: "Kill nodes at 5,000 IDs per second",
+          title: "IDs run ahead of the clock and repeat after a restart",
           flags: "-w unique-ids --node-count 3 --rate 5000 --time-limit 2 " +
             "--nemesis kill --nemesis-interval 1",
           seed: "lesson/4",
@@ -90,26 +91,26 @@ export const uniqueIds: Lesson = {
     },
     {
       id: "4_ask_one",
-      title: "Ask one",
+      title: "The cost of coordination",
       claims: [
         {
-          trial: "A network without trouble",
-          title: "Small numbers, in order, a round trip each",
-          flags: `${three} --latency 50`,
+          trial: "A healthy network",
+          title: "IDs are small and ordered, but each needs a round trip to n0",
+          flags: `${threeNodes} --latency 50`,
           seed: "lesson",
           valid: 10,
           above: { max: 99 },
         },
         {
-          trial: "Cut links",
-          title: "Cut off from n0, a node has none",
-          flags: cut,
+          trial: "Partition the network",
+          title: "A node that cannot reach n0 cannot generate IDs",
+          flags: partitioned,
           seed: "lesson/1",
           fails: "unavailable",
         },
         {
           trial: "Kill nodes",
-          title: "When n0 is killed, it begins at 1 again",
+          title: "After a restart, n0 counts from 1 again",
           flags: killed,
           seed: "lesson/3",
           fails: "duplicated",
@@ -118,21 +119,21 @@ export const uniqueIds: Lesson = {
     },
     {
       id: "5_the_script",
-      title: "The project's own",
+      title: "Unique IDs without coordination",
       program: "unique_ids.ts",
       claims: [
         {
-          trial: "Cut links",
-          title: "Each request is answered at once, whatever is cut",
-          flags: cut,
+          trial: "Partition the network",
+          title: "Every request succeeds immediately despite the partition",
+          flags: partitioned,
           seed: "lesson",
           valid: 10,
           below: { max: 1, msgsPerOp: 0.01 },
         },
         {
-          trial: "All faults, and wrong clocks",
-          title: "Unique under kills, pauses and clocks that jump",
-          flags: `${three} --nemesis partition,kill,pause ` +
+          trial: "Partitions, kills, pauses and clock skew",
+          title: "IDs stay unique under all of these faults",
+          flags: `${threeNodes} --nemesis partition,kill,pause ` +
             "--nemesis-interval 1 --clock-skew 3000",
           seed: "lesson",
           valid: 20,

@@ -1,10 +1,10 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
-/** Unique ids, your own: so far everybody gets the same one. */
+/** Unique IDs exercise: this starter program always returns the same ID. */
 import { type Node, run } from "../../lib/maelstrom.ts";
 
 export default function mine(node: Node): void {
   node.serve("unique-ids", {
-    // What does this node know that no other one does?
+    // Hint: what distinguishes this node from every other node?
     generate: () => ({ type: "generate_ok", id: "an id" }),
   });
 }

@@ -1,6 +1,6 @@
 /**
- * A step of a lesson, beside the cluster that it speaks of: its times, numbers
- * and trials move that.
+ * Displays the list of lessons and the text of a step. Links in the text select
+ * a run, jump to a time in it, or change its settings.
  *
  * @module
  */
@@ -15,24 +15,24 @@ import { claimOf, type Progress } from "./progress.ts";
 interface Props {
   readonly catalog: Catalog;
   readonly found: Found;
-  /** Position of the claim that the cluster shows; -1: something else. */
+  /** The index of the displayed claim, or -1 if another run is displayed. */
   readonly shown: number;
   readonly progress: Progress;
-  /** Opens another step, by its address. */
+  /** Opens the step with the given address. */
   readonly open: (address: string) => void;
-  /** Shows what a claim says, at a time in ms if there is one. */
+  /** Shows a claim's run, optionally at a given time in ms. */
   readonly show: (claim: Claim, at?: number) => void;
-  /** Shows the program's text, and trouble that it does not stand. */
+  /** Opens the program in the editor, with a failing run if the step has one. */
   readonly read: () => void;
-  /** Changes settings: flags without their dashes, and their values. */
+  /** Changes settings. The keys are flag names without the leading dashes. */
   readonly turn: (flags: URLSearchParams) => void;
-  /** Begins a program of the learner's own. */
+  /** Opens the lesson's exercise. */
   readonly write: () => void;
 }
 
-const top = { address: "", column: 0, page: 0 };
-/** How far the last step was read: on a phone the whole page scrolls. */
-let left = top;
+const TOP = { address: "", column: 0, page: 0 };
+/** The last step's scroll position. On a phone, the whole page scrolls. */
+let savedScroll = TOP;
 
 export function LessonWords(props: Props) {
   const { catalog, found, open, show, read, turn } = props;
@@ -40,28 +40,30 @@ export function LessonWords(props: Props) {
   const address = addressOfStep(lesson, step);
   const [before, after] = partedAtTrials(catalog.pages[step.text] ?? "");
   const ref = useRef<HTMLElement>(null);
-  // A step is read from its beginning, wherever the one before was left; whoever
-  // comes back from its story, settings or program goes on where they were.
+  // Start a new step at the top, but restore the scroll position when the reader
+  // returns to the same step from another panel.
   useLayoutEffect(() => {
-    const words = ref.current;
-    const { column, page } = left.address === address ? left : top;
-    words?.scrollTo(0, column);
+    const article = ref.current;
+    const { column, page } = savedScroll.address === address
+      ? savedScroll
+      : TOP;
+    article?.scrollTo(0, column);
     scrollTo(0, page);
     return () => {
-      left = { address, column: words?.scrollTop ?? 0, page: scrollY };
+      savedScroll = { address, column: article?.scrollTop ?? 0, page: scrollY };
     };
   }, [address]);
   const follow = (link: string): boolean => {
     const [, query] = /^#set\?(.*)$/.exec(link) ?? [];
     const [, time, n] = /^#(?:at=([\d.]+)&)?claim=(\d+)$/.exec(link) ?? [];
     const claim = step.claims[Number(n) - 1];
-    const [, abroad] = /^\.\.\/(\w+\/\d\w*)\.md/.exec(link) ?? [];
+    const [, otherLesson] = /^\.\.\/(\w+\/\d\w*)\.md/.exec(link) ?? [];
     const [, file] = /([\w]+)\.md$/.exec(link) ?? [];
     const other = lesson.steps.find(({ id }) => id === file);
     if (query !== undefined) turn(new URLSearchParams(query));
     else if (claim !== undefined) {
       show(claim, time === undefined ? undefined : momentOf(time));
-    } else if (abroad !== undefined) open(abroad);
+    } else if (otherLesson !== undefined) open(otherLesson);
     else if (other !== undefined) open(addressOfStep(lesson, other));
     else if (/^(\.\.\/)+\w+\.ts$/.test(link)) read();
     else return false;
@@ -94,17 +96,17 @@ export function LessonWords(props: Props) {
 function Steps({ found: { lesson, step }, progress }: Props) {
   return (
     <nav class="steps" aria-label="Steps">
-      {lesson.steps.map((it, i) => {
-        const address = addressOfStep(lesson, it);
+      {lesson.steps.map((other, i) => {
+        const address = addressOfStep(lesson, other);
         const isDone = progress.has(address);
         return (
           <a
-            key={it.id}
+            key={other.id}
             href={`#lesson/${address}`}
             class={isDone ? "done" : undefined}
-            title={it.title}
-            aria-label={`${i + 1}: ${it.title}${isDone ? ", done" : ""}`}
-            aria-current={it === step ? "step" : undefined}
+            title={other.title}
+            aria-label={`${i + 1}: ${other.title}${isDone ? ", done" : ""}`}
+            aria-current={other === step ? "step" : undefined}
           >
             {i + 1}
           </a>
@@ -114,7 +116,7 @@ function Steps({ found: { lesson, step }, progress }: Props) {
   );
 }
 
-/** What can be tried: what comes of it is told once it was. */
+/** Lists a step's runs. Each result stays hidden until the run is tried. */
 function Trials({ found: { step }, shown, progress, show, address }: Props & {
   readonly address: string;
 }) {
@@ -126,7 +128,7 @@ function Trials({ found: { step }, shown, progress, show, address }: Props & {
       <h2>
         Try it {isNew.includes(true) && (
           <small data-guess="others">
-            Guess first: will the others hold?
+            Predict each result first.
           </small>
         )}
       </h2>
@@ -141,10 +143,10 @@ function Trials({ found: { step }, shown, progress, show, address }: Props & {
                 aria-pressed={i === shown}
                 onClick={() => show(claim)}
               >
-                <span>{claim.trial}</span>
+                <span>Run {i + 1}: {claim.trial}</span>
                 {isTried && (
                   <em class={fails ? "bad" : "good"}>
-                    {fails ? "fails" : "holds"}
+                    {fails ? "fails" : "passes"}
                   </em>
                 )}
                 {isTried && i === shown && <small>{claim.title}</small>}
@@ -178,7 +180,7 @@ function Next(
   );
 }
 
-/** The project's own HTML, whose links are followed here if they can be. */
+/** Renders trusted HTML and lets `follow` intercept clicks on its links. */
 function Text({ html, follow }: {
   readonly html: string;
   readonly follow: (link: string) => boolean;
@@ -186,7 +188,7 @@ function Text({ html, follow }: {
   return (
     <div
       class="text"
-      // deno-lint-ignore react-no-danger -- made from the lesson's own page
+      // deno-lint-ignore react-no-danger -- generated from our own Markdown
       dangerouslySetInnerHTML={{ __html: html }}
       onClick={(event) => {
         const { target } = event;
@@ -200,19 +202,21 @@ function Text({ html, follow }: {
   );
 }
 
-/** All lessons, and how far one has come in each. */
+/** Lists all lessons with the learner's progress in each. */
 export function Contents({ progress }: { readonly progress: Progress }) {
   return (
     <main class="contents">
       <h1>Lessons</h1>
       <p class="lead">
-        From a naive program to a good one, a step at a time: each runs here,
-        and shows where it fails.
+        Each lesson improves a naive program step by step. Run every version in
+        your browser and see where it fails.
       </p>
       {lessons.map((lesson) => {
         const { id, challenge, title, about, steps, givesUp } = lesson;
         const addresses = steps.map((step) => addressOfStep(lesson, step));
-        const done = addresses.filter((it) => progress.has(it)).length;
+        const done = addresses.filter((address) =>
+          progress.has(address)
+        ).length;
         return (
           <section key={id} aria-label={title}>
             <h2>
@@ -232,7 +236,7 @@ export function Contents({ progress }: { readonly progress: Progress }) {
                 </li>
               ))}
             </ol>
-            <p class="small soft">What is given up: {givesUp}</p>
+            <p class="small soft">Trade-off: {givesUp}</p>
           </section>
         );
       })}

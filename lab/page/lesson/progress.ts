@@ -1,5 +1,5 @@
 /**
- * How far a learner has come: kept in the browser, for the next time.
+ * Stores the learner's progress in the browser between visits.
  *
  * @module
  */
@@ -8,43 +8,46 @@ import { useCallback, useState } from "preact/hooks";
 const KEY = "gossip-glomers.lessons";
 
 export interface Progress {
-  /** Whether a step was read to its end, or a claim was tried. */
-  has(what: string): boolean;
-  add(what: string): void;
+  /** Checks whether the step was completed or the claim was tried. */
+  has(address: string): boolean;
+  add(address: string): void;
 }
 
-/** The address of a claim of a step's, from 0. */
-export const claimOf = (step: string, at: number): string => `${step}#${at}`;
+/** Returns the address of a step's claim, given its zero-based index. */
+export const claimOf = (step: string, index: number): string =>
+  `${step}#${index}`;
 
 export function useProgress(): Progress {
-  const [done, setDone] = useState<ReadonlySet<string>>(stored);
-  const add = useCallback((what: string) => {
+  const [done, setDone] = useState<ReadonlySet<string>>(load);
+  const add = useCallback((address: string) => {
     setDone((before) => {
-      if (before.has(what)) return before;
-      const after = new Set([...before, what]);
-      keep(after);
+      if (before.has(address)) return before;
+      const after = new Set([...before, address]);
+      save(after);
       return after;
     });
   }, []);
-  return { has: (what) => done.has(what), add };
+  return { has: (address) => done.has(address), add };
 }
 
-/** Nothing, where a browser keeps nothing for this page. */
-function stored(): ReadonlySet<string> {
+/** Loads the saved progress, or returns an empty set if there is none. */
+function load(): ReadonlySet<string> {
   try {
     const found: unknown = JSON.parse(localStorage.getItem(KEY) ?? "[]");
     return new Set(
-      Array.isArray(found) ? found.filter((it) => typeof it === "string") : [],
+      Array.isArray(found)
+        ? found.filter((item) => typeof item === "string")
+        : [],
     );
   } catch {
-    return new Set(); // it is full, forbidden, or somebody else wrote there
+    return new Set(); // Storage is blocked or holds invalid data.
   }
 }
 
-function keep(done: ReadonlySet<string>): void {
+function save(done: ReadonlySet<string>): void {
   try {
     localStorage.setItem(KEY, JSON.stringify([...done]));
   } catch {
-    // For as long as the page is open it is known all the same.
+    // The progress is still kept in memory while the page is open.
   }
 }

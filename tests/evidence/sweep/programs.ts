@@ -24,12 +24,13 @@ const FAULTS: readonly string[] = [
 /** A case for each claim of a lesson, including those about valid runs. */
 export const lessonPrograms: readonly RunCase[] = lessons.flatMap((lesson) =>
   lesson.steps.flatMap((step) => {
-    const url = new URL(`../../../${step.program}`, import.meta.url);
-    return step.claims.map(({ flags }, index) =>
+    return step.claims.map(({ flags, program = step.program }, index) =>
       runCase(
         caseName("lessons", `${lesson.id} ${step.id} claim ${index + 1}`),
         flags,
-        async () => (await import(url.href)).default,
+        async () =>
+          (await import(new URL(`../../../${program}`, import.meta.url).href))
+            .default,
       )
     );
   })

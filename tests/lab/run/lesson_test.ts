@@ -1,4 +1,4 @@
-/** Lessons as the playground has them. */
+/** Tests the rendering of lesson pages for the lab. */
 import assert from "node:assert/strict";
 import { lessons } from "../../../lessons/lessons.ts";
 import { momentTold, partedAtTrials } from "../../../lab/run/lesson_text.ts";
@@ -10,7 +10,7 @@ import {
 import { catalog } from "../../../lab/site/lab_page.ts";
 import { glossaryIn, withGlossary } from "../../../lab/site/glossary.ts";
 
-Deno.test("lesson: moments are links into the run that was spoken of last, but not in code", () => {
+Deno.test("lesson: times outside code link to the most recently mentioned run", () => {
   assert.equal(
     withMoments(
       '<p>At 1.50 s, <a href="#claim=2">here</a> from 4.31 to 6.48 s, within ' +
@@ -23,7 +23,7 @@ Deno.test("lesson: moments are links into the run that was spoken of last, but n
   );
 });
 
-Deno.test("lesson: each step has its program and its page in the playground", () => {
+Deno.test("lesson: the lab's catalog has the program and the page of every step", () => {
   const { programs, pages } = catalog();
   for (const { steps } of lessons) {
     for (const { program, text } of steps) {
@@ -33,7 +33,7 @@ Deno.test("lesson: each step has its program and its page in the playground", ()
   }
 });
 
-Deno.test("lesson: code keeps its indentation where a line is too long; commands are folded", () => {
+Deno.test("lesson: each line of code records its indentation", () => {
   assert.equal(
     withCode(
       '<pre><code class="language-ts">a {\n  return b;\n}\n</code></pre>',
@@ -42,31 +42,36 @@ Deno.test("lesson: code keeps its indentation where a line is too long; commands
       '<span class="line" style="--in:2"><span class="word-is">return</span> b;</span>' +
       '<span class="line" style="--in:0">}</span></code></pre>',
   );
-  assert.match(
-    withCode('<pre><code class="language-console">$ ./run.sh 1\n</code></pre>'),
-    /^<details><summary>.*<pre>/,
+});
+
+Deno.test("lesson: the title and navigation are removed, and the commands are collapsed", () => {
+  const html = lessonHtml(
+    "# A\n\nProgram: [a](a.ts)\n\nText.\n\n## Command line\n\n### Run 1\n",
+  );
+  assert.equal(
+    html.replaceAll("\n", ""),
+    "<p>Text.</p><details><summary>Command line</summary><h3>Run 1</h3></details>",
   );
 });
 
-Deno.test("lesson: a sentence before a folded command ends in itself", () => {
-  assert.match(
-    lessonHtml("# A\n\nIt fails:\n\n```console\n$ b\n```\n"),
-    /^<p>It fails\.<\/p>\s*<details>/,
+Deno.test("lesson: links to commands select a run or change its settings", () => {
+  assert.equal(
+    lessonHtml("[a](#run-2) [`--nemesis= --p-loss=0`](#command-line)").trim(),
+    '<p><a href="#claim=2">a</a> <a href="#set?nemesis=&amp;p-loss=0">' +
+      "<code>--nemesis= --p-loss=0</code></a></p>",
   );
-  assert.match(lessonHtml("It is:\n\n```ts\nb;\n```\n"), /^<p>It is:<\/p>/);
 });
 
-Deno.test("lesson: what can be tried stands right below the program, else before the first command", () => {
+Deno.test("lesson: the list of runs follows the introduction's code, or else the introduction", () => {
   const program = '<pre class="program"><code>a</code></pre>';
-  const command = "<details>b</details>";
-  const parted = (before: string, after: string) =>
+  const assertSplit = (before: string, after: string) =>
     assert.deepEqual(partedAtTrials(before + after), [before, after]);
-  parted(`<pre>{}</pre>${program}`, `<p>c</p>${command}<h2>d</h2>${program}`);
-  parted("<p>c</p>", `${command}<h2>d</h2>`);
-  parted("<p>c</p>", "");
+  assertSplit(`<pre>{}</pre>${program}`, `<p>c</p><h2>d</h2>${program}`);
+  assertSplit("<p>c</p>", `<h2>d</h2>`);
+  assertSplit("<p>c</p>", "");
 });
 
-Deno.test("lesson: values are tokens, and no line ends between a number and its unit", () => {
+Deno.test("lesson: values become tokens, and numbers stay on the same line as their units", () => {
   assert.equal(
     lessonHtml("n0 gets 32 at 6.48\ns, and gets 20 ms: `value 1 s`").trim(),
     '<p>n0 gets <span class="token">32</span> at ' +
@@ -75,7 +80,7 @@ Deno.test("lesson: values are tokens, and no line ends between a number and its 
   );
 });
 
-Deno.test("lesson: a word of the glossary is explained once, where prose first means it", () => {
+Deno.test("lesson: a glossary term is explained only at its first use in prose", () => {
   const glossary = glossaryIn(
     "| **node** | a program: see [more](a.md) |\n| **log** | a list |",
   );
@@ -97,7 +102,7 @@ const pageOf = (path: string): string =>
     Deno.readTextFileSync(new URL(`../../../${path}`, import.meta.url)),
   );
 
-Deno.test("lesson: the time of a cut leads into the run that has the cut", () => {
+Deno.test("lesson: the time of a partition links to the run with that partition", () => {
   for (const step of ["echo/3_ask_another", "unique_ids/4_ask_one"]) {
     const page = pageOf(`lessons/${step}.md`);
     assert.equal(momentTold(page, 0), undefined, step);
@@ -105,11 +110,11 @@ Deno.test("lesson: the time of a cut leads into the run that has the cut", () =>
   }
 });
 
-Deno.test("lesson: no page describes lanes, since a ring stands beside it", () => {
+Deno.test("lesson: no page refers to a picture or timeline that the reader may not see", () => {
   for (const { text } of lessons.flatMap(({ steps }) => steps)) {
     assert.doesNotMatch(
       pageOf(text),
-      /\b(band|slanted|slope|zigzag|(n\d&#39;s|its|long)\slines?)\b/,
+      /\b(picture|band|slanted|slope|zigzag|(n\d&#39;s|its|long)\slines?)\b/,
       text,
     );
   }
