@@ -60,9 +60,12 @@ interface Root {
   readonly index: number;
   /** The root's version vector, as of its last message. */
   readonly has: VersionVector;
-  /** This node's values that were old enough by then to have reached it. */
+  /** This node's values that should have reached the root by that message. */
   readonly shouldHave: VersionVector;
-  /** The number of ticks since then, or since its last batch at the root. */
+  /**
+   * The number of ticks since that message. On the root itself, the number of
+   * ticks since its last batch.
+   */
   silentTicks: number;
 }
 
@@ -137,7 +140,9 @@ export default function broadcast(node: Node): void {
   /** The vector one tick earlier. Its values should no longer be in flight. */
   let settledVersions: VersionVector = {};
 
-  /** The root. It is n0 at first, whose first heartbeat is due in 2 ticks. */
+  /**
+   * The current root. It starts as n0, whose first heartbeat is due in 2 ticks.
+   */
   let root: Root = {
     index: 0,
     has: {},

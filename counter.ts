@@ -1,15 +1,19 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Counters: https://fly.io/dist-sys/4/
- *
- * Each node keeps the sum of its own adds under its own name in seq-kv, and is
- * that key's only writer. The counter is the sum of all keys. Nodes tell each
- * other their sums by gossip, so that a read asks nobody.
- *
- * Promises, under partition, loss, duplication, reordering, pause and kill: an
- * acknowledged add is durable and counts exactly once, another once or never; a
- * node's reads include all adds that it acknowledged, and the others' as soon as
- * gossip or seq-kv tells of them.
+ * * Counters: https://fly.io/dist-sys/4/
+ * *
+ * * Each node stores the sum of its own adds in seq-kv, under a key that no
+ * other
+ * * node writes. The counter is the total of all these sums. Nodes gossip their
+ * * sums to each other, so they can serve reads from memory.
+ * *
+ * * Guarantees under partitions, loss, duplication, reordering, pauses and
+ * kills:
+ * * an acknowledged add is durable and counts exactly once, and any other add
+ * * counts at most once. A read includes every add that the same node has
+ * * acknowledged. It includes another node's adds once they arrive through
+ * gossip
+ * * or seq-kv.
  */
 import {
   bigInteger,
@@ -35,32 +39,38 @@ const positive: Shape<number> = {
   test: (value): value is number => integer.test(value) && value > 0,
 };
 const sum = tuple<Sum>(positive, bigInteger, string);
-const nothing: Sum = [0, 0, ""];
+const NO_SUM: Sum = [0, 0, ""];
 
 /** The newest durable sum of each node that the sender knows of. */
 const gossip = message("gossip", { sums: record(sum) });
 
-/** Time between signs of life, in ms. */
+/** The time between heartbeats, in ms. */
 const HEARTBEAT = 2000;
 const retry = { retry: true };
 
 export default function counter(node: Node): void {
-  /** Least time between two writes, in ms. */
-  const commitGap = node.option("commit-interval", { default: 10, max: 1000 });
-  /** Time between news for a peer, in ms. */
-  const gossipGap = node.option("gossip-interval", { default: 300, min: 1 });
+  /** The minimum time between writes to seq-kv, in ms. */
+  const commitInterval = node.option("commit-interval", {
+    default: 10,
+    max: 1000,
+  });
+  /** The time between gossip messages that carry updates, in ms. */
+  const gossipInterval = node.option("gossip-interval", {
+    default: 300,
+    min: 1,
+  });
 
-  /** The newest sum of each node that this one knows of. */
+  /** The newest known sum of each node. */
   const sums = new Map<string, Sum>();
   node.reveal("sums", sums);
-  /** Peers that have not been told yet what changed. */
-  const uninformed = new Set<string>();
+  /** The peers that may lack this node's latest updates. */
+  const outdatedPeers = new Set<string>();
 
-  function learn(of: string, sum: Sum): void {
-    if (!node.ids.includes(of)) return;
-    if (sum[0] <= (sums.get(of) ?? nothing)[0]) return;
-    sums.set(of, sum);
-    node.peers.forEach((peer) => uninformed.add(peer));
+  function learn(owner: string, sum: Sum): void {
+    if (!node.ids.includes(owner)) return;
+    if (sum[0] <= (sums.get(owner) ?? NO_SUM)[0]) return;
+    sums.set(owner, sum);
+    node.peers.forEach((peer) => outdatedPeers.add(peer));
   }
 
   node.serve("g-counter", {
@@ -74,16 +84,16 @@ export default function counter(node: Node): void {
     }),
   });
 
-  // ----------------------------------------------------- how an add is stored
+  // ------------------------------------------------------------- storing adds
 
   /**
-   * A node that changes something in seq-kv sees its newest state from then on,
-   * so a read after this is as fresh as from a linearizable store.
+   * Writes to seq-kv so that this node sees the store's latest state. The next
+   * read is then as fresh as a read from a linearizable store.
    */
   const sync = () => node.seqKv.write(`sync/${node.id}`, node.random(), retry);
 
-  const fetch = async (of: string) =>
-    learn(of, await node.seqKv.readOr(of, nothing, sum, retry));
+  const fetch = async (owner: string) =>
+    learn(owner, await node.seqKv.readOr(owner, NO_SUM, sum, retry));
 
   /**
    * Adds to this node's sum in seq-kv. Versions never repeat, so a retried or
@@ -94,62 +104,65 @@ export default function counter(node: Node): void {
   async function commit(deltas: readonly number[]): Promise<void> {
     const { id, incarnation: me } = node;
     for (;;) {
-      const from = sums.get(id) ?? nothing;
+      const from = sums.get(id) ?? NO_SUM;
       const to: Sum = [from[0] + 1, exactSum([from[1], ...deltas]), me];
       // The first write expects its own value, so it can create the key but
       // cannot overwrite another program's value.
-      const expected = from === nothing ? to : from;
+      const expected = from === NO_SUM ? to : from;
       try {
         await node.seqKv.cas(id, expected, to, { create: true, ...retry });
         return learn(id, to);
       } catch (error) {
         if (!isCode(error, ErrorCode.preconditionFailed)) throw error;
       }
-      await fetch(id); // seq-kv never shows less than it showed before
-      const [version, , by] = sums.get(id) ?? nothing;
+      await fetch(id); // seq-kv never returns an older state than before.
+      const [version, , by] = sums.get(id) ?? NO_SUM;
       if (version >= to[0] && by === me) return;
     }
   }
 
-  /** Adds that come while one write is under way share the next. */
-  const add = groupCommit(node, commitGap, commit);
+  /**
+   * Stores an add. Adds that arrive while a write is in flight share the next
+   * write.
+   */
+  const add = groupCommit(node, commitInterval, commit);
 
-  // --------------------------------------------------------- how news travels
+  // ------------------------------------------------------------------- gossip
 
-  /** When each peer was last heard of, in ms. */
-  const heard = new Map<string, number>();
+  /** The time of the last message from each peer, in ms. */
+  const lastHeardAt = new Map<string, number>();
 
-  function tell(peer: string): void {
-    uninformed.delete(peer);
+  function sendGossip(peer: string): void {
+    outdatedPeers.delete(peer);
     node.send(peer, gossip({ sums: Object.fromEntries(sums) }));
   }
 
-  node.on(gossip, ({ sums: theirs }, { src }) => {
-    heard.set(src, node.now());
-    const knewAll = !uninformed.has(src);
-    for (const [of, sum] of Object.entries(theirs)) learn(of, sum);
-    if (knewAll) uninformed.delete(src); // it brought the news itself
-    // Perhaps the message that told it more was lost.
-    const isBehind = sums.entries().some(([of, [version]]) =>
-      version > (Object.hasOwn(theirs, of) ? theirs[of] : nothing)[0]
+  node.on(gossip, ({ sums: peerSums }, { src }) => {
+    lastHeardAt.set(src, node.now());
+    const wasUpToDate = !outdatedPeers.has(src);
+    for (const [owner, sum] of Object.entries(peerSums)) learn(owner, sum);
+    if (wasUpToDate) outdatedPeers.delete(src); // Do not echo its own updates.
+    // The peer may still be behind if an earlier message to it was lost.
+    const isBehind = sums.entries().some(([owner, [version]]) =>
+      version > (Object.hasOwn(peerSums, owner) ? peerSums[owner] : NO_SUM)[0]
     );
-    if (isBehind) uninformed.add(src);
+    if (isBehind) outdatedPeers.add(src);
   });
 
-  // --------------------------------------------------------- start and repair
+  // ------------------------------------------------------- startup and repair
 
   node.onInit(() => {
-    // A node that was killed goes on where it was.
+    // After a restart, load the stored sums before serving requests.
     node.holdRequests(sync().then(() => Promise.all(node.ids.map(fetch))));
     if (node.peers.length === 0) return;
-    node.every(gossipGap, () => {
-      if (uninformed.size > 0) tell(node.pick([...uninformed]));
+    node.every(gossipInterval, () => {
+      if (outdatedPeers.size > 0) sendGossip(node.pick([...outdatedPeers]));
     });
-    node.every(HEARTBEAT, () => tell(node.pick(node.peers)));
-    // From a peer that is cut off, news still comes by way of seq-kv.
+    node.every(HEARTBEAT, () => sendGossip(node.pick(node.peers)));
+    // If a peer has been silent for a long time, read its sum from seq-kv.
     node.every(HEARTBEAT, async () => {
       const peer = node.pick(node.peers);
-      const silence = node.now() - (heard.get(peer) ?? 0);
+      const silence = node.now() - (lastHeardAt.get(peer) ?? 0);
       if (silence < 2 * HEARTBEAT * node.ids.length) return;
       await sync();
       await fetch(peer);

@@ -2,7 +2,7 @@
 /**
  * Echo: https://fly.io/dist-sys/1/
  *
- * The reply carries what the request carried.
+ * Replies to each request with the value that the request contains.
  */
 import { type Node, run } from "./lib/maelstrom.ts";
 

@@ -1,17 +1,22 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Replicated log: https://fly.io/dist-sys/5a/
- *
- * All sends and commits of offsets are commands to a replicated state machine:
- * they go through one log in lin-kv, whose slots are each written once, and
- * every node carries them out in their order. So all agree on dense offsets,
- * and polls are local. One node, the owner, normally does the writing for all;
- * whoever gets no answer writes by itself.
- *
- * Promises, under partition, loss, duplication, reordering, pause and kill: an
- * acknowledged send or commit is durable and applied exactly once; offsets have
- * no gaps and mean the same message on every node; committed offsets never go
- * back. A poll may be behind by what a node has not heard of yet.
+ * * Replicated log: https://fly.io/dist-sys/5a/
+ * *
+ * * Sends and offset commits are commands to a replicated state machine. They
+ * are
+ * * written to a shared log of write-once slots in lin-kv, and every node
+ * applies
+ * * them in order. All nodes therefore agree on the offsets and can serve polls
+ * * from memory. One node, the owner, normally writes for the whole cluster. A
+ * * node that gets no reply from the owner writes to the log itself.
+ * *
+ * * Guarantees under partitions, loss, duplication, reordering, pauses and
+ * kills:
+ * * an acknowledged send or commit is durable and is applied exactly once.
+ * Offsets
+ * * have no gaps and identify the same message on every node. Committed offsets
+ * * never decrease. A poll may omit messages that the node has not received
+ * yet.
  */
 import {
   either,
@@ -34,24 +39,24 @@ const offsetsByKey = record(natural);
 const send = tuple<[string, unknown]>(string, json);
 const command = either<Command, Command>(send, offsetsByKey);
 
-/** Most messages of one key in the answer to a poll. */
+/** The maximum number of messages per key in the reply to a poll. */
 const POLL_SIZE = 512;
 
-/** @throws {RpcError} an offset is negative or no integer */
-function check(offsets: Record<string, number>): void {
+/** Throws an `RpcError` unless every offset is a non-negative integer. */
+function validateOffsets(offsets: Record<string, number>): void {
   if (offsetsByKey.test(offsets)) return;
-  const wanted = `expected ${offsetsByKey.expected}`;
-  throw new RpcError(ErrorCode.malformedRequest, wanted);
+  const text = `expected ${offsetsByKey.expected}`;
+  throw new RpcError(ErrorCode.malformedRequest, text);
 }
 
 export default function kafka(node: Node): void {
-  /** Least time between two slots, in ms. */
+  /** The minimum time between writes to the log, in ms. */
   const interval = node.option("commit-interval", { default: 2, max: 1000 });
 
   const logs = new Map<string, unknown[]>();
   const committed = new Map<string, number>();
 
-  /** Returns a send's offset; committed offsets never go back. */
+  /** Applies a command. Returns the offset of a send, or 0 for a commit. */
   function apply(command: Command): number {
     if (Array.isArray(command)) {
       const [key, message] = command;
@@ -65,7 +70,10 @@ export default function kafka(node: Node): void {
     return 0;
   }
 
-  /** Has all nodes apply the same commands in the same order. */
+  /**
+   * The state machine, which applies the same commands in the same order on
+   * every node.
+   */
   const machine = new StateMachine(node, "kafka", { command, apply, interval });
   node.reveal("kafka", { logs, committed, machine });
 
@@ -75,8 +83,8 @@ export default function kafka(node: Node): void {
       return { type: "send_ok", offset };
     },
     poll: ({ offsets }) => {
-      check(offsets);
-      // Maelstrom's checker fails on a key that never has a message.
+      validateOffsets(offsets);
+      // Omit keys without messages, because they crash Maelstrom's checker.
       const msgs = Object.entries(offsets).flatMap(([key, from]) => {
         const page = logs.get(key)?.slice(from, from + POLL_SIZE);
         return page ? [[key, page.map((msg, i) => [from + i, msg])]] : [];
@@ -84,10 +92,13 @@ export default function kafka(node: Node): void {
       return { type: "poll_ok", msgs: Object.fromEntries(msgs) };
     },
     commit_offsets: async ({ offsets }) => {
-      check(offsets);
-      const news = Object.entries(offsets) // the rest is durable already
+      validateOffsets(offsets);
+      // Offsets at or below the committed ones are already durable.
+      const advanced = Object.entries(offsets)
         .filter(([key, offset]) => offset > (committed.get(key) ?? -1));
-      if (news.length > 0) await machine.submit(Object.fromEntries(news));
+      if (advanced.length > 0) {
+        await machine.submit(Object.fromEntries(advanced));
+      }
       return { type: "commit_offsets_ok" };
     },
     list_committed_offsets: ({ keys }) => {

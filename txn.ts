@@ -34,7 +34,10 @@ const POLL_FANOUT = 9;
 const GAP_POLL_INTERVAL = 100;
 /** The number of extra polls that follow a gap. */
 const GAP_POLLS = 10;
-/** A delta is not repeated for 1 ms per this many characters of its writes. */
+/**
+ * The assumed transfer rate, in characters per ms. A delta is not resent until
+ * it has had time to arrive at this rate.
+ */
 const RESEND_RATE = 50;
 /** The upper limit of that delay, in ms. */
 const MAX_RESEND_DELAY = 1000;
@@ -46,7 +49,10 @@ const STARTUP_POLL_INTERVAL = 200;
 const STARTUP_POLLS = 5;
 /** The longest wait for lin-tso, in ms. Maelstrom waits 10 s for `init_ok`. */
 const TIMESTAMP_TIMEOUT = 8000;
-/** The clock range of one start. There must be fewer transactions per start. */
+/**
+ * The range of clock values reserved for each incarnation, which must run fewer
+ * transactions than this.
+ */
 const TICKS_PER_START = 1e10;
 /** The number of incarnations per peer whose links are kept. */
 const LINKS_PER_PEER = 2;

@@ -1,16 +1,21 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * A grow-only set, the smallest state-based CRDT: Shapiro, Preguiça, Baquero and
- * Zawirski, "Conflict-free Replicated Data Types", 2011.
- *
- * A node's state is the set. Now and then it sends all of it to a random peer,
- * which takes the union of both. A union does not mind in which order, how often
- * or by which way its parts come, so that nothing is numbered, acknowledged or
- * sent again on purpose: the next gossip says it all anyway.
- *
- * Promises: every request is answered at once, whoever is cut off. An element
- * that a node has accepted reaches all, under partition, loss, duplication,
- * reordering and pause; a kill loses only what no other node had heard of.
+ * * A grow-only set, the simplest state-based CRDT (Shapiro, Preguiça, Baquero
+ * and
+ * * Zawirski, "Conflict-free Replicated Data Types", 2011).
+ * *
+ * * Each node periodically sends its whole set to a random peer, which merges
+ * it
+ * * into its own. Set union is commutative, associative and idempotent, so the
+ * * protocol needs no sequence numbers, acknowledgments or retries. Later
+ * gossip
+ * * makes up for any lost message.
+ * *
+ * * Guarantees under partitions, loss, duplication, reordering and pauses:
+ * every
+ * * request is answered immediately, and every accepted element reaches all
+ * nodes.
+ * * A kill loses only the elements that no other node has received.
  */
 import {
   array,
@@ -22,22 +27,22 @@ import {
 } from "../lib/maelstrom.ts";
 
 /**
- * The sender's whole state. A delta, what the peer has not acknowledged yet,
- * would keep messages small however large the set grows, for a memory of what
- * each peer knows (Almeida, Shoker and Baquero, "Delta State Replicated Data
- * Types", 2018).
+ * The sender's whole set. Sending only the elements that the peer has not
+ * acknowledged would keep messages small, but each node would have to track
+ * what its peers have (Almeida, Shoker and Baquero, "Delta State Replicated
+ * Data Types", 2018).
  */
 const state = message("state", { elements: array(json) });
 
 export default function gSet(node: Node): void {
-  /** Time between two messages of a node, in ms. */
-  const gap = node.option("gossip-interval", { default: 500, min: 1 });
+  /** The time between a node's gossip messages, in ms. */
+  const interval = node.option("gossip-interval", { default: 500, min: 1 });
 
-  /** By their texts, for equal JSON is one element. */
+  /** The elements, keyed by canonical JSON so that equal values count once. */
   const set = new Map<string, unknown>();
   node.reveal("sets", { elements: set, isLasting: false });
 
-  /** The least upper bound of two states is their union. */
+  /** Merges another state into this node's state by taking their union. */
   function merge(elements: readonly unknown[]): void {
     for (const element of elements) set.set(canonicalJson(element), element);
   }
@@ -48,7 +53,7 @@ export default function gSet(node: Node): void {
 
   node.onInit(() => {
     if (node.peers.length === 0) return;
-    node.every(gap, () => {
+    node.every(interval, () => {
       node.send(node.pick(node.peers), state({ elements: elements() }));
     });
   });

@@ -1,17 +1,21 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt --allow-read=data --allow-write=data
 /**
- * A linearizable key-value store, for Maelstrom's workload lin-kv.
- *
- * The nodes keep one log by Raft (Ongaro and Ousterhout, 2014; lib/blocks/raft.ts), and
- * what they store is what the log's commands have made. Any node takes requests
- * and passes them on to the leader, many at once, or to a node that may reach it.
- * Writes go through the log; reads wait for a round of messages that shows that
- * the leader still leads.
- *
- * Promises, under partition, loss, duplication, reordering, pause, wrong clocks
- * and the kill of all nodes, with `--data-dir`: linearizability, and each request
- * is done at most once. Who reaches a majority is served. Without `--data-dir` a
- * killed node has forgotten what it promised, and all this holds but for kills.
+ * * A linearizable key-value store for Maelstrom's lin-kv workload.
+ * *
+ * * The nodes replicate a log with Raft (Ongaro and Ousterhout, 2014; see
+ * * lib/blocks/raft.ts) and apply its commands to the store. Any node accepts
+ * * requests and forwards them to the leader in batches, through a relay node
+ * if
+ * * it cannot reach the leader directly. Writes go through the log. Reads wait
+ * * for a round of messages that confirms that the leader is still in charge.
+ * *
+ * * Guarantees under partitions, loss, duplication, reordering, pauses and
+ * clock
+ * * skew: operations are linearizable, each request takes effect at most once,
+ * and
+ * * a node that can reach a majority serves its clients. With `--data-dir`, the
+ * * guarantees also survive kills, even of all nodes. Without it, a killed node
+ * * forgets its votes and its log, so kills are not tolerated.
  */
 import {
   array,
@@ -37,59 +41,74 @@ import {
   tuple,
 } from "../lib/maelstrom.ts";
 
-/** What is asked of a key: `read`, `write` a value, `cas` from one to another. */
+/**
+ * An operation on a key: `read`, `write` of `value`, or `cas` from `value` to
+ * `to`.
+ */
 export type Op = [f: string, key: unknown, value: unknown, to: unknown];
 export const op = tuple<Op>(string, json, json, json);
 const isWrite = ([f]: Op): boolean => f !== "read";
 type NumberedOp = [number: number, op: Op];
 
-/** A value, or the text of an error. */
+/** An error code and its text, or `NO_ERROR` and the operation's result. */
 export type Result = [error: number, value: unknown];
 export const result = tuple<Result>(integer, json);
-const NONE = -1;
-const lost: Result = [ErrorCode.timeout, "it was given up, and may be done"];
-interface Done {
+const NO_ERROR = -1;
+const abandoned: Result = [
+  ErrorCode.timeout,
+  "it was given up, and may be done",
+];
+interface BatchResults {
   readonly written: Result[];
   readonly read: Result[];
 }
 
-/** Writes of one node, which it counts from 1 in each of its lives. */
+/** A batch of one node's writes. Each incarnation numbers its writes from 1. */
 const batch = object({
-  /** Whose they are; without a disk, on which lives are counted, each life's. */
+  /**
+   * The sender's node ID, or its incarnation if it has no disk on which to
+   * count restarts.
+   */
   by: string,
+  /** The number of times that the sender has started. */
   life: natural,
-  /** The first that is under way: nobody waits for those before it any more. */
+  /**
+   * The sender's oldest write in flight. Earlier results are no longer needed.
+   */
   since: natural,
   writes: array(tuple<NumberedOp>(natural, op)),
 });
 type Batch = Of<typeof batch>;
 
-/** Asks the leader to do what clients ask for, or a node that may reach it. */
+/** Client operations for the leader, sent directly or through a relay. */
 const forward = message("forward", {
   batch,
   reads: array(op),
-  /** Who gets it has to lead: it has been passed on already. */
+  /** Whether a relay has forwarded this request. It is not forwarded again. */
   isPassedOn: optional(boolean),
 }, { written: array(result), read: array(result) });
 type Forwarded = Of<typeof forward.request>;
 
 const addMember = message("add_member", { node_id: string }, {});
 const removeMember = message("remove_member", { node_id: string }, {});
-/** For the leader of this term: no other may take a late copy for new. */
+/**
+ * A membership change for the leader of `term`. The term keeps a later leader
+ * from treating a delayed copy as a new request.
+ */
 const change = message("change", {
   id: string,
   isMember: boolean,
   term: natural,
 }, {});
 
-/** Answers clients with what their operations come to. */
+/** Serves lin-kv requests by passing each operation to `perform`. */
 export function serveClients(
   node: Node,
   perform: (op: Op) => Promise<Result>,
 ): void {
   async function valueOf(...op: Op): Promise<unknown> {
     const [error, value] = await perform(op);
-    if (error === NONE) return value;
+    if (error === NO_ERROR) return value;
     throw new RpcError(error, `${value}`);
   }
 
@@ -109,23 +128,36 @@ export function serveClients(
 }
 
 /**
- * So long a request is tried, in ms: Maelstrom's clients wait no longer. Those
- * of lin-kv give up after 1 s, or ten latencies, of which a node knows nothing.
+ * How long a node keeps retrying a request, in ms. This is the default timeout
+ * of Maelstrom's clients. Clients of lin-kv wait for 1 s or ten times the
+ * network latency instead, but a node does not know that latency.
  */
-const MAX_TRYING = 5000;
-/** So long others pass requests on before the leader itself is tried again. */
-const DETOUR = 5000;
+const RETRY_LIMIT = 5000;
+/** How long a node uses a relay before it tries the leader again, in ms. */
+const RELAY_DURATION = 5000;
 
-/** @param watch is given this node's Raft, by tests */
+/**
+ * Runs a node of the store.
+ *
+ * @param watch a hook that gives tests access to this node's Raft instance
+ */
 export default function linKv(
   node: Node,
   watch?: (raft: Raft<Batch, Result[]>) => void,
 ): void {
-  /** Least time between two messages to the leader, and two of its rounds, in ms. */
+  /**
+   * The minimum time between batches to the leader, and between the leader's
+   * replication rounds, in ms.
+   */
   const interval = node.option("batch-interval", { default: 10, max: 1000 });
-  /** Without a sign of the leader for this to twice this another is elected. */
+  /**
+   * The election timeout, in ms. A node starts an election when the leader has
+   * been silent for one to two times this long.
+   */
   const timeout = node.option("election-timeout", { default: 1000, min: 10 });
-  /** Entries of the log after which a snapshot takes their place. */
+  /**
+   * The number of log entries after which the log is compacted to a snapshot.
+   */
   const snapshotEvery = node.option("snapshot-every", {
     default: 2000,
     min: 1,
@@ -133,7 +165,7 @@ export default function linKv(
   });
   const disk = node.disk();
   if (disk === undefined) {
-    node.log("no --data-dir: a killed node forgets what it has promised");
+    node.log("warning: without --data-dir, a killed node loses its Raft state");
   }
 
   const store = new Store();
@@ -150,104 +182,124 @@ export default function linKv(
     throw new RpcError(ErrorCode.notAMember, `${node.id} is no member`);
   });
 
-  // -------------------------------------------------------------- any node
+  // ------------------------------------------------------------- forwarding
 
-  const trip = new RoundTrip({
+  const roundTrip = new RoundTrip({
     initial: 300,
     min: 50,
-    max: MAX_TRYING,
-    granularity: 2 * interval, // what is passed on waits for a round
+    max: RETRY_LIMIT,
+    granularity: 2 * interval, // A forwarded batch waits for the next round.
   });
   let lastWrite = 0;
-  /** Of the writes under way, from the first to the last. */
-  const underWay = new Set<number>();
+  /** The numbers of the writes in flight, in ascending order. */
+  const inFlight = new Set<number>();
 
-  /** Has the leader do it, whoever that is. What is asked again is done once. */
-  async function pass(ops: readonly Op[]): Promise<Result[]> {
+  /**
+   * Submits operations to the current leader. Retried writes take effect once.
+   */
+  async function submit(ops: readonly Op[]): Promise<Result[]> {
     const reads = ops.filter((op) => !isWrite(op));
     const writes = ops.filter(isWrite)
       .map((op): NumberedOp => [++lastWrite, op]);
-    for (const [number] of writes) underWay.add(number);
-    const end = node.now() + MAX_TRYING;
+    for (const [number] of writes) inFlight.add(number);
+    const deadline = node.now() + RETRY_LIMIT;
     try {
-      while (node.now() < end) {
-        const dest = await whom(end);
-        const [since = lastWrite + 1] = underWay;
+      while (node.now() < deadline) {
+        const dest = await chooseDestination(deadline);
+        const [since = lastWrite + 1] = inFlight;
         const by = disk ? node.id : node.incarnation;
         const batch = { by, life: raft.lives, since, writes };
         const done = dest && await attempt(dest, { batch, reads });
         if (!done) continue;
         const { written, read } = done;
-        return ops.map((op) => (isWrite(op) ? written : read).shift() ?? lost);
+        return ops.map((op) =>
+          (isWrite(op) ? written : read).shift() ?? abandoned
+        );
       }
       throw new RpcError(ErrorCode.timeout, "nobody leads, or nobody answers");
     } finally {
-      for (const [number] of writes) underWay.delete(number);
+      for (const [number] of writes) inFlight.delete(number);
     }
   }
 
-  /** Who passes requests on while the leader can't be reached, and until when. */
-  let guide: { readonly id: string; readonly until: number } | undefined;
-  let guides = 0;
+  /**
+   * The node that relays requests to an unreachable leader, and for how long.
+   */
+  let relay: { readonly id: string; readonly until: number } | undefined;
+  let relaysTried = 0;
 
-  /** The leader, as soon as there is one, or who may reach it if this node can't. */
-  async function whom(end: number): Promise<string | undefined> {
+  /**
+   * Returns the leader or the current relay. If no leader is known, waits
+   * briefly for an election before choosing a relay.
+   */
+  async function chooseDestination(
+    deadline: number,
+  ): Promise<string | undefined> {
     if (raft.isLeader) return node.id;
     const { leader } = raft;
-    if (guide && (leader === undefined || node.now() < guide.until)) {
-      return guide.id;
+    if (relay && (leader === undefined || node.now() < relay.until)) {
+      return relay.id;
     }
-    const wait = Math.min(end - node.now(), trip.timeout);
+    const wait = Math.min(deadline - node.now(), roundTrip.timeout);
     return leader ??
       await Promise.race([raft.elected(), node.sleep(wait)]) ??
-      seekGuide();
+      chooseRelay();
   }
 
-  /** Another member, each time the next, but not the one that is silent. */
-  function seekGuide(silent?: string): string | undefined {
+  /**
+   * Chooses the next member in turn as the relay, skipping the `silent` node.
+   */
+  function chooseRelay(silent?: string): string | undefined {
     const others = raft.members.filter((id) => id !== node.id && id !== silent);
     if (others.length === 0) return undefined;
-    const id = others[guides++ % others.length];
-    guide = { id, until: node.now() + DETOUR };
+    const id = others[relaysTried++ % others.length];
+    relay = { id, until: node.now() + RELAY_DURATION };
     return id;
   }
 
-  /** Asks a node that may lead; undefined: not any more, or it did not answer. */
+  /**
+   * Sends a request to the presumed leader or a relay. Returns undefined if the
+   * request times out or the receiver is not the leader.
+   */
   async function attempt(
     dest: string,
     request: Forwarded,
-  ): Promise<Done | undefined> {
-    const isGuide = guide?.id === dest;
-    // Meanwhile this node may come to hear the leader itself.
-    const patience = isGuide ? Math.min(trip.timeout, timeout) : trip.timeout;
-    // One answer may be lost, or later than was thought.
-    const isAgain = trip.hasExpired;
+  ): Promise<BatchResults | undefined> {
+    const isRelay = relay?.id === dest;
+    // Limit the wait for a relay, because the leader may become reachable
+    // again.
+    const replyTimeout = isRelay
+      ? Math.min(roundTrip.timeout, timeout)
+      : roundTrip.timeout;
+    // A single timeout may be a lost or late reply, so only a second one
+    // triggers a relay.
+    const hasTimedOutBefore = roundTrip.hasExpired;
     const start = node.now();
     try {
       if (dest === node.id) return await lead(request);
-      const wait = { timeout: patience };
+      const wait = { timeout: replyTimeout };
       const done = await node.rpc(dest, forward(request), wait);
-      trip.answered(node.now() - start);
+      roundTrip.answered(node.now() - start);
       return done;
     } catch (error) {
-      const isSilent = isCode(error, ErrorCode.timeout);
-      if (!isSilent && !isCode(error, ErrorCode.temporarilyUnavailable)) {
+      const isTimeout = isCode(error, ErrorCode.timeout);
+      if (!isTimeout && !isCode(error, ErrorCode.temporarilyUnavailable)) {
         throw error;
       }
-      if (isGuide) guide = undefined;
-      else if (isSilent && isAgain) seekGuide(dest);
-      if (isSilent) trip.expired();
-      else if (raft.leader) await node.sleep(patience * node.random());
+      if (isRelay) relay = undefined;
+      else if (isTimeout && hasTimedOutBefore) chooseRelay(dest);
+      if (isTimeout) roundTrip.expired();
+      else if (raft.leader) await node.sleep(replyTimeout * node.random());
       return undefined;
     }
   }
 
-  /** What is asked for within a moment goes to the leader together. */
-  const perform = groupCommit(node, interval, pass, { patience: interval });
+  /** Submits an operation in a batch with others from the same interval. */
+  const perform = groupCommit(node, interval, submit, { patience: interval });
 
-  // ------------------------------------------------------------- the leader
+  // ----------------------------------------------------------------- leader
 
-  async function lead({ batch, reads }: Forwarded): Promise<Done> {
+  async function lead({ batch, reads }: Forwarded): Promise<BatchResults> {
     const [written] = await Promise.all([
       batch.writes.length > 0 ? raft.propose(batch) : [],
       reads.length > 0 ? raft.confirm() : undefined,
@@ -260,11 +312,11 @@ export default function linKv(
     if (raft.isLeader || leader === undefined || request.isPassedOn) {
       return { type: "forward_ok", ...await lead(request) };
     }
-    const onwards = forward({ ...request, isPassedOn: true });
-    return await node.rpc(leader, onwards, { timeout: trip.timeout });
+    const relayed = forward({ ...request, isPassedOn: true });
+    return await node.rpc(leader, relayed, { timeout: roundTrip.timeout });
   });
 
-  // ------------------------------------------------------------ its members
+  // ------------------------------------------------------------- membership
 
   async function changeMembers(id: string, isMember: boolean): Promise<void> {
     if (!node.ids.includes(id)) {
@@ -277,7 +329,9 @@ export default function linKv(
     await node.rpc(leader, change({ id, isMember, term }));
   }
 
-  /** What was asked for in this term, by who asked and the request's number. */
+  /**
+   * The membership changes requested in this term, by sender and message ID.
+   */
   const changes = { term: 0, asked: new Map<string, Promise<void>>() };
 
   node.on(change, async ({ id, isMember, term }, { src, body: { msg_id } }) => {
@@ -289,7 +343,8 @@ export default function linKv(
       changes.term = term;
       changes.asked.clear();
     }
-    // A copy may come after the change was taken back: it is done once.
+    // Apply each request once, because a duplicate may arrive after the change
+    // has been reversed.
     const key = `${src} ${msg_id}`;
     const change = changes.asked.get(key) ?? raft.change(id, isMember);
     changes.asked.set(key, change);
@@ -306,9 +361,9 @@ export default function linKv(
   });
 }
 
-// -------------------------------------------------------------- what is stored
+// --------------------------------------------------------------- state machine
 
-/** Values by their keys. */
+/** An in-memory key-value map that executes operations. */
 export class Values {
   byKey = new Map<string, unknown>();
 
@@ -318,31 +373,37 @@ export class Values {
       return [ErrorCode.keyDoesNotExist, `there is no key ${name}`];
     }
     const found = this.byKey.get(name);
-    if (f === "read") return [NONE, found];
+    if (f === "read") return [NO_ERROR, found];
     if (f === "cas" && canonicalJson(found) !== canonicalJson(value)) {
       const text = `${canonicalJson(found)} is not ${canonicalJson(value)}`;
       return [ErrorCode.preconditionFailed, text];
     }
     this.byKey.set(name, f === "cas" ? to : value);
-    return [NONE, null];
+    return [NO_ERROR, null];
   }
 }
 
-/** What is known of a node's writes, in its last life that was heard of. */
+/** The recent writes of a node's latest known incarnation. */
 interface Session {
   readonly life: number;
-  /** Writes before this are answered or given up, and their answers forgotten. */
+  /**
+   * The oldest write whose result is kept. Earlier writes were answered or
+   * abandoned.
+   */
   since: number;
   readonly answers: Map<number, Result>;
 }
-const stored = object({
+const snapshotShape = object({
   values: array(tuple<[key: string, value: unknown]>(string, json)),
   sessions: array(tuple<
     [by: string, life: number, since: number, answers: [number, Result][]]
   >(string, natural, natural, array(tuple(natural, result)))),
 });
 
-/** The values, and what a node may ask for again (the thesis, 6.3). */
+/**
+ * The replicated state machine. It stores the values and keeps sessions to
+ * deduplicate retried writes (Ongaro's dissertation, section 6.3).
+ */
 class Store extends Values implements RaftMachine<Batch, Result[]> {
   readonly command = batch;
   #sessions = new Map<string, Session>();
@@ -353,11 +414,12 @@ class Store extends Values implements RaftMachine<Batch, Result[]> {
       session = { life, since, answers: new Map() };
       this.#sessions.set(by, session);
     }
-    // What comes from a life of before comes late: nobody waits for it.
-    if (session.life > life) return writes.map(() => lost);
+    // Ignore a late batch from an earlier incarnation, which no longer needs a
+    // reply.
+    if (session.life > life) return writes.map(() => abandoned);
     const { answers } = session;
     const results = writes.map(([number, op]) => {
-      if (number < session.since) return lost;
+      if (number < session.since) return abandoned;
       const answer = answers.get(number) ?? this.do(op);
       answers.set(number, answer);
       return answer;
@@ -369,7 +431,7 @@ class Store extends Values implements RaftMachine<Batch, Result[]> {
     return results;
   }
 
-  snapshot(): Of<typeof stored> {
+  snapshot(): Of<typeof snapshotShape> {
     const sessions = [...this.#sessions];
     return {
       values: [...this.byKey],
@@ -380,8 +442,8 @@ class Store extends Values implements RaftMachine<Batch, Result[]> {
   }
 
   restore(state: unknown): void {
-    if (!stored.test(state)) {
-      throw new TypeError(`a snapshot is ${stored.expected}`);
+    if (!snapshotShape.test(state)) {
+      throw new TypeError(`a snapshot is ${snapshotShape.expected}`);
     }
     this.byKey = new Map(state.values);
     this.#sessions = new Map(

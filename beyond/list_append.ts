@@ -1,22 +1,31 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Transactions on lists and registers, on every rung of the ladder of
- * consistency (`--consistency MODEL`; https://jepsen.io/consistency).
- *
- * | model                 | what happens to a transaction                      |
- * | --------------------- | -------------------------------------------------- |
- * | strict-serializable   | it is carried out at its place in a log of all     |
- * | serializable          | so if it writes; else here, on the node's own copy |
- * | snapshot-isolation    | here, unless others wrote the same in the meantime |
- * | causal                | here; its writes go to others after their causes   |
- * | monotonic-atomic-view | ... together, in any order                         |
- * | read-committed        | ... each key's last write by itself                |
- * | read-uncommitted      | ... each write by itself                           |
- *
- * Promises: the upper three keep their model, and what is acknowledged, under
- * all faults, kill of all nodes included; they wait for lin-kv. The lower four
- * answer at once, whoever is cut off, and live in memory: no kill. Lists need an
- * order of appends, see below; causal ones take part in the log.
+ * * Transactions on lists and registers under a choice of consistency models
+ * * (`--consistency MODEL`; see https://jepsen.io/consistency).
+ * *
+ * * Three models order writes through a shared log in lin-kv:
+ * *
+ * * - `strict-serializable`: every transaction runs at its position in the log.
+ * * - `serializable`: the same, but read-only transactions run locally.
+ * * - `snapshot-isolation`: a transaction runs on the local snapshot, and runs
+ * * again at its position in the log if a concurrent write conflicts with it.
+ * *
+ * * The other four run transactions locally and replicate their writes later:
+ * *
+ * * - `causal`: writes become visible together, and only after their causes.
+ * * - `monotonic-atomic-view`: writes become visible together.
+ * * - `read-committed`: each key's final write is replicated separately.
+ * * - `read-uncommitted`: every write is replicated separately.
+ * *
+ * * The first three keep their guarantees and all acknowledged writes under
+ * every
+ * * fault, even if all nodes are killed, but they must wait for lin-kv. The
+ * other
+ * * four reply immediately during a partition, but they keep their data in
+ * memory
+ * * and do not tolerate kills. As an exception, `causal` sends transactions
+ * with
+ * * appends through the log, because appends need an agreed order.
  */
 import {
   array,
@@ -149,7 +158,7 @@ class State {
 const copyList = (value: unknown): unknown[] =>
   Array.isArray(value) ? [...value] : [];
 
-// ----------------------------------------------------------------- the ladder
+// --------------------------------------------------------- consistency models
 
 const models = [
   "read-uncommitted",
@@ -163,12 +172,12 @@ const models = [
 
 export default function listAppend(node: Node): void {
   const model = node.choice("consistency", models, "strict-serializable");
-  /** Least time between two messages to a peer, in ms. */
+  /** The minimum time between messages to a peer, in ms. */
   const interval = node.option("interval", { default: 20, min: 1 });
-  /** Least time between two slots of the log, in ms. */
+  /** The minimum time between writes to the log, in ms. */
   const commitInterval = node.option("commit-interval", { default: 3 });
   const state = new State();
-  const isLasting = model === "causal" || !(model in unitsOf); // in the log
+  const isLasting = model === "causal" || !(model in splitWrites); // Lists are in the log.
   const revealed: Revealed = {
     isLasting,
     get unsettled() {
@@ -176,7 +185,8 @@ export default function listAppend(node: Node): void {
     },
   };
   node.reveal("lists", revealed);
-  const ordered = () => inOrder(node, commitInterval, state, revealed);
+  const ordered = () =>
+    createOrderedRunner(node, commitInterval, state, revealed);
   const serve = (run: (txn: Op[]) => Op[] | Promise<Op[]>) =>
     node.on(txn, async ({ txn }) => ({ type: "txn_ok", txn: await run(txn) }));
   switch (model) {
@@ -189,18 +199,21 @@ export default function listAppend(node: Node): void {
     case "snapshot-isolation":
       return serve(ordered().onSnapshot);
     case "causal": {
-      // A transaction must see its own appends, and so where they are in their
-      // lists; two that are cut off from each other can't both say.
+      // A transaction must see its own appends, so it must know their positions
+      // in the list. Partitioned nodes cannot choose those positions
+      // independently.
       const { onSnapshot } = ordered();
-      const run = atOnce(node, model, interval, state, revealed);
+      const run = createAvailableRunner(node, model, interval, state, revealed);
       return serve((txn) => (txn.some(isAppend) ? onSnapshot : run)(txn));
     }
     default:
-      return serve(atOnce(node, model, interval, state, revealed));
+      return serve(
+        createAvailableRunner(node, model, interval, state, revealed),
+      );
   }
 }
 
-// --------------------------------------------------- a transaction, by itself
+// ------------------------------------------------------------ local execution
 
 /** Returns a transaction with the results of its reads, without applying it. */
 function execute(txn: readonly Op[], state: State, seesAppends = true): Op[] {
@@ -217,20 +230,23 @@ function execute(txn: readonly Op[], state: State, seesAppends = true): Op[] {
   });
 }
 
-// ----------------------------------------------------- with a log of them all
+// ----------------------------------------------------- models that use the log
 
-/** A transaction, and the state that it was answered from, or null. */
+/**
+ * A transaction and the log position of the snapshot that it ran on, if any.
+ */
 type Command = [snapshot: number | null, txn: Op[]];
 
-/** The upper rungs: every node carries out one log of transactions. */
-function inOrder(
+/** Implements the strong models, in which all nodes apply one shared log. */
+function createOrderedRunner(
   node: Node,
   interval: number,
   state: State,
   revealed: Revealed,
 ) {
-  /** How many transactions the log has had, and when keys were written. */
+  /** The number of transactions applied from the log. */
   let position = 0;
+  /** The log position of the last write to each key. */
   const written = new Map<string, number>();
 
   const log = new StateMachine(node, "txn", {
@@ -256,44 +272,49 @@ function inOrder(
     },
   });
 
-  /** Its place in the log is between its request and its answer. */
+  /**
+   * Runs a transaction at its position in the log, which is assigned between
+   * its request and its reply.
+   */
   const strictly = async (txn: Op[]) => (await log.submit([null, txn])).result;
 
   /**
-   * First committer wins (Berenson et al., "A Critique of ANSI SQL Isolation
-   * Levels", 1995); who has lost runs at its place in the log, a newer snapshot.
+   * Runs a transaction on the local snapshot. The first committer wins
+   * (Berenson et al., "A Critique of ANSI SQL Isolation Levels", 1995). After a
+   * conflict, the loser returns the result of running at its position in the
+   * log instead.
    */
   async function onSnapshot(txn: Op[]): Promise<Op[]> {
-    const early = execute(txn, state);
-    if (!txn.some(isWrite)) return early;
+    const snapshotResult = execute(txn, state);
+    if (!txn.some(isWrite)) return snapshotResult;
     const { result, isConflict } = await log.submit([position, txn]);
-    return isConflict ? result : early;
+    return isConflict ? result : snapshotResult;
   }
 
   return { strictly, onSnapshot };
 }
 
-// ------------------------------------------------------ available without one
+// ---------------------------------------------------- totally available models
 
 /**
- * What others see all of or nothing of: writes of a transaction, its Lamport
- * time, and how many units of each node come before.
+ * A group of writes that become visible atomically. `time` is their Lamport
+ * time, and `after` counts the units of each origin that must be visible first.
  */
 type Unit = [time: number, after: Record<string, number>, writes: Op[]];
 
 const units = array(tuple<Unit>(integer, record(natural), ops));
-/** Units of an incarnation, and how many of it came before. */
+/** Consecutive units from the incarnation `by`, starting at index `first`. */
 const news = message("news", { by: string, first: natural, units });
-/** How many units of an incarnation have come. */
+/** Acknowledges the first `count` units from the incarnation `by`. */
 const received = message("received", { by: string, count: natural });
-const BATCH = 1000; // units in a message, at most
-/** A peer that is silent is told at least so often, in ms. */
+const MAX_UNITS_PER_MESSAGE = 1000;
+/** The maximum time between retransmissions to a silent peer, in ms. */
 const MAX_GAP = 1000;
 
-/** What a peer is told of this node's units. */
+/** The outgoing stream of this node's units to one peer. */
 interface Link {
-  tell(unit: Unit): void;
-  /** The peer has so many. */
+  enqueue(unit: Unit): void;
+  /** Records that the peer has acknowledged the first `count` units. */
   received(count: number): void;
 }
 
@@ -308,44 +329,51 @@ function finalWrites(writes: readonly Op[]): Op[] {
   );
 }
 
-/** How the writes of a transaction travel. */
-const unitsOf = {
-  "read-uncommitted": (writes: Op[]) => writes.map((it) => [it]),
-  "read-committed": (writes: Op[]) => finalWrites(writes).map((it) => [it]),
+/**
+ * The function that splits a transaction's writes into units, for each model.
+ */
+const splitWrites = {
+  "read-uncommitted": (writes: Op[]) => writes.map((op) => [op]),
+  "read-committed": (writes: Op[]) => finalWrites(writes).map((op) => [op]),
   "monotonic-atomic-view": (writes: Op[]) => [writes],
   "causal": (writes: Op[]) => [writes],
 };
 
-type Lower = keyof typeof unitsOf;
+type AvailableModel = keyof typeof splitWrites;
 
-/** The lower rungs: the later write of a register stays, by Lamport time. */
-function atOnce(
+/**
+ * Implements the totally available models. Concurrent writes to a register are
+ * resolved by last-writer-wins on Lamport time.
+ */
+function createAvailableRunner(
   node: Node,
-  model: Lower,
+  model: AvailableModel,
   interval: number,
   state: State,
   revealed: Revealed,
 ) {
   /** Lamport clock. */
   let time = 0;
-  /** When registers were written, and by whom. */
+  /** The stamp of the last write to each register. */
   const stamps = new Map<string, Stamp>();
-  /** How many units of each incarnation were heard of, and are visible. */
-  const heard = new Map<string, number>();
+  /** The number of units received from each incarnation. */
+  const receivedCounts = new Map<string, number>();
+  /** The number of visible units from each incarnation. */
   const visible = new Map<string, number>();
-  /** Received units that wait for their causes, by origin and in its order. */
+  /** Received units that are waiting for their causes, queued by origin. */
   const waiting = new Map<string, Queue<{ src: string; unit: Unit }>>();
 
   function run(txn: Op[]): Op[] {
     const result = execute(txn, state, false);
     const writes = txn.filter(isWrite);
     if (writes.length === 0) return result;
-    time++; // of all units: no two transactions overwrite each other in a circle
-    for (const unit of unitsOf[model](writes)) tell(unit);
+    // All units of a transaction share one time, which rules out write cycles.
+    time++;
+    for (const unit of splitWrites[model](writes)) publish(unit);
     return result;
   }
 
-  function show(src: string, by: string, [when, , writes]: Unit): void {
+  function applyUnit(src: string, by: string, [when, , writes]: Unit): void {
     time = Math.max(time, when);
     latest.set(src, when);
     visible.set(by, (visible.get(by) ?? 0) + 1);
@@ -361,7 +389,7 @@ function atOnce(
       }
     }
     if (revealed.came) {
-      for (const op of writes.filter((it) => !isAppend(it))) {
+      for (const op of writes.filter((op) => !isAppend(op))) {
         const name = nameOf(op);
         const version = model === "read-uncommitted"
           ? undefined
@@ -376,44 +404,45 @@ function atOnce(
 
   const links = new Map<string, Link>();
 
-  function tell(writes: Op[]): void {
+  function publish(writes: Op[]): void {
     const after = model === "causal" ? Object.fromEntries(visible) : {};
     const unit: Unit = [time, after, writes];
-    show(node.id, node.incarnation, unit);
-    for (const link of links.values()) link.tell(unit);
+    applyUnit(node.id, node.incarnation, unit);
+    for (const link of links.values()) link.enqueue(unit);
   }
 
   /**
-   * Tells a peer all units in their order, one batch at a time, again and again
-   * until it has them: a lost message holds up all that come after it.
+   * Creates a link that sends units to a peer in order, one batch at a time. It
+   * resends each batch until it is acknowledged, so a lost message delays all
+   * later units.
    */
   function linkTo(peer: string): Link {
     const unacknowledged = new Queue<Unit>();
     let first = 0;
-    let isResting = false;
+    let isThrottled = false;
     const sender = new SelectiveRepeat<"batch">(node, {
       max: MAX_GAP,
       transmit() {
-        const units = unacknowledged.peek(BATCH);
+        const units = unacknowledged.peek(MAX_UNITS_PER_MESSAGE);
         node.send(peer, news({ by: node.incarnation, first, units }));
       },
     });
     const send = () => {
-      if (unacknowledged.first && !isResting) sender.send(["batch"]);
+      if (unacknowledged.first && !isThrottled) sender.send(["batch"]);
     };
     return {
-      tell(unit) {
+      enqueue(unit) {
         unacknowledged.push(unit);
         send();
       },
       received(count) {
-        if (count <= first) return; // of a batch that came twice
+        if (count <= first) return; // This acknowledgment is a duplicate.
         unacknowledged.drop(count - first);
         first = count;
         sender.acknowledge("batch");
-        isResting = true;
+        isThrottled = true;
         node.after(interval, () => {
-          isResting = false;
+          isThrottled = false;
           send();
         });
       },
@@ -425,29 +454,31 @@ function atOnce(
   });
 
   node.on(news, ({ by, first, units }, { src }) => {
-    const known = heard.get(by) ?? 0;
-    if (first > known) visible.set(by, first); // a killed node knew of those
+    const known = receivedCounts.get(by) ?? 0;
+    // After a restart, skip the units that the previous incarnation
+    // acknowledged.
+    if (first > known) visible.set(by, first);
     const fresh = units.slice(Math.max(0, known - first));
     for (const unit of fresh) queueOf(waiting, by).push({ src, unit });
-    heard.set(by, Math.max(known, first + units.length));
-    showReadyUnits();
-    node.send(src, received({ by, count: heard.get(by) ?? 0 }));
+    receivedCounts.set(by, Math.max(known, first + units.length));
+    applyReadyUnits();
+    node.send(src, received({ by, count: receivedCounts.get(by) ?? 0 }));
   });
 
   const isReady = ([, after]: Unit) =>
     Object.entries(after).every(([by, n]) => n <= (visible.get(by) ?? 0));
 
   /**
-   * Shows every waiting unit whose causes are visible. A unit depends on the
+   * Applies every waiting unit whose causes are visible. A unit depends on the
    * earlier units of its origin, so only the first of each queue can be next.
    */
-  function showReadyUnits(): void {
+  function applyReadyUnits(): void {
     let hasProgressed = true;
     while (hasProgressed) {
       hasProgressed = false;
       for (const [by, queue] of waiting) {
         while (queue.first && isReady(queue.first.unit)) {
-          show(queue.first.src, by, queue.first.unit);
+          applyUnit(queue.first.src, by, queue.first.unit);
           queue.drop();
           hasProgressed = true;
         }
@@ -459,7 +490,7 @@ function atOnce(
 
   /** The time of each node's last unit. */
   const latest = new Map<string, number>();
-  /** The time of the last append that is known here, settled or not. */
+  /** The time of the latest known append, whether or not it is visible yet. */
   let newest = -1;
 
   /** Returns the pending append with the lowest stamp. */
@@ -494,7 +525,7 @@ function atOnce(
     node.every(interval, () => {
       if ((latest.get(node.id) ?? 0) > newest) return;
       time++;
-      tell([]); // so that others can show what came before
+      publish([]); // An empty unit lets peers settle earlier appends.
     });
   });
 

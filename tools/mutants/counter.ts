@@ -13,8 +13,8 @@ export const counterBugs: readonly Bug[] = [
     name: "counter-merge-overwrites",
     bug: "a sum that a peer tells takes the place of a newer one",
     file: "counter.ts",
-    from: "if (sum[0] <= (sums.get(of) ?? nothing)[0]) return;",
-    to: "if (sum[0] === (sums.get(of) ?? nothing)[0]) return;",
+    from: "if (sum[0] <= (sums.get(owner) ?? NO_SUM)[0]) return;",
+    to: "if (sum[0] === (sums.get(owner) ?? NO_SUM)[0]) return;",
     flags: counter,
   },
   {
@@ -29,8 +29,8 @@ export const counterBugs: readonly Bug[] = [
     name: "counter-merge-with-min",
     bug: "of two sums of a node the older one stays",
     file: "counter.ts",
-    from: "if (sum[0] <= (sums.get(of) ?? nothing)[0]) return;",
-    to: "if (sum[0] >= (sums.get(of) ?? [Infinity])[0]) return;",
+    from: "if (sum[0] <= (sums.get(owner) ?? NO_SUM)[0]) return;",
+    to: "if (sum[0] >= (sums.get(owner) ?? [Infinity])[0]) return;",
     flags: counter,
   },
   {

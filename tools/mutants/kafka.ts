@@ -69,8 +69,8 @@ export const kafkaBugs: readonly Bug[] = [
     name: "kafka-local-commits",
     bug: "committed offsets stay on the node that was told",
     file: "kafka.ts",
-    from: "const news = Object.entries(offsets) // the rest is durable already",
-    to: "apply(offsets); const news = Object.entries(offsets)",
+    from: "const advanced = Object.entries(offsets)",
+    to: "apply(offsets); const advanced = Object.entries(offsets)",
     flags: kafka,
   },
   {
@@ -85,8 +85,8 @@ export const kafkaBugs: readonly Bug[] = [
     name: "kafka-commit-not-awaited",
     bug: "commits are acknowledged while they are being written",
     file: "kafka.ts",
-    from: "await machine.submit(Object.fromEntries(news))",
-    to: "machine.submit(Object.fromEntries(news))",
+    from: "await machine.submit(Object.fromEntries(advanced))",
+    to: "machine.submit(Object.fromEntries(advanced))",
     flags: kafka,
   },
   {

@@ -70,8 +70,8 @@ export const listBugs: readonly Bug[] = [
     name: "ladder-unheard-is-received",
     bug: "a peer says that it has a unit that has not come",
     file: "beyond/list_append.ts",
-    from: "count: heard.get(by) ?? 0",
-    to: "count: 1 + (heard.get(by) ?? 0)",
+    from: "count: receivedCounts.get(by) ?? 0",
+    to: "count: 1 + (receivedCounts.get(by) ?? 0)",
     flags: lossyLists,
   },
   {
