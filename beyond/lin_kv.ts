@@ -361,7 +361,7 @@ export default function linKv(
   });
 }
 
-// --------------------------------------------------------------- state machine
+// -------------------------------------------------------------- state machine
 
 /** An in-memory key-value map that executes operations. */
 export class Values {

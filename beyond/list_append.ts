@@ -177,7 +177,8 @@ export default function listAppend(node: Node): void {
   /** The minimum time between writes to the log, in ms. */
   const commitInterval = node.option("commit-interval", { default: 3 });
   const state = new State();
-  const isLasting = model === "causal" || !(model in splitWrites); // Lists are in the log.
+  // Lists survive a kill in the models that store them in the log.
+  const isLasting = model === "causal" || !(model in splitWrites);
   const revealed: Revealed = {
     isLasting,
     get unsettled() {
