@@ -49,10 +49,10 @@ const withValues = (html: string): string =>
     )
   ).join("");
 
-/** Replaces links to pages that the lab lacks with their text and path. */
+/** Replaces links to files that the lab lacks with their text and path. */
 const withoutDocLinks = (html: string): string =>
   html.replaceAll(
-    /<a href="(?:\.\.\/)+([\w/]+\.md)[^"]*">(.*?)<\/a>/gs,
+    /<a href="(?:\.\.\/)+([\w/]+\.md|lib\/[\w/]+\.ts)[^"]*">(.*?)<\/a>/gs,
     (link, path: string, label: string) =>
       /^\w+\/\d/.test(path) ? link : `${label} (<code>${path}</code>)`,
   );
