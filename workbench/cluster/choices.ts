@@ -1,7 +1,7 @@
 /**
- * The registry behind each flag that takes a built-in name or a file of the
- * user's: workloads, models, faults and latency distributions. Files enter it
- * only through `loadChoice` in `own_module.ts`.
+ * The registry behind each flag that accepts either a built-in name or the path
+ * of a user's module: workloads, models, faults and latency distributions. Only
+ * `loadChoice` in `own_module.ts` adds modules to it.
  *
  * @module
  */
@@ -17,7 +17,9 @@ export interface FileRules<T, Export> extends Wanted<Export> {
   adopt(exported: Export, path: string): T;
 }
 
-/** The built-in choices by name, and the loaded ones by absolute path. */
+/**
+ * Holds the built-in choices by name and the loaded choices by absolute path.
+ */
 export class Choices<T, Export = T> {
   /** The names of the built-in choices. */
   readonly names: readonly string[];

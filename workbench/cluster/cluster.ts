@@ -1,5 +1,6 @@
 /**
- * The nodes under test, in their network, with the services.
+ * Connects the nodes under test and the services to the network, and starts,
+ * kills, pauses and resumes the nodes.
  *
  * @module
  */
@@ -30,12 +31,15 @@ const INIT_TIMEOUT = 10_000;
 export class Cluster implements Victim {
   readonly #down = new Set<string>();
   readonly #paused = new Set<string>();
-  /** Those that a hand killed or paused: no nemesis starts or resumes them. */
-  readonly #inHand = new Set<string>();
-  /** How often each node was started, and paused. */
+  /**
+   * The nodes that a fault script killed or paused, which nemeses must not
+   * revive.
+   */
+  readonly #heldByScript = new Set<string>();
+  /** The number of times that each node has been started. */
   readonly #incarnations = new Map<string, number>();
   readonly #pauses = new Map<string, number>();
-  /** Clients that only send an init, and for which incarnation it is. */
+  /** The incarnation that each `init` request is meant for, by client ID. */
   readonly #initializers = new Map<string, number>();
 
   constructor(
@@ -49,7 +53,8 @@ export class Cluster implements Victim {
   ) {
     for (const [id, host] of hosts) {
       network.connect(id, (packet) => {
-        // An init that waited in the network may be a dead incarnation's.
+        // A delayed `init` may be meant for an incarnation that has been
+        // killed.
         const incarnation = this.#initializers.get(packet.src);
         const isStale = incarnation !== undefined &&
           incarnation !== this.#incarnations.get(id);
@@ -68,7 +73,12 @@ export class Cluster implements Victim {
     return [...this.hosts.keys()];
   }
 
-  /** Starts all nodes and tells them their names. @throws {RunError} */
+  /**
+   * Starts all nodes and sends `init` to each.
+   *
+   * @throws {RunError} if a node does not start or does not reply with
+   * `init_ok`
+   */
   async boot(): Promise<void> {
     for (const id of this.nodeIds) this.#start(id);
     await Promise.all(this.nodeIds.map((id) => this.#init(id)));
@@ -97,10 +107,12 @@ export class Cluster implements Victim {
     if (wasKilled) return;
     network.releaseBacklog(id);
     const wasPaused = this.#paused.has(id) || this.#pauses.get(id) !== pauses;
-    if (result.error && wasPaused) return; // it had no time to answer
+    if (result.error && wasPaused) return; // The pause prevented the reply.
     if (result.error) {
       throw new RunError(
-        `Node ${id} did not answer init with init_ok: ${titled(result.error)}` +
+        `Node ${id} did not answer init with init_ok: ${
+          formatError(result.error)
+        }` +
           this.hosts.get(id)?.evidence,
       );
     }
@@ -112,7 +124,7 @@ export class Cluster implements Victim {
     }
   }
 
-  /** Lets a client talk to each node before the first operation. */
+  /** Runs a setup request against each node before the first operation. */
   async setUp(
     perform: (
       node: string,
@@ -130,7 +142,9 @@ export class Cluster implements Victim {
         perform(id, client, resolve)
       );
       client.close();
-      if (error) throw new RunError(`Setting up node ${id}: ${titled(error)}`);
+      if (error) {
+        throw new RunError(`Setting up node ${id}: ${formatError(error)}`);
+      }
     }));
   }
 
@@ -157,7 +171,7 @@ export class Cluster implements Victim {
 
   kill(ids: readonly string[], kind: KillKind = this.nextKillKind()): void {
     for (const id of ids) {
-      if (!this.#down.has(id)) this.#inHand.delete(id);
+      if (!this.#down.has(id)) this.#heldByScript.delete(id);
       this.#kill(id, kind);
     }
   }
@@ -169,7 +183,10 @@ export class Cluster implements Victim {
     this.network.takeDown(id);
   }
 
-  /** A node has ended by itself: it is down until somebody starts it. */
+  /**
+   * Records that a node has exited on its own. It stays down until it is
+   * restarted.
+   */
   stopped(id: string): void {
     this.#down.add(id);
     this.#paused.delete(id);
@@ -178,7 +195,7 @@ export class Cluster implements Victim {
 
   start(): void {
     for (const id of [...this.#down]) {
-      if (!this.#inHand.has(id)) this.#restart(id);
+      if (!this.#heldByScript.has(id)) this.#restart(id);
     }
   }
 
@@ -208,7 +225,7 @@ export class Cluster implements Victim {
 
   resume(): void {
     for (const id of [...this.#paused]) {
-      if (!this.#inHand.has(id)) this.#resume(id);
+      if (!this.#heldByScript.has(id)) this.#resume(id);
     }
   }
 
@@ -225,7 +242,7 @@ export class Cluster implements Victim {
    * @returns the node's state, if that state makes the step impossible
    */
   handle(
-    what: NodeStep["do"],
+    action: NodeStep["do"],
     id: string,
     killKind: KillKind = "power-failure",
   ): string | undefined {
@@ -237,20 +254,22 @@ export class Cluster implements Victim {
       start: isDown,
       pause: !isDown && !isPaused,
       resume: isPaused,
-    }[what];
+    }[action];
     if (!isPossible) return `${id} ${state}`;
-    if (what === "kill" || what === "pause") this.#inHand.add(id);
-    else this.#inHand.delete(id);
-    if (what === "kill") this.#kill(id, killKind);
-    else if (what === "start") this.#restart(id);
-    else if (what === "pause") this.#pause(id);
+    if (action === "kill" || action === "pause") this.#heldByScript.add(id);
+    else this.#heldByScript.delete(id);
+    if (action === "kill") this.#kill(id, killKind);
+    else if (action === "start") this.#restart(id);
+    else if (action === "pause") this.#pause(id);
     else this.#resume(id);
     return undefined;
   }
 
-  /** What ends all that a hand did to nodes and that is in force. */
+  /**
+   * The steps that would revive the nodes that a fault script killed or paused.
+   */
   get handEnds(): { readonly do: "start" | "resume"; readonly node: string }[] {
-    return [...this.#inHand].map((node) => ({
+    return [...this.#heldByScript].map((node) => ({
       do: this.#down.has(node) ? "start" : "resume",
       node,
     }));
@@ -261,8 +280,11 @@ export class Cluster implements Victim {
   }
 }
 
-/** An error with its name: what the node said of it need not say much. */
-function titled(error: RpcError | MalformedReply): string {
+/**
+ * Formats an error with the name of its code, because its text may be
+ * uninformative.
+ */
+function formatError(error: RpcError | MalformedReply): string {
   return error instanceof RpcError
     ? `${errorTitle(error.code)}: ${error.message}`
     : error.message;

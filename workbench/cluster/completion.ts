@@ -1,12 +1,12 @@
 /**
- * How an operation ended, as clients tell it.
+ * The outcome of an operation, as a client records it in the history.
  *
  * @module
  */
 import { ErrorCode, RpcError } from "../../lib/maelstrom.ts";
 import { type RpcResult } from "./network/rpc_client.ts";
 
-/** How an operation ended. */
+/** The outcome of an operation. */
 export interface Completion {
   readonly type: "ok" | "fail" | "info";
   readonly value?: unknown;
@@ -15,18 +15,20 @@ export interface Completion {
 }
 
 /**
- * The completion of an operation without a usable reply: `fail` if it certainly
- * did not happen, else `info`.
+ * Returns the completion of an operation that has no usable reply. Its type is
+ * `fail` if the operation definitely did not happen, and `info` if the outcome
+ * is indeterminate.
  *
- * @param idempotent whether the operation changes nothing, as a read: then any
- * error is as good as `fail`. @default false
+ * @param idempotent whether the operation has no effect, like a read, in which
+ * case every RPC error counts as `fail`. @default false
  */
 export function failure(
   { error }: Pick<RpcResult, "error">,
   idempotent = false,
 ): Completion & { readonly error: unknown } {
   if (error instanceof RpcError) {
-    // Maelstrom's clients don't know the code, and so it promises them nothing.
+    // Maelstrom's clients do not know this code, so they treat it as
+    // indefinite.
     const isKnown = error.code !== ErrorCode.notAMember;
     return {
       type: isKnown && error.definite || idempotent ? "fail" : "info",

@@ -1,6 +1,7 @@
 /**
- * Who knew which element when: followed through messages and kills, for a
- * checker that forgives the loss of what only victims of kills knew.
+ * Tracks which nodes and services knew each element, based on messages and
+ * kills. A checker uses this to excuse the loss of an element that only killed
+ * nodes knew.
  *
  * @module
  */
@@ -9,9 +10,10 @@ import { type NodeHost } from "./nodes/node_host.ts";
 import { type Random } from "./clock/random.ts";
 
 /**
- * Elements that can be told from whatever else is in a message: whole numbers
- * of 15 digits, of which the first six count and the others are random. Counters
- * have fewer digits, times in microseconds have more.
+ * Returns a generator of elements that can be recognized in any message. They
+ * are 15-digit integers whose first six digits are a counter and whose other
+ * digits are random. Ordinary counters have fewer digits, and timestamps in
+ * microseconds have more.
  */
 export function recognisableElements(random: Random): () => number {
   let next = 0;
@@ -24,7 +26,7 @@ const COUNT = 900_000;
 const isElement = (n: number) =>
   Number.isInteger(n) && n >= FIRST * 1e9 && n < (FIRST + COUNT) * 1e9;
 
-/** The elements in a JSON value, also those in keys and texts. */
+/** Yields the elements in a JSON value, including those in keys and strings. */
 function* elementsIn(value: unknown): Generator<number> {
   if (typeof value === "number") {
     if (isElement(value)) yield value;
@@ -43,43 +45,46 @@ function* elementsIn(value: unknown): Generator<number> {
   }
 }
 
-/** That someone has an element, from one time to another, in ms. */
+/** The interval, in ms, during which a node or service knew an element. */
 interface Holding {
   readonly who: string;
   readonly from: string;
   readonly since: number;
-  /** When it was killed. */
+  /** The time at which the node was killed. */
   until?: number;
 }
 
-/** Services that keep what they have said that they wrote. */
-const KEEPERS = ["lin-kv", "seq-kv"];
-const changes: ReadonlySet<string> = new Set(["write", "cas"]);
+/** The services that never lose an acknowledged write. */
+const DURABLE_SERVICES = ["lin-kv", "seq-kv"];
+const writeTypes: ReadonlySet<string> = new Set(["write", "cas"]);
 
 /**
- * A node knows an element once a message with it is delivered to it between its
- * `init` and a kill, which makes it forget all. `lin-kv` and `seq-kv` know what
- * they were given by a write or cas that they did not refuse.
+ * A record of which nodes and services knew each element. A node knows an
+ * element from the delivery of a message that contains it, after `init`, until
+ * the node is killed. `lin-kv` and `seq-kv` know the elements of every `write`
+ * or `cas` that they accepted.
  *
- * That holds for nodes which pass elements on as JSON numbers or as decimal
- * digits in a text, and have nothing else than messages to remember them by. A
- * node that sends what no message has brought it since its start does otherwise
- * (it has a disk, or packs elements up): then nobody's knowledge is certain, and
- * nothing is forgiven.
+ * This assumes that nodes transmit elements as JSON numbers or as decimal
+ * digits in strings, and that they learn elements only from messages. A node
+ * that sends an element that it has not received since it started must have a
+ * disk or its own encoding. In that case the record is unreliable, and no loss
+ * is excused.
  */
 export class Knowledge {
   readonly #holdings = new Map<number, Holding[]>();
-  /** What each of those that live now has. */
+  /** The elements that each running node or service knows. */
   readonly #alive = new Map<string, Map<number, Holding>>(
-    KEEPERS.map((name) => [name, new Map()]),
+    DURABLE_SERVICES.map((name) => [name, new Map()]),
   );
-  /** Elements in changes that a service has not answered, by sender and id. */
-  readonly #changes = new Map<string, readonly number[]>();
+  /**
+   * The elements of each write to a service, by service, sender and message ID.
+   */
+  readonly #writes = new Map<string, readonly number[]>();
   readonly #elements = new WeakMap<Packet, readonly number[]>();
   readonly #nodeIds: ReadonlySet<string>;
   #doubt: string | undefined;
 
-  /** @param now the time in ms */
+  /** @param now returns the current time in ms */
   constructor(
     nodeIds: readonly string[],
     private readonly now: () => number,
@@ -87,7 +92,10 @@ export class Knowledge {
     this.#nodeIds = new Set(nodeIds);
   }
 
-  /** A host that tells what happens to its node. */
+  /**
+   * Wraps a host to record the deliveries to its node and the kills of that
+   * node.
+   */
   watch(id: string, host: NodeHost): NodeHost {
     return {
       start: () => host.start(),
@@ -125,23 +133,23 @@ export class Knowledge {
     this.#alive.delete(id);
   }
 
-  /** A node or a service has sent a message. */
+  /** Records a message that a node or a service has sent. */
   sent(packet: Packet): void {
     const { src, dest, body } = packet;
-    if (KEEPERS.includes(dest) && changes.has(body.type)) {
+    if (DURABLE_SERVICES.includes(dest) && writeTypes.has(body.type)) {
       const elements = this.#elementsOf(packet);
       if (elements.length > 0) {
-        this.#changes.set(`${dest} ${src} ${body.msg_id}`, elements);
+        this.#writes.set(`${dest} ${src} ${body.msg_id}`, elements);
       }
     }
-    if (KEEPERS.includes(src) && body.type !== "error") {
-      const elements = this.#changes.get(`${src} ${dest} ${body.in_reply_to}`);
+    if (DURABLE_SERVICES.includes(src) && body.type !== "error") {
+      const elements = this.#writes.get(`${src} ${dest} ${body.in_reply_to}`);
       for (const element of elements ?? []) this.#learn(src, element, dest);
     }
-    const has = this.#nodeIds.has(src) && this.#alive.get(src);
-    if (!has) return;
+    const known = this.#nodeIds.has(src) && this.#alive.get(src);
+    if (!known) return;
     for (const element of this.#elementsOf(packet)) {
-      if (has.has(element)) continue;
+      if (known.has(element)) continue;
       this.#doubt ??= `${src} sent ${element} at ${seconds(this.now())}, ` +
         "which no message had brought it since its start, so who knows what " +
         "can't be followed: elements must travel as JSON numbers or as digits, " +
@@ -167,12 +175,12 @@ export class Knowledge {
     this.#holdings.getOrInsert(element, []).push(holding);
   }
 
-  /** Why nothing can be forgiven, if that is so. */
+  /** The reason why no loss can be excused, if the record is unreliable. */
   get doubt(): string | undefined {
     return this.#doubt;
   }
 
-  /** Whether all who ever knew an element were killed. */
+  /** Checks whether every node that ever knew an element was killed. */
   diedWithVictims(element: unknown): boolean {
     if (this.#doubt !== undefined || typeof element !== "number") return false;
     const holdings = this.#holdings.get(element) ?? [];
@@ -180,7 +188,10 @@ export class Knowledge {
       holdings.every(({ until }) => until !== undefined);
   }
 
-  /** Who knew an element when, in words: first the first, then who lives on. */
+  /**
+   * Describes which nodes knew an element, listing the first node and then the
+   * survivors.
+   */
   story(element: unknown): string {
     const [first, ...others] = typeof element === "number"
       ? this.#holdings.get(element) ?? []
@@ -191,17 +202,19 @@ export class Knowledge {
       ...others.filter(({ until }) => until === undefined),
       ...others.filter(({ until }) => until !== undefined),
     ];
-    const told = holdings.slice(0, TOLD).map(({ who, from, since, until }) =>
+    const descriptions = holdings.slice(0, MAX_LISTED).map((
+      { who, from, since, until },
+    ) =>
       `${who} had it from ${from} at ${seconds(since)} and ` +
       (until === undefined ? "lives on" : `was killed at ${seconds(until)}`)
     );
-    const more = holdings.length - told.length;
-    if (more > 0) told.push(`${more} more knew it`);
-    return told.join("; ");
+    const more = holdings.length - descriptions.length;
+    if (more > 0) descriptions.push(`${more} more knew it`);
+    return descriptions.join("; ");
   }
 }
 
-/** How many of those who knew an element are named. */
-const TOLD = 4;
+/** The maximum number of nodes that a description lists. */
+const MAX_LISTED = 4;
 
 const seconds = (ms: number) => `${(ms / 1000).toFixed(3)} s`;

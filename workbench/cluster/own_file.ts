@@ -1,40 +1,48 @@
 /**
- * Files of the user's own: programs, workloads, nemeses, latencies.
+ * Describes the modules that users supply, such as programs, workloads, nemeses
+ * and latency distributions.
  *
  * @module
  */
 
-/** What a module's default export has to be. */
+/** The requirements for a module's default export. */
 export interface Wanted<T> {
-  /** The flag that names the module, for errors. */
+  /** The flag that names the module, for error messages. */
   readonly flag: string;
-  /** What it is, in a word. */
+  /** A noun for the expected export, such as "function". */
   readonly kind: string;
-  /** What it looks like, as code. */
+  /** Sample code for a valid export. */
   readonly example: string;
-  /** What an export lacks to be one, in words; nothing if it is none at all. */
+  /**
+   * Names a missing part of the export, or returns undefined if the export is
+   * valid or of the wrong type altogether.
+   */
   lacks?(value: unknown): string | undefined;
   is(value: unknown): value is T;
 }
 
-/** Whether a flag's value is a file's path and no name. */
+/** Checks whether a flag's value is a file path rather than a built-in name. */
 export const isOwnFile = (name: string): boolean =>
   /[/\\]|\.[cm]?[jt]s$/.test(name);
 
 /**
- * What tells objects by their fields.
+ * Creates the checks for an export that must be an object with certain fields.
  *
- * @param lack what an object's fields lack, if anything, such as `` the text
- * `name` ``
+ * @param findMissing describes a missing field, such as `` the text `name` ``,
+ * or returns undefined
  */
 export function objectsWith<T>(
-  lack: (fields: Readonly<Record<string, unknown>>) => string | undefined,
+  findMissing: (
+    fields: Readonly<Record<string, unknown>>,
+  ) => string | undefined,
 ): Pick<Wanted<T>, "is" | "lacks"> {
-  const lacks = (it: unknown) =>
-    typeof it === "object" && it !== null ? lack({ ...it }) : undefined;
+  const lacks = (value: unknown) =>
+    typeof value === "object" && value !== null
+      ? findMissing({ ...value })
+      : undefined;
   return {
-    is: (it): it is T =>
-      typeof it === "object" && it !== null && lacks(it) === undefined,
+    is: (value): value is T =>
+      typeof value === "object" && value !== null && lacks(value) === undefined,
     lacks,
   };
 }

@@ -1,5 +1,6 @@
 /**
- * Modules of the user's own: programs, workloads, nemeses, latencies.
+ * Imports the modules that users supply, such as programs, workloads, nemeses
+ * and latency distributions.
  *
  * @module
  */
@@ -9,11 +10,11 @@ import { RunError } from "./nodes/node_host.ts";
 import { type Choices } from "./choices.ts";
 import { type Wanted } from "./own_file.ts";
 
-// Those of the machine, which programs under simulation can't have.
+// Capture the real timers, because a simulation disables them.
 const { setTimeout, clearTimeout } = globalThis;
 
-/** How long a module may take to be imported, in ms. */
-const MAX_IMPORT = 10_000;
+/** The timeout for importing a module, in ms. */
+const IMPORT_TIMEOUT = 10_000;
 
 /**
  * Returns a choice by its name or absolute path, and loads the file if necessary.
@@ -31,16 +32,17 @@ export async function loadChoice<T, Export>(
 }
 
 /**
- * The default export of a module.
+ * Imports a module and returns its validated default export.
  *
- * @param path absolute
- * @param limit how long its import may take, in ms
- * @throws {RunError} saying what is wrong with the file
+ * @param path the module's absolute path
+ * @param limit the timeout for the import, in ms
+ * @throws {RunError} if the file is missing, cannot be imported or has the
+ * wrong export
  */
 export async function loadOwnModule<T>(
   path: string,
   wanted: Wanted<T>,
-  limit: number = MAX_IMPORT,
+  limit: number = IMPORT_TIMEOUT,
 ): Promise<T> {
   const { flag, kind, example } = wanted;
   if (!statSync(path, { throwIfNoEntry: false })?.isFile()) {
@@ -49,16 +51,16 @@ export async function loadOwnModule<T>(
   const found = await importInTime(path, limit);
   if (wanted.is(found)) return found;
   const lack = wanted.lacks?.(found);
-  const what = lack === undefined
+  const problem = lack === undefined
     ? `has no ${kind} as its default export`
     : `has a ${kind} as its default export that lacks ${lack}`;
-  throw new RunError(`${path} ${what}: --${flag} wants ${example}`);
+  throw new RunError(`${path} ${problem}: --${flag} wants ${example}`);
 }
 
-/** @throws {RunError} it can't be imported */
+/** @throws {RunError} if the import fails or times out */
 async function importInTime(path: string, limit: number): Promise<unknown> {
   let timer: ReturnType<typeof setTimeout> | undefined;
-  const tooLong = new Promise<never>((_, reject) => {
+  const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
       const text = `${path} does not end being imported, after ` +
         `${limit / 1000} s: something at its top level waits. If it calls ` +
@@ -69,22 +71,27 @@ async function importInTime(path: string, limit: number): Promise<unknown> {
   try {
     const module: { readonly default?: unknown } = await Promise.race([
       import(pathToFileURL(path).href),
-      tooLong,
+      timeout,
     ]);
     return module.default;
   } catch (error) {
     if (error instanceof RunError) throw error;
-    throw new RunError(`${path} can't be imported: ${whyNot(error)}`);
+    throw new RunError(
+      `${path} can't be imported: ${formatImportError(error)}`,
+    );
   } finally {
     clearTimeout(timer);
   }
 }
 
-/** Our words and Deno's say what; of what a module throws, the stack does. */
-function whyNot(error: unknown): string {
+/**
+ * Formats an import error. An exception from the module's code includes its
+ * stack.
+ */
+function formatImportError(error: unknown): string {
   if (!(error instanceof Error)) return `${error}`;
-  // A usage error is a sentence to whoever wrote the file.
-  const isTold = "code" in error || error instanceof SyntaxError ||
+  // Usage errors and Deno's own errors are clear without a stack trace.
+  const isSelfExplanatory = "code" in error || error instanceof SyntaxError ||
     error.name === "UsageError";
-  return isTold ? error.message : error.stack ?? error.message;
+  return isSelfExplanatory ? error.message : error.stack ?? error.message;
 }

@@ -1,56 +1,65 @@
 /**
- * All that determines a run. It is plain data, and travels as JSON.
+ * The options that determine a run. They are plain data that can be serialized
+ * as JSON.
  *
  * @module
  */
 import { type ScriptOfFaults } from "./nemeses/fault_script.ts";
 
-/** All that determines a run, but for the program that its nodes run. */
+/** Everything that determines a run, except for the node program. */
 export interface RunOptions {
-  /** A name, or the absolute path of a file with one's own. */
+  /** A built-in name, or the absolute path of a user's module. */
   readonly workload: string;
-  /** The values of the workload's own flags, by their names in camel case. */
+  /**
+   * The values of the workload-specific flags, keyed by their names in camel
+   * case.
+   */
   readonly own: Readonly<Record<string, unknown>>;
   /** Arguments for the node. */
   readonly args: readonly string[];
   readonly nodeIds: readonly string[];
   /** Number of clients. */
   readonly concurrency: number;
-  /** Seconds. */
+  /** The duration of the load, in seconds. */
   readonly timeLimit: number;
-  /** Operations a second, over all clients. */
+  /** Operations per second, across all clients. */
   readonly rate: number;
   /** Mean latency in ms. */
   readonly latency: number;
-  /** A name, or the absolute path of a file of one's own. */
+  /** A built-in name, or the absolute path of a user's module. */
   readonly latencyDist: string;
   readonly delivery: "maelstrom" | "independent";
-  /** How many messages wait for a node that is down. */
+  /** The number of messages that are queued for a node that is down. */
   readonly downQueue: number | "unbounded";
   readonly pLoss: number;
   readonly pDuplicate: number;
-  /** Whether each node has a disk: the argument `--data-dir data`. */
+  /**
+   * Whether each node has a disk and receives the argument `--data-dir data`.
+   */
   readonly disk: boolean;
-  /** Whether a kill loses what is on it. */
+  /** Whether a kill erases the node's disk. */
   readonly wipe: boolean;
-  /** The kinds of fault: names, and absolute paths of files of one's own. */
+  /** The nemeses, as built-in names or absolute paths of users' modules. */
   readonly nemesis: readonly string[];
   /** Mean seconds between faults. */
   readonly nemesisInterval: number;
   readonly availability: number | "total" | undefined;
-  /** Seconds from the last fault until each node serves its clients again. */
+  /**
+   * The time after the last fault by which every node must serve clients, in
+   * seconds.
+   */
   readonly recoversWithin: number | undefined;
-  /** Whether to say what Maelstrom's verdict would be. */
+  /** Whether to report the verdict that Maelstrom would give. */
   readonly asMaelstrom: boolean;
   readonly logStderr: boolean;
   readonly logNetSend: boolean;
   readonly logNetRecv: boolean;
   readonly seed: string;
-  /** How far clocks of simulated nodes jump at most, in ms; 0: they don't. */
+  /** The largest jump of a simulated node's clock, in ms. 0 disables skew. */
   readonly clockSkew: number;
-  /** Mean ms that a sync of a simulated disk takes. */
+  /** The mean duration of a sync on a simulated disk, in ms. */
   readonly diskLatency: number;
-  /** Bytes that a node has on its simulated disk. */
+  /** The capacity of each simulated disk, in bytes. */
   readonly diskSize: number | "unbounded";
   /** The probability that a kill flips a bit on the node's simulated disk. */
   readonly pCorrupt: number;
@@ -59,13 +68,15 @@ export interface RunOptions {
    * failure. Undefined, as in runs stored by earlier releases, means 0.
    */
   readonly pCrash: number | undefined;
-  /** Operations before the final ones that are performed, by number. */
+  /** The indices of the operations to perform. Final operations always run. */
   readonly keepOps: readonly number[] | undefined;
-  /** Faults that are injected, by number, each with its end. */
+  /** The indices of the faults to inject. Each includes its recovery. */
   readonly keepFaults: readonly number[] | undefined;
-  /** What a hand does beside the nemesis, and when. */
+  /**
+   * Scripted faults, which are injected in addition to those of the nemeses.
+   */
   readonly scriptOfFaults: ScriptOfFaults | undefined;
-  /** The hash of this run's journal, if the run is known. */
+  /** The expected hash of the journal, if this run is a replay. */
   readonly journalHash: string | undefined;
 }
 
@@ -75,14 +86,14 @@ export interface SimulatedRun extends RunOptions {
   readonly program: string;
 }
 
-/** A bound as a number. */
+/** Converts a bound to a number, with Infinity for "unbounded". */
 export const boundOf = (bound: number | "unbounded"): number =>
   bound === "unbounded" ? Infinity : bound;
 
-/** The folder in which nodes have their disks, below where they are started. */
+/** The folder for a node's files, relative to its working directory. */
 export const DATA_FOLDER = "data";
 
-/** What follows the program's name on a node's command line. */
+/** Returns the command-line arguments of a node. */
 export function nodeArguments({ args, disk }: RunOptions): readonly string[] {
   return disk ? [...args, "--data-dir", DATA_FOLDER] : args;
 }

@@ -71,7 +71,7 @@ export function divert(to: Stream | "nowhere"): void {
   destination = to;
 }
 
-/** Prints a text for people, escaped and with long lines truncated. */
+/** Prints a human-readable text, escaped and with long lines truncated. */
 export function say(text: string): void {
   if (destination !== "nowhere") print(destination, truncated(text));
 }

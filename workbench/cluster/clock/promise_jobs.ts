@@ -1,65 +1,68 @@
 /**
- * Waiting until no promise job is left, however long the chains of them.
+ * Waits until the microtask queue is empty, however long the promise chains
+ * are.
  *
- * Where there are ticks (Deno, Node.js), a tick that a promise job asks for runs
- * after all promise jobs: that takes a tenth of a microsecond. In a browser and
- * its workers a message to oneself does the same, in a few microseconds.
+ * In Deno and Node.js, a `process.nextTick` callback that is requested from a
+ * microtask runs after all microtasks, which costs about 0.1 µs. In browsers
+ * and their workers, a `MessageChannel` has the same effect and costs a few
+ * microseconds.
  *
- * What is used here is taken when this module is imported: a simulation forbids
- * the machine's timers to programs later on.
+ * The module captures the functions that it needs when it is imported, because
+ * a simulation later disables the real timers.
  *
  * @module
  */
-/** Calls back when all promise jobs have run, those that they queue too. */
-export const afterPromiseJobs: (callback: () => void) => void = ticks() ??
-  listeners();
+/** Runs a callback after all microtasks, including any that they queue. */
+export const afterPromiseJobs: (callback: () => void) => void =
+  deferWithNextTick() ??
+    deferWithMessageListeners();
 
-/** Calls back after whatever else this thread has to do had its turn. */
-export const eventLoopTurn: (callback: () => void) => void = turns();
+/** Runs a callback after the event loop has handled other pending tasks. */
+export const eventLoopTurn: (callback: () => void) => void = deferToEventLoop();
 
-type Later = (callback: () => void) => void;
+type Defer = (callback: () => void) => void;
 
-/** What a machine may have, whatever else it has. */
-interface Machine {
-  readonly queueMicrotask: Later;
-  readonly setImmediate?: Later;
-  readonly process?: { readonly nextTick?: Later };
+/** The scheduling globals, some of which exist only in Deno and Node.js. */
+interface SchedulingGlobals {
+  readonly queueMicrotask: Defer;
+  readonly setImmediate?: Defer;
+  readonly process?: { readonly nextTick?: Defer };
 }
 
-function ticks(): Later | undefined {
-  const { process }: Machine = globalThis;
+function deferWithNextTick(): Defer | undefined {
+  const { process }: SchedulingGlobals = globalThis;
   const nextTick = process?.nextTick;
   if (nextTick === undefined) return undefined;
   return (callback) => queueMicrotask(() => nextTick(callback));
 }
 
-function listeners(): Later {
-  /** How many turns one message gives. */
+function deferWithMessageListeners(): Defer {
+  /** The number of callbacks per message. Microtasks run between listeners. */
   const count = 1000;
   const { port1, port2 } = new MessageChannel();
   const callbacks: (() => void)[] = [];
-  /** Those of this message that are still to be called. */
-  let left = 0;
-  const called = () => {
-    if (left === 0) left = count;
-    left--;
+  /** The number of listeners that the current message has yet to reach. */
+  let remaining = 0;
+  const runNextCallback = () => {
+    if (remaining === 0) remaining = count;
+    remaining--;
     const callback = callbacks.shift();
-    if (left === 0 && callbacks.length > 0) port2.postMessage(undefined);
+    if (remaining === 0 && callbacks.length > 0) port2.postMessage(undefined);
     callback?.();
   };
   for (let n = 0; n < count; n++) {
-    // A function is a listener once only, however often it is added.
-    port1.addEventListener("message", () => called());
+    // Each listener needs its own closure, because duplicates are ignored.
+    port1.addEventListener("message", () => runNextCallback());
   }
   port1.start();
   return (callback) => {
     callbacks.push(callback);
-    if (left === 0 && callbacks.length === 1) port2.postMessage(undefined);
+    if (remaining === 0 && callbacks.length === 1) port2.postMessage(undefined);
   };
 }
 
-function turns(): Later {
-  const { setImmediate }: Machine = globalThis;
+function deferToEventLoop(): Defer {
+  const { setImmediate }: SchedulingGlobals = globalThis;
   if (setImmediate !== undefined) return (callback) => setImmediate(callback);
   const { port1, port2 } = new MessageChannel();
   const callbacks: (() => void)[] = [];

@@ -1,7 +1,7 @@
 /**
- * Randomness of a run. All of it comes from one seed, and each part of the
- * workbench draws from a stream of its own, so that one more draw in one part
- * does not change what the others see.
+ * Seeded random numbers. All randomness in a run derives from one seed. Each
+ * component draws from its own stream, so an extra draw in one component does
+ * not affect the others.
  *
  * @module
  */
@@ -13,22 +13,22 @@ import { xoroshiro128plusFromState } from "pure-rand/generator/xoroshiro128plus"
 export class Random {
   readonly #generator;
 
-  /** @param name the run's seed, with the stream's path behind it */
+  /** @param name the run's seed, followed by the path of the stream */
   constructor(readonly name: string) {
     this.#generator = xoroshiro128plusFromState(hash128(name));
   }
 
-  /** A stream of its own for a part of the run. */
+  /** Returns an independent stream for a component of the run. */
   fork(label: string): Random {
     return new Random(`${this.name}/${label}`);
   }
 
-  /** A number in [0, 1). */
+  /** Returns a number in [0, 1). */
   float(): number {
     return uniformFloat64(this.#generator);
   }
 
-  /** An integer in [0, bound). */
+  /** Returns an integer in [0, bound). */
   integer(bound: number): number {
     return uniformInt(this.#generator, 0, bound - 1);
   }
@@ -37,7 +37,7 @@ export class Random {
     return probability > 0 && this.float() < probability;
   }
 
-  /** A number from the exponential distribution with this mean. */
+  /** Draws from the exponential distribution with the given mean. */
   exponential(mean: number): number {
     return -mean * Math.log(1 - this.float());
   }
@@ -56,12 +56,14 @@ export class Random {
   }
 }
 
-/** A fresh seed: short enough to be typed by hand. */
+/** Generates a seed that is short enough to type. */
 export function freshSeed(): string {
   return crypto.getRandomValues(new Uint32Array(1))[0].toString(36);
 }
 
-/** Four words from a name: FNV-1a from four offsets, with murmur's finish. */
+/**
+ * Hashes a name to four 32-bit words, using FNV-1a and MurmurHash3's finalizer.
+ */
 function hash128(name: string): [number, number, number, number] {
   const word = (offset: number): number => {
     let hash = 0x811c9dc5 ^ offset;

@@ -1,35 +1,40 @@
 /**
- * When things happen. The same workbench runs on the machine's clock, for real
- * processes, and on a virtual one that jumps from event to event.
+ * Schedules the events of a run. Real processes use the system clock, and
+ * simulations use a virtual clock that jumps from one event to the next.
  *
  * @module
  */
 import { afterPromiseJobs, eventLoopTurn } from "./promise_jobs.ts";
 
-/** Something that will happen, unless it is called off. */
+/** A scheduled callback that can be canceled. */
 export interface Timer {
   cancel(): void;
 }
 
-/** A clock in ms since the run began, and a queue of what is to happen. */
+/** An event queue with a clock that counts ms since the start of the run. */
 export interface Scheduler {
   now(): number;
-  /** Calls back at a time, never before this call returns. */
+  /**
+   * Schedules a callback for the given time. It is never called synchronously.
+   */
   at(time: number, callback: () => void): Timer;
   after(ms: number, callback: () => void): Timer;
 }
 
-/** Something that has its place in a {@linkcode TimeQueue}. */
+/** An item of a {@linkcode TimeQueue}. */
 export interface Timed {
   readonly time: number;
-  /** Its place in the queue; for the queue to set. */
+  /** The item's index in the heap, which the queue maintains. */
   position: number;
 }
 
-/** A binary heap by time. Of equal times, what was added first comes first. */
+/**
+ * A binary heap ordered by time. Items with equal times keep their insertion
+ * order.
+ */
 export class TimeQueue<T extends Timed> {
   readonly #heap: T[] = [];
-  /** When each was added, in the same places. */
+  /** The insertion sequence number of the item at each heap index. */
   readonly #orders: number[] = [];
   #order = 0;
 
@@ -42,10 +47,10 @@ export class TimeQueue<T extends Timed> {
   }
 
   add(item: T): void {
-    const place = this.#heap.length;
+    const index = this.#heap.length;
     this.#heap.push(item);
     this.#orders.push(0);
-    this.#up(place, item, this.#order++);
+    this.#siftUp(index, item, this.#order++);
   }
 
   pop(): T | undefined {
@@ -55,34 +60,34 @@ export class TimeQueue<T extends Timed> {
   }
 
   remove(item: T): void {
-    const place = item.position;
+    const index = item.position;
     item.position = -1;
     const last = this.#heap.pop();
     const order = this.#orders.pop();
     if (last === undefined || order === undefined || last === item) return;
-    this.#down(place, last, order);
-    if (last.position === place) this.#up(place, last, order);
+    this.#siftDown(index, last, order);
+    if (last.position === index) this.#siftUp(index, last, order);
   }
 
-  /** Those of which something is true, in no order. */
+  /** Returns the items that match a predicate, in no particular order. */
   filter(isWanted: (item: T) => boolean): T[] {
     return this.#heap.filter(isWanted);
   }
 
-  #up(place: number, item: T, order: number): void {
-    while (place > 0) {
-      const parent = (place - 1) >> 1;
+  #siftUp(index: number, item: T, order: number): void {
+    while (index > 0) {
+      const parent = (index - 1) >> 1;
       if (!this.#isBefore(item.time, order, parent)) break;
-      this.#move(parent, place);
-      place = parent;
+      this.#move(parent, index);
+      index = parent;
     }
-    this.#put(place, item, order);
+    this.#put(index, item, order);
   }
 
-  #down(place: number, item: T, order: number): void {
+  #siftDown(index: number, item: T, order: number): void {
     const size = this.#heap.length;
     for (;;) {
-      let child = 2 * place + 1;
+      let child = 2 * index + 1;
       if (child >= size) break;
       const right = child + 1;
       if (
@@ -90,29 +95,29 @@ export class TimeQueue<T extends Timed> {
         this.#isBefore(this.#heap[right].time, this.#orders[right], child)
       ) child = right;
       if (this.#isBefore(item.time, order, child)) break;
-      this.#move(child, place);
-      place = child;
+      this.#move(child, index);
+      index = child;
     }
-    this.#put(place, item, order);
+    this.#put(index, item, order);
   }
 
-  #isBefore(time: number, order: number, place: number): boolean {
-    const other = this.#heap[place].time;
-    return time < other || (time === other && order < this.#orders[place]);
+  #isBefore(time: number, order: number, index: number): boolean {
+    const other = this.#heap[index].time;
+    return time < other || (time === other && order < this.#orders[index]);
   }
 
   #move(from: number, to: number): void {
     this.#put(to, this.#heap[from], this.#orders[from]);
   }
 
-  #put(place: number, item: T, order: number): void {
-    this.#heap[place] = item;
-    this.#orders[place] = order;
-    item.position = place;
+  #put(index: number, item: T, order: number): void {
+    this.#heap[index] = item;
+    this.#orders[index] = order;
+    item.position = index;
   }
 }
 
-/** A callback that waits for its time. */
+/** A scheduled callback. */
 class Event implements Timer, Timed {
   position = -1;
   cancelled = false;
@@ -129,7 +134,7 @@ class Event implements Timer, Timed {
   }
 }
 
-/** Runs on the machine's clock. */
+/** A scheduler that follows the system clock. */
 export class RealScheduler implements Scheduler {
   readonly #queue = new TimeQueue<Event>();
   readonly #start = performance.now();
@@ -152,7 +157,7 @@ export class RealScheduler implements Scheduler {
     return this.at(this.now() + ms, callback);
   }
 
-  /** Forgets all that was to happen, so that the process can end. */
+  /** Abandons all pending events, so that the process can exit. */
   stop(): void {
     this.#stopped = true;
     clearTimeout(this.#timeout);
@@ -163,7 +168,8 @@ export class RealScheduler implements Scheduler {
     this.#wakeAt = time;
     clearTimeout(this.#timeout);
     const delay = time - this.now();
-    // A timeout of 0 takes about a millisecond; an immediate, microseconds.
+    // `setTimeout(0)` takes about 1 ms, whereas `setImmediate` takes
+    // microseconds.
     if (delay <= 0) eventLoopTurn(() => this.#run());
     else this.#timeout = setTimeout(() => this.#run(), delay);
   }
@@ -171,8 +177,8 @@ export class RealScheduler implements Scheduler {
   #run(): void {
     if (this.#stopped) return;
     this.#wakeAt = -Infinity;
-    // Only what is due by now, so that immediates of this round do not starve
-    // the input of processes.
+    // Run only the events that are already due, so that newly scheduled events
+    // cannot starve the I/O of child processes.
     const now = this.now();
     let event = this.#queue.peek();
     while (event !== undefined && event.time <= now) {
@@ -186,15 +192,17 @@ export class RealScheduler implements Scheduler {
 }
 
 /**
- * Runs as fast as it can, its clock jumping to each next event. After each,
- * whatever it did, all promise jobs run before anything else happens: nobody
- * has to say that a promise was settled.
+ * A scheduler that runs as fast as possible by advancing its clock to the next
+ * event. It drains the microtask queue after each event, so callers do not have
+ * to notify it when they settle a promise.
  */
 export class VirtualScheduler implements Scheduler {
-  /** Called after each event, when no promise job is left. */
+  /** A hook that runs after each event, once the microtask queue is empty. */
   afterEach: () => void = () => {};
   readonly #queue = new TimeQueue<Event>();
-  /** What is due at once, after all in the queue whose time has come. */
+  /**
+   * The events without a delay, which run after the queued events that are due.
+   */
   #immediate: Event[] = [];
   #nextImmediate = 0;
   #now = 0;
@@ -228,11 +236,11 @@ export class VirtualScheduler implements Scheduler {
     return this.#queue.pop();
   }
 
-  /** Lets time pass until the work is done. */
+  /** Runs events until `work` settles. */
   run<T>(work: Promise<T>): Promise<T> {
     let done = false;
     const finished = work.finally(() => done = true);
-    finished.catch(() => {}); // reported by whoever awaits the result
+    finished.catch(() => {}); // The caller receives the rejection.
     return new Promise((resolve, reject) => {
       let events = 0;
       const next = () => {
@@ -244,7 +252,8 @@ export class VirtualScheduler implements Scheduler {
         if (done) return resolve(finished);
         const event = this.#pop();
         if (event === undefined) {
-          const text = "the run waits for something that can't happen";
+          const text =
+            "deadlock: the run is waiting, but no event is scheduled";
           return reject(new Error(text));
         }
         this.#now = event.time;
@@ -255,9 +264,9 @@ export class VirtualScheduler implements Scheduler {
         }
         settle();
       };
-      // Now and then signals and other work of this process have their turn.
+      // Yield periodically, so that this process can handle signals and I/O.
       const settle = () =>
-        ++events % EVENTS_AT_ONCE === 0
+        ++events % EVENTS_PER_YIELD === 0
           ? eventLoopTurn(next)
           : afterPromiseJobs(next);
       settle();
@@ -265,5 +274,5 @@ export class VirtualScheduler implements Scheduler {
   }
 }
 
-/** So many events happen before the event loop has a turn. */
-const EVENTS_AT_ONCE = 2000;
+/** The number of events to run before yielding to the event loop. */
+const EVENTS_PER_YIELD = 2000;

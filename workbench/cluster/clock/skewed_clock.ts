@@ -1,24 +1,30 @@
 /**
- * The clock of one simulated machine. Real ones drift, by about a second in a
- * day, and jump when someone or NTP sets them; these do both, and far worse.
+ * Simulates the clock of one machine. Real clocks drift by about a second per
+ * day and jump when an operator or NTP sets them. These clocks exaggerate both
+ * effects.
  *
  * @module
  */
 import { type Random } from "./random.ts";
 
-/** What a machine shows as its time. */
+/** A machine's local clock. */
 export interface Clock {
-  /** What it shows at a true time, which must not go back. */
+  /**
+   * Returns the local time at a true time. Calls must be in chronological
+   * order.
+   */
   at(time: number): number;
-  /** How long `ms` of this clock truly take, from a true time on. */
+  /**
+   * Returns the true duration of `ms` local milliseconds that start at `time`.
+   */
   delay(ms: number, time: number): number;
 }
 
-/** A clock that somebody sets at known times, forwards or back. */
+/** A clock that is set forward or backward at scheduled times. */
 export class SetClock implements Clock {
   /**
-   * @param jumps in the order of their times
-   * @param clock the one that is set; undefined: one that shows the true time
+   * @param jumps the adjustments, in chronological order
+   * @param clock the underlying clock, which defaults to the true time
    */
   constructor(
     private readonly jumps: readonly {
@@ -30,7 +36,7 @@ export class SetClock implements Clock {
 
   at(time: number): number {
     return this.jumps.reduce(
-      (shown, { at, by }) => at <= time ? shown + by : shown,
+      (localTime, { at, by }) => at <= time ? localTime + by : localTime,
       this.clock?.at(time) ?? time,
     );
   }
@@ -46,30 +52,30 @@ export class SetClock implements Clock {
   }
 }
 
-/** A clock is off by up to this share of the time: one second in 100. */
+/** The maximum drift, as a fraction of the elapsed time. */
 const MAX_DRIFT = 0.01;
 /** Mean time between jumps, in ms. */
 const JUMP_INTERVAL = 5000;
 
 /**
- * Shows times that drift from the true ones, and jump by up to `maxJump` ms,
- * forwards and backwards. Timers go by the clock: one that is set across a jump
- * ends early or late by as much.
+ * A clock that drifts and randomly jumps forward or backward by up to `maxJump`
+ * ms. Timers follow this clock, so a timer that spans a jump fires early or
+ * late by the size of the jump.
  */
 export class SkewedClock implements Clock {
   #rate = 1;
-  /** What the clock shows at `#since`, a true time. */
-  #shown: number;
+  /** The local time at the true time `#since`. */
+  #localTime: number;
   #since = 0;
   #nextJump: number;
   #jump = 0;
 
-  /** @param maxJump in ms */
+  /** @param maxJump the size of the largest jump, in ms */
   constructor(
     private readonly random: Random,
     private readonly maxJump: number,
   ) {
-    this.#shown = random.float() * maxJump;
+    this.#localTime = random.float() * maxJump;
     this.#nextJump = 0;
     this.#plan(0);
   }
@@ -81,35 +87,36 @@ export class SkewedClock implements Clock {
     this.#jump = (2 * this.random.float() - 1) * this.maxJump;
   }
 
-  /** What the clock shows at a true time, which must not go back. */
   at(time: number): number {
     while (time >= this.#nextJump) {
       const jumpAt = this.#nextJump;
-      this.#shown += (jumpAt - this.#since) * this.#rate + this.#jump;
+      this.#localTime += (jumpAt - this.#since) * this.#rate + this.#jump;
       this.#plan(jumpAt);
     }
-    return this.#shown + (time - this.#since) * this.#rate;
+    return this.#localTime + (time - this.#since) * this.#rate;
   }
 
-  /** How long `ms` of this clock truly take, from a true time on. */
   delay(ms: number, time: number): number {
     this.at(time);
     const delay = ms / this.#rate;
     const untilJump = this.#nextJump - time;
-    // Only the next jump counts: there is rarely another before the end.
+    // Consider only the next jump, because a timer rarely spans two.
     return delay <= untilJump ? delay : Math.max(untilJump, delay - this.#jump);
   }
 }
 
-/** How a machine's clock goes wrong. */
+/** The faults of a machine's clock. */
 export interface ClockOptions {
-  /** How far it jumps at most, in ms. @default 0 */
+  /** The size of the largest random jump, in ms. @default 0 */
   readonly clockSkew?: number;
-  /** When a hand sets it, in the order of the times. @default never */
+  /** The jumps from a fault script, in chronological order. @default none */
   readonly jumps?: readonly { readonly at: number; readonly by: number }[];
 }
 
-/** @returns undefined: it is right */
+/**
+ * Creates a faulty clock, or returns undefined if the options specify no
+ * faults.
+ */
 export function clockOf(
   random: Random,
   { clockSkew = 0, jumps = [] }: ClockOptions,

@@ -10,21 +10,21 @@ import { type Random } from "../clock/random.ts";
 import { type KillKind } from "../nemeses/kill_kind.ts";
 import { rot, SimulatedFile, sizeOf } from "./simulated_file.ts";
 
-/** What the disks of a run are like. */
+/** The properties of the simulated disks in a run. */
 export interface DiskOptions {
-  /** How long a sync takes, in ms: half to one and a half of it. */
+  /** The mean duration of a sync, in ms. Each sync varies by up to 50%. */
   readonly diskLatency: number;
-  /** How many bytes a node's files have at most. */
+  /** The capacity of each node's disk, in bytes. */
   readonly diskSize: number;
-  /** The probability that a kill flips a bit in what was synced. */
+  /** The probability that a kill flips a bit in the synced data. */
   readonly pCorrupt: number;
-  /** Whether a kill loses all files. */
+  /** Whether a kill deletes all of the node's files. */
   readonly wipe: boolean;
 }
 
-/** What a disk sees of time. */
+/** The timer that a disk uses to simulate latency. */
 export interface DiskClock {
-  /** Calls back in so many ms, unless the node is killed first. */
+  /** Runs a callback after `ms`, unless the node is killed first. */
   after(ms: number, callback: () => void): void;
 }
 
@@ -54,7 +54,7 @@ class File extends SimulatedFile {
   }
 }
 
-/** The files of one node, which outlive it. */
+/** A node's files, which persist across restarts. */
 export class SimulatedDisk {
   readonly #files = new Map<string, File>();
 
@@ -63,12 +63,12 @@ export class SimulatedDisk {
     private readonly options: DiskOptions,
   ) {}
 
-  /** The disk as one life of the node sees it. */
+  /** Opens the disk for one incarnation of the node. */
   open(clock: DiskClock): Disk {
     const files = this.#files;
     const fileOf = (name: string) =>
       files.getOrInsertComputed(name, () => new File());
-    const pass = (then: () => void) =>
+    const afterLatency = (then: () => void) =>
       new Promise<void>((resolve) => {
         const ms = this.options.diskLatency * (0.5 + this.random.float());
         clock.after(ms, () => {
@@ -81,26 +81,26 @@ export class SimulatedDisk {
       append: (name, bytes) => {
         const room = Math.max(0, this.options.diskSize - this.#size);
         fileOf(name).append(bytes.subarray(0, room));
-        if (bytes.length > room) throw full(name, "written");
+        if (bytes.length > room) throw diskFullError(name, "written");
       },
       sync: (name) => {
         const file = fileOf(name);
         const { steps } = file;
-        return pass(() => {
+        return afterLatency(() => {
           file.sync(steps);
           file.unsyncedRename = undefined;
         });
       },
       replace: async (name, bytes) => {
-        // Both are there until the new one has taken the old one's place.
+        // The old and the new file both take up space until the rename.
         if (this.#size + bytes.length > this.options.diskSize) {
-          throw full(name, "replaced");
+          throw diskFullError(name, "replaced");
         }
         const isNew = !files.has(name);
         const file = fileOf(name);
         file.isPlaceholder = isNew;
         file.successor = bytes.slice();
-        await pass(() => file.replace(bytes));
+        await afterLatency(() => file.replace(bytes));
       },
     };
   }
@@ -170,5 +170,5 @@ export class SimulatedDisk {
   }
 }
 
-const full = (file: string, what: string) =>
-  new DiskError(`${file} can't be ${what}: no space is left on the disk`);
+const diskFullError = (file: string, action: string) =>
+  new DiskError(`${file} can't be ${action}: no space is left on the disk`);

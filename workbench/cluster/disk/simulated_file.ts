@@ -1,48 +1,53 @@
 /**
- * A file on a simulated disk. It remembers how it was before each change that was
- * not synced, since a power cut may take these back.
+ * A file on a simulated disk. It keeps an undo log of its unsynced changes,
+ * because a power failure may revert them.
  *
  * @module
  */
 import { type Random } from "../clock/random.ts";
 
-/** So many changes wait at most; then the older half is on the disk. */
+/** The limit on unsynced changes. Beyond it, the older half becomes durable. */
 const MAX_UNSYNCED = 1000;
 
-/** Bytes that were written, or one step that changed the file's length. */
+/** An undo record for a write or a resize. */
 interface Change {
   readonly at: number;
-  /** How many steps it has: a power cut may come between any two. */
+  /**
+   * One step per byte written, or 1 for a resize. Power may fail after any
+   * step.
+   */
   readonly steps: number;
-  /** What stood there. */
+  /** The bytes that the change overwrote or removed. */
   readonly before: Uint8Array;
-  /** How long the file was. */
+  /** The length of the file before the change. */
   readonly length: number;
 }
 
 export class SimulatedFile {
-  /** Zeros from the file's end on. */
-  #room = new Uint8Array(256);
+  /** The file's content, followed by zeros. */
+  #buffer = new Uint8Array(256);
   #length = 0;
-  /** In their order. */
+  /** The unsynced changes, oldest first. */
   #changes: Change[] = [];
-  /** Steps of all changes that there ever were. */
+  /** The total number of steps of all changes, synced or not. */
   #steps = 0;
 
   get bytes(): Uint8Array {
-    return this.#room.subarray(0, this.#length);
+    return this.#buffer.subarray(0, this.#length);
   }
 
   get length(): number {
     return this.#length;
   }
 
-  /** So much has happened to it: what {@linkcode sync} takes. */
+  /**
+   * The total number of steps so far, which can be passed to {@linkcode sync}.
+   */
   get steps(): number {
     return this.#steps;
   }
 
-  /** How many steps a power cut may take back. */
+  /** The number of steps that a power failure may revert. */
   get unsynced(): number {
     return this.#changes.reduce((sum, { steps }) => sum + steps, 0);
   }
@@ -54,7 +59,7 @@ export class SimulatedFile {
     this.#put(at, bytes);
   }
 
-  /** Cuts its end off, or adds zeros. */
+  /** Truncates the file or extends it with zeros. */
   resize(length: number): void {
     if (length === this.#length) return;
     const before = this.bytes.slice(length);
@@ -63,7 +68,7 @@ export class SimulatedFile {
     this.#resize(length);
   }
 
-  /** Makes changes last: all, or those until so many steps had happened. */
+  /** Makes the first `until` steps durable, or all steps by default. */
   sync(until: number = this.#steps): void {
     let rest = until - (this.#steps - this.unsynced);
     const first = this.#changes.findIndex(({ steps }) => {
@@ -82,7 +87,9 @@ export class SimulatedFile {
     };
   }
 
-  /** A power cut: of what was not synced, any beginning stays. */
+  /**
+   * Simulates a power failure by keeping a random prefix of the unsynced steps.
+   */
   tear(random: Random): void {
     const { unsynced } = this;
     let lost = unsynced - random.integer(unsynced + 1);
@@ -114,7 +121,7 @@ export class SimulatedFile {
   }
 
   #resize(length: number): void {
-    if (length < this.#length) this.#room.fill(0, length, this.#length);
+    if (length < this.#length) this.#buffer.fill(0, length, this.#length);
     else this.#reserve(length);
     this.#length = length;
   }
@@ -122,22 +129,24 @@ export class SimulatedFile {
   #put(at: number, bytes: Uint8Array): void {
     if (bytes.length === 0) return;
     this.#reserve(at + bytes.length);
-    this.#room.set(bytes, at);
+    this.#buffer.set(bytes, at);
     this.#length = Math.max(this.#length, at + bytes.length);
   }
 
   #reserve(length: number): void {
-    if (length <= this.#room.length) return;
+    if (length <= this.#buffer.length) return;
     const old = this.bytes;
-    this.#room = new Uint8Array(2 * length);
-    this.#room.set(old);
+    this.#buffer = new Uint8Array(2 * length);
+    this.#buffer.set(old);
   }
 }
 
 export const sizeOf = (files: Iterable<SimulatedFile>): number =>
   [...files].reduce((size, { length }) => size + length, 0);
 
-/** Flips one bit somewhere in files that are not all empty. */
+/**
+ * Flips a random bit in one of the files. At least one file must not be empty.
+ */
 export function rot(files: readonly SimulatedFile[], random: Random): void {
   let at = random.integer(sizeOf(files));
   for (const { bytes, length } of files) {

@@ -1,6 +1,5 @@
 /**
- * A simulated disk as other languages see it: files in folders, with names that
- * change.
+ * A simulated disk with folders and renames, for WASI programs.
  *
  * @module
  */
@@ -9,7 +8,10 @@ import { type KillKind } from "../nemeses/kill_kind.ts";
 import { type DiskOptions } from "./simulated_disk.ts";
 import { rot, SimulatedFile, sizeOf } from "./simulated_file.ts";
 
-/** Names change so often before the older half of it is on the disk. */
+/**
+ * The limit on unsynced folder changes. Beyond it, the older half becomes
+ * durable.
+ */
 const MAX_UNSYNCED = 1000;
 
 export class Folder {
@@ -18,26 +20,26 @@ export class Folder {
 
 export type Entry = Folder | SimulatedFile;
 
-/** What a name stands for from now on; undefined: nothing. */
+/** An assignment of an entry to a name. An undefined entry removes the name. */
 export interface Naming {
   readonly folder: Folder;
   readonly name: string;
   readonly entry: Entry | undefined;
 }
 
-/** The files of one node, which outlive it. */
+/** A node's files and folders, which persist across restarts. */
 export class SimulatedFolders {
   readonly root: Folder = new Folder();
-  /** What names stood for before each change that was not synced. */
+  /** The previous assignments of the names in each unsynced change. */
   #changes: (readonly Naming[])[] = [];
-  /** When files were last written, by their node's clock, in ns since 1970. */
+  /** The modification times, in ns since 1970 on the node's clock. */
   readonly modified: WeakMap<Entry, bigint> = new WeakMap();
   readonly #ids = new WeakMap<Entry, number>();
   #lastId = 0;
   /** Whether a crash has flipped a bit. */
   isRotten = false;
 
-  /** @param folders that are there from the beginning, in the root */
+  /** @param folders the folders that initially exist in the root */
   constructor(
     private readonly random: Random,
     private readonly options: DiskOptions,
@@ -53,7 +55,7 @@ export class SimulatedFolders {
     }
   }
 
-  /** Changes names, all at once. */
+  /** Applies several name assignments atomically. */
   name(...names: readonly Naming[]): void {
     const before = names.map(({ folder, name }) => ({
       folder,
@@ -66,12 +68,14 @@ export class SimulatedFolders {
     names.forEach(assign);
   }
 
-  /** A file keeps its number whatever its name. */
+  /**
+   * Returns an entry's inode number, which does not change when it is renamed.
+   */
   idOf(entry: Entry): number {
     return this.#ids.getOrInsertComputed(entry, () => ++this.#lastId);
   }
 
-  /** How many of so many bytes there is room for. */
+  /** Returns how many of the requested bytes fit on the disk. */
   roomFor(bytes: number): number {
     const { diskSize } = this.options;
     return diskSize === Infinity
@@ -79,15 +83,15 @@ export class SimulatedFolders {
       : Math.max(0, Math.min(bytes, diskSize - sizeOf(filesIn(this.root))));
   }
 
-  /** How long the next sync takes, in ms. */
+  /** Draws the duration of the next sync, in ms. */
   latency(): number {
     const { diskLatency } = this.options;
     return diskLatency === 0 ? 0 : diskLatency * (0.5 + this.random.float());
   }
 
   /**
-   * Makes a file last, or what is in a folder, and its name. Names change on the
-   * disk in their order, as they do in a file system with a journal.
+   * Makes the content and the name of a file or folder durable. Name changes
+   * reach the disk in order, as in a journaling file system.
    */
   sync(entry: Entry): void {
     if (entry instanceof SimulatedFile) entry.sync();

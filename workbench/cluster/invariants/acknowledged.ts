@@ -15,10 +15,10 @@ import { counted } from "../../../checkers/findings/words.ts";
 import { type History, type Op } from "../../../checkers/history.ts";
 
 /** An entry that is neither a membership change nor the first of a term. */
-const commanded = object({ command: json });
+const commandEntry = object({ command: json });
 
 /** An entry of Raft's log whose command is a batch of writes. */
-const entry = object({
+const batchEntry = object({
   command: object({
     by: string,
     life: natural,
@@ -57,8 +57,8 @@ export function lostWrite(
   for (const text of committed) {
     if (text === undefined) return undefined;
     const [, found]: unknown[] = JSON.parse(text);
-    if (!commanded.test(found)) continue;
-    if (!entry.test(found)) return undefined; // The log belongs to another store.
+    if (!commandEntry.test(found)) continue;
+    if (!batchEntry.test(found)) return undefined; // The log belongs to another store.
     const { by, life, writes } = found.command;
     for (const [number, op] of writes) {
       // A retried write is applied only once.

@@ -45,7 +45,7 @@ export interface Observer {
 
 /** The invariants of one run. */
 export class Invariants {
-  readonly #all = new Map<string, Invariant<never>>();
+  readonly #invariants = new Map<string, Invariant<never>>();
   readonly #broken = new Map<string, Broken>();
   /** The nodes that have handled an event since the last check. */
   readonly #active = new Set<string>();
@@ -64,7 +64,7 @@ export class Invariants {
     return {
       revealed: (kind, state) => {
         if (!Object.hasOwn(this.known, kind)) return;
-        const invariant = this.#all.getOrInsertComputed(
+        const invariant = this.#invariants.getOrInsertComputed(
           kind,
           () => this.known[kind](),
         );
@@ -74,7 +74,9 @@ export class Invariants {
       acted: () => void this.#active.add(id),
       killed: () => {
         this.#active.delete(id);
-        for (const invariant of this.#all.values()) invariant.killed?.(id);
+        for (const invariant of this.#invariants.values()) {
+          invariant.killed?.(id);
+        }
       },
     };
   }
@@ -96,7 +98,7 @@ export class Invariants {
   #checkEach(
     findViolation: (invariant: Invariant<never>) => string | undefined,
   ): void {
-    for (const [kind, invariant] of this.#all) {
+    for (const [kind, invariant] of this.#invariants) {
       if (this.#broken.has(kind)) continue;
       const text = findViolation(invariant);
       if (text === undefined) continue;

@@ -43,7 +43,9 @@ interface Log {
 
 interface Copy {
   readonly state: RevealedKafka;
-  /** The state of the last incarnation that served clients, until this one does. */
+  /**
+   * The last ready incarnation's state, kept until this incarnation is ready.
+   */
   before: RevealedKafka | undefined;
   position: number;
   isReady: boolean;
@@ -97,7 +99,7 @@ export class KafkaInvariant implements Invariant<RevealedKafka> {
       return undefined;
     }
     Object.assign(copy, { position, isReady });
-    const text = this.#findMoved(id, copy) ?? findLower(copy) ??
+    const text = this.#findLogChange(id, copy) ?? findLoweredOffset(copy) ??
       this.#findDivergence(id, copy);
     if (text !== undefined) return `${id} ${text}`;
     if (!isReady || copy.before === undefined) return undefined;
@@ -106,7 +108,7 @@ export class KafkaInvariant implements Invariant<RevealedKafka> {
     return lost && `${id} restarted with ${lost}`;
   }
 
-  #findMoved(id: string, { state, logs }: Copy): string | undefined {
+  #findLogChange(id: string, { state, logs }: Copy): string | undefined {
     if (state.logs.size > logs.length) {
       for (const [key, messages] of state.logs.entries().drop(logs.length)) {
         const first = this.#first.getOrInsertComputed(key, () => []);
@@ -152,12 +154,12 @@ export class KafkaInvariant implements Invariant<RevealedKafka> {
       .filter(({ machine }) => machine.isReady);
     if (ready.length === 0) return undefined; // The state is only in lin-kv.
     for (const { f, key, offset, message } of acknowledged(history)) {
-      const isThere = ready.some(({ logs, committed }) =>
+      const isPresent = ready.some(({ logs, committed }) =>
         f === "send"
           ? sameJson(logs.get(key)?.[offset], message)
           : (committed.get(key) ?? -1) >= offset
       );
-      if (isThere) continue;
+      if (isPresent) continue;
       const kind = f === "send" ? "message" : "commit";
       return `the ${kind} at offset ${offset} of key ${key} was ` +
         "acknowledged, but no node has it at the end of the run";
@@ -166,7 +168,7 @@ export class KafkaInvariant implements Invariant<RevealedKafka> {
   }
 }
 
-function findLower({ state, offsets }: Copy): string | undefined {
+function findLoweredOffset({ state, offsets }: Copy): string | undefined {
   let i = 0;
   for (const offset of state.committed.values()) {
     if (offset < offsets[i]) {

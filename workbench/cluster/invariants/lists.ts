@@ -25,7 +25,7 @@ export type Stamp = [time: number, origin: string];
 export interface Revealed {
   readonly isLasting: boolean;
   readonly unsettled: { readonly stamp: Stamp; readonly op: Op }[];
-  came?(write: Op, shown: unknown, version?: Stamp): void;
+  came?(write: Op, visible: unknown, version?: Stamp): void;
 }
 
 /** A register's value, and the timestamp of its write. */
@@ -47,24 +47,24 @@ export class ListsInvariant implements Invariant<Revealed> {
   /** The latest write to each key that any node has had. */
   readonly #latest = new Map<string, Version>();
   /** Whether a killed node has lost appends that other nodes may still wait for. */
-  #isForgotten = false;
+  #hasLostAppends = false;
   #problem: string | undefined;
 
   revealed(id: string, state: Revealed): void {
     this.#nodes.set(id, state);
     const lengths = new Map<string, number>();
     const stamps = new Map<string, Stamp>();
-    state.came = (write, shown, stamp) => {
+    state.came = (write, visible, stamp) => {
       const name = canonicalJson(write[1]);
-      if (!this.#isJudged(name, write, stamp)) return;
+      if (!this.#shouldCheck(name, write, stamp)) return;
       this.#problem ??= write[0] === "append"
-        ? this.#findInList(id, name, shown, lengths)
-        : stamp && this.#findInRegister(id, name, shown, stamp, stamps);
+        ? this.#findInList(id, name, visible, lengths)
+        : stamp && this.#findInRegister(id, name, visible, stamp, stamps);
     };
   }
 
   killed(id: string): void {
-    if (this.#nodes.get(id)?.isLasting === false) this.#isForgotten = true;
+    if (this.#nodes.get(id)?.isLasting === false) this.#hasLostAppends = true;
     this.#nodes.delete(id);
   }
 
@@ -72,7 +72,7 @@ export class ListsInvariant implements Invariant<Revealed> {
     return this.#problem;
   }
 
-  #isJudged(name: string, [f]: Op, stamp?: Stamp): boolean {
+  #shouldCheck(name: string, [f]: Op, stamp?: Stamp): boolean {
     const kind = stamp?.[1] === "" ? `${f} in the log` : f;
     if (this.#kinds.getOrInsert(name, kind) === kind) return true;
     this.#kinds.set(name, "mixed");
@@ -82,26 +82,26 @@ export class ListsInvariant implements Invariant<Revealed> {
   #findInList(
     id: string,
     name: string,
-    shown: unknown,
+    visible: unknown,
     lengths: Map<string, number>,
   ): string | undefined {
-    if (this.#isForgotten) return undefined;
-    if (!Array.isArray(shown)) {
+    if (this.#hasLostAppends) return undefined;
+    if (!Array.isArray(visible)) {
       return `the value of key ${name} on ${id} is not a list`;
     }
     const before = lengths.get(name) ?? 0;
-    lengths.set(name, shown.length);
-    if (shown.length < before) {
-      return `${id} shortened the list of key ${name} from length ${before} to ${shown.length}`;
+    lengths.set(name, visible.length);
+    if (visible.length < before) {
+      return `${id} shortened the list of key ${name} from length ${before} to ${visible.length}`;
     }
     const longest = this.#lists.get(name) ?? [];
-    const length = Math.min(shown.length, longest.length);
+    const length = Math.min(visible.length, longest.length);
     for (let i = 0; i < length; i++) {
-      if (sameJson(shown[i], longest[i])) continue;
-      return `${id} has ${canonicalJson(shown[i])} as element ${i} of key ` +
+      if (sameJson(visible[i], longest[i])) continue;
+      return `${id} has ${canonicalJson(visible[i])} as element ${i} of key ` +
         `${name}, but that element was ${canonicalJson(longest[i])} before`;
     }
-    if (shown.length > longest.length) this.#lists.set(name, shown);
+    if (visible.length > longest.length) this.#lists.set(name, visible);
     return undefined;
   }
 
@@ -131,7 +131,7 @@ export class ListsInvariant implements Invariant<Revealed> {
   }
 
   end(history: History): string | undefined {
-    if (this.#isForgotten) return undefined;
+    if (this.#hasLostAppends) return undefined;
     const appends = new Appends(history);
     const unsettled = new Set(
       [...this.#nodes.values()].flatMap((node) =>
@@ -180,14 +180,16 @@ class Appends {
   }
 
   problem(unsettled: ReadonlySet<string>): string | undefined {
-    for (const [name, { key, asked, acknowledged, shown }] of this.#counts) {
+    for (
+      const [name, { key, asked, acknowledged, shown: visible }] of this.#counts
+    ) {
       if (this.#registers.has(key)) continue;
-      if (shown > asked) {
-        return `${name} appears ${counted(shown, "time")}, but was appended ${
+      if (visible > asked) {
+        return `${name} appears ${counted(visible, "time")}, but was appended ${
           counted(asked, "time")
         }`;
       }
-      if (shown < acknowledged && !unsettled.has(name)) {
+      if (visible < acknowledged && !unsettled.has(name)) {
         return `the append of ${name} was acknowledged, but no node has it`;
       }
     }

@@ -30,7 +30,7 @@ interface Server {
   changed: number;
   /** The term in which the server is the leader, or 0. */
   leads: number;
-  /** The state that is on its disk. */
+  /** The state on the server's disk. */
   safe: RaftState["log"]["safe"];
 }
 
@@ -41,7 +41,10 @@ interface Server {
  */
 export class RaftInvariant implements Invariant<RaftState> {
   readonly #servers = new Map<string, Server>();
-  /** The earlier incarnation with the most on disk, which corruption may have lost. */
+  /**
+   * Each server's earlier incarnation with the longest synced log, kept in case
+   * of corruption.
+   */
   readonly #before = new Map<string, Server>();
   /** The last index that each server reported as synced when it was killed. */
   readonly #syncedAtKill = new Map<string, number>();
@@ -53,7 +56,7 @@ export class RaftInvariant implements Invariant<RaftState> {
   /** The vote on each server's disk, for each term. */
   readonly #votes = new Map<number, Map<string, string>>();
   /** Whether a server has lost its whole disk, which voids the guarantees. */
-  #isForgotten = false;
+  #wasDiskWiped = false;
 
   /** The number of committed entries. */
   get committed(): number {
@@ -63,7 +66,7 @@ export class RaftInvariant implements Invariant<RaftState> {
   revealed(id: string, raft: RaftState): void {
     const before = this.#before.get(id);
     if (before && before.safe.term > 0 && raft.lives === 1) {
-      this.#isForgotten = true;
+      this.#wasDiskWiped = true;
     }
     const { log: { safe }, members } = raft;
     this.#servers.set(id, {
@@ -92,7 +95,7 @@ export class RaftInvariant implements Invariant<RaftState> {
 
   check(id: string): string | undefined {
     const server = this.#servers.get(id);
-    if (server === undefined || this.#isForgotten) return undefined;
+    if (server === undefined || this.#wasDiskWiped) return undefined;
     const broken = this.#checkRestart(id, server) ??
       this.#checkBallot(id, server) ??
       this.#checkLog(id, server) ??
@@ -102,7 +105,7 @@ export class RaftInvariant implements Invariant<RaftState> {
   }
 
   end(history: History): string | undefined {
-    if (this.#isForgotten) return undefined;
+    if (this.#wasDiskWiped) return undefined;
     const entries = this.#committed.map((term, index) =>
       this.#entries.get(`${term}/${index}`)
     );
@@ -201,10 +204,10 @@ export class RaftInvariant implements Invariant<RaftState> {
       }
       const text = JSON.stringify([before, entry]);
       const name = `${entry.term}/${index}`;
-      const maker = this.#leaders.get(entry.term) ?? id;
-      if (maker !== id && !this.#entries.has(name)) {
+      const leader = this.#leaders.get(entry.term) ?? id;
+      if (leader !== id && !this.#entries.has(name)) {
         return `${id} created entry ${index} of term ${entry.term}, whose ` +
-          `leader is ${maker}`;
+          `leader is ${leader}`;
       }
       const known = this.#entries.getOrInsert(name, text);
       if (known !== text) {
@@ -258,11 +261,11 @@ export class RaftInvariant implements Invariant<RaftState> {
       return `${id} committed entry ${commit} of term ${term} without an entry of its own term`;
     }
     // The membership may have changed in the same event.
-    const isKept = [raft.members, server.members].some((members) =>
+    const isOnMajority = [raft.members, server.members].some((members) =>
       2 * members.filter((member) => this.#has(member, commit, term)).length >
         members.length
     );
-    if (isKept) return undefined;
+    if (isOnMajority) return undefined;
     return `${id} committed entry ${commit}, which is not on the disks of a majority`;
   }
 

@@ -32,7 +32,7 @@ export class SetsInvariant implements Invariant<RevealedSet> {
   /** The elements whose only copy a kill may have destroyed. */
   readonly #forgotten = new Set<string>();
   /** The elements that durable nodes had when they were killed. */
-  readonly #lasting = new Set<string>();
+  readonly #durable = new Set<string>();
 
   revealed(id: string, state: RevealedSet): void {
     const rest = state.elements.keys();
@@ -45,7 +45,7 @@ export class SetsInvariant implements Invariant<RevealedSet> {
     this.#nodes.delete(id);
     const { elements, isLasting } = incarnation.state;
     for (const text of elements.keys()) {
-      if (isLasting) this.#lasting.add(text);
+      if (isLasting) this.#durable.add(text);
       else if (!this.#has(text)) this.#forgotten.add(text);
     }
   }
@@ -71,7 +71,7 @@ export class SetsInvariant implements Invariant<RevealedSet> {
       const lost = seen.find((text) => !elements.has(text));
       if (lost !== undefined) return `${id} lost the element ${lost}`;
     }
-    for (const text of this.#lasting) {
+    for (const text of this.#durable) {
       if (!this.#has(text)) {
         return `a node had ${text} before it was killed, but no node has it now`;
       }

@@ -5,7 +5,9 @@
  */
 import { type Invariant } from "./invariant.ts";
 
-/** Lamport time, ties broken by the incarnation that wrote it. */
+/**
+ * A write, ordered by Lamport time and then by the incarnation that made it.
+ */
 type Write = readonly [
   key: string,
   value: unknown,
@@ -35,6 +37,8 @@ const isOlder = (a: Write, b: Write) =>
   a[2] < b[2] || (a[2] === b[2] && a[3] < b[3]);
 
 /**
+ * Checks three properties:
+ *
  * - A running node never replaces a version with an older one.
  * - A node has all writes of a transaction or none. A later write to the same key
  *   counts in place of the one that it replaced.

@@ -1,6 +1,6 @@
 /**
- * The distributions of latencies by their names on the command line, and users'
- * own.
+ * The latency distributions that `--latency-dist` accepts, both built-in and
+ * user-defined.
  *
  * @module
  */
@@ -19,19 +19,22 @@ export const latencies = new Choices<LatencyDistribution>({
   flag: "latency-dist",
   kind: "function",
   example: EXAMPLE,
-  is: (it): it is LatencyDistribution => typeof it === "function",
+  is: (value): value is LatencyDistribution => typeof value === "function",
   adopt: (distribution) => distribution,
 });
 
-/** How often a distribution is tried before a run. */
+/**
+ * The number of samples that are drawn to validate a distribution before a run.
+ */
 const TRIALS = 100;
 
 /**
- * A distribution whose latencies are what a network can do.
+ * Returns a distribution, wrapping a user-defined one so that every sample is
+ * validated.
  *
- * @param name one of ours, or an absolute path that was loaded
- * @throws {UnusableError} at once if it is none; when it is drawn from, if only then
- * it makes what is no latency
+ * @param name a built-in name, or the absolute path of a loaded module
+ * @throws {UnusableError} if a trial sample is not a valid latency. The
+ * returned function throws the same error for an invalid sample during the run.
  */
 export function checkedLatency(
   name: string,
@@ -40,9 +43,9 @@ export function checkedLatency(
   const distribution = latencies.get(name);
   if (latencies.names.includes(name)) return distribution;
   const checked: LatencyDistribution = (mean, random) => {
-    const refuse = (what: string): never => {
+    const refuse = (problem: string): never => {
       throw new UnusableError(
-        `${name}: its function ${what}, where a latency is a number of ms, at ` +
+        `${name}: its function ${problem}, where a latency is a number of ms, at ` +
           `least 0: --latency-dist wants ${EXAMPLE}`,
       );
     };

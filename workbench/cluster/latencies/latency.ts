@@ -1,13 +1,13 @@
 /**
- * How latencies are distributed around their mean.
+ * The type of a latency distribution.
  *
  * @module
  */
 import { type Random } from "../clock/random.ts";
 
 /**
- * Draws how long one message takes, in ms: whole ones, as in Maelstrom.
+ * Draws the latency of one message, in whole milliseconds as in Maelstrom.
  *
- * @param mean of `--latency`, in ms
+ * @param mean the value of `--latency`, in ms
  */
 export type LatencyDistribution = (mean: number, random: Random) => number;

@@ -1,5 +1,5 @@
 /**
- * When and which faults there are.
+ * The nemeses that `--nemesis` accepts, both built-in and user-defined.
  *
  * @module
  */
@@ -15,29 +15,32 @@ import { UnusableError } from "../nodes/node_host.ts";
 const EXAMPLE =
   "`export default (cluster, random) => ({ begin() {...}, end() {...} })`";
 
-/** The kinds of fault by their names on the command line, and users' own. */
+/** The nemeses, by their names on the command line. */
 export const nemeses = new Choices<Nemesis>({
   partition,
   kill,
   pause,
   "one-way": oneWay,
-  // The last: when all ends, nodes run again when they are asked.
+  // This comes last, so that the nodes are running when its final requests
+  // arrive.
   membership,
 }, {
   flag: "nemesis",
   kind: "function",
   example: EXAMPLE,
-  is: (it): it is Nemesis => typeof it === "function",
+  is: (value): value is Nemesis => typeof value === "function",
   adopt: (nemesis) => nemesis,
 });
 
-/** The names of the kinds. */
+/** The names of the built-in nemeses. */
 export const faults: readonly string[] = nemeses.names;
 
 /**
- * A cycle for each kind: ours in the order of the list, then users' own.
+ * Creates a fault cycle for each kind, with the built-in kinds first and in
+ * their listed order.
  *
- * @throws {UnusableError} a user's own does not make a cycle
+ * @throws {UnusableError} if a user-defined nemesis throws or does not return a
+ * cycle
  */
 export function faultCycles(
   kinds: readonly string[],
@@ -49,9 +52,9 @@ export function faultCycles(
     ...kinds.filter((kind) => !faults.includes(kind)),
   ];
   return chosen.map((kind) => {
-    const refuse = (what: string): never => {
+    const refuse = (problem: string): never => {
       throw new UnusableError(
-        `${kind}: its function ${what}: --nemesis wants ` + EXAMPLE,
+        `${kind}: its function ${problem}: --nemesis wants ` + EXAMPLE,
       );
     };
     let cycle: unknown;
@@ -66,7 +69,7 @@ export function faultCycles(
   });
 }
 
-const isCycle = (it: unknown): it is FaultCycle =>
-  typeof it === "object" && it !== null &&
-  "begin" in it && typeof it.begin === "function" &&
-  "end" in it && typeof it.end === "function";
+const isCycle = (value: unknown): value is FaultCycle =>
+  typeof value === "object" && value !== null &&
+  "begin" in value && typeof value.begin === "function" &&
+  "end" in value && typeof value.end === "function";

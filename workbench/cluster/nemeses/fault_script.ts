@@ -1,6 +1,6 @@
 /**
- * A script of faults: what a hand does to a run and when, as data. A file has
- * one step a line, as JSON:
+ * Parses and formats fault scripts, which list the faults to inject and their
+ * times. A script file has one JSON step per line:
  *
  * ```json
  * {"at":1500,"do":"kill","node":"n1"}
@@ -17,7 +17,7 @@ import { isKillKind, type KillKind } from "./kill_kind.ts";
 const MAX_VALUE_LENGTH = 60;
 
 interface Step {
-  /** Virtual ms since the run began. */
+  /** The virtual time in ms since the start of the run. */
   readonly at: number;
 }
 
@@ -29,50 +29,53 @@ export interface NodeStep extends Step {
   readonly kind?: KillKind;
 }
 
-/** What befalls a link between two nodes, in both directions. */
+/** A step that cuts or heals the link between two nodes, in both directions. */
 export interface LinkStep extends Step {
   readonly do: "cut" | "heal";
   readonly link: readonly [string, string];
 }
 
-/** What befalls a message: under way, or, if it is not sent yet, once it is. */
+/**
+ * A step that acts on a message in flight, or on a future message once it is
+ * sent.
+ */
 export type MessageStep =
   & Step
   & {
-    /** Its id in the journal. */
+    /** The message's ID in the journal. */
     readonly message: number;
   }
   & (
     | { readonly do: "drop" | "duplicate" }
     | {
       readonly do: "delay";
-      /** How many ms longer it takes. */
+      /** The additional latency, in ms. */
       readonly by: number;
     }
   );
 
-/** A node's clock jumps. */
+/** A step that makes a node's clock jump. */
 export interface SkewStep extends Step {
   readonly do: "skew";
   readonly node: string;
-  /** How many ms further the clock is; negative: back. */
+  /** The size of the jump in ms. A negative value sets the clock back. */
   readonly by: number;
 }
 
 export type FaultStep = NodeStep | LinkStep | MessageStep | SkewStep;
 
-/** A script, and the file that it is in, or is to be saved in. */
+/** A fault script and the file that it is read from or saved to. */
 export interface ScriptOfFaults {
   readonly file: string;
   readonly steps: readonly FaultStep[];
 }
 
-/** What is wrong with a script: a sentence that begins with the line. */
+/** An error in a fault script. The message begins with the line number. */
 export class FaultScriptError extends Error {
   override readonly name = "FaultScriptError";
 }
 
-/** What each step has beside `at` and `do`, in the order of its line. */
+/** The fields of each kind of step besides `at` and `do`, in output order. */
 const fields: Readonly<Record<FaultStep["do"], readonly string[]>> = {
   kill: ["node", "kind"],
   start: ["node"],
@@ -86,14 +89,15 @@ const fields: Readonly<Record<FaultStep["do"], readonly string[]>> = {
   skew: ["node", "by"],
 };
 
-const isKind = (it: unknown): it is FaultStep["do"] =>
-  typeof it === "string" && Object.hasOwn(fields, it);
+const isKind = (value: unknown): value is FaultStep["do"] =>
+  typeof value === "string" && Object.hasOwn(fields, value);
 
 /**
- * Reads a script. Steps need not be in the order of their times.
+ * Parses a fault script. The steps need not be in chronological order.
  *
- * @param nodeIds the cluster's nodes, if they are known: others are refused
- * @throws {FaultScriptError} a line is no step
+ * @param nodeIds the cluster's nodes, if known. Steps for other nodes are
+ * rejected.
+ * @throws {FaultScriptError} if a line is not a valid step
  */
 export function parseFaultScript(
   text: string,
@@ -107,9 +111,10 @@ export function parseFaultScript(
 }
 
 /**
- * Refuses steps that name nodes which are not the cluster's.
+ * Checks that the steps name only nodes of the cluster.
  *
- * @throws {FaultScriptError} each step has the line of its number
+ * @throws {FaultScriptError} if a node is unknown. The error reports the step's
+ * position as its line number.
  */
 export function checkNodes(
   steps: readonly FaultStep[],
@@ -121,7 +126,7 @@ export function checkNodes(
       : "link" in step
       ? step.link
       : [];
-    const unknown = named.find((it) => !nodeIds.includes(it));
+    const unknown = named.find((id) => !nodeIds.includes(id));
     if (unknown === undefined) continue;
     throw new FaultScriptError(
       `line ${i + 1}: there is no node "${unknown}"; there are ` +
@@ -131,8 +136,8 @@ export function checkNodes(
 }
 
 function parseStep(line: string, number: number): FaultStep {
-  const refuse = (why: string): never => {
-    throw new FaultScriptError(`line ${number}: ${why}`);
+  const refuse = (reason: string): never => {
+    throw new FaultScriptError(`line ${number}: ${reason}`);
   };
   if (line.trim() === "") {
     return refuse("it is empty; each line is a step, as JSON");
@@ -146,31 +151,37 @@ function parseStep(line: string, number: number): FaultStep {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     return refuse(
       `a step is an object such as {"at":1500,"do":"kill","node":"n1"}, ` +
-        `got ${shown(value)}`,
+        `got ${formatValue(value)}`,
     );
   }
   const given = new Map<string, unknown>(Object.entries(value));
   const read = <T>(
     name: string,
-    wants: string,
-    is: (it: unknown) => it is T,
+    expected: string,
+    is: (value: unknown) => value is T,
   ): T => {
-    const it = given.get(name);
-    if (it === undefined) return refuse(`"${name}" is missing: ${wants}`);
-    return is(it) ? it : refuse(`"${name}" wants ${wants}, got ${shown(it)}`);
+    const field = given.get(name);
+    if (field === undefined) return refuse(`"${name}" is missing: ${expected}`);
+    return is(field)
+      ? field
+      : refuse(`"${name}" wants ${expected}, got ${formatValue(field)}`);
   };
   const kind = read("do", `one of ${Object.keys(fields).join(", ")}`, isKind);
-  const odd = [...given.keys()].find((name) =>
+  const unknownField = [...given.keys()].find((name) =>
     !["at", "do", ...fields[kind]].includes(name)
   );
-  if (odd !== undefined) {
+  if (unknownField !== undefined) {
     return refuse(
-      `${kind} has no "${odd}"; it has ${
+      `${kind} has no "${unknownField}"; it has ${
         ["at", "do", ...fields[kind]].join(", ")
       }`,
     );
   }
-  const at = read("at", "a time in ms since the run began, from 0", isFromZero);
+  const at = read(
+    "at",
+    "a time in ms since the run began, from 0",
+    isNonNegative,
+  );
   const node = () => read("node", "a node's name", isName);
   switch (kind) {
     case "kill": {
@@ -190,42 +201,47 @@ function parseStep(line: string, number: number): FaultStep {
       return { at, do: kind, link: [a, b] };
     }
     case "skew": {
-      const wants = "how many ms the clock jumps, not 0; back if negative";
-      return { at, do: kind, node: node(), by: read("by", wants, isJump) };
+      const expected = "how many ms the clock jumps, not 0; back if negative";
+      return { at, do: kind, node: node(), by: read("by", expected, isJump) };
     }
     default: {
       const message = read("message", "a message's id in the journal", isId);
       if (kind !== "delay") return { at, do: kind, message };
-      const wants = "a number of ms above 0";
-      return { at, do: kind, message, by: read("by", wants, isPositive) };
+      const expected = "a number of ms above 0";
+      return { at, do: kind, message, by: read("by", expected, isPositive) };
     }
   }
 }
 
-const isNumber = (it: unknown): it is number =>
-  typeof it === "number" && Number.isFinite(it);
-// 1e308 ms and one ms more are the same: no such time is meant.
-const isTime = (it: unknown): it is number =>
-  isNumber(it) && Math.abs(it) <= Number.MAX_SAFE_INTEGER;
-const isFromZero = (it: unknown): it is number => isTime(it) && it >= 0;
-const isPositive = (it: unknown): it is number => isTime(it) && it > 0;
-const isJump = (it: unknown): it is number => isTime(it) && it !== 0;
-const isId = (it: unknown): it is number =>
-  Number.isSafeInteger(it) && isFromZero(it);
-const isName = (it: unknown): it is string =>
-  typeof it === "string" && it !== "";
-const isPair = (it: unknown): it is [string, string] =>
-  Array.isArray(it) && it.length === 2 && it.every(isName);
+const isNumber = (value: unknown): value is number =>
+  typeof value === "number" && Number.isFinite(value);
+// Reject times so large that adding 1 ms would not change them.
+const isTime = (value: unknown): value is number =>
+  isNumber(value) && Math.abs(value) <= Number.MAX_SAFE_INTEGER;
+const isNonNegative = (value: unknown): value is number =>
+  isTime(value) && value >= 0;
+const isPositive = (value: unknown): value is number =>
+  isTime(value) && value > 0;
+const isJump = (value: unknown): value is number =>
+  isTime(value) && value !== 0;
+const isId = (value: unknown): value is number =>
+  Number.isSafeInteger(value) && isNonNegative(value);
+const isName = (value: unknown): value is string =>
+  typeof value === "string" && value !== "";
+const isPair = (value: unknown): value is [string, string] =>
+  Array.isArray(value) && value.length === 2 && value.every(isName);
 
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   return truncate(JSON.stringify(value), MAX_VALUE_LENGTH);
 }
 
-/** A script's text, from which the same steps are read. */
+/**
+ * Formats a script so that {@linkcode parseFaultScript} returns the same steps.
+ */
 export const formatFaultScript = (steps: readonly FaultStep[]): string =>
   steps.map((step) => `${formatStep(step)}\n`).join("");
 
-/** A step as its line, without the line's end. */
+/** Formats a step as a line of JSON, without a newline. */
 export function formatStep(step: FaultStep): string {
   const given = new Map<string, unknown>(Object.entries(step));
   const names = ["at", "do", ...fields[step.do]];
@@ -234,7 +250,7 @@ export function formatStep(step: FaultStep): string {
   );
 }
 
-/** A step in words: `kill n1`, `delay message 117 by 300 ms`. */
+/** Describes a step, such as `kill n1` or `delay message 117 by 300 ms`. */
 export function describeStep(step: FaultStep): string {
   if ("link" in step) return `${step.do} ${step.link.join(" and ")}`;
   if ("message" in step) {
@@ -246,7 +262,7 @@ export function describeStep(step: FaultStep): string {
   return `${step.do} ${step.node}${by}`;
 }
 
-/** The jumps of a node's clock, in the order of their times. */
+/** Returns the jumps of a node's clock in chronological order. */
 export const jumpsOf = (
   steps: readonly FaultStep[],
   node: string,

@@ -1,8 +1,10 @@
 /**
- * Nodes leave the cluster's membership and come back, as somebody who operates
- * it would have it: by requests to any node. They are those of
- * https://github.com/jepsen-io/maelstrom/pull/101, as a nemesis, which its
- * reviewer asks for there: so any workload may have it.
+ * A nemesis that removes nodes from the cluster's membership and adds them back
+ * by sending requests to random nodes, as an operator would.
+ *
+ * The requests are those of https://github.com/jepsen-io/maelstrom/pull/101.
+ * They are sent by a nemesis, as that pull request's reviewer suggests, so that
+ * any workload can use them.
  *
  * @module
  */
@@ -21,43 +23,54 @@ import {
 } from "./nemesis.ts";
 import { majority } from "./some_nodes.ts";
 
-/** ms from a failed attempt to make a node a member again to the next one. */
-const PAUSE = 250;
+/** The delay before retrying a failed `add_member`, in ms. */
+const RETRY_DELAY = 250;
 
-/** ms that a request of unknown fate has to surface, before it is made up for. */
-const SURFACING = 1000;
+/**
+ * The time allowed for an indeterminate removal to take effect before it is
+ * undone, in ms.
+ */
+const SETTLE_TIME = 1000;
 
 type Change = "add_member" | "remove_member";
 
-/** Some leave, one after the other; all come back at the end. */
+/**
+ * Removes some nodes one at a time, and adds them all back when the fault ends.
+ */
 export const membership: Nemesis = (victim, random) =>
   new Membership(victim, random.fork("membership"));
 
 class Membership implements FaultCycle {
-  /** What replies tell of each node; at first all are members. */
+  /**
+   * Each node's membership according to the replies. All nodes start as
+   * members.
+   */
   readonly #view: Map<string, "in" | "out" | "perhaps">;
   /**
-   * Whose removal once had an unknown fate. It may wait in a node that is paused,
-   * and come after additions that were acknowledged: so each end of the fault
-   * adds them again.
+   * The nodes that have had an indeterminate removal. Such a request may wait
+   * in a paused node and take effect after a later, acknowledged addition, so
+   * these nodes are added again at the end of every fault.
    */
-  readonly #doubted = new Set<string>();
-  /** Whom to ask is drawn apart: how often that is, depends on the replies. */
-  readonly #asked: Random;
-  /** How many members there are at least. */
-  readonly #least: number;
+  readonly #maybeRemoved = new Set<string>();
+  /**
+   * Picks the node to ask. It is a separate stream because the number of draws
+   * depends on the replies.
+   */
+  readonly #targetRandom: Random;
+  /** The minimum number of members. */
+  readonly #minMembers: number;
   #requests = 0;
   #acknowledged = 0;
-  /** What is being done; what was begun before it does not go on. */
-  #turn = 0;
+  /** The number of the current sequence of requests. Older sequences stop. */
+  #sequence = 0;
   #isWaiting = false;
-  /** What begins when the request that is waited for has ended. */
+  /** The sequence to start when the pending request completes. */
   #next: (() => void) | undefined;
   #isClosed = false;
   #hadTime = false;
-  /** Who does not know these requests, and which one it was. */
-  #unable: string | undefined;
-  /** Why the last request did not succeed, if it did not. */
+  /** A note that names a node and the request that it does not support. */
+  #unsupported: string | undefined;
+  /** The reason why the last request failed, if it did. */
   #failure: string | undefined;
 
   constructor(
@@ -65,10 +78,11 @@ class Membership implements FaultCycle {
     private readonly random: Random,
   ) {
     const { nodeIds } = victim;
-    this.#asked = random.fork("asked");
+    this.#targetRandom = random.fork("asked");
     this.#view = new Map(nodeIds.map((id) => [id, "in"]));
-    // Two nodes have no majority that one of them could leave.
-    this.#least = Math.max(
+    // With two nodes, the majority is both, so allow the cluster to shrink to
+    // one.
+    this.#minMembers = Math.max(
       1,
       Math.min(majority(nodeIds.length), nodeIds.length - 1),
     );
@@ -76,43 +90,50 @@ class Membership implements FaultCycle {
 
   begin(): FaultOperation | undefined {
     const { nodeIds } = this.victim;
-    if (this.#unable !== undefined || nodeIds.length === 1) return undefined;
-    const most = 1 + this.random.integer(nodeIds.length - this.#least);
+    if (this.#unsupported !== undefined || nodeIds.length === 1) {
+      return undefined;
+    }
+    const maxLeaving = 1 +
+      this.random.integer(nodeIds.length - this.#minMembers);
     const members = this.random.shuffle(nodeIds)
       .filter((id) => this.#view.get(id) === "in");
     const leaving = members.slice(
       0,
-      Math.max(0, Math.min(most, members.length - this.#least)),
+      Math.max(0, Math.min(maxLeaving, members.length - this.#minMembers)),
     );
     if (leaving.length === 0) return undefined;
     return {
       f: "remove-members",
       value: leaving,
-      apply: (tell) => this.#begin((turn) => this.#remove(leaving, tell, turn)),
+      apply: (record) =>
+        this.#begin((sequence) => this.#remove(leaving, record, sequence)),
     };
   }
 
   end(): FaultOperation | undefined {
     const missing = this.#missing();
-    if (this.#unable !== undefined || missing.length === 0) return undefined;
+    if (this.#unsupported !== undefined || missing.length === 0) {
+      return undefined;
+    }
     return {
       f: "add-members",
       value: missing,
-      apply: (tell) =>
-        this.#begin((turn) => {
+      apply: (record) =>
+        this.#begin((sequence) => {
           this.#failure = undefined;
-          const restore = () => this.#restore(this.#missing(), tell, turn);
-          if (this.#doubted.size === 0) restore();
-          else this.victim.after(SURFACING, restore);
+          const restore = () =>
+            this.#restore(this.#missing(), record, sequence);
+          if (this.#maybeRemoved.size === 0) restore();
+          else this.victim.after(SETTLE_TIME, restore);
         }),
     };
   }
 
-  /** Begins something else than before, once no answer is waited for. */
-  #begin(something: (turn: number) => void): void {
-    const turn = ++this.#turn;
-    if (this.#isWaiting) this.#next = () => something(turn);
-    else something(turn);
+  /** Starts a new sequence of requests as soon as no request is pending. */
+  #begin(start: (sequence: number) => void): void {
+    const sequence = ++this.#sequence;
+    if (this.#isWaiting) this.#next = () => start(sequence);
+    else start(sequence);
   }
 
   close(hadTime: boolean): void {
@@ -124,7 +145,9 @@ class Membership implements FaultCycle {
     const did = "--nemesis membership did nothing";
     const { nodeIds } = this.victim;
     if (nodeIds.length === 1) return [`${nodeIds[0]} is the only node: ${did}`];
-    if (this.#unable !== undefined) return [`${this.#unable}: ${did}`];
+    if (this.#unsupported !== undefined) {
+      return [`${this.#unsupported}: ${did}`];
+    }
     if (this.#failure === undefined) return [];
     if (this.#acknowledged === 0) {
       return [
@@ -140,67 +163,71 @@ class Membership implements FaultCycle {
     ];
   }
 
-  /** All that may not be members now, or soon. */
+  /** Returns the nodes that may not be members, or that may yet be removed. */
   #missing(): string[] {
     return this.victim.nodeIds.filter((id) =>
-      this.#view.get(id) !== "in" || this.#doubted.has(id)
+      this.#view.get(id) !== "in" || this.#maybeRemoved.has(id)
     );
   }
 
-  #remove(nodes: readonly string[], tell: Tell, turn: number): void {
+  #remove(nodes: readonly string[], record: Tell, sequence: number): void {
     const [node, ...others] = nodes;
     if (node === undefined) return;
-    this.#ask("remove_member", node, tell, turn, () => {
-      this.#remove(others, tell, turn);
+    this.#ask("remove_member", node, record, sequence, () => {
+      this.#remove(others, record, sequence);
     });
   }
 
-  /** Asks until all are members. */
-  #restore(nodes: readonly string[], tell: Tell, turn: number): void {
+  /** Sends `add_member` requests until all of the nodes are members. */
+  #restore(nodes: readonly string[], record: Tell, sequence: number): void {
     const [node, ...others] = nodes;
     if (node === undefined) return;
-    this.#ask("add_member", node, tell, turn, (isDone) => {
-      if (isDone) return this.#restore(others, tell, turn);
+    this.#ask("add_member", node, record, sequence, (isDone) => {
+      if (isDone) return this.#restore(others, record, sequence);
       const again = [...others, node];
-      this.victim.after(PAUSE, () => this.#restore(again, tell, turn));
+      this.victim.after(
+        RETRY_DELAY,
+        () => this.#restore(again, record, sequence),
+      );
     });
   }
 
   #ask(
     change: Change,
     node: string,
-    tell: Tell,
-    turn: number,
+    record: Tell,
+    sequence: number,
     next: (isDone: boolean) => void,
   ): void {
     const isOver = () =>
-      this.#isClosed || this.#unable !== undefined || this.#turn !== turn;
+      this.#isClosed || this.#unsupported !== undefined ||
+      this.#sequence !== sequence;
     if (isOver()) return;
-    const asked = this.#asked.pick(this.victim.nodeIds);
+    const asked = this.#targetRandom.pick(this.victim.nodeIds);
     const before = this.#view.get(node) ?? "in";
     this.#view.set(node, "perhaps");
     this.#requests++;
     this.#isWaiting = true;
     const f = change.replace("_", "-");
-    tell(f, { node, asked });
+    record(f, { node, asked });
     this.victim.ask(asked, { type: change, node_id: node }, (result) => {
       if (this.#isClosed) return;
       this.#isWaiting = false;
       const ending = endingOf(result, change);
-      tell(f, { node, asked }, ending);
+      record(f, { node, asked }, ending);
       const isDone = ending.ended === "ok";
       if (isDone) {
         this.#acknowledged++;
         this.#failure = undefined;
         this.#view.set(node, change === "add_member" ? "in" : "out");
       } else {
-        this.#failure = outcome(asked, change, result);
+        this.#failure = describeFailure(asked, change, result);
         if (ending.ended === "fail") this.#view.set(node, before);
-        else if (change === "remove_member") this.#doubted.add(node);
+        else if (change === "remove_member") this.#maybeRemoved.add(node);
         const isUnknown = result.error instanceof RpcError &&
           result.error.code === ErrorCode.notSupported;
         if (isUnknown && this.#acknowledged === 0) {
-          this.#unable = `${asked} does not handle ${change}`;
+          this.#unsupported = `${asked} does not handle ${change}`;
         }
       }
       if (!isOver()) return next(isDone);
@@ -217,14 +244,18 @@ function endingOf(result: RpcResult, change: Change): Ending {
     if (type === `${change}_ok`) return { ended: "ok" };
     return { ended: "info", error: `answered ${type}` };
   }
-  // Who says that it is no member has changed nothing.
-  const isSure = isCode(result.error, ErrorCode.notAMember);
-  const { type, error } = failure(result, isSure);
+  // A node that replies that it is not a member has made no change.
+  const isDefinite = isCode(result.error, ErrorCode.notAMember);
+  const { type, error } = failure(result, isDefinite);
   return { ended: type, error };
 }
 
-/** What became of a request that did not succeed, in words. */
-function outcome(asked: string, change: Change, result: RpcResult): string {
+/** Describes the outcome of an unsuccessful request. */
+function describeFailure(
+  asked: string,
+  change: Change,
+  result: RpcResult,
+): string {
   const { error } = result;
   if (error === undefined) {
     return `${asked} answered ${change} with ${result.body.type}`;

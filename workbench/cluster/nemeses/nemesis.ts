@@ -1,5 +1,6 @@
 /**
- * What a nemesis is: a kind of fault that begins and ends again and again.
+ * The interfaces of a nemesis, which repeatedly injects one kind of fault and
+ * ends it.
  *
  * @module
  */
@@ -13,10 +14,12 @@ import {
 import { type KillKind } from "./kill_kind.ts";
 import { type Random } from "../clock/random.ts";
 
-/** What faults are injected into. */
+/** The cluster into which a nemesis injects faults. */
 export interface Victim {
   readonly nodeIds: readonly string[];
-  /** Replaces the grudge that is in force; each kind has one of its own. */
+  /**
+   * Replaces the set of blocked links. Each kind of partition has its own set.
+   */
   partition(grudge: Grudge, kind?: GrudgeKind): void;
   /** Kills nodes. {@linkcode nextKillKind} picks the kind of kill. */
   kill(ids: readonly string[]): void;
@@ -24,62 +27,76 @@ export interface Victim {
   kill(ids: readonly string[], kind: KillKind): void;
   /** Picks the kind of a kill at random, according to `--p-crash`. */
   nextKillKind?(): KillKind;
-  /** Starts those that are not running. */
+  /** Restarts the nodes that are down. */
   start(): void;
   pause(ids: readonly string[]): void;
   resume(): void;
   /**
-   * Loses or slows down messages between servers, beside what others do.
+   * Drops or delays messages between servers, in addition to any other faults.
    *
-   * @returns ends that
+   * @returns a function that ends the disturbance
    */
   disturb(disturbance: Disturbance): () => void;
   /**
    * Sends a request to a node, as a client would.
    *
-   * @param done told of the reply, or that none came: error 0, after ten times
-   * the mean latency, a second at least
+   * @param done receives the reply, or a timeout error (code 0) after ten times
+   * the mean latency or one second, whichever is longer
    */
   ask(node: string, request: Body, done: (result: RpcResult) => void): void;
-  /** Calls back in so many ms of the run's time. */
+  /** Runs a callback after `ms` on the run's clock. */
   after(ms: number, callback: () => void): void;
 }
 
-/** How a request ended: as operations of clients do. */
+/**
+ * The outcome of a nemesis's request, in the same terms as a client operation.
+ */
 export interface Ending {
   readonly ended: "ok" | "fail" | "info";
   readonly error?: unknown;
 }
 
-/** Adds to the history what a fault does later than when it begins or ends. */
+/**
+ * Records in the history an event that happens after a fault has begun or
+ * ended.
+ */
 export type Tell = (f: string, value: unknown, ending?: Ending) => void;
 
-/** One fault, or the end of one: what the history says, and how to do it. */
+/** The start or the end of a fault, with its history entry and its effect. */
 export interface FaultOperation {
-  /** In a word or two, such as `start-partition`. */
+  /** A short name, such as `start-partition`. */
   readonly f: string;
-  /** Whom it befalls: JSON. */
+  /** The affected nodes or links, as a JSON value. */
   readonly value: unknown;
   /** The kind of a kill. The history records it unless it is a power failure. */
   readonly kind?: KillKind;
   apply(tell: Tell): void;
 }
 
-/** Alternates between a fault and its end. Undefined: there is nothing to do. */
+/**
+ * A source of alternating faults and recoveries. `begin` and `end` return
+ * undefined if there is nothing to do.
+ */
 export interface FaultCycle {
   begin(): FaultOperation | undefined;
-  /** Also called at the end of the load, whether or not a fault has begun. */
+  /**
+   * Ends the fault. It is also called when the load ends, even if no fault has
+   * begun.
+   */
   end(): FaultOperation | undefined;
   /**
-   * From now on nothing is done: final operations begin, or the run is over. Also
-   * called twice.
+   * Stops all activity, because the final operations are starting or the run is
+   * over. It may be called twice.
    *
-   * @param hadTime whether there was the time that a recovery has after the load
+   * @param hadTime whether the cluster was given its recovery time after the
+   * load
    */
   close?(hadTime: boolean): void;
-  /** What is to be said of it with the verdict: sentences for people. */
+  /** Sentences to print with the verdict. */
   readonly notes?: readonly string[];
 }
 
-/** Whatever is left to chance it must draw from `random`. */
+/**
+ * Creates a fault cycle, which must draw all of its randomness from `random`.
+ */
 export type Nemesis = (victim: Victim, random: Random) => FaultCycle;

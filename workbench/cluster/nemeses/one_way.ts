@@ -3,8 +3,9 @@ import { type Grudge } from "../network/network.ts";
 import { type Nemesis } from "./nemesis.ts";
 
 /**
- * Messages are lost in one direction, beside partitions: whoever does not hear
- * another is still heard by it (jepsen-io/maelstrom issue 23).
+ * Blocks links in one direction only, so that a node can send to a peer but
+ * cannot receive from it (jepsen-io/maelstrom issue 23). It can be combined
+ * with ordinary partitions.
  */
 export const oneWay: Nemesis = (victim, random) => ({
   begin() {
@@ -14,7 +15,7 @@ export const oneWay: Nemesis = (victim, random) => ({
     return {
       f: "start-one-way",
       value: Object.fromEntries(
-        [...grudge].map(([id, unheard]) => [id, [...unheard]]),
+        [...grudge].map(([id, blocked]) => [id, [...blocked]]),
       ),
       apply: () => victim.partition(grudge, "one-way"),
     };
@@ -26,37 +27,41 @@ export const oneWay: Nemesis = (victim, random) => ({
   }),
 });
 
-/** A link in one direction: who does not hear, and whom. */
-type Deafness = readonly [to: string, from: string];
+/** A blocked direction of a link: the receiver and the sender. */
+type BlockedLink = readonly [to: string, from: string];
 
 const between = (
   receivers: readonly string[],
   sources: readonly string[],
-): Deafness[] => receivers.flatMap((to) => sources.map((from) => [to, from]));
+): BlockedLink[] =>
+  receivers.flatMap((to) => sources.map((from) => [to, from]));
 
-/** Shapes among nodes that come in random order; no link in both directions. */
+/**
+ * The shapes of a one-way partition of shuffled nodes. No link is blocked in
+ * both directions.
+ */
 const shapes: Record<
   string,
-  (ids: readonly string[], random: Random) => readonly Deafness[]
+  (ids: readonly string[], random: Random) => readonly BlockedLink[]
 > = {
   "deaf": ([one, ...others]) => between([one], others),
   "mute": ([one, ...others]) => between(others, [one]),
   "half": (ids, random) => {
     const links = ids.flatMap((to, i) =>
-      ids.slice(i + 1).map((from): Deafness =>
+      ids.slice(i + 1).map((from): BlockedLink =>
         random.chance(0.5) ? [to, from] : [from, to]
       )
     );
     return random.shuffle(links).slice(0, Math.ceil(links.length / 2));
   },
-  // One half does not hear the other, and both hear the bridge and are heard.
+  // One half cannot receive from the other. The bridge is connected to both.
   "bridge": ([_bridge, ...others]) => {
     const size = Math.ceil(others.length / 2);
     return between(others.slice(0, size), others.slice(size));
   },
 };
 
-function grudgeOf(links: readonly Deafness[]): Grudge {
+function grudgeOf(links: readonly BlockedLink[]): Grudge {
   const grudge = new Map<string, Set<string>>();
   for (const [to, from] of links) {
     grudge.getOrInsertComputed(to, () => new Set()).add(from);

@@ -2,7 +2,7 @@ import { type Grudge } from "../network/network.ts";
 import { type Nemesis } from "./nemesis.ts";
 import { majority, minorityThird } from "./some_nodes.ts";
 
-/** Nodes are cut from each other, in Jepsen's four shapes. */
+/** Partitions the network in one of Jepsen's four shapes. */
 export const partition: Nemesis = (victim, random) => ({
   begin() {
     const shape = random.pick(Object.keys(shapes));
@@ -22,7 +22,7 @@ export const partition: Nemesis = (victim, random) => ({
   }),
 });
 
-/** Shapes of partitions of nodes that come in random order. */
+/** The shapes of a partition of shuffled nodes. */
 const shapes: Record<string, (ids: readonly string[]) => Grudge> = {
   "one": (ids) => split(ids, 1),
   "majority": (ids) => split(ids, Math.floor(ids.length / 2)),
@@ -32,15 +32,15 @@ const shapes: Record<string, (ids: readonly string[]) => Grudge> = {
     const size = majority(n);
     const before = Math.floor(size / 2);
     return new Map(ids.map((id, i) => {
-      const heard = new Set(
+      const reachable = new Set(
         Array.from({ length: size }, (_, k) => ids[(i - before + k + n) % n]),
       );
-      return [id, new Set(ids.filter((other) => !heard.has(other)))];
+      return [id, new Set(ids.filter((other) => !reachable.has(other)))];
     }));
   },
 };
 
-/** Two groups that do not hear each other. */
+/** Splits the nodes into two groups that cannot communicate. */
 function split(ids: readonly string[], size: number): Grudge {
   const [left, right] = [ids.slice(0, size), ids.slice(size)];
   return new Map([

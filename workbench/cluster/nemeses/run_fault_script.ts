@@ -1,5 +1,5 @@
 /**
- * Does what a script of faults says.
+ * Executes a fault script.
  *
  * @module
  */
@@ -17,17 +17,18 @@ type Record = (
   marks?: { readonly kind?: KillKind },
 ) => void;
 
-/** More steps than this in vain are a number. */
+/** The number of skipped steps to list. Any others are only counted. */
 const MAX_NOTES = 10;
 
 /**
- * Takes its steps from the beginning of the load to its end. Then it mends what
- * is still broken, as nemeses do, and only clocks are set later than that.
+ * Executes the steps of a script while the load runs. When the load ends, it
+ * undoes the remaining faults, as nemeses do. Only clock jumps still happen
+ * after that.
  */
 export class Hand {
-  /** What has not been tried. */
-  readonly #left: Set<FaultStep>;
-  readonly #inVain: string[] = [];
+  /** The steps that have not been attempted. */
+  readonly #pending: Set<FaultStep>;
+  readonly #skipped: string[] = [];
   readonly #cuts = new Map<string, readonly [string, string]>();
   #record: Record = () => {};
   #isOver = false;
@@ -37,41 +38,45 @@ export class Hand {
     private readonly cluster: Cluster,
     private readonly network: Network,
   ) {
-    this.#left = new Set(steps);
+    this.#pending = new Set(steps);
   }
 
-  /** Which steps found nothing to do, and why: sentences for people. */
+  /** Sentences that list the steps that had no effect, with the reasons. */
   get notes(): readonly string[] {
-    const late = [...this.#left].map((step) =>
-      noted(step, "it came after the load")
+    const late = [...this.#pending].map((step) =>
+      formatSkipped(step, "it came after the load")
     );
-    const all = [...this.#inVain, ...late];
-    const more = all.length - MAX_NOTES;
-    return more <= 0 ? all : [
-      ...all.slice(0, MAX_NOTES),
+    const notes = [...this.#skipped, ...late];
+    const more = notes.length - MAX_NOTES;
+    return more <= 0 ? notes : [
+      ...notes.slice(0, MAX_NOTES),
       `So it was with ${more} more steps of the script of faults.`,
     ];
   }
 
   /**
-   * The load begins. Steps of the time before it are due now: without `init` and
-   * what else comes first there is no run that could be judged.
+   * Schedules the steps when the load begins. Steps with an earlier time run
+   * now, because a run cannot be checked unless `init` and the setup have
+   * completed.
    */
   begin(scheduler: Scheduler, record: Record): void {
     this.#record = record;
     for (const step of this.steps.toSorted((a, b) => a.at - b.at)) {
-      scheduler.at(step.at, () => this.#take(step));
+      scheduler.at(step.at, () => this.#attempt(step));
     }
   }
 
-  #take(step: FaultStep): void {
+  #attempt(step: FaultStep): void {
     if (this.#isOver && step.do !== "skew") return;
-    this.#left.delete(step);
-    const why = this.#perform(step);
-    if (why !== undefined) this.#inVain.push(noted(step, why));
+    this.#pending.delete(step);
+    const reason = this.#perform(step);
+    if (reason !== undefined) this.#skipped.push(formatSkipped(step, reason));
   }
 
-  /** @returns why there was nothing to do, if it is known by now */
+  /**
+   * Executes a step and returns the reason if it is already known to have no
+   * effect.
+   */
   #perform(step: FaultStep): string | undefined {
     switch (step.do) {
       case "kill":
@@ -81,7 +86,7 @@ export class Hand {
         return this.#handle(step.do, step.node, step.kind);
       case "cut":
       case "heal":
-        return this.#join(step.do, step.link);
+        return this.#changeLink(step.do, step.link);
       case "skew":
         return this.#skew(step);
       default: {
@@ -91,7 +96,7 @@ export class Hand {
           act: step.do === "delay" ? { by: step.by } : step.do,
           done: ({ id, src, dest }: Packet) =>
             this.#record(step.do, { message: id, src, dest, ...by }),
-          inVain: (why) => this.#inVain.push(noted(step, why)),
+          inVain: (reason) => this.#skipped.push(formatSkipped(step, reason)),
         });
         return undefined;
       }
@@ -99,59 +104,63 @@ export class Hand {
   }
 
   #handle(
-    what: Parameters<Cluster["handle"]>[0],
+    action: Parameters<Cluster["handle"]>[0],
     node: string,
     kind?: KillKind,
   ): string | undefined {
-    const why = this.#unknown([node]) ?? this.cluster.handle(what, node, kind);
-    if (why === undefined) this.#record(what, [node], killMark(kind));
-    return why;
+    const reason = this.#findUnknownNode([node]) ??
+      this.cluster.handle(action, node, kind);
+    if (reason === undefined) this.#record(action, [node], killMark(kind));
+    return reason;
   }
 
   #skew({ node, by }: SkewStep): string | undefined {
-    const why = this.#unknown([node]);
-    // The clock has known of it from the beginning.
-    if (why === undefined) this.#record("skew", { node, by });
-    return why;
+    const reason = this.#findUnknownNode([node]);
+    // The clock was created with all of its jumps, so only record the step.
+    if (reason === undefined) this.#record("skew", { node, by });
+    return reason;
   }
 
-  #join(
-    what: "cut" | "heal",
+  #changeLink(
+    action: "cut" | "heal",
     [a, b]: readonly [string, string],
   ): string | undefined {
-    const unknown = this.#unknown([a, b]);
+    const unknown = this.#findUnknownNode([a, b]);
     if (unknown !== undefined) return unknown;
     const isCut = this.network.isCut(a, b);
-    if (isCut === (what === "cut")) {
+    if (isCut === (action === "cut")) {
       return `${a} and ${b} were ${isCut ? "" : "not "}cut by hand`;
     }
     const name = [a, b].toSorted().join(" ");
-    if (what === "cut") {
+    if (action === "cut") {
       this.network.cut(a, b);
       this.#cuts.set(name, [a, b]);
     } else {
       this.network.heal(a, b);
       this.#cuts.delete(name);
     }
-    this.#record(what, [a, b]);
+    this.#record(action, [a, b]);
     return undefined;
   }
 
-  /** A script that was written for another cluster. */
-  #unknown(names: readonly string[]): string | undefined {
-    const name = names.find((it) => !this.cluster.nodeIds.includes(it));
+  /**
+   * Reports an unknown node, which means that the script is for another
+   * cluster.
+   */
+  #findUnknownNode(names: readonly string[]): string | undefined {
+    const name = names.find((id) => !this.cluster.nodeIds.includes(id));
     return name === undefined ? undefined : `there is no node ${name}`;
   }
 
-  /** The load is over: all runs again, and hears each other. */
+  /** Heals the links and revives the nodes that the script left faulty. */
   end(): void {
     this.#isOver = true;
     this.network.endTouches();
-    for (const link of [...this.#cuts.values()]) this.#join("heal", link);
-    for (const it of this.cluster.handEnds) this.#handle(it.do, it.node);
+    for (const link of [...this.#cuts.values()]) this.#changeLink("heal", link);
+    for (const step of this.cluster.handEnds) this.#handle(step.do, step.node);
   }
 }
 
-const noted = (step: FaultStep, why: string): string =>
+const formatSkipped = (step: FaultStep, reason: string): string =>
   `By hand, at ${(step.at / 1000).toFixed(3)} s: ${describeStep(step)}. ` +
-  `Nothing was done: ${why}.`;
+  `Nothing was done: ${reason}.`;

@@ -1,5 +1,5 @@
 /**
- * Faults of some of the nodes: they are killed, or stand still.
+ * The nemeses that kill or pause a random subset of the nodes.
  *
  * @module
  */
@@ -10,7 +10,10 @@ export const majority = (n: number) => Math.floor(n / 2) + 1;
 export const minorityThird = (n: number) =>
   Math.max(0, Math.floor((n - 1) / 3));
 
-/** A random subset, one node, a minority (third), a majority, or all. */
+/**
+ * Picks a random subset whose size is random, one, under a third, a minority, a
+ * majority or all of the nodes.
+ */
 export function subset(ids: readonly string[], random: Random): string[] {
   const n = ids.length;
   const size = random.pick([
@@ -40,7 +43,7 @@ export const kill: Nemesis = (victim, random) => ({
   }),
 });
 
-/** Nodes stand still. */
+/** Pauses some nodes and resumes them when the fault ends. */
 export const pause: Nemesis = (victim, random) => ({
   begin() {
     const value = subset(victim.nodeIds, random);

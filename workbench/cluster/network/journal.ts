@@ -1,5 +1,5 @@
 /**
- * What the network carried: every message as it was sent and as it arrived.
+ * The journal, which records when each message was sent, received or dropped.
  *
  * @module
  */
@@ -32,17 +32,17 @@ export class Packet {
   #body: Body | undefined;
 
   /**
-   * A message on its way.
+   * Creates a packet from a body, its JSON text, or both.
    *
-   * @param text the body as JSON; may be left out if there is `body`, which
-   * then nobody changes any more
+   * @param body the body, which must not be modified afterward
+   * @param text the body as JSON, which may be omitted if `body` is given
    */
   constructor(
     /** Assigned by the network, from 0, in the order of sending. */
     readonly id: number,
-    /** Who sends it. */
+    /** The sender. */
     readonly src: string,
-    /** Who is to get it. */
+    /** The recipient. */
     readonly dest: string,
     body: Body | undefined,
     text: string | undefined,
@@ -56,7 +56,7 @@ export class Packet {
     return this.#text ??= stringifyJson(this.#body);
   }
 
-  /** The body, to be read only: others may have it too. */
+  /** The body. It is shared, so do not modify it. */
   get body(): Body {
     return this.#body ??= parseJson(this.text) as Body;
   }
@@ -71,7 +71,7 @@ export class Packet {
     return parseExact(this.text) as Body;
   }
 
-  /** The message as a line of JSON, without the line's end. */
+  /** The message as a line of JSON, without a newline. */
   get line(): string {
     const { id, src, dest, text } = this;
     return `{"id":${id},"src":${JSON.stringify(src)},"dest":${
@@ -81,26 +81,29 @@ export class Packet {
 }
 
 /**
- * Why a message does not arrive: by chance, by a partition, because nobody is
- * there to receive it, or because a script of faults drops it.
+ * The reason why a message was dropped: random loss (`lost`), a partition (`cut
+ * off`), a recipient that is down or gone (`undelivered`), or a fault script
+ * (`dropped by hand`).
  */
 export type Loss = "lost" | "cut off" | "undelivered" | "dropped by hand";
 
-/** A message was sent, or arrived. */
+/** The event of sending or receiving a message. */
 export interface Transfer {
-  /** ms since the run began. */
+  /** The time in ms since the start of the run. */
   readonly time: number;
-  /** Whether it was sent, or arrived. */
+  /** Whether the message was sent or received. */
   readonly type: "send" | "recv";
   /** The message. */
   readonly packet: Packet;
 }
 
-/** A message was dropped. If it was duplicated, its copy may arrive yet. */
+/**
+ * The event of dropping a message. A duplicate of the message may still arrive.
+ */
 export interface Drop {
-  /** ms since the run began. */
+  /** The time in ms since the start of the run. */
   readonly time: number;
-  /** That it was dropped. */
+  /** The type of the event. */
   readonly type: "drop";
   /** The reason. */
   readonly why: Loss;
@@ -108,32 +111,34 @@ export interface Drop {
   readonly packet: Packet;
 }
 
-/** What a network does with messages. */
+/** An event in the network. */
 export type JournalEvent = Transfer | Drop;
 
 /** Counts of one class of messages, as Maelstrom reports them. */
 export interface NetStats {
-  /** How often a message was sent. */
+  /** The number of messages sent. */
   sendCount: number;
-  /** How often one arrived. */
+  /** The number of messages received, including duplicates. */
   recvCount: number;
-  /** Distinct messages. */
+  /** The number of distinct messages. */
   msgCount: number;
-  /** Distinct messages for each client operation. */
+  /** The number of distinct messages per client operation. */
   msgsPerOp?: number;
 }
 
 export const involvesClient = ({ src, dest }: Pick<Packet, "src" | "dest">) =>
   isClient(src) || isClient(dest);
 
-/** Takes events as they happen, so that nobody has to keep all of them. */
+/**
+ * A consumer of events as they happen, which avoids keeping them all in memory.
+ */
 export type JournalSink = (event: JournalEvent) => void;
 
-/** An event as a line of JSON. Times are in ns, as in a history. */
+/** Formats an event as a line of JSON. Times are in ns, as in a history. */
 export function journalLine(event: JournalEvent): string {
   const { time, type, packet } = event;
   const when = `{"time":${Math.round(time * 1e6)},"type":"${type}"`;
-  // What it said is known from when it was sent.
+  // A drop omits the body, because the send event already has it.
   return type === "drop"
     ? `${when},"why":"${event.why}","message":{"id":${packet.id},"src":${
       JSON.stringify(packet.src)
@@ -142,7 +147,7 @@ export function journalLine(event: JournalEvent): string {
 }
 
 /**
- * Counts messages, hands them on, and keeps them if asked to.
+ * Counts messages, passes them to sinks and optionally keeps them in memory.
  *
  * @example
  * ```ts
@@ -163,16 +168,17 @@ export class Journal {
   readonly #servers = { sent: 0, received: 0 };
 
   /**
-   * A journal without events.
+   * Creates an empty journal.
    *
-   * @param keep whether to keep the messages: for short runs only
-   * @param sinks told of every event
+   * @param keep whether to keep the events in memory, which suits only short
+   * runs
+   * @param sinks functions that receive every event
    */
   constructor(private readonly keep: boolean, ...sinks: JournalSink[]) {
     this.#sinks = sinks;
   }
 
-  /** @internal Takes an event. */
+  /** @internal Records that a message was sent or received. */
   add(time: number, type: "send" | "recv", packet: Packet): void {
     const count = involvesClient(packet) ? this.#clients : this.#servers;
     if (type === "send") count.sent++;
@@ -183,16 +189,16 @@ export class Journal {
     if (this.keep) this.#events.push(event);
   }
 
-  /** @internal Takes a message that was dropped. */
+  /** @internal Records that a message was dropped. */
   drop(time: number, packet: Packet, why: Loss): void {
     for (const sink of this.#sinks) sink({ time, type: "drop", why, packet });
     if (this.keep) this.#losses.set(packet, why);
   }
 
   /**
-   * Why a message, or the last of its copies, was dropped.
+   * Returns the reason why a message or its last duplicate was dropped.
    *
-   * @returns undefined if it was not, or not yet
+   * @returns undefined if the message has not been dropped
    *
    * @example
    * ```ts
@@ -218,9 +224,9 @@ export class Journal {
   }
 
   /**
-   * All so far, in the order in which they happened.
+   * The send and receive events so far, in chronological order.
    *
-   * @throws {TypeError} the journal was not made to keep them
+   * @throws {TypeError} if the journal does not keep its events
    */
   get events(): readonly Transfer[] {
     if (!this.keep) throw new TypeError("this journal keeps no events");
@@ -228,9 +234,9 @@ export class Journal {
   }
 
   /**
-   * Counts of messages: all, those of clients, those between servers.
+   * Returns the counts of all messages, client messages and server messages.
    *
-   * @param operations how many operations the clients invoked
+   * @param operations the number of operations that the clients invoked
    *
    * @example
    * ```ts
@@ -261,7 +267,7 @@ export class Journal {
   }
 
   /**
-   * The events as lines of JSON.
+   * Yields the events as lines of JSON.
    *
    * @example
    * ```ts

@@ -1,9 +1,9 @@
 /**
- * The simulated network: latency, partitions, loss and duplication.
+ * Simulates a network with latency, partitions, loss and duplication.
  *
- * Like Maelstrom's, each receiver has one queue ordered by delivery time, and
- * takes one message at a time: it takes the head, then waits until that message
- * is due, and whatever arrives meanwhile waits too. See docs/flags.md.
+ * As in Maelstrom, each receiver has one queue ordered by delivery time. The
+ * receiver takes the first message and waits until it is due, which also blocks
+ * any message that is enqueued in the meantime. See docs/flags.md.
  *
  * @module
  */
@@ -21,52 +21,65 @@ import {
 } from "../clock/scheduler.ts";
 
 /**
- * What befalls a message between servers: it is lost, or takes so many ms more;
- * undefined: nothing.
+ * Decides the fault for a message between servers. It returns "lost" to drop
+ * the message, a number of ms to delay it, or undefined to leave it alone.
  */
 export type Disturbance = (
   src: string,
   dest: string,
 ) => "lost" | number | undefined;
 
-/** What the network does with messages. */
+/** The latency, fault and queueing settings of a network. */
 export interface NetworkOptions {
-  /** Mean latency in ms, between all but clients. */
+  /** The mean latency in ms. Client messages have no latency. */
   readonly latency: number;
-  /** A name, or the path of a file that was loaded. */
+  /** A built-in name, or the path of a loaded module. */
   readonly latencyDist: string;
   /** Probability that a message between servers is lost. */
   readonly pLoss: number;
   /** Probability that a message between servers arrives twice. */
   readonly pDuplicate: number;
-  /** `maelstrom`: a message waits for those before it; or each on its own. */
+  /**
+   * Whether messages wait in one queue per receiver (`maelstrom`) or arrive
+   * independently.
+   */
   readonly delivery: "maelstrom" | "independent";
   /**
-   * How many messages wait for a node that is paused or dead; more are lost.
-   * Infinity: messages go on to it as if it were up, as in Maelstrom before
-   * July 2026: all of them wait in a paused node, and a dead one loses them.
+   * The number of messages that are queued for a paused or killed node. Further
+   * messages are lost. With Infinity, messages are delivered as if the node
+   * were up, as in Maelstrom before July 2026, so a paused node buffers them
+   * all and a killed node loses them.
    */
   readonly downQueue: number;
 }
 
-/** Who hears whom no more: receivers, each with the sources it is cut from. */
+/**
+ * Jepsen's term for a set of blocked links. It maps each receiver to the
+ * senders whose messages it does not receive.
+ */
 export type Grudge = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** Each kind has a grudge of its own, and who is cut off by one is cut off. */
+/**
+ * The kinds of partition. Each has its own grudge, and any grudge can block a
+ * link.
+ */
 export type GrudgeKind = "partition" | "one-way";
 
 export class Network {
   readonly #endpoints = new Map<string, Endpoint>();
-  /** Clients that are no more, and who is told of what comes for them. */
+  /** The disconnected clients, each with a callback for its late messages. */
   readonly #gone = new Map<string, (packet: Packet) => void>();
-  /** Those in force. */
+  /** The active partitions. */
   readonly #grudges = new Map<GrudgeKind, Grudge>();
-  /** Links that were cut one by one, from either end. */
+  /** The individually cut links, indexed by both ends. */
   readonly #cuts = new Map<string, Set<string>>();
-  /** Clients whose messages no hand touches. */
+  /** The clients whose messages a fault script cannot affect. */
   readonly #shielded = new Set<string>();
-  /** What is to befall messages that are not sent yet. */
-  readonly #awaited = new Map<number, Touch[]>();
+  /**
+   * The scripted faults for messages that have not been sent yet, by message
+   * ID.
+   */
+  readonly #pendingFaults = new Map<number, Touch[]>();
   readonly #disturbances = new Set<Disturbance>();
   readonly #latency: LatencyDistribution;
   #nextId = 0;
@@ -81,7 +94,7 @@ export class Network {
     this.#latency = checkedLatency(options.latencyDist, options.latency);
   }
 
-  /** Connects someone who receives messages. */
+  /** Registers the receiver for an address. */
   connect(id: string, receive: (packet: Packet) => void): void {
     this.#endpoints.set(
       id,
@@ -90,7 +103,7 @@ export class Network {
         this.options.delivery === "maelstrom",
         this.options.downQueue,
         (src) =>
-          this.#grudges.size > 0 && this.#isUnheard(id, src) ||
+          this.#grudges.size > 0 && this.#isPartitioned(id, src) ||
           this.#cuts.size > 0 && this.isCut(id, src),
         (packet) => {
           this.journal.add(this.scheduler.now(), "recv", packet);
@@ -101,20 +114,20 @@ export class Network {
     );
   }
 
-  /** Mean latency in ms, between all but clients. */
+  /** The mean latency in ms. Client messages have no latency. */
   get latency(): number {
     return this.options.latency;
   }
 
-  /** The name of the next client: `c0`, `c1`, ... */
+  /** Allocates the next client ID: `c0`, `c1` and so on. */
   nextClientId(): string {
     return `c${this.#nextClient++}`;
   }
 
   /**
-   * Disconnects a client. Replies that come too late for it are dropped.
+   * Disconnects a client. Any later replies to it are dropped.
    *
-   * @param dropped told of them
+   * @param dropped receives each dropped reply
    */
   disconnect(id: string, dropped: (packet: Packet) => void = () => {}): void {
     this.#endpoints.get(id)?.close((packet) => {
@@ -125,19 +138,21 @@ export class Network {
     this.#gone.set(id, dropped);
   }
 
-  /** Holds back what is for a node, from now on and already on its way. */
+  /** Holds back all messages for a node, including those in flight. */
   takeDown(id: string): void {
     if (this.options.downQueue < Infinity) this.#endpoints.get(id)?.takeDown();
   }
 
-  /** Delivers again, beginning with what was held back. */
+  /**
+   * Resumes delivery to a node, starting with the messages that were held back.
+   */
   bringUp(id: string): void {
     this.#endpoints.get(id)?.bringUp();
   }
 
   /**
-   * Delivers to a node's next life what is sent from now on. What was held back
-   * goes on waiting, until {@linkcode releaseBacklog}.
+   * Resumes delivery of new messages to a restarted node. The messages that
+   * were held back wait for {@linkcode releaseBacklog}.
    */
   bringUpAnew(id: string): void {
     if (this.options.downQueue === Infinity) return;
@@ -145,67 +160,72 @@ export class Network {
     this.#endpoints.get(id)?.bringUp();
   }
 
-  /** Delivers what was held back, now that the new life knows its name. */
+  /**
+   * Delivers the messages that were held back, once the restarted node is
+   * initialized.
+   */
   releaseBacklog(id: string): void {
     this.#endpoints.get(id)?.releaseBacklog();
   }
 
   /**
-   * Replaces the grudge of this kind that is in force, but not what
-   * {@linkcode cut} cut.
+   * Replaces the active grudge of one kind. Links cut by {@linkcode cut} stay
+   * cut.
    */
   partition(grudge: Grudge, kind: GrudgeKind = "partition"): void {
     if (grudge.size > 0) this.#grudges.set(kind, grudge);
     else this.#grudges.delete(kind);
   }
 
-  #isUnheard(id: string, src: string): boolean {
-    return this.#grudges.values().some((it) => it.get(id)?.has(src));
+  #isPartitioned(id: string, src: string): boolean {
+    return this.#grudges.values().some((grudge) => grudge.get(id)?.has(src));
   }
 
-  /** Cuts a link in both directions, beside partitions. */
+  /** Cuts a link in both directions, independently of any partition. */
   cut(a: string, b: string): void {
     this.#cuts.getOrInsertComputed(a, () => new Set()).add(b);
     this.#cuts.getOrInsertComputed(b, () => new Set()).add(a);
   }
 
-  /** Ends a cut; what a partition cuts stays so. */
+  /** Undoes {@linkcode cut}. A partition may still block the link. */
   heal(a: string, b: string): void {
     this.#cuts.get(a)?.delete(b);
     this.#cuts.get(b)?.delete(a);
   }
 
-  /** Whether {@linkcode cut} cut a link. */
+  /** Checks whether a link was cut by {@linkcode cut}. */
   isCut(a: string, b: string): boolean {
     return this.#cuts.get(a)?.has(b) ?? false;
   }
 
-  /** Keeps messages from and to a client from being touched one by one. */
+  /** Protects a client's messages from {@linkcode touch}. */
   shield(client: string): void {
     this.#shielded.add(client);
   }
 
   /**
-   * Drops, delays or duplicates a message that is under way, or that waits for
-   * a node which is down, with all its copies; or, if it has not been sent yet,
-   * as soon as it is.
+   * Drops, delays or duplicates a message that is in flight or queued for a
+   * node that is down. A drop or a delay affects all copies. If the message has
+   * not been sent yet, the fault applies when it is.
    */
   touch(touch: Touch): void {
     if (touch.message >= this.#nextId) {
-      this.#awaited.getOrInsertComputed(touch.message, () => []).push(touch);
+      this.#pendingFaults.getOrInsertComputed(touch.message, () => []).push(
+        touch,
+      );
     } else {
       this.#touch(touch);
     }
   }
 
   /**
-   * Ends what a hand does to single messages: what it delayed is due now, and
-   * nothing waits any more for messages that were never sent.
+   * Ends the faults on individual messages. Delayed messages become due now,
+   * and faults that were waiting for unsent messages are discarded.
    */
   endTouches(): void {
-    const all = [...this.#awaited.values()].flat();
-    this.#awaited.clear();
-    for (const { inVain } of all) inVain("it was never sent");
+    const pending = [...this.#pendingFaults.values()].flat();
+    this.#pendingFaults.clear();
+    for (const { inVain } of pending) inVain("it was never sent");
     for (const endpoint of this.#endpoints.values()) endpoint.endDelays();
   }
 
@@ -229,16 +249,16 @@ export class Network {
   }
 
   /**
-   * Loses or slows down messages that are sent from now on.
+   * Drops or delays messages that are sent from now on.
    *
-   * @returns ends that
+   * @returns a function that ends the disturbance
    */
   disturb(disturbance: Disturbance): () => void {
     this.#disturbances.add(disturbance);
     return () => this.#disturbances.delete(disturbance);
   }
 
-  /** Sends a body, given as an object or as JSON, or both. */
+  /** Sends a message whose body is given as an object, as JSON, or both. */
   send(src: string, dest: string, body?: Body, text?: string): void {
     const endpoint = this.#endpoints.get(dest);
     const dropped = this.#gone.get(dest);
@@ -261,14 +281,14 @@ export class Network {
       this.journal.drop(now, packet, "undelivered");
       return dropped?.(packet);
     }
-    this.#carry(packet, endpoint, now);
-    if (this.#awaited.size === 0) return;
-    const touches = this.#awaited.get(packet.id) ?? [];
-    this.#awaited.delete(packet.id);
+    this.#transmit(packet, endpoint, now);
+    if (this.#pendingFaults.size === 0) return;
+    const touches = this.#pendingFaults.get(packet.id) ?? [];
+    this.#pendingFaults.delete(packet.id);
     for (const touch of touches) this.#touch(touch);
   }
 
-  #carry(packet: Packet, endpoint: Endpoint, now: number): void {
+  #transmit(packet: Packet, endpoint: Endpoint, now: number): void {
     const { src, dest } = packet;
     if (involvesClient(packet)) return endpoint.enqueue(packet, now);
     let delay = 0;
@@ -279,55 +299,57 @@ export class Network {
     }
     const { pLoss, pDuplicate } = this.options;
     if (this.random.chance(pLoss)) this.journal.drop(now, packet, "lost");
-    else endpoint.enqueue(packet, now + delay + this.#draw());
+    else endpoint.enqueue(packet, now + delay + this.#drawLatency());
     if (this.random.chance(pDuplicate)) {
-      endpoint.enqueue(packet, now + delay + this.#draw());
+      endpoint.enqueue(packet, now + delay + this.#drawLatency());
     }
   }
 
-  #draw(): number {
+  #drawLatency(): number {
     return this.#latency(this.options.latency, this.random);
   }
 }
 
-/** What somebody does to one message. */
+/** A scripted fault on one message. */
 export interface Touch {
-  /** Its id. */
+  /** The message's ID. */
   readonly message: number;
-  /** `by`: how many ms longer it is under way. */
+  /** The fault. `by` is a delay in ms. */
   readonly act: "drop" | "duplicate" | { readonly by: number };
-  /** Called before it is done. */
+  /** Called just before the fault is applied. */
   done(packet: Packet): void;
-  /** Called instead, with the reason. */
+  /** Called with the reason if the fault cannot be applied. */
   inVain(why: string): void;
 }
 
-/** A receiver that is so far behind will never catch up. */
+/** The queue length at which a receiver is assumed never to catch up. */
 const MAX_BACKLOG = 100_000;
 
-/** A message on its way. */
+/** A message in flight, with the time at which it is due. */
 class Delivery implements Timed {
   position = -1;
 
   constructor(readonly time: number, readonly packet: Packet) {}
 }
 
-/** A receiver: its queue, and the one message that it waits for. */
+/** A receiver's queue, and the message that the receiver is waiting for. */
 class Endpoint {
   readonly #queue = new TimeQueue<Delivery>();
   #awaited: Delivery | undefined;
   #timer: Timer | undefined;
-  /** Those that wait on their own, where messages do. */
-  readonly #underWay = new Map<Delivery, Timer>();
-  /** What a dead node missed, until its next life is initialized. */
+  /** The messages in flight, if delivery is independent. */
+  readonly #inFlight = new Map<Delivery, Timer>();
+  /**
+   * The messages that a killed node missed, held until it is initialized again.
+   */
   #backlog: Delivery[] = [];
   /**
-   * Delayed by hand: they come to the queue when they are due, since a receiver
-   * that took one of them would let all others wait for it.
+   * The messages that a fault script delayed. They enter the queue only when
+   * they are due, because they would otherwise block the messages behind them.
    */
   readonly #delayed = new Map<Delivery, Timer>();
   #isDown = false;
-  /** Set once nobody is there any more. */
+  /** The handler for late messages, set when the receiver disconnects. */
   #gone: ((packet: Packet) => void) | undefined;
 
   constructor(
@@ -340,7 +362,7 @@ class Endpoint {
   ) {}
 
   enqueue(packet: Packet, due: number): void {
-    const waiting = this.#queue.size + this.#underWay.size +
+    const waiting = this.#queue.size + this.#inFlight.size +
       this.#backlog.length + this.#delayed.size;
     if (this.#isDown && waiting >= this.downQueue) {
       return this.drop(packet, "undelivered");
@@ -361,16 +383,17 @@ class Endpoint {
     }
     const { time, packet } = delivery;
     const timer = this.scheduler.at(time, () => {
-      this.#underWay.delete(delivery);
+      this.#inFlight.delete(delivery);
       if (this.isCutFrom(packet.src)) this.drop(packet, "cut off");
       else this.receive(packet);
     });
-    this.#underWay.set(delivery, timer);
+    this.#inFlight.set(delivery, timer);
   }
 
   /**
-   * Takes the head and waits until it is due. Maelstrom looks at the partition
-   * when it takes a message, and wastes no time on one that it drops.
+   * Takes the first message and waits until it is due. Like Maelstrom, it
+   * checks for a partition when it takes the message, and drops a blocked
+   * message without waiting.
    */
   #take(): void {
     for (;;) {
@@ -393,29 +416,34 @@ class Endpoint {
     this.#take();
   };
 
-  /** Nobody takes any more what was delayed by hand. */
+  /**
+   * Redirects the delayed messages to `gone`, because the receiver has
+   * disconnected.
+   */
   close(gone: (packet: Packet) => void): void {
     this.#gone = gone;
   }
 
-  /** The copies of a message that have not arrived. */
+  /** Returns the copies of a message that have not arrived. */
   #copies(id: number): Delivery[] {
-    const isIt = ({ packet }: Delivery) => packet.id === id;
+    const matches = ({ packet }: Delivery) => packet.id === id;
     return [
-      ...(this.#awaited === undefined ? [] : [this.#awaited]).filter(isIt),
-      ...this.#queue.filter(isIt),
-      ...this.#underWay.keys().filter(isIt),
-      ...this.#backlog.filter(isIt),
-      ...this.#delayed.keys().filter(isIt),
+      ...(this.#awaited === undefined ? [] : [this.#awaited]).filter(matches),
+      ...this.#queue.filter(matches),
+      ...this.#inFlight.keys().filter(matches),
+      ...this.#backlog.filter(matches),
+      ...this.#delayed.keys().filter(matches),
     ];
   }
 
-  /** A message that has not arrived. */
+  /** Returns a message if it has not arrived yet. */
   find(id: number): Packet | undefined {
     return this.#copies(id)[0]?.packet;
   }
 
-  /** Takes them out of wherever they are; then somebody must take the next. */
+  /**
+   * Removes deliveries from all queues. The caller must then call `#takeNext`.
+   */
   #remove(copies: readonly Delivery[]): void {
     for (const copy of copies) {
       if (copy === this.#awaited) {
@@ -424,13 +452,13 @@ class Endpoint {
       } else if (copy.position >= 0) {
         this.#queue.remove(copy);
       }
-      for (const waiting of [this.#underWay, this.#delayed]) {
+      for (const waiting of [this.#inFlight, this.#delayed]) {
         waiting.get(copy)?.cancel();
         waiting.delete(copy);
       }
     }
     const removed = new Set(copies);
-    this.#backlog = this.#backlog.filter((it) => !removed.has(it));
+    this.#backlog = this.#backlog.filter((delivery) => !removed.has(delivery));
   }
 
   #takeNext(): void {
@@ -449,12 +477,12 @@ class Endpoint {
     this.#remove(copies);
     const now = this.scheduler.now();
     for (const { time, packet } of copies) {
-      this.#keep(new Delivery(Math.max(time, now) + by, packet));
+      this.#holdUntilDue(new Delivery(Math.max(time, now) + by, packet));
     }
     this.#takeNext();
   }
 
-  #keep(delivery: Delivery): void {
+  #holdUntilDue(delivery: Delivery): void {
     const timer = this.scheduler.at(delivery.time, () => {
       this.#delayed.delete(delivery);
       if (this.#gone) this.#gone(delivery.packet);
@@ -463,7 +491,7 @@ class Endpoint {
     this.#delayed.set(delivery, timer);
   }
 
-  /** What was delayed by hand is delayed no more. */
+  /** Makes all delayed messages due now. */
   endDelays(): void {
     const delayed = [...this.#delayed]
       .toSorted(([a], [b]) => a.packet.id - b.packet.id);
@@ -474,12 +502,13 @@ class Endpoint {
     }
   }
 
-  /** One more of a message comes behind the first one. */
+  /** Adds a copy of a message behind the original. */
   duplicate(id: number): void {
     const [first] = this.#copies(id);
     const { time, packet } = first;
-    if (this.#delayed.has(first)) this.#keep(new Delivery(time, packet));
-    else if (!this.#backlog.includes(first)) this.enqueue(packet, time);
+    if (this.#delayed.has(first)) {
+      this.#holdUntilDue(new Delivery(time, packet));
+    } else if (!this.#backlog.includes(first)) this.enqueue(packet, time);
     else if (this.#backlog.length < this.downQueue) {
       this.#backlog.push(new Delivery(time, packet));
     } else this.drop(packet, "undelivered");
@@ -488,15 +517,15 @@ class Endpoint {
   takeDown(): void {
     this.#isDown = true;
     const waiting = this.#drain();
-    // First again among those that are due at the same time.
+    // The awaited message stays ahead of others that are due at the same time.
     if (this.#awaited !== undefined) waiting.unshift(this.#awaited);
     this.#awaited = undefined;
     this.#timer?.cancel();
-    for (const [delivery, timer] of this.#underWay) {
+    for (const [delivery, timer] of this.#inFlight) {
       timer.cancel();
       waiting.push(delivery);
     }
-    this.#underWay.clear();
+    this.#inFlight.clear();
     for (const delivery of waiting) this.#queue.add(delivery);
   }
 
@@ -506,14 +535,17 @@ class Endpoint {
     for (const delivery of this.#drain()) this.#add(delivery);
   }
 
-  /** What waited for a node's earlier life, which its next one may not see. */
+  /**
+   * Sets aside the queued messages, which a restarted node must not see before
+   * `init`.
+   */
   setBacklogAside(): void {
     this.#backlog.push(...this.#drain());
   }
 
   releaseBacklog(): void {
     const now = this.scheduler.now();
-    // Not before what has been sent since, such as an init.
+    // Keep the backlog behind messages that were sent since, such as `init`.
     for (const { time, packet } of this.#backlog.splice(0)) {
       this.#add(new Delivery(Math.max(time, now), packet));
     }

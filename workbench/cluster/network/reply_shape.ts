@@ -21,7 +21,7 @@ const MAX_VALUE_LENGTH = 60;
 export interface Mismatch {
   /** The field that is wrong, unless the shape does not describe its fields. */
   readonly field?: string;
-  /** A predicate for "the reply", such as "lacks the field `id`". */
+  /** A phrase that follows "the reply", such as "lacks the field `id`". */
   readonly text: string;
 }
 

@@ -1,5 +1,6 @@
 /**
- * A client in the network: one request at a time, with a timeout.
+ * A client that sends one request at a time and waits for the reply or a
+ * timeout.
  *
  * @module
  */
@@ -16,16 +17,16 @@ import { extraField, hasValidId, mismatchOf } from "./reply_shape.ts";
 import { type Scheduler, type Timer } from "../clock/scheduler.ts";
 import { type Oddity, type UnexpectedReplies } from "./unexpected_replies.ts";
 
-/** A reply, or why there is none. */
+/** A reply, or the error that took its place. */
 export type RpcResult<R = unknown> =
   | { readonly body: Body & R; readonly error?: undefined }
   | { readonly error: RpcError | MalformedReply };
 
-/** The node answered something that the workload does not allow. */
+/** A reply that the workload does not allow. */
 export class MalformedReply extends Error {
   override readonly name = "MalformedReply";
 
-  /** @param expected what the reply should have been, in words */
+  /** @param expected a description of a valid reply */
   constructor(node: string, request: Body, reply: Body, expected: string) {
     super(
       `${node} answered ${stringifyJson(request)}\n  with ` +
@@ -34,21 +35,21 @@ export class MalformedReply extends Error {
   }
 }
 
-/** How long a client waits for a reply, in ms, unless a workload says more. */
+/** The default timeout of a request, in ms. A workload may override it. */
 export const CLIENT_TIMEOUT = 5000;
 
 export class RpcClient {
   readonly id: string;
   #lastMsgId = 0;
-  /** Requests that nobody waits for any more. */
-  readonly #givenUp = new Set<number>();
+  /** The IDs of the requests that have timed out. */
+  readonly #timedOut = new Set<number>();
   #waiting: {
     readonly msgId: number;
     readonly timer: Timer;
     readonly done: (result: RpcResult) => void;
   } | undefined;
 
-  /** @param unexpected told of messages that are no answer to what was asked */
+  /** @param unexpected collects the replies that the client cannot use */
   constructor(
     private readonly scheduler: Scheduler,
     private readonly network: Network,
@@ -66,7 +67,9 @@ export class RpcClient {
     });
   }
 
-  /** As Maelstrom's clients do. */
+  /**
+   * Ignores a reply that matches no pending request, as Maelstrom's clients do.
+   */
   #ignore(packet: Packet): void {
     this.unexpected?.add(this.#oddity(packet.body.in_reply_to), packet);
   }
@@ -75,10 +78,12 @@ export class RpcClient {
     if (id === undefined || id === null) return "unaddressed";
     if (typeof id !== "number" || !Number.isInteger(id)) return "misshapen";
     if (id < 1 || id > this.#lastMsgId) return "unasked";
-    return this.#givenUp.has(id) ? "late" : "twice";
+    return this.#timedOut.has(id) ? "late" : "twice";
   }
 
-  /** Sends a request. There is no other until it is done. */
+  /**
+   * Sends a request. The caller must not send another until `done` is called.
+   */
   rpc(
     dest: string,
     body: Body,
@@ -87,7 +92,7 @@ export class RpcClient {
   ): void {
     const msgId = ++this.#lastMsgId;
     const timer = this.scheduler.after(timeout, () => {
-      this.#givenUp.add(msgId);
+      this.#timedOut.add(msgId);
       this.#settle({
         error: new RpcError(
           ErrorCode.timeout,
@@ -100,9 +105,9 @@ export class RpcClient {
   }
 
   /**
-   * Like {@linkcode rpc}, and checks that the reply has the right form.
+   * Sends a request like {@linkcode rpc} and validates the reply.
    *
-   * @param message the type of the request, and the shape of its reply
+   * @param message the type of the request and the shape of its reply
    */
   call<R>(
     dest: string,
@@ -111,14 +116,14 @@ export class RpcClient {
     done: (result: RpcResult<R>) => void,
     timeout?: number,
   ): void {
-    const wanted = `${type}_ok`;
+    const replyType = `${type}_ok`;
     this.rpc(dest, { type, ...fields }, (result) => {
       if (result.error) return done(result);
       const { body } = result;
       const unknown = extraField(reply, body);
       const isNumbered = hasValidId(body);
       if (
-        body.type === wanted && unknown === undefined && isNumbered &&
+        body.type === replyType && unknown === undefined && isNumbered &&
         hasForm(reply, body)
       ) {
         return done({ body });
@@ -127,7 +132,7 @@ export class RpcClient {
         dest,
         { type, ...fields },
         body,
-        `{type: "${wanted}", ${reply.expected.slice(1)}` +
+        `{type: "${replyType}", ${reply.expected.slice(1)}` +
           (unknown === undefined ? "" : ` and no field "${unknown}"`) +
           (isNumbered
             ? ""
@@ -136,7 +141,7 @@ export class RpcClient {
       this.unexpected?.addMalformed({
         node: dest,
         type,
-        mismatch: mismatchOf(wanted, reply, body),
+        mismatch: mismatchOf(replyType, reply, body),
         error: String(error),
       });
       done({ error });
@@ -161,14 +166,14 @@ function hasForm<R>(shape: Shape<R>, body: Body): body is Body & R {
   return shape.test(body);
 }
 
-/** The error that a node answered with, whatever it is. */
+/** Converts an error reply to an `RpcError`, even if the reply is malformed. */
 function errorIn(body: Body): RpcError {
   const { code, text } = body;
   if (typeof code === "number" && Number.isInteger(code)) {
-    const words = typeof text === "string" || text === undefined
+    const message = typeof text === "string" || text === undefined
       ? text
       : stringifyJson(text);
-    return new RpcError(code, words ?? "");
+    return new RpcError(code, message ?? "");
   }
   return new RpcError(NaN, stringifyJson(body));
 }

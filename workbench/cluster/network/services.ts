@@ -1,6 +1,7 @@
 /**
- * Maelstrom's services: three key-value stores of different consistency, and a
- * timestamp oracle. Each is a state machine: a request in, a reply out.
+ * Implements Maelstrom's services: three key-value stores with different
+ * consistency models, and a timestamp oracle. Each service is a state machine
+ * that maps a request to a reply.
  *
  * https://github.com/jepsen-io/maelstrom/blob/main/doc/services.md
  *
@@ -10,12 +11,12 @@ import { type Body, ErrorCode } from "../../../lib/maelstrom.ts";
 import { sameJson, stringifyJson } from "../../../checkers/util/json.ts";
 import { type Random } from "../clock/random.ts";
 
-/** Answers a request from `client`. */
+/** A service that replies to each request synchronously. */
 export interface Service {
   handle(request: Body, client: string): Body;
 }
 
-/** All services by their names in the network. */
+/** Creates all services, keyed by their network addresses. */
 export function createServices(random: Random): Map<string, Service> {
   return new Map<string, Service>([
     ["lin-kv", new LinearizableKV()],
@@ -37,14 +38,16 @@ const noSuchKey = (): Body =>
 const unsupported = (type: string): Body =>
   error(ErrorCode.notSupported, `this service does not know ${type}`);
 
-/** What a request does to the value of its key. */
+/** The reply to a request and its effect on the key. */
 interface Outcome {
   readonly reply: Body;
-  /** Present if there is something to write. */
+  /** The new value, if the request writes one. */
   readonly write?: { readonly value: unknown };
 }
 
-/** The key-value protocol on one key, whose value is undefined if absent. */
+/**
+ * Applies a request to a key. `current` is undefined if the key does not exist.
+ */
 function apply(request: Body, current: unknown, canCreate: boolean): Outcome {
   switch (request.type) {
     case "read":
@@ -79,7 +82,10 @@ function apply(request: Body, current: unknown, canCreate: boolean): Outcome {
 
 const keyOf = (request: Body): string => stringifyJson(request.key ?? null);
 
-/** `lin-kv`: every request takes effect at once, on the newest state. */
+/**
+ * `lin-kv`, in which every request takes effect immediately on the newest
+ * state.
+ */
 class LinearizableKV implements Service {
   readonly #values = new Map<string, unknown>();
 
@@ -92,11 +98,15 @@ class LinearizableKV implements Service {
 }
 
 /**
- * `seq-kv`: a request that changes nothing may be answered from any of the last
- * 32 states that is not older than what the client has already seen.
+ * `seq-kv`, which may answer a request that changes nothing from any of the
+ * last 32 states, but never from a state older than one that the client has
+ * seen.
  */
 class SequentialKV implements Service {
-  /** A key's values, oldest first, each with the first state that has it. */
+  /**
+   * Each key's values, oldest first, with the number of the state that wrote
+   * each.
+   */
   readonly #versions = new Map<string, { since: number; value: unknown }[]>();
   readonly #seen = new Map<string, number>();
   #newest = 0;
@@ -113,7 +123,7 @@ class SequentialKV implements Service {
       this.#seen.set(client, state);
       return attempt.reply;
     }
-    // A change of state: it has to be made to the newest one.
+    // A request that changes the state must apply to the newest state.
     const current = this.#valueAt(key, this.#newest);
     const { reply, write } = apply(request, current, true);
     this.#newest++;
@@ -138,8 +148,9 @@ class SequentialKV implements Service {
 }
 
 /**
- * `lww-kv`: two replicas, of which each request sees a random one. They merge
- * at random; of two values the one with the later Lamport timestamp stays.
+ * `lww-kv`, which sends each request to one of two replicas at random. The
+ * replicas merge at random times, and the value with the later Lamport
+ * timestamp wins.
  */
 class LastWriterWinsKV implements Service {
   readonly #replicas = [new Replica(), new Replica()];
@@ -167,20 +178,20 @@ class Replica {
     return reply;
   }
 
-  /** Takes over whatever the other replica has of later date. */
+  /** Copies the other replica's values unless this replica has newer ones. */
   mergeFrom(other: Replica): void {
     if (other === this) return;
     this.clock = Math.max(this.clock, other.clock);
-    for (const [key, theirs] of other.values) {
-      const ours = this.values.get(key);
-      if (ours === undefined || theirs.time >= ours.time) {
-        this.values.set(key, theirs);
+    for (const [key, incoming] of other.values) {
+      const current = this.values.get(key);
+      if (current === undefined || incoming.time >= current.time) {
+        this.values.set(key, incoming);
       }
     }
   }
 }
 
-/** `lin-tso`: each request gets the next integer. */
+/** `lin-tso`, which replies to each request with the next integer. */
 class TimestampOracle implements Service {
   #next = 0;
 

@@ -1,10 +1,10 @@
 /**
- * The neighbours that a broadcast cluster is told of.
+ * The topologies that the broadcast workload suggests to the nodes.
  *
  * @module
  */
 
-/** Each node's neighbours. */
+/** Each node's neighbors. */
 export type Topology = Record<string, string[]>;
 
 /** Topologies by their names on the command line. */
@@ -43,11 +43,11 @@ function tree(branches: number) {
 
 function connect(
   ids: readonly string[],
-  neighbours: (i: number) => Iterable<number>,
+  neighbors: (i: number) => Iterable<number>,
 ): Topology {
   return Object.fromEntries(ids.map((id, i) => [
     id,
-    [...neighbours(i)].filter((j) => j >= 0 && j < ids.length)
+    [...neighbors(i)].filter((j) => j >= 0 && j < ids.length)
       .map((j) => ids[j]),
   ]));
 }

@@ -14,23 +14,23 @@ import { type Mismatch } from "./reply_shape.ts";
  */
 export type Oddity = "unaddressed" | "misshapen" | "unasked" | "twice" | "late";
 
-/** The replies with one oddity. */
+/** The unmatched replies that have the same {@linkcode Oddity}. */
 export interface UnmatchedReplies {
   readonly oddity: Oddity;
   readonly count: number;
-  /** The first of them. */
+  /** The first such reply. */
   readonly example: Packet;
 }
 
 /** The replies to one type of request that had the wrong type or fields. */
 export interface MalformedReplies {
-  /** The node that sent the first of them. */
+  /** The node that sent the first such reply. */
   readonly node: string;
   /** The type of the request. */
   readonly type: string;
-  /** The defect of the first of them. */
+  /** The defect of the first such reply. */
   readonly mismatch: Mismatch;
-  /** The error that the history records for the first of them. */
+  /** The error that the history records for the first such reply. */
   readonly error: string;
 }
 
@@ -48,7 +48,7 @@ export class UnexpectedReplies {
     this.#malformed.getOrInsert(replies.type, replies);
   }
 
-  /** Returns the replies that have one of these oddities. */
+  /** Returns the replies that were unmatched for one of the given reasons. */
   unmatched(...oddities: readonly Oddity[]): UnmatchedReplies[] {
     return oddities.flatMap((oddity) => this.#unmatched.get(oddity) ?? []);
   }

@@ -1,5 +1,6 @@
 /**
- * How an executable is started, and why it does not run as its author thinks.
+ * Determines how to start an executable, and diagnoses common reasons why it
+ * does not start.
  *
  * @module
  */
@@ -10,8 +11,8 @@ import { fileURLToPath } from "node:url";
 import { quoted } from "../../../checkers/util/flags.ts";
 
 /**
- * The words that start a program. One written for Deno runs in Node.js where
- * there is no Deno.
+ * Returns the command that starts a program. A program written for Deno runs in
+ * Node.js if Deno is not installed.
  */
 export function startOf(path: string): readonly [string, ...string[]] {
   const isForDeno = /\.[cm]?[jt]s$/.test(path) &&
@@ -28,12 +29,15 @@ const hasDeno = (): boolean =>
     statSync(join(folder, "deno"), { throwIfNoEntry: false })?.isFile()
   );
 
-/** More than any first line needs: the kernel itself reads 256 bytes. */
-const HEAD = 256;
+/**
+ * The number of bytes to read. The kernel also reads only 256 bytes of a
+ * shebang line.
+ */
+const HEAD_LENGTH = 256;
 
 /**
- * What is wrong with the line that names a script's interpreter, and what to
- * do; undefined if it is right, or no script.
+ * Describes a problem with a script's shebang line and how to fix it. Returns
+ * undefined if the line is valid or the file is not a script.
  */
 export function faultOfFirstLine(path: string): string | undefined {
   const head = readHead(path);
@@ -53,7 +57,10 @@ export function faultOfFirstLine(path: string): string | undefined {
     `ran it: begin it with a line such as #!/usr/bin/env python3`;
 }
 
-/** How source of languages that are compiled becomes the program OUT. */
+/**
+ * The build command for each compiled language. SOURCE and OUT are
+ * placeholders.
+ */
 const builds:
   readonly (readonly [ending: RegExp, name: string, how: string])[] = [
     [/\.go$/, "Go", "go build -o OUT SOURCE"],
@@ -68,8 +75,9 @@ const builds:
   ];
 
 /**
- * What to do with a file that has to be compiled; undefined if it needs not be.
- * One whose first line is for a shell, as in `//usr/bin/env go run "$0"`, runs.
+ * Explains how to build a source file, or returns undefined if the file can run
+ * as it is. That includes a source file whose first line is a shell command,
+ * such as `//usr/bin/env go run "$0"`.
  */
 export function howToBuild(path: string): string | undefined {
   const found = builds.find(([ending]) => ending.test(path));
@@ -78,7 +86,7 @@ export function howToBuild(path: string): string | undefined {
   }
   const [, name, command] = found;
   const folder = dirname(path);
-  // All files of a Go module belong together.
+  // A Go module must be built as a whole.
   const isModule = name === "Go" &&
     statSync(join(folder, "go.mod"), { throwIfNoEntry: false }) !== undefined;
   const words = isModule
@@ -91,12 +99,14 @@ export function howToBuild(path: string): string | undefined {
     `Build it first (${how}), and give --bin what comes of that`;
 }
 
-/** Compiled programs have zero bytes near their beginning; texts have none. */
+/**
+ * Checks whether a file is binary, by looking for a zero byte near its start.
+ */
 export const isCompiled = (path: string): boolean =>
   readHead(path).includes("\0");
 
 function readHead(path: string): string {
-  const bytes = new Uint8Array(HEAD);
+  const bytes = new Uint8Array(HEAD_LENGTH);
   try {
     const file = openSync(path, "r");
     try {
@@ -107,6 +117,6 @@ function readHead(path: string): string {
       closeSync(file);
     }
   } catch {
-    return ""; // what can't be read is told elsewhere
+    return ""; // An unreadable file is reported elsewhere.
   }
 }

@@ -12,17 +12,17 @@ import { type TraceFormat, traceFormats } from "./stack_traces.ts";
 
 /** The number of distinct problems that are kept. */
 const MAX_PROBLEMS = 20;
-/** The number of occurrences that are kept of each problem. */
+/** The number of occurrences to keep for each problem. */
 const MAX_OCCURRENCES = 100;
-/** The number of lines that are read of a stack trace. */
+/** The number of lines to read from a stack trace. */
 const MAX_TRACE_LINES = 200;
-/** The number of lines that are quoted of a stack trace. */
+/** The number of lines to quote from a stack trace. */
 const MAX_EXCERPT_LINES = 12;
 /** The number of lines before a trace that may contain its message. */
 const MAX_LINES_BEFORE = 8;
-/** The number of characters that are read of a line. */
+/** The number of characters to read from a line. */
 const MAX_LINE = 1000;
-/** The number of characters that are kept of an exception's message. */
+/** The number of characters to keep from an exception's message. */
 const MAX_TEXT = 200;
 
 /** The wording of this project's library, Maelstrom's libraries and others. */

@@ -1,6 +1,6 @@
 /**
- * A cluster's node, whatever runs it: a process of any language, or a program
- * inside this process.
+ * The interface between the cluster and a node, which may be a separate process
+ * or a program inside this process.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { type KillKind } from "../nemeses/kill_kind.ts";
 export interface NodeHost {
   /** Starts the node with empty memory. */
   start(): void;
-  /** Hands a message to the node; dropped while it is not running. */
+  /** Delivers a message to the node, or drops it if the node is not running. */
   deliver(packet: Packet): void;
   /**
    * Stops the node immediately, so that it loses its memory.
@@ -21,34 +21,43 @@ export interface NodeHost {
    * a real process, every kill is a crash.
    */
   kill(kind?: KillKind): void;
-  /** Freezes it; messages wait. */
+  /** Pauses the node. Its messages are buffered until it resumes. */
   pause(): void;
   resume(): void;
-  /** Ends it for good, and whatever it started. */
+  /** Stops the node permanently, along with any processes that it started. */
   stop(): Promise<void>;
-  /** Lines that may tell a person why it went wrong. */
+  /**
+   * Diagnostic lines to append to an error, such as the end of the node's
+   * stderr.
+   */
   readonly evidence: string;
-  /** What it printed that is no message yet, and what to do; if there is any. */
+  /** Advice for a node whose output is missing or lacks a final newline. */
   readonly unheard?: string;
 }
 
-/** What a node does to the world. */
+/** The events that a host reports about its node. */
 export interface NodeEvents {
-  /** It sent a message. The body comes as an object, as JSON, or both. */
+  /**
+   * The node sent a message. The body is given as an object, as JSON, or both.
+   */
   sent(src: string, dest: string, body?: Body, text?: string): void;
-  /** It broke the protocol, or ended by itself. The text is for people. */
+  /**
+   * The node violated the protocol or exited. The text is shown to the user.
+   */
   failed(text: string): void;
-  /** It exited or crashed. @default failed */
+  /** The node exited or crashed. @default failed */
   exited?(text: string): void;
-  /** It wrote one or more complete lines to its log. */
+  /** The node wrote one or more complete lines to its log. */
   logged?(text: string): void;
-  /** It can't be run at all, whatever the seed: the run is no verdict on it. */
+  /** The program cannot run with any seed, so the run has no verdict. */
   refused?(text: string): void;
-  /** It ended by itself, for a reason that is no fault of its program. */
+  /** The node exited for a reason that is not a bug, such as a full disk. */
   stopped?(why: string): void;
 }
 
-/** The run can't go on. The message says why, and what to do. */
+/**
+ * An error that ends the run. The message explains the cause and the remedy.
+ */
 export class RunError extends Error {
   override readonly name: string = "RunError";
 }
@@ -61,7 +70,10 @@ export class NodeExited extends RunError {
   }
 }
 
-/** Nothing can be run as it was asked for, such as with a node's wrong flags. */
+/**
+ * An error in the setup that prevents any run, such as an invalid flag for a
+ * node.
+ */
 export class UnusableError extends RunError {
   override readonly name = "UnusableError";
 }

@@ -1,12 +1,13 @@
 /**
- * What a node prints: one message per line, or anything else.
+ * Parses a line of a node's stdout as a message, and diagnoses lines that are
+ * not messages.
  *
  * @module
  */
 import { NestingError, parseShallow } from "../../../checkers/util/json.ts";
 import { isObject } from "../../../lib/shapes.ts";
 
-/** What Maelstrom takes for a message, too: these fields and no others. */
+/** The outer fields of a message. Maelstrom rejects unknown fields. */
 export interface Envelope {
   readonly src: string;
   readonly dest: string;
@@ -14,10 +15,10 @@ export interface Envelope {
 }
 
 /**
- * Takes what Maelstrom takes: these fields and no others, but whatever a node
- * likes as the body. What others make of it is their business.
+ * Parses a message by Maelstrom's rules, which restrict the envelope's fields
+ * but allow any body. The recipient validates the body.
  *
- * @throws {TypeError} saying what is wrong with the line, and what to do
+ * @throws {TypeError} with a description of the problem and how to fix it
  */
 export function parseEnvelope(line: string): Envelope {
   let value: unknown;
@@ -44,7 +45,7 @@ function isEnvelope(value: unknown): value is Envelope {
     Object.keys(others).length === 0;
 }
 
-/** How a value of JSON differs from a message. */
+/** Describes why a JSON value is not a message. */
 function difference(value: unknown): string {
   if (!isObject(value)) {
     return "it is no object. If it is a line of a log, print it to stderr";
@@ -60,7 +61,7 @@ function difference(value: unknown): string {
   return `there is no field "${unknown}": what is said belongs in "body"`;
 }
 
-/** What a line that is no JSON probably is, and what to do. */
+/** Guesses why a line is not JSON and suggests a fix. */
 function likelyCause(line: string): string {
   const text = line.trim();
   if (text === "") return "It is empty: print nothing between messages";

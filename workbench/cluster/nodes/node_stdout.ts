@@ -1,6 +1,6 @@
 /**
- * What one start of a node prints to stdout, held to the protocol: for processes
- * and for simulated modules alike.
+ * Reads the stdout of one incarnation of a node and enforces the protocol. Both
+ * processes and WebAssembly modules use it.
  *
  * @module
  */
@@ -16,28 +16,31 @@ import { type Envelope, parseEnvelope } from "./node_output.ts";
 /** The maximum length of a node's output line that a message quotes. */
 export const MAX_QUOTED_LINE = 400;
 
-/** A line longer than this is no message: 64 MiB. */
+/** The maximum length of a message, 64 MiB. */
 const MAX_LINE = 64 << 20;
-/** More messages than this in one second are a flood. */
+/** The message rate above which a node is considered to flood the network. */
 const MAX_MESSAGES_PER_SECOND = 250_000;
 
 export class NodeStdout {
   #lines = new Lines();
   #second = 0;
   #count = 0;
-  /** Whether it has printed anything. */
+  /** Whether the node has printed anything. */
   hasPrinted = false;
-  /** Whether it has broken the protocol: the rest is not looked at. */
+  /**
+   * Whether the node has violated the protocol. Further output is then ignored.
+   */
   #hasFailed = false;
 
   /**
-   * @param fail told what is wrong, after the node's name, and in which line
-   * @param now ms
+   * @param fail receives the problem, as a phrase that follows the node's name,
+   * and the offending line
+   * @param now returns the current time in ms
    */
   constructor(
     private readonly id: string,
     private readonly sent: NodeEvents["sent"],
-    private readonly fail: (what: string, line?: string) => void,
+    private readonly fail: (problem: string, line?: string) => void,
     private readonly now: () => number,
   ) {}
 
@@ -62,7 +65,7 @@ export class NodeStdout {
     }
   }
 
-  /** The node is gone: its last line needs no newline. */
+  /** Handles the end of the stream. The last line does not need a newline. */
   end(): void {
     const { rest } = this.#lines;
     this.#lines = new Lines();
@@ -80,8 +83,8 @@ export class NodeStdout {
       );
     }
     const { src, dest, body } = message;
-    // A client's request may be passed on in the client's name, as Maelstrom's
-    // own raft.py does: the reply then goes straight to the client.
+    // A node may forward a request with the client's `src`, as Maelstrom's own
+    // raft.py does, so that the reply goes straight to the client.
     if (src !== this.id && !src.startsWith("c")) {
       const hint = dest === this.id
         ? '. Check whether "src" and "dest" are swapped'
@@ -101,13 +104,13 @@ export class NodeStdout {
     }
   }
 
-  #refuse(what: string, line?: string): void {
+  #refuse(problem: string, line?: string): void {
     this.#hasFailed = true;
-    this.#lines = new Lines(); // it is told what is wrong
-    this.fail(what, line);
+    this.#lines = new Lines(); // Do not also report an unterminated line.
+    this.fail(problem, line);
   }
 
-  /** What it printed that is no message yet, and what to do. */
+  /** Advice for a node whose output is missing or lacks a final newline. */
   get unheard(): string | undefined {
     const text = this.#lines.rest;
     if (text !== "") {
@@ -123,7 +126,9 @@ export class NodeStdout {
   }
 }
 
-/** To clients and services, a body without a type says nothing. */
+/**
+ * Replaces a body that has no type with an empty body for clients and services.
+ */
 const asBody = (body: unknown): Body =>
   isObject(body) && isBody(body) ? body : { type: "" };
 

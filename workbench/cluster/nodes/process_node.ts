@@ -1,5 +1,6 @@
 /**
- * A node that is a process: any executable that reads and writes JSON lines.
+ * Runs a node as a process. The node can be any executable that reads and
+ * writes JSON lines.
  *
  * @module
  */
@@ -22,9 +23,9 @@ import { type LogBudget } from "./log_limit.ts";
 import { LogLines } from "./log_lines.ts";
 import { print } from "../terminal.ts";
 
-/** A file of what a node says on stderr. */
+/** The file that stores a node's stderr. */
 export interface LogFile {
-  /** Undefined: nothing is kept. */
+  /** The file's path, or undefined if the log is discarded. */
   readonly path: string | undefined;
   writeBytes(bytes: Uint8Array): void;
   close(): void;
@@ -34,23 +35,26 @@ export interface ProcessOptions {
   /** Absolute path of the executable. */
   readonly bin: string;
   readonly args: readonly string[];
-  /** Where it is started. @default the machine's folder for temporary files */
+  /** The working directory. @default the system's temporary folder */
   readonly folder?: string;
-  /** A folder that it loses when it is killed. @default none */
+  /** A folder to erase when the node restarts after a kill. @default none */
   readonly wiped?: string;
-  /** Where its stderr goes. */
+  /** The destination of the node's stderr. */
   readonly log: LogFile;
-  /** The log budget that it shares with the other nodes. @default no limit */
+  /** The log budget that all nodes share. @default no limit */
   readonly logBudget?: LogBudget;
-  /** Whether to show its stderr as well. */
+  /** Whether to print the node's stderr as well. */
   readonly logStderr: boolean;
-  /** Ends what is left of the node if the workbench is killed. */
+  /** Kills the node's processes if the workbench is killed. */
   readonly watchdog: Watchdog;
 }
 
-/** A node that leaves so much unread, in characters, reads no more: 256 Mi. */
+/**
+ * The number of unread characters at which a node is assumed to have stopped
+ * reading.
+ */
 const MAX_UNREAD = 256 << 20;
-/** How long the streams of a process that ended may stay open, in ms. */
+/** The time to wait for an exited process's streams to close, in ms. */
 const STREAMS_TIMEOUT = 1000;
 /** Lines of stderr that are shown when the node fails. */
 const TAIL = 12;
@@ -59,11 +63,11 @@ export class ProcessNode implements NodeHost {
   #child: Deno.ChildProcess | undefined;
   #toWrite: string[] = [];
   #writing = false;
-  /** Length of what the pipe did not take yet. */
+  /** The number of characters that have not been written to the pipe yet. */
   #unread = 0;
   #wasKilled = false;
   #tail: string[] = [];
-  /** What its last start has printed. */
+  /** The stdout of the latest incarnation. */
   #output: NodeStdout;
   #streams: Promise<unknown> = Promise.resolve();
 
@@ -82,8 +86,8 @@ export class ProcessNode implements NodeHost {
       (...message) => {
         if (this.#output === output) events.sent(...message);
       },
-      (what, line) => {
-        if (this.#output === output) this.#fail(what, line);
+      (problem, line) => {
+        if (this.#output === output) this.#fail(problem, line);
       },
       () => performance.now(),
     );
@@ -105,7 +109,8 @@ export class ProcessNode implements NodeHost {
     }
     let child: Deno.ChildProcess;
     try {
-      // As Maelstrom does: a script behind a link finds what lies beside it.
+      // Resolve symlinks, as Maelstrom does, so that a script finds the files
+      // next to it.
       const [command, ...first] = startOf(realpathSync(bin));
       child = new Deno.Command(command, {
         args: [...first, ...args],
@@ -113,11 +118,11 @@ export class ProcessNode implements NodeHost {
         stdin: "piped",
         stdout: "piped",
         stderr: "piped",
-        detached: true, // a process group of its own, killed as one
+        detached: true, // Use a new process group, to kill it as a whole.
       }).spawn();
     } catch (error) {
       throw new RunError(
-        `Node ${this.id}: can't start ${bin}: ${whyNot(bin, error)}`,
+        `Node ${this.id}: can't start ${bin}: ${explainStartError(bin, error)}`,
       );
     }
     watchdog.watch(child.pid);
@@ -132,10 +137,10 @@ export class ProcessNode implements NodeHost {
     ]);
     this.#streams = streams;
     child.status.then(async ({ code, signal }) => {
-      signalGroup(child.pid, "SIGKILL"); // what it started and left behind
+      signalGroup(child.pid, "SIGKILL"); // Kill any orphaned children.
       watchdog.forget(child.pid);
-      await closed(streams); // so that the tail of the log is complete
-      if (this.#child !== child) return; // we ended it
+      await closed(streams); // Wait for the last lines of the log.
+      if (this.#child !== child) return; // The node was killed deliberately.
       this.#child = undefined;
       const how = signal ? `signal ${signal}` : `exit status ${code}`;
       const when = this.#output.hasPrinted
@@ -165,7 +170,7 @@ export class ProcessNode implements NodeHost {
     this.#writing = true;
     const writer = child.stdin.getWriter();
     try {
-      // What is delivered in one go is written in one go.
+      // Batch the messages that are delivered in the same tick into one write.
       await Promise.resolve();
       while (this.#child === child && this.#toWrite.length > 0) {
         const text = this.#toWrite.join("");
@@ -184,7 +189,7 @@ export class ProcessNode implements NodeHost {
   async #readMessages(child: Deno.ChildProcess): Promise<void> {
     const output = this.#output;
     for await (const chunk of child.stdout) {
-      // What a killed node still says is read, and not heard.
+      // Drain and discard the output of a killed node.
       if (this.#child === child) output.add(chunk);
     }
     if (this.#child === child) output.end();
@@ -215,9 +220,9 @@ export class ProcessNode implements NodeHost {
     for (const line of wholeLines.flush()) this.events.logged?.(line);
   }
 
-  #fail(what: string, line?: string): void {
+  #fail(problem: string, line?: string): void {
     this.events.failed(
-      `Node ${this.id} ${what}.` +
+      `Node ${this.id} ${problem}.` +
         (line ? `\n  The line: ${truncate(line, MAX_QUOTED_LINE)}` : "") +
         this.evidence,
     );
@@ -239,11 +244,13 @@ export class ProcessNode implements NodeHost {
       (unheard ? `\n  ${unheard}` : "") +
       (tail ? `\n  The end of its stderr:\n${tail}` : "") +
       (tail ? `\n  Its whole stderr: ${this.options.log.path}` : "") +
-      (this.#output.hasPrinted ? "" : `\n  Try it by hand: ${this.#byHand()}`);
+      (this.#output.hasPrinted
+        ? ""
+        : `\n  Try it by hand: ${this.#manualTestCommand()}`);
   }
 
-  /** A command that should print `init_ok`. */
-  #byHand(): string {
+  /** Returns a shell command that should make the node print `init_ok`. */
+  #manualTestCommand(): string {
     const { bin, args } = this.options;
     const body = { type: "init", msg_id: 1, node_id: "n0", node_ids: ["n0"] };
     const line = JSON.stringify({ src: "c0", dest: "n0", body });
@@ -274,8 +281,8 @@ export class ProcessNode implements NodeHost {
   }
 }
 
-/** Why a program can't be started, and what to do. */
-function whyNot(bin: string, error: unknown): string {
+/** Explains why a program cannot be started and how to fix it. */
+function explainStartError(bin: string, error: unknown): string {
   let isFile: boolean;
   try {
     isFile = statSync(bin).isFile();
@@ -293,12 +300,15 @@ function whyNot(bin: string, error: unknown): string {
   return messageOf(error);
 }
 
-/** Waits for streams, unless somebody outside of the process group has them. */
+/**
+ * Waits for streams to close. It times out because a process outside the group
+ * may hold them open.
+ */
 async function closed(streams: Promise<unknown>): Promise<void> {
   let timer: ReturnType<typeof setTimeout> | undefined;
-  const patience = new Promise((resolve) =>
+  const timeout = new Promise((resolve) =>
     timer = setTimeout(resolve, STREAMS_TIMEOUT)
   );
-  await Promise.race([streams, patience]);
+  await Promise.race([streams, timeout]);
   clearTimeout(timer);
 }

@@ -1,5 +1,5 @@
 /**
- * A node that is a program inside this process, under the run's clock.
+ * Runs a TypeScript node program inside this process, on the virtual clock.
  *
  * @module
  */
@@ -24,9 +24,9 @@ export interface SimulatedOptions extends ClockOptions {
   readonly log: (text: string) => void;
   /** Receives warnings about ignored messages. @default they are dropped */
   readonly warn?: (text: string) => void;
-  /** What its disk is like. @default at once, endless, and it does not rot */
+  /** The disk's properties. @default no latency, size limit or corruption */
   readonly disk?: Partial<DiskOptions>;
-  /** Who looks at the state that the program reveals. @default nobody */
+  /** The observer of the state that the program reveals. @default none */
   readonly observer?: Observer;
 }
 
@@ -37,10 +37,13 @@ const perfectDisk: DiskOptions = {
   wipe: false,
 };
 
-/** The shortest time that a timer takes, unless it is set for none, in ms. */
+/** The minimum duration of a timer with a nonzero delay, in ms. */
 const MIN_DELAY = 0.001;
 
-/** The library's: its class is no part of what programs import. */
+/**
+ * Recognizes the library's `UsageError` by name, because the class is not
+ * public.
+ */
 const isUsageError = (error: unknown): boolean =>
   error instanceof Error && error.name === "UsageError";
 
@@ -48,7 +51,9 @@ export class SimulatedNode implements NodeHost {
   readonly evidence = "";
   #node: Node | undefined;
   #incarnation = 0;
-  /** What waits for the end of a pause; undefined if there is none. */
+  /**
+   * The actions deferred by a pause, or undefined if the node is not paused.
+   */
   #frozen: (() => void)[] | undefined;
   /** The machine's clock, which a restart does not reset. */
   readonly #clock: Clock | undefined;
@@ -86,7 +91,9 @@ export class SimulatedNode implements NodeHost {
     }
   }
 
-  /** The world of one incarnation: after its death nothing gets out of it. */
+  /**
+   * Creates the runtime of one incarnation, which has no effects after a kill.
+   */
   #runtime(incarnation: number): Runtime {
     const { scheduler } = this;
     const clock = this.#clock;
@@ -103,7 +110,8 @@ export class SimulatedNode implements NodeHost {
       random: () => random.float(),
       setTimer: (callback, ms) => {
         const delay = clock?.delay(ms, scheduler.now()) ?? ms;
-        // Or the rest of a wait that a clock's rounding leaves would last for ever.
+        // Without a minimum, rounding could leave a remainder that never
+        // elapses.
         return after(ms > 0 ? Math.max(delay, MIN_DELAY) : delay, callback);
       },
       send: (src, dest, text) => {
@@ -181,7 +189,10 @@ export class SimulatedNode implements NodeHost {
     for (const action of actions) this.#act(action);
   }
 
-  /** The run is over: no fault of this node, whose last state may be looked at. */
+  /**
+   * Ends the node without reporting a kill, so that its final state can be
+   * checked.
+   */
   stop(): Promise<void> {
     this.#end();
     this.#disk.crash();

@@ -1,16 +1,16 @@
 /**
- * A process that outlives this one for a moment, to end what it started.
+ * A helper process that kills the nodes' processes when this process exits.
  *
- * Whatever ends a process, SIGKILL too, closes its pipes. So a shell reads the
- * numbers of process groups from a pipe, and kills those that are left when the
- * pipe ends.
+ * A process's pipes close however it ends, even by SIGKILL. The watchdog is a
+ * shell that reads process group IDs from a pipe and kills the remaining groups
+ * when the pipe closes.
  *
  * @module
  */
 
 /**
- * It hears no signal that a terminal sends: it ends when its input does. A
- * group is kept at most once.
+ * The watchdog's script. It ignores terminal signals and exits only at the end
+ * of its input. Each group is listed at most once.
  */
 const SCRIPT = `
 trap '' HUP INT TERM
@@ -26,7 +26,7 @@ done
 for group in $groups; do kill -9 "-$group"; done 2>/dev/null
 `;
 
-/** Ends process groups as soon as this process has ended, in any way. */
+/** Kills process groups as soon as this process exits, for any reason. */
 export class Watchdog implements AsyncDisposable {
   readonly #shell: Deno.ChildProcess;
   readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
@@ -38,39 +38,42 @@ export class Watchdog implements AsyncDisposable {
       stdin: "piped",
       stdout: "null",
       stderr: "null",
-      detached: true, // what ends our process group is to spare it
+      detached: true, // Survive signals to this process's group.
     }).spawn();
     this.#writer = this.#shell.stdin.getWriter();
   }
 
   /**
-   * To be said as soon as it has been started: only what is ended within the
-   * same moment can leave it behind.
+   * Adds a process group. Call it right after spawning the group, which is
+   * orphaned if this process dies in between.
    *
-   * @param group the id of a process that leads its group
+   * @param group the process ID of the group's leader
    */
   watch(group: number): void {
-    this.#tell(`+ ${group}`);
+    this.#send(`+ ${group}`);
   }
 
-  /** To be said at once when the group has ended: its number may be reused. */
+  /**
+   * Removes a group. Call it as soon as the group exits, because its ID may be
+   * reused.
+   */
   forget(group: number): void {
-    this.#tell(`- ${group}`);
+    this.#send(`- ${group}`);
   }
 
-  #tell(line: string): void {
-    // If somebody killed it, there is nobody to tell.
+  #send(line: string): void {
+    // The write fails if the watchdog has been killed.
     this.#writer.write(new TextEncoder().encode(`${line}\n`)).catch(() => {});
   }
 
-  /** Ends it, and what it still watches. */
+  /** Stops the watchdog, which kills the groups that it still watches. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#writer.close().catch(() => {});
     await this.#shell.status;
   }
 }
 
-/** Sends a signal to all of a group, if there still is one. */
+/** Sends a signal to a process group, if the group still exists. */
 export function signalGroup(group: number, signal: Deno.Signal): void {
   try {
     Deno.kill(-group, signal);

@@ -1,27 +1,33 @@
 /**
- * Lets modules in Go call `signal.Notify`.
+ * Patches Go modules so that they can call `signal.Notify`.
  *
- * WASI has no signals, but Go waits for them all the same, in a goroutine that
- * yields without end. Its runtime then never polls: it sees no more input, and
- * does not tell when its next timer is due. No answer of a host helps that, so the
- * waiting is taken out of the module.
+ * WASI has no signals, but Go still waits for them in a goroutine that yields
+ * forever. The Go runtime then never polls, so it reads no more input and does
+ * not report when its next timer is due. The host cannot work around this, so
+ * the waiting code is removed from the module.
  *
- * The numbers are those of https://webassembly.github.io/spec/core/binary/.
+ * The constants come from https://webassembly.github.io/spec/core/binary/.
  *
  * @module
  */
 
-/** That goroutine, and what `signal.Stop` waits for it with. */
+/**
+ * The goroutine that waits for signals, and the function in which `signal.Stop`
+ * waits for it.
+ */
 const WAITING = ["os_signal.loop", "os_signal.signalWaitUntilIdle"];
 
-/** No locals, and Go's return: the stack pointer, global 0, grows by 8; result 0. */
+/**
+ * A function body without locals that returns as Go does, by adding 8 to the
+ * stack pointer (global 0) and returning 0.
+ */
 const RETURN = [0, 0x23, 0, 0x41, 8, 0x6a, 0x24, 0, 0x41, 0, 0x0f];
 const NOP = 0x01;
 
 /** Bytes before the first section. */
 const HEADER = 8;
 const [CUSTOM, IMPORTS, CODE] = [0, 2, 10];
-/** A part of the custom section "name". */
+/** The ID of the function names in the custom section "name". */
 const FUNCTION_NAMES = 1;
 
 const decoder = new TextDecoder();
@@ -35,7 +41,7 @@ class Reader {
     return this.#at < this.bytes.length;
   }
 
-  /** Seven bits a byte, the lowest first. */
+  /** Reads an unsigned LEB128 integer. */
   number(): number {
     let sum = 0;
     for (let shift = 0; shift < 32 && this.hasMore; shift += 7) {
@@ -46,7 +52,7 @@ class Reader {
     return sum;
   }
 
-  /** What follows its own size. */
+  /** Reads a length-prefixed block. */
   part(): Reader {
     const size = this.number();
     this.#at += size;
@@ -57,7 +63,7 @@ class Reader {
     return decoder.decode(this.part().bytes);
   }
 
-  /** All that is left, as a list that begins with its length. */
+  /** Reads the remaining bytes as a length-prefixed vector. */
   list<T>(item: (from: Reader) => T): T[] {
     this.number();
     const items: T[] = [];
@@ -66,7 +72,7 @@ class Reader {
   }
 }
 
-/** By their numbers; custom ones by their names. */
+/** Returns the sections by ID. Custom sections are keyed by name. */
 function sectionsOf(reader: Reader): Map<number | string, Reader> {
   const sections = new Map<number | string, Reader>();
   while (reader.hasMore) {
@@ -77,8 +83,8 @@ function sectionsOf(reader: Reader): Map<number | string, Reader> {
 }
 
 /**
- * A copy of a module that waits for no signals. What Go has not built, or without
- * the names of its functions, stays as it is.
+ * Returns a copy of a module that does not wait for signals. The copy is
+ * unchanged if the module was not built by Go or lacks function names.
  */
 export function withoutGoSignals(module: Uint8Array): Uint8Array<ArrayBuffer> {
   const copy = new Uint8Array(module);
@@ -86,10 +92,11 @@ export function withoutGoSignals(module: Uint8Array): Uint8Array<ArrayBuffer> {
   const names = sections.get("name");
   if (names === undefined) return copy;
   const functions = sectionsOf(names).get(FUNCTION_NAMES)
-    ?.list((it) => ({ index: it.number(), name: it.text() })) ?? [];
-  // Go imports nothing but functions, and these are counted first.
+    ?.list((reader) => ({ index: reader.number(), name: reader.text() })) ?? [];
+  // Go imports only functions, and imported functions have the lowest indices.
   const imported = sections.get(IMPORTS)?.number() ?? 0;
-  const bodies = sections.get(CODE)?.list((it) => it.part().bytes) ?? [];
+  const bodies = sections.get(CODE)?.list((reader) => reader.part().bytes) ??
+    [];
   for (const { index, name } of functions) {
     const body = bodies[index - imported];
     if (WAITING.includes(name) && body?.length > RETURN.length) {

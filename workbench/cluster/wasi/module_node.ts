@@ -1,5 +1,6 @@
 /**
- * A node that is a WebAssembly module of any language, under the run's clock.
+ * Runs a WebAssembly module, compiled from any language, as a node on the
+ * virtual clock.
  *
  * @module
  */
@@ -32,14 +33,14 @@ export interface ModuleOptions extends ClockOptions {
   readonly args: readonly string[];
   readonly random: Random;
   readonly log: (text: string) => void;
-  /** The budgets that it shares with the other nodes of the run. */
+  /** The budgets that all nodes of the run share. */
   readonly logBudget: LogBudget;
   readonly memoryBudget: MemoryBudget;
-  /** What its disk is like. @default it has none */
+  /** The disk's properties. @default no disk */
   readonly disk?: DiskOptions;
 }
 
-/** Folders that are there when a node first starts. */
+/** The folders that exist when a node first starts. */
 const FOLDERS = [DATA_FOLDER, "tmp"];
 
 /** Lines of stderr that are shown when the node fails. */
@@ -56,14 +57,17 @@ export class ModuleNode implements NodeHost {
   #wasi: Wasi | undefined;
   #output: NodeStdout | undefined;
   #starts = 0;
-  /** What waits for the end of a pause; undefined if there is none. */
+  /**
+   * The actions deferred by a pause, or undefined if the node is not paused.
+   */
   #frozen: (() => void)[] | undefined;
   #tail: string[] = [];
   /** The machine's clock, which a restart does not reset. */
   readonly #clock: Clock | undefined;
   /**
-   * No two machines show the same date to the microsecond, and programs rely on
-   * it: they seed their random numbers with it.
+   * This machine's clock offset, in ms. Programs seed their random number
+   * generators with the time, so they rely on machines differing by some
+   * microseconds.
    */
   readonly #ahead: number;
   readonly #disk: SimulatedFolders | undefined;
@@ -84,7 +88,7 @@ export class ModuleNode implements NodeHost {
   start(): void {
     const { id, scheduler } = this;
     const { args, random, module, logBudget, memoryBudget } = this.options;
-    const chance = random.fork(`${++this.#starts}`);
+    const incarnationRandom = random.fork(`${++this.#starts}`);
     const clock = this.#clock;
     const isAlive = () => this.#wasi === wasi;
     const output = new NodeStdout(
@@ -92,8 +96,8 @@ export class ModuleNode implements NodeHost {
       (...message) => {
         if (isAlive()) this.events.sent(...message);
       },
-      (what, line) => {
-        if (isAlive()) this.#fail(what, line);
+      (problem, line) => {
+        if (isAlive()) this.#fail(problem, line);
       },
       () => scheduler.now(),
     );
@@ -111,8 +115,8 @@ export class ModuleNode implements NodeHost {
       disk: this.#disk,
       time: () => scheduler.now(),
       clock: () => clock?.at(scheduler.now()) ?? scheduler.now(),
-      timing: chance.fork("timing"),
-      randomByte: () => chance.integer(256),
+      timing: incarnationRandom.fork("timing"),
+      randomByte: () => incarnationRandom.integer(256),
       after: (ms, callback) =>
         scheduler.after(ms, () => {
           if (isAlive()) this.#unlessFrozen(() => isAlive() && callback());
@@ -137,7 +141,7 @@ export class ModuleNode implements NodeHost {
       if (!isAlive()) return;
       log(stderr.flush());
       const { failed, refused = failed } = this.events;
-      // What is no program can't be run, whatever the seed.
+      // An invalid module cannot run with any seed.
       if (error instanceof TypeError) refused(`The program: ${error.message}`);
       else if (error instanceof Spinning) this.#fail(SPINS);
       else if (error instanceof MemoryLimitError) this.#abort(error.message);
@@ -150,12 +154,12 @@ export class ModuleNode implements NodeHost {
     this.#wasi = undefined;
     this.options.memoryBudget.release(this.id);
     const { stopped } = this.events;
-    const what = wasi.isDiskFull
+    const diskState = wasi.isDiskFull
       ? "full"
       : this.#disk?.isRotten
       ? "damaged"
       : undefined;
-    if (what === undefined || stopped === undefined) {
+    if (diskState === undefined || stopped === undefined) {
       const isOutOfMemory = [how, ...this.#tail]
         .some((text) => OUT_OF_MEMORY.test(text));
       if (isOutOfMemory) {
@@ -165,14 +169,14 @@ export class ModuleNode implements NodeHost {
       return exited(`Node ${this.id} ${how}.${this.evidence}`);
     }
     const last = this.#tail.at(-1);
-    const words = last === undefined
+    const lastOutput = last === undefined
       ? ""
       : `, and said: ${truncate(last, MAX_QUOTED_LINE)}`;
-    stopped(`${this.id} ${how} while its disk was ${what}${words}`);
+    stopped(`${this.id} ${how} while its disk was ${diskState}${lastOutput}`);
   }
 
   #logged(line: string): void {
-    // A crash begins with what is wrong, and ends with where it was called from.
+    // Keep the first lines of a Go panic, because they name the cause.
     const isCrash = /^(?:panic|fatal error):/.test(this.#tail[0] ?? "");
     if (/^(?:panic|fatal error):/.test(line)) this.#tail = [line];
     else if (line !== "" && !(isCrash && this.#tail.length === TAIL)) {
@@ -181,9 +185,9 @@ export class ModuleNode implements NodeHost {
     this.options.log(line);
   }
 
-  #fail(what: string, line?: string): void {
+  #fail(problem: string, line?: string): void {
     this.#abort(
-      `Node ${this.id} ${what}.` +
+      `Node ${this.id} ${problem}.` +
         (line === undefined
           ? ""
           : `\n  The line: ${truncate(line, MAX_QUOTED_LINE)}`),

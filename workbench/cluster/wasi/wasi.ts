@@ -1,9 +1,9 @@
 /**
- * What a WebAssembly module asks of its surroundings: WASI preview 1, as far as
- * a node needs it: it reads stdin, writes stdout, and may have a disk.
+ * Implements the part of WASI preview 1 that a node needs: stdin, stdout,
+ * stderr, clocks and an optional disk.
  *
- * Whatever waits, for input or for time, suspends the module (JavaScript Promise
- * Integration), and the rest of this thread goes on.
+ * A call that waits for input or for a timer suspends the module with
+ * JavaScript Promise Integration (JSPI), so it does not block the thread.
  *
  * @module
  */
@@ -19,43 +19,46 @@ import {
 } from "./wasi_abi.ts";
 import { WasiFiles } from "./wasi_files.ts";
 
-/** What one start of a module has to do with the world. */
+/** The environment of one incarnation of a module. */
 export interface WasiWorld {
-  /** The program's name comes first. */
+  /** The arguments, starting with the program's name. */
   readonly args: readonly string[];
-  /** Since the run began, in ms. */
+  /** Returns the true time in ms since the start of the run. */
   time(): number;
-  /** What its clock shows then, in ms: this may drift, and jump. */
+  /** Returns the node's local time in ms, which may drift and jump. */
   clock(): number;
-  /** How much later the date is than on a machine that is exactly right, in ms. */
+  /** The offset of the node's wall clock, in ms. */
   readonly ahead: number;
-  /** From 0 to 255. */
+  /** Returns an integer from 0 to 255. */
   randomByte(): number;
   after(ms: number, callback: () => void): { cancel(): void };
-  /** Decides what differs between two runs of one program on a real machine. */
+  /** The source of the timing jitter that a real machine would have. */
   readonly timing: Random;
-  /** @param fd 1: stdout; 2: stderr */
+  /** Writes to stdout (1) or stderr (2). */
   print(fd: 1 | 2, bytes: Uint8Array): void;
   /**
    * Receives the size of the module's memory before each WASI call and when the
    * module ends. An exception ends the module.
    */
   checkMemory(bytes: number): void;
-  /** @default it has no files */
+  /** The node's disk. @default no disk */
   readonly disk?: SimulatedFolders;
 }
 
-/** The module called `exit`, or its stack was given up. */
+/** Unwinds the module's stack when it calls `exit` or is killed. */
 class Exit extends Error {
   constructor(readonly code: number) {
     super(`exit ${code}`);
   }
 }
 
-/** The module gives way to other threads without end, and there are none. */
+/**
+ * The module is yielding in an endless loop, although there are no other
+ * threads.
+ */
 export class Spinning extends Error {}
 
-/** Of the engine, where it has them. */
+/** The JSPI functions, which not every engine has. */
 interface Suspension {
   readonly promising?: (start: unknown) => () => Promise<void>;
   readonly Suspending?: new (wait: unknown) => WebAssembly.ImportValue;
@@ -66,53 +69,63 @@ const engine = WebAssembly as object as Suspension;
 export const canSuspend: boolean = engine.promising !== undefined &&
   engine.Suspending !== undefined;
 
-/** What can be waited for. */
+/** The event types of `poll_oneoff`. */
 const [CLOCK, READ] = [0, 1];
-/** Bytes of what is waited for, and of what has come. */
+/** The sizes of the `subscription` and `event` structures, in bytes. */
 const [SUBSCRIPTION, EVENT] = [48, 32];
 
-/** When simulated runs begin, for programs that ask for the date, in ms. */
+/** The wall-clock time at which a simulated run starts, in ms since 1970. */
 const EPOCH = Date.UTC(2024, 0, 1);
-/** Go takes a monotonic clock that shows 0 for broken. In ms. */
+/**
+ * The initial monotonic time, in ms. Go treats a reading of 0 as a broken
+ * clock.
+ */
 const UPTIME = 1000;
 /**
- * Up to so much passes from one look at the clock to the next, and until input
- * wakes who waits for it, in ms. Something does pass each time, or who waits for
- * a time by looking at the clock would never see it.
+ * The random and the fixed part of the time, in ms, that passes when a module
+ * reads the clock or is woken by input. Some time must always pass, or a module
+ * that busy-waits on the clock would never finish.
  */
 const [STEP, SHORTEST_STEP] = [0.01, 0.0002];
-/** How fast a clock may go that nobody sets: it drifts, but does not jump. */
+/** The range of rates of the monotonic clock, which drifts but never jumps. */
 const [SLOWEST, FASTEST] = [0.98, 1.02];
 /**
- * A timer ends so late, in ms. A clock that rounding leaves short of its end has
- * programs wait for the rest, which is none, for ever.
+ * The delay added to every timer, in ms. Without it, rounding could leave the
+ * clock just short of the deadline, and the program would wait forever for the
+ * remainder.
  */
 const LATE = 0.001;
 
-/** So often a module may yield without waiting: a second, if it reads the clock. */
+/**
+ * The limit on yields without a wait. It takes about a second if each yield
+ * reads the clock.
+ */
 const MAX_YIELDS = 250_000;
 
 const encoder = new TextEncoder();
 
-/** One start of a module. */
+/** One incarnation of a module. */
 export class Wasi {
   readonly #memory = new ModuleMemory();
   readonly #files: WasiFiles | undefined;
-  /** What came on stdin and was not read yet. */
+  /** The unread input on stdin. */
   readonly #input: Uint8Array[] = [];
   #available = 0;
   #isNonblocking = false;
-  /** Until when it has computed, in ms since the run began. */
+  /**
+   * The time until which the module is busy computing, in ms since the start of
+   * the run.
+   */
   #busyUntil = 0;
-  /** What its clocks have shown last: the one that is set, and the one that is not. */
-  #shown = 0;
+  /** The last readings of the wall clock and the monotonic clock. */
+  #wallClock = 0;
   #uptime = UPTIME;
-  /** Ends what the module waits for: with input, or for good. */
+  /** The callbacks that end the current wait, because of input or a kill. */
   #waiting:
     | { readonly wake: () => void; readonly giveUp: (why: Exit) => void }
     | undefined;
   #isOver = false;
-  /** Since it has last waited. */
+  /** The number of yields since the last wait. */
   #yields = 0;
 
   constructor(private readonly world: WasiWorld) {
@@ -124,13 +137,14 @@ export class Wasi {
   }
 
   /**
-   * Runs a module until it ends.
+   * Runs a module until it exits.
    *
-   * @returns its exit code
-   * @throws {WebAssembly.RuntimeError} it crashed
-   * @throws {Spinning}
-   * @throws whatever {@linkcode WasiWorld.checkMemory} throws
-   * @throws {TypeError} it is no program, or wants what there is not
+   * @returns the exit code
+   * @throws {WebAssembly.RuntimeError} if the module crashes
+   * @throws {Spinning} if the module yields endlessly
+   * @throws any exception from {@linkcode WasiWorld.checkMemory}
+   * @throws {TypeError} if the module is not a WASI program or has unsupported
+   * imports
    */
   async run(module: WebAssembly.Module): Promise<number> {
     const { exports } = new WebAssembly.Instance(module, this.#imports(module));
@@ -158,12 +172,12 @@ export class Wasi {
     if (!this.#isOver) this.world.checkMemory(this.#memory.data.byteLength);
   }
 
-  /** Whether the disk had no room for what was written. */
+  /** Whether a write has failed for lack of disk space. */
   get isDiskFull(): boolean {
     return this.#files?.isFull ?? false;
   }
 
-  /** Adds to stdin. */
+  /** Appends text to stdin. */
   input(text: string): void {
     const bytes = encoder.encode(text);
     this.#input.push(bytes);
@@ -172,8 +186,8 @@ export class Wasi {
   }
 
   /**
-   * Ends the module wherever it is. One whose stack was only forgotten would keep
-   * all of its memory.
+   * Ends the module by unwinding its stack. Merely abandoning a suspended stack
+   * would leak the module's memory.
    */
   kill(): void {
     this.#isOver = true;
@@ -182,8 +196,8 @@ export class Wasi {
   }
 
   #imports(module: WebAssembly.Module): WebAssembly.Imports {
-    const ofFiles = new Map(Object.entries(this.#files?.calls ?? {}));
-    const ofStreams = new Map(Object.entries(this.#calls()));
+    const forFiles = new Map(Object.entries(this.#files?.calls ?? {}));
+    const forStreams = new Map(Object.entries(this.#calls()));
     const waiting = this.#files ? [...WAITING, ...WAITING_FOR_DISK] : WAITING;
     const imports: Record<string, WebAssembly.ImportValue> = {};
     for (const { module: from, name } of WebAssembly.Module.imports(module)) {
@@ -192,7 +206,10 @@ export class Wasi {
           `it wants ${from}.${name}, and gets WASI preview 1 only`,
         );
       }
-      const perform = either(ofStreams.get(name), ofFiles.get(name));
+      const perform = dispatchByDescriptor(
+        forStreams.get(name),
+        forFiles.get(name),
+      );
       const call: Call = (...args) => {
         this.#checkMemory();
         return perform(...args);
@@ -204,7 +221,7 @@ export class Wasi {
     return { wasi_snapshot_preview1: imports };
   }
 
-  /** What a module can do without files. */
+  /** Returns the calls that do not need a disk. */
   #calls(): Calls {
     const { args } = this.world;
     const memory = this.#memory;
@@ -277,7 +294,7 @@ export class Wasi {
     };
   }
 
-  /** Suspends the module until a time has passed, or there is input. */
+  /** Suspends the module until `ms` have passed or input arrives. */
   #until(act: () => number, ms = Infinity, takesInput = true): Promise<number> {
     this.#yields = 0;
     return new Promise((resolve, reject) => {
@@ -310,25 +327,25 @@ export class Wasi {
     return SHORTEST_STEP + STEP * this.world.timing.float();
   }
 
-  /** Time passes, for this module alone. */
+  /** Advances this module's clocks by a small step, to model computation. */
   #compute(): void {
     const { world } = this;
     const time = world.time();
     const until = Math.max(time, this.#busyUntil) + this.#step();
-    const shown = world.clock() + until - time;
+    const wallClock = world.clock() + until - time;
     const passed = until - this.#busyUntil;
     this.#uptime += Math.min(
-      Math.max(shown - this.#shown, SLOWEST * passed),
+      Math.max(wallClock - this.#wallClock, SLOWEST * passed),
       FASTEST * passed,
     );
-    this.#shown = shown;
+    this.#wallClock = wallClock;
     this.#busyUntil = until;
   }
 
-  /** ns */
+  /** Returns the reading of a WASI clock, in ns. */
   #time(clock: number): bigint {
     const [begin, ms] = clock === 0
-      ? [EPOCH, this.#shown + this.world.ahead]
+      ? [EPOCH, this.#wallClock + this.world.ahead]
       : [0, this.#uptime];
     const whole = Math.floor(ms);
     return BigInt(begin + whole) * 1_000_000n +
@@ -336,7 +353,7 @@ export class Wasi {
   }
 
   #write(fd: number, list: number, count: number, at: number): number {
-    if (this.#isOver) throw new Exit(137); // or a loop would go on
+    if (this.#isOver) throw new Exit(137); // Break out of any loop that prints.
     if (fd !== 1 && fd !== 2) return errno.badFile;
     let total = 0;
     for (const part of this.#memory.parts(list, count)) {
@@ -364,11 +381,11 @@ export class Wasi {
     return total;
   }
 
-  /** Waits for the first of several things, and tells all that have come. */
+  /** Waits until any subscription is ready, and reports all that are. */
   #poll(list: number, events: number, count: number, size: number) {
     const { data } = this.#memory;
     const start = Math.max(this.world.time(), this.#busyUntil);
-    const asked = Array.from({ length: count }, (_, i) => {
+    const subscriptions = Array.from({ length: count }, (_, i) => {
       const at = list + SUBSCRIPTION * i;
       const kind = data.getUint8(at + 8);
       const name = data.getBigUint64(at, true);
@@ -380,12 +397,12 @@ export class Wasi {
       const left = Number(isAbsolute ? time - now : time) / 1e6;
       return { kind, name, isStdin, end: left > 0 ? start + left : 0 };
     });
-    const isReady = ({ kind, isStdin, end }: typeof asked[number]) =>
+    const isReady = ({ kind, isStdin, end }: typeof subscriptions[number]) =>
       kind === CLOCK
         ? end <= this.world.time()
         : !isStdin || this.#available > 0;
-    const tell = (): number => {
-      const ready = this.world.timing.shuffle(asked.filter(isReady));
+    const writeEvents = (): number => {
+      const ready = this.world.timing.shuffle(subscriptions.filter(isReady));
       const { data } = this.#memory;
       ready.forEach(({ kind, name, isStdin }, i) => {
         const at = events + EVENT * i;
@@ -398,21 +415,27 @@ export class Wasi {
       data.setUint32(size, ready.length, true);
       return errno.ok;
     };
-    if (asked.some(isReady)) return tell();
-    const first = Math.min(...asked.map(({ end }) => end));
-    return this.#until(tell, first - this.world.time());
+    if (subscriptions.some(isReady)) return writeEvents();
+    const first = Math.min(...subscriptions.map(({ end }) => end));
+    return this.#until(writeEvents, first - this.world.time());
   }
 }
 
-/** Calls that may have to wait. */
+/** The calls that may suspend the module. */
 const WAITING = ["fd_read", "poll_oneoff"];
-/** Those that have to if there is a disk, which may be slow. */
+/** The calls that may also suspend the module if it has a disk. */
 const WAITING_FOR_DISK = ["fd_sync", "fd_datasync", "fd_write", "fd_pwrite"];
 
-/** The first three numbers are streams, those behind them files. */
-function either(ofStreams: Call | undefined, ofFiles: Call | undefined): Call {
-  if (ofStreams === undefined || ofFiles === undefined) {
-    return ofFiles ?? ofStreams ?? (() => errno.notThere);
+/**
+ * Dispatches a call by file descriptor. Descriptors 0 to 2 are streams, and the
+ * others are files.
+ */
+function dispatchByDescriptor(
+  forStreams: Call | undefined,
+  forFiles: Call | undefined,
+): Call {
+  if (forStreams === undefined || forFiles === undefined) {
+    return forFiles ?? forStreams ?? (() => errno.notThere);
   }
-  return (...args) => (args[0] > 2 ? ofFiles : ofStreams)(...args);
+  return (...args) => (args[0] > 2 ? forFiles : forStreams)(...args);
 }

@@ -1,6 +1,6 @@
 /**
- * How WASI preview 1 hands numbers and texts to a module, in the module's own
- * memory.
+ * The constants of WASI preview 1, and helpers that read and write its
+ * structures in a module's memory.
  *
  * @module
  */
@@ -11,7 +11,7 @@ export type Call = (...args: never[]) => unknown;
 /** Functions by their names. */
 export type Calls = Readonly<Record<string, Call>>;
 
-/** How a call ended. */
+/** WASI's error codes. */
 export const errno = {
   ok: 0,
   again: 6,
@@ -28,16 +28,16 @@ export const errno = {
   notAllowed: 76,
 } as const;
 
-/** What stands behind a number that was opened. */
+/** WASI's file types (`filetype`). */
 export const kind = { folder: 3, file: 4, stream: 6 } as const;
 
-/** How it was opened. */
+/** WASI's file descriptor flags (`fdflags`). */
 export const openedAs = { append: 1, nonblocking: 4, synced: 2 | 16 } as const;
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** Of which module the memory is, is said once it is there. */
+/** A view of a module's memory. Call `set` once the module is instantiated. */
 export class ModuleMemory {
   #memory: WebAssembly.Memory | undefined;
   #data: DataView = new DataView(new ArrayBuffer(0));
@@ -47,7 +47,7 @@ export class ModuleMemory {
     this.#memory = memory;
   }
 
-  /** The memory as it is now: growing replaces it. */
+  /** The current memory. Growing the memory replaces its buffer. */
   get data(): DataView {
     const buffer = this.#memory?.buffer ?? this.#data.buffer;
     if (buffer !== this.#data.buffer) {
@@ -66,7 +66,7 @@ export class ModuleMemory {
     return decoder.decode(this.bytes(at, length));
   }
 
-  /** The parts of memory that a list names, to be read or filled in turn. */
+  /** Returns the buffers that an `iovec` array points to. */
   parts(list: number, count: number): readonly Uint8Array[] {
     const { data } = this;
     return Array.from({ length: count }, (_, i) => {
@@ -80,9 +80,13 @@ export class ModuleMemory {
   }
 
   tellSizes(texts: readonly string[], count: number, size: number): number {
-    const lengths = texts.map((it) => encoder.encode(it).length + 1);
+    const lengths = texts.map((text) => encoder.encode(text).length + 1);
     this.data.setUint32(count, texts.length, true);
-    this.data.setUint32(size, lengths.reduce((sum, it) => sum + it, 0), true);
+    this.data.setUint32(
+      size,
+      lengths.reduce((sum, length) => sum + length, 0),
+      true,
+    );
     return errno.ok;
   }
 
@@ -97,18 +101,18 @@ export class ModuleMemory {
     return errno.ok;
   }
 
-  /** How something was opened. Whoever asks may do all with it. */
+  /** Writes an `fdstat` structure that grants all rights. */
   tellOpened(at: number, kind: number, flags: number): number {
     const { data } = this;
     this.clear(at, 24);
     data.setUint8(at, kind);
     data.setUint16(at + 2, flags, true);
-    data.setBigUint64(at + 8, ALL, true);
-    data.setBigUint64(at + 16, ALL, true);
+    data.setBigUint64(at + 8, ALL_RIGHTS, true);
+    data.setBigUint64(at + 16, ALL_RIGHTS, true);
     return errno.ok;
   }
 
-  /** @param modified ns since 1970 */
+  /** Writes a `filestat` structure. `modified` is in ns since 1970. */
   tellFile(
     at: number,
     { kind, id = 0, size = 0, modified = 0n }: {
@@ -131,5 +135,5 @@ export class ModuleMemory {
   }
 }
 
-/** Rights to do anything that there is. */
-const ALL = (1n << 30n) - 1n;
+/** The bit mask of all rights. */
+const ALL_RIGHTS = (1n << 30n) - 1n;

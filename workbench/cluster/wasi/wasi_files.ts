@@ -1,5 +1,5 @@
 /**
- * WASI's calls for files and folders, on a simulated disk.
+ * Implements WASI's file and folder calls on a simulated disk.
  *
  * @module
  */
@@ -18,43 +18,45 @@ import {
   openedAs,
 } from "./wasi_abi.ts";
 
-/** What a call did not do, by WASI's number. */
-class Refusal extends Error {
+/** A failed call, with its WASI error code. */
+class WasiError extends Error {
   constructor(readonly code: number) {
     super(`errno ${code}`);
   }
 }
 
-/** What {@linkcode WasiFiles} needs beside the disk. */
+/** The clock functions that {@linkcode WasiFiles} needs. */
 export interface FilesWorld {
-  /** ns since 1970 */
+  /** Returns the time in ns since 1970. */
   now(): bigint;
   /** Suspends the module for a time, in ms. */
   pass(ms: number, then: () => number): Promise<number>;
 }
 
-/** A file or folder that is open. */
+/** An open file or folder. */
 interface Opened {
   readonly entry: Entry;
   flags: number;
-  /** Where the next byte is read or written. */
+  /** The offset of the next read or write. */
   at: number;
-  /** Of a folder, what was in it when its list was begun. */
+  /** A snapshot of a folder's entries, taken when the listing began. */
   list?: readonly (readonly [string, Entry])[];
 }
 
-/** The first number behind stdin, stdout and stderr: the disk's root. */
+/**
+ * The descriptor of the disk's root, which follows stdin, stdout and stderr.
+ */
 const ROOT = 3;
-/** How a file is to be opened. */
-const [CREATE, FOLDER, NEW, EMPTY] = [1, 2, 4, 8];
-/** Bytes before the name of an entry in a folder's list. */
-const HEAD = 24;
+/** WASI's open flags (`oflags`). */
+const [CREATE, FOLDER, EXCLUSIVE, TRUNCATE] = [1, 2, 4, 8];
+/** The size of a `dirent` header, which precedes the entry's name. */
+const DIRENT_SIZE = 24;
 
 const encoder = new TextEncoder();
 
 export class WasiFiles {
   readonly #opened: Map<number, Opened>;
-  /** Whether a write found no room. */
+  /** Whether a write has failed for lack of space. */
   isFull = false;
 
   constructor(
@@ -65,14 +67,14 @@ export class WasiFiles {
     this.#opened = new Map([[ROOT, { entry: disk.root, flags: 0, at: 0 }]]);
   }
 
-  /** By their names; those that take a file's number are for 3 and above. */
+  /** The calls by name. They handle only file descriptors 3 and above. */
   get calls(): Calls {
     const { memory } = this;
-    const told = (at: number, value: number) => {
+    const returnU32 = (at: number, value: number) => {
       memory.data.setUint32(at, value, true);
       return errno.ok;
     };
-    const toldLong = (at: number, value: number) => {
+    const returnU64 = (at: number, value: number) => {
       memory.data.setBigUint64(at, BigInt(value), true);
       return errno.ok;
     };
@@ -80,7 +82,7 @@ export class WasiFiles {
       fd_prestat_get: (fd: number, at: number) => {
         if (fd !== ROOT) return errno.badFile;
         memory.clear(at, 8);
-        return told(at + 4, 1);
+        return returnU32(at + 4, 1);
       },
       fd_prestat_dir_name: (fd: number, at: number, length: number) => {
         if (fd !== ROOT) return errno.badFile;
@@ -97,22 +99,23 @@ export class WasiFiles {
         _inherited: bigint,
         flags: number,
         at: number,
-      ) => told(at, this.#open(this.#place(fd, path, length), how, flags)),
+      ) =>
+        returnU32(at, this.#open(this.#resolve(fd, path, length), how, flags)),
       fd_close: (fd: number) => {
-        this.#of(fd);
+        this.#descriptor(fd);
         this.#opened.delete(fd);
         return errno.ok;
       },
       fd_renumber: (fd: number, to: number) => {
-        this.#opened.set(to, this.#of(fd));
+        this.#opened.set(to, this.#descriptor(fd));
         if (fd !== to) this.#opened.delete(fd);
         return errno.ok;
       },
       fd_read: (fd: number, list: number, count: number, at: number) => {
-        const opened = this.#of(fd);
+        const opened = this.#descriptor(fd);
         const size = this.#read(this.#file(fd), list, count, opened.at);
         opened.at += size;
-        return told(at, size);
+        return returnU32(at, size);
       },
       fd_pread: (
         fd: number,
@@ -120,14 +123,14 @@ export class WasiFiles {
         count: number,
         from: bigint,
         at: number,
-      ) => told(at, this.#read(this.#file(fd), list, count, Number(from))),
+      ) => returnU32(at, this.#read(this.#file(fd), list, count, Number(from))),
       fd_write: (fd: number, list: number, count: number, at: number) => {
-        const opened = this.#of(fd);
+        const opened = this.#descriptor(fd);
         const file = this.#file(fd);
         if (opened.flags & openedAs.append) opened.at = file.length;
         const size = this.#write(file, list, count, opened.at);
         opened.at += size;
-        return this.#written(opened, told(at, size));
+        return this.#written(opened, returnU32(at, size));
       },
       fd_pwrite: (
         fd: number,
@@ -137,19 +140,20 @@ export class WasiFiles {
         at: number,
       ) => {
         const size = this.#write(this.#file(fd), list, count, Number(from));
-        return this.#written(this.#of(fd), told(at, size));
+        return this.#written(this.#descriptor(fd), returnU32(at, size));
       },
       fd_seek: (fd: number, by: bigint, from: number, at: number) => {
-        const opened = this.#of(fd);
+        const opened = this.#descriptor(fd);
         const start = [0, opened.at, this.#file(fd).length][from];
         const to = start === undefined ? -1 : start + Number(by);
         if (to < 0) return errno.invalid;
         opened.at = to;
-        return toldLong(at, to);
+        return returnU64(at, to);
       },
-      fd_tell: (fd: number, at: number) => toldLong(at, this.#of(fd).at),
-      fd_sync: (fd: number) => this.#sync(this.#of(fd).entry),
-      fd_datasync: (fd: number) => this.#sync(this.#of(fd).entry),
+      fd_tell: (fd: number, at: number) =>
+        returnU64(at, this.#descriptor(fd).at),
+      fd_sync: (fd: number) => this.#sync(this.#descriptor(fd).entry),
+      fd_datasync: (fd: number) => this.#sync(this.#descriptor(fd).entry),
       fd_advise: () => errno.ok,
       fd_allocate: (fd: number, from: bigint, length: bigint) => {
         const file = this.#file(fd);
@@ -159,20 +163,20 @@ export class WasiFiles {
         );
       },
       fd_fdstat_get: (fd: number, at: number) => {
-        const { entry, flags } = this.#of(fd);
+        const { entry, flags } = this.#descriptor(fd);
         return memory.tellOpened(at, kindOf(entry), flags);
       },
       fd_fdstat_set_flags: (fd: number, flags: number) => {
-        this.#of(fd).flags = flags;
+        this.#descriptor(fd).flags = flags;
         return errno.ok;
       },
       fd_fdstat_set_rights: () => errno.ok,
       fd_filestat_get: (fd: number, at: number) =>
-        this.#tell(this.#of(fd).entry, at),
+        this.#stat(this.#descriptor(fd).entry, at),
       fd_filestat_set_size: (fd: number, size: bigint) =>
         this.#resize(this.#file(fd), Number(size)),
       fd_filestat_set_times: (fd: number, ...times: Times) =>
-        this.#date(this.#of(fd).entry, times),
+        this.#setTimes(this.#descriptor(fd).entry, times),
       fd_readdir: (
         fd: number,
         list: number,
@@ -180,14 +184,15 @@ export class WasiFiles {
         from: bigint,
         at: number,
       ) => {
-        const opened = this.#of(fd);
+        const opened = this.#descriptor(fd);
         const { entry } = opened;
         if (!(entry instanceof Folder)) return errno.noFolder;
-        // Or who removes what it has read would miss some of the rest.
+        // Take a snapshot, so that deleting entries during a listing skips no
+        // others.
         if (from === 0n) opened.list = [...entry.entries];
         const { list: entries = [] } = opened;
         const bytes = memory.bytes(list, length);
-        return told(at, this.#list(entries, bytes, Number(from)));
+        return returnU32(at, this.#list(entries, bytes, Number(from)));
       },
       path_filestat_get: (
         fd: number,
@@ -195,28 +200,28 @@ export class WasiFiles {
         path: number,
         length: number,
         at: number,
-      ) => this.#tell(existing(this.#place(fd, path, length)), at),
+      ) => this.#stat(existing(this.#resolve(fd, path, length)), at),
       path_filestat_set_times: (
         fd: number,
         _follow: number,
         path: number,
         length: number,
         ...times: Times
-      ) => this.#date(existing(this.#place(fd, path, length)), times),
+      ) => this.#setTimes(existing(this.#resolve(fd, path, length)), times),
       path_create_directory: (fd: number, path: number, length: number) => {
-        const place = this.#place(fd, path, length);
+        const place = this.#resolve(fd, path, length);
         if (place.entry) return errno.exists;
         this.disk.name({ ...place, entry: new Folder() });
         return errno.ok;
       },
       path_unlink_file: (fd: number, path: number, length: number) => {
-        const place = this.#place(fd, path, length);
+        const place = this.#resolve(fd, path, length);
         if (existing(place) instanceof Folder) return errno.isFolder;
         this.disk.name({ ...place, entry: undefined });
         return errno.ok;
       },
       path_remove_directory: (fd: number, path: number, length: number) => {
-        const place = this.#place(fd, path, length);
+        const place = this.#resolve(fd, path, length);
         const entry = existing(place);
         if (!(entry instanceof Folder)) return errno.noFolder;
         if (entry === this.disk.root) return errno.notAllowed;
@@ -233,8 +238,8 @@ export class WasiFiles {
         toLength: number,
       ) =>
         this.#rename(
-          this.#place(fd, path, length),
-          this.#place(toFd, toPath, toLength),
+          this.#resolve(fd, path, length),
+          this.#resolve(toFd, toPath, toLength),
         ),
       path_link: (
         fd: number,
@@ -245,67 +250,69 @@ export class WasiFiles {
         toPath: number,
         toLength: number,
       ) => {
-        const entry = existing(this.#place(fd, path, length));
-        const to = this.#place(toFd, toPath, toLength);
+        const entry = existing(this.#resolve(fd, path, length));
+        const to = this.#resolve(toFd, toPath, toLength);
         if (to.entry) return errno.exists;
         if (entry instanceof Folder) return errno.notAllowed;
         this.disk.name({ ...to, entry });
         return errno.ok;
       },
-      path_readlink: () => errno.invalid, // there are none
+      path_readlink: () => errno.invalid, // Symlinks are not supported.
     };
     return Object.fromEntries(
-      Object.entries(calls).map(([name, call]) => [name, answering(call)]),
+      Object.entries(calls).map(([name, call]) => [name, withErrno(call)]),
     );
   }
 
-  #of(fd: number): Opened {
+  #descriptor(fd: number): Opened {
     const opened = this.#opened.get(fd);
-    if (opened === undefined) throw new Refusal(errno.badFile);
+    if (opened === undefined) throw new WasiError(errno.badFile);
     return opened;
   }
 
   #file(fd: number): SimulatedFile {
-    const { entry } = this.#of(fd);
-    if (entry instanceof Folder) throw new Refusal(errno.isFolder);
+    const { entry } = this.#descriptor(fd);
+    if (entry instanceof Folder) throw new WasiError(errno.isFolder);
     return entry;
   }
 
-  /** The place that a path leads to, whether there is anything or not. */
-  #place(fd: number, at: number, length: number): Naming {
-    const { entry } = this.#of(fd);
-    const way: Naming[] = [];
+  /**
+   * Resolves a path to a folder and a name. The entry itself need not exist.
+   */
+  #resolve(fd: number, at: number, length: number): Naming {
+    const { entry } = this.#descriptor(fd);
+    const trail: Naming[] = [];
     let here: Entry | undefined = entry;
     for (const name of this.memory.text(at, length).split("/")) {
-      if (here === undefined) throw new Refusal(errno.noEntry);
-      if (!(here instanceof Folder)) throw new Refusal(errno.noFolder);
+      if (here === undefined) throw new WasiError(errno.noEntry);
+      if (!(here instanceof Folder)) throw new WasiError(errno.noFolder);
       if (name === "" || name === ".") continue;
       if (name === "..") {
-        if (way.length === 0) throw new Refusal(errno.notAllowed);
-        here = way.pop()?.folder;
+        if (trail.length === 0) throw new WasiError(errno.notAllowed);
+        here = trail.pop()?.folder;
       } else {
         const next: Entry | undefined = here.entries.get(name);
-        way.push({ folder: here, name, entry: next });
+        trail.push({ folder: here, name, entry: next });
         here = next;
       }
     }
-    return way.at(-1) ?? { folder: new Folder(), name: ".", entry };
+    return trail.at(-1) ?? { folder: new Folder(), name: ".", entry };
   }
 
   #open(place: Naming, how: number, flags: number): number {
     let { entry } = place;
     if (entry === undefined) {
-      if ((how & CREATE) === 0) throw new Refusal(errno.noEntry);
+      if ((how & CREATE) === 0) throw new WasiError(errno.noEntry);
       entry = new SimulatedFile();
       this.disk.modified.set(entry, this.world.now());
       this.disk.name({ ...place, entry });
-    } else if ((how & CREATE) && (how & NEW)) {
-      throw new Refusal(errno.exists);
+    } else if ((how & CREATE) && (how & EXCLUSIVE)) {
+      throw new WasiError(errno.exists);
     }
     if (entry instanceof Folder) {
-      if (how & (CREATE | EMPTY)) throw new Refusal(errno.isFolder);
-    } else if (how & FOLDER) throw new Refusal(errno.noFolder);
-    else if (how & EMPTY) this.#resize(entry, 0);
+      if (how & (CREATE | TRUNCATE)) throw new WasiError(errno.isFolder);
+    } else if (how & FOLDER) throw new WasiError(errno.noFolder);
+    else if (how & TRUNCATE) this.#resize(entry, 0);
     let fd = ROOT;
     while (this.#opened.has(fd)) fd++;
     this.#opened.set(fd, { entry, flags, at: 0 });
@@ -328,7 +335,7 @@ export class WasiFiles {
     return total;
   }
 
-  /** Writes what there is room for. */
+  /** Writes as many bytes as fit on the disk. */
   #write(
     file: SimulatedFile,
     list: number,
@@ -344,7 +351,7 @@ export class WasiFiles {
       total += room;
       if (room < part.length) {
         this.isFull = true;
-        if (total === 0) throw new Refusal(errno.noSpace);
+        if (total === 0) throw new WasiError(errno.noSpace);
         break;
       }
     }
@@ -352,7 +359,7 @@ export class WasiFiles {
     return total;
   }
 
-  /** Some files are synced with each write. */
+  /** Syncs a file after a write if it was opened with a sync flag. */
   #written(
     { entry, flags }: Opened,
     code: number,
@@ -392,7 +399,7 @@ export class WasiFiles {
     return errno.ok;
   }
 
-  #tell(entry: Entry, at: number): number {
+  #stat(entry: Entry, at: number): number {
     return this.memory.tellFile(at, {
       kind: kindOf(entry),
       id: this.disk.idOf(entry),
@@ -401,7 +408,7 @@ export class WasiFiles {
     });
   }
 
-  #date(entry: Entry, [_read, written, how]: Times): number {
+  #setTimes(entry: Entry, [_read, written, how]: Times): number {
     const isNow = (how & 8) !== 0;
     if (isNow || how & 4) {
       this.disk.modified.set(entry, isNow ? this.world.now() : written);
@@ -410,8 +417,8 @@ export class WasiFiles {
   }
 
   /**
-   * Fills a list with a folder's entries but for the first ones. The last one may
-   * be cut off: whoever asks sees that there are more.
+   * Fills a buffer with a folder's entries, starting at index `from`. The last
+   * entry may be truncated, which shows the caller that there are more.
    */
   #list(
     entries: readonly (readonly [string, Entry])[],
@@ -422,13 +429,13 @@ export class WasiFiles {
     for (const [i, [name, entry]] of entries.slice(from).entries()) {
       if (used === list.length) break;
       const text = encoder.encode(name);
-      const bytes = new Uint8Array(HEAD + text.length);
+      const bytes = new Uint8Array(DIRENT_SIZE + text.length);
       const data = new DataView(bytes.buffer);
       data.setBigUint64(0, BigInt(from + i + 1), true);
       data.setBigUint64(8, BigInt(this.disk.idOf(entry)), true);
       data.setUint32(16, text.length, true);
       data.setUint8(20, kindOf(entry));
-      bytes.set(text, HEAD);
+      bytes.set(text, DIRENT_SIZE);
       const piece = bytes.subarray(0, list.length - used);
       list.set(piece, used);
       used += piece.length;
@@ -437,30 +444,35 @@ export class WasiFiles {
   }
 }
 
-/** The times to be set for a file: last read, last written, and which of them. */
+/**
+ * The access time, the modification time, and flags that select which to set.
+ */
 type Times = [read: bigint, written: bigint, how: number];
 
 const kindOf = (entry: Entry): number =>
   entry instanceof Folder ? kind.folder : kind.file;
 
 function existing({ entry }: Naming): Entry {
-  if (entry === undefined) throw new Refusal(errno.noEntry);
+  if (entry === undefined) throw new WasiError(errno.noEntry);
   return entry;
 }
 
 const contains = (folder: Folder, other: Folder): boolean =>
   folder === other ||
-  folder.entries.values().some((it) =>
-    it instanceof Folder && contains(it, other)
+  folder.entries.values().some((entry) =>
+    entry instanceof Folder && contains(entry, other)
   );
 
-/** What a call refuses, it answers with its number. */
-const answering =
+/**
+ * Wraps a call so that it returns the code of a `WasiError` instead of
+ * throwing.
+ */
+const withErrno =
   (call: (...args: never[]) => unknown) => (...args: never[]) => {
     try {
       return call(...args);
     } catch (error) {
-      if (error instanceof Refusal) return error.code;
+      if (error instanceof WasiError) return error.code;
       throw error;
     }
   };
