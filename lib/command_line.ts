@@ -1,10 +1,10 @@
 /**
- * A program's command line: the arguments after its name.
+ * Parses the command-line arguments of a node program.
  *
  * @module
  */
 
-/** The limits of a number on the command line, and its default. */
+/** The allowed range and the default of a numeric option. */
 export interface OptionRange {
   /** The value if the argument is missing. */
   readonly default: number;
@@ -12,40 +12,43 @@ export interface OptionRange {
   readonly min?: number;
   /** The largest value. @default none */
   readonly max?: number;
-  /** Whether the number must be whole. @default false */
+  /** Whether the number must be an integer. @default false */
   readonly integer?: boolean;
 }
 
-/**
- * A program or this library is used wrongly. The message says what is wrong.
- */
+/** An error in a program's arguments or in its use of this library. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }
 
 /**
- * Reads the arguments after a program's name. The program asks for each
- * argument that it takes; {@linkcode end} refuses all others.
+ * A parser for a program's arguments. The program requests each argument that
+ * it supports, and {@linkcode end} rejects all others.
  */
 export class CommandLine {
   readonly #args: readonly string[];
   readonly #known: string[] = [];
-  readonly #left: string[];
+  readonly #remaining: string[];
   #ended = false;
   #isRead = false;
 
   constructor(args: readonly string[]) {
     this.#args = args;
-    this.#left = [...args];
+    this.#remaining = [...args];
   }
 
-  /** All arguments, for a program that parses them itself. It may take any. */
+  /**
+   * Returns all arguments for a program that parses them itself, and disables
+   * the check for unknown arguments.
+   */
   all(): readonly string[] {
     this.#isRead = true;
     return this.#args;
   }
 
-  /** Any number. A program may ask for it at any time, and more than once. */
+  /**
+   * Reads a number without limits. It may be called at any time and repeatedly.
+   */
   anyNumber(name: string, byDefault: number): number {
     const isNew = !this.#ended && !this.#known.includes(`--${name}`);
     if (isNew) this.#take(name, true);
@@ -84,7 +87,7 @@ export class CommandLine {
   ): T {
     const text = this.#take(name, true);
     if (text === undefined) return byDefault;
-    const value = values.find((it) => it === text);
+    const value = values.find((candidate) => candidate === text);
     if (value !== undefined) return value;
     const got = text === "" ? "nothing" : text;
     throw new UsageError(
@@ -97,36 +100,36 @@ export class CommandLine {
   }
 
   /**
-   * Removes an argument.
+   * Consumes an argument.
    *
-   * @returns its value, empty if it has none; undefined if it is missing
+   * @returns its value, "" if it has no value, or undefined if it is absent
    */
-  #take(name: string, wantsValue: boolean): string | undefined {
+  #take(name: string, takesValue: boolean): string | undefined {
     const flag = `--${name}`;
     if (this.#ended || this.#known.includes(flag)) {
       const when = "once, before the program function returns";
       throw new TypeError(`${flag} is to be asked for ${when}`);
     }
     this.#known.push(flag);
-    const i = this.#left.findIndex((arg) =>
+    const i = this.#remaining.findIndex((arg) =>
       arg === flag || arg.startsWith(`${flag}=`)
     );
     if (i < 0) return undefined;
-    const [arg] = this.#left.splice(i, 1);
+    const [arg] = this.#remaining.splice(i, 1);
     const hasValue = arg !== flag;
-    if (!wantsValue) {
+    if (!takesValue) {
       if (hasValue) throw new UsageError(`${flag} takes no value, got ${arg}`);
       return "";
     }
     if (hasValue) return arg.slice(flag.length + 1);
-    const next = this.#left[i] ?? "";
-    return next.startsWith("--") ? "" : this.#left.splice(i, 1)[0] ?? "";
+    const next = this.#remaining[i] ?? "";
+    return next.startsWith("--") ? "" : this.#remaining.splice(i, 1)[0] ?? "";
   }
 
-  /** @throws {UsageError} an argument is unknown, or given twice */
+  /** @throws {UsageError} if an argument is unknown or given twice */
   end(): void {
     this.#ended = true;
-    const [arg] = this.#left;
+    const [arg] = this.#remaining;
     if (arg === undefined || this.#isRead) return;
     if (this.#known.includes(arg.split("=")[0])) {
       throw new UsageError(`${arg} is given twice`);
@@ -139,8 +142,8 @@ export class CommandLine {
 }
 
 /**
- * Why a program did not start, on one line. For a bug, this includes the place
- * in the code.
+ * Formats a startup error as one line. For a bug, the line includes the source
+ * location.
  */
 export function whyNot(error: unknown): string {
   if (error instanceof UsageError) return error.message;

@@ -1,17 +1,16 @@
 /**
- * Files that a node finds again after a restart.
+ * The interface to files that persist across a node's restarts.
  *
  * @module
  */
 
 /**
- * A node's own files. Until the promise of {@linkcode sync} or
- * {@linkcode replace} has resolved, a crash may lose what was written, or a
- * part of it.
+ * A node's private files. Until {@linkcode sync} or {@linkcode replace} has
+ * resolved, a crash may lose some or all of the data written.
  *
- * If a method fails, it throws {@linkcode DiskError}. The node must then end:
- * after a failed write nobody knows what is on the disk (Rebello et al., "Can
- * Applications Recover from fsync Failures?", ATC 2020).
+ * A method that fails throws {@linkcode DiskError}. The node must then exit,
+ * because the content of the disk is unknown after a failed write (Rebello et
+ * al., "Can Applications Recover from fsync Failures?", ATC 2020).
  */
 export interface Disk {
   /**
@@ -28,17 +27,17 @@ export interface Disk {
    */
   sync(file: string): Promise<void>;
   /**
-   * Replaces a file's content. After a crash the file has the old or the new
-   * content, and certainly the new one once the promise has resolved. Don't use
-   * the file until then.
+   * Replaces a file's content atomically. After a crash, the file has either
+   * the old or the new content. The new content is durable once the promise has
+   * resolved, and the file must not be used before then.
    */
   replace(file: string, bytes: Uint8Array): Promise<void>;
 }
 
 /**
- * A disk or one of its files can't be used. The message says which file, why,
- * and what to do. If a handler, a task or a hook throws this error, the node
- * logs it and ends.
+ * An error that makes a disk or a file unusable. The message names the file,
+ * the cause and the remedy. If a handler, a task or a hook throws this error,
+ * the node logs it and exits.
  *
  * @example
  * ```ts
@@ -53,7 +52,9 @@ export class DiskError extends Error {
   /** Always "DiskError". */
   override readonly name = "DiskError";
 
-  /** Whether a value is a `DiskError`, also of another copy of this library. */
+  /**
+   * Checks for a `DiskError`, including one from another copy of this library.
+   */
   static override [Symbol.hasInstance](value: unknown): boolean {
     return value instanceof Error && value.name === "DiskError";
   }

@@ -1,5 +1,5 @@
 /**
- * The protocol's errors.
+ * The errors of Maelstrom's protocol.
  *
  * @module
  */
@@ -8,7 +8,7 @@
  * The protocol's error codes by name:
  * https://github.com/jepsen-io/maelstrom/blob/main/resources/errors.edn
  *
- * `notAMember` means that the node is not one of those that serve clients:
+ * `notAMember` means that the node is not a member of the cluster:
  * https://github.com/jepsen-io/maelstrom/pull/101
  *
  * @example
@@ -16,7 +16,7 @@
  * import assert from "node:assert/strict";
  * import { ErrorCode, RpcError } from "glomers";
  *
- * const error = new RpcError(ErrorCode.abort, "another writer was first");
+ * const error = new RpcError(ErrorCode.abort, "another writer won");
  * assert.equal(error.code, 14);
  * ```
  */
@@ -46,8 +46,8 @@ const namesOfErrors = new Map<number, string>(
 );
 
 /**
- * The protocol's name of an error code, such as `txn-conflict`; undefined for
- * any other code.
+ * Returns the protocol's name for an error code, such as `txn-conflict`, or
+ * undefined for an unknown code.
  *
  * @example
  * ```ts
@@ -55,7 +55,7 @@ const namesOfErrors = new Map<number, string>(
  * import { ErrorCode, errorName } from "glomers";
  *
  * assert.equal(errorName(ErrorCode.txnConflict), "txn-conflict");
- * assert.equal(errorName(1000), undefined); // a program's own
+ * assert.equal(errorName(1000), undefined); // A program-specific code.
  * ```
  */
 export function errorName(code: number): string | undefined {
@@ -63,8 +63,8 @@ export function errorName(code: number): string | undefined {
 }
 
 /**
- * An error of the protocol. A request rejects with it, and a handler throws it
- * to send it as the reply.
+ * A protocol error. A failed request rejects with it, and a handler throws it
+ * to send an error reply.
  *
  * @example
  * ```ts
@@ -72,9 +72,9 @@ export function errorName(code: number): string | undefined {
  * import { ErrorCode, RpcError } from "glomers";
  *
  * const full = new RpcError(ErrorCode.temporarilyUnavailable, "queue is full");
- * assert.ok(full.definite); // it did not happen
- * const silence = new RpcError(ErrorCode.timeout, "no reply within 1000 ms");
- * assert.ok(!silence.definite); // it may have, and may still
+ * assert.ok(full.definite); // The operation did not happen.
+ * const timeout = new RpcError(ErrorCode.timeout, "no reply within 1000 ms");
+ * assert.ok(!timeout.definite); // The outcome is indeterminate.
  * ```
  */
 export class RpcError extends Error {
@@ -84,13 +84,15 @@ export class RpcError extends Error {
   /**
    * Creates an error.
    *
-   * @param code one of {@linkcode ErrorCode}, or a code of your own, >= 1000
+   * @param code an {@linkcode ErrorCode}, or a custom code of 1000 or more
    */
   constructor(readonly code: number, text: string) {
     super(text);
   }
 
-  /** Whether a value is an `RpcError`, also of another copy of this library. */
+  /**
+   * Checks for an `RpcError`, including one from another copy of this library.
+   */
   static override [Symbol.hasInstance](value: unknown): boolean {
     return value instanceof Error && value.name === "RpcError" &&
       "code" in value && typeof value.code === "number";
@@ -103,7 +105,7 @@ export class RpcError extends Error {
 }
 
 /**
- * Whether a thrown value is an {@linkcode RpcError} with this code.
+ * Checks whether a thrown value is an {@linkcode RpcError} with this code.
  *
  * @example
  * ```ts
@@ -119,7 +121,7 @@ export function isCode(error: unknown, code: number): boolean {
   return error instanceof RpcError && error.code === code;
 }
 
-/** The message of a thrown value. */
+/** Returns the message of a thrown value. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

@@ -1,5 +1,5 @@
 /**
- * A node's disk as a folder of the machine.
+ * Implements a node's disk as a folder in the real file system.
  *
  * @module
  */
@@ -8,21 +8,21 @@ import { messageOf } from "./errors.ts";
 import { lockFile } from "./file_lock.ts";
 
 /**
- * Opens a node's own folder inside `folder`, which must exist. Other processes
- * can't use it until this process ends, in whatever way.
+ * Opens a node's subfolder of `folder`, which must exist. The subfolder stays
+ * locked against other processes until this process exits.
  *
- * @throws {DiskError} `folder` is missing or can't be used, or another process
- * uses the node's own one
+ * @throws {DiskError} if `folder` is missing or unusable, or another process
+ * has locked the subfolder
  */
 export function openFileDisk(folder: string, owner: string): Disk {
-  const own = `${folder}/${encodeURIComponent(owner)}`;
-  prepare(folder, own);
+  const nodeFolder = `${folder}/${encodeURIComponent(owner)}`;
+  prepare(folder, nodeFolder);
   /** Files that are open for appending. */
   const files = new Map<string, Deno.FsFile>();
-  const path = (file: string) => `${own}/${file}`;
+  const path = (file: string) => `${nodeFolder}/${file}`;
 
-  const failed = (what: string, file: string, error: unknown): DiskError =>
-    new DiskError(`${file} can't be ${what}: ${messageOf(error)}`);
+  const failed = (action: string, file: string, error: unknown): DiskError =>
+    new DiskError(`${file} can't be ${action}: ${messageOf(error)}`);
 
   function fileOf(file: string): Deno.FsFile {
     let handle = files.get(file);
@@ -30,7 +30,7 @@ export function openFileDisk(folder: string, owner: string): Disk {
       handle = Deno.openSync(path(file), { append: true, create: true });
       // Needed for an existing file too, because an earlier process may have
       // crashed between creating or renaming the file and syncing the folder.
-      syncFolder(own);
+      syncFolder(nodeFolder);
       files.set(file, handle);
     }
     return handle;
@@ -47,9 +47,9 @@ export function openFileDisk(folder: string, owner: string): Disk {
     },
     append(file, bytes) {
       try {
-        const it = fileOf(file);
+        const handle = fileOf(file);
         for (let rest = bytes; rest.length > 0;) {
-          rest = rest.subarray(it.writeSync(rest));
+          rest = rest.subarray(handle.writeSync(rest));
         }
       } catch (error) {
         throw failed("written", file, error);
@@ -66,7 +66,7 @@ export function openFileDisk(folder: string, owner: string): Disk {
       try {
         await write(`${path(file)}.new`, bytes);
         await Deno.rename(`${path(file)}.new`, path(file));
-        syncFolder(own);
+        syncFolder(nodeFolder);
         files.get(file)?.close();
         files.delete(file);
       } catch (error) {
@@ -76,7 +76,7 @@ export function openFileDisk(folder: string, owner: string): Disk {
   };
 }
 
-/** Writes a new file, and syncs it. */
+/** Writes a new file and syncs it. */
 async function write(path: string, bytes: Uint8Array): Promise<void> {
   const file = await Deno.create(path);
   try {
@@ -90,45 +90,45 @@ async function write(path: string, bytes: Uint8Array): Promise<void> {
 }
 
 /**
- * A new file survives a crash only once its folder is synced: Pillai et al.,
- * "All File Systems Are Not Created Equal", OSDI 2014.
+ * Syncs a folder, which a new file needs in order to survive a crash (Pillai et
+ * al., "All File Systems Are Not Created Equal", OSDI 2014).
  */
 function syncFolder(path: string): void {
   using folder = Deno.openSync(path);
   folder.syncSync();
 }
 
-/** How long a killed process may take to end, in ms. */
-const DYING = 2000;
+/** The time to wait for a killed process to release its lock, in ms. */
+const LOCK_TIMEOUT = 2000;
 
 /**
  * Locks a folder until this process ends.
  *
- * @throws {DiskError} another process has locked it
+ * @throws {DiskError} if another process has locked it
  */
 function lock(folder: string): void {
-  if (lockFile(`${folder}/lock`, DYING)) return;
+  if (lockFile(`${folder}/lock`, LOCK_TIMEOUT)) return;
   throw new DiskError(
     `another process uses ${folder}: end it, or use another folder`,
   );
 }
 
-/** @throws {DiskError} a folder can't be used */
-function prepare(folder: string, own: string): void {
+/** Creates and locks a node's subfolder, or throws a {@linkcode DiskError}. */
+function prepare(folder: string, nodeFolder: string): void {
   try {
     if (!Deno.statSync(folder).isDirectory) {
       throw new DiskError("it is a file, not a folder");
     }
-    Deno.mkdirSync(own, { recursive: true });
+    Deno.mkdirSync(nodeFolder, { recursive: true });
     syncFolder(folder);
-    lock(own);
+    lock(nodeFolder);
   } catch (error) {
     if (error instanceof DiskError) throw error;
-    throw new DiskError(whyNot(folder, error));
+    throw new DiskError(explainFolderError(folder, error));
   }
 }
 
-function whyNot(folder: string, error: unknown): string {
+function explainFolderError(folder: string, error: unknown): string {
   if (error instanceof Deno.errors.NotFound) {
     return "there is no such folder: make it first";
   }

@@ -1,6 +1,6 @@
 /**
- * JSON in which integers of any size are exact, and in which a node can detect
- * every other number that a double would change.
+ * Parses and serializes JSON with exact integers of any size, and detects any
+ * other number that a double would change.
  *
  * @module
  */
@@ -28,7 +28,8 @@ export function parseExact(text: string): unknown {
 }
 
 /**
- * Returns false if `JSON.parse` certainly rounds no number in the text. A double
+ * Returns false if `JSON.parse` certainly rounds no number in the text. A
+ * double
  * preserves 15 significant digits down to about 1e-308, so only long numbers
  * and those with a large negative exponent are at risk.
  */
@@ -100,7 +101,11 @@ function normalize(number: string): string {
   return `${digits.slice(start, end)}e${Number(exponent) + whole.length - end}`;
 }
 
-/** @throws {TypeError} JSON has no form for the value, such as for a cycle */
+/**
+ * Serializes a value like `JSON.stringify`, with support for bigints.
+ *
+ * @throws {TypeError} if the value has no JSON form, such as a cyclic object
+ */
 export function stringify(value: unknown, space?: number): string {
   try {
     return JSON.stringify(value, undefined, space);
@@ -115,8 +120,8 @@ export function stringify(value: unknown, space?: number): string {
 }
 
 /**
- * JSON text that is the same for equal values, in whatever order an object has
- * its keys. The value must have the shape {@linkcode json}.
+ * Serializes a value so that equal values produce the same text, regardless of
+ * the order of their keys. The value must have the shape {@linkcode json}.
  *
  * @example
  * ```ts
@@ -139,8 +144,9 @@ export function canonicalJson(value: unknown): string {
 }
 
 /**
- * The exact sum of integers of any size. It is a bigint only if a number can't
- * hold it, as in {@linkcode parseMessage}.
+ * Returns the exact sum of integers of any size. As in {@linkcode
+ * parseMessage}, the result is a bigint only if it is outside the safe range of
+ * a number.
  *
  * @example
  * ```ts
@@ -158,7 +164,7 @@ export function exactSum(integers: Iterable<number | bigint>): number | bigint {
   return Number.isSafeInteger(number) ? number : sum;
 }
 
-/** Part of ES2026, but not yet of Deno's types. */
+/** The ES2026 functions for raw JSON, which Deno's types do not include yet. */
 interface RawJson {
   rawJSON(text: string): unknown;
   isRawJSON(value: unknown): boolean;

@@ -11,27 +11,28 @@ import { Retry } from "./retry.ts";
 import { type RpcClient, type RpcOptions } from "./rpc.ts";
 import { boolean, json, optional, type Shape, string } from "./shapes.ts";
 
-/** How to send a request to a key-value service. */
+/** The options of a request to a key-value service. */
 export interface KVOptions extends RpcOptions {
   /**
-   * Whether to retry until a reply comes. The next try follows after the usual
-   * time for a reply, and a reply to any try counts. `timeout` then applies to
-   * each try, and is 10,000 ms by default. A dead service gets some 30 tries in
-   * the first 10 s, and then one a second.
+   * Whether to retry until a reply arrives. Each retry is sent after the usual
+   * reply time, and a reply to any attempt is accepted. `timeout` then applies
+   * to each attempt and defaults to 10,000 ms. An unresponsive service receives
+   * about 30 attempts in the first 10 s, and then one per second.
    *
-   * If the reply to a compare-and-set is lost, the next try finds the value
-   * already changed. So `preconditionFailed` may mean that the compare-and-set
-   * succeeded.
+   * If the reply to a compare-and-set is lost, the next attempt finds the value
+   * already changed. With retries, `preconditionFailed` may therefore mean that
+   * the compare-and-set succeeded.
    *
    * @default false
    */
   readonly retry?: boolean;
 }
 
-/** How to send a compare-and-set. */
+/** The options of a compare-and-set. */
 export interface CasOptions extends KVOptions {
   /**
-   * Whether to create a key that does not exist. `lww-kv` can't do this.
+   * Whether to create the key if it does not exist. `lww-kv` does not support
+   * this.
    *
    * A key that holds `from` is still overwritten, even if `from` is `null`. To
    * create a key without ever changing it, pass the new value as `from` too.
@@ -63,7 +64,7 @@ const cas = message("cas", {
  *
  * const cluster = new TestCluster((node) =>
  *   node.onInit(async () => {
- *     const kv = new KV(node, "lin-kv"); // that is node.linKv
+ *     const kv = new KV(node, "lin-kv"); // Equivalent to node.linKv.
  *     await kv.write("x", 1);
  *     assert.equal(await kv.read("x"), 1);
  *   })
@@ -87,8 +88,8 @@ export class KV {
   }
 
   /**
-   * The usual time for a reply, in ms. It is learned from requests with
-   * `retry`.
+   * A generous estimate of the service's reply time, in ms. It is learned from
+   * requests that use `retry`.
    */
   get usualDelay(): number {
     return this.#retry.usual;
@@ -107,8 +108,8 @@ export class KV {
   /**
    * Reads the value of a key. Without a shape, its type is `unknown`.
    *
-   * @throws {RpcError} keyDoesNotExist, timeout
-   * @throws {TypeError} the value does not have this shape
+   * @throws {RpcError} `keyDoesNotExist` or `timeout`
+   * @throws {TypeError} if the value does not have the given shape
    *
    * @example
    * ```ts
@@ -127,9 +128,13 @@ export class KV {
    * ```
    */
   read<T>(key: string, shape: Shape<T>, options?: KVOptions): Promise<T>;
-  /** Reads any value. @throws {RpcError} keyDoesNotExist, timeout */
+  /**
+   * Reads the value of a key without validating it.
+   *
+   * @throws {RpcError} `keyDoesNotExist` or `timeout`
+   */
   read(key: string, shape?: undefined, options?: KVOptions): Promise<unknown>;
-  /** The older form, without a shape. */
+  /** Reads the value of a key. This legacy overload has no shape parameter. */
   read(key: string, options: KVOptions): Promise<unknown>;
   async read(
     key: string,
@@ -148,8 +153,8 @@ export class KV {
   /**
    * Reads the value of a key, or returns the default if the key does not exist.
    *
-   * @throws {RpcError} timeout
-   * @throws {TypeError} the value does not have this shape
+   * @throws {RpcError} `timeout`
+   * @throws {TypeError} if the value does not have the given shape
    *
    * @example
    * ```ts
@@ -171,14 +176,20 @@ export class KV {
     shape: Shape<T>,
     options?: KVOptions,
   ): Promise<T | D>;
-  /** Reads any value, or returns the default. @throws {RpcError} timeout */
+  /**
+   * Reads the value of a key without validating it, or returns the default.
+   *
+   * @throws {RpcError} `timeout`
+   */
   readOr(
     key: string,
     byDefault: unknown,
     shape?: undefined,
     options?: KVOptions,
   ): Promise<unknown>;
-  /** The older form, without a shape. */
+  /**
+   * Reads a value or the default. This legacy overload has no shape parameter.
+   */
   readOr(
     key: string,
     byDefault: unknown,
@@ -201,9 +212,9 @@ export class KV {
   }
 
   /**
-   * Sets a key to a value that JSON can hold.
+   * Sets a key to a JSON value.
    *
-   * @throws {RpcError} timeout
+   * @throws {RpcError} `timeout`
    *
    * @example
    * ```ts
@@ -229,7 +240,7 @@ export class KV {
    * Sets a key to `to` if its value is `from`. With `create`, also sets a key
    * that does not exist.
    *
-   * @throws {RpcError} preconditionFailed, keyDoesNotExist, timeout
+   * @throws {RpcError} `preconditionFailed`, `keyDoesNotExist` or `timeout`
    *
    * @example
    * ```ts
@@ -261,11 +272,11 @@ export class KV {
   }
 
   /**
-   * Replaces a value by a function of it. Tries again if another client changes
-   * the value meanwhile. After a timeout the change may have happened or not.
+   * Applies a function to a key's value atomically, retrying if another client
+   * changes the value first. After a timeout, the outcome is indeterminate.
    *
-   * @throws {RpcError} timeout
-   * @throws {TypeError} the value does not have this shape
+   * @throws {RpcError} `timeout`
+   * @throws {TypeError} if the value does not have the given shape
    *
    * @example
    * ```ts
@@ -290,7 +301,7 @@ export class KV {
     shape: Shape<T>,
     options?: RpcOptions,
   ): Promise<T>;
-  /** The same for any value. */
+  /** Updates a value without validating it. */
   update(
     key: string,
     change: (value: unknown) => unknown,
@@ -298,7 +309,7 @@ export class KV {
     shape?: undefined,
     options?: RpcOptions,
   ): Promise<unknown>;
-  /** The older form, without a shape. */
+  /** Updates a value. This legacy overload has no shape parameter. */
   update(
     key: string,
     change: (value: unknown) => unknown,
@@ -312,8 +323,8 @@ export class KV {
     ...last: [shape?: Shape<unknown> | RpcOptions, options?: RpcOptions]
   ): Promise<unknown> {
     const [shape, options] = shapeAndOptions(...last);
-    // A compare-and-set that is retried may fail because its first try
-    // succeeded. This loop would then make the change twice.
+    // Disable retries. A retried compare-and-set may fail because its first
+    // attempt succeeded, and this loop would then apply the change twice.
     const once = { ...options, retry: false };
     for (let delay = 1;; delay = Math.min(2 * delay, 1000)) {
       const from = await (shape

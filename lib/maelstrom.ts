@@ -3,10 +3,10 @@
  * messages and errors, a {@linkcode Node} with handlers, RPC and timers, and
  * clients of Maelstrom's services.
  *
- * A *program* is a function of a node. It keeps all its state inside that
- * function, and uses network, clock, randomness and disk only through the node.
- * So the same program runs as a process (see {@linkcode run}) or, many at once,
- * in a simulator under virtual time.
+ * A *program* is a function that receives a node. It keeps all of its state
+ * inside that function, and accesses the network, the clock, randomness and the
+ * disk only through the node. The same program can therefore run as a process
+ * (see {@linkcode run}) or as many nodes in a simulator with virtual time.
  *
  * ```ts
  * #!/usr/bin/env -S deno run

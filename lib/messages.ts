@@ -1,5 +1,5 @@
 /**
- * Messages, and the types of message that a program declares.
+ * Messages, and the message types that a program declares.
  *
  * @module
  */
@@ -15,9 +15,9 @@ import {
 export interface Body {
   /** The type of the message. */
   readonly type: string;
-  /** On requests: the number that the sender has given to this message. */
+  /** The ID that the sender assigned to a request. */
   readonly msg_id?: number;
-  /** On replies: the `msg_id` of the request. */
+  /** The `msg_id` of the request that a reply answers. */
   readonly in_reply_to?: number;
   /** The fields of this type. */
   readonly [field: string]: unknown;
@@ -41,18 +41,21 @@ export interface Outgoing {
 
 /** A request to send, and the shape of its reply. */
 export interface OutgoingRequest<R extends Body> extends Outgoing {
-  /** The shape of the reply, its type included. */
+  /** The shape of the reply, including its `type` field. */
   readonly answer: Shape<R>;
 }
 
-/** The fields of a message. They may be left out if all are optional. */
+/**
+ * The arguments that create a message. The fields may be omitted if all are
+ * optional.
+ */
 export type Arguments<B> = Record<never, never> extends B ? [fields?: B]
   : [fields: B];
 
-/** The reply to a request of type `t` has type `t_ok`. */
+/** The reply to a request of type `T`, which has the type `T_ok`. */
 export type ReplyTo<T extends string, R> = { readonly type: `${T}_ok` } & R;
 
-/** A type of message. Call it to create a message. */
+/** A message type. Call it to create a message. */
 export interface MessageType<T extends string, B> {
   /** Creates a message of this type. */
   (...fields: Arguments<B>): Outgoing;
@@ -62,7 +65,7 @@ export interface MessageType<T extends string, B> {
   readonly request: Shape<B>;
 }
 
-/** A type of request: a message that has a reply. */
+/** A message type whose messages expect a reply. */
 export interface RequestType<T extends string, B, R> extends MessageType<T, B> {
   /** Creates a request of this type. */
   (...fields: Arguments<B>): OutgoingRequest<ReplyTo<T, R>>;
@@ -71,8 +74,8 @@ export interface RequestType<T extends string, B, R> extends MessageType<T, B> {
 }
 
 /**
- * Declares a type of message, for its senders and its handlers. The compiler
- * checks the code of both, and the node checks each message that arrives.
+ * Declares a message type for use by both senders and handlers. The compiler
+ * checks both sides, and the node validates each incoming message.
  *
  * @param reply the fields of the reply, if the message is a request
  *
@@ -80,12 +83,12 @@ export interface RequestType<T extends string, B, R> extends MessageType<T, B> {
  * ```ts
  * import { integer, message, type Node } from "glomers";
  *
- * const news = message("news", { total: integer }); // has no reply
+ * const update = message("update", { total: integer }); // It has no reply.
  * const ask = message("ask", {}, { total: integer });
  *
  * export default function program(node: Node): void {
  *   let total = 0;
- *   node.on(news, (body) => void (total = body.total));
+ *   node.on(update, (body) => void (total = body.total));
  *   node.on(ask, () => ({ type: "ask_ok", total }));
  * }
  * ```
@@ -94,7 +97,7 @@ export function message<T extends string, B extends Fields>(
   type: T,
   body: B,
 ): MessageType<T, ObjectOf<B>>;
-/** Declares a type of request. */
+/** Declares a request type and the fields of its reply. */
 export function message<
   T extends string,
   B extends Fields,

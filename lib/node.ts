@@ -1,5 +1,6 @@
 /**
- * A node of a cluster.
+ * The `Node` class, through which a program handles and sends messages, sets
+ * timers and reaches the services.
  *
  * @module
  */
@@ -35,7 +36,9 @@ import {
   workloads,
 } from "./workloads.ts";
 
-/** A function that sets up a node: registers handlers, starts timers. */
+/**
+ * A function that sets up a node by registering handlers and starting timers.
+ */
 export type Program = (node: Node) => void;
 
 interface Handler {
@@ -55,14 +58,14 @@ interface PendingRpc {
 /** The shortest and the longest default timeout of a request, in ms. */
 const MIN_TIMEOUT = 1000;
 const MAX_TIMEOUT = 4000;
-const MAX_GIVEN_UP = 1000;
+const MAX_TIMED_OUT = 1000;
 /** The number of message types for which a node logs that it ignores them. */
 const MAX_WARNINGS = 100;
-/** How late a client may get its reply, in ms: clients give up after 5 s. */
+/** The deadline for a reply to a client, in ms. Clients time out after 5 s. */
 const MAX_ANSWER_TIME = 4500;
 /** How long a request may wait for the node to be ready, in ms. */
 const MAX_HELD_TIME = 4000;
-/** How many requests may wait for the node to be ready. */
+/** The maximum number of requests that may wait for the node to be ready. */
 const MAX_HELD = 10_000;
 
 const timestampRequest = message("ts", {}, { ts: integer });
@@ -94,14 +97,16 @@ export class Node implements RpcClient {
   #incarnation = "";
   #ids: readonly string[] = [];
   #peers: readonly string[] = [];
-  /** Whether the program function is running, when the node has no name yet. */
+  /**
+   * Whether the program function is running. The node has no ID at that point.
+   */
   #isSettingUp = false;
 
   /**
-   * This node's name; empty before `init`.
+   * This node's ID, which is empty before `init`.
    *
-   * @throws {UsageError} the program function reads it while it sets up the
-   * node; read it in {@linkcode onInit}, in a handler or in a task
+   * @throws {UsageError} if it is read directly in the program function. Read
+   * it in {@linkcode onInit}, a handler or a task instead.
    */
   get id(): string {
     this.#refuseTooEarly("id");
@@ -109,13 +114,12 @@ export class Node implements RpcClient {
   }
 
   /**
-   * A unique name that the node gets at each start: its id and 104 random bits;
-   * empty before `init`. A restarted node has the same id and another
-   * incarnation, which shows its peers that it has lost its memory. Among a
-   * million starts of a node, two have the same with a probability below
-   * 10^-19.
+   * A unique name for this start of the node, made of its ID and 104 random
+   * bits. It is empty before `init`. A restarted node keeps its ID but has a
+   * new incarnation, from which its peers can detect that it has lost its
+   * memory. The probability of a collision in a million starts is below 10^-19.
    *
-   * @throws {UsageError} the program function reads it, like {@linkcode id}
+   * @throws {UsageError} if it is read too early, like {@linkcode id}
    *
    * @example
    * ```ts
@@ -138,9 +142,9 @@ export class Node implements RpcClient {
   }
 
   /**
-   * All nodes of the cluster, this one included; empty before `init`.
+   * The IDs of all nodes, including this one. The list is empty before `init`.
    *
-   * @throws {UsageError} the program function reads it, like {@linkcode id}
+   * @throws {UsageError} if it is read too early, like {@linkcode id}
    */
   get ids(): readonly string[] {
     this.#refuseTooEarly("ids");
@@ -148,20 +152,22 @@ export class Node implements RpcClient {
   }
 
   /**
-   * All nodes but this one; empty before `init`.
+   * The IDs of all other nodes. The list is empty before `init`.
    *
-   * @throws {UsageError} the program function reads it, like {@linkcode id}
+   * @throws {UsageError} if it is read too early, like {@linkcode id}
    */
   get peers(): readonly string[] {
     this.#refuseTooEarly("peers");
     return this.#peers;
   }
 
-  /** Linearizable key-value store. */
+  /** The linearizable key-value store. */
   readonly linKv: KV = new KV(this, "lin-kv");
-  /** Sequentially consistent key-value store: reads may be stale. */
+  /** The sequentially consistent key-value store, whose reads may be stale. */
   readonly seqKv: KV = new KV(this, "seq-kv");
-  /** Eventually consistent key-value store: the last writer wins. */
+  /**
+   * The eventually consistent key-value store, in which the last writer wins.
+   */
   readonly lwwKv: KV = new KV(this, "lww-kv");
   readonly #timestamps = new Retry(this);
 
@@ -172,14 +178,14 @@ export class Node implements RpcClient {
   /** The default timeout for each destination, in ms. */
   readonly #timeouts = new Map<string, number>();
   /**
-   * The last requests that timed out. A late reply to one makes the
-   * destination's next timeout longer.
+   * The most recent requests that timed out. A late reply to such a request
+   * lengthens the destination's next timeout.
    */
-  readonly #givenUp = new Map<number, { dest: string; start: number }>();
+  readonly #timedOut = new Map<number, { dest: string; start: number }>();
   readonly #initHooks: (() => Awaitable<void>)[] = [];
-  /** How many promises must resolve before clients are served. */
+  /** The number of promises that must resolve before clients are served. */
   #holds = 0;
-  /** Clients' requests that wait for these, and when they came, in ms. */
+  /** The client requests that are on hold, with their arrival times in ms. */
   #held: { message: Message; since: number }[] = [];
   #lastMsgId: number;
   /** The types of the ignored messages that have been logged. */
@@ -187,19 +193,19 @@ export class Node implements RpcClient {
   #unfinished = 0;
   #idle: (() => void)[] = [];
 
-  /** Creates a node that has no name yet. */
+  /** Creates a node, which has no ID until it receives `init`. */
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
     this.#commandLine = new CommandLine(runtime.args);
-    // A reply to a request from before a restart may still come. Numbers that
-    // start at random keep it from passing for the reply to a new request.
+    // Start at a random message ID, so that a late reply to an earlier
+    // incarnation is not mistaken for the reply to a new request.
     this.#lastMsgId = Math.floor(runtime.random() * 2 ** 40);
   }
 
   /**
    * Starts a program on this node. Call it once.
    *
-   * @throws {Error} the program can't start; the message says why
+   * @throws {Error} if the program cannot start
    *
    * @example
    * ```ts
@@ -224,22 +230,22 @@ export class Node implements RpcClient {
     }
   }
 
-  #refuseTooEarly(what: "id" | "incarnation" | "ids" | "peers"): void {
+  #refuseTooEarly(property: "id" | "incarnation" | "ids" | "peers"): void {
     if (!this.#isSettingUp) return;
     throw new UsageError(
-      `node.${what} is not known while the program sets up its node: read ` +
+      `node.${property} is not known while the program sets up its node: read ` +
         "it in node.onInit, in a handler or in a task",
     );
   }
 
   /**
-   * The number in the command line's `--name NUMBER` or `--name=NUMBER`. Ask
-   * for it once, before the program function returns. The program does not
-   * start if a number is out of range, or if the command line has an argument
-   * that it did not ask for.
+   * Returns the value of the command-line option `--name NUMBER` or
+   * `--name=NUMBER`. Call it once per option, before the program function
+   * returns. The program does not start if the number is out of range or if the
+   * command line has an argument that the program never requested.
    *
-   * @throws {UsageError} the argument is not such a number
-   * @throws {TypeError} the program asks twice, or too late
+   * @throws {UsageError} if the value is not a number in the range
+   * @throws {TypeError} if the option is requested twice or too late
    *
    * @example
    * ```ts
@@ -254,7 +260,10 @@ export class Node implements RpcClient {
    * ```
    */
   option(name: string, range: OptionRange): number;
-  /** The older form: any number, at any time. */
+  /**
+   * Returns a numeric option. This legacy overload has no range and may be
+   * called at any time.
+   */
   option(name: string, byDefault: number): number;
   option(name: string, range: OptionRange | number): number {
     return typeof range === "number"
@@ -263,8 +272,8 @@ export class Node implements RpcClient {
   }
 
   /**
-   * All arguments after the program's name, for a program that parses them
-   * itself. It may take any.
+   * All command-line arguments, for a program that parses them itself. Reading
+   * this property disables the check for unknown arguments.
    *
    * @example
    * ```ts
@@ -282,13 +291,13 @@ export class Node implements RpcClient {
   }
 
   /**
-   * The word that the command line has after `--name`, one of `values`. Ask for
-   * it like {@linkcode option}.
+   * Returns the value of the command-line option `--name`, which must be one of
+   * `values`. Call it under the same rules as {@linkcode option}.
    *
    * @param byDefault the result if the argument is missing
    *
-   * @throws {UsageError} the word is not one of `values`
-   * @throws {TypeError} the program asks twice, or too late
+   * @throws {UsageError} if the value is not one of `values`
+   * @throws {TypeError} if the option is requested twice or too late
    *
    * @example
    * ```ts
@@ -312,7 +321,8 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Whether the command line has `--name`. Ask for it like {@linkcode option}.
+   * Checks whether the command line has the flag `--name`. Call it under the
+   * same rules as {@linkcode option}.
    *
    * @example
    * ```ts
@@ -331,12 +341,12 @@ export class Node implements RpcClient {
   }
 
   /**
-   * This node's disk: a folder of its own in the command line's `--data-dir
-   * FOLDER`; undefined without that argument. Ask for it like
-   * {@linkcode option}, and use it once the node knows its name.
+   * Returns this node's disk, which is a subfolder of `--data-dir FOLDER`, or
+   * undefined if that option is absent. Call it under the same rules as
+   * {@linkcode option}, and use the disk only after `init`.
    *
-   * @throws {UsageError} the folder is missing on the command line, or nodes
-   * have no disk here
+   * @throws {UsageError} if `--data-dir` has no value or the runtime does not
+   * support disks
    *
    * @example
    * ```ts
@@ -344,7 +354,7 @@ export class Node implements RpcClient {
    *
    * export default function program(node: Node): void {
    *   const disk = node.disk();
-   *   if (disk === undefined) node.log("without --data-dir a kill loses all");
+   *   if (disk === undefined) node.log("no --data-dir: state is not durable");
    * }
    * ```
    */
@@ -367,11 +377,12 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Shows this node's state to a simulation, which checks it after every event:
-   * see `workbench/cluster/invariants/`. In a process it does nothing. Call it
-   * once, with an object that stays the same while its content changes.
+   * Exposes this node's state to the simulator, which checks it after every
+   * event (see `workbench/cluster/invariants/`). It has no effect in a real
+   * process. Call it once, with an object that the program then updates in
+   * place.
    *
-   * @param kind which invariants must hold for the state
+   * @param kind the name of the invariants that apply to the state
    *
    * @example
    * ```ts
@@ -397,8 +408,8 @@ export class Node implements RpcClient {
    * Registers a handler for each request of a Maelstrom workload, like
    * {@linkcode on}.
    *
-   * @throws {UsageError} the workload is unknown, or a handler is missing or
-   * registered already
+   * @throws {UsageError} if the workload is unknown, or a handler is missing or
+   * already registered
    *
    * @example
    * ```ts
@@ -425,16 +436,16 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Registers a handler for a type of message. For a request, the handler
-   * returns the reply, or a promise of it. If it throws an
-   * {@linkcode RpcError}, that is the reply. Any other error is logged, and the
-   * reply is {@linkcode ErrorCode.crash}.
+   * Registers a handler for a message type. A handler for a request returns the
+   * reply or a promise of it. If the handler throws an {@linkcode RpcError},
+   * the node sends it as an error reply. Any other error is logged and answered
+   * with {@linkcode ErrorCode.crash}.
    *
-   * Maelstrom's clients time out after 5 s, and after a reply to a client that
-   * has gone, Maelstrom stops reading the node's output. A client therefore gets
-   * no reply if its request took more than 4.5 s.
+   * The node does not reply to a client's request that took more than 4.5 s.
+   * Maelstrom's clients time out after 5 s, and Maelstrom stops reading a
+   * node's output after a reply to a client that no longer exists.
    *
-   * @throws {UsageError} this type already has a handler
+   * @throws {UsageError} if the type already has a handler
    *
    * @example
    * ```ts
@@ -463,7 +474,8 @@ export class Node implements RpcClient {
     handle: (body: B, message: Message) => Awaitable<void>,
   ): void;
   /**
-   * The older form: a type's name and a shape. It replaces an earlier handler.
+   * Registers a handler by type name and shape. This legacy overload replaces
+   * any earlier handler.
    */
   on<B>(
     type: string,
@@ -494,8 +506,8 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Runs a hook once the node knows its name. The node answers `init` and
-   * handles clients' requests after the hook has ended.
+   * Registers a hook that runs when the node receives `init`. The node replies
+   * to `init` and handles client requests only after the hook has finished.
    *
    * @example
    * ```ts
@@ -514,11 +526,11 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Lets clients' requests wait until the node is ready. Messages from its
-   * peers are handled meanwhile. A request that has waited for 4 s is dropped.
-   * At most 10,000 can wait, and further ones are answered with
-   * {@linkcode ErrorCode.temporarilyUnavailable}. If the promise rejects, the
-   * requests wait for ever.
+   * Holds client requests until a promise resolves, while messages from peers
+   * are still handled. A request that has waited for 4 s is dropped. At most
+   * 10,000 requests can wait, and further requests are rejected with {@linkcode
+   * ErrorCode.temporarilyUnavailable}. If the promise rejects, the requests are
+   * held forever.
    *
    * @example
    * ```ts
@@ -528,7 +540,7 @@ export class Node implements RpcClient {
    *
    * const read = message("read", {}, {});
    * const cluster = new TestCluster((node) => {
-   *   node.holdRequests(node.sleep(1000)); // as if state were being loaded
+   *   node.holdRequests(node.sleep(1000)); // Simulate loading state.
    *   node.on(read, () => ({ type: "read_ok" }));
    * });
    * await cluster.call("n0", read());
@@ -604,7 +616,8 @@ export class Node implements RpcClient {
     const since = this.now() - age;
     const isFromClient = this.#isFromClient(message);
     /**
-     * The request to answer; one without a reply if its client has given up.
+     * Returns the request, marked as needing no reply if its client has timed
+     * out.
      */
     const request = () =>
       isFromClient && this.now() - since > MAX_ANSWER_TIME
@@ -719,12 +732,14 @@ export class Node implements RpcClient {
     );
   }
 
-  #report(doing: string, error: unknown): void {
+  #report(activity: string, error: unknown): void {
     if (error instanceof DiskError && this.#runtime.stop) {
       const where = `--data-dir ${this.#dataFolder}`;
       return this.#runtime.stop(`${this.id}: ${where}: ${error.message}`);
     }
-    this.#runtime.log(`${this.id}: ${doing.slice(0, 200)}: ${traceOf(error)}`);
+    this.#runtime.log(
+      `${this.id}: ${activity.slice(0, 200)}: ${traceOf(error)}`,
+    );
   }
 
   #track(work: Promise<unknown>): void {
@@ -742,7 +757,7 @@ export class Node implements RpcClient {
    * ```ts
    * import { type Node } from "glomers";
    *
-   * // Waits until all handlers and tasks have ended, 5 s at most.
+   * // Waits up to 5 s for all handlers and tasks to finish.
    * export function finish(node: Node): Promise<void> {
    *   return Promise.race([node.settled(), node.sleep(5000)]);
    * }
@@ -759,8 +774,8 @@ export class Node implements RpcClient {
   /**
    * Sends a message that expects no reply.
    *
-   * @throws {TypeError} `dest` is not a string, such as the first item of an
-   * empty list of nodes
+   * @throws {TypeError} if `dest` is not a string, for example because it was
+   * picked from an empty list
    *
    * @example
    * ```ts
@@ -772,14 +787,14 @@ export class Node implements RpcClient {
    * const heard: string[] = [];
    * const cluster = new TestCluster((node) => {
    *   node.on(hello, (_, { src }) => void heard.push(src));
-   *   node.onInit(() => node.peers.forEach((it) => node.send(it, hello())));
+   *   node.onInit(() => node.peers.forEach((id) => node.send(id, hello())));
    * }, { nodes: 2, latency: 10 });
    * await cluster.pass(20);
    * assert.deepEqual(heard.sort(), ["n0", "n1"]);
    * ```
    */
   send(dest: string, message: Outgoing): void;
-  /** The same with a plain object as the message. */
+  /** Sends a plain object as a message that expects no reply. */
   send(dest: string, body: Body): void;
   send(dest: string, message: Outgoing | Body): void {
     const { body } = outgoing(message);
@@ -790,11 +805,11 @@ export class Node implements RpcClient {
   /**
    * Sends a request and waits for its reply.
    *
-   * @throws {RpcError} the error in the reply; {@linkcode ErrorCode.timeout} if
-   * there is no reply; {@linkcode ErrorCode.crash} if the reply does not have
-   * the shape that the request's type declares
-   * @throws {TypeError} `dest` is not a string, such as the first item of an
-   * empty list of nodes
+   * @throws {RpcError} the error in the reply, {@linkcode ErrorCode.timeout} if
+   * no reply arrives, or {@linkcode ErrorCode.crash} if the reply does not have
+   * the declared shape
+   * @throws {TypeError} if `dest` is not a string, for example because it was
+   * picked from an empty list
    *
    * @example
    * ```ts
@@ -817,7 +832,10 @@ export class Node implements RpcClient {
     request: OutgoingRequest<R>,
     options?: RpcOptions,
   ): Promise<R>;
-  /** The same with a plain object as the request. Any reply will do. */
+  /**
+   * Sends a plain object as a request and returns the reply without validating
+   * it.
+   */
   rpc(dest: string, body: Body, options?: RpcOptions): Promise<Body>;
   rpc(
     dest: string,
@@ -834,20 +852,20 @@ export class Node implements RpcClient {
       const id = ++this.#lastMsgId;
       const text = stringify({ ...body, msg_id: id });
       const timer = this.#runtime.setTimer(() => {
-        const what = `no reply from ${dest} to ${body.type}`;
-        const error = `${what} within ${timeout} ms`;
-        this.#givenUp.set(id, { dest, start });
-        const [oldest] = this.#givenUp.keys();
-        if (this.#givenUp.size > MAX_GIVEN_UP) this.#givenUp.delete(oldest);
+        const problem = `no reply from ${dest} to ${body.type}`;
+        const error = `${problem} within ${timeout} ms`;
+        this.#timedOut.set(id, { dest, start });
+        const [oldest] = this.#timedOut.keys();
+        if (this.#timedOut.size > MAX_TIMED_OUT) this.#timedOut.delete(oldest);
         this.#end(id)?.reject(new RpcError(ErrorCode.timeout, error));
       }, timeout);
       const abort = () => this.#end(id)?.reject(signal?.reason);
       signal?.addEventListener("abort", abort);
       const answered = (reply: Body) => {
-        this.#tookSince(dest, start);
+        this.#updateTimeout(dest, start);
         if (answer.test(reply)) return resolve(reply);
-        const what = `malformed reply from ${dest} to ${body.type}`;
-        const error = `${what}: expected ${answer.expected}`;
+        const problem = `malformed reply from ${dest} to ${body.type}`;
+        const error = `${problem}: expected ${answer.expected}`;
         reject(new RpcError(ErrorCode.crash, error));
       };
       this.#pending.set(id, {
@@ -861,7 +879,10 @@ export class Node implements RpcClient {
     });
   }
 
-  /** Ends the wait for a reply; undefined if it has ended before. */
+  /**
+   * Removes and returns a pending request, or undefined if it has already
+   * completed.
+   */
   #end(id: number): PendingRpc | undefined {
     const pending = this.#pending.get(id);
     if (pending === undefined) return undefined;
@@ -873,19 +894,20 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Sets the next timeout to three times what this reply took, within limits.
+   * Sets the destination's timeout to three times this reply's latency, within
+   * limits.
    */
-  #tookSince(dest: string, start: number): void {
+  #updateTimeout(dest: string, start: number): void {
     const usual = Math.max(MIN_TIMEOUT, 3 * (this.now() - start));
     this.#timeouts.set(dest, Math.min(usual, MAX_TIMEOUT));
   }
 
   #settle(id: number, reply: Body): void {
     const pending = this.#end(id);
-    if (pending === undefined) { // late, duplicate or unsolicited
-      const late = this.#givenUp.get(id);
-      if (late !== undefined) this.#tookSince(late.dest, late.start);
-      this.#givenUp.delete(id);
+    if (pending === undefined) { // The reply is late, duplicated or unsolicited.
+      const late = this.#timedOut.get(id);
+      if (late !== undefined) this.#updateTimeout(late.dest, late.start);
+      this.#timedOut.delete(id);
       return;
     }
     if (reply.type !== "error") return pending.resolve(reply);
@@ -899,10 +921,10 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Like {@linkcode rpc}, but tries again, with exponential backoff and jitter,
-   * until there is a reply. The request must be idempotent.
+   * Sends a request like {@linkcode rpc} and retries with exponential backoff
+   * and jitter until a reply arrives. The request must be idempotent.
    *
-   * @throws {RpcError} a definite error, except
+   * @throws {RpcError} any definite error other than
    * {@linkcode ErrorCode.temporarilyUnavailable}
    *
    * @example
@@ -926,7 +948,10 @@ export class Node implements RpcClient {
     request: OutgoingRequest<R>,
     options?: RetryOptions,
   ): Promise<R>;
-  /** The same with a plain object as the request. Any reply will do. */
+  /**
+   * Retries a plain object as a request and returns the reply without
+   * validating it.
+   */
   retry(dest: string, body: Body, options?: RetryOptions): Promise<Body>;
   async retry(
     dest: string,
@@ -950,7 +975,8 @@ export class Node implements RpcClient {
   // ---- time and randomness
 
   /**
-   * The node's clock, in ms. It may jump: use it for durations, not order.
+   * Returns the node's clock in ms. The clock may jump, so use it to measure
+   * durations and not to order events.
    *
    * @example
    * ```ts
@@ -972,13 +998,13 @@ export class Node implements RpcClient {
   }
 
   /**
-   * A random number in [0, 1).
+   * Returns a random number in [0, 1).
    *
    * @example
    * ```ts
    * import { type Node } from "glomers";
    *
-   * // From 0.5 to 1.5 times `ms`.
+   * // Returns between 0.5 and 1.5 times `ms`.
    * export const jittered = (node: Node, ms: number): number =>
    *   ms * (0.5 + node.random());
    * ```
@@ -988,7 +1014,7 @@ export class Node implements RpcClient {
   }
 
   /**
-   * A random element.
+   * Returns a random element of an array.
    *
    * @example
    * ```ts
@@ -1006,7 +1032,7 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Resolves in about `ms` ms; rejects as soon as the signal is aborted.
+   * Resolves after about `ms` ms, or rejects as soon as the signal is aborted.
    *
    * @example
    * ```ts
@@ -1034,9 +1060,9 @@ export class Node implements RpcClient {
   }
 
   /**
-   * The result of work for a client; undefined if the work takes longer than
-   * 4 s, since clients give up after 5 s. The node never sends a late reply by
-   * itself. This is for programs that do something else in that case.
+   * Waits up to 4 s for a promise and returns undefined if it takes longer,
+   * because clients time out after 5 s. The node already suppresses late
+   * replies, so use this only to take some other action on a timeout.
    *
    * @example
    * ```ts
@@ -1057,7 +1083,7 @@ export class Node implements RpcClient {
     const start = this.now();
     const { promise, resolve, reject } = Promise.withResolvers<T | undefined>();
     const timer = this.after(MAX_HELD_TIME, () => resolve(undefined));
-    // After a pause of the node, the timer itself is late.
+    // If the node was paused, the timer itself may fire late.
     const isInTime = () => this.now() - start < MAX_ANSWER_TIME;
     work
       .then((result) => resolve(isInTime() ? result : undefined), reject)
@@ -1089,10 +1115,10 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Runs a task about every `ms` ms. Each gap is up to a quarter shorter or
-   * longer.
+   * Runs a task about every `ms` ms. Each interval varies randomly by up to
+   * 25%.
    *
-   * @throws {RangeError} `ms` is not above 0
+   * @throws {RangeError} if `ms` is not positive
    *
    * @example
    * ```ts
@@ -1154,7 +1180,8 @@ export class Node implements RpcClient {
   }
 
   /**
-   * A number from the `lin-tso` service, greater than all that it gave before.
+   * Fetches a timestamp from the `lin-tso` service. It is greater than every
+   * timestamp that the service issued before.
    *
    * @example
    * ```ts
@@ -1178,7 +1205,7 @@ export class Node implements RpcClient {
   }
 }
 
-/** @throws {TypeError} the destination is not a string */
+/** @throws {TypeError} if the destination is not a string */
 function checkDestination(dest: unknown, { type }: Body): void {
   if (typeof dest === "string") return;
   throw new TypeError(
@@ -1187,7 +1214,7 @@ function checkDestination(dest: unknown, { type }: Body): void {
   );
 }
 
-/** `setTimeout` has its arguments the other way round. */
+/** Detects swapped arguments, because `setTimeout` takes the function first. */
 function checkTask(method: string, task: unknown): void {
   if (typeof task === "function") return;
   throw new TypeError(
@@ -1196,7 +1223,7 @@ function checkTask(method: string, task: unknown): void {
   );
 }
 
-/** The same message, marked as one that expects no reply. */
+/** Returns a copy of a message that expects no reply. */
 function withoutReply(message: Message): Message {
   return { ...message, body: { ...message.body, msg_id: undefined } };
 }
@@ -1208,11 +1235,11 @@ function traceOf(error: unknown): string {
   return stack.includes(message) ? stack : `${error}\n${stack}`;
 }
 
-/** A body as text for the log. */
+/** Formats a body for the log. */
 function describe(body: Body): string {
   try {
     return stringify(body);
   } catch {
-    return body.type; // nested too deep
+    return body.type; // The body is nested too deeply.
   }
 }

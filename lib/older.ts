@@ -1,7 +1,7 @@
 /**
- * The API of the first release, which still works. There a message is a plain
- * object, a handler is registered by the name of a type, and a service's
- * methods take options without a shape before them.
+ * Adapters for the legacy API of the first release, which is still supported.
+ * In that API, a message is a plain object, a handler is registered by type
+ * name, and the key-value methods take options without a shape.
  *
  * @module
  */
@@ -19,14 +19,14 @@ const anyReply: Shape<Body> = {
   test: (value): value is Body => value !== undefined,
 };
 
-/** Accepts a message or, in the older form, only its body. */
+/** Normalizes a message, which may be a bare body in the legacy API. */
 export function outgoing(message: Outgoing | Body): Outgoing {
   return isBody(message) ? { body: message } : message;
 }
 
 /**
- * Accepts a request or, in the older form, only its body. Where no reply is
- * declared, any will do.
+ * Normalizes a request, which may be a bare body in the legacy API. A request
+ * without a declared reply accepts any reply.
  */
 export function outgoingRequest(
   request: OutgoingRequest<Body> | Body,
@@ -45,7 +45,7 @@ function isBody(message: Outgoing | Body): message is Body {
   );
 }
 
-/** The name and the shape of the messages that a handler is for. */
+/** Returns the type name and the shape that were passed to `node.on`. */
 export function handled(
   type: MessageType<string, unknown> | string,
   shape: unknown,
@@ -60,7 +60,7 @@ export function handled(
   );
 }
 
-/** Sorts arguments into a shape and options. The older form has no shape. */
+/** Separates the shape from the options. Legacy calls have no shape. */
 export function shapeAndOptions<O extends object>(
   shape: Shape<unknown> | O | undefined,
   options: O | undefined,

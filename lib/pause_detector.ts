@@ -1,5 +1,5 @@
 /**
- * Detection of periods in which this process did not run.
+ * Detects periods in which this process did not run.
  *
  * @module
  */

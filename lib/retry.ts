@@ -1,5 +1,5 @@
 /**
- * Sends a request again until there is a reply.
+ * Retries a request until a reply arrives.
  *
  * @module
  */
@@ -7,32 +7,33 @@ import { ErrorCode, RpcError } from "./errors.ts";
 import { type RpcClient, type RpcOptions } from "./rpc.ts";
 import { type Timer } from "./runtime.ts";
 
-/** How long to wait for the reply to one try, in ms. */
-const LONG = 10_000;
-/** The limits for the usual time for a reply, in ms. */
+/** The timeout of each attempt, in ms. */
+const ATTEMPT_TIMEOUT = 10_000;
+/** The bounds of the estimated reply time, in ms. */
 const MIN_USUAL = 50;
 const MAX_USUAL = 2000;
 /**
- * The longest gap between two tries, in ms, unless replies usually take longer.
+ * The longest interval between attempts, in ms, unless replies usually take
+ * longer.
  */
 const MAX_GAP = 1000;
 
 /**
- * Sends requests to one destination, each again until a reply comes. The next
- * try follows after the usual time for a reply, and a reply to any try counts.
- * So a lost message delays only its own request, by little, and a slow
- * destination gets a few more messages.
+ * Sends requests to one destination and retries each until a reply arrives. A
+ * retry is sent after the usual reply time, and a reply to any attempt is
+ * accepted. A lost message therefore delays only its own request, and only
+ * briefly, while a slow destination receives a few extra messages.
  *
- * The gaps between tries grow to one second, or to the usual time for a reply
- * if that is longer. A dead destination gets some 30 tries in the first 10 s,
- * and then one a second.
+ * The interval between attempts grows to one second, or to the usual reply time
+ * if that is longer. An unresponsive destination receives about 30 attempts in
+ * the first 10 s, and then one per second.
  */
 export class Retry {
   #usual = 100;
 
   constructor(private readonly client: RpcClient) {}
 
-  /** The usual time for a reply, in ms. */
+  /** A generous estimate of the usual reply time, in ms. */
   get usual(): number {
     return this.#usual;
   }
@@ -40,9 +41,9 @@ export class Retry {
   /**
    * Resolves to the first reply. The request must be idempotent.
    *
-   * @param request sends one try, with these options
+   * @param request sends one attempt with the given options
    *
-   * @throws {RpcError} a definite error, except
+   * @throws {RpcError} any definite error other than
    * {@linkcode ErrorCode.temporarilyUnavailable}
    */
   ask<T>(
@@ -54,19 +55,19 @@ export class Retry {
       let timer: Timer;
       const attempt = (gap: number) => {
         const start = client.now();
-        const settle = (how: () => void) => {
+        const settle = (complete: () => void) => {
           this.#learn(client.now() - start);
           timer.cancel();
-          how();
+          complete();
         };
         timer = client.after(gap, () => {
           const longer = gap * (1 + 0.2 * client.random());
           attempt(Math.min(longer, Math.max(this.#usual, MAX_GAP)));
         });
-        request({ timeout: LONG, ...options }).then(
+        request({ timeout: ATTEMPT_TIMEOUT, ...options }).then(
           (value) => settle(() => resolve(value)),
           (error) => {
-            if (!mayMend(error)) settle(() => reject(error));
+            if (!isRetryable(error)) settle(() => reject(error));
           },
         );
       };
@@ -75,17 +76,17 @@ export class Retry {
   }
 
   /**
-   * Learns slowly, since a pause of the node or a jump of its clock makes
-   * single measurements wrong.
+   * Updates the estimate gradually, because a pause or a clock jump can distort
+   * a single measurement.
    */
   #learn(ms: number): void {
-    const ample = Math.min(Math.max(3 * ms, MIN_USUAL), MAX_USUAL);
-    this.#usual += 0.1 * (ample - this.#usual);
+    const target = Math.min(Math.max(3 * ms, MIN_USUAL), MAX_USUAL);
+    this.#usual += 0.1 * (target - this.#usual);
   }
 }
 
-/** Whether another try may succeed. */
-function mayMend(error: unknown): boolean {
+/** Checks whether another attempt may succeed. */
+function isRetryable(error: unknown): boolean {
   if (!(error instanceof RpcError)) return false;
   return !error.definite || error.code === ErrorCode.temporarilyUnavailable;
 }

@@ -1,34 +1,37 @@
 /**
- * How to send requests.
+ * The options and the client interface for remote procedure calls.
  *
  * @module
  */
 import { type Body, type OutgoingRequest } from "./messages.ts";
 import { type Timer } from "./runtime.ts";
 
-/** How to send a request. */
+/** The options of a request. */
 export interface RpcOptions {
   /**
    * How long to wait for the reply, in ms.
    *
-   * @default 1000; up to 4000 while this destination's replies take longer
+   * @default 1000, or up to 4000 while the destination's replies are slow
    */
   readonly timeout?: number;
-  /** Ends the wait: the promise rejects with the signal's reason. */
+  /**
+   * A signal that cancels the wait. The promise then rejects with its reason.
+   */
   readonly signal?: AbortSignal;
 }
 
-/** How to retry a request. */
+/** The options of a request with retries. */
 export interface RetryOptions extends RpcOptions {
-  /** The first pause between tries, in ms; it doubles. @default 100 */
+  /**
+   * The initial delay between attempts, in ms. It doubles each time. @default
+   * 100
+   */
   readonly minDelay?: number;
-  /** The longest pause between tries, in ms. @default 2000 */
+  /** The maximum delay between attempts, in ms. @default 2000 */
   readonly maxDelay?: number;
 }
 
-/**
- * What a client of a service needs of its node. {@linkcode Node} implements it.
- */
+/** The methods of {@linkcode Node} that a service client needs. */
 export interface RpcClient {
   /** Sends a request and waits for its reply. */
   rpc<R extends Body>(
@@ -36,9 +39,11 @@ export interface RpcClient {
     request: OutgoingRequest<R>,
     options?: RpcOptions,
   ): Promise<R>;
-  /** A clock, in ms. It may jump: use it for durations, not order. */
+  /**
+   * Returns the time in ms. The clock may jump, so do not order events by it.
+   */
   now(): number;
-  /** A random number in [0, 1). */
+  /** Returns a random number in [0, 1). */
   random(): number;
   /** Resolves in about `ms` ms. */
   sleep(ms: number): Promise<void>;

@@ -1,5 +1,5 @@
 /**
- * What a node needs of its surroundings.
+ * The interface between a node and its environment.
  *
  * @module
  */
@@ -7,13 +7,15 @@
 import { type Disk } from "./disk.ts";
 
 /**
- * Clock, randomness, network and disk of a node. {@linkcode run} uses those of
- * the machine.
+ * The clock, randomness, network and disk of a node. {@linkcode run} supplies
+ * the real ones, and the simulator supplies virtual ones.
  */
 export interface Runtime {
   /** The arguments after the program's name on the command line. */
   readonly args: readonly string[];
-  /** The node's clock, in ms. It may jump: use it for durations, not order. */
+  /**
+   * Returns the time in ms. The clock may jump, so do not order events by it.
+   */
   now(): number;
   /**
    * Returns an upper bound on how long the message that the node is receiving
@@ -22,7 +24,10 @@ export interface Runtime {
    * @default messages have not waited
    */
   inputAge?(): number;
-  /** A random number in [0, 1). A restarted node must get other numbers. */
+  /**
+   * Returns a random number in [0, 1). Each incarnation must get a different
+   * sequence.
+   */
   random(): number;
   /** Calls a function once, in about `ms` ms. */
   setTimer(callback: () => void, ms: number): Timer;
@@ -36,31 +41,31 @@ export interface Runtime {
    * Opens a node's disk in the folder of `--data-dir`.
    *
    * @default nodes have no disk
-   * @throws {DiskError} the disk can't be used
+   * @throws {DiskError} if the disk cannot be used
    */
   openDisk?(folder: string, owner: string): Disk;
   /**
-   * Shows the node's state to a simulation.
+   * Exposes the node's state to the simulator.
    *
    * @default does nothing
    */
   reveal?(kind: string, state: object): void;
   /**
-   * Called whenever the node may have queued promise jobs. A simulation runs
-   * these before it goes on.
+   * Notifies the runtime that the node may have queued microtasks, which a
+   * simulator must run before it continues.
    *
    * @default does nothing
    */
   onAsync?(): void;
   /**
-   * Ends this node after an error that it can't recover from.
+   * Stops this node after an unrecoverable error.
    *
-   * @default the node goes on
+   * @default the node keeps running
    */
   stop?(why: string): void;
 }
 
-/** A timer that can be cancelled. */
+/** A timer that can be canceled. */
 export interface Timer {
   /** Cancels the timer, unless it has fired. */
   cancel(): void;

@@ -1,14 +1,14 @@
 /**
- * Shapes of values: each has a test, and a description for errors.
+ * Shapes, which validate JSON values at run time and give them static types.
  *
  * @module
  */
 
-/** The shape of a JSON value: a test, and a description. */
+/** A validator for JSON values of type `T`. */
 export interface Shape<T> {
-  /** The description, for errors. */
+  /** A description of the valid values, for error messages. */
   readonly expected: string;
-  /** Whether a value has this shape. */
+  /** Checks whether a value has this shape. */
   test(value: unknown): value is T;
   /** The names of an object's fields. */
   readonly fields?: readonly string[];
@@ -20,10 +20,11 @@ export interface Shape<T> {
 export type Of<S> = S extends Shape<infer T> ? T : never;
 
 /**
- * Any JSON value, `null` included, that every node reads as it was written: its
- * numbers are finite, its strings are valid Unicode, and it is nested at most
- * 500 deep. A field of this shape must be present. A received number that would
- * have to be rounded is parsed as `NaN`, so it does not have this shape.
+ * The shape of any JSON value, including `null`, that every node can read back
+ * unchanged. Its numbers must be finite, its strings must be valid Unicode, and
+ * it may be nested at most 500 levels deep. A field with this shape must be
+ * present. A received number that would have to be rounded is parsed as `NaN`,
+ * so it does not have this shape.
  *
  * @example
  * ```ts
@@ -53,7 +54,7 @@ function isWritable(value: unknown, depth: number): boolean {
 }
 
 /**
- * A string of valid Unicode, without half a surrogate pair.
+ * The shape of a valid Unicode string, which has no unpaired surrogates.
  *
  * @example
  * ```ts
@@ -68,7 +69,7 @@ export const string: Shape<string> = {
   test: (v): v is string => typeof v === "string" && v.isWellFormed(),
 };
 /**
- * `true` or `false`.
+ * The shape of `true` and `false`.
  *
  * @example
  * ```ts
@@ -83,7 +84,7 @@ export const boolean: Shape<boolean> = {
   test: (v) => typeof v === "boolean",
 };
 /**
- * An integer that a number holds exactly: its absolute value is below 2^53.
+ * The shape of a safe integer, whose absolute value is below 2^53.
  *
  * @example
  * ```ts
@@ -98,7 +99,8 @@ export const integer: Shape<number> = {
   test: (v): v is number => Number.isSafeInteger(v),
 };
 /**
- * An integer from 0 to 2^53 - 1, such as a count, an index or an offset.
+ * The shape of an integer from 0 to 2^53 - 1, such as a count, an index or an
+ * offset.
  *
  * @example
  * ```ts
@@ -114,7 +116,8 @@ export const natural: Shape<number> = {
 };
 
 /**
- * An integer of any size: beyond 2^53 it is a bigint.
+ * The shape of an integer of any size. An integer outside the safe range must
+ * be a bigint.
  *
  * @example
  * ```ts
@@ -122,7 +125,7 @@ export const natural: Shape<number> = {
  * import { bigInteger } from "glomers";
  *
  * assert.ok(bigInteger.test(1) && bigInteger.test(2n ** 64n));
- * assert.ok(!bigInteger.test(2 ** 64)); // which integer is it?
+ * assert.ok(!bigInteger.test(2 ** 64)); // It may have been rounded.
  * ```
  */
 export const bigInteger: Shape<number | bigint> = {
@@ -132,7 +135,7 @@ export const bigInteger: Shape<number | bigint> = {
 };
 
 /**
- * Exactly this value: a string or `null`.
+ * Returns a shape that matches only the given string or `null`.
  *
  * @example
  * ```ts
@@ -151,7 +154,7 @@ export function literal<const T extends string | null>(value: T): Shape<T> {
 }
 
 /**
- * An array whose items have the same shape.
+ * Returns the shape of an array whose items all have the given shape.
  *
  * @example
  * ```ts
@@ -171,7 +174,8 @@ export function array<T>(item: Shape<T>): Shape<T[]> {
 }
 
 /**
- * An array, or `null` if it is empty: Go encodes a nil slice as `null`.
+ * Returns the shape of an array that may also be `null`, because Go encodes an
+ * empty (nil) slice as `null`.
  *
  * @example
  * ```ts
@@ -191,7 +195,7 @@ export function list<T>(item: Shape<T>): Shape<T[] | null> {
 }
 
 /**
- * An array of fixed length, with a shape for each item.
+ * Returns the shape of a fixed-length array with a shape for each item.
  *
  * @example
  * ```ts
@@ -214,7 +218,7 @@ export function tuple<T extends unknown[]>(
 }
 
 /**
- * A value of one shape or the other.
+ * Returns a shape that matches the values of either shape.
  *
  * @example
  * ```ts
@@ -234,7 +238,7 @@ export function either<A, B>(a: Shape<A>, b: Shape<B>): Shape<A | B> {
 }
 
 /**
- * A field that may be absent.
+ * Returns the shape of a field that may be absent.
  *
  * @example
  * ```ts
@@ -258,7 +262,7 @@ export function isObject(value: unknown): value is Record<string, unknown> {
 }
 
 /**
- * An object used as a map from strings.
+ * Returns the shape of an object that maps strings to values of one shape.
  *
  * @example
  * ```ts
@@ -280,10 +284,11 @@ export function record<T>(value: Shape<T>): Shape<Record<string, T>> {
 
 /** The shapes of an object's fields, by name. */
 export type Fields = Record<string, Shape<unknown>>;
-/** Makes one object type of an intersection. */
+/** An intersection of object types, flattened into one object type. */
 export type Flat<T> = { [K in keyof T]: T[K] };
 /**
- * Whether a field of this type may be absent. One of type `unknown` may not.
+ * Whether a field of type `T` may be absent. A field of type `unknown` is
+ * required.
  */
 export type IsOptional<T> = unknown extends T ? false
   : undefined extends T ? true
@@ -301,7 +306,7 @@ export type ObjectOf<F extends Fields> = Flat<
 >;
 
 /**
- * An object with at least these fields.
+ * Returns the shape of an object that has the given fields and possibly others.
  *
  * @example
  * ```ts
@@ -309,17 +314,17 @@ export type ObjectOf<F extends Fields> = Flat<
  * import { integer, object } from "glomers";
  *
  * const point = object({ x: integer, y: integer });
- * assert.ok(point.test({ x: 1, y: 2, colour: "red" }) && !point.test({ x: 1 }));
+ * assert.ok(point.test({ x: 1, y: 2, color: "red" }) && !point.test({ x: 1 }));
  * assert.equal(point.expected, "{x: integer, y: integer}");
  * ```
  */
 export function object<F extends Fields>(fields: F): Shape<ObjectOf<F>> {
   const keys = Object.keys(fields);
   const shapes = Object.values(fields);
-  const odd = keys.find((key) => typeof fields[key]?.test !== "function");
-  if (odd !== undefined) {
+  const invalid = keys.find((key) => typeof fields[key]?.test !== "function");
+  if (invalid !== undefined) {
     throw new TypeError(
-      `the field ${odd} needs a shape, such as json, integer or array(string)`,
+      `the field ${invalid} needs a shape, such as json, integer or array(string)`,
     );
   }
   return {

@@ -13,11 +13,12 @@ import { integer, object, optional, string } from "./shapes.ts";
 
 /**
  * Parses a line as a message, without rounding any number. Integers outside the
- * safe range become bigints. Any other number whose decimal value a double would
+ * safe range become bigints. Any other number whose decimal value a double
+ * would
  * change, such as `1e-400`, becomes `NaN`, or an infinity if it is too large.
  * The library's shapes reject both, so the request is refused with error 12.
  *
- * @throws {TypeError} the line is not a message; the error says why
+ * @throws {TypeError} if the line is not a message
  *
  * @example
  * ```ts
@@ -34,7 +35,7 @@ export function parseMessage(line: string): Message {
   try {
     value = parseExact(line);
   } catch (error) {
-    const isDeep = error instanceof RangeError; // out of stack
+    const isDeep = error instanceof RangeError; // The stack overflowed.
     throw new TypeError(isDeep ? "nested too deep" : "not JSON");
   }
   if (!envelope.test(value)) {
@@ -53,37 +54,42 @@ const envelope = object({
   }),
 });
 
-/** Reads stdin, and yields all lines of each read together. */
+/** Reads stdin and yields the complete lines of each read as one array. */
 async function* readLines(): AsyncGenerator<string[]> {
   const decoder = new TextDecoder();
   let buffer = new Uint8Array(1 << 18);
-  /** How many bytes at the front of the buffer belong to an incomplete line. */
-  let begun = 0;
+  /**
+   * The number of bytes at the start of the buffer that belong to an incomplete
+   * line.
+   */
+  let partialLength = 0;
   for (;;) {
-    const size = await Deno.stdin.read(buffer.subarray(begun));
+    const size = await Deno.stdin.read(buffer.subarray(partialLength));
     if (size === null) break;
-    const filled = begun + size;
-    const end = buffer.subarray(begun, filled).lastIndexOf(NEWLINE);
+    const filled = partialLength + size;
+    const end = buffer.subarray(partialLength, filled).lastIndexOf(NEWLINE);
     if (end >= 0) {
-      const next = begun + end + 1;
+      const next = partialLength + end + 1;
       yield decoder.decode(buffer.subarray(0, next - 1)).split("\n");
       buffer.copyWithin(0, next, filled);
-      begun = filled - next;
+      partialLength = filled - next;
     } else {
-      begun = filled;
-      if (begun === buffer.length) {
+      partialLength = filled;
+      if (partialLength === buffer.length) {
         const full = buffer;
         buffer = new Uint8Array(2 * full.length);
         buffer.set(full);
       }
     }
   }
-  if (begun > 0) yield [decoder.decode(buffer.subarray(0, begun))];
+  if (partialLength > 0) {
+    yield [decoder.decode(buffer.subarray(0, partialLength))];
+  }
 }
 
 const NEWLINE = 10;
 
-/** Writes to stdout. Messages that a node sends in one go share a write. */
+/** A writer for stdout that batches the messages of one tick into one write. */
 class Output {
   readonly #encoder = new TextEncoder();
   /** A UTF-16 code unit takes at most three bytes in UTF-8. */
@@ -112,7 +118,8 @@ class Output {
     if (this.#text === "") return;
     const bytes = this.#encode(this.#text);
     this.#text = "";
-    // A slow reader, such as a pager, blocks the write but wants every reply.
+    // A slow reader, such as a pager, blocks the write but still needs every
+    // reply.
     this.#pauses.excluding(() => this.#write(bytes));
   }
 
@@ -127,8 +134,7 @@ class Output {
           waitSync(FULL_PIPE_WAIT);
           continue;
         }
-        // Nobody reads stdout any more. The node still runs until the end of
-        // input.
+        // The reader has closed stdout. Keep running until the end of input.
         this.#closed = true;
         log(`stdout is closed: ${error}`);
       }
@@ -137,10 +143,10 @@ class Output {
 }
 
 /**
- * Where the piece that begins at `start` ends. A non-blocking pipe takes up to
- * PIPE_BUF bytes as a whole, or refuses them. It may take a part of a longer
- * piece, and Deno does not say how much. A piece also ends with its last
- * newline, since Deno would buffer the rest.
+ * Returns the end of the chunk that begins at `start`. A nonblocking pipe
+ * accepts up to PIPE_BUF bytes atomically or not at all. It may accept part of
+ * a longer chunk, and Deno does not report how much. A chunk also ends at its
+ * last newline, because Deno would buffer the rest.
  */
 function pieceEnd(bytes: Uint8Array, start: number): number {
   const end = Math.min(start + PIPE_BUF, bytes.length);
@@ -148,18 +154,18 @@ function pieceEnd(bytes: Uint8Array, start: number): number {
   return newline < 0 ? end : start + newline + 1;
 }
 
-/** The value on Linux, in bytes. */
+/** The size of the largest atomic write to a pipe on Linux, in bytes. */
 const PIPE_BUF = 4096;
 
 /**
- * Writes to stderr. If that is full and does not block, the text is lost: a
- * node does not wait for its log.
+ * Writes to stderr. If stderr is full and nonblocking, the text is dropped, so
+ * that the node never waits for its log.
  */
 function log(text: string): void {
   try {
     console.error(text);
   } catch {
-    // stderr is full
+    // stderr is full.
   }
 }
 
@@ -171,23 +177,27 @@ function waitSync(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }
 
-/** The most characters in one write, so that memory stays bounded. */
+/** The maximum number of characters per write, which bounds memory use. */
 const MAX_BATCH = 1 << 18;
-/** The longest possible timer, in ms: a longer one would fire at once. */
+/**
+ * The longest delay of `setTimeout`, in ms. A longer delay would fire
+ * immediately.
+ */
 const MAX_TIMER = 2 ** 31 - 1;
 /** The pause before the next write to a full pipe, in ms. */
 const FULL_PIPE_WAIT = 2;
-/** How long handlers may go on after the end of input, in ms. */
-const LAST_WORDS = 5000;
+/** The time that handlers may keep running after the end of input, in ms. */
+const SHUTDOWN_TIMEOUT = 5000;
 
 /**
- * Runs a program as this process, with messages on stdin and stdout. After the
- * end of input, running handlers have 5 s to finish, then the process exits
- * with 0. A program that can't start logs why, and exits with 1.
+ * Runs a program in this process, with messages on stdin and stdout. After the
+ * end of input, running handlers have 5 s to finish before the process exits
+ * with status 0. A program that cannot start logs the reason and exits with
+ * status 1.
  *
- * Logs go to stderr, and so do lines on stdin that are not messages. If stdout
- * is full, the node waits until somebody reads. If stderr is full and does not
- * block, log lines are lost.
+ * Logs go to stderr, as do any input lines that are not messages. If stdout is
+ * full, the node blocks until it is read. If stderr is full and nonblocking,
+ * log lines are lost.
  *
  * If the process is stopped for more than 4.5 s, it drops the client requests
  * that it reads in the next 250 ms, because their clients may have timed out.
@@ -260,14 +270,14 @@ export async function run(program: Program): Promise<void> {
         node.receive(parseMessage(line));
       } catch (error) {
         if (line.trim() === "") continue;
-        const shown = line.length > 200 ? `${line.slice(0, 200)}…` : line;
-        node.log(`skipped a line that is ${messageOf(error)}: ${shown}`);
+        const excerpt = line.length > 200 ? `${line.slice(0, 200)}…` : line;
+        node.log(`skipped a line that is ${messageOf(error)}: ${excerpt}`);
       }
     }
     output.flush();
   }
-  // No message comes any more, so some handlers may never end.
-  await Promise.race([node.settled(), node.sleep(LAST_WORDS)]);
+  // No more replies will arrive, so some handlers may never finish.
+  await Promise.race([node.settled(), node.sleep(SHUTDOWN_TIMEOUT)]);
   output.flush();
   Deno.exit(0);
 }

@@ -40,9 +40,15 @@ const readList = tuple<["r", unknown, unknown[] | null]>(
 const registerOp = either(read, write);
 const appendOp = either(read, append);
 
-/** Reads or writes one register: `["r", key, null]` or `["w", key, value]`. */
+/**
+ * A transaction's operation on a register: `["r", key, null]` or `["w", key,
+ * value]`.
+ */
 export type RegisterOp = ["r", unknown, unknown] | ["w", unknown, unknown];
-/** Reads or extends one list: `["r", key, null]`, `["append", key, item]`. */
+/**
+ * A transaction's operation on a list: `["r", key, null]` or `["append", key,
+ * item]`.
+ */
 export type AppendOp =
   | ["r", unknown, unknown]
   | ["append", unknown, unknown];
@@ -67,7 +73,7 @@ export type Empty = Record<never, never>;
 
 /** The requests of each workload, by workload and by type. */
 export type Workloads = {
-  /** Replies with the value of the request. */
+  /** A service that replies with the value of the request. */
   readonly "echo": {
     readonly echo: RequestType<
       "echo",
@@ -75,11 +81,11 @@ export type Workloads = {
       { readonly echo: unknown }
     >;
   };
-  /** Generates unique ids. */
+  /** A generator of unique IDs. */
   readonly "unique-ids": {
     readonly generate: RequestType<"generate", Empty, { readonly id: unknown }>;
   };
-  /** Spreads values to all nodes. */
+  /** A service that spreads values to all nodes. */
   readonly "broadcast": {
     readonly topology: RequestType<
       "topology",
@@ -108,9 +114,9 @@ export type Workloads = {
   };
   /** A counter that only grows. */
   readonly "g-counter": Counter;
-  /** A counter that also shrinks. */
+  /** A counter that can increase and decrease. */
   readonly "pn-counter": Counter;
-  /** Logs, one for each key, and committed offsets. */
+  /** An append-only log for each key, with committed offsets. */
   readonly "kafka": {
     readonly send: RequestType<
       "send",
@@ -151,7 +157,7 @@ export type Workloads = {
       Empty
     >;
   };
-  /** Transactions that read and extend lists. */
+  /** Transactions that read and append to lists. */
   readonly "txn-list-append": {
     readonly txn: RequestType<
       "txn",
@@ -249,7 +255,7 @@ export type Reply<W extends Workload, T extends keyof Workloads[W]> = ReplyOf<
   Workloads[W][T]
 >;
 
-/** A value, or a promise of it. */
+/** A value or a promise of a value. */
 export type Awaitable<T> = T | Promise<T>;
 
 /**

@@ -1,5 +1,5 @@
 /**
- * Repair of the differences between replicas of {@linkcode Sequences}.
+ * Repairs the differences between replicas of {@linkcode Sequences}.
  *
  * @module
  */

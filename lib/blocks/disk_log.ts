@@ -15,20 +15,20 @@ import {
   string,
 } from "../shapes.ts";
 
-/** The file, the owner and the records of a log. */
+/** The options of {@linkcode DiskLog}. */
 export interface DiskLogOptions<T> {
   /** The file's name. */
   readonly file: string;
-  /** The node's name. Another node can't use the log. */
+  /** The ID of the node that owns the log. Other nodes cannot open it. */
   readonly owner: string;
   /** The version of the records. Increase it when their meaning changes. */
   readonly version: number;
   /** The shape of a record, which is JSON. */
   readonly record: Shape<T>;
   /**
-   * What the damage means and what to do about it: the end of the error's text.
+   * Advice to append to the error message if the log is damaged.
    *
-   * @default "restore it, or let the node begin anew without it"
+   * @default "restore it, or delete it to start the node with an empty log"
    */
   readonly ifDamaged?: string;
   /**
@@ -45,10 +45,10 @@ export interface Found<T> {
   /** The records, in the order in which they were written. */
   readonly records: readonly T[];
   /**
-   * Whether records at the end are lost that were written completely, and
-   * perhaps synced. A record that was written only in part does not count,
-   * since nobody relied on it. Later starts report the loss as well, until
-   * {@linkcode DiskLog.repair} is called.
+   * Whether completely written, and possibly synced, records were lost from the
+   * end of the log. A partially written record does not count, because nothing
+   * can have relied on it. Later starts also report the loss until {@linkcode
+   * DiskLog.repair} is called.
    */
   readonly isDamaged: boolean;
 }
@@ -59,25 +59,25 @@ const headerShape = object({
   format: literal(FORMAT),
   owner: string,
   version: integer,
-  /** Whether the end was cut off, and the lost records are still missing. */
+  /** Whether the log was truncated and the lost records are still missing. */
   isDamaged: optional(boolean),
 });
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true });
 const NEWLINE = 10;
 /**
- * The length of a line's prefix: the JSON's length and its checksum, as 8
- * hexadecimal digits and a space each.
+ * The length of a line's prefix, which holds the JSON's length and checksum.
+ * Each is 8 hexadecimal digits followed by a space.
  */
 const PREFIX = 18;
 
 /**
- * A log on a disk: records are appended to its end, and read after a restart.
+ * An append-only log on a disk, which a node reads back after a restart.
  *
- * A record is a line of text: its length, its CRC-32, its JSON. So people can
- * read the file, and a wrong checksum reveals damage. Damaged lines at the
- * end of the file are cut off, since a crash may have interrupted their write.
- * Damage in the middle would leave a hole in the log, so it is a
+ * Each record is a line of text with its length, its CRC-32 and its JSON, so
+ * the file is human-readable and corruption is detected. Damaged lines at the
+ * end of the file are truncated, because a crash may have interrupted the
+ * write. Damage in the middle would leave a gap in the log, so it causes a
  * {@linkcode DiskError}.
  *
  * @example
@@ -109,29 +109,30 @@ export class DiskLog<T> {
   readonly #disk: Disk;
   readonly #options: DiskLogOptions<T>;
   /**
-   * The last replacement or sync of the file, which run one after the other,
-   * and the sync that waits for it.
+   * The last queued replacement or sync. These operations run one at a time.
    */
   #last: Promise<void> = Promise.resolve();
+  /** The queued sync that has not started yet, which new callers share. */
   #next: Promise<void> | undefined;
-  /** Records that were appended while the file is being replaced. */
+  /** The records appended while the file is being replaced. */
   #held: T[] | undefined;
-  /** Whether there are records that no sync has begun to save. */
+  /** Whether any records were appended since the last sync started. */
   #isDirty = false;
   /**
-   * Whether the end was cut off, at this start or before, and is still missing.
+   * Whether records were truncated, in any incarnation, and are still missing.
    */
   #isDamaged = false;
   #length = 0;
 
-  /** Creates a log that is not open yet. */
+  /** Creates a log. Call {@linkcode open} before using it. */
   constructor(disk: Disk, options: DiskLogOptions<T>) {
     this.#disk = disk;
     this.#options = options;
   }
 
   /**
-   * The size of the file in bytes, which shows when to {@linkcode rewrite} it.
+   * The size of the file in bytes. Use it to decide when to {@linkcode rewrite}
+   * the log.
    */
   get length(): number {
     return this.#length;
@@ -144,14 +145,14 @@ export class DiskLog<T> {
    *
    * @param initial the records of a new log, written together with the file
    *
-   * @throws {DiskError} the log is another node's, has another version, is
-   * damaged or can't be written; nothing was changed
+   * @throws {DiskError} if the log belongs to another node, has another
+   * version, is damaged or cannot be written. The file is left unchanged.
    *
    * @example
    * ```ts
    * import { type DiskLog } from "glomers";
    *
-   * // How often a node has started, this time included.
+   * // Returns the number of times that the node has started, including now.
    * export async function countStarts(log: DiskLog<string>): Promise<number> {
    *   const { records } = await log.open();
    *   log.append(["started"]);
@@ -170,20 +171,20 @@ export class DiskLog<T> {
     const { values, end, isDamaged } = parseLines(bytes, this.#options);
     const [header, ...records] = values;
     const wasDamaged = checkHeader(header, this.#options);
-    if (!records.every((it) => record.test(it))) {
+    if (!records.every((value) => record.test(value))) {
       const shape = `version ${version} expects ${record.expected}`;
       throw new DiskError(`${file} of ${owner} has others: ${shape}`);
     }
     this.#isDamaged = isDamaged || wasDamaged;
     const isShort = end < bytes.length || this.#isDamaged;
     if (this.#options.isOnlyRewritten && isShort) {
-      throw damaged(`at byte ${end}`, this.#options);
+      throw damageError(`at byte ${end}`, this.#options);
     }
     if (end < bytes.length) {
       await this.rewrite(records as T[]);
     } else {
       this.#length = end;
-      // Fails now, and not at the first record, if the file is not writable.
+      // Detect an unwritable file now rather than at the first append.
       this.#disk.append(file, new Uint8Array());
       // If only the process crashed, the records or the file's name may have
       // come from the page cache, and a power failure could still lose them.
@@ -193,9 +194,9 @@ export class DiskLog<T> {
   }
 
   /**
-   * Appends records. They are safe once {@linkcode sync} has resolved.
+   * Appends records. They are durable once {@linkcode sync} has resolved.
    *
-   * @throws {DiskError} the file can't be written
+   * @throws {DiskError} if the file cannot be written
    *
    * @example
    * ```ts
@@ -220,16 +221,16 @@ export class DiskLog<T> {
   #write(records: readonly T[]): void {
     if (records.length === 0) return;
     this.#isDirty = true;
-    const bytes = encoder.encode(records.map(lineOf).join(""));
+    const bytes = encoder.encode(records.map(encodeLine).join(""));
     this.#length += bytes.length;
     this.#disk.append(this.#options.file, bytes);
   }
 
   /**
-   * Resolves when all records appended so far are safe. Calls that come during
-   * a sync share the next one (group commit).
+   * Resolves when all records appended so far are durable. Calls made during a
+   * sync share the next sync (group commit).
    *
-   * @throws {DiskError} the file can't be synced
+   * @throws {DiskError} if the file cannot be synced
    *
    * @example
    * ```ts
@@ -238,7 +239,7 @@ export class DiskLog<T> {
    * export async function write(log: DiskLog<number>): Promise<void> {
    *   log.append([1, 2]);
    *   log.append([3]);
-   *   await log.sync(); // all three are safe
+   *   await log.sync(); // All three records are now durable.
    * }
    * ```
    */
@@ -252,16 +253,16 @@ export class DiskLog<T> {
   }
 
   /**
-   * Replaces all records at once: after a crash the log has either all old or
-   * all new ones.
+   * Replaces all records atomically. After a crash, the log has either all of
+   * the old records or all of the new ones.
    *
-   * @throws {DiskError} the file can't be written
+   * @throws {DiskError} if the file cannot be written
    *
    * @example
    * ```ts
    * import { type DiskLog } from "glomers";
    *
-   * // A log of numbers, of which only the sum matters.
+   * // Replaces a long log of numbers with their sum.
    * export async function compact(log: DiskLog<number>, sum: number) {
    *   if (log.length > 1 << 20) await log.rewrite([sum]);
    * }
@@ -272,9 +273,11 @@ export class DiskLog<T> {
     const isDamaged = this.#isDamaged || undefined;
     const held: T[] = [];
     this.#held = held;
-    this.#next = undefined; // later records need another sync
+    this.#next = undefined; // Later records need another sync.
     const bytes = encoder.encode(
-      [{ format: FORMAT, owner, version, isDamaged }, ...records].map(lineOf)
+      [{ format: FORMAT, owner, version, isDamaged }, ...records].map(
+        encodeLine,
+      )
         .join(""),
     );
     return this.#last = this.#last.then(async () => {
@@ -287,16 +290,16 @@ export class DiskLog<T> {
   }
 
   /**
-   * Like {@linkcode rewrite}, once the node has recovered what the damage took.
-   * Later starts don't report the damage any more.
+   * Replaces all records like {@linkcode rewrite} and clears the damage flag.
+   * Call it once the node has recovered the lost records.
    *
-   * @throws {DiskError} the file can't be written
+   * @throws {DiskError} if the file cannot be written
    *
    * @example
    * ```ts
    * import { type DiskLog } from "glomers";
    *
-   * // Other nodes still have what this node may have lost.
+   * // Fetches the lost records from other nodes.
    * export async function recover(
    *   log: DiskLog<number>,
    *   fetchAll: () => Promise<number[]>,
@@ -312,8 +315,8 @@ export class DiskLog<T> {
   }
 }
 
-/** A record as a line of the file. */
-function lineOf(value: unknown): string {
+/** Encodes a record as a line of the file. */
+function encodeLine(value: unknown): string {
   const json = stringify(value);
   const bytes = encoder.encode(json);
   return `${hex(bytes.length)} ${hex(crc32(bytes))} ${json}\n`;
@@ -321,19 +324,21 @@ function lineOf(value: unknown): string {
 
 const hex = (n: number): string => n.toString(16).padStart(8, "0");
 
-/** The record in a line; undefined if the line is damaged. */
-function valueOf(line: Uint8Array): unknown {
+/**
+ * Decodes the record in a line, or returns undefined if the line is damaged.
+ */
+function decodeLine(line: Uint8Array): unknown {
   try {
     const text = decoder.decode(line);
     const json = line.subarray(PREFIX);
     const prefix = `${hex(json.length)} ${hex(crc32(json))} `;
     return text.startsWith(prefix) ? parse(text.slice(PREFIX)) : undefined;
   } catch {
-    return undefined; // neither text nor JSON
+    return undefined; // The line is not valid UTF-8 or not valid JSON.
   }
 }
 
-function damaged<T>(
+function damageError<T>(
   where: string,
   {
     file,
@@ -345,9 +350,10 @@ function damaged<T>(
 }
 
 /**
- * The records in a file, and where the last intact one ends.
+ * Returns the records in a file and the offset at which the last intact record
+ * ends.
  *
- * @throws {DiskError} there are records behind a damaged line
+ * @throws {DiskError} if intact records follow a damaged line
  */
 function parseLines<T>(
   bytes: Uint8Array,
@@ -358,17 +364,17 @@ function parseLines<T>(
   let isDamaged = false;
   for (let start = 0; start < bytes.length;) {
     const newline = bytes.indexOf(NEWLINE, start);
-    // A line without a newline was written only in part. If it has its full
-    // length, its newline is damaged.
+    // A line without a newline is a partial write, unless it has its full
+    // length, in which case the newline itself is damaged.
     if (newline < 0) {
       isDamaged ||= isWhole(bytes.subarray(start));
       break;
     }
-    const value = valueOf(bytes.subarray(start, newline));
+    const value = decodeLine(bytes.subarray(start, newline));
     if (value === undefined) isDamaged = true;
     else if (isDamaged) {
       const where = `at byte ${end}, and there are records behind it`;
-      throw damaged(where, options);
+      throw damageError(where, options);
     } else {
       values.push(value);
       end = newline + 1;
@@ -379,22 +385,22 @@ function parseLines<T>(
 }
 
 /**
- * Whether the bytes are as many as their prefix says, so that the record was
- * written completely.
+ * Checks whether a line has the length that its prefix declares, which means
+ * that it was written completely.
  */
 function isWhole(rest: Uint8Array): boolean {
   const length = parseInt(new TextDecoder().decode(rest.subarray(0, 8)), 16);
   return !(rest.length < PREFIX + length + 1);
 }
 
-/** @returns whether the end of the log was cut off before */
+/** Validates the header and returns whether the log was truncated earlier. */
 function checkHeader<T>(
   header: unknown,
   options: DiskLogOptions<T>,
 ): boolean {
   const { file, owner, version } = options;
   if (!headerShape.test(header)) {
-    throw damaged("at its beginning, or no log", options);
+    throw damageError("at its beginning, or no log", options);
   }
   if (header.owner !== owner) {
     throw new DiskError(
@@ -408,7 +414,7 @@ function checkHeader<T>(
   );
 }
 
-/** CRC-32 as in IEEE 802.3, one byte at a time. */
+/** Computes the CRC-32 of IEEE 802.3, one byte at a time. */
 function crc32(bytes: Uint8Array): number {
   let crc = ~0;
   for (const byte of bytes) crc = table[(crc ^ byte) & 0xff] ^ (crc >>> 8);

@@ -1,5 +1,6 @@
 /**
- * Group commit: values that come one by one are committed together.
+ * Group commit, which batches individually submitted values into shared
+ * commits.
  *
  * @module
  */
@@ -12,31 +13,31 @@ interface Waiting<T, R> {
   readonly reject: (error: unknown) => void;
 }
 
-/** How many commits may run at once. */
+/** The options of {@linkcode groupCommit}, which control pipelining. */
 export interface GroupCommitOptions {
   /**
-   * How long the next commit waits for this one, in ms. After that several
-   * commits run at once (pipelining), and may end in any order.
+   * The time that a commit waits for the previous commit, in ms. After this
+   * timeout, the commits run concurrently and may finish in any order.
    *
    * @default Infinity
    */
   readonly patience?: number;
-  /** The most commits that may run at once. @default Infinity */
+  /** The maximum number of concurrent commits. @default Infinity */
   readonly window?: number;
 }
 
-/** The most values that may wait for a commit. */
+/** The maximum number of values that may wait for a commit. */
 const MAX_WAITING = 100_000;
 
 /**
- * Group commit (DeWitt et al., SIGMOD 1984): values that come during a commit
- * share the next one. This helps where a commit costs the same for one value
- * and for many, as a write to a store does: throughput grows with the load. A
- * value that comes while no commit is running is committed at once. Values keep
- * their order, and a failed group is not retried. Only one commit runs at a
- * time, unless `options` allow more.
+ * Batches values with group commit (DeWitt et al., SIGMOD 1984). Values that
+ * arrive during a commit share the next commit. If a commit costs the same for
+ * one value as for many, like a write to a store, throughput grows with the
+ * load. A value that arrives while no commit is running is committed
+ * immediately. Values keep their order, and a failed group is not retried. Only
+ * one commit runs at a time, unless `options` allows more.
  *
- * At most 100,000 values can wait, and further ones are refused with
+ * At most 100,000 values can wait. Further values are rejected with
  * {@linkcode ErrorCode.temporarilyUnavailable}.
  *
  * @example
@@ -62,12 +63,12 @@ const MAX_WAITING = 100_000;
  * if (import.meta.main) await run(log);
  * ```
  *
- * @param interval the least time between the beginnings of two commits, in ms
- * @param commit commits a group of at least one value, in the order in which
- * they came. It may resolve to one result for each value, in the same order.
- * Its `place` is the lowest number from 0 that no running commit has.
- * @returns a function that commits a value. It resolves to the value's result,
- * or rejects with what `commit` threw.
+ * @param interval the minimum time between the starts of two commits, in ms
+ * @param commit commits a nonempty group of values, given in order of arrival.
+ * It may resolve to an array with one result per value. Its second argument is
+ * the lowest index, starting at 0, that no other running commit is using.
+ * @returns a function that commits a value. Its promise resolves to the value's
+ * result or rejects with the error that `commit` threw.
  */
 export function groupCommit<T>(
   node: Node,
@@ -75,7 +76,7 @@ export function groupCommit<T>(
   commit: (group: readonly T[], place: number) => Promise<void>,
   options?: GroupCommitOptions,
 ): (value: T) => Promise<void>;
-/** The same with a result for each value. */
+/** Batches values with group commit, and returns a result for each value. */
 export function groupCommit<T, R>(
   node: Node,
   interval: number,
@@ -91,7 +92,7 @@ export function groupCommit<T, R>(
   const { patience = Infinity, window = Infinity } = options;
   let waiting: Waiting<T, R | void>[] = [];
   let isCommitting = false;
-  const underWay = new Map<number, Promise<void>>();
+  const inFlight = new Map<number, Promise<void>>();
 
   async function commitGroup(place: number): Promise<void> {
     const group = waiting;
@@ -111,15 +112,15 @@ export function groupCommit<T, R>(
   async function commitAll(): Promise<void> {
     isCommitting = true;
     while (waiting.length > 0) {
-      const rest = node.sleep(interval);
+      const intervalElapsed = node.sleep(interval);
       let place = 0;
-      while (underWay.has(place)) place++;
-      const end = commitGroup(place).then(() => void underWay.delete(place));
-      underWay.set(place, end);
+      while (inFlight.has(place)) place++;
+      const end = commitGroup(place).then(() => void inFlight.delete(place));
+      inFlight.set(place, end);
       if (patience === Infinity) await end;
       else await Promise.race([end, node.sleep(patience)]);
-      while (underWay.size >= window) await Promise.race(underWay.values());
-      await rest;
+      while (inFlight.size >= window) await Promise.race(inFlight.values());
+      await intervalElapsed;
     }
     isCommitting = false;
   }

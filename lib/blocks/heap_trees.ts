@@ -1,6 +1,6 @@
 /**
- * Spanning trees over the nodes of a cluster, which every node computes by
- * itself.
+ * Spanning trees over a cluster, which each node computes without
+ * communication.
  *
  * @module
  */
@@ -8,16 +8,17 @@ import { type Node } from "../node.ts";
 import { integer, type Shape } from "../shapes.ts";
 
 /**
- * A tree for each node, with that node as its root. Each tree is a heap over
- * all nodes: it begins with the root, follows the order of `init`, and goes on
- * from the last node to the first. A node has at most as many children as the
- * fan-out says, so no path is longer than the logarithm of the cluster's size.
+ * A family of spanning trees, one rooted at each node. Each tree is laid out
+ * like a heap. It starts at its root and takes the nodes in the order of
+ * `init`, wrapping around from the last node to the first. A node has at most
+ * `fanOut` children, so the depth is logarithmic in the size of the cluster.
  *
- * Most nodes are leaves, and trees far enough apart have no inner node in
- * common. So if a node is down, another tree leads around it. SplitStream has
- * such interior-node-disjoint trees (Castro et al., SOSP 2003).
+ * Most nodes are leaves, and trees whose roots are far enough apart share no
+ * interior node. If a node is down, another tree therefore routes around it.
+ * SplitStream uses such interior-node-disjoint trees (Castro et al., SOSP
+ * 2003).
  *
- * A tree is named by the index of its root in {@linkcode Node.ids}.
+ * A tree is identified by the index of its root in {@linkcode Node.ids}.
  *
  * @example
  * ```ts
@@ -25,13 +26,13 @@ import { integer, type Shape } from "../shapes.ts";
  *
  * export default function flood(node: Node): void {
  *   const trees = new HeapTrees(node, 4);
- *   const news = message("news", { tree: trees.index, value: json });
+ *   const gossip = message("gossip", { tree: trees.index, value: json });
  *   const spread = (tree: number, value: unknown) => {
  *     for (const child of trees.children(tree)) {
- *       node.send(child, news({ tree, value }));
+ *       node.send(child, gossip({ tree, value }));
  *     }
  *   };
- *   node.on(news, ({ tree, value }) => spread(tree, value));
+ *   node.on(gossip, ({ tree, value }) => spread(tree, value));
  *   node.onInit(() => spread(trees.self, `${node.id} is here`));
  * }
  * ```
@@ -46,7 +47,7 @@ export class HeapTrees {
   /**
    * Creates the trees of a node's cluster.
    *
-   * @param fanOut how many children a node has at most, from 1
+   * @param fanOut the maximum number of children per node, at least 1
    */
   constructor(node: Node, fanOut: number) {
     this.#node = node;
@@ -60,15 +61,14 @@ export class HeapTrees {
     });
   }
 
-  /**
-   * This node's index, which also names the tree with this node as its root.
-   */
+  /** This node's index, which also identifies the tree rooted at this node. */
   get self(): number {
     return this.#self;
   }
 
   /**
-   * The node that sends this one a tree's messages; undefined at the root.
+   * Returns this node's parent in a tree, or undefined if this node is the
+   * root.
    *
    * @example
    * ```ts
@@ -94,7 +94,7 @@ export class HeapTrees {
   }
 
   /**
-   * The nodes to which this one passes on a tree's messages.
+   * Returns this node's children in a tree.
    *
    * @example
    * ```ts
@@ -123,8 +123,8 @@ export class HeapTrees {
   }
 
   /**
-   * The next tree that has other inner nodes, if there are enough nodes, and
-   * whose root is not this node.
+   * Returns the next tree that is not rooted at this node and, if the cluster
+   * is large enough, shares no interior node with `tree`.
    *
    * @example
    * ```ts

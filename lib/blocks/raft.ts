@@ -1,6 +1,6 @@
 /**
- * Raft: a log on a majority of the nodes, which all nodes apply in the same
- * order.
+ * The Raft consensus algorithm, which replicates a log to a majority of the
+ * nodes. All nodes apply its entries in the same order.
  *
  * @module
  */
@@ -29,8 +29,8 @@ import {
 } from "../shapes.ts";
 
 /**
- * The state machine that the log is for. Every node has a copy, and only the
- * commands in the log change it.
+ * The state machine that Raft replicates. Every node has a copy, which only the
+ * commands in the log may change.
  */
 export interface RaftMachine<C, R> {
   /** The shape of a command. */
@@ -39,15 +39,17 @@ export interface RaftMachine<C, R> {
    * Applies a command. Its effect may depend only on the command and the state.
    */
   apply(command: C): R;
-  /** The whole state, as JSON. */
+  /** Returns the whole state as a JSON value. */
   snapshot(): unknown;
-  /** Replaces the state by that of a snapshot. */
+  /** Replaces the state with that of a snapshot. */
   restore(state: unknown): void;
 }
 
 /** The settings of a Raft server. */
 export interface RaftOptions {
-  /** Where the log is kept. Without a disk, a killed node forgets it. */
+  /**
+   * The disk that stores the log. Without a disk, a killed node loses its log.
+   */
   readonly disk?: Disk;
   /**
    * How long the leader may be silent before an election, in ms. The actual
@@ -57,22 +59,22 @@ export interface RaftOptions {
    */
   readonly electionTimeout?: number;
   /**
-   * The least time between two rounds of messages, in ms. Requests that come in
-   * between share the next round.
+   * The minimum time between two rounds of messages, in ms. Requests that
+   * arrive in between share the next round.
    *
    * @default 10
    */
   readonly batchInterval?: number;
   /**
-   * Whether each round goes to all servers at once. Otherwise it goes to the
-   * fewest that make a majority, and to the rest only if these don't reply in
-   * time.
+   * Whether to send each round to all servers immediately. By default, a round
+   * goes to a bare majority first, and to the other servers only after a
+   * timeout.
    *
    * @default false
    */
   readonly eager?: boolean;
   /**
-   * How many entries are applied before a snapshot replaces them.
+   * The number of applied entries after which a snapshot replaces them.
    *
    * @default 2000
    */
@@ -82,12 +84,12 @@ export interface RaftOptions {
 /** The role of a server. */
 export type RaftRole = "follower" | "candidate" | "leader";
 
-/** Asks for a vote. */
+/** A request for a vote (RequestVote in the paper). */
 const vote = message("vote", {
   term: natural,
   /**
-   * Whether this is a pre-vote, which only asks how the server would vote:
-   * Ongaro's thesis, 9.6.
+   * Whether this is a pre-vote, which only asks how the server would vote
+   * (section 9.6 of Ongaro's thesis).
    */
   pre: boolean,
   last: position,
@@ -98,7 +100,10 @@ const voted = message("voted", {
   granted: boolean,
 });
 
-/** A part of the leader's log. Without entries it is a heartbeat. */
+/**
+ * Entries of the leader's log (AppendEntries). Without entries, it is a
+ * heartbeat.
+ */
 const append = <C>(command: Shape<C>) =>
   message("append", {
     term: natural,
@@ -107,7 +112,7 @@ const append = <C>(command: Shape<C>) =>
      * the leader in that round.
      */
     round: natural,
-    /** The position of the entry before these. */
+    /** The position of the entry that precedes `entries`. */
     prev: position,
     entries: array(entryOf(command)),
     commit: natural,
@@ -120,45 +125,49 @@ const appended = message("appended", {
   term: natural,
   round: natural,
   /**
-   * Up to this index the follower's log equals the leader's, and is on its
+   * The index up to which the follower's log matches the leader's and is on
    * disk.
    */
   match: optional(natural),
   /**
-   * The follower has no entry `prev`, whose index is `at`. Up to the index
-   * `hint` its log may equal the leader's.
+   * A report that the follower lacks the entry `prev` at index `at`. Its log
+   * may match the leader's up to index `hint`.
    */
   conflict: optional(tuple<[at: number, hint: number]>(natural, natural)),
 });
-/** Asks the leader for the last index of its log. */
+/** A request for the last index of the leader's log. */
 const extent = message("extent", {}, { index: natural });
 
-/** What the leader knows about another server. */
+/** The leader's record of another server. */
 interface Follower {
   /** The index of the next entry to send. */
   next: number;
-  /** Up to this index its log equals the leader's, and is on its disk. */
+  /**
+   * The index up to which the follower's log matches the leader's and is on
+   * disk.
+   */
   match: number;
   /** The round in which the leader learned `match`. */
   matchedIn: number;
-  /** The last round that it has answered. */
+  /** The last round that the follower has answered. */
   round: number;
-  /** Ticks since the last message from it, and since the last one to it. */
+  /** The number of ticks since the last message from the follower. */
   silence: number;
+  /** The number of ticks since the last message to the follower. */
   rest: number;
   /**
-   * Whether the leader is looking for the place where the logs differ. Until it
-   * is found, the leader sends one message at a time.
+   * Whether the leader is probing for the index at which the logs diverge.
+   * Until it finds that index, it sends one message at a time.
    */
   isProbed: boolean;
-  /** Whether the reply to that message is missing. */
+  /** Whether the leader is waiting for the reply to a probe. */
   isAwaited: boolean;
 }
 
 /**
- * One period as a leader, from an election to its end. Code that has waited for
- * a disk, a reply or a timer may go on only if the leadership is still the
- * same.
+ * One period of leadership, from an election until the server steps down. Code
+ * that has waited for a disk, a reply or a timer may continue only if the
+ * leadership is still the same.
  */
 interface Leadership {
   readonly term: number;
@@ -173,7 +182,7 @@ interface Proposal<C, R> extends Waiting<R> {
   readonly command: C;
 }
 
-/** A change of the members that is not committed yet. */
+/** A membership change that is not committed yet. */
 interface Change extends Waiting<void> {
   readonly index: number;
 }
@@ -190,35 +199,35 @@ interface Read extends Waiting<void> {
 /** The shortest election timeout, and the time between heartbeats, in ticks. */
 const ELECTION = 10;
 const HEARTBEAT = 2;
-/** How many times failed elections may double the election timeout. */
+/** The maximum number of times that failed elections double the timeout. */
 const MAX_BACKOFF = 4;
 /**
  * The value of `#lostUpTo` while the server waits for the leader's last index.
  */
 const ASKED = Number.MAX_SAFE_INTEGER;
-/** The most entries in one message. */
+/** The maximum number of entries in one message. */
 const MAX_ENTRIES = 1000;
 
 /**
- * One server of Raft: Ongaro and Ousterhout, "In Search of an Understandable
- * Consensus Algorithm", ATC 2014; Ongaro, "Consensus: Bridging Theory and
- * Practice", 2014 (below: the thesis). It follows Figure 2 of the paper, and
- * adds:
+ * A Raft server. It follows Figure 2 of Ongaro and Ousterhout, "In Search of an
+ * Understandable Consensus Algorithm" (ATC 2014), with the extensions below.
+ * Their section numbers refer to Ongaro's thesis, "Consensus: Bridging Theory
+ * and Practice" (2014).
  *
- * - pre-votes (9.6), and leaders that step down when they can't reach a
- *   majority (6.2), so that a node that was cut off does not disturb the
- *   others;
- * - batches and pipelining (10.2): a leader sends entries while it writes them
- *   to its own disk, and sends further ones before the reply;
- * - reads without an entry in the log (6.4): a round of messages after the read
- *   came shows that there is no later leader. Reads and writes share rounds;
- * - rounds that first go to the fewest servers that make a majority. The rest
- *   get the entries if these don't reply in time, or with the next heartbeat;
- * - snapshots (5), and changes of one member at a time (4.1). A change waits
+ * - Pre-votes (9.6), and leaders that step down when they cannot reach a
+ *   majority (6.2), so that a partitioned node does not disrupt the others.
+ * - Batching and pipelining (10.2). A leader sends entries while it writes them
+ *   to its own disk, and does not wait for a reply before sending more.
+ * - Reads without a log entry (6.4). A round of messages that starts after the
+ *   read arrived proves that there is no later leader. Reads and writes share
+ *   rounds.
+ * - Rounds that go to a bare majority first. The other servers receive the
+ *   entries after a timeout or with the next heartbeat.
+ * - Snapshots (5) and single-server membership changes (4.1). A change waits
  *   until an entry of the leader's own term is committed (Ongaro's correction
- *   of 2015);
- * - recovery of a damaged log: a server whose disk has lost the end of its log
- *   does not vote before a leader has sent the lost entries again (Alagappan et
+ *   of 2015).
+ * - Recovery of a damaged log. A server whose disk has lost the end of its log
+ *   does not vote until a leader has sent the lost entries again (Alagappan et
  *   al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018).
  *
  * Safety does not depend on a clock. Time is counted in ticks, and late or
@@ -260,14 +269,17 @@ export class Raft<C, R> {
   #isOpen = false;
   #role: RaftRole = "follower";
   #leader: string | undefined;
-  /** The last entry known to be committed, and the last applied one. */
+  /** The indices of the last committed entry and the last applied entry. */
   #commit = 0;
   #applied = 0;
   /** The members as of the last applied entry. */
   #appliedMembers: readonly string[] = [];
 
   // Followers and candidates
-  /** Ticks without a leader, and how many of them start an election. */
+  /**
+   * The ticks since the leader was last heard, and the election timeout in
+   * ticks.
+   */
   #silence = 0;
   #electionTicks = 0;
   /** The number of consecutive elections that failed despite enough support. */
@@ -280,18 +292,18 @@ export class Raft<C, R> {
   #isPreVote = false;
   #votes = new Set<string>();
   /**
-   * Entries up to this index may be lost. The server does not vote without
-   * them.
+   * The index up to which entries may have been lost. The server does not vote
+   * until it has recovered them.
    */
   #lostUpTo = 0;
 
   // The leader
   #leadership: Leadership | undefined;
   readonly #followers = new Map<string, Follower>();
-  /** The index of the first entry of its term. */
+  /** The index of the first entry of the leader's term. */
   #first = 0;
   #round = 0;
-  /** Up to this index its own log is on its disk. */
+  /** The index up to which the leader's own log is on disk. */
   #saved = 0;
   #proposed: Proposal<C, R>[] = [];
   #newReads: Waiting<void>[] = [];
@@ -303,7 +315,7 @@ export class Raft<C, R> {
   #roundSince = 0;
   #elected: (() => void)[] = [];
 
-  /** Creates a server, which starts once its node knows its name. */
+  /** Creates a server, which starts when its node receives `init`. */
   constructor(
     node: Node,
     machine: RaftMachine<C, R>,
@@ -375,7 +387,10 @@ export class Raft<C, R> {
     return this.#log;
   }
 
-  /** How often this server has started with its disk, this time included. */
+  /**
+   * The number of times that this server has started with its disk, including
+   * now.
+   */
   get lives(): number {
     return this.#log.lives;
   }
@@ -385,7 +400,7 @@ export class Raft<C, R> {
     return this.#role;
   }
 
-  /** Whether this server leads, as far as it knows. */
+  /** Whether this server believes that it is the leader. */
   get isLeader(): boolean {
     return this.#role === "leader";
   }
@@ -406,15 +421,16 @@ export class Raft<C, R> {
   }
 
   /**
-   * A leader's followers, and up to which index each has the leader's log on
-   * its disk.
+   * The leader's followers, each with the index up to which it has the leader's
+   * log on disk.
    */
   get followers(): ReadonlyMap<string, { readonly match: number }> {
     return this.#followers;
   }
 
   /**
-   * The servers that vote and count for a majority, as this node's log says.
+   * The servers that vote and count toward a majority, according to this node's
+   * log.
    */
   get members(): readonly string[] {
     return this.#log.members ?? this.#node.ids;
@@ -432,8 +448,8 @@ export class Raft<C, R> {
    * ```ts
    * import { type Node, type Raft } from "glomers";
    *
-   * export async function tell(node: Node, raft: Raft<string, void>) {
-   *   node.log(`${await raft.elected()} leads`);
+   * export async function logLeader(node: Node, raft: Raft<string, void>) {
+   *   node.log(`${await raft.elected()} is the leader`);
    * }
    * ```
    */
@@ -446,7 +462,9 @@ export class Raft<C, R> {
 
   #setLeader(leader: string | undefined): void {
     this.#leader = leader;
-    if (leader !== undefined) this.#elected.splice(0).forEach((it) => it());
+    if (leader !== undefined) {
+      this.#elected.splice(0).forEach((resolve) => resolve());
+    }
   }
 
   /** The size of a majority. Any two majorities have a member in common. */
@@ -454,9 +472,7 @@ export class Raft<C, R> {
     return Math.floor(this.members.length / 2) + 1;
   }
 
-  /**
-   * How many other members make a majority, with this server if it is a member.
-   */
+  /** The number of other members that this server needs for a majority. */
   get #needed(): number {
     return this.#quorum - Number(this.isMember);
   }
@@ -466,21 +482,21 @@ export class Raft<C, R> {
   }
 
   /**
-   * The highest value that a majority of the members has reached. This server's
-   * own value is `own`.
+   * Returns the highest value that a majority of the members has reached, using
+   * `own` as this server's value.
    */
   #reached(own: number, of: (follower: Follower) => number): number {
-    const all = this.members.map((id) => {
+    const values = this.members.map((id) => {
       const follower = this.#followers.get(id);
       return id === this.#node.id ? own : follower ? of(follower) : 0;
     });
-    return all.sort((a, b) => b - a)[this.#quorum - 1] ?? 0;
+    return values.sort((a, b) => b - a)[this.#quorum - 1] ?? 0;
   }
 
   /**
-   * Calls a function once all changes so far are on the disk, if the term is
-   * still the same. A server may send a vote or a match only then: both hold
-   * for one term, and must survive a crash.
+   * Calls a function once all changes so far are on disk, unless the term has
+   * changed. A server must wait for this before it reports a vote or a match,
+   * because both apply to one term and must survive a crash.
    */
   async #whenSaved(then: () => void): Promise<void> {
     const { term } = this.#log;
@@ -494,14 +510,14 @@ export class Raft<C, R> {
     if (this.isLeader) return this.#tickAsLeader();
     this.#silence++;
     // A server that is being removed may be needed until the change is
-    // committed (4.2.2): it may be the only one with all entries.
+    // committed (4.2.2), because it may be the only server with all entries.
     const isGone = !this.isMember && this.#log.changedAt <= this.#commit;
     if (this.#silence < this.#electionTicks || isGone) return;
     if (this.#lostUpTo > 0) return;
     if (this.#supporters.size >= this.#needed) this.#failures++;
     this.#supporters.clear();
     this.#resetElectionTimeout();
-    this.#follow(this.#log.term); // also ends an earlier candidacy
+    this.#follow(this.#log.term); // This also ends an earlier candidacy.
     this.#role = "candidate";
     this.#requestVotes(true);
   }
@@ -509,7 +525,8 @@ export class Raft<C, R> {
   /**
    * Sets a new election timeout. It doubles if a majority supported this server
    * and still no leader was elected, because then the replies come too late or
-   * there are several candidates (the paper, 5.2). Silence and refusals, such as
+   * there are several candidates (the paper, 5.2). Silence and refusals, such
+   * as
    * those of a server with a damaged log, do not lengthen it. Waiting longer
    * would not help, and would delay the election once a majority can vote.
    */
@@ -557,14 +574,14 @@ export class Raft<C, R> {
   }
 
   /**
-   * Handles a request for a vote. It may be late, repeated, or from a server
-   * that is not a member. A server gives one vote a term, and replies once the
-   * vote is on its disk. A pre-vote promises nothing.
+   * Handles a vote request, which may be late, duplicated or from a nonmember.
+   * A server casts one vote per term and replies once the vote is on disk. A
+   * pre-vote is not binding.
    */
   #onVote({ term, pre, last }: Of<typeof vote.request>, from: string) {
     const [index, lastTerm] = this.#log.last;
-    // 5.4.1: a vote needs a log at least as up to date as this one, so that a
-    // leader has all committed entries.
+    // The candidate's log must be at least as up to date as this server's, so
+    // that a leader has all committed entries (5.4.1).
     const isUpToDate = last[1] > lastTerm ||
       last[1] === lastTerm && last[0] >= index;
     const mayVote = isUpToDate && this.#lostUpTo === 0;
@@ -573,7 +590,7 @@ export class Raft<C, R> {
       const of = granted ? term : this.#log.term;
       return this.#node.send(from, voted({ term: of, pre, granted }));
     }
-    // A server that was removed or cut off must not depose a leader (4.2.3).
+    // A removed or partitioned server must not depose a leader (4.2.3).
     if (term > this.#log.term) {
       if (this.#hasLeader) return;
       this.#follow(term);
@@ -591,9 +608,9 @@ export class Raft<C, R> {
   }
 
   /**
-   * Handles the reply to a request for a vote. A granted vote is on the
-   * sender's disk, and the sender votes for nobody else in that term. The vote
-   * counts only for the election that is going on.
+   * Handles the reply to a vote request. A granted vote is on the sender's
+   * disk, and the sender votes for no other server in that term. The vote
+   * counts only for the current election.
    */
   #onVoted({ term, pre, granted }: Of<typeof voted.request>, from: string) {
     if (granted) this.#supporters.add(from);
@@ -606,11 +623,13 @@ export class Raft<C, R> {
     this.#count();
   }
 
-  /** Begins a later term, with a vote for this server or for nobody. */
+  /**
+   * Begins a later term, either with a vote for this server or without a vote.
+   */
   #beginTerm(term: number, vote?: string): void {
     this.#log.cast(term, vote);
-    // The new leader's log may be shorter than that of the leader that was
-    // asked.
+    // Ask again for the last index, because the new leader's log may be
+    // shorter.
     if (this.#lostUpTo > 0 && this.#lostUpTo < ASKED) this.#lostUpTo = Infinity;
   }
 
@@ -625,8 +644,8 @@ export class Raft<C, R> {
     this.#followers.clear();
     for (const { reject } of this.#proposals.values()) reject(unknownOutcome());
     this.#change?.reject(unknownOutcome());
-    const unheard = [...this.#proposed, ...this.#reads, ...this.#newReads];
-    for (const { reject } of unheard) reject(noLeader());
+    const unserved = [...this.#proposed, ...this.#reads, ...this.#newReads];
+    for (const { reject } of unserved) reject(noLeader());
     this.#proposals.clear();
     this.#change = undefined;
     [this.#proposed, this.#reads, this.#newReads] = [[], [], []];
@@ -644,8 +663,8 @@ export class Raft<C, R> {
     const [index] = this.#log.last;
     this.#saved = 0;
     // The first replies may take as long as the votes did.
-    const patience = 2 * this.#silence;
-    for (const id of this.#others) this.#addFollower(id, index + 1, -patience);
+    const grace = 2 * this.#silence;
+    for (const id of this.#others) this.#addFollower(id, index + 1, -grace);
     this.#first = index + 1;
     // An entry of its own term shows the leader what is committed (5.4.2).
     this.#add(leadership, [{}]);
@@ -666,9 +685,7 @@ export class Raft<C, R> {
     });
   }
 
-  /**
-   * A tick of the leader: sends heartbeats, and steps down without a majority.
-   */
+  /** Sends heartbeats, or steps down if a majority has stopped replying. */
   #tickAsLeader(): void {
     for (const follower of this.#followers.values()) follower.silence++;
     const silence = this.#others.map((id) =>
@@ -677,8 +694,8 @@ export class Raft<C, R> {
     const heard = silence.filter((ticks) => ticks <= ELECTION).length;
     if (heard < this.#needed) return this.#follow(this.#log.term);
     for (const [id, follower] of this.#followers) {
-      // A removed server still gets the entry that removes it, and nothing
-      // after.
+      // Keep sending to a removed server until it has the entry that removes
+      // it.
       const isGone = !this.members.includes(id) &&
         (follower.match >= this.#log.changedAt || follower.silence > ELECTION);
       if (isGone && this.#commit >= this.#log.changedAt) {
@@ -691,12 +708,12 @@ export class Raft<C, R> {
   }
 
   /**
-   * Adds entries to the leader's log. Nothing else creates entries, and no
-   * other server may do so in this term. The entries belong to the leadership
-   * in which the caller began. If that is over, none are added.
+   * Appends entries to the leader's log. This is the only code that creates
+   * entries, and no other server may create any in this term. If the leadership
+   * in which the caller started has ended, no entries are added.
    *
-   * @throws {RpcError} {@linkcode ErrorCode.temporarilyUnavailable}: the
-   * leadership is over
+   * @throws {RpcError} {@linkcode ErrorCode.temporarilyUnavailable} if the
+   * leadership has ended
    */
   #add(
     leadership: Leadership,
@@ -705,7 +722,7 @@ export class Raft<C, R> {
     this.#checkLeads(leadership);
     const { term } = leadership;
     if (entries.length > 0) {
-      const whole = entries.map((it) => ({ term, ...it }));
+      const whole = entries.map((entry) => ({ term, ...entry }));
       this.#log.put(this.#log.last[0] + 1, whole);
     }
     for (const id of this.#others) {
@@ -722,12 +739,12 @@ export class Raft<C, R> {
   }
 
   /**
-   * Puts a command into the log.
+   * Appends a command to the log.
    *
    * @returns the state machine's result, once the command is committed
-   * @throws {RpcError} {@linkcode ErrorCode.temporarilyUnavailable}: this node
-   * does not lead; {@linkcode ErrorCode.timeout}: it has lost the leadership,
-   * and another leader may still commit the command
+   * @throws {RpcError} {@linkcode ErrorCode.temporarilyUnavailable} if this
+   * node is not the leader, or {@linkcode ErrorCode.timeout} if it lost the
+   * leadership, in which case another leader may still commit the command
    *
    * @example
    * ```ts
@@ -749,17 +766,17 @@ export class Raft<C, R> {
   }
 
   /**
-   * Resolves when this node's state has everything that was committed before
-   * the call. Then the state may be read.
+   * Resolves when this node's state includes everything that was committed
+   * before the call. A read of the state is then linearizable.
    *
-   * @throws {RpcError} {@linkcode ErrorCode.temporarilyUnavailable}: this node
-   * does not lead, or has lost the leadership
+   * @throws {RpcError} {@linkcode ErrorCode.temporarilyUnavailable} if this
+   * node is not the leader or loses the leadership
    *
    * @example
    * ```ts
    * import { type Node, type Raft, workloads } from "glomers";
    *
-   * let sum = 0; // of what was applied
+   * let sum = 0; // The state machine's state.
    *
    * export const serve = (node: Node, raft: Raft<number, void>) =>
    *   node.on(workloads["g-counter"].read, async () => {
@@ -777,19 +794,19 @@ export class Raft<C, R> {
   }
 
   /**
-   * Adds a server to the members, or removes one.
+   * Adds a server to the members if `isMember` is true, and removes it
+   * otherwise.
    *
    * @returns a promise that resolves when the change is committed
-   * @throws {RpcError} the errors of {@linkcode propose};
-   * {@linkcode ErrorCode.temporarilyUnavailable} also if another change is not
-   * committed yet; {@linkcode ErrorCode.preconditionFailed} if no member would
-   * be left
+   * @throws {RpcError} the errors of {@linkcode propose}, {@linkcode
+   * ErrorCode.temporarilyUnavailable} if another change is not committed yet,
+   * or {@linkcode ErrorCode.preconditionFailed} if no member would remain
    *
    * @example
    * ```ts
    * import { type Raft } from "glomers";
    *
-   * // Puts one server in another's place.
+   * // Replaces n1 with n5.
    * export async function replace(raft: Raft<unknown, unknown>) {
    *   await raft.change("n5", true);
    *   await raft.change("n1", false);
@@ -799,7 +816,7 @@ export class Raft<C, R> {
   async change(id: string, isMember: boolean): Promise<void> {
     const leadership = this.#leadership;
     if (leadership === undefined) throw noLeader();
-    await this.confirm(); // also waits for a committed entry of this term
+    await this.confirm(); // This also waits for a commit in this term.
     this.#checkLeads(leadership);
     if (this.#change !== undefined || this.#log.changedAt > this.#commit) {
       throw new RpcError(
@@ -810,7 +827,7 @@ export class Raft<C, R> {
     if (this.members.includes(id) === isMember) return;
     const members = isMember
       ? [...this.members, id]
-      : this.members.filter((it) => it !== id);
+      : this.members.filter((member) => member !== id);
     if (members.length === 0) {
       throw new RpcError(
         ErrorCode.preconditionFailed,
@@ -825,13 +842,14 @@ export class Raft<C, R> {
     });
   }
 
-  /** @throws {RpcError} the leadership is over */
+  /** @throws {RpcError} if the leadership has ended */
   #checkLeads(leadership: Leadership): void {
     if (leadership !== this.#leadership) throw noLeader();
   }
 
   /**
-   * Begins a round for all requests of this moment, unless one has just begun.
+   * Schedules a round for the pending requests, unless a round began within the
+   * batch interval.
    */
   #wake(): void {
     if (this.#isResting) return;
@@ -848,14 +866,15 @@ export class Raft<C, R> {
     if (leadership === undefined) return;
     const proposed = this.#proposed.splice(0);
     const [index] = this.#log.last;
-    proposed.forEach((it, i) => this.#proposals.set(index + 1 + i, it));
+    proposed.forEach((proposal, i) =>
+      this.#proposals.set(index + 1 + i, proposal)
+    );
     this.#add(leadership, proposed.map(({ command }) => ({ command })));
     const round = this.#beginRound();
-    // Up to this index the log has all that was committed before the reads
-    // (6.4).
+    // The read index covers every entry committed before the reads (6.4).
     const at = Math.max(this.#commit, this.#first);
-    for (const it of this.#newReads.splice(0)) {
-      this.#reads.push({ ...it, round, index: at });
+    for (const read of this.#newReads.splice(0)) {
+      this.#reads.push({ ...read, round, index: at });
     }
     if (this.#options.eager) return this.#sendAll();
     this.#sendTo(this.#likelyMajority());
@@ -875,10 +894,13 @@ export class Raft<C, R> {
 
   #isDone(round: number, index: number): boolean {
     return this.#commit >= index &&
-      this.#reached(Infinity, (it) => it.round) >= round;
+      this.#reached(Infinity, (follower) => follower.round) >= round;
   }
 
-  /** The fewest followers that make a majority: those that replied last. */
+  /**
+   * Returns just enough followers for a majority, preferring those that replied
+   * most recently.
+   */
   #likelyMajority(): [string, Follower][] {
     return [...this.#followers]
       .filter(([id]) => this.members.includes(id))
@@ -918,21 +940,21 @@ export class Raft<C, R> {
       id,
       this.#append({ term, round, prev, entries, commit: this.#commit }),
     );
-    // Further entries don't wait for the reply, unless it decides which to
+    // Pipeline further entries, unless the reply to a probe decides which to
     // send.
     if (!follower.isProbed) follower.next += entries.length;
   }
 
   /**
-   * Handles a follower's reply. In one term a match stays valid, since it is on
-   * the follower's disk. A late reply never lowers it, and only rounds of this
-   * term count.
+   * Handles a follower's reply. A match stays valid for the whole term, because
+   * the entries are on the follower's disk. A late reply never lowers the
+   * match, and only rounds of this term count.
    *
-   * The exception is a follower that has lost the end of its log, or all of it.
-   * It then reports a conflict below its match, in a round after the one in
-   * which the match was learned. Until it has all entries again, it does not
-   * count. Entries that were committed with its help stay committed, since a
-   * server that has noticed a loss does not vote.
+   * The exception is a follower that has lost part or all of its log. It
+   * reports a conflict below its match, in a round after the one in which the
+   * match was learned, and then does not count toward a majority until it has
+   * the entries again. Entries that were committed with its help stay
+   * committed, because a server that has detected a loss does not vote.
    */
   #onAppended(
     { term, round, match, conflict }: Of<typeof appended.request>,
@@ -954,7 +976,7 @@ export class Raft<C, R> {
       follower.isProbed = false;
       const lacks = this.#log.last[0] - match;
       if (lacks > MAX_ENTRIES && follower.next === match + 1) {
-        this.#send(from, follower); // the follower catches up
+        this.#send(from, follower); // Let the follower catch up.
       }
       this.#advance();
     } else if (conflict !== undefined) {
@@ -968,7 +990,7 @@ export class Raft<C, R> {
           this.#send(from, follower);
         }
       }
-      // A reply to an earlier message says nothing new.
+      // Ignore a reply to an earlier message.
       const isOld = at <= follower.match ||
         follower.isProbed && at !== follower.next - 1;
       if (!isOld) {
@@ -981,7 +1003,7 @@ export class Raft<C, R> {
     this.#answerReads();
   }
 
-  /** Commits what a majority has on its disks. */
+  /** Commits the entries that a majority has on disk. */
   #advance(): void {
     if (!this.isLeader) return;
     const index = this.#reached(this.#saved, ({ match }) => match);
@@ -998,7 +1020,7 @@ export class Raft<C, R> {
   /** Answers the reads whose round a majority has confirmed. */
   #answerReads(): void {
     if (this.#reads.length === 0) return;
-    const round = this.#reached(Infinity, (it) => it.round);
+    const round = this.#reached(Infinity, (follower) => follower.round);
     const [ready, rest]: [Read[], Read[]] = [[], []];
     for (const read of this.#reads) {
       const isReady = read.round <= round && read.index <= this.#applied;
@@ -1011,10 +1033,10 @@ export class Raft<C, R> {
   // ------------------------------------------------------------------ followers
 
   /**
-   * Handles entries from a leader. A term has only one leader, and its log has
-   * all committed entries. The message may be late or repeated. The reply
-   * reports a match once the entries are on the disk, and only as far as the
-   * message goes: behind that the logs may differ.
+   * Handles entries from a leader. A term has only one leader, whose log has
+   * all committed entries. The message may be late or duplicated. The reply
+   * reports a match once the entries are on disk, and only up to the message's
+   * last entry, because the logs may differ after it.
    *
    * @returns a promise that resolves when the reply is sent
    */
@@ -1031,18 +1053,18 @@ export class Raft<C, R> {
     if (!this.#acceptLeader(term, from)) return;
     const log = this.#log;
     const answer = (
-      said: Pick<Of<typeof appended.request>, "match" | "conflict">,
-    ) => this.#node.send(from, appended({ term, round, ...said }));
+      result: Pick<Of<typeof appended.request>, "match" | "conflict">,
+    ) => this.#node.send(from, appended({ term, round, ...result }));
     let [index] = prev;
-    const skipped = Math.max(0, log.after[0] - index); // in the snapshot
+    const skipped = Math.max(0, log.after[0] - index); // Already in the snapshot.
     if (skipped === 0 && log.termAt(index) !== prev[1]) {
       return answer({ conflict: [index, this.#hint(index)] });
     }
     index += skipped;
     const fresh = entries.slice(skipped);
-    // Equal entries stay: the message may be old, and the log longer by now.
-    const same = fresh.findIndex((it, i) =>
-      log.termAt(index + 1 + i) !== it.term
+    // Keep matching entries, because an old message must not truncate the log.
+    const same = fresh.findIndex((entry, i) =>
+      log.termAt(index + 1 + i) !== entry.term
     );
     const match = Math.max(prev[0] + entries.length, log.after[0]);
     if (same >= 0) {
@@ -1064,8 +1086,8 @@ export class Raft<C, R> {
   }
 
   /**
-   * Up to which index the log may equal the leader's: to the last entry before
-   * the term that differs.
+   * Returns the index up to which this log may match the leader's, which is
+   * that of the last entry before the conflicting term.
    */
   #hint(index: number): number {
     const term = this.#log.termAt(index);
@@ -1075,8 +1097,8 @@ export class Raft<C, R> {
   }
 
   /**
-   * Whether the sender leads, in this term or a later one. A sender of an
-   * earlier term gets the current term as a reply.
+   * Accepts the sender as the leader unless its term is outdated, in which case
+   * the reply carries the current term. Returns whether it was accepted.
    */
   #acceptLeader(term: number, from: string): boolean {
     if (term < this.#log.term) {
@@ -1094,15 +1116,15 @@ export class Raft<C, R> {
 
   /**
    * Asks the leader for its last index, after this server has lost entries that
-   * may have counted for a majority. The leader has those that were committed,
-   * so this server votes again once its log goes as far. An RPC never takes an
-   * old reply for a new one.
+   * may have counted toward a majority. The leader has all committed entries,
+   * so this server may vote again once its log reaches that index. An RPC
+   * ensures that an old reply is not mistaken for a new one.
    */
   #askExtent(leader: string): void {
     const { term } = this.#log;
     this.#lostUpTo = ASKED;
     const heard = (index: number) => void (this.#lostUpTo = index);
-    const again = () => heard(Infinity); // the next append asks again
+    const again = () => heard(Infinity); // The next append asks again.
     this.#node.rpc(leader, extent()).then(
       ({ index }) => this.#log.term === term ? heard(index) : again(),
       again,
@@ -1110,8 +1132,8 @@ export class Raft<C, R> {
   }
 
   /**
-   * Handles a snapshot from a leader. Everything in it is committed. If this
-   * server knows that already, the snapshot changes nothing.
+   * Handles a snapshot from a leader. A snapshot contains only committed
+   * entries, so it is ignored if this server has already committed them.
    */
   #onInstall(
     { term, round, snapshot }: Of<typeof install.request>,
@@ -1135,7 +1157,7 @@ export class Raft<C, R> {
     while (this.#applied < this.#commit) {
       const index = this.#applied + 1;
       const entry = this.#log.at(index);
-      if (entry === undefined) return; // a snapshot will bring it
+      if (entry === undefined) return; // A snapshot will supply it.
       this.#applied = index;
       this.#apply(entry, index);
     }
@@ -1143,7 +1165,7 @@ export class Raft<C, R> {
     if (!this.isLeader || this.isMember || this.#log.changedAt > this.#commit) {
       return;
     }
-    this.#sendAll(); // reports its own removal, then steps down (4.2.2)
+    this.#sendAll(); // Report the removal before stepping down (4.2.2).
     this.#follow(this.#log.term);
   }
 
@@ -1165,7 +1187,7 @@ export class Raft<C, R> {
     const { snapshotEvery } = this.#options;
     if (this.#applied - (log.snapshot?.at[0] ?? 0) < snapshotEvery) return;
     // The leader keeps entries that reachable followers lack.
-    const wanted = this.isLeader
+    const matches = this.isLeader
       ? [...this.#followers.values()]
         .filter(({ silence }) => silence <= ELECTION)
         .map(({ match }) => match)
@@ -1174,13 +1196,13 @@ export class Raft<C, R> {
       log.after[0],
       this.#applied - snapshotEvery,
     );
-    const upTo = Math.max(oldest, Math.min(this.#applied, ...wanted));
+    const upTo = Math.max(oldest, Math.min(this.#applied, ...matches));
     const at: Position = [this.#applied, log.termAt(this.#applied) ?? 0];
     const state = this.#machine.snapshot();
     log.compact({ at, members: [...this.#appliedMembers], state }, upTo);
   }
 
-  /** Passes an error on to the node, which ends if it is one of the disk. */
+  /** Rethrows a rejection in a task, so that a `DiskError` stops the node. */
   #fail(work: Promise<void>): void {
     work.catch((error) =>
       this.#node.after(0, () => {

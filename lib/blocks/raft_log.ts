@@ -1,5 +1,5 @@
 /**
- * What a Raft server keeps on its disk: its term, its vote, its log.
+ * The persistent state of a Raft server: its term, its vote and its log.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import {
 } from "../shapes.ts";
 
 /**
- * An entry of the log: a command, or a change of the members. A leader begins
+ * A log entry, which holds a command or a membership change. A leader begins
  * its term with an entry that has neither.
  */
 export interface RaftEntry<C> {
@@ -26,7 +26,7 @@ export interface RaftEntry<C> {
   /** The command for the state machine. */
   readonly command?: C;
   /**
-   * All servers that vote and count for a majority, as soon as the entry is in
+   * The new set of voting servers. It takes effect as soon as the entry is in
    * the log.
    */
   readonly members?: readonly string[];
@@ -41,11 +41,11 @@ export function entryOf<C>(command: Shape<C>): Shape<RaftEntry<C>> {
   return { expected, test: (v): v is RaftEntry<C> => test(v) };
 }
 
-/** The position of an entry: its index, from 1, and its term. */
+/** The position of an entry, given by its 1-based index and its term. */
 export type Position = [index: number, term: number];
 export const position: Shape<Position> = tuple<Position>(natural, natural);
 
-/** A state that replaces the beginning of the log. */
+/** A state that replaces a prefix of the log. */
 export interface Snapshot {
   /** The position of the last entry that it includes. */
   readonly at: Position;
@@ -56,7 +56,8 @@ export interface Snapshot {
 
 /**
  * The state in a snapshot, which only the state machine can validate. The shape
- * `json` would be too strict: its depth limit is meant for a client's value, and
+ * `json` would be too strict: its depth limit is meant for a client's value,
+ * and
  * a state wraps such values in further levels.
  */
 const machineState: Shape<unknown> = {
@@ -73,30 +74,30 @@ export const snapshot: Shape<Snapshot> = object({
 /** Increase this when the records below change. */
 const VERSION = 1;
 
-/** The term, the vote in it, and how often the server has started. */
+/** The current term, the vote in that term, and the number of starts. */
 const ballot = object({
   term: natural,
   vote: optional(string),
   lives: natural,
 });
 
-/**
- * The ballot of a server that has never started, and so has promised nothing.
- */
+/** The ballot of a server that has never started and so has never voted. */
 const NEW: Of<typeof ballot> = { term: 0, lives: 0 };
 
 /**
- * What the loss of a file means. The node's entries or its vote may have
- * counted for a majority. So the node must not start again under its name as if
- * it had promised nothing.
+ * The advice for a lost file. The node's entries or vote may have counted
+ * toward a majority, so the node must not restart under the same ID without
+ * them.
  */
-const INSTEAD = "so restore it, or let a new node take its place";
+const REMEDY = "so restore it, or let a new node take its place";
 const ifLost = {
-  ballot: `the node might vote twice in a term, ${INSTEAD}`,
-  log: `its entries may have counted for a majority, ${INSTEAD}`,
+  ballot: `the node might vote twice in a term, ${REMEDY}`,
+  log: `its entries may have counted for a majority, ${REMEDY}`,
 };
 
-/** The record that says where a log on the disk begins. */
+/**
+ * The first record of a log on disk, with its starting position and snapshot.
+ */
 const beginning = object({ after: position, snapshot: optional(snapshot) });
 
 /** An entry with its index. It replaces all entries from this index on. */
@@ -116,45 +117,46 @@ function recordOf<C>(command: Shape<C>): Shape<LogRecord<C>> {
 }
 
 /**
- * The part of a server's state that is on its disk, as far as the server knows.
- * Without a disk it is the whole state.
+ * The part of a server's state that is known to be on disk. For a server
+ * without a disk, it is the whole state.
  */
 export interface RaftSafe {
   /** The latest term. */
   readonly term: number;
-  /** The server that got this one's vote in that term. */
+  /** The server that this server voted for in that term. */
   readonly vote: string | undefined;
   /** The last index up to which all entries are on the disk. */
   readonly last: number;
 }
 
-/** A read-only view of a server's log: what is on its disk, or soon will be. */
+/**
+ * A read-only view of a server's log, including changes that are not on disk
+ * yet.
+ */
 export interface RaftLogView<C> {
   /** The latest term that the server has seen. */
   readonly term: number;
-  /** The last entry: its index, from 1, and its term. */
+  /** The 1-based index and the term of the last entry. */
   readonly last: readonly [index: number, term: number];
-  /**
-   * The position of the last entry that is in the snapshot, and no more in
-   * memory.
-   */
+  /** The position of the last entry that was compacted into the snapshot. */
   readonly after: readonly [index: number, term: number];
-  /** The part that is on the disk already, and so survives a restart. */
+  /** The state that is already on disk and so survives a restart. */
   readonly safe: RaftSafe;
   /** Whether the server found the end of its log damaged when it started. */
   readonly wasDamaged?: boolean;
   /**
-   * The entry at an index; undefined if it is not in memory or does not exist.
+   * Returns the entry at an index, or undefined if it is compacted or does not
+   * exist.
    */
   at(index: number): RaftEntry<C> | undefined;
-  /** The term of the entry at an index. */
+  /** Returns the term of the entry at an index. */
   termAt(index: number): number | undefined;
 }
 
 /**
- * The persistent state of Ongaro and Ousterhout's Figure 2, in memory and, if
- * there is one, on a disk. A change is safe once {@linkcode saved} has
- * resolved. Before that, no other server may learn of it.
+ * The persistent state of Figure 2 in the Raft paper, kept in memory and
+ * optionally on a disk. A change is durable once {@linkcode saved} has
+ * resolved, and must not be revealed to other servers before then.
  */
 export class RaftLog<C> implements RaftLogView<C> {
   #term = 0;
@@ -165,20 +167,20 @@ export class RaftLog<C> implements RaftLogView<C> {
   #after: Position = [0, 0];
   #entries: RaftEntry<C>[] = [];
   #snapshot: Snapshot | undefined;
-  /** The indices of all changes of the members that are in memory. */
+  /** The indices of the membership changes that are in memory. */
   #changes: number[] = [];
   #ballots: DiskLog<Of<typeof ballot>> | undefined;
   #log: DiskLog<LogRecord<C>> | undefined;
-  /** The term and the vote on the disk, and the last index there. */
+  /** The term, the vote and the last index that are on disk. */
   #safeBallot: Pick<RaftSafe, "term" | "vote"> = { term: 0, vote: undefined };
   #safeLast = 0;
   /**
-   * The last index that will be on the disk, for each running
-   * {@linkcode saved}.
+   * The last index that each pending call of {@linkcode saved} will make
+   * durable.
    */
   readonly #saving = new Set<{ last: number }>();
   /**
-   * These resolve when term and vote are safe, and when the log is rewritten.
+   * The pending write of the term and vote, and the pending rewrite of the log.
    */
   #cast: Promise<void> = Promise.resolve();
   #rewritten: Promise<void> = Promise.resolve();
@@ -186,13 +188,15 @@ export class RaftLog<C> implements RaftLogView<C> {
   constructor(private readonly command: Shape<C>) {}
 
   /**
-   * Reads what earlier incarnations have saved. The ballot is on the disk
-   * before there is a log, and the log before the ballot has a term. So a crash
-   * can't leave a log without a ballot, or a term without a log: one of the
-   * files was lost. The loss of both can't be noticed.
+   * Loads the state that earlier incarnations saved. The ballot is written
+   * before the log is created, and the log is created before the ballot has a
+   * term. A crash therefore cannot leave a log without a ballot or a term
+   * without a log, so either case means that a file was lost. The loss of both
+   * files cannot be detected.
    *
-   * @returns whether entries at the end are lost that had been saved
-   * @throws {DiskError} a file is lost or can't be used; nothing was changed
+   * @returns whether saved entries were lost from the end of the log
+   * @throws {DiskError} if a file is missing or unusable. The files are left
+   * unchanged.
    */
   async open(disk: Disk, owner: string): Promise<boolean> {
     const isMissing = async (file: string) =>
@@ -248,12 +252,15 @@ export class RaftLog<C> implements RaftLogView<C> {
     return this.#term;
   }
 
-  /** The server that got this one's vote in this term. */
+  /** The server that this server voted for in the current term. */
   get vote(): string | undefined {
     return this.#vote;
   }
 
-  /** How often the server has started with this disk, this time included. */
+  /**
+   * The number of times that the server has started with this disk, including
+   * now.
+   */
   get lives(): number {
     return this.#lives;
   }
@@ -266,9 +273,11 @@ export class RaftLog<C> implements RaftLogView<C> {
 
   #save(): void {
     const { term, vote, lives } = this;
-    const isSafe = () => void (this.#safeBallot = { term, vote });
-    if (this.#ballots === undefined) return isSafe();
-    this.#cast = this.#ballots.rewrite([{ term, vote, lives }]).then(isSafe);
+    const markDurable = () => void (this.#safeBallot = { term, vote });
+    if (this.#ballots === undefined) return markDurable();
+    this.#cast = this.#ballots.rewrite([{ term, vote, lives }]).then(
+      markDurable,
+    );
   }
 
   get safe(): RaftSafe {
@@ -285,8 +294,8 @@ export class RaftLog<C> implements RaftLogView<C> {
   }
 
   /**
-   * Entries from this index on are replaced, and the new ones are not saved
-   * yet.
+   * Marks the entries from this index on as unsaved, because they are being
+   * replaced.
    */
   #cut(index: number): void {
     this.#safeLast = Math.min(this.#safeLast, index - 1);
@@ -320,7 +329,7 @@ export class RaftLog<C> implements RaftLogView<C> {
     return index === this.#after[0] ? this.#after[1] : this.at(index)?.term;
   }
 
-  /** At most `count` entries, from this index on. */
+  /** Returns up to `count` entries, starting at `index`. */
   from(index: number, count: number): readonly RaftEntry<C>[] {
     const start = index - this.#after[0] - 1;
     return this.#entries.slice(start, start + count);
@@ -337,7 +346,7 @@ export class RaftLog<C> implements RaftLogView<C> {
   #put(index: number, entries: readonly RaftEntry<C>[]): void {
     if (index <= this.last[0]) this.#cut(index);
     this.#entries.length = index - this.#after[0] - 1;
-    this.#changes = this.#changes.filter((it) => it < index);
+    this.#changes = this.#changes.filter((change) => change < index);
     for (const entry of entries) {
       this.#entries.push(entry);
       if (entry.members) this.#changes.push(this.last[0]);
@@ -346,12 +355,12 @@ export class RaftLog<C> implements RaftLogView<C> {
 
   // ------------------------------------------------------------------ members
 
-  /** The index of the last change of the members; 0 if there was none. */
+  /** The index of the last membership change, or 0 if there was none. */
   get changedAt(): number {
     return this.#changes.at(-1) ?? this.#snapshot?.at[0] ?? 0;
   }
 
-  /** The members after the last change; undefined if there was none. */
+  /** The members after the last change, or undefined if there was none. */
   get members(): readonly string[] | undefined {
     const last = this.#changes.at(-1);
     return (last && this.at(last)?.members) || this.#snapshot?.members;
@@ -369,13 +378,13 @@ export class RaftLog<C> implements RaftLogView<C> {
     this.#snapshot = snapshot;
     this.#entries = this.#entries.slice(upTo - this.#after[0]);
     this.#after = [upTo, term];
-    this.#changes = this.#changes.filter((it) => it > snapshot.at[0]);
+    this.#changes = this.#changes.filter((change) => change > snapshot.at[0]);
     this.#rewrite();
   }
 
   /**
-   * Takes a snapshot from a leader. It replaces the entries up to its position,
-   * or all entries if the log differs there.
+   * Installs a snapshot from a leader. It replaces the entries up to its
+   * position, or the whole log if the log differs at that position.
    */
   install(snapshot: Snapshot): void {
     const [index, term] = snapshot.at;
@@ -384,7 +393,7 @@ export class RaftLog<C> implements RaftLogView<C> {
     this.#entries = isPart ? this.#entries.slice(index - this.#after[0]) : [];
     this.#after = [index, term];
     this.#snapshot = snapshot;
-    this.#changes = this.#changes.filter((it) => isPart && it > index);
+    this.#changes = this.#changes.filter((change) => isPart && change > index);
     this.#rewrite();
   }
 
@@ -393,14 +402,14 @@ export class RaftLog<C> implements RaftLogView<C> {
   }
 
   /**
-   * Rewrites the log once lost entries are back. Later starts don't report the
-   * loss any more.
+   * Rewrites the log after lost entries were recovered, so that later starts do
+   * not report the loss.
    */
   repair(): void {
     if (this.#log) this.#rewritten = this.#log.repair(this.#records());
   }
 
-  /** The log in memory, as records for the disk. */
+  /** Converts the in-memory log to records for the disk. */
   #records(): LogRecord<C>[] {
     const first = this.#after[0] + 1;
     return [

@@ -1,5 +1,6 @@
 /**
- * A log that every node applies in the same order: state machine replication.
+ * State machine replication with a log that every node applies in the same
+ * order.
  *
  * @module
  */
@@ -8,13 +9,13 @@ import { type Timer } from "../runtime.ts";
 import { type Shape, string, tuple } from "../shapes.ts";
 import { SlotLog } from "./slots.ts";
 
-/** The entries of a replicated log, and what they do. */
+/** The options of {@linkcode ReplicatedLog}, which define its entries. */
 export interface ReplicatedLogOptions<T> {
   /** The shape of an entry. Invalid entries in the store are skipped. */
   readonly shape: Shape<T>;
   /**
-   * Applies an entry to this node's state, and returns the part that had an
-   * effect. That is less than the whole if the entry repeats an earlier one.
+   * Applies an entry to this node's state and returns the part that had an
+   * effect. That part omits anything that duplicates an earlier entry.
    */
   readonly apply: (entry: T) => T;
   /** Merges entries into one that has the same effect. */
@@ -26,27 +27,29 @@ export interface ReplicatedLogOptions<T> {
   readonly onRead?: (slot: number, entry: T) => void;
 }
 
-/** The value of a slot. A node recognizes its own proposal by the name. */
+/**
+ * The value of a slot. The first element lets a node recognize its own
+ * proposal.
+ */
 type Chosen<T> = [proposal: string, entry: T];
 
 /** The number of slots in a segment. */
 const SEGMENT_SLOTS = 128;
-/** The most slots that can follow the last segment. */
+/** The maximum number of slots after the last segment. */
 const MAX_BACKLOG = 2 * SEGMENT_SLOTS;
-/** A node that has heard of no slot for this long reads the log, in ms. */
+/** The time without a new slot after which a node reads the log, in ms. */
 const SILENCE = 1000;
 /** How long a slot may be late before the node reads it from lin-kv, in ms. */
 const REORDERING = 100;
 
 /**
  * A log in lin-kv whose entries all nodes apply in the same order, so that they
- * reach the same state (Schneider, Implementing Fault-Tolerant Services Using
- * the State Machine Approach, 1990). An entry is *chosen* for a slot, once and
- * for all, by the first write to that slot (see {@linkcode SlotLog}). As in
- * Multi-Paxos, nodes *propose* entries and *learn* which ones were chosen: from
- * their own proposals, from other nodes' messages, and otherwise from lin-kv.
- * They read lin-kv when a slot is missing, or when they have heard of none for
- * a second.
+ * reach the same state (Schneider, "Implementing Fault-Tolerant Services Using
+ * the State Machine Approach", 1990). The first write to a slot permanently
+ * *chooses* its entry (see {@linkcode SlotLog}). As in Multi-Paxos, nodes
+ * *propose* entries and *learn* which ones were chosen. They learn from their
+ * own proposals and from other nodes' messages. They fall back to reading
+ * lin-kv when a slot is missing or when no new slot has arrived for a second.
  *
  * A restarted node is ready after a number of round trips that does not grow
  * with the log. For this, the entries of 128 slots are merged into one and
@@ -91,16 +94,21 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   #next = 0;
   /** The applied entries of segments that may not be durable, by segment. */
   readonly #unsaved = new Map<number, T[]>();
-  /** Slots that can't be applied yet, since an earlier one is missing. */
+  /**
+   * The slots that are waiting for an earlier slot before they can be applied.
+   */
   readonly #early = new Map<number, T | null>();
 
-  /** The slot after the last that this node has proposed an entry for. */
+  /** The slot after the last one for which this node has made a proposal. */
   #unproposed = 0;
-  /** Ends when the last proposal and all before it have ended. */
+  /** Settles when all proposals so far have completed. */
   #lastProposal: Promise<unknown> = Promise.resolve();
-  /** Ends when the segment before that of the last proposal is durable. */
+  /** Resolves when the segment before that of the last proposal is durable. */
   #saving: Promise<void> = Promise.resolve();
-  /** The same for the segment before that one. Proposals wait for it. */
+  /**
+   * Resolves when the segment before that one is durable. Proposals wait for
+   * it.
+   */
   #saved: Promise<void> = Promise.resolve();
 
   #recovery: Promise<void> | undefined;
@@ -109,16 +117,16 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   #isReady = false;
   #isFresh = false;
   #gapTimer: Timer | undefined;
-  /** The last read that has begun, of segments or up to the log's end. */
+  /** The most recently started read of segments or slots. */
   #reading: Promise<void> | undefined;
-  /** The read that begins after that one, if there was a call for it. */
+  /** The read that is queued behind `#reading`, if any. */
   #nextReading: Promise<void> | undefined;
 
   /**
-   * Creates a node's copy of a log. Do this in the program function.
+   * Creates a node's copy of a log. Call this in the program function.
    *
-   * @param name slot `i` has the key `name/i`, and segment `i` the key
-   * `name/segment/i`
+   * @param name the key prefix. Slot `i` has the key `name/i`, and segment `i`
+   * has the key `name/segment/i`.
    */
   constructor(node: Node, name: string, options: ReplicatedLogOptions<T>) {
     const { shape } = options;
@@ -135,21 +143,22 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     });
   }
 
-  /** How many slots this node has applied. */
+  /** The number of slots that this node has applied. */
   get length(): number {
     return this.#next;
   }
 
   /**
-   * Whether everything is applied that was in the log when the node started.
+   * Whether the node has applied every entry that was in the log when it
+   * started.
    */
   get isReady(): boolean {
     return this.#isReady;
   }
 
   /**
-   * Proposes an entry for the next slot that is free, as far as this node
-   * knows. Several proposals may run at once; they end in their order.
+   * Proposes an entry for the next slot that this node believes to be free.
+   * Several proposals may run concurrently, and they complete in order.
    *
    * @returns the slot, and whether this entry was chosen for it. By then the
    * slot and all before it have been applied.
@@ -186,7 +195,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     const saved = this.#saved;
     const choose = async () => {
       await saved;
-      const name = this.#node.incarnation; // proposes once for each slot
+      const name = this.#node.incarnation; // It proposes only once per slot.
       const chosen = await this.#slots.claim(slot, [name, entry]);
       await before;
       const isChosen = chosen !== null && chosen[0] === name;
@@ -200,8 +209,8 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   }
 
   /**
-   * Takes the entry that was chosen for a slot, from another node's message. It
-   * is applied once all earlier slots are known. The node reads missing ones
+   * Records a slot's chosen entry that another node has reported. The entry is
+   * applied once all earlier slots are known. The node reads any missing slots
    * from lin-kv.
    *
    * @example
@@ -216,7 +225,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    *     merge: (deltas) => deltas.reduce((a, b) => a + b, 0),
    *   });
    *   node.onInit(async () => {
-   *     log.learn(1, 7); // 0 is not known yet, and will be asked for
+   *     log.learn(1, 7); // Slot 0 is missing, so the log will read it.
    *   });
    * });
    * await cluster.ready();
@@ -226,7 +235,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     this.#learn(slot, entry);
     if (!this.#isApplying || this.#early.size === 0) return;
     this.#gapTimer ??= this.#node.after(REORDERING, async () => {
-      await Promise.allSettled([this.#reading]); // may fill the gaps
+      await Promise.allSettled([this.#reading]); // It may fill the gaps.
       if (this.#early.size > 0) await this.#fillGaps();
       this.#gapTimer = undefined;
     });
@@ -249,7 +258,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
       const segment = Math.floor(this.#next / SEGMENT_SLOTS);
       if (this.#next++ % SEGMENT_SLOTS === 0) {
         this.#unsaved.set(segment, []);
-        this.#unsaved.delete(segment - 2); // saved by this slot's writer
+        this.#unsaved.delete(segment - 2); // This slot's writer has saved it.
       }
       this.#isFresh = true;
       if (entry === null) continue;
@@ -262,7 +271,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    * Reads the log in lin-kv up to its end.
    *
    * @returns a promise that resolves when every entry chosen before the call is
-   * applied. A slot that is still free holds up all later ones.
+   * applied. An empty slot blocks all later slots.
    *
    * @example
    * ```ts
@@ -276,7 +285,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    *     merge: (deltas) => deltas.reduce((a, b) => a + b, 0),
    *   });
    *   node.onInit(async () => {
-   *     await log.catchUp(); // all that was chosen before is applied now
+   *     await log.catchUp(); // All previously chosen entries are now applied.
    *   });
    * });
    * await cluster.ready();
@@ -288,7 +297,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   }
 
   async #readAfter(reading: Promise<void> | undefined): Promise<void> {
-    await Promise.allSettled([reading]); // its caller gets its error
+    await Promise.allSettled([reading]); // Its own caller handles errors.
     this.#nextReading = undefined;
     this.#reading = this.#readToEnd();
     await this.#reading;
@@ -306,7 +315,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   async #readBacklog(): Promise<void> {
     const first = this.#next;
     const found = await this.#slots.readFrom(first, MAX_BACKLOG);
-    found.forEach((it, i) => this.#learn(first + i, it && it[1]));
+    found.forEach((chosen, i) => this.#learn(first + i, chosen && chosen[1]));
   }
 
   /**
@@ -343,8 +352,8 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   }
 
   /**
-   * Writes the segments that end before a slot. Their content depends only on
-   * the slots, so all nodes write the same.
+   * Writes the segments that end before a slot. A segment depends only on its
+   * slots, so all nodes write the same content.
    */
   async #save(end: number): Promise<void> {
     for (const [index, entries] of this.#unsaved) {
@@ -357,7 +366,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   /** Applies all segments. After that, slots can be applied. */
   async #readSegments(): Promise<void> {
     for (const segment of await this.#segments.readFrom(0)) {
-      if (segment === null) break; // invalid: its slots are read instead
+      if (segment === null) break; // Read the slots of an invalid segment.
       this.#options.apply(segment);
       this.#next += SEGMENT_SLOTS;
     }
@@ -369,8 +378,8 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   }
 
   /**
-   * Applies everything in the log. From then on, reads slots that no message
-   * has brought.
+   * Applies the whole log, then starts polling for slots that no message has
+   * reported.
    */
   async #recover(): Promise<void> {
     const segments = this.#reading = this.#readSegments();

@@ -1,21 +1,21 @@
 /**
- * How long to wait for a reply before sending a request again.
+ * Estimates round-trip times and derives a retransmission timeout from them.
  *
  * @module
  */
 
-/** The limits of the wait. */
+/** The options of {@linkcode RoundTrip}, which bound its timeout. */
 export interface RoundTripOptions {
-  /** The wait before the first measurement, in ms. @default 1000 */
+  /** The timeout before the first measurement, in ms. @default 1000 */
   readonly initial?: number;
-  /** The shortest wait, in ms. @default 200 */
+  /** The minimum timeout, in ms. @default 200 */
   readonly min?: number;
-  /** The longest wait, even after several timeouts, in ms. @default 60_000 */
+  /** The maximum timeout, including backoff, in ms. @default 60_000 */
   readonly max?: number;
   /**
-   * The least difference between the wait and the smoothed round trip, in ms.
-   * In RFC 6298 this is the clock's granularity. If the other side collects
-   * replies, it is the time that a reply may wait there.
+   * The minimum margin between the smoothed round-trip time and the timeout, in
+   * ms. RFC 6298 calls this the clock granularity. If the peer batches its
+   * replies, set it to the longest time that the peer may delay a reply.
    *
    * @default 0
    */
@@ -23,11 +23,12 @@ export interface RoundTripOptions {
 }
 
 /**
- * An estimate of the round trip to another node, and the timeout that follows
- * from it: the smoothed round trip plus four times its mean deviation, doubled
- * with each timeout in a row.
+ * An estimator of the round-trip time to another node. Its timeout is the
+ * smoothed round-trip time plus four times the mean deviation, and doubles
+ * after each consecutive expiry.
  *
- * Jacobson and Karels, "Congestion avoidance and control", 1988; RFC 6298.
+ * See Jacobson and Karels, "Congestion avoidance and control" (1988), and RFC
+ * 6298.
  *
  * @example
  * ```ts
@@ -61,12 +62,15 @@ export class RoundTrip {
     this.#granularity = granularity;
   }
 
-  /** The smoothed round trip in ms; undefined before the first measurement. */
+  /**
+   * The smoothed round-trip time in ms, or undefined before the first
+   * measurement.
+   */
   get smoothed(): number | undefined {
     return this.#smoothed;
   }
 
-  /** How long to wait for the next reply, in ms. */
+  /** The timeout for the next reply, in ms. */
   get timeout(): number {
     const usual = this.#smoothed === undefined
       ? this.#initial
@@ -75,7 +79,7 @@ export class RoundTrip {
     return Math.min(this.#max, backedOff);
   }
 
-  /** Whether the last wait ended without a reply. */
+  /** Whether the last request timed out. */
   get hasExpired(): boolean {
     return this.#expiries > 0;
   }
@@ -83,10 +87,10 @@ export class RoundTrip {
   /**
    * Records a reply.
    *
-   * @param ms the time since the request. Leave it out if the request was sent
-   * more than once, since nobody knows which of them was answered (Karn and
-   * Partridge, 1987). If the clock has jumped, the value is cut to between 0
-   * and the longest wait.
+   * @param ms the time since the request was sent. Omit it if the request was
+   * retransmitted, because the reply could belong to any copy (Karn and
+   * Partridge, 1987). The value is clamped between 0 and the maximum timeout,
+   * in case the clock has jumped.
    *
    * @example
    * ```ts
@@ -96,7 +100,7 @@ export class RoundTrip {
    * const trip = new RoundTrip();
    * trip.answered(80);
    * assert.equal(trip.smoothed, 80);
-   * trip.answered(); // to which request?
+   * trip.answered(); // The reply to a retransmitted request.
    * assert.equal(trip.smoothed, 80);
    * ```
    */
@@ -115,7 +119,7 @@ export class RoundTrip {
   }
 
   /**
-   * Records that no reply has come in time. The next wait is twice as long.
+   * Records a timeout, which doubles the next timeout.
    *
    * @example
    * ```ts

@@ -1,39 +1,40 @@
 /**
- * Sends items again until they are acknowledged.
+ * Retransmits items until they are acknowledged.
  *
  * @module
  */
 import { type Node } from "../node.ts";
 import { RoundTrip, type RoundTripOptions } from "./round_trip.ts";
 
-/** How to send items, and when to send them again. */
+/** The options of {@linkcode SelectiveRepeat}. */
 export interface SelectiveRepeatOptions<T> extends RoundTripOptions {
   /**
    * Sends items. They may be acknowledged one by one or together.
    *
-   * @param last when the same items were sent before; undefined the first time
+   * @param last the previous transmission of these items, or undefined if this
+   * is the first
    */
   readonly transmit: (items: readonly T[], last?: Sending) => void;
-  /** The most times that an item is sent. @default Infinity */
+  /** The maximum number of transmissions per item. @default Infinity */
   readonly tries?: number;
 }
 
-/** One sending of items. */
+/** One transmission of items. */
 export interface Sending {
-  /** Its time by the node's clock, in ms. */
+  /** The time of the transmission on the node's clock, in ms. */
   readonly at: number;
-  /** The number of times that the items were sent, this one included. */
+  /** The number of transmissions so far, including this one. */
   readonly count: number;
 }
 
 /**
- * Selective-repeat ARQ: sends items until they are acknowledged. Of items that
- * were sent together, only the missing ones are sent again. The time until then
- * is estimated from earlier acknowledgements ({@linkcode RoundTrip}), and
- * doubles with each timeout in a row.
+ * A sender that uses selective-repeat ARQ to retransmit items until they are
+ * acknowledged. If items were sent together, only the unacknowledged ones are
+ * retransmitted. The timeout is estimated from earlier acknowledgments (see
+ * {@linkcode RoundTrip}) and doubles after each consecutive expiry.
  *
- * The receiver must be able to handle an item twice. An item here is only a
- * key, such as a number or a receiver's name. It is kept until it is
+ * The receiver must tolerate duplicates. An item is only a key, such as a
+ * sequence number or a node ID, and the sender keeps it until it is
  * acknowledged.
  *
  * @example
@@ -60,14 +61,14 @@ export interface Sending {
  * ```
  */
 export class SelectiveRepeat<T> {
-  /** The time from an item's sending to its acknowledgement. */
+  /** The estimator of the time from a transmission to its acknowledgment. */
   readonly roundTrip: RoundTrip;
   readonly #node: Node;
   readonly #transmit: (items: readonly T[], last?: Sending) => void;
   readonly #tries: number;
   readonly #pending = new Map<T, Sending>();
 
-  /** Creates a sender without items. */
+  /** Creates a sender with no pending items. */
   constructor(node: Node, options: SelectiveRepeatOptions<T>) {
     this.#node = node;
     this.#transmit = options.transmit;
@@ -76,7 +77,7 @@ export class SelectiveRepeat<T> {
   }
 
   /**
-   * Sends items, except those that wait for their acknowledgement.
+   * Sends items, skipping any that are already awaiting an acknowledgment.
    *
    * @example
    * ```ts
@@ -97,25 +98,25 @@ export class SelectiveRepeat<T> {
    * ```
    */
   send(items: Iterable<T>): void {
-    const idle = [...items].filter((it) => !this.#pending.has(it));
+    const idle = [...items].filter((item) => !this.#pending.has(item));
     if (idle.length > 0) this.#send(idle);
   }
 
   #send(items: readonly T[], last?: Sending): void {
     this.#transmit(items, last);
     const sending = { at: this.#node.now(), count: 1 + (last?.count ?? 0) };
-    for (const it of items) this.#pending.set(it, sending);
+    for (const item of items) this.#pending.set(item, sending);
     this.#node.after(this.roundTrip.timeout, () => {
-      const late = items.filter((it) => this.#pending.get(it) === sending);
+      const late = items.filter((item) => this.#pending.get(item) === sending);
       if (late.length === 0) return;
       this.roundTrip.expired();
       if (sending.count < this.#tries) return this.#send(late, sending);
-      for (const it of late) this.#pending.delete(it);
+      for (const item of late) this.#pending.delete(item);
     });
   }
 
   /**
-   * Records that an item has arrived. It is not sent again.
+   * Records that an item has arrived, so that it is not retransmitted.
    *
    * @example
    * ```ts
@@ -139,7 +140,7 @@ export class SelectiveRepeat<T> {
     const sending = this.#pending.get(item);
     if (sending === undefined) return;
     this.#pending.delete(item);
-    const ms = Math.abs(this.#node.now() - sending.at); // clocks may jump
+    const ms = Math.abs(this.#node.now() - sending.at); // The clock may jump.
     this.roundTrip.answered(sending.count === 1 ? ms : undefined);
   }
 }

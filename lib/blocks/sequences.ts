@@ -1,16 +1,16 @@
 /**
- * Numbered sequences of values, and version vectors that say which values a
- * replica has. Each sequence has an *origin*: a name under which only one
- * writer appends.
+ * Numbered sequences of values, and version vectors that describe which values
+ * a replica has. Each sequence has an *origin*, which is a name under which
+ * only one writer appends.
  *
- * A version vector (Parker et al., "Detection of mutual inconsistency in
- * distributed systems", 1983) has one number for each origin, and so needs
- * values in order and without gaps. Here it has ranges. So it can also describe
- * values that arrived early, or that follow a value which is lost for ever.
- * Such vectors are known as version vectors with exceptions (Malkhi and Terry,
- * "Concise version vectors in WinFS", 2005) and as interval version vectors
- * (Mukund, Shenoy and Suresh, "Optimized OR-sets without ordering constraints",
- * 2014).
+ * A classic version vector (Parker et al., "Detection of mutual inconsistency
+ * in distributed systems", 1983) has one number per origin, so it requires
+ * values to arrive in order and without gaps. The vectors here hold ranges
+ * instead, so they can also describe values that arrived early or that follow a
+ * permanently lost value. They are known as version vectors with exceptions
+ * (Malkhi and Terry, "Concise version vectors in WinFS", 2005) or interval
+ * version vectors (Mukund, Shenoy and Suresh, "Optimized OR-sets without
+ * ordering constraints", 2014).
  *
  * @module
  */
@@ -24,28 +24,28 @@ import {
 } from "../shapes.ts";
 
 /**
- * Successive values of one origin: its name, the first value's number, the
- * values.
+ * Consecutive values of one origin. `start` is the sequence number of the first
+ * value.
  */
 export type Run<T> = [origin: string, start: number, values: T[]];
 
 /**
- * Ranges of numbers, each by its first number and the one after its last:
- * `[0, 2, 4, 5]` has 0, 1 and 4.
+ * A set of integers, as a flat list of half-open ranges. For example, `[0, 2,
+ * 4, 5]` contains 0, 1 and 4.
  */
 export type Ranges = readonly number[];
 
-/** The numbers of the values that a replica has, by origin. */
+/** The sequence numbers of the values that a replica has, by origin. */
 export type VersionVector = Readonly<Record<string, Ranges>>;
 
-/** The number of a value: an integer from 0. */
+/** The shape of a sequence number. */
 const number: Shape<number> = {
   expected: "integer from 0",
   test: (v): v is number => integer.test(v) && v >= 0 && v < 2 ** 52,
 };
 
 /**
- * The shape of runs in a message, with values of the given shape.
+ * Returns the shape of a list of runs whose values have the given shape.
  *
  * @example
  * ```ts
@@ -93,7 +93,8 @@ const difference = (a: Ranges, b: Ranges) =>
   combine(a, b, (inA, inB) => inA && !inB);
 
 /**
- * The numbers for which `keep` is true, given whether `a` and `b` have them.
+ * Returns the numbers that `keep` accepts, given their membership in `a` and
+ * `b`.
  */
 function combine(
   a: Ranges,
@@ -111,12 +112,14 @@ function combine(
   return result;
 }
 
-/** Only the vector's own keys count: an origin may be named `constructor`. */
+/**
+ * Returns an origin's ranges, ignoring inherited keys such as `constructor`.
+ */
 const rangesIn = (vector: VersionVector, origin: string): Ranges =>
   Object.hasOwn(vector, origin) ? vector[origin] : [];
 
 /**
- * Appends values to a list of runs. They join the last run if they continue it.
+ * Appends values to a list of runs, extending the last run if they continue it.
  *
  * @example
  * ```ts
@@ -125,7 +128,7 @@ const rangesIn = (vector: VersionVector, origin: string): Ranges =>
  *
  * const runs: Run<string>[] = [];
  * appendRun(runs, "n0", 0, ["a"]);
- * appendRun(runs, "n0", 1, ["b"]); // follows on the last
+ * appendRun(runs, "n0", 1, ["b"]); // This extends the first run.
  * appendRun(runs, "n1", 0, ["c"]);
  * assert.deepEqual(runs, [["n0", 0, ["a", "b"]], ["n1", 0, ["c"]]]);
  * ```
@@ -147,18 +150,21 @@ interface Sequence<T> {
   known: Ranges;
 }
 
-/** Which of the missing values to return. */
+/** The options of {@linkcode Sequences.missing}. */
 export interface MissingOptions {
-  /** The most values to return. @default Infinity */
+  /** The maximum number of values to return. @default Infinity */
   readonly limit?: number;
-  /** Return only values of this vector. @default all known values */
+  /**
+   * A vector that restricts which values are returned. @default all known
+   * values
+   */
   readonly among?: VersionVector;
 }
 
 /**
- * Values of many origins, each with a number in its origin's sequence. Replicas
- * become equal if they exchange version vectors and the values that the other
- * one lacks, even if messages are lost, repeated or reordered.
+ * A replica of the sequences of many origins. Replicas converge if they
+ * exchange version vectors and send each other the missing values, even if
+ * messages are lost, duplicated or reordered.
  *
  * @example
  * ```ts
@@ -175,14 +181,14 @@ export interface MissingOptions {
  *
  * const missing = here.missing(there.versions());
  * assert.deepEqual(missing, [["n0.k3", 0, ["a"]]]);
- * assert.deepEqual(there.add(missing), missing); // all of it was new
+ * assert.deepEqual(there.add(missing), missing); // All values were new.
  * assert.deepEqual(there.versions(), here.versions());
  * ```
  */
 export class Sequences<T> {
   readonly #sequences = new Map<string, Sequence<T>>();
 
-  #of(origin: string): Sequence<T> {
+  #sequenceOf(origin: string): Sequence<T> {
     let sequence = this.#sequences.get(origin);
     if (sequence === undefined) {
       sequence = { values: new Map(), known: [] };
@@ -194,7 +200,7 @@ export class Sequences<T> {
   /**
    * Appends a value to a sequence, which must have no other writer.
    *
-   * @returns the value's number
+   * @returns the value's sequence number
    *
    * @example
    * ```ts
@@ -207,13 +213,13 @@ export class Sequences<T> {
    * ```
    */
   append(origin: string, value: T): number {
-    const number = this.#of(origin).known.at(-1) ?? 0;
+    const number = this.#sequenceOf(origin).known.at(-1) ?? 0;
     this.add([[origin, number, [value]]]);
     return number;
   }
 
   /**
-   * Adds values, and returns those whose numbers were new.
+   * Adds values and returns those that were not already known.
    *
    * @example
    * ```ts
@@ -229,7 +235,7 @@ export class Sequences<T> {
   add(runs: Iterable<Run<T>>): Run<T>[] {
     const fresh: Run<T>[] = [];
     for (const [origin, start, values] of runs) {
-      const sequence = this.#of(origin);
+      const sequence = this.#sequenceOf(origin);
       values.forEach((value, i) => {
         if (sequence.values.has(start + i)) return;
         sequence.values.set(start + i, value);
@@ -241,7 +247,8 @@ export class Sequences<T> {
   }
 
   /**
-   * The known values of an origin that have these numbers.
+   * Returns an origin's values with the given sequence numbers, skipping
+   * unknown ones.
    *
    * @example
    * ```ts
@@ -255,7 +262,7 @@ export class Sequences<T> {
    */
   pick(origin: string, numbers: Iterable<number>): Run<T>[] {
     const runs: Run<T>[] = [];
-    const { values } = this.#of(origin);
+    const { values } = this.#sequenceOf(origin);
     for (const n of numbers) {
       if (values.has(n)) appendRun(runs, origin, n, [values.get(n)!]);
     }
@@ -263,7 +270,7 @@ export class Sequences<T> {
   }
 
   /**
-   * Whether a value of an origin is known, but not all before it.
+   * Checks whether an origin's sequence has a gap before its last known value.
    *
    * @example
    * ```ts
@@ -283,7 +290,8 @@ export class Sequences<T> {
   }
 
   /**
-   * The version vector of all known values: a snapshot, and cheap.
+   * Returns the version vector of all known values. It is cheap to compute and
+   * does not change when values are added later.
    *
    * @example
    * ```ts
@@ -302,7 +310,7 @@ export class Sequences<T> {
   }
 
   /**
-   * Whether a replica with this vector has values that are missing here.
+   * Checks whether a version vector includes values that this replica lacks.
    *
    * @example
    * ```ts
@@ -320,7 +328,7 @@ export class Sequences<T> {
   }
 
   /**
-   * Counts the values of a version vector that are missing here.
+   * Counts the values in a version vector that this replica lacks.
    *
    * @example
    * ```ts
@@ -342,7 +350,8 @@ export class Sequences<T> {
   }
 
   /**
-   * The values that a replica with this vector lacks, lower numbers first.
+   * Returns the known values that a version vector lacks, in ascending order
+   * for each origin.
    *
    * @example
    * ```ts

@@ -1,5 +1,5 @@
 /**
- * A log in a key-value store whose slots are each written once.
+ * A log of write-once slots in a key-value store.
  *
  * @module
  */
@@ -10,10 +10,11 @@ import { type Shape } from "../shapes.ts";
 const retry = { retry: true };
 
 /**
- * Slots 0, 1, 2, ... under one name in a linearizable store. Each is written
- * once, by a compare-and-set that can create a key but never change it. So the
- * first writer gets the slot, all nodes see the same value, and no value grows
- * with the log. All methods retry until the store replies.
+ * A log of numbered slots under one key prefix in a linearizable store. Each
+ * slot is written once, by a compare-and-set that can create a key but never
+ * change it. The first writer therefore wins the slot, all nodes see the same
+ * value, and no single value grows with the log. All methods retry until the
+ * store replies.
  *
  * @example
  * ```ts
@@ -35,9 +36,10 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
   /**
    * Creates a log in a store.
    *
-   * @param name slot `i` has the key `name/i`
+   * @param name the key prefix. Slot `i` has the key `name/i`.
    * @param shape the shape of a slot's value
-   * @param other stands for an invalid value; without it, that is a `TypeError`
+   * @param other the result for a slot with an invalid value. If it is omitted,
+   * reading such a slot throws a `TypeError`.
    */
   constructor(
     private readonly kv: KV,
@@ -51,7 +53,7 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
   }
 
   /**
-   * The value of a slot; undefined if the slot is empty.
+   * Reads a slot, or returns undefined if the slot is empty.
    *
    * @example
    * ```ts
@@ -82,8 +84,9 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
    * Writes a slot if it is empty. A slot that holds any value, including `null`
    * or another program's data, keeps that value.
    *
-   * @param value must be unique if its writer has to recognize it
-   * @returns the value of the slot from now on
+   * @param value the value to write. It must be unique if the caller needs to
+   * know whether it won the slot.
+   * @returns the slot's final value
    *
    * @example
    * ```ts
@@ -119,12 +122,13 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
   }
 
   /**
-   * Reads all slots from `first` up to the first empty one. This takes three
-   * round trips, however many slots there are: for the first slot, for the 2nd,
-   * 3rd, 5th, 9th, ..., and for all up to twice the last one found. If there
-   * are more slots than expected, it takes three more.
+   * Reads all slots from `first` up to the first empty slot in three round
+   * trips. The first reads slot `first`, the second probes the offsets 1, 2, 4,
+   * 8 and so on, and the third reads up to twice the highest offset found. Each
+   * further `expected` slots take three more round trips.
    *
-   * @param expected a power of two: the most slots to read at once
+   * @param expected the maximum number of slots to read at once, which must be
+   * a power of two
    *
    * @example
    * ```ts

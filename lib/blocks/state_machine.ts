@@ -1,6 +1,6 @@
 /**
- * A state machine with a copy on every node. Each command is carried out
- * exactly once.
+ * A replicated state machine that applies each command exactly once on every
+ * node.
  *
  * @module
  */
@@ -13,41 +13,50 @@ import { type Timer } from "../runtime.ts";
 import { array, natural, type Shape, string, tuple } from "../shapes.ts";
 import { WriterChoice } from "./writer_choice.ts";
 
-/** Commands of one node. Within a lane, the numbers of batches grow. */
+/** A batch of one node's commands. Batch numbers increase within each lane. */
 type Batch<C> = [lane: string, number: number, commands: C[]];
 type Slot<C> = [index: number, batches: Batch<C>[]];
 
-/** How much later a node learns of slots without its own batches, in ms. */
+/**
+ * The delay before a slot is reported to nodes that have no batch in it, in ms.
+ */
 const SHARE_INTERVAL = 50;
-/** How long the next slot waits for this one, in ms. */
-const PATIENCE = 100;
-/** How many batches of a node may be on their way at once. */
+/**
+ * The time that a commit waits for the previous one before it is pipelined, in
+ * ms.
+ */
+const PIPELINE_DELAY = 100;
+/** The maximum number of batches that a node may have in flight. */
 const LANES = 16;
 /**
  * How long a writer waits after it loses a slot, in ms. Batches that arrive
  * meanwhile share the retry, so competing writers need fewer slots.
  */
 const BACKOFF = 4;
-/** The most slots of other writers that are reported along with a new slot. */
+/**
+ * The maximum number of other writers' slots to report along with a new slot.
+ */
 const MAX_RELAYED = 256;
-/** More batches than one incarnation of a node will ever send. */
+/**
+ * The size of the range of batch numbers that is reserved for each incarnation.
+ */
 const INCARNATION = 2 ** 32;
 
-/** The commands of a replicated state machine, and its timing. */
+/** The options of {@linkcode StateMachine}. */
 export interface StateMachineOptions<C, R> {
   /** The shape of a command. */
   readonly command: Shape<C>;
   /**
-   * Carries out a command on this node's copy, and returns its result. The
-   * effect may depend only on the state and the command, so that all nodes
-   * reach the same state.
+   * Applies a command to this node's copy and returns its result. The effect
+   * may depend only on the state and the command, so that all nodes reach the
+   * same state.
    */
   readonly apply: (command: C) => R;
-  /** The least time between two slots of the log, in ms. @default 2 */
+  /** The minimum time between two slots of the log, in ms. @default 2 */
   readonly interval?: number;
   /**
-   * How long a node's next commands wait for the ones before, in ms. A shorter
-   * time means quicker replies, and more messages to the owner.
+   * The time that a node's batch of commands waits for the previous batch, in
+   * ms. A shorter time lowers latency but sends more messages to the writer.
    *
    * @default 100
    */
@@ -55,13 +64,13 @@ export interface StateMachineOptions<C, R> {
 }
 
 /**
- * A replicated state machine (Schneider, Implementing Fault-Tolerant Services
- * Using the State Machine Approach, 1990). All commands go through one
- * {@linkcode ReplicatedLog} in lin-kv, and every node carries them out in the
- * log's order, each once. One node, the owner, normally writes for the whole
+ * A replicated state machine (Schneider, "Implementing Fault-Tolerant Services
+ * Using the State Machine Approach", 1990). All commands go through one
+ * {@linkcode ReplicatedLog} in lin-kv, and every node applies each command
+ * once, in log order. One node, the *owner*, normally writes for the whole
  * cluster (group commit). A node that gets no reply from the owner uses another
- * writer that it can reach, or writes its own commands. Sharing a writer only
- * saves messages: safety depends on the slots alone. A node can have only one
+ * reachable writer or writes its own commands. Sharing a writer only saves
+ * messages, because safety depends on the slots alone. A node can have only one
  * such machine.
  *
  * | message | from            | to         | meaning                      |
@@ -95,8 +104,8 @@ export class StateMachine<C, R> {
   /**
    * Submits a command.
    *
-   * @returns the command's result, once it is durable and this node has carried
-   * it out
+   * @returns the command's result, once the command is durable and this node
+   * has applied it
    *
    * @example
    * ```ts
@@ -132,9 +141,9 @@ export class StateMachine<C, R> {
    */
   readonly #applied = new Map<string, number>();
   /**
-   * Batches wait until this ends. An earlier one could have the number of a
-   * previous incarnation's batch, or come back in a segment, which has no
-   * results.
+   * The startup that batches must wait for. A batch submitted earlier could
+   * reuse a number of the previous incarnation, or be read back as part of a
+   * segment, which yields no results.
    */
   #starting: Promise<void> | undefined;
   #isReady = false;
@@ -144,31 +153,31 @@ export class StateMachine<C, R> {
    */
   #number = 0;
   /** The callbacks that wait for results of this node's batches, by number. */
-  readonly #underWay = new Map<number, (results: R[]) => void>();
+  readonly #inFlight = new Map<number, (results: R[]) => void>();
   readonly #writers: WriterChoice;
   /** The last peer to report a slot, unless this node has won one since. */
   #lastWriter: string | undefined;
   /** Writes batches into one of the next slots. */
   readonly #write: (batches: Batch<C>[]) => Promise<void>;
-  /** Slots written here that peers don't know of yet, by peer. */
+  /** The slots written by this node that each peer has not been sent yet. */
   readonly #unsent = new Map<string, Slot<C>[]>();
   #sendTimer: Timer | undefined;
   /** Other writers' slots that this node has read since it last wrote one. */
   readonly #toRelay: Slot<C>[] = [];
 
   /**
-   * Creates a node's copy. Do this in the program function.
+   * Creates a node's copy of the machine. Call this in the program function.
    *
    * @param name the name of its {@linkcode ReplicatedLog}
    */
   constructor(node: Node, name: string, options: StateMachineOptions<C, R>) {
-    const { command, apply, interval = 2, patience = PATIENCE } = options;
+    const { command, apply, interval = 2, patience = PIPELINE_DELAY } = options;
     this.#node = node;
     this.#apply = apply;
     this.#writers = new WriterChoice(node);
     const batch = tuple<Batch<C>>(string, natural, array(command));
-    // Another program's `[]` must not pass for a segment, because a restarted
-    // node would skip that segment's slots.
+    // Another program's `[]` must not be mistaken for a segment, because a
+    // restarted node would skip that segment's slots.
     const batches = nonEmptyArray(batch);
     this.#append = message("append", { batch });
     this.#written = message("written", {
@@ -190,7 +199,7 @@ export class StateMachine<C, R> {
       node,
       interval,
       (groups: readonly Batch<C>[][]) => this.#writeSlot(groups.flat()),
-      { patience: PATIENCE },
+      { patience: PIPELINE_DELAY },
     );
     node.reveal("state-machine", { machine: this, lanes: this.#applied });
     node.onInit(() => {
@@ -210,21 +219,22 @@ export class StateMachine<C, R> {
   }
 
   /**
-   * How many slots of its log this copy has carried out. Copies with the same
-   * number are in the same state.
+   * The number of slots that this copy has applied. Copies with the same
+   * position are in the same state.
    */
   get position(): number {
     return this.#log.length;
   }
 
   /**
-   * Whether this copy has everything that was in the log when the node started.
+   * Whether this copy has applied every command that was in the log when the
+   * node started.
    */
   get isReady(): boolean {
     return this.#isReady;
   }
 
-  /** Only nodes of the cluster may send batches and slots. */
+  /** Rejects batches and slots from senders outside the cluster. */
   #refuseClients(src: string): void {
     if (this.#node.ids.includes(src)) return;
     throw new RpcError(ErrorCode.malformedRequest, "expected a node");
@@ -241,12 +251,12 @@ export class StateMachine<C, R> {
     const [lane, number, commands] = batch;
     this.#applied.set(lane, number);
     const results = commands.map((command) => this.#apply(command));
-    this.#underWay.get(number)?.(results);
-    this.#underWay.delete(number);
+    this.#inFlight.get(number)?.(results);
+    this.#inFlight.delete(number);
     return true;
   }
 
-  // ------------------------------------------- a command's way to the writer
+  // ------------------------------------------------------- submitting commands
 
   async #start(): Promise<void> {
     const [timestamp] = await Promise.all([
@@ -262,7 +272,7 @@ export class StateMachine<C, R> {
     const number = ++this.#number;
     const batch: Batch<C> = [`${this.#node.id}/${lane}`, number, commands];
     const { promise, resolve } = Promise.withResolvers<R[]>();
-    this.#underWay.set(number, resolve);
+    this.#inFlight.set(number, resolve);
     this.#deliver(batch);
     return await promise;
   }
@@ -283,11 +293,13 @@ export class StateMachine<C, R> {
     await this.#write([batch]);
   }
 
-  // --------------------------------------------------- batches' way to a slot
+  // ----------------------------------------------------------- writing batches
 
-  async #writeSlot(all: readonly Batch<C>[]): Promise<void> {
-    // Batches that were handed over may come back: each counts once.
-    const byName = new Map(all.map((it) => [`${it[0]} ${it[1]}`, it]));
+  async #writeSlot(candidates: readonly Batch<C>[]): Promise<void> {
+    // A batch that was handed over may come back, so remove duplicates.
+    const byName = new Map(
+      candidates.map((batch) => [`${batch[0]} ${batch[1]}`, batch]),
+    );
     const batches = [...byName.values()].filter((batch) =>
       !this.#isApplied(batch)
     );
@@ -331,8 +343,8 @@ export class StateMachine<C, R> {
       const unsent = this.#unsent.get(peer) ?? [];
       unsent.push(...relayed, slot);
       this.#unsent.set(peer, unsent);
-      const isIn = slot[1].some(([lane]) => lane.startsWith(`${peer}/`));
-      if (isIn) this.#sendSlots(peer);
+      const hasBatch = slot[1].some(([lane]) => lane.startsWith(`${peer}/`));
+      if (hasBatch) this.#sendSlots(peer);
     }
     this.#sendTimer ??= this.#node.after(SHARE_INTERVAL, () => {
       this.#sendTimer = undefined;
@@ -356,9 +368,12 @@ function nonEmptyArray<T>(item: Shape<T>): Shape<T[]> {
   };
 }
 
-/** Merges batches: all commands in order, and the last number of each lane. */
+/**
+ * Merges batches, keeping all commands in order and the last number of each
+ * lane.
+ */
 function merge<C>(batches: readonly Batch<C>[]): Batch<C>[] {
-  const all = batches.flatMap(([, , commands]) => commands);
+  const merged = batches.flatMap(([, , commands]) => commands);
   const lanes = new Map(batches.map(([lane, number]) => [lane, number]));
-  return [...lanes].map(([lane, n], i) => [lane, n, i === 0 ? all : []]);
+  return [...lanes].map(([lane, n], i) => [lane, n, i === 0 ? merged : []]);
 }

@@ -9,7 +9,7 @@ import { type Node } from "../node.ts";
 import { array, object, type Shape, string } from "../shapes.ts";
 import { SlotLog } from "./slots.ts";
 
-/** Where a node's log is, and what happens to its values. */
+/** The options of {@linkcode WriteAheadLog}. */
 export interface WriteAheadLogOptions<T> {
   /** A linearizable store. */
   readonly kv: KV;
@@ -18,8 +18,8 @@ export interface WriteAheadLogOptions<T> {
   /** The shape of a value. */
   readonly value: Shape<T>;
   /**
-   * Applies values that are in the log. After each start of the node it gets
-   * all of them, in the log's order and once.
+   * Applies values that are in the log. Each incarnation of the node receives
+   * every value exactly once, in log order.
    */
   readonly apply: (values: readonly T[]) => void;
   /**
@@ -31,14 +31,14 @@ export interface WriteAheadLogOptions<T> {
 }
 
 /**
- * Write-ahead logging (Mohan et al., "ARIES", 1992) with a linearizable store
- * as the disk. A value is applied only when it is in the node's own log. So
- * every value that a client has seen survives a restart: the node then applies
- * all values in its log.
+ * A write-ahead log (Mohan et al., "ARIES", 1992) that uses a linearizable
+ * store as its disk. A value is applied only after it is in the node's own log,
+ * and a restarted node replays that log. Every value that a client has seen
+ * therefore survives a restart.
  *
- * Values that come during a write share the next slot. No slot is ever
- * rewritten. A late write of a killed node fills a slot like any other, and the
- * restarted node applies it when it finds it there.
+ * Values that arrive during a write share the next slot. No slot is ever
+ * rewritten. A delayed write from a killed incarnation fills a slot like any
+ * other write, and the restarted node applies it on reaching that slot.
  *
  * @example
  * ```ts
@@ -72,7 +72,7 @@ export class WriteAheadLog<T> {
   readonly #append: (value: T) => Promise<void>;
   #recovered: Promise<void> = Promise.resolve();
 
-  /** Creates a node's log, which it reads as soon as it knows its name. */
+  /** Creates a node's log, which is replayed when the node receives `init`. */
   constructor(node: Node, options: WriteAheadLogOptions<T>) {
     const { kv, name, value, apply, recover = apply } = options;
     const slot = object({ by: string, values: array(value) });

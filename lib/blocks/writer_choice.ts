@@ -35,9 +35,9 @@ export interface Writer {
  */
 export class WriterChoice {
   readonly #node: Node;
-  /** Runs while this node avoids the owner. */
+  /** A timer that is pending while this node avoids the owner. */
   #ownerTimer: Timer | undefined;
-  /** Runs while this node accepts no deputy. */
+  /** A timer that is pending while this node accepts no deputy. */
   #deputyTimer: Timer | undefined;
   #deputy: string | undefined;
 

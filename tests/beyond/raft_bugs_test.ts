@@ -230,8 +230,8 @@ const bugs: readonly Bug[] = [
   {
     name: "an old append cuts off entries that came after it",
     file: "lib/blocks/raft.ts",
-    from: "const same = fresh.findIndex((it, i) =>",
-    to: "const same = fresh.findIndex((it, i) => true ||",
+    from: "const same = fresh.findIndex((entry, i) =>",
+    to: "const same = fresh.findIndex((entry, i) => true ||",
     noticed: elections,
   },
   {
@@ -265,8 +265,8 @@ const bugs: readonly Bug[] = [
   {
     name: "members change before an entry of the leader's term is committed",
     file: "lib/blocks/raft.ts",
-    from: "await this.confirm(); // also",
-    to: "if (!this.isLeader) throw noLeader(); // also",
+    from: "await this.confirm(); // This also",
+    to: "if (!this.isLeader) throw noLeader(); // This also",
     noticed: changedEarly,
   },
   {
@@ -289,8 +289,8 @@ const bugs: readonly Bug[] = [
   {
     name: "a leader that was removed goes on",
     file: "lib/blocks/raft.ts",
-    from: "(4.2.2)\n    this.#follow(this.#log.term);",
-    to: "(4.2.2)",
+    from: "(4.2.2).\n    this.#follow(this.#log.term);",
+    to: "(4.2.2).",
     noticed: traced("raft_members.txt"),
   },
 ];

@@ -126,8 +126,8 @@ export const kafkaBugs: readonly Bug[] = [
     name: "kafka-segment-without-commits",
     bug: "a segment lacks the offsets that were committed in it",
     file: "lib/blocks/state_machine.ts",
-    from: "[lane, n, i === 0 ? all : []]",
-    to: "[lane, n, i === 0 ? all.filter(Array.isArray) : []]",
+    from: "[lane, n, i === 0 ? merged : []]",
+    to: "[lane, n, i === 0 ? merged.filter(Array.isArray) : []]",
     flags: kafkaSegments,
   },
   {

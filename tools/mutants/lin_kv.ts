@@ -52,8 +52,8 @@ export const raftBugs: readonly Bug[] = [
     name: "raft-change-early",
     bug: "members change before an entry of the leader's term is committed",
     file: "lib/blocks/raft.ts",
-    from: "await this.confirm(); // also",
-    to: "await this.#log.saved(); // also",
+    from: "await this.confirm(); // This also",
+    to: "await this.#log.saved(); // This also",
     flags: changes,
   },
   {
