@@ -13,7 +13,9 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** A node that answers init after so many ms of not being paused or dead. */
+/**
+ * A node that replies to `init` after a delay, unless it is paused or killed.
+ */
 class SlowNode implements NodeHost {
   readonly evidence = "";
   #isAlive = false;
@@ -31,9 +33,9 @@ class SlowNode implements NodeHost {
     this.inits.push(0);
   }
 
-  /** How often each incarnation was initialized. */
+  /** The number of `init` messages that each incarnation received. */
   readonly inits: number[] = [];
-  /** Numbers that it was told, and inits. */
+  /** The numbers and `init` messages that the node received. */
   readonly got: unknown[] = [];
 
   deliver({ src, body }: Parameters<NodeHost["deliver"]>[0]): void {
@@ -65,7 +67,10 @@ class SlowNode implements NodeHost {
   }
 }
 
-/** What became of a cluster whose nodes take so long to answer init. */
+/**
+ * Runs steps on nodes that reply to `init` after `delay` ms, and returns the
+ * failures.
+ */
 async function failures(
   delay: number,
   steps: (
@@ -113,13 +118,13 @@ async function failures(
   return found;
 }
 
-Deno.test("cluster: a node that never answers init is to blame", async (t) => {
+Deno.test("cluster: a node that never replies to init fails the run", async (t) => {
   const found = await failures(60_000, () => {});
   assertMentions(found.join(), "init", "init_ok");
   wording.assert(t, found.join("\n"));
 });
 
-Deno.test("cluster: a node that is killed before its init_ok is not", async () => {
+Deno.test("cluster: a node that is killed before its init_ok does not fail the run", async () => {
   const found = await failures(5_000, async (cluster, pass) => {
     cluster.kill(["n1"]);
     cluster.start();
@@ -132,7 +137,7 @@ Deno.test("cluster: a node that is killed before its init_ok is not", async () =
   assert.deepEqual(found, []);
 });
 
-Deno.test("cluster: a node that is paused before its init_ok is not", async () => {
+Deno.test("cluster: a node that is paused before its init_ok does not fail the run", async () => {
   const found = await failures(5_000, async (cluster, pass) => {
     cluster.kill(["n1"]);
     cluster.start();
@@ -145,10 +150,10 @@ Deno.test("cluster: a node that is paused before its init_ok is not", async () =
   assert.deepEqual(found, []);
 });
 
-/** Kills and starts `n1` thrice, while a message is on its way to it. */
+/** Kills and restarts `n1` three times while a message to it is in flight. */
 const initsOf = (downQueue: number) =>
   failures(1, async (cluster, pass, network, [, node]) => {
-    network.send("n0", "n1", { type: "hello" }); // takes a second
+    network.send("n0", "n1", { type: "hello" }); // The latency is one second.
     for (let i = 0; i < 3; i++) {
       cluster.kill(["n1"]);
       cluster.start();
@@ -161,20 +166,20 @@ const initsOf = (downQueue: number) =>
     );
   }, { downQueue });
 
-Deno.test("cluster: the next incarnation's init waits for no message to an earlier one", async () => {
+Deno.test("cluster: init does not wait behind messages for an earlier incarnation", async () => {
   assert.deepEqual(await initsOf(10), []);
 });
 
-Deno.test("cluster: an init that waited is not for the next incarnation", async () => {
+Deno.test("cluster: a delayed init is not delivered to a later incarnation", async () => {
   assert.deepEqual(await initsOf(Infinity), []);
 });
 
-/** Numbers of the messages that `n1` got, and what came in between. */
+/** Runs steps that send numbered messages to `n1`, and returns the failures. */
 function received(
-  steps: (it: {
+  steps: (context: {
     cluster: Cluster;
     pass: (ms: number) => Promise<void>;
-    /** Sends `n1` messages of these numbers, from `n0`. */
+    /** Sends messages with the numbers in this range from `n0` to `n1`. */
     send: (from: number, to: number) => void;
     got: readonly unknown[];
   }) => Promise<void>,
@@ -195,7 +200,7 @@ function received(
 const numbers = (from: number, to: number) =>
   Array.from({ length: to - from + 1 }, (_, i) => from + i);
 
-Deno.test("cluster: a node that is up has any number of messages on the way", async () => {
+Deno.test("cluster: any number of messages to a running node may be in flight", async () => {
   const failed = await received(async ({ pass, send, got }) => {
     send(1, 500);
     await pass(2_000);
@@ -205,7 +210,7 @@ Deno.test("cluster: a node that is up has any number of messages on the way", as
 });
 
 for (const delivery of ["maelstrom", "independent"] as const) {
-  Deno.test(`cluster: a paused node gets ten of those it missed, once it resumes (${delivery})`, async () => {
+  Deno.test(`cluster: a paused node receives the first ten missed messages when it resumes (${delivery})`, async () => {
     const failed = await received(async ({ cluster, pass, send, got }) => {
       cluster.pause(["n1"]);
       send(1, 25);
@@ -220,12 +225,12 @@ for (const delivery of ["maelstrom", "independent"] as const) {
     assert.deepEqual(failed, []);
   });
 
-  Deno.test(`cluster: what was on its way before a pause is not lost (${delivery})`, async () => {
+  Deno.test(`cluster: messages in flight before a pause are not lost (${delivery})`, async () => {
     const failed = await received(async ({ cluster, pass, send, got }) => {
       send(1, 20);
       await pass(500);
       cluster.pause(["n1"]);
-      send(21, 30); // there are more than ten already
+      send(21, 30); // More than ten messages are already queued.
       await pass(5_000);
       cluster.resume();
       await pass(2_000);
@@ -234,7 +239,7 @@ for (const delivery of ["maelstrom", "independent"] as const) {
     assert.deepEqual(failed, []);
   });
 
-  Deno.test(`cluster: a killed node gets ten of those it missed, after its new init_ok (${delivery})`, async () => {
+  Deno.test(`cluster: a killed node receives the first ten missed messages after its next init_ok (${delivery})`, async () => {
     const failed = await received(async ({ cluster, pass, send, got }) => {
       send(1, 5);
       await pass(500);
@@ -243,7 +248,7 @@ for (const delivery of ["maelstrom", "independent"] as const) {
       await pass(5_000);
       assert.deepEqual(got, ["init"]);
       cluster.start();
-      await pass(2_900); // init_ok comes after 3,000 ms
+      await pass(2_900); // The init_ok takes 3,000 ms.
       assert.deepEqual(got, ["init", "init"]);
       await pass(1_100);
       assert.deepEqual(got, ["init", "init", ...numbers(1, 10)]);
@@ -251,7 +256,7 @@ for (const delivery of ["maelstrom", "independent"] as const) {
     assert.deepEqual(failed, []);
   });
 
-  Deno.test(`cluster: one that is killed or paused before its init_ok gets its backlog later (${delivery})`, async () => {
+  Deno.test(`cluster: a node that is killed or paused before its init_ok receives its backlog later (${delivery})`, async () => {
     const failed = await received(async ({ cluster, pass, send, got }) => {
       cluster.kill(["n1"]);
       send(1, 5);
@@ -262,7 +267,7 @@ for (const delivery of ["maelstrom", "independent"] as const) {
       cluster.start();
       await pass(500);
       cluster.pause(["n1"]);
-      await pass(20_000); // its init_ok is overdue
+      await pass(20_000); // The init request times out.
       cluster.resume();
       await pass(2_000);
       assert.deepEqual(got, ["init", "init", "init", ...numbers(1, 10)]);
@@ -271,7 +276,7 @@ for (const delivery of ["maelstrom", "independent"] as const) {
   });
 }
 
-Deno.test("cluster: --down-queue 0 loses all that comes while a node is down", async () => {
+Deno.test("cluster: --down-queue 0 drops all messages sent to a node that is down", async () => {
   const failed = await received(async ({ cluster, pass, send, got }) => {
     cluster.pause(["n1"]);
     send(1, 5);
@@ -285,16 +290,16 @@ Deno.test("cluster: --down-queue 0 loses all that comes while a node is down", a
   assert.deepEqual(failed, []);
 });
 
-Deno.test("cluster: --down-queue unbounded holds nothing back, as Maelstrom did before", async () => {
+Deno.test("cluster: --down-queue unbounded holds back no messages, like older versions of Maelstrom", async () => {
   const failed = await received(async ({ cluster, pass, send, got }) => {
     cluster.pause(["n1"]);
     send(1, 25);
     await pass(2_000);
-    assert.deepEqual(got, ["init", ...numbers(1, 25)]); // in its stdin
+    assert.deepEqual(got, ["init", ...numbers(1, 25)]); // Buffered in stdin.
     cluster.resume();
     cluster.kill(["n1"]);
     send(26, 50);
-    await pass(2_000); // they reached nobody
+    await pass(2_000); // The killed node loses these messages.
     cluster.start();
     await pass(2_000);
     assert.deepEqual(got, ["init", ...numbers(1, 25), "init"]);

@@ -20,8 +20,8 @@ const wording = await loadWording(import.meta.url);
 const X = 100_000_123_456_789;
 const Y = 100_001_123_456_789;
 
-/** Nodes n0, n1 and n2 that have had their `init`. */
-class Story {
+/** A cluster of three initialized nodes whose messages the test scripts. */
+class Scenario {
   time = 0;
   readonly knowledge = new Knowledge(["n0", "n1", "n2"], () => this.time);
   #ids = 0;
@@ -56,67 +56,87 @@ class Story {
   }
 }
 
-function story(name: string, steps: (it: Story) => void, expected: {
-  readonly forgives: boolean;
-  /** The data that the account of the value must contain. */
-  readonly tells?: readonly string[];
-}) {
+function testScenario(
+  name: string,
+  steps: (scenario: Scenario) => void,
+  expected: {
+    readonly forgives: boolean;
+    /** The data that the description of the value must contain. */
+    readonly tells?: readonly string[];
+  },
+) {
   Deno.test(`knowledge: ${name}`, (t) => {
-    const it = new Story();
-    steps(it);
-    assert.equal(it.knowledge.diedWithVictims(X), expected.forgives);
+    const scenario = new Scenario();
+    steps(scenario);
+    assert.equal(scenario.knowledge.diedWithVictims(X), expected.forgives);
     if (expected.tells) {
-      assertMentions(it.knowledge.story(X), ...expected.tells);
-      wording.assert(t, it.knowledge.story(X));
+      assertMentions(scenario.knowledge.story(X), ...expected.tells);
+      wording.assert(t, scenario.knowledge.story(X));
     }
   });
 }
 
-story("what only the accepting node knew dies with it", (it) => {
-  it.tell("c0", "n1", { message: X });
-  it.tell("c0", "n1", { message: Y });
-  it.send("n1", "n0", { values: [X] }); // never delivered
-  it.tell("n1", "n2", { values: [Y], count: 1 });
-  it.kill("n1");
-}, {
-  forgives: true,
-  tells: ["n1", "c0", "0.040", "0.070"],
-});
+testScenario(
+  "an element that only the accepting node knew is excused when that node is killed",
+  (scenario) => {
+    scenario.tell("c0", "n1", { message: X });
+    scenario.tell("c0", "n1", { message: Y });
+    scenario.send("n1", "n0", { values: [X] }); // This is never delivered.
+    scenario.tell("n1", "n2", { values: [Y], count: 1 });
+    scenario.kill("n1");
+  },
+  {
+    forgives: true,
+    tells: ["n1", "c0", "0.040", "0.070"],
+  },
+);
 
-story("what one who lives on has heard is not forgiven", (it) => {
-  it.tell("c0", "n1", { message: X });
-  it.tell("n1", "n2", { values: [X] });
-  it.kill("n1");
-}, {
-  forgives: false,
-  tells: ["n1", "c0", "n2"],
-});
+testScenario(
+  "an element that a surviving node received is not excused",
+  (scenario) => {
+    scenario.tell("c0", "n1", { message: X });
+    scenario.tell("n1", "n2", { values: [X] });
+    scenario.kill("n1");
+  },
+  {
+    forgives: false,
+    tells: ["n1", "c0", "n2"],
+  },
+);
 
-story("what is on its way when its node dies may still be heard", (it) => {
-  it.tell("c0", "n1", { message: X });
-  const late = it.send("n1", "n2", { values: [X] });
-  it.kill("n1");
-  it.knowledge.delivered("n2", late);
-}, { forgives: false });
+testScenario(
+  "an element in flight when its sender is killed can still be received",
+  (scenario) => {
+    scenario.tell("c0", "n1", { message: X });
+    const late = scenario.send("n1", "n2", { values: [X] });
+    scenario.kill("n1");
+    scenario.knowledge.delivered("n2", late);
+  },
+  { forgives: false },
+);
 
-story("all who heard of it were killed, and so is it", (it) => {
-  it.tell("c0", "n1", { message: X });
-  it.tell("n1", "n2", { values: [X] });
-  it.kill("n2");
-  it.kill("n1");
-  it.init("n1");
-  it.init("n2");
+testScenario(
+  "an element is excused if every node that received it was killed",
+  (scenario) => {
+    scenario.tell("c0", "n1", { message: X });
+    scenario.tell("n1", "n2", { values: [X] });
+    scenario.kill("n2");
+    scenario.kill("n1");
+    scenario.init("n1");
+    scenario.init("n2");
+  },
+  { forgives: true },
+);
+
+testScenario("a node learns nothing before its init", (scenario) => {
+  scenario.tell("c0", "n1", { message: X });
+  scenario.kill("n2");
+  scenario.tell("n1", "n2", { values: [X] }); // n2 is not initialized.
+  scenario.init("n2");
+  scenario.kill("n1");
 }, { forgives: true });
 
-story("a node hears nothing before its init", (it) => {
-  it.tell("c0", "n1", { message: X });
-  it.kill("n2");
-  it.tell("n1", "n2", { values: [X] }); // it is down, or up and without a name
-  it.init("n2");
-  it.kill("n1");
-}, { forgives: true });
-
-story("an element that is nowhere was never anyone's", () => {}, {
+testScenario("an element that no node received is not excused", () => {}, {
   forgives: false,
   tells: [],
 });
@@ -124,75 +144,91 @@ story("an element that is nowhere was never anyone's", () => {}, {
 for (
   const [form, values] of Object.entries({
     "a key": { [X]: 1 },
-    "a text": `[1,${X}]`,
-    "a number deep inside": [[{ a: [X] }]],
+    "a string": `[1,${X}]`,
+    "a nested number": [[{ a: [X] }]],
   })
 ) {
-  story(`an element is found as ${form}`, (it) => {
-    it.tell("c0", "n1", { message: X });
-    it.tell("n1", "n2", { values });
-    it.kill("n1");
+  testScenario(`an element is found as ${form}`, (scenario) => {
+    scenario.tell("c0", "n1", { message: X });
+    scenario.tell("n1", "n2", { values });
+    scenario.kill("n1");
   }, { forgives: false });
 }
 
-story("longer numbers that contain it are others", (it) => {
-  it.tell("c0", "n1", { message: X });
-  it.tell("n1", "n2", { values: [`${X}0`, X * 10, X / 10] });
-  it.kill("n1");
-}, { forgives: true });
+testScenario(
+  "a longer number that contains an element does not count",
+  (scenario) => {
+    scenario.tell("c0", "n1", { message: X });
+    scenario.tell("n1", "n2", { values: [`${X}0`, X * 10, X / 10] });
+    scenario.kill("n1");
+  },
+  { forgives: true },
+);
 
 for (const service of ["lin-kv", "seq-kv"]) {
   const request = { type: "cas", msg_id: 7, to: [X] };
-  story(`${service} has what it says that it has written`, (it) => {
-    it.tell("c0", "n1", { message: X });
-    it.send("n1", service, request);
-    it.send(service, "n1", { type: "cas_ok", in_reply_to: 7 });
-    it.kill("n1");
-  }, { forgives: false, tells: ["-kv", "n1"] });
+  testScenario(
+    `${service} knows the elements of an acknowledged write`,
+    (scenario) => {
+      scenario.tell("c0", "n1", { message: X });
+      scenario.send("n1", service, request);
+      scenario.send(service, "n1", { type: "cas_ok", in_reply_to: 7 });
+      scenario.kill("n1");
+    },
+    { forgives: false, tells: ["-kv", "n1"] },
+  );
 
-  story(`${service} has not what it has refused`, (it) => {
-    it.tell("c0", "n1", { message: X });
-    it.send("n1", service, request);
-    it.send(service, "n1", { type: "error", code: 22, in_reply_to: 7 });
-    it.kill("n1");
-  }, { forgives: true });
+  testScenario(
+    `${service} does not know the elements of a rejected write`,
+    (scenario) => {
+      scenario.tell("c0", "n1", { message: X });
+      scenario.send("n1", service, request);
+      scenario.send(service, "n1", { type: "error", code: 22, in_reply_to: 7 });
+      scenario.kill("n1");
+    },
+    { forgives: true },
+  );
 }
 
-Deno.test("knowledge: a node that knows from nowhere is believed nothing", () => {
-  const it = new Story();
-  it.tell("c0", "n1", { message: X });
-  it.kill("n1");
-  it.init("n1");
-  assert.equal(it.knowledge.diedWithVictims(X), true);
-  it.tell("n1", "c1", { messages: [X] }); // it has a disk
-  assert.equal(it.knowledge.diedWithVictims(X), false);
-  it.kill("n1");
-  assert.equal(it.knowledge.diedWithVictims(X), false);
-  assertMentions(it.knowledge.doubt, "n1", X, "0.060");
+Deno.test("knowledge: nothing is excused once a node sends an element that it never received", () => {
+  const scenario = new Scenario();
+  scenario.tell("c0", "n1", { message: X });
+  scenario.kill("n1");
+  scenario.init("n1");
+  assert.equal(scenario.knowledge.diedWithVictims(X), true);
+  scenario.tell("n1", "c1", { messages: [X] }); // n1 must have a disk.
+  assert.equal(scenario.knowledge.diedWithVictims(X), false);
+  scenario.kill("n1");
+  assert.equal(scenario.knowledge.diedWithVictims(X), false);
+  assertMentions(scenario.knowledge.doubt, "n1", X, "0.060");
 });
 
-// ------------------------------------------------------------ nodes, right or not
+// --------------------------------------------------- correct and buggy
+// programs
 
-interface Behaviour {
-  /** What a message carries of a value. */
+interface Behavior {
+  /** Encodes a value for a message. */
   readonly pack?: (value: number) => unknown;
   readonly unpack?: (packed: unknown) => number;
-  /** Whether what a node was told counts only once it is told again. */
+  /** Whether a node keeps a value only after receiving it from two peers. */
   readonly isSlow?: boolean;
 }
 
-const news = message("gossip", { values: array(json) });
+const gossipMessage = message("gossip", { values: array(json) });
 
-/** Tells everyone what it accepts, and someone everything now and then. */
+/**
+ * Creates a program that sends each new value to all peers, and periodically
+ * all values to a random peer.
+ */
 function gossip(
-  { pack = (v) => v, unpack = Number, isSlow = false }: Behaviour,
+  { pack = (v) => v, unpack = Number, isSlow = false }: Behavior,
 ): Program {
   return (node: Node) => {
     const values = new Set<number>();
     const heard = new Map<number, Set<string>>();
-    const tell = (peer: string, values: Iterable<number>) =>
-      node.send(peer, news({ values: [...values].map(pack) }));
-    node.on(news, (body, { src }) => {
+    const sendValues = (peer: string, values: Iterable<number>) =>
+      node.send(peer, gossipMessage({ values: [...values].map(pack) }));
+    node.on(gossipMessage, (body, { src }) => {
       for (const value of body.values.map(unpack)) {
         const sources = heard.getOrInsert(value, new Set());
         sources.add(src);
@@ -200,13 +236,13 @@ function gossip(
       }
     });
     node.onInit(() => {
-      node.every(500, () => tell(node.pick(node.peers), values));
+      node.every(500, () => sendValues(node.pick(node.peers), values));
     });
     node.serve("g-set", {
       add: ({ element }) => {
         if (!integer.test(element)) return;
         values.add(element);
-        for (const peer of node.peers) tell(peer, [element]);
+        for (const peer of node.peers) sendValues(peer, [element]);
         return { type: "add_ok" };
       },
       read: () => ({ type: "read_ok", value: [...values] }),
@@ -214,8 +250,8 @@ function gossip(
   };
 }
 
-/** Verdicts of a few seeds with kills. */
-function verdicts(behaviour: Behaviour, ...flags: string[]) {
+/** Simulates a few seeds with kills. */
+function verdicts(behavior: Behavior, ...flags: string[]) {
   return Promise.all(
     Array.from({ length: 4 }, (_, i) =>
       simulate(
@@ -240,27 +276,27 @@ function verdicts(behaviour: Behaviour, ...flags: string[]) {
           `knowledge/${i}`,
           ...flags,
         ]),
-        gossip(behaviour),
+        gossip(behavior),
       )),
   );
 }
 
-Deno.test("--forgive-victims: a right node is valid, without it is not", async () => {
+Deno.test("--forgive-victims: a correct program is valid with the flag and invalid without it", async () => {
   const forgiving = await verdicts({}, "--forgive-victims", "--as-maelstrom");
   for (const { valid, explanation } of forgiving) {
     assert.equal(valid, true, explanation.join("\n"));
   }
-  const merciful = forgiving.filter(({ workload }) =>
+  const withExcusedLosses = forgiving.filter(({ workload }) =>
     Number(workload.details?.forgivenCount) > 0
   );
-  assert(merciful.length > 0);
-  for (const { asMaelstrom } of merciful) {
+  assert(withExcusedLosses.length > 0);
+  for (const { asMaelstrom } of withExcusedLosses) {
     assert.equal(asMaelstrom?.valid, false);
   }
   assert((await verdicts({})).some(({ valid }) => valid === false));
 });
 
-Deno.test("--forgive-victims: a node that forgets what the living knew is caught", async () => {
+Deno.test("--forgive-victims: a program that loses a value known to surviving nodes is caught", async () => {
   const invalid = (await verdicts({ isSlow: true }, "--forgive-victims"))
     .filter(({ valid }) => valid === false);
   assert(invalid.length > 0);
@@ -270,7 +306,7 @@ Deno.test("--forgive-victims: a node that forgets what the living knew is caught
   }
 });
 
-Deno.test("--forgive-victims: what can't be followed is not forgiven, and told", async () => {
+Deno.test("--forgive-victims: elements that cannot be tracked are not excused, and the output explains why", async () => {
   const packed = {
     pack: (value: number) => value.toString(36),
     unpack: (packed: unknown) => parseInt(String(packed), 36),
@@ -284,7 +320,7 @@ Deno.test("--forgive-victims: what can't be followed is not forgiven, and told",
   }
 });
 
-Deno.test("--forgive-victims: other workloads refuse it", (t) => {
+Deno.test("--forgive-victims: other workloads reject the flag", (t) => {
   wording.throws(
     t,
     () => parseTestOptions(["-w", "kafka", "--bin", "-", "--forgive-victims"]),

@@ -1,4 +1,4 @@
-/** Modules of the user's own: what is wrong with one is told. */
+/** Tests the loading of users' modules and the errors for unusable modules. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
@@ -24,8 +24,8 @@ const wanted: Wanted<string> = {
   flag: "word",
   kind: "word",
   example: "`export default 'a'`",
-  is: (it): it is string => typeof it === "string" && it !== "",
-  lacks: (it) => it === "" ? "letters" : undefined,
+  is: (value): value is string => typeof value === "string" && value !== "",
+  lacks: (value) => value === "" ? "letters" : undefined,
 };
 
 async function withFile(
@@ -45,42 +45,42 @@ async function withFile(
 const refused = (t: Deno.TestContext, load: Promise<unknown>) =>
   wording.rejects(t, load, RunError);
 
-Deno.test("own module: its default export is what was wanted", () =>
+Deno.test("user module: a valid default export is returned", () =>
   withFile("export default 'yes';", async (path) => {
     assert.equal(await loadOwnModule(path, wanted), "yes");
   }));
 
-Deno.test("own module: one that waits at its top level is given up", (t) => {
+Deno.test("user module: an import that blocks at the top level times out", (t) => {
   const { promise, resolve } = Promise.withResolvers<void>();
-  // On a busy machine the module may begin after it was given up.
+  // On a busy machine, the module may start only after the timeout.
   Object.assign(globalThis, { awaitedAtTopLevel: promise });
   return withFile("await awaitedAtTopLevel;", async (path) => {
     const message = await refused(t, loadOwnModule(path, wanted, 100));
     assertMentions(message, path, 0.1);
-    resolve(); // or Deno would find it at the end
+    resolve(); // Otherwise Deno reports the pending await at exit.
   });
 });
 
 for (
-  const [what, text, fact] of [
+  const [problem, text, fact] of [
     ["throws", "throw new Error('no, thanks')", "no, thanks"],
-    ["has an error of syntax", "export default (", "mine.ts"],
+    ["has a syntax error", "export default (", "mine.ts"],
     ["exports nothing", "", "--word"],
-    ["lacks something", "export default '';", "letters"],
+    ["has an incomplete export", "export default '';", "letters"],
   ] as const
 ) {
-  Deno.test(`own module: one that ${what} is refused with a sentence`, (t) =>
+  Deno.test(`user module: a module that ${problem} is rejected with an explanation`, (t) =>
     withFile(text, async (path) => {
       assertMentions(await refused(t, loadOwnModule(path, wanted)), fact);
     }));
 }
 
-Deno.test("own module: there is none", async (t) => {
+Deno.test("user module: a missing file is rejected", async (t) => {
   const path = "/no/such/file.ts";
   assertMentions(await refused(t, loadOwnModule(path, wanted)), "--word", path);
 });
 
-Deno.test("own module: a workload without one of its parts is told which", (t) =>
+Deno.test("user module: the error for an incomplete workload names the missing part", (t) =>
   withFile(
     'export default { name: "x", clients: "", checked: "", rpcs: [] };',
     async (path) => {
@@ -88,7 +88,7 @@ Deno.test("own module: a workload without one of its parts is told which", (t) =
     },
   ));
 
-Deno.test("own module: a latency that is no function is refused", (t) =>
+Deno.test("user module: a latency distribution that is not a function is rejected", (t) =>
   withFile(
     "export default 3;",
     async (path) => {
@@ -99,10 +99,10 @@ Deno.test("own module: a latency that is no function is refused", (t) =>
     },
   ));
 
-Deno.test("own module: a nemesis that makes no fault with an end is refused", (t) =>
+Deno.test("user module: a nemesis without an end method is rejected", (t) =>
   withFile("export default () => ({ begin() {} });", async (path) => {
     await loadChoice(nemeses, path);
-    const nobody: Victim = {
+    const emptyCluster: Victim = {
       nodeIds: [],
       partition() {},
       kill() {},
@@ -113,5 +113,5 @@ Deno.test("own module: a nemesis that makes no fault with an end is refused", (t
       ask() {},
       after() {},
     };
-    wording.throws(t, () => faultCycles([path], nobody, new Random("")));
+    wording.throws(t, () => faultCycles([path], emptyCluster, new Random("")));
   }));

@@ -1,4 +1,7 @@
-/** Faults and latencies of one's own, from the page that describes them. */
+/**
+ * Tests user-defined faults and latencies, using the examples in
+ * docs/extending.md.
+ */
 import assert from "node:assert/strict";
 import broadcast from "../../../broadcast.ts";
 import { commandFor, parseRun } from "../../../workbench/run/run_flags.ts";
@@ -14,7 +17,7 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** The page's examples as files, and flags that name them. */
+/** Writes the documented examples to files and passes their paths to a test. */
 async function withExamples(
   test: (slowNode: string, bimodal: string, folder: string) => Promise<void>,
 ) {
@@ -37,7 +40,7 @@ const parse = (flags: string) =>
       `--time-limit 10 --nemesis-interval 1 --seed own ${flags}`).split(" "),
   );
 
-Deno.test("own: the page's slow node and bimodal latency do what it says", () =>
+Deno.test("user faults: the documented slow node and bimodal latency work as described", () =>
   withExamples(async (slowNode, bimodal) => {
     const run = parse(
       `--latency 20 --latency-dist ${bimodal} --nemesis pause,${slowNode}`,
@@ -57,12 +60,12 @@ Deno.test("own: the page's slow node and bimodal latency do what it says", () =>
       assert.equal(end?.f, "heal-node");
       assert.ok(end.time > begin.time);
     }
-    const told = trace(
+    const traceText = trace(
       history.filter(({ process }) => process === NEMESIS),
       new Journal(true),
     );
-    assert.equal(told.match(/\*\* +slow-node/g)?.length, periods.length);
-    assert.equal(told.match(/\*\* +heal-node/g)?.length, periods.length);
+    assert.equal(traceText.match(/\*\* +slow-node/g)?.length, periods.length);
+    assert.equal(traceText.match(/\*\* +heal-node/g)?.length, periods.length);
     for (const f of ["pause", "resume", "slow-node", "heal-node"]) {
       assert.ok(names.has(f), `${f} is not in ${[...names]}`);
     }
@@ -73,7 +76,7 @@ Deno.test("own: the page's slow node and bimodal latency do what it says", () =>
     assert.deepEqual(again, run);
   }));
 
-Deno.test("own: the processes of seeds may read them, and a seed comes again", () =>
+Deno.test("user faults: worker processes can load the modules, and a seed is reproducible", () =>
   withExamples(async (slowNode, bimodal) => {
     const run = parse(
       `--latency 20 --latency-dist ${bimodal} --nemesis kill,${slowNode} ` +
@@ -95,7 +98,7 @@ Deno.test("own: the processes of seeds may read them, and a seed comes again", (
     assert.equal(hashes.size, 1);
   }));
 
-Deno.test("own: a cut of one way loses what goes that way, and nothing else", () =>
+Deno.test("user faults: a one-way cut drops messages in only that direction", () =>
   withExamples(async (_, __, folder) => {
     const oneWay = `${folder}/one_way.ts`;
     await Deno.writeTextFile(
@@ -122,7 +125,7 @@ Deno.test("own: a cut of one way loses what goes that way, and nothing else", ()
     assert.deepEqual(ways, ["n0 n1"]);
   }));
 
-Deno.test("own: what is no latency is refused in a sentence, at the start", (t) =>
+Deno.test("user faults: an invalid latency distribution is rejected before the run", (t) =>
   withExamples(async (slowNode, bimodal, folder) => {
     const run = (flags: string) => simulate(parse(flags), broadcast);
     const file = async (name: string, code: string) => {
@@ -144,19 +147,19 @@ Deno.test("own: what is no latency is refused in a sentence, at the start", (t) 
       );
       assertMentions(message, path, "--latency-dist", ...facts);
     }
-    // One that goes wrong only now and then is found when it does.
+    // A distribution that rarely fails is rejected when it first does.
     const rare = await file(
       "rare",
       "let n = 0; export default () => ++n === 400 ? NaN : 1;",
     );
     await assert.rejects(run(`--latency-dist ${rare}`), /rare\.ts: .* NaN/);
-    // The other way round, with the names that the page has.
+    // A latency distribution is also rejected as a nemesis.
     await wording.rejects(t, run(`--nemesis ${bimodal}`));
     const throws = await file("throws", "export default (m) => m.toFixed(1);");
     await wording.rejects(t, run(`--nemesis ${throws}`));
   }));
 
-Deno.test("own: a file that is none is refused in a sentence", (t) =>
+Deno.test("user faults: a missing file or default export is rejected with an explanation", (t) =>
   withExamples(async (_, __, folder) => {
     const run = (flags: string) => simulate(parse(flags), broadcast);
     await wording.rejects(t, run(`--nemesis ${folder}/no.ts`));

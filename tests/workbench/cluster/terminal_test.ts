@@ -1,9 +1,9 @@
-/** Others' texts, as commands print them. */
+/** Tests that commands print untrusted text safely. */
 import assert from "node:assert/strict";
 import { harmless } from "../../../workbench/cluster/terminal.ts";
 import { Desk } from "../../support/check_command.ts";
 
-Deno.test("terminal: what a terminal would obey is shown as text; lines stay lines", () => {
+Deno.test("terminal: control characters are escaped, but tabs and line endings are kept", () => {
   assert.equal(
     harmless("a\tb\r\nc\x1b]0;title\x07 d\re\x9b2J é\n"),
     "a\tb\r\nc\\u001b]0;title\\u0007 d\\u000de\\u009b2J é\n",
@@ -32,7 +32,7 @@ Deno.test("terminal: escaped JSON has the same value", () => {
   assert.deepEqual(JSON.parse(harmless(JSON.stringify(value, null, 2))), value);
 });
 
-Deno.test("terminal: names in histories and of files can't clear it", async () => {
+Deno.test("terminal: escape sequences in histories and file names are not printed raw", async () => {
   using desk = new Desk();
   const name = "\x1b[2J.jsonl";
   const f = JSON.stringify("re\x1b[2Jad");
@@ -44,7 +44,7 @@ Deno.test("terminal: names in histories and of files can't clear it", async () =
   }
 });
 
-Deno.test("terminal: a value of 10 MB does not fill it", async () => {
+Deno.test("terminal: a value of 10 MB is truncated", async () => {
   using desk = new Desk();
   const event = { process: 0, f: "read", value: "x".repeat(1e7) };
   desk.write(

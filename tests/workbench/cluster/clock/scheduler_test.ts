@@ -9,7 +9,7 @@ import { loadWording } from "../../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-Deno.test("time queue: by time, then in the order of adding, whatever is removed", () => {
+Deno.test("time queue: items are ordered by time and then by insertion, even after removals", () => {
   const step = fc.oneof(
     fc.record({ add: fc.integer({ min: 0, max: 5 }) }),
     fc.record({ remove: fc.nat() }),
@@ -39,68 +39,70 @@ Deno.test("time queue: by time, then in the order of adding, whatever is removed
   }));
 });
 
-/** Runs until nothing is left to happen, and tells what happened. */
+/**
+ * Runs a scenario for one virtual second and returns the events that it logged.
+ */
 async function run(
-  act: (scheduler: VirtualScheduler, say: (what: string) => void) => void,
+  act: (scheduler: VirtualScheduler, log: (text: string) => void) => void,
 ): Promise<string[]> {
   const scheduler = new VirtualScheduler();
-  const said: string[] = [];
-  act(scheduler, (what) => said.push(`${scheduler.now()} ${what}`));
+  const logged: string[] = [];
+  act(scheduler, (text) => logged.push(`${scheduler.now()} ${text}`));
   await scheduler.run(
     new Promise<void>((done) => scheduler.at(1000, () => done())),
   );
-  return said;
+  return logged;
 }
 
-Deno.test("virtual time: what is due at once comes after all that is due already", async () => {
-  const said = await run((scheduler, say) => {
+Deno.test("virtual time: an event without a delay runs after the events that are already due", async () => {
+  const logged = await run((scheduler, log) => {
     scheduler.at(5, () => {
-      say("a");
-      scheduler.after(0, () => say("d"));
-      scheduler.at(1, () => say("e")); // the past is now
+      log("a");
+      scheduler.after(0, () => log("d"));
+      scheduler.at(1, () => log("e")); // A time in the past means now.
     });
-    scheduler.at(5, () => say("b"));
-    scheduler.at(5, () => say("c"));
-    scheduler.at(6, () => say("f"));
+    scheduler.at(5, () => log("b"));
+    scheduler.at(5, () => log("c"));
+    scheduler.at(6, () => log("f"));
   });
-  assert.deepEqual(said, ["5 a", "5 b", "5 c", "5 d", "5 e", "6 f"]);
+  assert.deepEqual(logged, ["5 a", "5 b", "5 c", "5 d", "5 e", "6 f"]);
 });
 
-Deno.test("virtual time: what is cancelled does not happen", async () => {
-  const said = await run((scheduler, say) => {
-    const later = scheduler.at(5, () => say("later"));
+Deno.test("virtual time: a canceled event does not run", async () => {
+  const logged = await run((scheduler, log) => {
+    const later = scheduler.at(5, () => log("later"));
     scheduler.at(1, () => {
-      const atOnce = scheduler.after(0, () => say("at once"));
+      const atOnce = scheduler.after(0, () => log("at once"));
       atOnce.cancel();
       later.cancel();
       later.cancel();
     });
-    scheduler.at(6, () => say("the rest"));
+    scheduler.at(6, () => log("the rest"));
   });
-  assert.deepEqual(said, ["6 the rest"]);
+  assert.deepEqual(logged, ["6 the rest"]);
 });
 
-Deno.test("virtual time: the clock stands still while promise jobs run, however many", async () => {
-  const said = await run((scheduler, say) => {
+Deno.test("virtual time: the clock does not advance until all microtasks have run", async () => {
+  const logged = await run((scheduler, log) => {
     scheduler.at(1, () => {
       new Promise<void>((done) => scheduler.after(0, () => done()))
         .then(async () => {
           for (let i = 0; i < 10_000; i++) await null;
-          say("all awaited");
+          log("all awaited");
         });
     });
-    scheduler.at(1, () => say("due with it"));
-    scheduler.at(2, () => say("due later"));
+    scheduler.at(1, () => log("due with it"));
+    scheduler.at(2, () => log("due later"));
   });
-  assert.deepEqual(said, ["1 due with it", "1 all awaited", "2 due later"]);
+  assert.deepEqual(logged, ["1 due with it", "1 all awaited", "2 due later"]);
 });
 
-Deno.test("virtual time: a run that waits for nothing is an error", async (t) => {
+Deno.test("virtual time: a run that waits with no event scheduled is an error", async (t) => {
   const scheduler = new VirtualScheduler();
   await wording.rejects(t, scheduler.run(new Promise(() => {})));
 });
 
-Deno.test("virtual time: the process has its turn in a long run", async () => {
+Deno.test("virtual time: a long run yields to the event loop", async () => {
   const scheduler = new VirtualScheduler();
   let isOver = false;
   let hadTurn = false;

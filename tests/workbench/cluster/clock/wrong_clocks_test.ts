@@ -4,8 +4,8 @@ import { parseRun } from "../../../../workbench/run/run_flags.ts";
 import { simulate } from "../../../../workbench/run/run.ts";
 import { tries } from "../../../support/tries.ts";
 
-/** Waits until its clock says so, as one would write it. */
-const patient: Program = (node) =>
+/** A program that sleeps in a loop until its own clock reaches a deadline. */
+const sleeper: Program = (node) =>
   node.serve("echo", {
     async echo({ echo }) {
       const end = node.now() + 20.1;
@@ -14,14 +14,14 @@ const patient: Program = (node) =>
     },
   });
 
-Deno.test("wrong clocks: the rest of a wait that rounding leaves takes time, too", async () => {
+Deno.test("clock skew: a tiny sleep left over from rounding still advances time", async () => {
   for (let seed = 1; seed <= tries(30); seed++) {
     const run = parseRun([
       ..."-w echo --program x --node-count 5 --rate 200 --clock-skew 5000"
         .split(" "),
       ...`--time-limit 20 --seed ${seed}`.split(" "),
     ]);
-    const { operations } = await simulate(run, patient);
+    const { operations } = await simulate(run, sleeper);
     assert.ok(operations > 1000);
   }
 });

@@ -24,7 +24,7 @@ const perfect = {
   pCorrupt: 0,
   wipe: false,
 };
-/** Whose time passes at once. */
+/** A clock whose timers fire immediately. */
 const clock = {
   after: (_: number, callback: () => void) => queueMicrotask(callback),
 };
@@ -32,16 +32,16 @@ const bytes = (text: string) => new TextEncoder().encode(text);
 const text = (found: Uint8Array | undefined) =>
   found && new TextDecoder().decode(found);
 
-Deno.test("simulated disk: after a crash all that was synced is there, and of the rest a beginning", async () => {
+Deno.test("simulated disk: a power failure keeps all synced data and a prefix of the rest", async () => {
   const seeds = fc.string();
   const kept = new Set<number>();
   await fc.assert(fc.asyncProperty(seeds, async (seed) => {
     const disk = new SimulatedDisk(new Random(seed), perfect);
-    const life = disk.open(clock);
-    life.append("a", bytes("safe"));
-    await life.sync("a");
-    life.append("a", bytes("lost"));
-    assert.equal(text(await life.read("a")), "safelost");
+    const incarnation = disk.open(clock);
+    incarnation.append("a", bytes("safe"));
+    await incarnation.sync("a");
+    incarnation.append("a", bytes("lost"));
+    assert.equal(text(await incarnation.read("a")), "safelost");
     disk.crash();
     const found = text(await disk.open(clock).read("a")) ?? "";
     assert.ok("safelost".startsWith(found) && found.startsWith("safe"));
@@ -50,25 +50,25 @@ Deno.test("simulated disk: after a crash all that was synced is there, and of th
   assert.equal(kept.size, 5);
 });
 
-Deno.test("simulated disk: of a file that is being replaced a crash leaves one or the other", async () => {
+Deno.test("simulated disk: a power failure during a replacement leaves the old or the new content", async () => {
   const found = new Set<string | undefined>();
   for (let seed = 0; seed < 20; seed++) {
     const disk = new SimulatedDisk(new Random(`${seed}`), perfect);
-    const life = disk.open(clock);
-    await life.replace("a", bytes("old"));
-    life.replace("a", bytes("new"));
+    const incarnation = disk.open(clock);
+    await incarnation.replace("a", bytes("old"));
+    incarnation.replace("a", bytes("new"));
     disk.crash();
     found.add(text(await disk.open(clock).read("a")));
   }
   assert.deepEqual([...found].toSorted(), ["new", "old"]);
 });
 
-Deno.test("simulated disk: what a node has not replaced when it stops stays as it is", async () => {
+Deno.test("simulated disk: a node that exits during a replacement leaves the old content", async () => {
   for (let seed = 0; seed < 20; seed++) {
     const disk = new SimulatedDisk(new Random(`${seed}`), perfect);
-    const life = disk.open(clock);
-    await life.replace("a", bytes("old"));
-    life.replace("a", bytes("new")).catch(() => {});
+    const incarnation = disk.open(clock);
+    await incarnation.replace("a", bytes("old"));
+    incarnation.replace("a", bytes("new")).catch(() => {});
     disk.close();
     disk.crash();
     assert.equal(text(await disk.open(clock).read("a")), "old");
@@ -129,7 +129,7 @@ Deno.test("simulated disk: a node that exits while it creates a file leaves no e
   assert.equal(await disk.open(clock).read("a"), undefined);
 });
 
-/** Steps of time, in which a node dies at any moment. */
+/** A manually stepped clock, so that a test can kill a node at any point. */
 class Steps {
   readonly #due: (() => void)[] = [];
   after = (_: number, callback: () => void) => void this.#due.push(callback);
@@ -139,7 +139,7 @@ class Steps {
   }
 }
 
-const deed = fc.constantFrom(
+const anyAction = fc.constantFrom(
   "append",
   "append",
   "sync",
@@ -151,21 +151,27 @@ const deed = fc.constantFrom(
   "kill",
 );
 
-Deno.test("simulated disk: whenever a node dies, a log has what was synced, in order, and nothing else, or says so", async () => {
-  const deeds = fc.array(deed, { minLength: 30, maxLength: 80, size: "max" });
-  const rots = fc.constantFrom(0, 0, 0.3);
+Deno.test("simulated disk: after a kill at any point, a log has its synced records in order or reports damage", async () => {
+  const actions = fc.array(anyAction, {
+    minLength: 30,
+    maxLength: 80,
+    size: "max",
+  });
+  const corruptionRates = fc.constantFrom(0, 0, 0.3);
   const seen = { found: 0, damaged: 0, refused: 0 };
   await fc.assert(
     fc.asyncProperty(
-      deeds,
+      actions,
       fc.string(),
-      rots,
-      async (deeds, seed, pCorrupt) => {
+      corruptionRates,
+      async (actions, seed, pCorrupt) => {
         const disk = new SimulatedDisk(new Random(seed), {
           ...perfect,
           pCorrupt,
         });
-        /** All that was ever appended, and how much of it was said to be safe. */
+        /**
+         * The appended records, and the number that were reported as synced.
+         */
         let records: number[] = [];
         let safe = 0;
         let next = 0;
@@ -177,14 +183,20 @@ Deno.test("simulated disk: whenever a node dies, a log has what was synced, in o
             version: 1,
             record: integer,
           });
-          const life = { steps, log, isAlive: true, isOpen: false, error: "" };
+          const incarnation = {
+            steps,
+            log,
+            isAlive: true,
+            isOpen: false,
+            error: "",
+          };
           log.open().then((found) => {
-            if (!life.isAlive) return;
-            life.isOpen = true;
+            if (!incarnation.isAlive) return;
+            incarnation.isOpen = true;
             if (found.isDamaged) seen.damaged++;
             else {assert.ok(
                 found.records.length >= safe,
-                "a synced one is lost",
+                "a synced record was lost",
               );}
             seen.found += found.records.length;
             const known = records.slice(0, found.records.length);
@@ -192,39 +204,39 @@ Deno.test("simulated disk: whenever a node dies, a log has what was synced, in o
             records = known;
             safe = found.isDamaged ? Math.min(safe, known.length) : safe;
           }).catch((error) => {
-            if (!life.isAlive) return;
-            life.error = `${error}`;
+            if (!incarnation.isAlive) return;
+            incarnation.error = `${error}`;
             if (error instanceof DiskError) seen.refused++;
           });
-          return life;
+          return incarnation;
         };
-        let life = start();
-        for (const deed of deeds) {
-          if (deed === "step") life.steps.step();
-          await life.steps.settle();
-          if (life.error !== "") break;
-          const { log, isOpen } = life;
-          const of = life;
-          if (deed === "kill") {
-            life.isAlive = false;
+        let incarnation = start();
+        for (const action of actions) {
+          if (action === "step") incarnation.steps.step();
+          await incarnation.steps.settle();
+          if (incarnation.error !== "") break;
+          const { log, isOpen } = incarnation;
+          const current = incarnation;
+          if (action === "kill") {
+            incarnation.isAlive = false;
             disk.crash();
-            life = start();
+            incarnation = start();
           } else if (!isOpen) continue;
-          else if (deed === "append") {
+          else if (action === "append") {
             records.push(next);
             log.append([next++]);
-          } else if (deed !== "step") {
+          } else if (action !== "step") {
             const { length } = records;
-            const work = deed === "sync" ? log.sync() : log.rewrite(records);
+            const work = action === "sync" ? log.sync() : log.rewrite(records);
             work.then(() => {
-              if (of.isAlive) safe = Math.max(safe, length);
+              if (current.isAlive) safe = Math.max(safe, length);
             });
           }
         }
-        if (life.error !== "") {
+        if (incarnation.error !== "") {
           assert.ok(
-            pCorrupt > 0 && life.error.startsWith("DiskError"),
-            life.error,
+            pCorrupt > 0 && incarnation.error.startsWith("DiskError"),
+            incarnation.error,
           );
         }
       },
@@ -259,7 +271,7 @@ const run = (more: string, seed: number) =>
     durableSet,
   );
 
-Deno.test("simulated disk: what a node has synced before it says so outlives its kills", async () => {
+Deno.test("simulated disk: values that a node syncs before acknowledging survive its kills", async () => {
   for (const latency of [0, 1, 100]) {
     for (let seed = 0; seed < 5; seed++) {
       const { valid } = await run(`--disk-latency ${latency}`, seed);
@@ -268,26 +280,26 @@ Deno.test("simulated disk: what a node has synced before it says so outlives its
   }
 });
 
-Deno.test("simulated disk: a node that says so before it has synced is caught", async () => {
+Deno.test("simulated disk: a node that acknowledges before syncing is caught", async () => {
   const { valid } = await run("-- --hasty", 1);
   assert.equal(valid, false);
 });
 
-Deno.test("simulated disk: --wipe loses it with the node", async () => {
+Deno.test("simulated disk: --wipe erases the disk when the node is killed", async () => {
   const { valid } = await run("--wipe", 1);
   assert.equal(valid, false);
 });
 
-Deno.test("simulated disk: a node whose disk is full or rotten stops, and says why", async (t) => {
+Deno.test("simulated disk: a node whose disk is full or corrupted stops and reports why", async (t) => {
   const full = await run("--disk-size 300", 1);
   assertMentions(full.notes.join(), "n0", "--data-dir", "set");
   wording.assert(t, full.notes.join("\n"), [NUMBERS]);
-  const rotten = await run("--p-corrupt 1", 1);
-  assertMentions(rotten.notes.join(), "n0", "--data-dir", "set");
-  wording.assert(t, rotten.notes[0], [NUMBERS]);
+  const corrupted = await run("--p-corrupt 1", 1);
+  assertMentions(corrupted.notes.join(), "n0", "--data-dir", "set");
+  wording.assert(t, corrupted.notes[0], [NUMBERS]);
 });
 
-Deno.test("simulated disk: a node that stops again for the same damage is told of once, with how often", async (t) => {
+Deno.test("simulated disk: repeated stops for the same damage produce one note with a count", async (t) => {
   const { history, notes, faultCounts } = await run(
     "--p-corrupt 1 --time-limit 40",
     1,

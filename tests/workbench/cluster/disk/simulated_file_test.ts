@@ -3,8 +3,8 @@ import fc from "fast-check";
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
 import { SimulatedFile } from "../../../../workbench/cluster/disk/simulated_file.ts";
 
-/** What can be done to a file, byte by byte. */
-const deed = fc.oneof(
+/** An arbitrary write, resize or sync. */
+const anyAction = fc.oneof(
   fc.record({
     at: fc.integer({ min: 0, max: 12 }),
     bytes: fc.uint8Array({ minLength: 1, maxLength: 5 }),
@@ -13,25 +13,25 @@ const deed = fc.oneof(
   fc.constant("sync" as const),
 );
 
-Deno.test("simulated file: a power cut leaves what was synced and a beginning of the rest, whatever was written over or cut off", () => {
+Deno.test("simulated file: a power failure keeps the synced state and a prefix of later writes and resizes", () => {
   fc.assert(
-    fc.property(fc.array(deed), fc.string(), (deeds, seed) => {
+    fc.property(fc.array(anyAction), fc.string(), (actions, seed) => {
       const file = new SimulatedFile();
       let now: number[] = [];
-      /** All that may be found after a power cut. */
+      /** The contents that a power failure may leave. */
       let possible = [now];
       const becomes = (next: number[]) => possible.push(now = next);
-      for (const deed of deeds) {
-        if (deed === "sync") {
+      for (const action of actions) {
+        if (action === "sync") {
           file.sync();
           possible = [now];
-        } else if ("length" in deed) {
-          file.resize(deed.length);
-          becomes(Array.from({ length: deed.length }, (_, i) => now[i] ?? 0));
+        } else if ("length" in action) {
+          file.resize(action.length);
+          becomes(Array.from({ length: action.length }, (_, i) => now[i] ?? 0));
         } else {
-          file.write(deed.at, deed.bytes);
-          for (const [i, byte] of deed.bytes.entries()) {
-            const at = deed.at + i;
+          file.write(action.at, action.bytes);
+          for (const [i, byte] of action.bytes.entries()) {
+            const at = action.at + i;
             const length = Math.max(now.length, at + 1);
             becomes(
               Array.from({ length }, (_, n) => n === at ? byte : now[n] ?? 0),
@@ -42,14 +42,14 @@ Deno.test("simulated file: a power cut leaves what was synced and a beginning of
       }
       file.tear(new Random(seed));
       const found = `${file.bytes}`;
-      assert.ok(possible.some((it) => `${it}` === found), found);
+      assert.ok(possible.some((content) => `${content}` === found), found);
       assert.equal(file.unsynced, 0);
     }),
     { numRuns: 1000 },
   );
 });
 
-Deno.test("simulated file: a sync that has begun does not take what is written meanwhile", () => {
+Deno.test("simulated file: a sync does not cover writes made after it started", () => {
   const lengths = new Set<number>();
   for (let seed = 0; seed < 30; seed++) {
     const file = new SimulatedFile();
@@ -63,7 +63,7 @@ Deno.test("simulated file: a sync that has begun does not take what is written m
   assert.deepEqual([...lengths].toSorted(), [3, 4, 5]);
 });
 
-Deno.test("simulated file: one that is written over for ever without a sync does not remember it all", () => {
+Deno.test("simulated file: the undo log stays bounded if a file is overwritten without syncs", () => {
   const file = new SimulatedFile();
   for (let i = 0; i < 10_000; i++) file.write(0, new Uint8Array(10));
   assert.ok(file.unsynced <= 10_000, `${file.unsynced} bytes`);

@@ -1,4 +1,4 @@
-/** A simulation looks at what its nodes know, not only at what clients see. */
+/** Tests that a simulation checks the internal state of its nodes. */
 import assert from "node:assert/strict";
 import { type Node } from "../../../../lib/maelstrom.ts";
 import { parseRun } from "../../../../workbench/run/run_flags.ts";
@@ -10,7 +10,7 @@ interface Count {
   value: number;
 }
 
-/** A count never goes back while its node lives. */
+/** The invariant that a running node's count never decreases. */
 class Growing implements Invariant<Count> {
   readonly #nodes = new Map<string, { state: Count; last: number }>();
 
@@ -31,7 +31,7 @@ class Growing implements Invariant<Count> {
   }
 }
 
-Deno.test("invariants: what does not hold of a node's state is said once, with its time", () => {
+Deno.test("invariants: only the first violation is reported, with its time", () => {
   let now = 0;
   const invariants = new Invariants(() => now, { count: () => new Growing() });
   const state: Count = { value: 3 };
@@ -47,7 +47,7 @@ Deno.test("invariants: what does not hold of a node's state is said once, with i
   assert.deepEqual(invariants.broken, [{ kind: "count", at: 2, text }]);
 });
 
-Deno.test("invariants: a killed node begins anew", () => {
+Deno.test("invariants: a killed node's state is discarded", () => {
   const invariants = new Invariants(() => 0, { count: () => new Growing() });
   const node = invariants.observe("n0");
   node.revealed("count", { value: 3 });
@@ -58,7 +58,7 @@ Deno.test("invariants: a killed node begins anew", () => {
   assert.deepEqual(invariants.broken, []);
 });
 
-Deno.test("invariants: a program may reveal what nobody knows, at no harm", async () => {
+Deno.test("invariants: an unknown kind of state is ignored", async () => {
   const program = (node: Node) => {
     node.reveal("constructor", { odd: true });
     node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });

@@ -13,7 +13,7 @@ class Copy implements RevealedKafka {
   readonly committed = new Map<string, number>();
   readonly machine = { position: 0, isReady: true };
 
-  /** One slot with a message, and perhaps a commit. */
+  /** Applies one slot with a message and an optional commit. */
   take(message: unknown, committed?: number): this {
     this.logs.getOrInsert("k", []).push(message);
     if (committed !== undefined) this.committed.set("k", committed);
@@ -22,15 +22,15 @@ class Copy implements RevealedKafka {
   }
 }
 
-function two() {
+function twoCopies() {
   const invariant = new KafkaInvariant();
   const nodes = { n0: new Copy(), n1: new Copy() };
   for (const [id, copy] of Object.entries(nodes)) invariant.revealed(id, copy);
   return { invariant, ...nodes };
 }
 
-Deno.test("kafka's invariants: copies that are alike but for what they lack are right", () => {
-  const { invariant, n0, n1 } = two();
+Deno.test("kafka invariant: a copy may lag behind another", () => {
+  const { invariant, n0, n1 } = twoCopies();
   n0.take({ a: [1] }, 0).take("b");
   assert.equal(invariant.check("n0"), undefined);
   n1.take({ a: [1] }, 0);
@@ -40,16 +40,16 @@ Deno.test("kafka's invariants: copies that are alike but for what they lack are 
   assert.equal(invariant.end([]), undefined);
 });
 
-Deno.test("kafka's invariants: an offset that means two messages is named", (t) => {
-  const { invariant, n0, n1 } = two();
+Deno.test("kafka invariant: different messages at one offset are reported", (t) => {
+  const { invariant, n0, n1 } = twoCopies();
   n0.take("a").take("b");
   n1.take("a").take("c");
   assert.equal(invariant.check("n0"), undefined);
   wording.assert(t, invariant.check("n1"));
 });
 
-Deno.test("kafka's invariants: what goes back on a living node is named", (t) => {
-  const { invariant, n0, n1 } = two();
+Deno.test("kafka invariant: a lowered offset or a shortened log on a running node is reported", (t) => {
+  const { invariant, n0, n1 } = twoCopies();
   n0.take("a", 5);
   assert.equal(invariant.check("n0"), undefined);
   n0.take("b", 4);
@@ -61,16 +61,16 @@ Deno.test("kafka's invariants: what goes back on a living node is named", (t) =>
   wording.assert(t, invariant.check("n1"));
 });
 
-Deno.test("kafka's invariants: a commit that only one node knows is named", (t) => {
-  const { invariant, n0, n1 } = two();
+Deno.test("kafka invariant: copies at the same position with different commits are reported", (t) => {
+  const { invariant, n0, n1 } = twoCopies();
   n0.take("a", 5);
   n1.take("a");
   assert.equal(invariant.check("n0"), undefined);
   wording.assert(t, invariant.check("n1"));
 });
 
-Deno.test("kafka's invariants: a restarted node may lack what it had until it serves clients", (t) => {
-  const { invariant, n0 } = two();
+Deno.test("kafka invariant: a restarted node may lack its earlier state until it serves clients", (t) => {
+  const { invariant, n0 } = twoCopies();
   n0.take("a").take("b", 1);
   assert.equal(invariant.check("n0"), undefined);
   const restart = (): Copy => {
@@ -82,15 +82,15 @@ Deno.test("kafka's invariants: a restarted node may lack what it had until it se
     assert.equal(invariant.check("n0"), undefined);
     return copy;
   };
-  restart(); // and is killed before it is ready
+  restart(); // This incarnation is killed before it is ready.
   restart().take("b", 1).machine.isReady = true;
   assert.equal(invariant.check("n0"), undefined);
   restart().machine.isReady = true;
   wording.assert(t, invariant.check("n0"));
 });
 
-Deno.test("kafka's invariants: what was acknowledged must be somewhere in the end", (t) => {
-  const { invariant, n0, n1 } = two();
+Deno.test("kafka invariant: every acknowledged send and commit must be on some node at the end", (t) => {
+  const { invariant, n0, n1 } = twoCopies();
   const op = { index: 0, time: 0, process: 0, type: "ok" } as const;
   const send: Op = { ...op, f: "send", value: [["send", "k", [1, "b"]]] };
   const poll: Op = { ...op, f: "poll", value: [["poll", { k: [[0, "a"]] }]] };
@@ -102,6 +102,6 @@ Deno.test("kafka's invariants: what was acknowledged must be somewhere in the en
   assert.equal(invariant.end([send, poll, odd]), undefined);
   n1.machine.isReady = false;
   wording.assert(t, invariant.end([send]));
-  n0.machine.isReady = false; // both still read what is in lin-kv
+  n0.machine.isReady = false; // Both nodes are still recovering from lin-kv.
   assert.equal(invariant.end([send]), undefined);
 });

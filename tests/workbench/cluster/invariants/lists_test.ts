@@ -1,4 +1,7 @@
-/** What nodes show of lists and registers, on every rung of the ladder. */
+/**
+ * Tests the invariants of lists and registers, which apply under every
+ * consistency model.
+ */
 import assert from "node:assert/strict";
 import {
   ListsInvariant,
@@ -11,7 +14,9 @@ import { loadWording } from "../../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** Nodes that tell an invariant what comes. */
+/**
+ * Creates an invariant and a factory for fake nodes that report writes to it.
+ */
 function nodes({ isLasting = true } = {}) {
   const lists = new ListsInvariant();
   const reveal = (id: string) => {
@@ -32,7 +37,7 @@ function nodes({ isLasting = true } = {}) {
   return { lists, reveal };
 }
 
-Deno.test("lists: all nodes show beginnings of one list, which grows at its end", (t) => {
+Deno.test("lists: every node's list is a prefix of one common list", (t) => {
   const { reveal } = nodes();
   const [a, b] = [reveal("n0"), reveal("n1")];
   assert.equal(a.appended(1), undefined);
@@ -43,7 +48,7 @@ Deno.test("lists: all nodes show beginnings of one list, which grows at its end"
   wording.assert(t, a.appended(1, 2, 4));
 });
 
-Deno.test("lists: a list gets shorter only if its node was killed", (t) => {
+Deno.test("lists: a list may shrink only if its node was killed", (t) => {
   const { lists, reveal } = nodes();
   reveal("n0").appended(1, 2);
   lists.killed("n0");
@@ -53,7 +58,7 @@ Deno.test("lists: a list gets shorter only if its node was killed", (t) => {
   wording.assert(t, again.appended(1));
 });
 
-Deno.test("lists: where a kill takes them, nothing is asked of them after one", () => {
+Deno.test("lists: lists without durable storage are not checked after a kill", () => {
   const { lists, reveal } = nodes({ isLasting: false });
   reveal("n0").appended(1, 2);
   lists.killed("n0");
@@ -61,7 +66,7 @@ Deno.test("lists: where a kill takes them, nothing is asked of them after one", 
   assert.equal(lists.end(transactionHistory("append x 9")), undefined);
 });
 
-Deno.test("lists: registers never go back, and one write has one value", (t) => {
+Deno.test("lists: a register never reverts, and each write has one value", (t) => {
   const { reveal } = nodes();
   const [a, b] = [reveal("n0"), reveal("n1")];
   assert.equal(a.wrote("a", [1, "n0"]), undefined);
@@ -74,7 +79,7 @@ Deno.test("lists: registers never go back, and one write has one value", (t) => 
   wording.assert(t, other.reveal("n1").wrote("b", [1, ""]));
 });
 
-Deno.test("lists: a key that is a list and a register is not judged", () => {
+Deno.test("lists: a key that is used as both a list and a register is not checked", () => {
   const { reveal } = nodes();
   const [a, b] = [reveal("n0"), reveal("n1")];
   a.appended(1, 2);
@@ -83,11 +88,11 @@ Deno.test("lists: a key that is a list and a register is not judged", () => {
   assert.equal(a.appended(3), undefined);
 });
 
-Deno.test("lists: in the end all that was acknowledged is there or on its way, once", (t) => {
-  const end = (text: string, ...shown: readonly unknown[]) => {
+Deno.test("lists: at the end, each acknowledged append is present once or still in flight", (t) => {
+  const end = (text: string, ...visible: readonly unknown[]) => {
     const { lists, reveal } = nodes();
     const node = reveal("n0");
-    if (shown.length > 0) node.appended(...shown);
+    if (visible.length > 0) node.appended(...visible);
     const op: Op = ["append", "x", 7];
     node.unsettled.push({ stamp: [1, "n0"], op });
     return lists.end(transactionHistory(text));

@@ -1,4 +1,7 @@
-/** Each of Raft's properties is broken once, by servers that say what they are told. */
+/**
+ * Violates each of Raft's properties with fake servers whose state the test
+ * sets.
+ */
 import assert from "node:assert/strict";
 import { type RaftEntry } from "../../../../lib/maelstrom.ts";
 import { lostWrite } from "../../../../workbench/cluster/invariants/acknowledged.ts";
@@ -13,7 +16,7 @@ const wording = await loadWording(import.meta.url);
 
 const members = ["n0", "n1", "n2"];
 
-/** A server whose state a test sets; all of it is on its disk. */
+/** A fake server. Its whole state is on disk unless `saved` is set. */
 class Server implements RaftState {
   readonly members = members;
   readonly followers = new Map<string, { match: number }>();
@@ -21,7 +24,7 @@ class Server implements RaftState {
   entries: RaftEntry<unknown>[] = [];
   term = 1;
   vote: string | undefined = "n0";
-  /** undefined: the last. */
+  /** The last index on disk, or undefined if the whole log is on disk. */
   saved: number | undefined;
   wasDamaged = false;
   isLeader = false;
@@ -56,14 +59,19 @@ class Server implements RaftState {
 
 type Servers = readonly [Server, Server, Server];
 
-/** Three servers: n0 leads, and has committed two entries, which n2 lacks. */
+/**
+ * Creates three servers. The leader n0 has committed two entries, and n2 lacks
+ * the second.
+ */
 function begin(): { servers: Servers; check: () => string | undefined } {
   const invariant = new RaftInvariant();
   const servers: Servers = [new Server(), new Server(), new Server()];
   servers.forEach((server, i) => invariant.revealed(members[i], server));
   const check = () =>
-    // The leader last: what it knows, the others had before.
-    [2, 1, 0].map((i) => invariant.check(members[i])).find((it) => it);
+    // Check the leader last, because its state depends on that of the others.
+    [2, 1, 0].map((i) => invariant.check(members[i])).find((violation) =>
+      violation
+    );
   assert.equal(check(), undefined);
   servers[0].isLeader = true;
   for (const server of servers) server.add("a");
@@ -78,78 +86,81 @@ type Step = (...servers: Servers) => void;
 
 /** Sequences of steps, the last of which violates an invariant. */
 const broken: Readonly<Record<string, Step[]>> = {
-  "two leaders of a term": [(_, one) => one.isLeader = true],
-  "two votes in a term": [(_, one) => one.vote = "n2"],
-  "a term that is forgotten": [(_, one) => one.term = 0],
-  "a leader by votes that are on no disk": [(_, one) => {
-    [one.term, one.vote] = [2, undefined];
-    one.isLeader = true;
+  "two leaders in one term": [(_, n1) => n1.isLeader = true],
+  "two votes in one term": [(_, n1) => n1.vote = "n2"],
+  "a term that decreases": [(_, n1) => n1.term = 0],
+  "a leader elected without votes on disk": [(_, n1) => {
+    [n1.term, n1.vote] = [2, undefined];
+    n1.isLeader = true;
   }],
-  "a leader that takes entries back": [
-    (zero) => zero.add("c"),
-    (zero) => zero.entries = zero.entries.slice(0, 2),
+  "a leader that removes entries": [
+    (n0) => n0.add("c"),
+    (n0) => n0.entries = n0.entries.slice(0, 2),
   ],
-  "two entries of one index and term": [
-    (zero) => zero.add("c"),
-    (_, one) => one.add("d"),
+  "two different entries with the same index and term": [
+    (n0) => n0.add("c"),
+    (_, n1) => n1.add("d"),
   ],
-  "an entry that is not its leader's": [(_, one) => one.add("c")],
-  "a change of the members beside another": [
-    (zero) => zero.change(["n0", "n1"]),
-    (zero) => zero.change(["n0"]),
+  "an entry that the leader did not create": [(_, n1) => n1.add("c")],
+  "concurrent membership changes": [
+    (n0) => n0.change(["n0", "n1"]),
+    (n0) => n0.change(["n0"]),
   ],
-  "a change of the members that comes too early": [
-    (_, one, two) => [one, two].forEach((it) => it.elect(2, "n1")),
-    (_, one) => {
-      one.isLeader = true;
-      one.change(["n1"]);
+  "a membership change before a commit in the leader's term": [
+    (_, n1, n2) => [n1, n2].forEach((server) => server.elect(2, "n1")),
+    (_, n1) => {
+      n1.isLeader = true;
+      n1.change(["n1"]);
     },
   ],
-  "terms that go back": [
-    (_, one) => one.add("c", 3),
-    (_, one) => one.add("d", 2),
+  "decreasing terms in a log": [
+    (_, n1) => n1.add("c", 3),
+    (_, n1) => n1.add("d", 2),
   ],
-  "a committed entry that is taken back": [
-    (_, one) => one.entries = one.entries.slice(0, 1),
+  "the removal of a committed entry": [
+    (_, n1) => n1.entries = n1.entries.slice(0, 1),
   ],
-  "a commit that no majority has": [(zero) => zero.add("c"), (zero, one) => {
-    one.add("c");
-    one.saved = 2;
-    zero.commit = 3;
-  }],
-  "a commit of an earlier term's entry by counting": [
-    (zero) => zero.add("c"),
-    (_, one) => one.add("c"),
-    (_, one, two) => [one, two].forEach((it) => it.elect(2, "n1")),
-    (zero, one) => {
-      zero.isLeader = false;
-      one.isLeader = true;
-      one.commit = 3;
+  "a committed entry that is not on a majority of disks": [
+    (n0) => n0.add("c"),
+    (n0, n1) => {
+      n1.add("c");
+      n1.saved = 2;
+      n0.commit = 3;
+    },
+  ],
+  "an entry of an earlier term that is committed by counting replicas": [
+    (n0) => n0.add("c"),
+    (_, n1) => n1.add("c"),
+    (_, n1, n2) => [n1, n2].forEach((server) => server.elect(2, "n1")),
+    (n0, n1) => {
+      n0.isLeader = false;
+      n1.isLeader = true;
+      n1.commit = 3;
     },
   ],
   "a match that is not on the follower's disk": [
-    (zero) => zero.add("c"),
-    (zero, one) => {
-      one.add("c");
-      one.saved = 2;
-      zero.followers.set("n1", { match: 3 });
+    (n0) => n0.add("c"),
+    (n0, n1) => {
+      n1.add("c");
+      n1.saved = 2;
+      n0.followers.set("n1", { match: 3 });
     },
   ],
   "an entry that is applied before it is committed": [
-    (_, one) => one.applied = 1,
+    (_, n1) => n1.applied = 1,
   ],
   "a later leader without a committed entry": [
-    (_, one, two) => [one, two].forEach((it) => it.elect(2, "n2")),
-    (_, __, two) => two.isLeader = true,
+    (_, n1, n2) => [n1, n2].forEach((server) => server.elect(2, "n2")),
+    (_, __, n2) => n2.isLeader = true,
   ],
-  "another entry where one is committed": [(_, __, two) => {
-    two.add("x", 2);
-    two.commit = 2;
+  "two different entries committed at one index": [(_, __, n2) => {
+    n2.add("x", 2);
+    n2.commit = 2;
   }],
 };
 
 for (const [name, steps] of Object.entries(broken)) {
-  Deno.test(`invariants of raft: detects ${name}`, (t) => {
+  Deno.test(`raft invariant: detects ${name}`, (t) => {
     const { servers, check } = begin();
     const violations = steps.map((step) => {
       step(...servers);
@@ -176,9 +187,9 @@ const acknowledged = (...values: number[]): Op[] =>
     value: [7, value],
   }));
 
-Deno.test("invariants of raft: an acknowledged write is somewhere", (t) => {
+Deno.test("raft invariant: every acknowledged write must be in the committed log", (t) => {
   const log = [{ term: 1 }, write(1, 5), write(2, 5), write(2, 5)]
-    .map((it) => JSON.stringify([1, it]));
+    .map((entry) => JSON.stringify([1, entry]));
   assert.equal(lostWrite(acknowledged(5, 5), log), undefined);
   const others = JSON.stringify([1, { command: ["write", 7, 5] }]);
   assert.equal(lostWrite(acknowledged(5), [others]), undefined);

@@ -11,7 +11,7 @@ import { loadWording } from "../../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** A copy that has applied these entries, in segments of two. */
+/** Creates a copy that has applied these entries, in segments of two. */
 function copy(entries: readonly unknown[], isReady = true): RevealedLog {
   const unsaved = new Map<number, unknown[]>();
   for (const [i, entry] of entries.entries()) {
@@ -20,7 +20,7 @@ function copy(entries: readonly unknown[], isReady = true): RevealedLog {
   return { name: "log", log: { length: entries.length, isReady }, unsaved };
 }
 
-Deno.test("replicated log's invariants: a slot that two nodes apply differently is named", (t) => {
+Deno.test("replicated log invariant: a slot that two nodes apply differently is reported", (t) => {
   const invariant = new ReplicatedLogInvariant();
   invariant.revealed("n0", copy([["a"], ["b"], ["c"], ["d"]]));
   invariant.revealed("n1", copy([["a"], ["b"], ["c"]]));
@@ -31,7 +31,7 @@ Deno.test("replicated log's invariants: a slot that two nodes apply differently 
   wording.assert(t, invariant.check("n2"));
 });
 
-Deno.test("replicated log's invariants: who serves clients without what was there when it started is named", (t) => {
+Deno.test("replicated log invariant: a node that serves clients before catching up is reported", (t) => {
   const invariant = new ReplicatedLogInvariant();
   invariant.revealed("n0", copy(["a", "b", "c"]));
   assert.equal(invariant.check("n0"), undefined);
@@ -44,7 +44,7 @@ Deno.test("replicated log's invariants: who serves clients without what was ther
   wording.assert(t, invariant.check("n2"));
 });
 
-Deno.test("replicated log's invariants: a copy that gets shorter is named", (t) => {
+Deno.test("replicated log invariant: a copy that shrinks is reported", (t) => {
   const invariant = new ReplicatedLogInvariant();
   const log = { length: 3, isReady: true };
   invariant.revealed("n0", { name: "log", log, unsaved: new Map() });
@@ -53,7 +53,7 @@ Deno.test("replicated log's invariants: a copy that gets shorter is named", (t) 
   wording.assert(t, invariant.check("n0"));
 });
 
-Deno.test("state machine's invariants: a batch that comes after a later one of its lane is named", (t) => {
+Deno.test("state machine invariant: a batch applied after a later batch of its lane is reported", (t) => {
   const invariant = new StateMachineInvariant();
   const machine = { position: 1 };
   const lanes = new Map([["n1/0", 7], ["n1/1", 8]]);
@@ -64,7 +64,7 @@ Deno.test("state machine's invariants: a batch that comes after a later one of i
   wording.assert(t, invariant.check("n0"));
 });
 
-Deno.test("state machine's invariants: copies at one position must know the same batches", (t) => {
+Deno.test("state machine invariant: copies at the same position must have applied the same batches", (t) => {
   const invariant = new StateMachineInvariant();
   const at = (position: number, ...lanes: [string, number][]) => {
     const state: RevealedMachine = {

@@ -1,4 +1,4 @@
-/** What nodes show of sets that only grow. */
+/** Tests the invariants of grow-only sets. */
 import assert from "node:assert/strict";
 import { SetsInvariant } from "../../../../workbench/cluster/invariants/sets.ts";
 import { type History } from "../../../../checkers/history.ts";
@@ -22,13 +22,13 @@ function nodes({ isLasting = false } = {}) {
   return { sets, reveal };
 }
 
-/** Clients were told that this was added. */
+/** Returns a history with one acknowledged add. */
 const added = (value: number): History => [
   { index: 0, time: 0, type: "invoke", process: 0, f: "add", value },
   { index: 1, time: 1, type: "ok", process: 0, f: "add", value },
 ];
 
-Deno.test("sets: a node's set never shrinks while it lives", (t) => {
+Deno.test("sets: a running node's set never shrinks", (t) => {
   const { sets, reveal } = nodes();
   const node = reveal("n0");
   assert.equal(node.adds(1, 2), undefined);
@@ -37,7 +37,7 @@ Deno.test("sets: a node's set never shrinks while it lives", (t) => {
   wording.assert(t, sets.check("n0"));
 });
 
-Deno.test("sets: an element that another took the place of is missed", (t) => {
+Deno.test("sets: an element that was replaced by another is reported as lost", (t) => {
   const { sets, reveal } = nodes();
   const node = reveal("n0");
   node.adds(1, 2);
@@ -46,7 +46,7 @@ Deno.test("sets: an element that another took the place of is missed", (t) => {
   wording.assert(t, sets.end([]));
 });
 
-Deno.test("sets: a kill takes only what no other node had", (t) => {
+Deno.test("sets: a kill may lose only the elements that no other node had", (t) => {
   const { sets, reveal } = nodes();
   reveal("n0").adds(1, 2);
   const other = reveal("n1");
@@ -58,7 +58,7 @@ Deno.test("sets: a kill takes only what no other node had", (t) => {
   wording.assert(t, sets.end(added(3)));
 });
 
-Deno.test("sets: where they last, a kill takes nothing", (t) => {
+Deno.test("sets: with durable storage, a kill may lose no elements", (t) => {
   const { sets, reveal } = nodes({ isLasting: true });
   reveal("n0").adds(1);
   sets.killed("n0");

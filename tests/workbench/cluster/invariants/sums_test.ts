@@ -1,4 +1,4 @@
-/** What nodes show of each other's sums. */
+/** Tests the invariants of the counter's per-node sums. */
 import assert from "node:assert/strict";
 import { SumsInvariant } from "../../../../workbench/cluster/invariants/sums.ts";
 import { type History, type Op } from "../../../../checkers/history.ts";
@@ -11,15 +11,15 @@ function nodes() {
   const reveal = (id: string) => {
     const state = new Map<string, [number, number]>();
     sums.revealed(id, state);
-    return (of: string, version: number, total: number) => {
-      state.set(of, [version, total]);
+    return (owner: string, version: number, total: number) => {
+      state.set(owner, [version, total]);
       return sums.check(id);
     };
   };
   return { sums, reveal };
 }
 
-/** Adds at n0: what each was, and how it ended. */
+/** Returns a history of adds at n0, each given by its value and outcome. */
 const adds = (...ends: readonly [number, Op["type"]][]): History =>
   ends.flatMap(([value, type], i) => {
     const op = { process: i, f: "add", value, node: "n0", time: i };
@@ -29,7 +29,7 @@ const adds = (...ends: readonly [number, Op["type"]][]): History =>
     ];
   });
 
-Deno.test("sums: no version is followed by an older one", (t) => {
+Deno.test("sums: a version is never replaced by an older version", (t) => {
   const { reveal } = nodes();
   const [show, other] = [reveal("n0"), reveal("n1")];
   assert.equal(show("n0", 2, 5), undefined);
@@ -37,13 +37,13 @@ Deno.test("sums: no version is followed by an older one", (t) => {
   wording.assert(t, show("n0", 1, 3));
 });
 
-Deno.test("sums: a version has one sum everywhere", (t) => {
+Deno.test("sums: a version has the same value on all nodes", (t) => {
   const { reveal } = nodes();
   reveal("n0")("n0", 2, 5);
   wording.assert(t, reveal("n1")("n0", 2, 4));
 });
 
-Deno.test("sums: the newest survives a kill", (t) => {
+Deno.test("sums: the newest version must survive a kill", (t) => {
   const { sums, reveal } = nodes();
   reveal("n0")("n0", 2, 5);
   sums.killed("n0");
@@ -54,7 +54,7 @@ Deno.test("sums: the newest survives a kill", (t) => {
   assert.equal(sums.end([]), undefined);
 });
 
-Deno.test("sums: in a node's sum is what it acknowledged", (t) => {
+Deno.test("sums: a node's sum includes every add that it acknowledged", (t) => {
   const { sums, reveal } = nodes();
   reveal("n0")("n0", 2, 5);
   assert.equal(sums.end(adds([2, "ok"], [3, "info"], [9, "fail"])), undefined);

@@ -1,4 +1,4 @@
-/** What `txn.ts` reveals is held against what must be true of it. */
+/** Tests the invariants of the state that `txn.ts` reveals. */
 import assert from "node:assert/strict";
 import { Invariants } from "../../../../workbench/cluster/invariants/invariants.ts";
 import { loadWording } from "../../../support/wording.ts";
@@ -7,7 +7,10 @@ const wording = await loadWording(import.meta.url);
 
 type Write = [key: string, value: unknown, time: number, origin: string];
 
-/** Nodes that are given writes, each call one event. Tells what was broken. */
+/**
+ * Creates fake nodes. Each call of `has` applies writes as one event and
+ * returns the first violation.
+ */
 function cluster() {
   const invariants = new Invariants(() => 0);
   const start = (id: string) => {
@@ -29,14 +32,14 @@ function cluster() {
   return { start };
 }
 
-Deno.test("invariants of txn: a version is not replaced by an older one", (t) => {
+Deno.test("txn invariant: a version is never replaced by an older version", (t) => {
   const n0 = cluster().start("n0");
   assert.equal(n0.has(["x", 1, 2, "n1.a"]), undefined);
   assert.equal(n0.has(["x", 2, 2, "n2.a"]), undefined);
   wording.assert(t, n0.has(["x", 3, 2, "n1.b"]));
 });
 
-Deno.test("invariants of txn: a transaction is there as a whole, or was replaced", (t) => {
+Deno.test("txn invariant: a node has all of a transaction's writes, unless they were overwritten", (t) => {
   const { start } = cluster();
   const [n0, n1, n2] = ["n0", "n1", "n2"].map(start);
   const [x, y]: Write[] = [["x", 1, 1, "n0.a"], ["y", 1, 1, "n0.a"]];
@@ -46,13 +49,13 @@ Deno.test("invariants of txn: a transaction is there as a whole, or was replaced
   wording.assert(t, n2.has(y));
 });
 
-Deno.test("invariants of txn: a new life accepts nothing that its last could undo", (t) => {
+Deno.test("txn invariant: a restarted node must accept writes with later times than before", (t) => {
   const { start } = cluster();
   const dead = start("n0");
   assert.equal(dead.has(["x", 1, 5, "n0.a"]), undefined);
   dead.kill();
   const n0 = start("n0");
-  // It may hear of older writes, its own included.
+  // The node may still receive older writes, including its own.
   assert.equal(n0.has(["y", 1, 3, "n1.a"], ["x", 1, 5, "n0.a"]), undefined);
   assert.equal(n0.has(["y", 2, 6, "n0.b"]), undefined);
   n0.kill();

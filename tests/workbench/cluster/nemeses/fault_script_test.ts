@@ -13,7 +13,7 @@ const wording = await loadWording(import.meta.url);
 
 const nodes = ["n0", "n1", "n2"];
 
-Deno.test("fault script: what is written is read as it was", () => {
+Deno.test("fault script: formatting and parsing round-trip", () => {
   fc.assert(
     fc.property(scriptsFor(nodes, 60_000, 10_000), (steps) => {
       const text = formatFaultScript(steps);
@@ -24,7 +24,7 @@ Deno.test("fault script: what is written is read as it was", () => {
   );
 });
 
-Deno.test("fault script: a step has one form, whatever the order of its fields", () => {
+Deno.test("fault script: formatting normalizes the order of a step's fields", () => {
   const steps = parseFaultScript(
     '{"by": 300, "message": 7, "at": 1.50e3, "do": "delay"}\r\n' +
       '{ "link": ["n0", "n1"], "do": "cut", "at": 0 }\r\n\n',
@@ -36,13 +36,13 @@ Deno.test("fault script: a step has one form, whatever the order of its fields",
   );
 });
 
-Deno.test("fault script: an empty file is no step", () => {
+Deno.test("fault script: an empty file has no steps", () => {
   assert.deepEqual(parseFaultScript(""), []);
   assert.deepEqual(parseFaultScript("\uFEFF\n \n"), []);
 });
 
-Deno.test("fault script: each odd value is refused in a sentence, with its line", (t) => {
-  const wrong = [
+Deno.test("fault script: each invalid step is rejected with its line number", (t) => {
+  const invalid = [
     "kill n1",
     "[1]",
     "null",
@@ -69,18 +69,18 @@ Deno.test("fault script: each odd value is refused in a sentence, with its line"
     '{"at":1,"do":"skew","node":"n1","by":0}',
     "",
   ];
-  const right = '{"at":0,"do":"kill","node":"n0"}';
-  for (const line of wrong) {
+  const valid = '{"at":0,"do":"kill","node":"n0"}';
+  for (const line of invalid) {
     const message = wording.throws(
       t,
-      () => parseFaultScript(`${right}\n${line}\n${right}`, nodes),
+      () => parseFaultScript(`${valid}\n${line}\n${valid}`, nodes),
       { name: "FaultScriptError" },
     );
     assertMentions(message, 2);
   }
 });
 
-Deno.test("fault script: a script that knows no cluster may name any node", () => {
+Deno.test("fault script: any node name is accepted if the cluster is not given", () => {
   const step: FaultStep = { at: 0, do: "kill", node: "a" };
   assert.deepEqual(parseFaultScript(formatFaultScript([step])), [step]);
 });

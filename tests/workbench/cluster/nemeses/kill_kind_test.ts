@@ -1,4 +1,6 @@
-/** Selecting process crashes or power failures by flags and by fault scripts. */
+/**
+ * Tests how flags and fault scripts select process crashes or power failures.
+ */
 import assert from "node:assert/strict";
 import { type Program } from "../../../../lib/maelstrom.ts";
 import {

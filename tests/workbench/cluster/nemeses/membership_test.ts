@@ -1,4 +1,4 @@
-/** Changes of the membership, as a nemesis. */
+/** Tests the nemesis that changes the cluster's membership. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import broadcast from "../../../../broadcast.ts";
@@ -36,13 +36,13 @@ const run = (program: Program, text: string) =>
     keepJournal: true,
   });
 
-/** The requests of a history: what was asked, and how it ended. */
+/** Returns the history entries for membership requests and their outcomes. */
 const requests = (history: History) =>
   history.filter(({ process, f }) =>
     process === NEMESIS && (f === "add-member" || f === "remove-member")
   );
 
-Deno.test("membership: nodes leave and come back, and a store that hands over stays right", async () => {
+Deno.test("membership: a store that hands over its data stays valid while nodes leave and rejoin", async () => {
   for (let seed = 0; seed < 5; seed++) {
     const { valid, history, explanation, faultCounts } = await run(
       rightRegisters,
@@ -53,8 +53,8 @@ Deno.test("membership: nodes leave and come back, and a store that hands over st
     const refused = history.filter(({ error }) =>
       Array.isArray(error) && error[0] === 40
     );
-    assert.ok(refused.length > 0, "no client met a node that is no member");
-    // Maelstrom's table of errors has no 40.
+    assert.ok(refused.length > 0, "no client reached a removed node");
+    // Maelstrom does not know error code 40, so it is indefinite.
     for (const { f, type } of refused) {
       assert.equal(type, f === "read" ? "fail" : "info");
     }
@@ -68,7 +68,7 @@ Deno.test("membership: nodes leave and come back, and a store that hands over st
       out = f === "remove-member"
         ? out.union(new Set([node]))
         : out.difference(new Set([node]));
-      assert.ok(out.size <= 2, "three of five stay");
+      assert.ok(out.size <= 2, "at least three of five nodes must remain");
     }
     const periods = faultPeriods(history);
     assert.ok(periods.length > 2);
@@ -80,7 +80,7 @@ Deno.test("membership: nodes leave and come back, and a store that hands over st
   }
 });
 
-Deno.test("membership: a store that loses what a removed member had is caught", async (t) => {
+Deno.test("membership: a store that loses a removed member's data is caught", async (t) => {
   const { valid, findings } = await run(
     members("lin-kv", { handsOver: false }),
     `${REGISTERS} --seed lost`,
@@ -97,7 +97,7 @@ Deno.test("membership: a store that loses what a removed member had is caught", 
   wording.assert(t, meanwhile([removal], twin.history), [NUMBERS]);
 });
 
-Deno.test("membership: all are members again before the final reads", async () => {
+Deno.test("membership: all nodes are members again before the final reads", async () => {
   for (let seed = 0; seed < 5; seed++) {
     const { valid, history, explanation, notes } = await run(
       members("g-set"),
@@ -114,7 +114,7 @@ Deno.test("membership: all are members again before the final reads", async () =
   }
 });
 
-Deno.test("membership: a program without it is told so and left alone, and judged as ever", async (t) => {
+Deno.test("membership: a program without support gets one request and a note, and is checked as usual", async (t) => {
   const { valid, history, journal, notes, faultCounts } = await run(
     broadcast,
     "-w broadcast --node-count 5 --time-limit 10 --seed alone " +
@@ -124,7 +124,7 @@ Deno.test("membership: a program without it is told so and left alone, and judge
   assert.equal(notes.length, 1);
   assertMentions(notes[0], "remove_member", "--nemesis");
   wording.assert(t, notes[0]);
-  assert.equal(requests(history).length, 2); // asked, and answered
+  assert.equal(requests(history).length, 2); // The request and its outcome.
   const sent = journal.events.filter(({ type, packet }) =>
     type === "send" && /"(add|remove)_member"/.test(packet.text)
   );
@@ -139,7 +139,7 @@ Deno.test("membership: a program without it is told so and left alone, and judge
   wording.assert(t, alone.notes.join("\n"));
 });
 
-Deno.test("membership: faults can be left out one by one, and a failure shrinks to few of them", async () => {
+Deno.test("membership: faults can be omitted individually, so a failure shrinks to one fault", async () => {
   const folder = await Deno.makeTempDir();
   const path = `${folder}/forgetful.ts`;
   await Deno.writeTextFile(
@@ -169,7 +169,7 @@ Deno.test("membership: faults can be left out one by one, and a failure shrinks 
   }
 });
 
-Deno.test("membership: processes are asked as simulated nodes are", async () => {
+Deno.test("membership: the nemesis also works with real processes", async () => {
   const { valid, explanation, faultCounts } = await runTest(
     parseTestOptions(flags(
       `--bin ${root}tests/nodes/members.ts -w lin-kv --node-count 3 ` +
@@ -185,8 +185,8 @@ Deno.test("membership: processes are asked as simulated nodes are", async () => 
 
 type Answer = (request: string, node: string) => RpcResult | "later";
 
-/** A nemesis whose requests are answered by hand. */
-function byHand(nodes: number, answer: Answer, seed = "by hand") {
+/** Creates a membership nemesis whose requests the test answers. */
+function fakeCluster(nodes: number, answer: Answer, seed = "by hand") {
   const nodeIds = Array.from({ length: nodes }, (_, i) => `n${i}`);
   const asked: string[] = [];
   const endings: (Ending["ended"] | "asked")[] = [];
@@ -218,7 +218,7 @@ function byHand(nodes: number, answer: Answer, seed = "by hand") {
     waiting,
     begin: () => apply(cycle.begin()),
     end: () => apply(cycle.end()),
-    /** Lets all timers go off that wait now. */
+    /** Fires all pending timers. */
     pass: () => timers.splice(0).forEach((callback) => callback()),
   };
 }
@@ -228,65 +228,72 @@ const refused = (code: number): RpcResult => ({
   error: new RpcError(code, "no"),
 });
 
-Deno.test("membership: a majority stays, of two nodes one, and the only node", () => {
+Deno.test("membership: a majority remains, or one node in a cluster of one or two", () => {
   for (
     const [nodes, least] of [[1, 1], [2, 1], [3, 2], [4, 3], [5, 3], [7, 4]]
   ) {
     const inside = new Set(Array.from({ length: nodes }, (_, i) => `n${i}`));
     let fewest = nodes;
-    const it = byHand(nodes, (type, node) => {
+    const nemesis = fakeCluster(nodes, (type, node) => {
       if (type === "add_member") inside.add(node);
       else inside.delete(node);
       fewest = Math.min(fewest, inside.size);
       return done(type);
     });
     for (let i = 0; i < 100; i++) {
-      it.begin();
-      it.end();
+      nemesis.begin();
+      nemesis.end();
       assert.equal(inside.size, nodes);
     }
     assert.equal(fewest, least);
   }
 });
 
-Deno.test("membership: who may have been removed counts as no member, and is added in the end", () => {
+Deno.test("membership: a node with an indeterminate removal counts as removed and is added back", () => {
   const removed: string[] = [];
-  const it = byHand(3, (type, node) => {
+  const nemesis = fakeCluster(3, (type, node) => {
     if (type === "add_member") return done(type);
     removed.push(node);
-    return refused(0); // a timeout: it may come yet
+    return refused(0); // After a timeout, the removal may still take effect.
   });
-  it.begin();
+  nemesis.begin();
   assert.equal(removed.length, 1);
-  it.begin(); // two are left that are surely members: they stay
+  nemesis.begin(); // The two certain members must remain.
   assert.equal(removed.length, 1);
-  it.end();
-  assert.ok(!it.asked.includes(`add_member ${removed[0]}`), "not at once");
-  it.pass();
-  assert.deepEqual(it.asked, [
+  nemesis.end();
+  assert.ok(
+    !nemesis.asked.includes(`add_member ${removed[0]}`),
+    "the addition must be delayed",
+  );
+  nemesis.pass();
+  assert.deepEqual(nemesis.asked, [
     `remove_member ${removed[0]}`,
     `add_member ${removed[0]}`,
   ]);
-  assert.deepEqual(it.endings, ["asked", "info", "asked", "ok"]);
-  it.end();
-  it.pass();
-  assert.equal(it.asked.length, 3, "again: the removal may have come since");
-  assert.equal(it.asked[2], `add_member ${removed[0]}`);
-  assert.deepEqual(it.cycle.notes, []);
+  assert.deepEqual(nemesis.endings, ["asked", "info", "asked", "ok"]);
+  nemesis.end();
+  nemesis.pass();
+  assert.equal(
+    nemesis.asked.length,
+    3,
+    "the node is added again, in case the removal has taken effect since",
+  );
+  assert.equal(nemesis.asked[2], `add_member ${removed[0]}`);
+  assert.deepEqual(nemesis.cycle.notes, []);
 });
 
-Deno.test("membership: what a request came to is waited for, before its fault ends", () => {
-  const it = byHand(5, () => "later");
-  it.begin();
-  it.end();
-  assert.equal(it.asked.length, 1);
-  it.waiting[0]({ body: { type: "remove_member_ok" } });
-  assert.equal(it.asked.length, 2);
-  assert.equal(it.asked[1], it.asked[0].replace("remove", "add"));
+Deno.test("membership: a fault does not end until its pending request completes", () => {
+  const nemesis = fakeCluster(5, () => "later");
+  nemesis.begin();
+  nemesis.end();
+  assert.equal(nemesis.asked.length, 1);
+  nemesis.waiting[0]({ body: { type: "remove_member_ok" } });
+  assert.equal(nemesis.asked.length, 2);
+  assert.equal(nemesis.asked[1], nemesis.asked[0].replace("remove", "add"));
 });
 
-Deno.test("membership: a removal that waited in a paused node, and came after its node was added, is made up for", async () => {
-  // In these seeds it did, and final reads found who was no member.
+Deno.test("membership: a removal that a pause delays until after the addition is undone", async () => {
+  // With these seeds, such a removal used to make final reads fail.
   for (const seed of ["s5", "s17", "s18", "s19", "s20"]) {
     const { valid, history } = await run(
       members("g-set"),
@@ -301,56 +308,56 @@ Deno.test("membership: a removal that waited in a paused node, and came after it
   }
 });
 
-Deno.test("membership: a refused change changes nothing, a refused addition is tried again", (t) => {
+Deno.test("membership: a rejected change has no effect, and a rejected addition is retried", (t) => {
   let isReady = false;
-  const it = byHand(5, (type) => isReady ? done(type) : refused(11));
-  it.begin();
-  assert.ok(it.asked.every((text) => text.startsWith("remove_member")));
-  const { length } = it.asked;
-  it.end();
-  assert.equal(it.asked.length, length, "all are still members");
-  assertMentions(it.cycle.notes?.join(), "remove_member", 11);
-  wording.assert(t, it.cycle.notes?.join("\n"));
+  const nemesis = fakeCluster(5, (type) => isReady ? done(type) : refused(11));
+  nemesis.begin();
+  assert.ok(nemesis.asked.every((text) => text.startsWith("remove_member")));
+  const { length } = nemesis.asked;
+  nemesis.end();
+  assert.equal(nemesis.asked.length, length, "all nodes are still members");
+  assertMentions(nemesis.cycle.notes?.join(), "remove_member", 11);
+  wording.assert(t, nemesis.cycle.notes?.join("\n"));
   isReady = true;
-  it.begin();
+  nemesis.begin();
   isReady = false;
-  it.end();
-  const before = it.asked.length;
-  for (let i = 0; i < 5; i++) it.pass();
-  assert.equal(it.asked.length, before + 5);
-  assert.deepEqual(it.cycle.notes, []); // there was no time yet
+  nemesis.end();
+  const before = nemesis.asked.length;
+  for (let i = 0; i < 5; i++) nemesis.pass();
+  assert.equal(nemesis.asked.length, before + 5);
+  assert.deepEqual(nemesis.cycle.notes, []); // The recovery time has not passed.
   isReady = true;
-  for (let i = 0; i < 3; i++) it.pass();
-  assert.match(it.asked.at(-1) ?? "", /^add_member/);
+  for (let i = 0; i < 3; i++) nemesis.pass();
+  assert.match(nemesis.asked.at(-1) ?? "", /^add_member/);
 });
 
-Deno.test("membership: who answers that it is no member has changed nothing", () => {
-  const it = byHand(3, () => refused(40));
-  it.begin();
-  assert.deepEqual(it.endings, ["asked", "fail"]);
+Deno.test("membership: a not-a-member error is a definite failure", () => {
+  const nemesis = fakeCluster(3, () => refused(40));
+  nemesis.begin();
+  assert.deepEqual(nemesis.endings, ["asked", "fail"]);
 });
 
-Deno.test("membership: who is not added in time is named, if there was any", (t) => {
+Deno.test("membership: a node that has not rejoined is reported only if there was time to recover", (t) => {
   for (const hadTime of [true, false]) {
-    const it = byHand(
+    const nemesis = fakeCluster(
       3,
       (type) => type === "remove_member" ? done(type) : refused(11),
     );
-    it.begin();
-    it.end();
-    it.pass();
-    it.cycle.close?.(hadTime);
-    it.cycle.close?.(false); // the run is over, too
-    assert.equal(it.cycle.notes?.length, hadTime ? 1 : 0);
+    nemesis.begin();
+    nemesis.end();
+    nemesis.pass();
+    nemesis.cycle.close?.(hadTime);
+    nemesis.cycle.close?.(false); // The end of the run closes it again.
+    assert.equal(nemesis.cycle.notes?.length, hadTime ? 1 : 0);
     if (!hadTime) continue;
-    const [, node] = it.asked[0].split(" ");
-    assertMentions(it.cycle.notes?.[0], node, 11);
-    wording.assert(t, it.cycle.notes?.[0]);
+    const [, node] = nemesis.asked[0].split(" ");
+    assertMentions(nemesis.cycle.notes?.[0], node, 11);
+    wording.assert(t, nemesis.cycle.notes?.[0]);
   }
 });
 
-Deno.test("membership: after error 10 nobody is asked again, and after its close neither", () => {
-  const unable = byHand(5, () => refused(10));
+Deno.test("membership: no requests are sent after error 10 or after close", () => {
+  const unable = fakeCluster(5, () => refused(10));
   unable.begin();
   for (let i = 0; i < 5; i++) {
     unable.end();
@@ -359,7 +366,7 @@ Deno.test("membership: after error 10 nobody is asked again, and after its close
   }
   assert.equal(unable.asked.length, 1);
 
-  const closed = byHand(5, () => "later");
+  const closed = fakeCluster(5, () => "later");
   closed.begin();
   closed.cycle.close?.(true);
   for (const done of closed.waiting) {

@@ -20,8 +20,8 @@ const wording = await loadWording(import.meta.url);
 
 const ids = ["n0", "n1", "n2", "n3", "n4"];
 
-/** What the nemesis does to five nodes first, and at the end. */
-function firstOf(seed: string): Grudge[] {
+/** Returns the grudges that start and end the first fault on five nodes. */
+function firstGrudges(seed: string): Grudge[] {
   const done: Grudge[] = [];
   const nothing = () => {};
   const cycle = oneWay({
@@ -43,10 +43,10 @@ function firstOf(seed: string): Grudge[] {
   return done;
 }
 
-Deno.test("one-way: nobody is unheard by whom it does not hear, and the end heals all", () => {
+Deno.test("one-way: no link is blocked in both directions, and the end heals all links", () => {
   const sizes = new Map<number, number>();
   for (let seed = 0; seed < 100; seed++) {
-    const [grudge, healed] = firstOf(`${seed}`);
+    const [grudge, healed] = firstGrudges(`${seed}`);
     assert.equal(healed.size, 0);
     let count = 0;
     for (const [to, sources] of grudge) {
@@ -57,41 +57,42 @@ Deno.test("one-way: nobody is unheard by whom it does not hear, and the end heal
     }
     sizes.set(count, (sizes.get(count) ?? 0) + 1);
   }
-  // One deaf or mute node, half of ten links, two nodes deaf to two.
+  // Half of the ten links is five. Every other shape blocks four.
   assert.deepEqual([...sizes.keys()].sort(), [4, 5]);
 });
 
 // ---------------------------------------------------------------- broken twin
 
-const news = message("news", { elements: array(json) });
+const update = message("news", { elements: array(json) });
 const ask = message("ask", {});
 
 /**
- * A set whose nodes tell each other what is new, and everything after a silence:
- * a node that has heard a peer all the time believes that it was heard all the
- * time, too. Or it asks for everything itself.
+ * Creates a set whose nodes send each other new elements, and all elements
+ * after a silence. Without `asks`, it wrongly assumes that links are symmetric,
+ * so a node that always receives from a peer never resends to it. With `asks`,
+ * the node that noticed the silence also requests all elements.
  */
 const set = (asks: boolean): Program => (node: Node) => {
   const set = new Set<unknown>();
   const heard = new Map<string, number>();
-  const tell = (peer: string, elements: unknown[]) =>
-    node.send(peer, news({ elements }));
-  node.on(news, ({ elements }, { src }) => {
-    for (const it of elements) set.add(it);
+  const sendElements = (peer: string, elements: unknown[]) =>
+    node.send(peer, update({ elements }));
+  node.on(update, ({ elements }, { src }) => {
+    for (const element of elements) set.add(element);
     const silence = node.now() - (heard.get(src) ?? 0);
     heard.set(src, node.now());
     if (silence < 100) return;
-    tell(src, [...set]);
+    sendElements(src, [...set]);
     if (asks) node.send(src, ask());
   });
-  node.on(ask, (_, { src }) => tell(src, [...set]));
+  node.on(ask, (_, { src }) => sendElements(src, [...set]));
   node.onInit(() => {
-    node.every(20, () => node.peers.forEach((peer) => tell(peer, [])));
+    node.every(20, () => node.peers.forEach((peer) => sendElements(peer, [])));
   });
   node.serve("g-set", {
     add({ element }) {
       set.add(element);
-      node.peers.forEach((peer) => tell(peer, [element]));
+      node.peers.forEach((peer) => sendElements(peer, [element]));
       return { type: "add_ok" };
     },
     read: () => ({ type: "read_ok", value: [...set] }),
@@ -104,7 +105,7 @@ function run(program: Program, nemesis: string, seed: number) {
   return simulate(parseTestOptions(flags.split(" ")), program);
 }
 
-Deno.test("one-way: a program that believes that whom it hears hears it is caught, and by partitions it is not", async (t) => {
+Deno.test("one-way: a program that assumes symmetric links fails, although it tolerates partitions", async (t) => {
   const caught: Simulation[] = [];
   for (let seed = 0; seed < 5; seed++) {
     if (seed < tries(5)) {

@@ -1,4 +1,6 @@
-/** What a script of faults does to a cluster, its network and its clocks. */
+/**
+ * Tests the effects of fault scripts on the nodes, the network and the clocks.
+ */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import fc from "fast-check";
@@ -36,10 +38,13 @@ const wording = await loadWording(import.meta.url);
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
-/** A network with `n0`, `n1`, `n2` and `c0`, what arrived when, and what not. */
+/**
+ * Creates a network of `n0`, `n1`, `n2` and `c0` that records arrivals and
+ * drops.
+ */
 function network(options: Partial<NetworkOptions> = {}) {
   const scheduler = new VirtualScheduler();
-  const told: string[] = [];
+  const outcomes: string[] = [];
   const drops: string[] = [];
   const journal = new Journal(true, (event) => {
     if (event.type === "drop") {
@@ -73,38 +78,47 @@ function network(options: Partial<NetworkOptions> = {}) {
       net.touch({
         message,
         act,
-        done: ({ id }) => told.push(`${scheduler.now()} did ${id}`),
-        inVain: (why) => told.push(`${scheduler.now()} ${message}: ${why}`),
+        done: ({ id }) => outcomes.push(`${scheduler.now()} did ${id}`),
+        inVain: (why) => outcomes.push(`${scheduler.now()} ${message}: ${why}`),
       }));
   const runUntil = (time: number) =>
     scheduler.run(
       new Promise<void>((done) => scheduler.at(time, () => done())),
     );
-  return { net, scheduler, arrived, drops, told, send, touch, runUntil };
+  return {
+    net,
+    scheduler,
+    arrived,
+    drops,
+    told: outcomes,
+    send,
+    touch,
+    runUntil,
+  };
 }
 
 for (const delivery of ["maelstrom", "independent"] as const) {
-  const it = `hand, ${delivery} delivery`;
+  const prefix = `fault script, ${delivery} delivery`;
 
-  Deno.test(`${it}: a message that is dropped does not arrive, and the next one goes on`, async () => {
-    const { arrived, drops, told, send, touch, runUntil } = network({
+  Deno.test(`${prefix}: a dropped message does not arrive or block the next message`, async () => {
+    const { arrived, drops, told: outcomes, send, touch, runUntil } = network({
       delivery,
     });
     send(0, "n1", "n0", "first");
     send(10, "n1", "n0", "second");
     send(20, "n1", "n0", "third");
-    touch(50, 0, "drop"); // awaited at the head
-    touch(60, 1, "drop"); // then it is that one's turn
+    touch(50, 0, "drop"); // The receiver is waiting for this message.
+    touch(60, 1, "drop"); // The receiver is now waiting for this message.
     await runUntil(1000);
     assert.deepEqual(arrived, ["120 n0 third"]);
     assert.deepEqual(drops, [
       "50 first: dropped by hand",
       "60 second: dropped by hand",
     ]);
-    assert.deepEqual(told, ["50 did 0", "60 did 1"]);
+    assert.deepEqual(outcomes, ["50 did 0", "60 did 1"]);
   });
 
-  Deno.test(`${it}: all copies of a message are dropped`, async () => {
+  Deno.test(`${prefix}: all copies of a message are dropped`, async () => {
     const { arrived, drops, send, touch, runUntil } = network({
       delivery,
       pDuplicate: 1,
@@ -116,13 +130,13 @@ for (const delivery of ["maelstrom", "independent"] as const) {
     assert.equal(drops.length, 2);
   });
 
-  Deno.test(`${it}: a message that is delayed lets others pass, and holds none of them up`, async () => {
+  Deno.test(`${prefix}: a delayed message does not block later messages`, async () => {
     const { arrived, send, touch, runUntil } = network({ delivery });
     send(0, "n1", "n0", "delayed");
     send(10, "n1", "n0", "other");
     touch(50, 0, { by: 900 });
     send(500, "n1", "n0", "later");
-    touch(600, 0, { by: 100 }); // once more
+    touch(600, 0, { by: 100 }); // Delay the same message again.
     await runUntil(2000);
     assert.deepEqual(arrived, [
       "110 n0 other",
@@ -131,7 +145,7 @@ for (const delivery of ["maelstrom", "independent"] as const) {
     ]);
   });
 
-  Deno.test(`${it}: a message that is duplicated arrives twice, and draws no chance`, async () => {
+  Deno.test(`${prefix}: a duplicated message arrives twice and consumes no randomness`, async () => {
     const { arrived, send, touch, runUntil } = network({
       delivery,
       latencyDist: "exponential",
@@ -144,15 +158,15 @@ for (const delivery of ["maelstrom", "independent"] as const) {
     plain.send(0, "n1", "n0", "first");
     plain.send(1, "n1", "n2", "second");
     await plain.runUntil(2000);
-    const first = plain.arrived.filter((it) => it.endsWith("first"));
-    assert.deepEqual(arrived.filter((it) => it.endsWith("first")), [
+    const first = plain.arrived.filter((line) => line.endsWith("first"));
+    assert.deepEqual(arrived.filter((line) => line.endsWith("first")), [
       ...first,
       ...first,
     ]);
     assert.deepEqual(new Set(arrived), new Set(plain.arrived));
   });
 
-  Deno.test(`${it}: what waits for a node that is down can be dropped, delayed and duplicated`, async () => {
+  Deno.test(`${prefix}: messages queued for a node that is down can be dropped, delayed and duplicated`, async () => {
     const { net, scheduler, arrived, drops, send, touch, runUntil } = network({
       delivery,
     });
@@ -173,7 +187,7 @@ for (const delivery of ["maelstrom", "independent"] as const) {
     assert.deepEqual(drops, ["300 dropped: dropped by hand"]);
   });
 
-  Deno.test(`${it}: so can what waits for a dead node's next life`, async () => {
+  Deno.test(`${prefix}: messages in a restarted node's backlog can be dropped and duplicated`, async () => {
     const { net, scheduler, arrived, send, touch, runUntil } = network({
       delivery,
     });
@@ -189,18 +203,20 @@ for (const delivery of ["maelstrom", "independent"] as const) {
   });
 }
 
-Deno.test("hand: a message that is not sent yet is dropped when it is, also a client's", async () => {
-  const { arrived, told, send, touch, runUntil } = network();
+Deno.test("fault script: a future message is dropped when it is sent, even a client's", async () => {
+  const { arrived, told: outcomes, send, touch, runUntil } = network();
   touch(0, 1, "drop");
   send(10, "n1", "n0", "other");
   send(20, "c0", "n0", "read");
   await runUntil(1000);
   assert.deepEqual(arrived, ["110 n0 other"]);
-  assert.deepEqual(told, ["20 did 1"]);
+  assert.deepEqual(outcomes, ["20 did 1"]);
 });
 
-Deno.test("hand: what arrived, was lost, or is never sent is told", async (t) => {
-  const { net, scheduler, told, send, touch, runUntil } = network({ pLoss: 1 });
+Deno.test("fault script: a step is reported if its message has arrived, was lost or is never sent", async (t) => {
+  const { net, scheduler, told: outcomes, send, touch, runUntil } = network({
+    pLoss: 1,
+  });
   send(0, "c0", "n0", "arrives at once");
   send(0, "n1", "n0", "lost");
   touch(10, 0, "drop");
@@ -208,16 +224,16 @@ Deno.test("hand: what arrived, was lost, or is never sent is told", async (t) =>
   touch(10, 7, "drop");
   scheduler.at(20, () => net.endTouches());
   await runUntil(100);
-  assert.deepEqual(told.map((line) => line.split(":")[0]), [
+  assert.deepEqual(outcomes.map((line) => line.split(":")[0]), [
     "10 0",
     "10 1",
     "20 7",
   ]);
-  wording.assert(t, told.join("\n"));
+  wording.assert(t, outcomes.join("\n"));
 });
 
-Deno.test("hand: a client's message is never duplicated, and an init left alone", async (t) => {
-  const { net, arrived, told, send, touch, runUntil } = network();
+Deno.test("fault script: client messages are never duplicated, and init is never affected", async (t) => {
+  const { net, arrived, told: outcomes, send, touch, runUntil } = network();
   touch(0, 0, "duplicate");
   touch(0, 1, "drop");
   send(10, "c0", "n0", "read");
@@ -226,11 +242,14 @@ Deno.test("hand: a client's message is never duplicated, and an init left alone"
   send(20, "c0", "n0", "init");
   await runUntil(1000);
   assert.deepEqual(arrived, ["10 n0 read", "20 n0 init"]);
-  assert.deepEqual(told.map((line) => line.split(":")[0]), ["10 0", "20 1"]);
-  wording.assert(t, told.join("\n"));
+  assert.deepEqual(outcomes.map((line) => line.split(":")[0]), [
+    "10 0",
+    "20 1",
+  ]);
+  wording.assert(t, outcomes.join("\n"));
 });
 
-Deno.test("hand: a delayed reply to a client that is gone is undelivered", async () => {
+Deno.test("fault script: a delayed reply to a disconnected client is undelivered", async () => {
   const { net, scheduler, arrived, drops, send, touch, runUntil } = network();
   touch(0, 0, { by: 100 });
   send(10, "n0", "c0", "late");
@@ -242,7 +261,7 @@ Deno.test("hand: a delayed reply to a client that is gone is undelivered", async
   assert.deepEqual(late, [0]);
 });
 
-Deno.test("hand: in the end what is still delayed is due at once, in the order of its sending", async () => {
+Deno.test("fault script: delayed messages arrive in sending order when the script ends", async () => {
   const { net, scheduler, arrived, send, touch, runUntil } = network();
   send(10, "n1", "n0", "first");
   send(20, "n1", "n0", "second");
@@ -253,23 +272,23 @@ Deno.test("hand: in the end what is still delayed is due at once, in the order o
   assert.deepEqual(arrived, ["500 n0 first", "500 n0 second"]);
 });
 
-Deno.test("hand: a link is cut both ways, beside partitions, which neither cut nor heal it", async () => {
+Deno.test("fault script: a cut blocks both directions and is independent of partitions", async () => {
   const { net, scheduler, arrived, send, runUntil } = network({ latency: 0 });
   const grudge = new Map([["n2", new Set(["n1"])]]);
-  const all = (time: number) => {
+  const sendOnAllLinks = (time: number) => {
     for (const [a, b] of [["n0", "n1"], ["n1", "n0"], ["n1", "n2"]]) {
       send(time, a, b, "hello");
     }
   };
   scheduler.at(1, () => net.cut("n0", "n1"));
-  all(2);
+  sendOnAllLinks(2);
   scheduler.at(3, () => net.partition(grudge));
-  all(4);
+  sendOnAllLinks(4);
   scheduler.at(5, () => net.heal("n0", "n1"));
-  all(6);
+  sendOnAllLinks(6);
   scheduler.at(7, () => net.cut("n1", "n0"));
   scheduler.at(8, () => net.partition(new Map()));
-  all(9);
+  sendOnAllLinks(9);
   await runUntil(100);
   assert.deepEqual(arrived, [
     "2 n2 hello",
@@ -279,30 +298,30 @@ Deno.test("hand: a link is cut both ways, beside partitions, which neither cut n
   ]);
 });
 
-Deno.test("hand: a clock that is set jumps, and timers go by it", () => {
+Deno.test("fault script: a clock jumps when it is set, and timers follow it", () => {
   const clock = new SetClock([{ at: 100, by: 50 }, { at: 300, by: -20 }]);
-  assert.deepEqual([0, 99, 100, 299, 300].map((it) => clock.at(it)), [
+  assert.deepEqual([0, 99, 100, 299, 300].map((time) => clock.at(time)), [
     0,
     99,
     150,
     349,
     330,
   ]);
-  assert.equal(clock.delay(10, 0), 10, "over before the jump");
-  assert.equal(clock.delay(120, 0), 100, "it is due when the clock jumps");
-  assert.equal(clock.delay(200, 0), 150, "it is due early");
-  assert.equal(clock.delay(150, 200), 170, "it is due late");
-  assert.equal(clock.delay(400, 0), 370, "across both");
+  assert.equal(clock.delay(10, 0), 10, "the timer ends before the jump");
+  assert.equal(clock.delay(120, 0), 100, "the jump makes the timer due");
+  assert.equal(clock.delay(200, 0), 150, "the timer fires early");
+  assert.equal(clock.delay(150, 200), 170, "the timer fires late");
+  assert.equal(clock.delay(400, 0), 370, "the timer spans both jumps");
 });
 
-/** A run of the project's script, and what was said of it. */
+/** Simulates a solution with a fault script, and records the journal. */
 async function perform(
   flags: string,
   steps: readonly FaultStep[],
 ) {
-  const [own, args] = flags.split(" -- ");
+  const [runFlags, args] = flags.split(" -- ");
   const run = parseRun([
-    ...own.split(" "),
+    ...runFlags.split(" "),
     ...(args === undefined ? [] : ["--", ...args.split(" ")]),
   ]);
   checkNodes(steps, run.nodeIds);
@@ -324,18 +343,19 @@ async function perform(
   );
   const journal = lines.split("\n");
   const before = (time: number) =>
-    journal.slice(0, times.findLastIndex((it) => it < time) + 1).join("\n");
+    journal.slice(0, times.findLastIndex((eventTime) => eventTime < time) + 1)
+      .join("\n");
   return { ...result, nodeIds: run.nodeIds, before };
 }
 
 const broadcast = `-w broadcast --program ${root}broadcast.ts --rate 20 ` +
   "--time-limit 6 --seed hand --node-count 3 --latency 20";
 
-const byHand = ({ history }: Awaited<ReturnType<typeof perform>>) =>
+const scriptedEntries = ({ history }: Awaited<ReturnType<typeof perform>>) =>
   history.filter((op) => op.process === NEMESIS && op.byHand === true)
     .map(({ f, value, time }) => `${time / 1e6} ${f} ${JSON.stringify(value)}`);
 
-Deno.test("hand: what is done stands in the history, and all is mended at the end of the load", async (t) => {
+Deno.test("fault script: steps appear in the history, and all faults end with the load", async (t) => {
   const result = await perform(broadcast, [
     { at: 3000, do: "kill", node: "n1" },
     { at: 1000, do: "pause", node: "n2" },
@@ -346,7 +366,7 @@ Deno.test("hand: what is done stands in the history, and all is mended at the en
   ]);
   assert.equal(result.valid, true, result.explanation.join("\n"));
   assert.deepEqual(result.notes, []);
-  assert.deepEqual(byHand(result).slice(0, 6), [
+  assert.deepEqual(scriptedEntries(result).slice(0, 6), [
     '1000 pause ["n2"]',
     '2000 resume ["n2"]',
     '2500 cut ["n0","n2"]',
@@ -355,7 +375,7 @@ Deno.test("hand: what is done stands in the history, and all is mended at the en
     '3600 skew {"node":"n0","by":-500}',
   ]);
   assert.deepEqual(
-    byHand(result).slice(6).map((it) => it.replace(/^\S+ /, "")),
+    scriptedEntries(result).slice(6).map((line) => line.replace(/^\S+ /, "")),
     ['heal ["n0","n2"]', 'start ["n1"]', 'resume ["n2"]'],
   );
   const periods = faultPeriods(result.history);
@@ -378,7 +398,7 @@ Deno.test("hand: what is done stands in the history, and all is mended at the en
   wording.assert(t, result.faultCounts.join("\n"));
 });
 
-Deno.test("hand: steps that find nothing to do are told, and do no harm", async (t) => {
+Deno.test("fault script: steps that have no effect are reported and do not fail the run", async (t) => {
   const result = await perform(broadcast, [
     { at: 1000, do: "start", node: "n1" },
     { at: 1000, do: "resume", node: "n1" },
@@ -391,12 +411,12 @@ Deno.test("hand: steps that find nothing to do are told, and do no harm", async 
     { at: 90_000, do: "kill", node: "n0" },
   ]);
   assert.equal(result.valid, true, result.explanation.join("\n"));
-  assert.equal(byHand(result).length, 2);
+  assert.equal(scriptedEntries(result).length, 2);
   assert.equal(result.notes.length, 8);
   wording.assert(t, result.notes.join("\n"));
 });
 
-Deno.test("hand: nodes that a hand took down are not brought up by the nemesis", async () => {
+Deno.test("fault script: a nemesis does not restart a node that the script killed", async () => {
   const result = await perform(
     `${broadcast} --nemesis kill,pause --nemesis-interval 0.3 --forgive-victims`,
     [{ at: 200, do: "kill", node: "n0" }],
@@ -412,7 +432,7 @@ Deno.test("hand: nodes that a hand took down are not brought up by the nemesis",
   assert.deepEqual(answers, []);
 });
 
-Deno.test("hand: faults are told beside the operations that they befell", async (t) => {
+Deno.test("fault script: faults are listed with the operations that they affected", async (t) => {
   const { history } = await perform(broadcast, [
     { at: 1000, do: "kill", node: "n1" },
     { at: 1500, do: "kill", node: "n2" },
@@ -429,7 +449,7 @@ Deno.test("hand: faults are told beside the operations that they befell", async 
   wording.assert(t, text);
 });
 
-Deno.test("hand: who is killed while paused is paused no more, and a hand's start ends a nemesis' kill of that node alone", () => {
+Deno.test("fault script: a kill ends a pause, and a scripted start ends a nemesis's kill of only that node", () => {
   const step = (f: string, value: unknown, byHand?: true): Event => ({
     process: NEMESIS,
     type: "info",
@@ -447,7 +467,9 @@ Deno.test("hand: who is killed while paused is paused no more, and a hand's star
     step("start", ["n0", "n1", "n2"]), // 6
   ));
   assert.deepEqual(
-    periods.map((it) => [it.f, it.begin.index, it.end?.index, victimsOf(it)]),
+    periods.map((
+      period,
+    ) => [period.f, period.begin.index, period.end?.index, victimsOf(period)]),
     [
       ["pause", 0, 1, ["n0"]],
       ["kill", 1, 2, ["n0"]],
@@ -458,7 +480,7 @@ Deno.test("hand: who is killed while paused is paused no more, and a hand's star
   );
 });
 
-Deno.test("hand: a script for another cluster does what it can, and tells the rest", async (t) => {
+Deno.test("fault script: steps for unknown nodes are skipped and reported", async (t) => {
   const run = parseRun(broadcast.split(" "));
   const { default: program } = await import(run.program);
   const steps: readonly FaultStep[] = [
@@ -523,7 +545,7 @@ const mixes: readonly string[] = [
   "--latency 20 --nemesis partition,kill,pause",
 ];
 
-/** A script, a mix of faults, and a seed. */
+/** Generates a script, a mix of faults and a seed. */
 const situations = (nodes: readonly string[]) =>
   fc.tuple(
     scriptsFor(nodes, 5500, 1500),
@@ -532,16 +554,16 @@ const situations = (nodes: readonly string[]) =>
   );
 
 for (const [name, flags] of subjects) {
-  const [own, args] = flags.split(" -- ");
+  const [runFlags, args] = flags.split(" -- ");
   const flagsFor = (mix: string, seed: number) =>
-    `${own} ${mix} --nemesis-interval 1 --time-limit 5 --seed ${seed}` +
+    `${runFlags} ${mix} --nemesis-interval 1 --time-limit 5 --seed ${seed}` +
     (args === undefined ? "" : ` -- ${args}`);
   const nodes = Array.from(
-    { length: own.includes("count 5") ? 5 : 3 },
+    { length: runFlags.includes("count 5") ? 5 : 3 },
     (_, i) => `n${i}`,
   );
 
-  Deno.test(`hand: before the first step, a run of ${name} is the one without steps`, () =>
+  Deno.test(`fault script: a run of ${name} is unchanged until the first step`, () =>
     fc.assert(
       fc.asyncProperty(situations(nodes), async ([steps, mix, seed]) => {
         const first = Math.min(5500, ...steps.map(({ at }) => at));
@@ -554,7 +576,7 @@ for (const [name, flags] of subjects) {
       trials(6),
     ));
 
-  Deno.test(`hand: whatever it does, ${name} keeps its promises, and no checker cries wolf`, () =>
+  Deno.test(`fault script: ${name} keeps its guarantees under any script, with no false alarms`, () =>
     fc.assert(
       fc.asyncProperty(situations(nodes), async ([steps, mix, seed]) => {
         const { valid, explanation } = await perform(

@@ -11,7 +11,7 @@ import { loadWording } from "../../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** A network with `n0`, `n1` and `c0`, and what arrived when. */
+/** Creates a network of `n0`, `n1` and `c0` that records arrivals. */
 function network(options: Partial<NetworkOptions> = {}) {
   const scheduler = new VirtualScheduler();
   const journal = new Journal(true);
@@ -40,7 +40,7 @@ function network(options: Partial<NetworkOptions> = {}) {
   return { net, journal, scheduler, arrived, send, runUntil };
 }
 
-Deno.test("network: a client's request waits for a message that came before it", async () => {
+Deno.test("network: a client's request waits behind an earlier message", async () => {
   const { arrived, send, runUntil } = network();
   send(0, "n1", "n0", "gossip");
   send(30, "c0", "n0", "read");
@@ -48,7 +48,7 @@ Deno.test("network: a client's request waits for a message that came before it",
   assert.deepEqual(arrived, ["100 n0 gossip", "100 n0 read"]);
 });
 
-Deno.test("network: with independent delivery it does not wait", async () => {
+Deno.test("network: with independent delivery, a client's request does not wait", async () => {
   const { arrived, send, runUntil } = network({ delivery: "independent" });
   send(0, "n1", "n0", "gossip");
   send(30, "c0", "n0", "read");
@@ -56,7 +56,7 @@ Deno.test("network: with independent delivery it does not wait", async () => {
   assert.deepEqual(arrived, ["30 n0 read", "100 n0 gossip"]);
 });
 
-Deno.test("network: partitions cut those who are in the grudge, one way each", async () => {
+Deno.test("network: a grudge blocks only the directions that it lists", async () => {
   const { net, arrived, send, runUntil } = network();
   net.partition(new Map([["n0", new Set(["n1"])]]));
   send(0, "n1", "n0", "lost");
@@ -69,7 +69,7 @@ Deno.test("network: partitions cut those who are in the grudge, one way each", a
   assert.deepEqual(arrived, ["0 n0 client", "100 n1 heard", "600 n0 healed"]);
 });
 
-Deno.test("network: a partition in one direction ends on its own, and leaves the others", async () => {
+Deno.test("network: a one-way partition heals independently of an ordinary partition", async () => {
   const { net, arrived, send, runUntil } = network({ latency: 0 });
   net.partition(new Map([["n0", new Set(["n1"])]]));
   net.partition(new Map([["n1", new Set(["n0"])]]), "one-way");
@@ -86,10 +86,10 @@ Deno.test("network: a partition in one direction ends on its own, and leaves the
   assert.deepEqual(arrived, ["10 n1 heard", "20 n0 healed"]);
 });
 
-Deno.test("network: a partition is looked at when a message is taken, not when it is sent", async () => {
+Deno.test("network: a partition applies when a message is dequeued, not when it is sent", async () => {
   const { net, scheduler, arrived, send, runUntil } = network();
   const cut = new Map([["n0", new Set(["n1"])]]);
-  send(0, "n1", "n0", "taken"); // and waited for when the partition begins
+  send(0, "n1", "n0", "taken"); // It is dequeued before the partition begins.
   send(1, "n1", "n0", "in the queue");
   send(60, "n1", "n0", "in the queue too");
   scheduler.at(50, () => net.partition(cut));
@@ -99,7 +99,7 @@ Deno.test("network: a partition is looked at when a message is taken, not when i
   assert.deepEqual(arrived, ["100 n0 taken", "255 n0 after"]);
 });
 
-Deno.test("network: what a partition drops takes no time", async () => {
+Deno.test("network: a message dropped by a partition does not delay others", async () => {
   const { net, arrived, send, runUntil } = network();
   net.partition(new Map([["n0", new Set(["n1"])]]));
   send(0, "n1", "n0", "dropped");
@@ -108,14 +108,14 @@ Deno.test("network: what a partition drops takes no time", async () => {
   assert.deepEqual(arrived, ["1 n0 read"]);
 });
 
-Deno.test("network: what is due at one time arrives in the order of sending", async () => {
+Deno.test("network: messages that are due at the same time arrive in sending order", async () => {
   const { arrived, send, runUntil } = network({ latency: 0 });
   for (const type of ["a", "b", "c", "d"]) send(1, "n1", "n0", type);
   await runUntil(10);
   assert.deepEqual(arrived, ["1 n0 a", "1 n0 b", "1 n0 c", "1 n0 d"]);
 });
 
-Deno.test("network: services are as far as servers, and are not partitioned", async () => {
+Deno.test("network: services have the same latency as servers and are never partitioned", async () => {
   const { net, arrived, send, runUntil } = network();
   net.connect("lin-kv", ({ body }) => arrived.push(`lin-kv ${body.type}`));
   net.partition(new Map([["n0", new Set(["n1"])], ["n1", new Set(["n0"])]]));
@@ -127,7 +127,7 @@ Deno.test("network: services are as far as servers, and are not partitioned", as
   assert.deepEqual(arrived.toSorted(), ["100 n0 read_ok", "lin-kv read"]);
 });
 
-Deno.test("network: a receiver may keep what it gets", async () => {
+Deno.test("network: each receiver gets its own copy of a body", async () => {
   const { net, scheduler, runUntil } = network({ pDuplicate: 1 });
   const got: unknown[] = [];
   net.connect("n2", (packet) => {
@@ -159,7 +159,7 @@ Deno.test("network: loss and duplication spare clients, and are counted as in Ma
 });
 
 for (const latencyDist of ["uniform", "exponential"] as const) {
-  Deno.test(`network: ${latencyDist} latencies have the mean that was asked`, async () => {
+  Deno.test(`network: ${latencyDist} latencies have the requested mean`, async () => {
     const options = { latencyDist, delivery: "independent" } as const;
     const { journal, send, runUntil } = network(options);
     const sent = new Map<number, number>();
@@ -174,7 +174,7 @@ for (const latencyDist of ["uniform", "exponential"] as const) {
   });
 }
 
-Deno.test("network: a message to nobody is refused", (t) => {
+Deno.test("network: a message to an unknown destination is rejected", (t) => {
   const { net } = network();
   const message = wording.throws(t, () => net.send("n0", "n9", { type: "x" }));
   assertMentions(message, "n9");

@@ -7,8 +7,8 @@ import { loadWording } from "../../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** One node that answers `read` with this. */
-async function judge(answer: Record<string, unknown>) {
+/** Simulates one node that replies to `read` with the given fields. */
+async function simulateReply(answer: Record<string, unknown>) {
   const program = (node: Node) => {
     node.on(message("read", {}, {}), () => {
       return { type: "read_ok", ...answer };
@@ -25,7 +25,7 @@ async function judge(answer: Record<string, unknown>) {
 for (
   const [name, answer] of [
     ["without its field", {}],
-    ["with a field of another form", { value: 3 }],
+    ["with a field of the wrong type", { value: 3 }],
     ["with an unknown field", { value: [], n: 1 }],
     ["whose msg_id is null", { value: [], msg_id: null }],
     ["whose msg_id is a string", { value: [], msg_id: "7" }],
@@ -34,14 +34,14 @@ for (
   ] as const
 ) {
   Deno.test(`replies: a reply ${name} is rejected, as in Maelstrom`, async (t) => {
-    const { valid, findings: [first] } = await judge(answer);
+    const { valid, findings: [first] } = await simulateReply(answer);
     assert.notEqual(valid, true);
     assert.equal(first.type, "malformed-reply");
     wording.assert(t, `${plain(first.headline)}\n${first.details[0]}`);
   });
 }
 
-Deno.test("replies: a reply may have a msg_id of its own", async () => {
-  const { findings } = await judge({ value: [], msg_id: 7 });
+Deno.test("replies: a reply may have its own msg_id", async () => {
+  const { findings } = await simulateReply({ value: [], msg_id: 7 });
   assert.ok(findings.every(({ type }) => type !== "malformed-reply"));
 });

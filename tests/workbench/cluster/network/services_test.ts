@@ -20,7 +20,7 @@ const cas = (from: unknown, to: unknown, create = false) => ({
 });
 
 for (const name of ["lin-kv", "seq-kv"]) {
-  Deno.test(`services: ${name} speaks the protocol, for one client`, () => {
+  Deno.test(`services: ${name} implements the protocol for a single client`, () => {
     const ask = service(name);
     assert.equal(ask("n0", read).code, 20);
     assert.equal(ask("n0", cas(0, 1)).code, 20);
@@ -34,7 +34,7 @@ for (const name of ["lin-kv", "seq-kv"]) {
   });
 }
 
-Deno.test("services: seq-kv shows others a past, but never one before what they saw", () => {
+Deno.test("services: seq-kv reads may be stale but are monotonic for each client", () => {
   const ask = service("seq-kv");
   for (let i = 1; i <= 20; i++) ask("n0", write(i));
   const seen: number[] = [];
@@ -44,7 +44,7 @@ Deno.test("services: seq-kv shows others a past, but never one before what they 
   assert.equal(seen.at(-1), 20);
 });
 
-Deno.test("services: seq-kv shows no state older than the last 32", () => {
+Deno.test("services: seq-kv never returns a state older than the last 32", () => {
   for (let seed = 0; seed < 50; seed++) {
     const ask = service("seq-kv", `${seed}`);
     for (let i = 1; i <= 100; i++) ask("n0", write(i));
@@ -52,7 +52,10 @@ Deno.test("services: seq-kv shows no state older than the last 32", () => {
   }
 });
 
-/** In how many of 200 histories of "old", then "new", something happens. */
+/**
+ * Writes "old" and then "new" under 200 seeds, and counts the seeds for which
+ * `happens` is true.
+ */
 function count(happens: (ask: ReturnType<typeof service>) => boolean): number {
   let result = 0;
   for (let seed = 0; seed < 200; seed++) {
@@ -64,7 +67,7 @@ function count(happens: (ask: ReturnType<typeof service>) => boolean): number {
   return result;
 }
 
-Deno.test("services: to seq-kv a cas that fails is no change, and may see the past", () => {
+Deno.test("services: a failed cas on seq-kv may leave the client on a stale state", () => {
   const sawPast = count((ask) => {
     ask("n1", cas("nobody wrote this", 1));
     return ask("n1", read).value !== "new";
@@ -72,9 +75,9 @@ Deno.test("services: to seq-kv a cas that fails is no change, and may see the pa
   assert.ok(sawPast > 50 && sawPast < 150, `${sawPast}`);
 });
 
-Deno.test("services: to seq-kv a write of what was there is no change, if it sees that past", () => {
+Deno.test("services: a write to seq-kv has no effect if it matches the stale state that it sees", () => {
   const unchanged = count((ask) => {
-    ask("n1", write("old")); // from one of three states
+    ask("n1", write("old")); // It sees one of three states.
     for (let i = 0; i < 40; i++) {
       if (ask("n0", read).value === "old") return false;
     }
@@ -83,21 +86,20 @@ Deno.test("services: to seq-kv a write of what was there is no change, if it see
   assert.ok(unchanged > 30 && unchanged < 110, `${unchanged}`);
 });
 
-Deno.test("services: a write to seq-kv that changes the newest state is made to it", () => {
+Deno.test("services: a cas on seq-kv cannot succeed against a stale state", () => {
   for (let seed = 0; seed < 50; seed++) {
     const ask = service("seq-kv", `${seed}`);
     ask("n0", write("old"));
     ask("n0", write("new"));
     const { type, code } = ask("n1", cas("old", "third"));
-    // Either it saw the past, tried a change, and failed on the newest state,
-    // or it failed at once; never may it succeed.
+    // The cas fails either on the state that it saw or on the newest state.
     assert.equal(type, "error");
     assert.ok(code === 20 || code === 22, `${code}`);
     assert.notEqual(ask("n0", read).value, "third");
   }
 });
 
-Deno.test("services: errors say what Maelstrom's say", () => {
+Deno.test("services: error texts match Maelstrom's", () => {
   for (const name of ["lin-kv", "seq-kv", "lww-kv"]) {
     const ask = service(name);
     assert.deepEqual(ask("n0", read), {
@@ -115,7 +117,7 @@ Deno.test("services: errors say what Maelstrom's say", () => {
   });
 });
 
-Deno.test("services: keys are told apart by type, whatever they are", () => {
+Deno.test("services: keys of different JSON types are distinct", () => {
   const ask = service("lin-kv");
   const keys = [1, "1", "true", true, null, "null", [1], { a: 1 }];
   keys.forEach((key, value) => ask("n0", { type: "write", key, value }));
@@ -124,7 +126,7 @@ Deno.test("services: keys are told apart by type, whatever they are", () => {
   );
 });
 
-Deno.test("services: lww-kv creates nothing by cas", () => {
+Deno.test("services: a cas on lww-kv never creates a key", () => {
   assert.equal(service("lww-kv")("n0", cas(0, 1, true)).code, 20);
 });
 
@@ -137,7 +139,7 @@ Deno.test("services: a change moves a client of seq-kv to the newest state", () 
   }
 });
 
-Deno.test("services: lww-kv may show an old value, and comes to the last in the end", () => {
+Deno.test("services: lww-kv may return an old value but eventually converges", () => {
   const ask = service("lww-kv");
   for (let i = 1; i <= 20; i++) ask("n0", write(i));
   const seen = new Set<unknown>();
@@ -148,7 +150,7 @@ Deno.test("services: lww-kv may show an old value, and comes to the last in the 
   assert.equal(ask("n0", cas(0, 1, true)).code, 22);
 });
 
-Deno.test("services: lin-tso counts", () => {
+Deno.test("services: lin-tso returns consecutive integers", () => {
   const ask = service("lin-tso");
   const next = () => ask("n0", { type: "ts" }).ts;
   assert.deepEqual([next(), next(), next()], [0, 1, 2]);

@@ -1,4 +1,4 @@
-/** Scripts that don't run as their authors think, and what they are told. */
+/** Tests the advice for scripts and source files that cannot be started. */
 import assert from "node:assert/strict";
 import {
   faultOfFirstLine,
@@ -23,7 +23,7 @@ async function adviceFor(text: string): Promise<string> {
     );
     await Deno.remove(storePath, { recursive: true });
     assert.equal(valid, false);
-    assert.equal(explanation.length, 1, "only the cause is told");
+    assert.equal(explanation.length, 1, "only the cause is reported");
     const advice = faultOfFirstLine(bin) ?? assert.fail("There is no advice.");
     assertMentions(explanation[0], advice);
     return advice;
@@ -33,26 +33,29 @@ async function adviceFor(text: string): Promise<string> {
 }
 
 for (
-  const [what, text] of [
+  const [problem, text] of [
     ["no shebang", "import json\nimport sys\n"],
-    ["Windows line ends, by env", "#!/usr/bin/env python3\r\nimport sys\r\n"],
-    ["Windows line ends, by path", "#!/bin/sh\r\nexit 1\r\n"],
+    [
+      "Windows line endings and an env shebang",
+      "#!/usr/bin/env python3\r\nimport sys\r\n",
+    ],
+    ["Windows line endings and a direct shebang", "#!/bin/sh\r\nexit 1\r\n"],
     ["a byte order mark", "\uFEFF#!/bin/sh\nexit 1\n"],
   ] as const
 ) {
-  Deno.test(`executable: a script with ${what} is told what to do`, async (t) => {
+  Deno.test(`executable: a script with ${problem} gets advice`, async (t) => {
     wording.assert(t, await adviceFor(text));
   });
 }
 
-Deno.test("executable: right scripts, programs and missing files have no such fault", () => {
+Deno.test("executable: valid scripts, binaries and missing files have no shebang problem", () => {
   assert.equal(faultOfFirstLine(Deno.execPath()), undefined);
   assert.equal(faultOfFirstLine("/nowhere"), undefined);
   const run = new URL("../../../../run.sh", import.meta.url);
   assert.equal(faultOfFirstLine(run.pathname), undefined);
 });
 
-Deno.test("executable: source is told how it becomes my_node, beside it", async (t) => {
+Deno.test("executable: a source file gets a command that builds my_node next to it", async (t) => {
   const folder = await Deno.makeTempDir();
   try {
     const advice = (name: string) =>

@@ -4,9 +4,9 @@ import { loadWording } from "../../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-Deno.test("first errors: what is no message is told for what it probably is", (t) => {
-  const right = '{"src": "n0", "dest": "c1", "body": {"type": "x"}}';
-  assert.equal(parseEnvelope(` ${right} \r`).dest, "c1");
+Deno.test("node output: a line that is not a message is rejected with its likely cause", (t) => {
+  const valid = '{"src": "n0", "dest": "c1", "body": {"type": "x"}}';
+  assert.equal(parseEnvelope(` ${valid} \r`).dest, "c1");
   for (
     const line of [
       "got an echo",
@@ -16,15 +16,15 @@ Deno.test("first errors: what is no message is told for what it probably is", (t
       "{",
       ' "src": "n0",',
       "},",
-      right + right,
-      "\uFEFF" + right,
-      right.replaceAll('"', "“"),
-      right.replaceAll('"', "'"),
-      right.slice(0, -2),
-      right.replace('"src"', '"source"'),
-      right.replace('"n0"', "0"),
+      valid + valid,
+      "\uFEFF" + valid,
+      valid.replaceAll('"', "“"),
+      valid.replaceAll('"', "'"),
+      valid.slice(0, -2),
+      valid.replace('"src"', '"source"'),
+      valid.replace('"n0"', "0"),
       '{"src": "n0", "dest": "c1"}',
-      right.replace("{", '{"ts": 1, '),
+      valid.replace("{", '{"ts": 1, '),
     ] as const
   ) {
     wording.throws(t, () => parseEnvelope(line));

@@ -15,7 +15,7 @@ const lines = fileURLToPath(
   new URL("../../../nodes/lines.sh", import.meta.url),
 );
 
-/** Runs `n0`, a node of the given kind, until it says or does what we want. */
+/** Runs a callback while `n0` runs a test node of the given kind. */
 async function withNode(
   kind: string,
   act: (node: ProcessNode, events: Events) => Promise<void>,
@@ -39,7 +39,7 @@ async function withNode(
   }
 }
 
-/** What a node sent, as a body, and how it failed, as a text. */
+/** A queue of the bodies that a node sent and the texts of its failures. */
 class Events {
   readonly #events: (Body | string)[] = [];
 
@@ -48,12 +48,15 @@ class Events {
   }
 
   async next(): Promise<Body | string> {
-    await until("the node says something", () => this.#events.length > 0);
+    await until(
+      "the node sends a message or fails",
+      () => this.#events.length > 0,
+    );
     const [event] = this.#events.splice(0, 1);
     return event;
   }
 
-  /** The type of the next message. */
+  /** Returns the type of the next message. */
   async type(): Promise<string> {
     const event = await this.next();
     assert(typeof event !== "string", `${event}`);
@@ -63,13 +66,13 @@ class Events {
 
 const packet = (body: Body) => new Packet(0, "c0", "n0", body, undefined);
 
-Deno.test("process: a line may come in pieces, and end with CRLF", () =>
+Deno.test("process: a line may arrive in pieces and end with CRLF", () =>
   withNode("pieces", async (_, events) => {
     assert.equal(await events.type(), "first");
     assert.equal(await events.type(), "second");
   }));
 
-Deno.test("process: a character that ends in the next piece stays whole", () =>
+Deno.test("process: a character that is split between pieces is decoded correctly", () =>
   withNode("characters", async (_, events) => {
     assert.equal(await events.type(), "grüße");
   }));
@@ -84,7 +87,7 @@ Deno.test("process: a line of 10 MB arrives", () =>
     assert.equal((await events.type()).length, 10_000_000);
   }));
 
-Deno.test("process: the last line needs no end; the exit is reported", (t) =>
+Deno.test("process: the last line needs no newline, and the exit is reported", (t) =>
   withNode("unended", async (_, events) => {
     assert.equal(await events.type(), "last");
     const text = await events.next();
@@ -93,23 +96,23 @@ Deno.test("process: the last line needs no end; the exit is reported", (t) =>
     assert.match(`${text}`, /the end of my log/);
   }));
 
-Deno.test("process: what no newline ends is told, and a newline asked for", (t) =>
+Deno.test("process: unterminated output is reported with advice to print a newline", (t) =>
   withNode("endless", async (node, events) => {
     assert.equal(await events.type(), "ready");
     // The second piece may come in a chunk of its own.
-    await until("all of it came", () => node.unheard !== undefined);
+    await until("all output has arrived", () => node.unheard !== undefined);
     assertMentions(node.unheard, "n0", 50);
     assert.match(`${node.unheard}`, /"unheard"/);
     wording.assert(t, node.evidence);
   }));
 
-Deno.test("process: a node that has printed nothing is told to flush", (t) =>
+Deno.test("process: a node that has printed nothing gets advice to flush", (t) =>
   withNode("mute", (node) => {
     wording.assert(t, `${node.unheard}`);
     return Promise.resolve();
   }));
 
-Deno.test("process: an exit is reported though a grandchild keeps the pipes", () =>
+Deno.test("process: an exit is reported even if a grandchild keeps the pipes open", () =>
   withNode("orphan", async (_, events) => {
     const pid = Number((await events.type()).slice(1));
     try {
@@ -119,7 +122,7 @@ Deno.test("process: an exit is reported though a grandchild keeps the pipes", ()
     }
   }));
 
-Deno.test("process: after one bad line there is one report", (t) =>
+Deno.test("process: only the first invalid line is reported", (t) =>
   withNode("garbage", async (node, events) => {
     wording.assert(t, `${await events.next()}`);
     await node.stop();
@@ -127,12 +130,12 @@ Deno.test("process: after one bad line there is one report", (t) =>
     assert.equal(await events.next(), "stopped");
   }));
 
-Deno.test("process: a node that does not read holds nobody up, up to a limit", (t) =>
+Deno.test("process: input for a node that does not read is buffered up to a limit", (t) =>
   withNode("deaf", async (node, events) => {
     assert.equal(await events.type(), "ready");
     const text = "x".repeat(32 << 20);
     for (let i = 0; i < 7; i++) node.deliver(packet({ type: "big", text }));
-    // It still is heard, and the workbench goes on.
+    // The workbench is not blocked and still reads the node's output.
     Deno.kill(await pid(events), "SIGUSR1");
     assert.equal(await events.type(), "awake");
     node.deliver(packet({ type: "big", text }));
@@ -143,7 +146,7 @@ async function pid(events: Events): Promise<number> {
   return Number((await events.type()).slice(1));
 }
 
-Deno.test("process: of a link, what it points to is started, as in Maelstrom", async () => {
+Deno.test("process: a symlink is resolved before the node starts, as in Maelstrom", async () => {
   const folder = await Deno.makeTempDir();
   try {
     await Deno.mkdir(`${folder}/node`);

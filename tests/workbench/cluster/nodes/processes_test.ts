@@ -34,14 +34,14 @@ const hasNode = await new Deno.Command("node", { args: ["--version"] }).output()
   .then(({ success }) => success, () => false);
 
 Deno.test({
-  name: "processes: an echo node in another language is judged",
+  name: "processes: an echo node in another language is checked",
   ignore: !hasNode,
   async fn() {
     const result = await run(["--bin", here("../../../nodes/echo.mjs")]);
     assert.equal(result.valid, true, result.explanation.join("\n"));
     assert.ok(result.operations > 0);
     assert.equal(result.net.servers.msgCount, 0);
-    // init and init_ok, and two messages per operation
+    // There are two messages for init and two per operation.
     assert.equal(result.net.clients.msgCount, 2 + 2 * result.operations);
   },
 });
@@ -53,21 +53,21 @@ function errorOf({ valid, findings, explanation }: TestResult): string {
   return explanation[0];
 }
 
-Deno.test("processes: a line that is no JSON is shown, with the node's name", async () => {
+Deno.test("processes: a line that is not JSON is shown with the node's ID", async () => {
   assertMentions(errorOf(await bad("garbage")), "n0", "JSON", "Hello, world!");
 });
 
-Deno.test("processes: JSON that is no message is shown with what is expected", async () => {
+Deno.test("processes: JSON that is not a message is shown with the expected form", async () => {
   assertMentions(errorOf(await bad("envelope")), '{"src": "n0"}', "{src:");
 });
 
 for (const kind of ["extra", "blank"]) {
-  Deno.test(`processes: an envelope as Maelstrom wants it: ${kind}`, async () => {
+  Deno.test(`processes: output that Maelstrom would reject ends the run (${kind})`, async () => {
     assertMentions(errorOf(await bad(kind)), "n0", "stdout");
   });
 }
 
-Deno.test("processes: what a body says is its receiver's business", async () => {
+Deno.test("processes: a message may have any body", async () => {
   // The node is not stopped for its message, so it reaches its `exit 3`.
   assertMentions(errorOf(await bad("odd")), "n0", 3);
 });
@@ -76,11 +76,11 @@ Deno.test("processes: a node that exits is reported with the end of its stderr",
   assertMentions(errorOf(await bad("exits")), "n0", 3, "out of luck");
 });
 
-Deno.test("processes: a message to nobody ends the run", async () => {
+Deno.test("processes: a message to an unknown destination ends the run", async () => {
   assertMentions(errorOf(await bad("nobody")), '"n77"');
 });
 
-Deno.test("processes: a message in another's name ends the run", async () => {
+Deno.test("processes: a message with another node's src ends the run", async () => {
   assertMentions(errorOf(await bad("forged")), '"n1"');
 });
 
@@ -88,20 +88,20 @@ Deno.test("processes: a flood ends the run", async () => {
   assertMentions(errorOf(await bad("flood")), "n0");
 });
 
-Deno.test("processes: a missing binary is named", async () => {
+Deno.test("processes: the error for a missing binary includes its path", async () => {
   const bin = "/no/such/node";
   assertMentions(errorOf(await run(["--bin", bin])), bin);
 });
 
-Deno.test("processes: a file that is not executable is told how to be", async () => {
+Deno.test("processes: the error for a file that is not executable suggests chmod", async () => {
   const bin = here("processes_test.ts");
   assertMentions(errorOf(await run(["--bin", bin])), "+x", bin);
 });
 
-Deno.test("processes: nothing that a node started survives an interrupted run", async () => {
+Deno.test("processes: no child of a node survives an interrupted run", async () => {
   const abort = new AbortController();
   const run = bad("family", abort.signal);
-  const started = await found("sleep 60");
+  const started = await findChildren("sleep 60");
   assert.ok(started.length > 0, "the node has children");
   abort.abort();
   const { valid, explanation } = await run;
@@ -110,7 +110,7 @@ Deno.test("processes: nothing that a node started survives an interrupted run", 
   for (const pid of started) assert.ok(!isAlive(pid), `${pid} survived`);
 });
 
-Deno.test("processes: Ctrl-C ends a run with 130, undecided, in one sentence", async () => {
+Deno.test("processes: Ctrl-C ends a run with status 130 and an unknown verdict", async () => {
   const cwd = Deno.makeTempDirSync();
   const workbench = new Deno.Command(Deno.execPath(), {
     args: [
@@ -137,7 +137,7 @@ Deno.test("processes: Ctrl-C ends a run with 130, undecided, in one sentence", a
   for await (
     const text of workbench.stderr.pipeThrough(new TextDecoderStream())
   ) {
-    // Something was sent, which nobody will have polled.
+    // Interrupt after a send, so that a message is left that was never polled.
     if (!log.includes("send_ok") && (log += text).includes("send_ok")) {
       workbench.kill("SIGINT");
     }
@@ -154,16 +154,19 @@ Deno.test("processes: Ctrl-C ends a run with 130, undecided, in one sentence", a
   Deno.removeSync(cwd, { recursive: true });
 });
 
-/** Waits for two children of nodes that we started, and tells their pids. */
-async function found(command: string): Promise<number[]> {
+/**
+ * Waits until our nodes have two children that run a command, and returns their
+ * PIDs.
+ */
+async function findChildren(command: string): Promise<number[]> {
   let pids: number[] = [];
   await until(`${command} runs twice`, () => {
     pids = [];
     for (const { name } of Deno.readDirSync("/proc")) {
       if (!/^\d+$/.test(name)) continue;
       const line = read(`/proc/${name}/cmdline`).replaceAll("\0", " ").trim();
-      // Others on this machine may run the same command: only orphans-to-be
-      // whose group is led by our node count.
+      // Other processes may run the same command, so count only those in a
+      // group that our node leads.
       const [, group] =
         /\) \S (?:\d+) (\d+)/.exec(read(`/proc/${name}/stat`)) ??
           [];

@@ -1,4 +1,4 @@
-/** The limits on what the nodes of a run may log, and on their memory. */
+/** Tests the limits on the log output and the memory of a run's nodes. */
 import assert from "node:assert/strict";
 import { type Program } from "../../../../lib/maelstrom.ts";
 import echo from "../../../../echo.ts";
@@ -9,7 +9,7 @@ import { assertMentions } from "../../../support/mentions.ts";
 
 const MIB = 1 << 20;
 
-/** Simulates the echo workload, and counts the characters that were logged. */
+/** Simulates the echo workload and counts the logged characters. */
 async function run(program: Program | Habit, flags: string) {
   let logged = 0;
   const { valid, explanation, history } = await simulate(

@@ -13,9 +13,9 @@ import {
 const root = fileURLToPath(new URL("../../../..", import.meta.url));
 const node = (name: string) => `${root}tests/nodes/${name}`;
 
-/** A command of the workbench, by its file, in an empty folder. */
+/** Runs a callback that can start workbench commands in an empty folder. */
 async function withCommand(
-  act: (it: {
+  act: (context: {
     folder: string;
     start: (file: string, args: readonly string[]) => Deno.ChildProcess;
   }) => Promise<void>,
@@ -47,52 +47,52 @@ async function withCommand(
   }
 }
 
-/** Starts a run of one node, which tells its process ids in a file. */
+/** Starts a run with one node, which writes its process IDs to a file. */
 async function startNode(
   folder: string,
   start: (file: string, args: readonly string[]) => Deno.ChildProcess,
   name: string,
 ): Promise<{ workbench: Deno.ChildProcess; pids: number[] }> {
-  const told = `${folder}/told`;
-  const flags = `test -w echo --node-count 1 --bin ${node(name)} -- ${told}`;
+  const pidFile = `${folder}/told`;
+  const flags = `test -w echo --node-count 1 --bin ${node(name)} -- ${pidFile}`;
   const workbench = start("glomers.ts", flags.split(" "));
-  const pids = (await lineIn(told)).split(" ").map(Number);
+  const pids = (await lineIn(pidFile)).split(" ").map(Number);
   return { workbench, pids };
 }
 
-/** Kills a workbench, and waits until none of its processes is left. */
+/** Kills the workbench and waits until all of its processes have exited. */
 async function killAndWait(
   workbench: Deno.ChildProcess,
   pids: readonly number[],
 ): Promise<void> {
-  const all = [...new Set([...pids, ...childrenOf(workbench.pid)])];
+  const allPids = [...new Set([...pids, ...childrenOf(workbench.pid)])];
   for (const pid of pids) assert.ok(isAlive(pid));
   workbench.kill("SIGKILL");
   await workbench.output();
-  await until(`${all} are gone`, () => !all.some(isAlive));
+  await until(`${allPids} are gone`, () => !allPids.some(isAlive));
 }
 
-Deno.test("watchdog: a node that ignores signals does not outlive a workbench that is killed", () =>
+Deno.test("watchdog: a node that ignores signals does not outlive a killed workbench", () =>
   withCommand(async ({ folder, start }) => {
     const { workbench, pids } = await startNode(folder, start, "stubborn.sh");
     await killAndWait(workbench, pids);
   }));
 
-Deno.test("watchdog: nor does a node that is stopped", () =>
+Deno.test("watchdog: a stopped node does not outlive a killed workbench", () =>
   withCommand(async ({ folder, start }) => {
     const { workbench, pids } = await startNode(folder, start, "stubborn.sh");
     Deno.kill(-pids[0], "SIGSTOP");
     await killAndWait(workbench, pids);
   }));
 
-Deno.test("watchdog: nor do children of a node", () =>
+Deno.test("watchdog: a node's children do not outlive a killed workbench", () =>
   withCommand(async ({ folder, start }) => {
     const { workbench, pids } = await startNode(folder, start, "parent.sh");
     assert.equal(pids.length, 2);
     await killAndWait(workbench, pids);
   }));
 
-Deno.test("watchdog: nor does a seed that loops", () =>
+Deno.test("watchdog: a looping simulation does not outlive a killed workbench", () =>
   withCommand(async ({ folder, start }) => {
     const program = `${folder}/loops.ts`;
     await Deno.writeTextFile(
@@ -117,7 +117,7 @@ Deno.test("watchdog: nor does a seed that loops", () =>
     await until(`${pids} are gone`, () => !pids.some(isAlive));
   }));
 
-Deno.test("watchdog: it spares what has ended, and ends what is left", async () => {
+Deno.test("watchdog: only the groups that are still watched are killed", async () => {
   const sleep = () =>
     new Deno.Command("sleep", { args: ["1000"], detached: true }).spawn();
   const [kept, forgotten] = [sleep(), sleep()];
@@ -146,22 +146,22 @@ const endless = {
 };
 const codes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 
-const all = ["SIGHUP", "SIGINT", "SIGTERM"] as const;
+const allSignals = ["SIGHUP", "SIGINT", "SIGTERM"] as const;
 
 for (const [file, commands] of Object.entries(endless)) {
-  // They listen for all signals in the same way.
-  const signals = file === "glomers.ts" ? all : triedOf(all);
+  // The tools handle all signals in the same way, so a sample is enough.
+  const signals = file === "glomers.ts" ? allSignals : triedOf(allSignals);
   for (const flags of commands) {
     const name = file === "glomers.ts"
       ? flags.split(" ")[0]
       : basename(file, ".ts");
     for (const signal of signals) {
-      Deno.test(`${name}: ${signal} ends it and all its processes`, () =>
+      Deno.test(`${name}: ${signal} ends the command and all of its processes`, () =>
         withCommand(async ({ start }) => {
           const workbench = start(file, flags.split(" "));
-          // The watchdog, and a node or a worker.
+          // Wait for the watchdog and for a node or a worker.
           await until(
-            "it has processes",
+            "the command has child processes",
             () => childrenOf(workbench.pid).length >= 2,
           );
           const pids = childrenOf(workbench.pid);

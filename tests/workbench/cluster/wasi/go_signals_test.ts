@@ -1,4 +1,4 @@
-/** Only Go's waiting for signals is taken out of a module, whatever the file is. */
+/** Tests that the patch removes Go's signal loop and changes nothing else. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { withoutGoSignals } from "../../../../workbench/cluster/wasi/go_signals.ts";
@@ -7,13 +7,16 @@ import { trials } from "../../../support/tries.ts";
 const number = (n: number): number[] =>
   n < 128 ? [n] : [n & 127 | 128, ...number(n >> 7)];
 const sized = (bytes: number[]) => [...number(bytes.length), ...bytes];
-const text = (it: string) => sized([...new TextEncoder().encode(it)]);
+const text = (value: string) => sized([...new TextEncoder().encode(value)]);
 const section = (
   id: number,
   items: number[][],
 ) => [id, ...sized([...number(items.length), ...items.flat()])];
 
-/** Functions with a name and some padding. Each returns 1, and is exported by its place. */
+/**
+ * Builds a module from function names and padding sizes. Each function returns
+ * 1 and is exported under its index.
+ */
 const moduleOf = (functions: readonly [string, number][]) =>
   new Uint8Array([
     0,
@@ -50,25 +53,25 @@ const functions = fc.array(
   ),
 );
 
-Deno.test("Go's signals: their loop returns at once, and other functions stay", () =>
+Deno.test("Go signals: the signal loop returns immediately, and other functions are unchanged", () =>
   fc.assert(
-    fc.property(functions, (all) => {
-      const module = new WebAssembly.Module(withoutGoSignals(moduleOf(all)));
+    fc.property(functions, (specs) => {
+      const module = new WebAssembly.Module(withoutGoSignals(moduleOf(specs)));
       const { exports } = new WebAssembly.Instance(module, {
         host: { f() {} },
       });
       assert.deepEqual(
-        Object.values(exports).map((it) => (it as () => number)()),
-        all.map(([name]) => name === LOOP ? 0 : 1),
+        Object.values(exports).map((exported) => (exported as () => number)()),
+        specs.map(([name]) => name === LOOP ? 0 : 1),
       );
     }),
     trials(500),
   ));
 
-Deno.test("Go's signals: a damaged file is left for the engine to refuse", () =>
+Deno.test("Go signals: a damaged module is left unchanged for the engine to reject", () =>
   fc.assert(
-    fc.property(functions, fc.nat(), fc.uint8Array(), (all, cut, rest) => {
-      const whole = moduleOf(all.filter(([name]) => name !== LOOP));
+    fc.property(functions, fc.nat(), fc.uint8Array(), (specs, cut, rest) => {
+      const whole = moduleOf(specs.filter(([name]) => name !== LOOP));
       const bytes = new Uint8Array([
         ...whole.slice(0, cut % whole.length),
         ...rest,

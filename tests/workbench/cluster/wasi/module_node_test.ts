@@ -1,4 +1,6 @@
-/** Nodes that are WebAssembly modules under virtual time, those in Go among them. */
+/**
+ * Tests WebAssembly nodes under virtual time, including nodes written in Go.
+ */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -18,7 +20,7 @@ import {
 } from "../../../../workbench/search/describe.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 
-/** Runs seeds of a small node, each with the hash of its journal. */
+/** Passes a test a function that runs a small module and hashes its journal. */
 async function withModule(
   habit: Habit,
   use: (
@@ -42,7 +44,7 @@ async function withModule(
 }
 
 Deno.test(
-  "module: a seed repeats, whether nodes are killed while they read or wait",
+  "module: a seed is reproducible even if nodes are killed while they read or wait",
   () =>
     withModule("id", async (run) => {
       const hashes = new Set<string | undefined>();
@@ -68,7 +70,7 @@ for (
     ["crash", "n0", "RuntimeError: unreachable"],
   ] as const
 ) {
-  Deno.test(`module: a node that does this is told what is wrong: ${habit}`, () =>
+  Deno.test(`module: a misbehaving node gets an explanation (${habit})`, () =>
     withModule(habit, async (run) => {
       const { valid, explanation } = await run(
         "-w echo --node-count 1 --time-limit 1 --seed one",
@@ -78,7 +80,7 @@ for (
     }));
 }
 
-Deno.test("module: a node that never waits costs its seed, not the search", () =>
+Deno.test("module: a node that never waits times out its seed without hanging the search", () =>
   withModule("spin", async (_, file) => {
     const { code, text } = await simulate(
       "-w echo --node-count 1 --time-limit 1 --seeds 1 --seed-timeout 1",
@@ -93,7 +95,7 @@ Deno.test("module: a node that never waits costs its seed, not the search", () =
     );
   }));
 
-Deno.test("module: the seed decides how long nodes have run when the load begins", async () => {
+Deno.test("module: the seed determines how long the nodes run before the load begins", async () => {
   const module = new WebAssembly.Module(wasmNode("echo"));
   const tenths = new Set<number>();
   for (let seed = 0; seed < 10; seed++) {
@@ -118,14 +120,17 @@ const simulate = (flags: string, node = program) =>
     )
   );
 
-/** Many machines have clang, and few its library for WASI. */
+/**
+ * Whether clang can build for WASI. Many installations lack the WASI library.
+ */
 const buildsC = onPath("clang") !== undefined &&
   spawnSync("clang", "--target=wasm32-wasi -x c -o /dev/null -".split(" "), {
       input: "int main(void) {}",
     }).status === 0;
 
 Deno.test({
-  name: "module: a node in C repeats what was lost, and forgets at a kill",
+  name:
+    "module: a node in C tolerates message loss but loses its values when killed",
   ignore: !buildsC,
 }, async () => {
   const run = (faults: string) =>
@@ -142,13 +147,13 @@ function testGo(
   name: string,
   fn: (t: Deno.TestContext) => Promise<void>,
 ): void {
-  // Go builds its own library the first time, which takes half a minute.
+  // Go compiles its standard library on first use, which takes half a minute.
   const ignore = !onPath("go") || !TRIES_ALL;
   Deno.test({ name: `module: ${name}`, ignore, fn });
 }
 
 testGo(
-  "goroutines, tickers, signals, log files and seeds from the date work, under all faults",
+  "goroutines, tickers, signals, log files and time-based seeds work under all faults",
   async () => {
     const { code, text } = await simulate(
       "-w unique-ids --node-count 3 --time-limit 10 --seeds 20 --seed a " +
@@ -159,7 +164,7 @@ testGo(
   },
 );
 
-/** Runs a node in Go that stands nowhere yet. */
+/** Writes Go source code to a temporary file and simulates it. */
 async function simulateText(code: string, flags: string) {
   const file = await Deno.makeTempFile({ suffix: ".go" });
   try {
@@ -176,29 +181,35 @@ const inDocs = async (page: string) => {
   return code;
 };
 
-testGo("the docs' node in Go bears partitions and loss", async () => {
-  const { code, text } = await simulateText(
-    await inDocs("protocol.md"),
-    "-w broadcast --node-count 5 --nemesis partition --p-loss 0.1 " +
-      "--nemesis-interval 2 --time-limit 10 --seeds 10",
-  );
-  assert.equal(code, 0, text);
-  assertMentions(text, "10/10");
-});
+testGo(
+  "the documented Go node tolerates partitions and message loss",
+  async () => {
+    const { code, text } = await simulateText(
+      await inDocs("protocol.md"),
+      "-w broadcast --node-count 5 --nemesis partition --p-loss 0.1 " +
+        "--nemesis-interval 2 --time-limit 10 --seeds 10",
+    );
+    assert.equal(code, 0, text);
+    assertMentions(text, "10/10");
+  },
+);
 
-testGo("the docs' hasty node forgets values that it never sent", async () => {
-  const node = await inDocs("protocol.md");
-  const careful = (await inDocs("go_rust_c.md")).trim().split("\n")
-    .map((line) => `\t\t${line}`).join("\n");
-  assert.ok(node.includes(careful));
-  const { code, text } = await simulateText(
-    node.replace(careful, "unsent[src] = nil"),
-    "-w broadcast --node-count 3 --rate 20 --latency 50 --time-limit 5 " +
-      "--seeds 1 --seed go",
-  );
-  assert.equal(code, 1, text);
-  assertMentions(text, "lost");
-});
+testGo(
+  "the documented buggy Go node loses values that it never sent",
+  async () => {
+    const node = await inDocs("protocol.md");
+    const careful = (await inDocs("go_rust_c.md")).trim().split("\n")
+      .map((line) => `\t\t${line}`).join("\n");
+    assert.ok(node.includes(careful));
+    const { code, text } = await simulateText(
+      node.replace(careful, "unsent[src] = nil"),
+      "-w broadcast --node-count 3 --rate 20 --latency 50 --time-limit 5 " +
+        "--seeds 1 --seed go",
+    );
+    assert.equal(code, 1, text);
+    assertMentions(text, "lost");
+  },
+);
 
 testGo("a seed gives the same journal in each process", async () => {
   const run = "-w unique-ids --node-count 3 --time-limit 3 --nemesis kill " +
@@ -213,7 +224,7 @@ testGo("a seed gives the same journal in each process", async () => {
   }
 });
 
-testGo("a panic is told with its reason", async () => {
+testGo("a panic is reported with its reason", async () => {
   const { code, text } = await simulate(
     "-w echo --node-count 1 --time-limit 2 --seeds 1 -- panic",
   );
@@ -221,18 +232,21 @@ testGo("a panic is told with its reason", async () => {
   assertMentions(text, 2, "assignment to entry in nil map");
 });
 
-testGo("goroutines that race with a ticker do so in some seeds", async () => {
-  const { code, text } = await simulate(
-    "-w g-set --node-count 1 --rate 100 --time-limit 20 --seed a --seeds 20",
-    nodeOf("go_race"),
-  );
-  assert.equal(code, 1, text);
-  assertMentions(text, "lost");
-  assert.ok(!text.includes(NOT_DETERMINISTIC)); // It was run again.
-});
+testGo(
+  "a race between a goroutine and a ticker shows up in some seeds",
+  async () => {
+    const { code, text } = await simulate(
+      "-w g-set --node-count 1 --rate 100 --time-limit 20 --seed a --seeds 20",
+      nodeOf("go_race"),
+    );
+    assert.equal(code, 1, text);
+    assertMentions(text, "lost");
+    assert.ok(!text.includes(NOT_DETERMINISTIC)); // It was run again.
+  },
+);
 
 testGo(
-  "a node's date jumps with --clock-skew, and its sleep does not",
+  "--clock-skew makes a node's wall clock jump but does not affect its sleeps",
   async () => {
     using built = buildProgram(nodeOf("go_clock"));
     const module = new WebAssembly.Module(Deno.readFileSync(built.path));
@@ -242,7 +256,7 @@ testGo(
         "--clock-skew 1000").split(" "),
     );
     await simulateRun(options, module, { log: (_, text) => logged.push(text) });
-    const steps = logged.map((it) => it.split(" ").map(Number));
+    const steps = logged.map((line) => line.split(" ").map(Number));
     assert.ok(steps.length > 500, `${steps.length} steps`);
     assert.ok(steps.some(([date]) => date < -100), "the date never went back");
     assert.ok(
@@ -259,11 +273,11 @@ for (
     ["syncs its file on a slow disk", "--disk-latency 30", true],
     ["never syncs", "-- -how hasty", false],
     ["never syncs, under process crashes", "--p-crash 1 -- -how hasty", true],
-    ["renames, and syncs the folder", "-- -how rename", true],
-    ["renames, and does not", "-- -how careless", false],
+    ["renames its file and syncs the folder", "-- -how rename", true],
+    ["renames its file without syncing the folder", "-- -how careless", false],
   ] as const
 ) {
-  testGo(`the disk of a node that ${how}`, async () => {
+  testGo(`a node that ${how} is ${isValid ? "valid" : "invalid"}`, async () => {
     const { code, text } = await simulate(
       "-w g-set --node-count 1 --rate 20 --time-limit 10 --nemesis kill " +
         `--nemesis-interval 2 --disk --seed a --seeds 10 ${flags}`,
@@ -275,7 +289,7 @@ for (
 }
 
 testGo(
-  "a node may end when its disk is full or damaged, and the run says so",
+  "a node may exit when its disk is full or damaged, and the run notes it",
   async () => {
     using built = buildProgram(withDisk);
     const module = new WebAssembly.Module(Deno.readFileSync(built.path));

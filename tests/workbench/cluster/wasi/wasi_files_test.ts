@@ -1,4 +1,7 @@
-/** WASI's calls for files, called as a module does: with places in its memory. */
+/**
+ * Tests WASI's file calls by passing them pointers into memory, as a module
+ * does.
+ */
 import assert from "node:assert/strict";
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
 import { SimulatedFolders } from "../../../../workbench/cluster/disk/simulated_folders.ts";
@@ -9,14 +12,17 @@ import {
 import { WasiFiles } from "../../../../workbench/cluster/wasi/wasi_files.ts";
 
 const ROOT = 3;
-const [CREATE, FOLDER, NEW, EMPTY] = [1, 2, 4, 8];
+const [CREATE, FOLDER, EXCLUSIVE, TRUNCATE] = [1, 2, 4, 8];
 const APPEND = 1;
-/** Where results are put, lists of parts, texts, and what is read. */
+/**
+ * The addresses of the result, the iovec array, two strings and the read
+ * buffer.
+ */
 const [RESULT, LIST, TEXT, OTHER, READ] = [0, 64, 1024, 2048, 4096];
 
 const flawless = { diskLatency: 0, diskSize: Infinity, pCorrupt: 0 };
 
-/** One life of a module that does nothing but to call. */
+/** A fake incarnation of a module that makes WASI calls. */
 class Caller {
   readonly memory = new ModuleMemory();
   readonly #calls: Readonly<Record<string, unknown>>;
@@ -35,14 +41,14 @@ class Caller {
     return call(...args);
   }
 
-  /** The place and the length of a text. */
+  /** Writes a string to memory and returns its address and length. */
   text(text: string, at = TEXT): [number, number] {
     const bytes = new TextEncoder().encode(text);
     this.memory.bytes(at, bytes.length).set(bytes);
     return [at, bytes.length];
   }
 
-  /** @returns the file's number, or what was wrong, below 0 */
+  /** Opens a file and returns its descriptor, or the negated error code. */
   open(path: string, how = 0, flags = 0): number {
     const opened = [...this.text(path), how, 0n, 0n, flags, RESULT] as const;
     const code = this.call("path_open", ROOT, 0, ...opened);
@@ -78,7 +84,7 @@ class Caller {
     return this.call(name, ROOT, ...this.text(path));
   }
 
-  /** The names in a folder, read with so many bytes at a time. */
+  /** Lists the names in a folder, reading `length` bytes at a time. */
   list(path: string, length: number): string[] {
     const fd = this.open(path, FOLDER);
     const names: string[] = [];
@@ -105,9 +111,9 @@ const diskOf = (seed = "a", options = {}) =>
     ["data"],
   );
 
-Deno.test("WASI's files: what is written is read again, from anywhere, and appended whatever was sought", () => {
+Deno.test("WASI files: written data can be read at any offset, and append mode writes at the end", () => {
   const node = new Caller(diskOf());
-  const fd = node.open("data/a", CREATE | NEW);
+  const fd = node.open("data/a", CREATE | EXCLUSIVE);
   node.write(fd, "hello");
   assert.equal(node.read(fd), "");
   assert.equal(node.call("fd_seek", fd, -4n, 1, RESULT), errno.ok);
@@ -122,15 +128,15 @@ Deno.test("WASI's files: what is written is read again, from anywhere, and appen
   assert.equal(node.call("fd_close", fd), errno.badFile);
 });
 
-Deno.test("WASI's files: what can't be done is refused, each with its own number", () => {
+Deno.test("WASI files: each invalid call returns the matching error code", () => {
   const node = new Caller(diskOf());
   node.open("data/a", CREATE);
   assert.equal(node.open("data/b"), -errno.noEntry);
   assert.equal(node.open("nothing/b", CREATE), -errno.noEntry);
-  assert.equal(node.open("data/a", CREATE | NEW), -errno.exists);
+  assert.equal(node.open("data/a", CREATE | EXCLUSIVE), -errno.exists);
   assert.equal(node.open("data/a", FOLDER), -errno.noFolder);
   assert.equal(node.open("data/a/b", CREATE), -errno.noFolder);
-  assert.equal(node.open("data", EMPTY), -errno.isFolder);
+  assert.equal(node.open("data", TRUNCATE), -errno.isFolder);
   assert.equal(node.open("data/../../a", CREATE), -errno.notAllowed);
   assert.equal(node.write(node.open("data"), "x"), errno.isFolder);
   assert.equal(node.on("path_remove_directory", "data"), errno.notEmpty);
@@ -142,7 +148,7 @@ Deno.test("WASI's files: what can't be done is refused, each with its own number
   assert.equal(node.on("path_remove_directory", "./data/../data/"), errno.ok);
 });
 
-Deno.test("WASI's files: a folder's list comes whole, in pieces of any size, and while its files are removed", () => {
+Deno.test("WASI files: a folder listing is complete for any buffer size, even while files are removed", () => {
   const node = new Caller(diskOf());
   const names = ["a", "bcd", "e".repeat(40), "f"];
   for (const name of names) node.open(`data/${name}`, CREATE);
@@ -157,7 +163,10 @@ Deno.test("WASI's files: a folder's list comes whole, in pieces of any size, and
   assert.deepEqual(node.list("data", 1000), names.slice(1));
 });
 
-/** What a file says after a kill, by 30 seeds. */
+/**
+ * Returns the contents that a file may have after a power failure, across 30
+ * seeds.
+ */
 function afterKills(write: (node: Caller) => void): string[] {
   const found = new Set<string>();
   for (let seed = 0; seed < 30; seed++) {
@@ -175,7 +184,7 @@ function afterKills(write: (node: Caller) => void): string[] {
   return [...found].toSorted();
 }
 
-Deno.test("WASI's files: writes and renames survive a process crash and remain unsynced", () => {
+Deno.test("WASI files: writes and renames survive a process crash and remain unsynced", () => {
   const afterPowerFailure = new Set<string>();
   for (let seed = 0; seed < 60; seed++) {
     const disk = diskOf(`${seed}`);
@@ -193,7 +202,7 @@ Deno.test("WASI's files: writes and renames survive a process crash and remain u
   assert.deepEqual(afterPowerFailure, new Set(["nothing", "", "a", "ab"]));
 });
 
-Deno.test("WASI's files: a file that takes another's place is certain once the folder is synced, and whole if it was synced itself", () => {
+Deno.test("WASI files: a rename is durable after a folder sync, and its content after a file sync", () => {
   const replace = (syncs: readonly string[]) => (node: Caller) => {
     const fd = node.open("data/b", CREATE);
     node.write(fd, "new");
@@ -206,7 +215,7 @@ Deno.test("WASI's files: a file that takes another's place is certain once the f
   assert.deepEqual(afterKills(replace([])), ["", "n", "ne", "new", "old"]);
 });
 
-Deno.test("WASI's files: a removed one may be back after a kill, until its folder is synced", () => {
+Deno.test("WASI files: a removed file may reappear after a kill unless its folder was synced", () => {
   const remove = (node: Caller) => {
     node.on("path_unlink_file", "data/a");
   };
@@ -218,7 +227,7 @@ Deno.test("WASI's files: a removed one may be back after a kill, until its folde
   assert.deepEqual(afterKills(sync), ["nothing"]);
 });
 
-Deno.test("WASI's files: a full disk takes what there is room for, and then nothing", () => {
+Deno.test("WASI files: a write is cut short when the disk fills up, and later writes fail", () => {
   const node = new Caller(diskOf("a", { diskSize: 8 }));
   const fd = node.open("data/a", CREATE);
   assert.equal(node.write(fd, "12345"), errno.ok);
