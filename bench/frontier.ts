@@ -72,7 +72,7 @@ export function plotFrontier(swept: readonly LabeledPoint[]): string {
     return [
       panels.swept("broadcast.ts, by --max-wait in ms", data(swept)),
       panels.peers("published, fault-tolerant", data(published3d)),
-      panels.others("a bare hub, without fault tolerance", data(bare)),
+      panels.others("a hub without fault tolerance", data(bare)),
     ];
   };
   const bound = Array.from({ length: 96 }, (_, i) => {
@@ -86,7 +86,7 @@ export function plotFrontier(swept: readonly LabeledPoint[]): string {
       textStyle: { fontSize: 16 },
     },
     {
-      names: ["median stable latency", "maximal stable latency"],
+      names: ["median stable latency", "maximum stable latency"],
       min: 50,
       max: 2000,
     },

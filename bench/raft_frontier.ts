@@ -47,7 +47,7 @@ export function plotRaftFrontier(both: readonly RaftPanel[]): string {
     range,
     both.map(({ latency, swept, plain }) => [
       panels.swept("lin_kv.ts, by --batch-interval in ms", data(swept)),
-      panels.peers("plain Raft: every entry alone, to all", data([plain])),
+      panels.peers("basic Raft, without batching", data([plain])),
       panels.limit("four hops", [
         [4 * latency, range.min],
         [4 * latency, range.max],

@@ -257,8 +257,8 @@ const unanswered = (it: Figures | undefined) =>
 export function drawLatency(drawn: Drawn, grid: Grid): string {
   const { latencies } = grid;
   return drawPanels(drawn, {
-    title: "What operations take, when messages take longer",
-    about: "up: time; to the right: mean latency of messages between servers",
+    title: "Operation latency by network latency",
+    about: "y axis: time; x axis: mean latency between servers",
     x: {
       name: "mean latency, ms",
       values: latencies,
@@ -302,7 +302,7 @@ export function drawLatency(drawn: Drawn, grid: Grid): string {
           ),
       },
       {
-        name: "half of the values are on all nodes",
+        name: "median stable latency",
         color: "#2da44e",
         type: "solid",
         width: 1.5,
@@ -312,7 +312,7 @@ export function drawLatency(drawn: Drawn, grid: Grid): string {
     ],
     guide: { name: "two hops", at: (latency) => 2 * latency },
     mark: (measured, latency) => unanswered(measured.get({ latency })),
-    markName: "less than 99 % is answered, and how much",
+    markName: "percentage answered, if below 99%",
   });
 }
 
@@ -320,8 +320,8 @@ export function drawLatency(drawn: Drawn, grid: Grid): string {
 export function drawSize(drawn: Drawn, grid: Grid): string {
   const { sizes } = grid;
   return drawPanels(drawn, {
-    title: "What operations cost, when there are more nodes",
-    about: "up: messages between servers for each operation; to the right: " +
+    title: "Messages per operation by cluster size",
+    about: "y axis: messages per operation; x axis: " +
       "nodes in the cluster",
     x: { name: "nodes", values: sizes, shown: sizes },
     y: {
@@ -351,7 +351,7 @@ export function drawSize(drawn: Drawn, grid: Grid): string {
       at: (nodes) => nodes - 1 || undefined,
     },
     mark: (measured, nodes) => unanswered(measured.get({ nodes })),
-    markName: "less than 99 % is answered, and how much",
+    markName: "percentage answered, if below 99%",
   });
 }
 
@@ -405,15 +405,14 @@ export function drawFaults(drawn: Drawn, grid: Grid): string {
   return render(top + drawn.length * ROW + 26, {
     graphic: [
       word({
-        text: "What is answered under faults",
+        text: "Availability under faults",
         x: 26,
         y: 30,
         bold: true,
         fontSize: size.title,
       }),
       word({
-        text:
-          "share of operations that are answered, in %, rounded down; 5 nodes",
+        text: "percentage of operations answered, rounded down; 5 nodes",
         x: 26,
         y: 58,
         color: ink.quiet,

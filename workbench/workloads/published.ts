@@ -38,7 +38,7 @@ export const published = {
     msgsPerOp: 23.38,
     median: 181,
     max: 207,
-    note: "a root that passes each value on to all, with retries",
+    note: "a root forwards each value to every node, with retries",
   },
   direct: {
     ...dstdfx,
@@ -46,7 +46,7 @@ export const published = {
     msgsPerOp: 14.73,
     median: 78,
     max: 102,
-    note: "whoever accepts a value sends it to all, and so does a backup",
+    note: "the accepting node and a backup send each value to all nodes",
   },
   batches: {
     ...teivah,
@@ -54,19 +54,19 @@ export const published = {
     msgsPerOp: 1.92,
     median: 764,
     max: 1087,
-    note: "the same star, with batches every 500 ms",
+    note: "the same star topology, with a batch every 500 ms",
   },
   log: {
     ...dstdfx,
     challenge: "5c",
     msgsPerOp: 5.25,
-    note: "a log is one key, extended by compare-and-set",
+    note: "each log is one key, extended by compare-and-set",
   },
   transactions: {
     ...madtrick,
     challenge: "6c",
     msgsPerOp: 1,
-    note: "read committed; not published, but measured on that code",
+    note: "read committed; measured by running the author's code",
   },
 } as const satisfies Record<string, Published>;
 
