@@ -117,7 +117,7 @@ function read(bytes: Uint8Array, transactions: Transactions): void {
   }
   if (at === bytes.length) return;
   throw new HistoryError(
-    `${bytes.length - at} bytes follow the end of the transactions. The file ` +
+    `unexpected data follows the transactions, from byte ${at}. The file ` +
       "may contain two histories",
   );
 }
