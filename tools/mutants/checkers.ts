@@ -144,8 +144,8 @@ const counterBugs: readonly CheckerBug[] = [
     name: "check-counter-goes-back",
     bug: "a read of a counter may be lower than an earlier read",
     file: "checkers/counters/linearizable_counter.ts",
-    from: "findReturns(reads, sign, anomalies);",
-    to: "findReturns([], sign, anomalies);",
+    from: "findRegressions(reads, sign, anomalies);",
+    to: "findRegressions([], sign, anomalies);",
     test: `${TESTS}/counters/linearizable_counter_test.ts`,
   },
   {

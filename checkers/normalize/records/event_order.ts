@@ -55,8 +55,8 @@ export function orderEvents(
   const clock = new Times(log);
   for (const [position, event] of events.entries()) {
     const parts = recordAt(position);
-    const own = isCompletion(event) ? "end" : "start";
-    const role = isNothing(parts.time) ? own : "time";
+    const boundary = isCompletion(event) ? "end" : "start";
+    const role = isNothing(parts.time) ? boundary : "time";
     clock.add(parts[role], fieldOf(parts, role), lineAt(position));
   }
   const times = clock.end();

@@ -143,19 +143,23 @@ export class Times {
     if (!(length >= 0)) {
       throw new HistoryError(`${show(duration)} is not a duration`, line);
     }
-    const own = unitOfName(field);
-    const isComparable = own === undefined
+    const durationUnit = unitOfName(field);
+    const isComparable = durationUnit === undefined
       ? this.#kind === "number"
       : this.#isUnitKnown;
     if (!isComparable) {
-      const unitless = own === undefined ? field : [...this.#fields][0];
+      const unitless = durationUnit === undefined
+        ? field
+        : [...this.#fields][0];
       throw new HistoryError(
         `the unit of "${unitless}" is not known, so the end of an operation ` +
           `cannot be computed. Add it to the name, as in "${unitless}_ms"`,
         line,
       );
     }
-    return Math.round(length * (own ? UNITS[own] : this.#chosenUnit).ns);
+    return Math.round(
+      length * (durationUnit ? UNITS[durationUnit] : this.#chosenUnit).ns,
+    );
   }
 
   #unit(): Unit {

@@ -59,8 +59,8 @@ export function namesOf({ operations }: Schema): ReadonlyMap<string, string> {
     return [...schema.aliases ?? [], ...increments ?? []]
       .map((alias) => [alias, name] as const);
   });
-  const own = entries.map(([name]) => [fold(name), name] as const);
-  return new Map([...aliases, ...own]);
+  const standardNames = entries.map(([name]) => [fold(name), name] as const);
+  return new Map([...aliases, ...standardNames]);
 }
 
 function refuseOpposites(used: ReadonlyMap<string, Operation>): void {
