@@ -69,7 +69,7 @@ export class CommandLine {
       ...max === Infinity ? [] : [`at most ${max}`],
     ].join(" and ");
     throw new UsageError(
-      `--${name} wants a ${integer ? "whole " : ""}number` +
+      `--${name} requires ${integer ? "an integer" : "a number"}` +
         `${limits && ` of ${limits}`}, got ${text === "" ? "nothing" : text}`,
     );
   }
@@ -77,7 +77,7 @@ export class CommandLine {
   text(name: string): string | undefined {
     const text = this.#take(name, true);
     if (text !== "") return text;
-    throw new UsageError(`--${name} wants a value, got nothing`);
+    throw new UsageError(`--${name} requires a value, got nothing`);
   }
 
   choice<T extends string>(
@@ -91,7 +91,7 @@ export class CommandLine {
     if (value !== undefined) return value;
     const got = text === "" ? "nothing" : text;
     throw new UsageError(
-      `--${name} wants one of ${values.join(", ")}; got ${got}`,
+      `--${name} requires one of ${values.join(", ")}; got ${got}`,
     );
   }
 
@@ -108,7 +108,7 @@ export class CommandLine {
     const flag = `--${name}`;
     if (this.#ended || this.#known.includes(flag)) {
       const when = "once, before the program function returns";
-      throw new TypeError(`${flag} is to be asked for ${when}`);
+      throw new TypeError(`${flag} must be requested only ${when}`);
     }
     this.#known.push(flag);
     const i = this.#remaining.findIndex((arg) =>
@@ -135,7 +135,7 @@ export class CommandLine {
       throw new UsageError(`${arg} is given twice`);
     }
     const known = this.#known.length === 0
-      ? "this program takes none"
+      ? "this program takes no arguments"
       : `this program takes ${this.#known.join(", ")}`;
     throw new UsageError(`unknown argument ${arg}: ${known}`);
   }

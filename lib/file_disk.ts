@@ -109,7 +109,7 @@ const LOCK_TIMEOUT = 2000;
 function lock(folder: string): void {
   if (lockFile(`${folder}/lock`, LOCK_TIMEOUT)) return;
   throw new DiskError(
-    `another process uses ${folder}: end it, or use another folder`,
+    `another process is using ${folder}: stop it or use another folder`,
   );
 }
 
@@ -130,12 +130,12 @@ function prepare(folder: string, nodeFolder: string): void {
 
 function explainFolderError(folder: string, error: unknown): string {
   if (error instanceof Deno.errors.NotFound) {
-    return "there is no such folder: make it first";
+    return "the folder does not exist: create it first";
   }
   if (error instanceof Deno.errors.NotCapable) {
-    return "the first line of this script lets it use the folder data only, " +
-      `where it is started: run it with --allow-read=${folder} and ` +
-      `--allow-write=${folder} to use another one`;
+    return "this script's shebang line grants access only to ./data: " +
+      `run it with --allow-read=${folder} and ` +
+      `--allow-write=${folder} to use this folder`;
   }
   return `it can't be used: ${messageOf(error)}`;
 }

@@ -146,7 +146,7 @@ export class KV {
     const text = json.test(value) ? stringify(value).slice(0, 200) : "no value";
     throw new TypeError(
       `${key} in ${this.service} is ${text}, expected ${shape.expected}: ` +
-        "it is not this program's, or of another version of it",
+        "another program or another version of this one may have written it",
     );
   }
 

@@ -363,7 +363,7 @@ export class Node implements RpcClient {
     if (folder === undefined) return undefined;
     const { openDisk } = this.#runtime;
     if (openDisk === undefined) {
-      throw new UsageError("--data-dir: a node has no disk here");
+      throw new UsageError("--data-dir: this runtime does not support disks");
     }
     this.#dataFolder = folder;
     let opened: Disk | undefined;
@@ -427,7 +427,9 @@ export class Node implements RpcClient {
   serve<W extends Workload>(workload: W, handlers: Handlers<W>): void {
     if (!Object.hasOwn(workloads, workload)) {
       const known = Object.keys(workloads).join(", ");
-      throw new UsageError(`no workload ${workload}: there are ${known}`);
+      throw new UsageError(
+        `unknown workload ${workload}: expected one of ${known}`,
+      );
     }
     for (const [type, { request }] of Object.entries(workloads[workload])) {
       const handle = handlers[type as keyof Handlers<W>] as Handler["handle"];
@@ -500,7 +502,7 @@ export class Node implements RpcClient {
       throw new UsageError(`no handler for ${type}`);
     }
     if (this.#handlers.has(type)) {
-      throw new UsageError(`a second handler for ${type}: one is enough`);
+      throw new UsageError(`a handler for ${type} is already registered`);
     }
     this.#handlers.set(type, handler);
   }
@@ -555,7 +557,7 @@ export class Node implements RpcClient {
         const age = this.now() - since;
         if (age < MAX_HELD_TIME) this.#dispatch(message, age);
       }
-    }, (error) => this.#report("getting ready", error)));
+    }, (error) => this.#report("holdRequests", error)));
   }
 
   #isHeld(message: Message): boolean {
@@ -1136,7 +1138,9 @@ export class Node implements RpcClient {
   every(ms: number, task: () => Awaitable<void>): Timer {
     checkTask("every", task);
     if (!(ms > 0)) {
-      throw new RangeError(`every wants more than 0 ms, got ${ms}`);
+      throw new RangeError(
+        `node.every requires an interval above 0 ms, got ${ms}`,
+      );
     }
     let timer: Timer;
     const next = () => {
@@ -1209,8 +1213,9 @@ export class Node implements RpcClient {
 function checkDestination(dest: unknown, { type }: Body): void {
   if (typeof dest === "string") return;
   throw new TypeError(
-    `${type} is to be sent to ${dest}, which is no name: node.ids and ` +
-      "node.peers are empty before init, and node.peers is in a cluster of one",
+    `cannot send ${type} to ${dest}, which is not a node ID. node.ids and ` +
+      "node.peers are empty before init, and node.peers is always empty in a " +
+      "single-node cluster",
   );
 }
 
@@ -1218,7 +1223,7 @@ function checkDestination(dest: unknown, { type }: Body): void {
 function checkTask(method: string, task: unknown): void {
   if (typeof task === "function") return;
   throw new TypeError(
-    `node.${method} wants the time first, then a function: ` +
+    `node.${method} takes the delay first and then the function: ` +
       `node.${method}(100, () => ...)`,
   );
 }

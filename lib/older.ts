@@ -40,8 +40,8 @@ function isBody(message: Outgoing | Body): message is Body {
   if (typeof fields.type === "string") return true;
   if (typeof fields.body === "object") return false;
   throw new TypeError(
-    'a message is made by what message("hello", {}) returns, or is an object ' +
-      'with a type, such as {type: "hello"}',
+    'expected a message created by calling a type from message("hello", {}), ' +
+      'or an object with a type, such as {type: "hello"}',
   );
 }
 
@@ -55,7 +55,7 @@ export function handled(
     return { type, request: shape };
   }
   throw new UsageError(
-    "node.on wants a type of message, such as " +
+    "node.on requires a message type, such as " +
       `message("hello", {}), not ${JSON.stringify(type)}`,
   );
 }

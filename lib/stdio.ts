@@ -36,7 +36,7 @@ export function parseMessage(line: string): Message {
     value = parseExact(line);
   } catch (error) {
     const isDeep = error instanceof RangeError; // The stack overflowed.
-    throw new TypeError(isDeep ? "nested too deep" : "not JSON");
+    throw new TypeError(isDeep ? "nested too deeply" : "not JSON");
   }
   if (!envelope.test(value)) {
     throw new TypeError(`not a message: expected ${envelope.expected}`);

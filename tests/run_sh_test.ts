@@ -182,7 +182,7 @@ Deno.test("run.sh: a missing temporary folder is not blamed on the node", () =>
   withMachine(async (machine) => {
     const { code, err } = await runSh(machine, ["1"], { TMPDIR: "/no/folder" });
     assert.equal(code, 2);
-    assert.match(err, /^Nodes can't start in \/no\/folder: .* TMPDIR\.\n$/);
+    assert.match(err, /^Nodes can't start in \/no\/folder .* TMPDIR\.\n$/);
     const runs = [...Deno.readDirSync(join(machine.folder, "store/echo"))];
     assert.deepEqual(runs, [], "there was no run");
   }));

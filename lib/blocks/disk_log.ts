@@ -173,7 +173,7 @@ export class DiskLog<T> {
     const wasDamaged = checkHeader(header, this.#options);
     if (!records.every((value) => record.test(value))) {
       const shape = `version ${version} expects ${record.expected}`;
-      throw new DiskError(`${file} of ${owner} has others: ${shape}`);
+      throw new DiskError(`${file} of ${owner} has invalid records: ${shape}`);
     }
     this.#isDamaged = isDamaged || wasDamaged;
     const isShort = end < bytes.length || this.#isDamaged;
@@ -343,7 +343,7 @@ function damageError<T>(
   {
     file,
     owner,
-    ifDamaged = "restore it, or let the node begin anew without it",
+    ifDamaged = "restore it, or delete it to start the node with an empty log",
   }: DiskLogOptions<T>,
 ): DiskError {
   return new DiskError(`${file} of ${owner} is damaged ${where}: ${ifDamaged}`);
@@ -373,7 +373,7 @@ function parseLines<T>(
     const value = decodeLine(bytes.subarray(start, newline));
     if (value === undefined) isDamaged = true;
     else if (isDamaged) {
-      const where = `at byte ${end}, and there are records behind it`;
+      const where = `at byte ${end}, before the end of the log`;
       throw damageError(where, options);
     } else {
       values.push(value);
@@ -400,16 +400,16 @@ function checkHeader<T>(
 ): boolean {
   const { file, owner, version } = options;
   if (!headerShape.test(header)) {
-    throw damageError("at its beginning, or no log", options);
+    throw damageError("at its start, or is not a log", options);
   }
   if (header.owner !== owner) {
     throw new DiskError(
-      `${file} is ${header.owner}'s, not ${owner}'s: give each node its own`,
+      `${file} belongs to ${header.owner}, not ${owner}: give each node its own folder`,
     );
   }
   if (header.version === version) return header.isDamaged === true;
   throw new DiskError(
-    `${file} of ${owner} has version ${header.version}, and this program ` +
+    `${file} of ${owner} has version ${header.version}, but this program ` +
       `reads version ${version}: use the program that wrote it`,
   );
 }

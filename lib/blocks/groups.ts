@@ -101,7 +101,9 @@ export function groupCommit<T, R>(
       const results = await commit(group.map(({ value }) => value), place);
       if (results && results.length !== group.length) {
         const text = `${results.length} results for ${group.length} values`;
-        throw new TypeError(`a group commit must give one each, not ${text}`);
+        throw new TypeError(
+          `commit must return one result per value, got ${text}`,
+        );
       }
       group.forEach(({ resolve }, i) => resolve(results?.[i]));
     } catch (error) {
@@ -128,7 +130,8 @@ export function groupCommit<T, R>(
   return (value) =>
     new Promise((resolve, reject) => {
       if (waiting.length >= MAX_WAITING) {
-        const text = `${MAX_WAITING} values wait to be committed already`;
+        const text =
+          `${MAX_WAITING} values are already waiting to be committed`;
         throw new RpcError(ErrorCode.temporarilyUnavailable, text);
       }
       waiting.push({ value, resolve, reject });

@@ -1070,7 +1070,7 @@ export class Raft<C, R> {
     if (same >= 0) {
       if (index + same < this.#commit) {
         throw new Error(
-          `${from} contradicts the committed ${index + same + 1}`,
+          `${from} contradicts committed entry ${index + same + 1}`,
         );
       }
       log.put(index + 1 + same, fresh.slice(same));

@@ -89,7 +89,7 @@ const NEW: Of<typeof ballot> = { term: 0, lives: 0 };
  * toward a majority, so the node must not restart under the same ID without
  * them.
  */
-const REMEDY = "so restore it, or let a new node take its place";
+const REMEDY = "so restore the file or replace the node with a new one";
 const ifLost = {
   ballot: `the node might vote twice in a term, ${REMEDY}`,
   log: `its entries may have counted for a majority, ${REMEDY}`,
@@ -204,7 +204,7 @@ export class RaftLog<C> implements RaftLogView<C> {
     const lost = (file: "ballot" | "log", how: string) =>
       new DiskError(`${file} of ${owner} ${how}: ${ifLost[file]}`);
     if (await isMissing("ballot") && !await isMissing("log")) {
-      throw lost("ballot", "is missing, though its log is there");
+      throw lost("ballot", "is missing, although its log exists");
     }
     const version = VERSION;
     this.#ballots = new DiskLog(disk, {
@@ -217,7 +217,7 @@ export class RaftLog<C> implements RaftLogView<C> {
     });
     const { records: [found] } = await this.#ballots.open([NEW]);
     if (found === undefined) {
-      throw lost("ballot", "is damaged, as nothing is in it");
+      throw lost("ballot", "is damaged (it has no record)");
     }
     const { term, vote, lives } = found;
     if (term > 0 && await isMissing("log")) {

@@ -137,7 +137,7 @@ Deno.test("passing a string instead of a message type gives a helpful error", as
     const cluster = new TestCluster((node) => on(node, ...args));
     await assert.rejects(
       cluster.ready(),
-      /node\.on wants a type of message, such as message\("hello", \{\}\)/,
+      /node\.on requires a message type, such as message\("hello", \{\}\)/,
     );
   }
 });

@@ -248,7 +248,7 @@ export class Cluster implements Victim {
   ): string | undefined {
     const isDown = this.#down.has(id);
     const isPaused = this.#paused.has(id);
-    const state = isDown ? "is dead" : isPaused ? "is paused" : "runs";
+    const state = isDown ? "was down" : isPaused ? "was paused" : "was running";
     const isPossible = {
       kill: !isDown,
       start: isDown,

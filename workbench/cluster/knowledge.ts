@@ -151,10 +151,10 @@ export class Knowledge {
     for (const element of this.#elementsOf(packet)) {
       if (known.has(element)) continue;
       this.#doubt ??= `${src} sent ${element} at ${seconds(this.now())}, ` +
-        "which no message had brought it since its start, so who knows what " +
-        "can't be followed: elements must travel as JSON numbers or as digits, " +
-        "and die with their node. Nothing is forgiven";
-      this.#learn(src, element, "somewhere else");
+        "although it had not received that element since it started. No loss " +
+        "is excused, because elements can be tracked only if nodes send them " +
+        "as JSON numbers or decimal digits and lose them when killed";
+      this.#learn(src, element, "an unknown source");
     }
   }
 
@@ -196,7 +196,7 @@ export class Knowledge {
     const [first, ...others] = typeof element === "number"
       ? this.#holdings.get(element) ?? []
       : [];
-    if (first === undefined) return "no node was ever told of it";
+    if (first === undefined) return "no node ever received it";
     const holdings = [
       first,
       ...others.filter(({ until }) => until === undefined),
@@ -205,8 +205,10 @@ export class Knowledge {
     const descriptions = holdings.slice(0, MAX_LISTED).map((
       { who, from, since, until },
     ) =>
-      `${who} had it from ${from} at ${seconds(since)} and ` +
-      (until === undefined ? "lives on" : `was killed at ${seconds(until)}`)
+      `${who} received it from ${from} at ${seconds(since)} and ` +
+      (until === undefined
+        ? "was not killed"
+        : `was killed at ${seconds(until)}`)
     );
     const more = holdings.length - descriptions.length;
     if (more > 0) descriptions.push(`${more} more knew it`);

@@ -52,9 +52,9 @@ export async function loadOwnModule<T>(
   if (wanted.is(found)) return found;
   const lack = wanted.lacks?.(found);
   const problem = lack === undefined
-    ? `has no ${kind} as its default export`
-    : `has a ${kind} as its default export that lacks ${lack}`;
-  throw new RunError(`${path} ${problem}: --${flag} wants ${example}`);
+    ? `does not have a ${kind} as its default export`
+    : `exports a ${kind} that lacks ${lack}`;
+  throw new RunError(`${path} ${problem}. --${flag} requires ${example}`);
 }
 
 /** @throws {RunError} if the import fails or times out */
@@ -62,9 +62,9 @@ async function importInTime(path: string, limit: number): Promise<unknown> {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
-      const text = `${path} does not end being imported, after ` +
-        `${limit / 1000} s: something at its top level waits. If it calls ` +
-        "run() itself, let it do so only `if (import.meta.main)`";
+      const text = `Importing ${path} timed out after ${limit / 1000} s ` +
+        "because its top-level code is still waiting. If it calls run(), " +
+        "guard the call with `if (import.meta.main)`";
       reject(new RunError(text));
     }, limit);
   });

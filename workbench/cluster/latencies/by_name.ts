@@ -45,8 +45,8 @@ export function checkedLatency(
   const checked: LatencyDistribution = (mean, random) => {
     const refuse = (problem: string): never => {
       throw new UnusableError(
-        `${name}: its function ${problem}, where a latency is a number of ms, at ` +
-          `least 0: --latency-dist wants ${EXAMPLE}`,
+        `${name}: the exported function ${problem}. --latency-dist requires a ` +
+          `function that returns a nonnegative number of ms, such as ${EXAMPLE}`,
       );
     };
     let ms: unknown;

@@ -54,7 +54,8 @@ export function faultCycles(
   return chosen.map((kind) => {
     const refuse = (problem: string): never => {
       throw new UnusableError(
-        `${kind}: its function ${problem}: --nemesis wants ` + EXAMPLE,
+        `${kind}: the exported function ${problem}. --nemesis requires a ` +
+          `module such as ${EXAMPLE}`,
       );
     };
     let cycle: unknown;
@@ -65,7 +66,7 @@ export function faultCycles(
     }
     return isCycle(cycle)
       ? cycle
-      : refuse("returns no object with begin() and end()");
+      : refuse("does not return an object with begin() and end()");
   });
 }
 

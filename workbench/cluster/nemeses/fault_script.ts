@@ -129,7 +129,7 @@ export function checkNodes(
     const unknown = named.find((id) => !nodeIds.includes(id));
     if (unknown === undefined) continue;
     throw new FaultScriptError(
-      `line ${i + 1}: there is no node "${unknown}"; there are ` +
+      `line ${i + 1}: unknown node "${unknown}"; the nodes are ` +
         nodeIds.join(", "),
     );
   }
@@ -140,17 +140,17 @@ function parseStep(line: string, number: number): FaultStep {
     throw new FaultScriptError(`line ${number}: ${reason}`);
   };
   if (line.trim() === "") {
-    return refuse("it is empty; each line is a step, as JSON");
+    return refuse("the line is empty; each line must be one JSON step");
   }
   let value: unknown;
   try {
     value = JSON.parse(line);
   } catch (error) {
-    return refuse(`it is no JSON: ${messageOf(error)}`);
+    return refuse(`invalid JSON: ${messageOf(error)}`);
   }
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     return refuse(
-      `a step is an object such as {"at":1500,"do":"kill","node":"n1"}, ` +
+      `a step must be an object such as {"at":1500,"do":"kill","node":"n1"}, ` +
         `got ${formatValue(value)}`,
     );
   }
@@ -161,10 +161,12 @@ function parseStep(line: string, number: number): FaultStep {
     is: (value: unknown) => value is T,
   ): T => {
     const field = given.get(name);
-    if (field === undefined) return refuse(`"${name}" is missing: ${expected}`);
+    if (field === undefined) {
+      return refuse(`"${name}" is missing; expected ${expected}`);
+    }
     return is(field)
       ? field
-      : refuse(`"${name}" wants ${expected}, got ${formatValue(field)}`);
+      : refuse(`"${name}" must be ${expected}, got ${formatValue(field)}`);
   };
   const kind = read("do", `one of ${Object.keys(fields).join(", ")}`, isKind);
   const unknownField = [...given.keys()].find((name) =>
@@ -172,17 +174,17 @@ function parseStep(line: string, number: number): FaultStep {
   );
   if (unknownField !== undefined) {
     return refuse(
-      `${kind} has no "${unknownField}"; it has ${
+      `unknown field "${unknownField}"; the fields of a ${kind} step are ${
         ["at", "do", ...fields[kind]].join(", ")
       }`,
     );
   }
   const at = read(
     "at",
-    "a time in ms since the run began, from 0",
+    "a nonnegative time in ms",
     isNonNegative,
   );
-  const node = () => read("node", "a node's name", isName);
+  const node = () => read("node", "a node ID", isName);
   switch (kind) {
     case "kill": {
       const step: NodeStep = { at, do: kind, node: node() };
@@ -197,17 +199,19 @@ function parseStep(line: string, number: number): FaultStep {
     case "cut":
     case "heal": {
       const [a, b] = read("link", 'two nodes, as in ["n0","n1"]', isPair);
-      if (a === b) refuse(`"link" wants two nodes, but ${a} is itself`);
+      if (a === b) {
+        refuse(`"link" must name two different nodes, got ${a} twice`);
+      }
       return { at, do: kind, link: [a, b] };
     }
     case "skew": {
-      const expected = "how many ms the clock jumps, not 0; back if negative";
+      const expected = "a nonzero number of ms (negative sets the clock back)";
       return { at, do: kind, node: node(), by: read("by", expected, isJump) };
     }
     default: {
-      const message = read("message", "a message's id in the journal", isId);
+      const message = read("message", "a message ID from the journal", isId);
       if (kind !== "delay") return { at, do: kind, message };
-      const expected = "a number of ms above 0";
+      const expected = "a positive number of ms";
       return { at, do: kind, message, by: read("by", expected, isPositive) };
     }
   }

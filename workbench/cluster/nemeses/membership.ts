@@ -142,24 +142,24 @@ class Membership implements FaultCycle {
   }
 
   get notes(): readonly string[] {
-    const did = "--nemesis membership did nothing";
+    const did = "so --nemesis membership had no effect";
     const { nodeIds } = this.victim;
-    if (nodeIds.length === 1) return [`${nodeIds[0]} is the only node: ${did}`];
+    if (nodeIds.length === 1) return [`${nodeIds[0]} is the only node, ${did}`];
     if (this.#unsupported !== undefined) {
-      return [`${this.#unsupported}: ${did}`];
+      return [`${this.#unsupported}, ${did}`];
     }
     if (this.#failure === undefined) return [];
     if (this.#acknowledged === 0) {
       return [
-        `--nemesis membership asked for ${this.#requests} changes, and none ` +
-        `was acknowledged: ${this.#failure}`,
+        `No request of --nemesis membership was acknowledged ` +
+        `(${this.#requests} sent). Last failure: ${this.#failure}`,
       ];
     }
     const missing = nodeIds.filter((id) => this.#view.get(id) !== "in");
     if (missing.length === 0 || !this.#hadTime) return [];
     return [
-      "Not known to be members again when final operations began: " +
-      `${missing.join(", ")}: ${this.#failure}`,
+      "These nodes may not have rejoined before the final operations: " +
+      `${missing.join(", ")}. Last failure: ${this.#failure}`,
     ];
   }
 

@@ -44,13 +44,13 @@ export class Hand {
   /** Sentences that list the steps that had no effect, with the reasons. */
   get notes(): readonly string[] {
     const late = [...this.#pending].map((step) =>
-      formatSkipped(step, "it came after the load")
+      formatSkipped(step, "the load had already ended")
     );
     const notes = [...this.#skipped, ...late];
     const more = notes.length - MAX_NOTES;
     return more <= 0 ? notes : [
       ...notes.slice(0, MAX_NOTES),
-      `So it was with ${more} more steps of the script of faults.`,
+      `Further skipped steps of the fault script: ${more}.`,
     ];
   }
 
@@ -129,7 +129,9 @@ export class Hand {
     if (unknown !== undefined) return unknown;
     const isCut = this.network.isCut(a, b);
     if (isCut === (action === "cut")) {
-      return `${a} and ${b} were ${isCut ? "" : "not "}cut by hand`;
+      return `${a} and ${b} ${
+        isCut ? "had already" : "had not"
+      } been disconnected by the script`;
     }
     const name = [a, b].toSorted().join(" ");
     if (action === "cut") {
@@ -162,5 +164,5 @@ export class Hand {
 }
 
 const formatSkipped = (step: FaultStep, reason: string): string =>
-  `By hand, at ${(step.at / 1000).toFixed(3)} s: ${describeStep(step)}. ` +
-  `Nothing was done: ${reason}.`;
+  `The scripted step "${describeStep(step)}" at ` +
+  `${(step.at / 1000).toFixed(3)} s was skipped because ${reason}.`;

@@ -225,7 +225,7 @@ export class Network {
   endTouches(): void {
     const pending = [...this.#pendingFaults.values()].flat();
     this.#pendingFaults.clear();
-    for (const { inVain } of pending) inVain("it was never sent");
+    for (const { inVain } of pending) inVain("the message was never sent");
     for (const endpoint of this.#endpoints.values()) endpoint.endDelays();
   }
 
@@ -234,10 +234,10 @@ export class Network {
       const packet = endpoint.find(message);
       if (packet === undefined) continue;
       if (this.#shielded.has(packet.src) || this.#shielded.has(packet.dest)) {
-        return inVain("without it the node could not begin");
+        return inVain("the node needs that message to start");
       }
       if (act === "duplicate" && involvesClient(packet)) {
-        return inVain("a client's messages arrive once, whatever the network");
+        return inVain("client messages are never duplicated");
       }
       done(packet);
       if (act === "drop") endpoint.dropByHand(message);
@@ -245,7 +245,7 @@ export class Network {
       else endpoint.delay(message, act.by);
       return;
     }
-    inVain("it was not under way any more");
+    inVain("the message was no longer in flight");
   }
 
   /**
@@ -265,7 +265,9 @@ export class Network {
     if (endpoint === undefined && dropped === undefined) {
       const names = [...this.#endpoints.keys()].filter((id) => !isClient(id));
       throw new TypeError(
-        `there is no "${dest}"; beside clients there are ${names.join(", ")}`,
+        `unknown destination "${dest}"; expected a client or one of ${
+          names.join(", ")
+        }`,
       );
     }
     const packet = new Packet(
@@ -369,7 +371,7 @@ class Endpoint {
     }
     if (waiting >= MAX_BACKLOG) {
       throw new RangeError(
-        `${packet.dest} has ${MAX_BACKLOG} messages waiting: a flood`,
+        `${packet.dest} is flooded: ${MAX_BACKLOG} messages are queued for it`,
       );
     }
     this.#add(new Delivery(due, packet));

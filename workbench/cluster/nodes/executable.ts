@@ -44,17 +44,17 @@ export function faultOfFirstLine(path: string): string | undefined {
   const [line] = head.split("\n", 1);
   if (head.startsWith("#!")) {
     if (!line.endsWith("\r")) return undefined;
-    return `The first line of ${path} ends with a carriage return, as lines ` +
-      `do on Windows, so the interpreter's name does too: save the file with ` +
-      `Unix line ends (sed -i 's/\\r$//' ${path})`;
+    return `The first line of ${path} has a Windows line ending, so the ` +
+      `interpreter's name ends with a carriage return. Save the file with ` +
+      `Unix line endings (sed -i 's/\\r$//' ${path})`;
   }
   if (head.startsWith("\uFEFF")) {
     return `${path} begins with a byte order mark (U+FEFF), which hides its ` +
-      `first line: save the file without one`;
+      `shebang line. Save the file without the mark`;
   }
   if (head === "" || isCompiled(path)) return undefined;
-  return `${path} has no first line that names its interpreter, so the shell ` +
-    `ran it: begin it with a line such as #!/usr/bin/env python3`;
+  return `${path} has no shebang line, so it was run as a shell script. ` +
+    `Start it with a line such as #!/usr/bin/env python3`;
 }
 
 /**
@@ -95,8 +95,8 @@ export function howToBuild(path: string): string | undefined {
       word === "OUT" ? join(folder, "my_node") : word === "SOURCE" ? path : word
     );
   const how = quoted(words);
-  return `${path} is source for ${name}, which can't be started as it is. ` +
-    `Build it first (${how}), and give --bin what comes of that`;
+  return `${path} is source code for ${name} and cannot be run directly. ` +
+    `Build it first (${how}) and pass the executable to --bin`;
 }
 
 /**

@@ -26,7 +26,7 @@ export function parseEnvelope(line: string): Envelope {
     value = parseShallow(line);
   } catch (error) {
     if (error instanceof NestingError) {
-      throw new TypeError(`no message that can be read: ${error.message}`);
+      throw new TypeError(`not a readable message: ${error.message}`);
     }
     throw new TypeError(`not JSON. ${likelyCause(line)}`);
   }
@@ -48,44 +48,48 @@ function isEnvelope(value: unknown): value is Envelope {
 /** Describes why a JSON value is not a message. */
 function difference(value: unknown): string {
   if (!isObject(value)) {
-    return "it is no object. If it is a line of a log, print it to stderr";
+    return "it is not an object. If it is a log line, print it to stderr";
   }
   const { src: _, dest: __, body: ___, id, ...others } = value;
   for (const field of ["src", "dest"]) {
     if (value[field] === undefined) return `"${field}" is missing`;
-    if (typeof value[field] !== "string") return `"${field}" is no string`;
+    if (typeof value[field] !== "string") return `"${field}" is not a string`;
   }
   if (value.body === undefined) return `"body" is missing`;
-  if (id !== undefined && !Number.isInteger(id)) return `"id" is no integer`;
+  if (id !== undefined && !Number.isInteger(id)) {
+    return `"id" is not an integer`;
+  }
   const [unknown] = Object.keys(others);
-  return `there is no field "${unknown}": what is said belongs in "body"`;
+  return `it has the extra field "${unknown}". Put your own fields in "body"`;
 }
 
 /** Guesses why a line is not JSON and suggests a fix. */
 function likelyCause(line: string): string {
   const text = line.trim();
-  if (text === "") return "It is empty: print nothing between messages";
+  if (text === "") {
+    return "It is empty. Do not print blank lines between messages";
+  }
   if (line.startsWith("\uFEFF")) {
-    return "It begins with a byte order mark (U+FEFF): print UTF-8 without one";
+    return "It begins with a byte order mark (U+FEFF). Print UTF-8 without one";
   }
   if (/[“”„]/.test(text) && /[{[]/.test(text)) {
-    return "It has typographic quotation marks, as pasted from a page: JSON " +
-      'has straight ones, "';
+    return "It has typographic quotation marks, perhaps from pasted text. " +
+      'JSON requires straight quotation marks (")';
   }
   if (/\}\s*\{/.test(text)) {
-    return "It looks like several messages: end each with a newline";
+    return "It looks like several messages. End each message with a newline";
   }
   if (/^\{\s*'/.test(text)) {
-    return "It looks like a dictionary as Python prints it: print " +
+    return "It looks like a printed Python dictionary. Print " +
       "json.dumps(message) instead";
   }
   if (/^[{[}\]],?$/.test(text) || /^"[^"]*"\s*:/.test(text)) {
-    return "It looks like a part of a message that is spread over several " +
-      "lines: print each message on one line, without indentation";
+    return "It looks like part of a message that spans several lines. " +
+      "Print each message on one line, without indentation";
   }
   if (/^\{/.test(text)) {
-    return "It begins like a message, but is cut off or has a mistake in it";
+    return "It begins like a message but is truncated or has a syntax error";
   }
-  return "If it is a line of a log, print it to stderr: stdout is for " +
-    "messages only";
+  return "If it is a log line, print it to stderr, because stdout is " +
+    "only for messages";
 }

@@ -56,7 +56,7 @@ export class NodeStdout {
     this.#count += lines.length;
     if (this.#count > MAX_MESSAGES_PER_SECOND) {
       return this.#refuse(
-        `floods the network: ${this.#count} messages within one second`,
+        `flooded the network with ${this.#count} messages within one second`,
       );
     }
     for (const line of lines) {
@@ -90,7 +90,7 @@ export class NodeStdout {
         ? '. Check whether "src" and "dest" are swapped'
         : "";
       return this.#refuse(
-        `sent a message in the name of "${src}"${hint}`,
+        `sent a message whose src is "${src}" instead of its own ID${hint}`,
         line,
       );
     }
@@ -114,15 +114,15 @@ export class NodeStdout {
   get unheard(): string | undefined {
     const text = this.#lines.rest;
     if (text !== "") {
-      return `Node ${this.id} has printed ${text.length} characters that no ` +
-        `newline ends, so they are no message yet: print each message with a ` +
-        `newline, then flush.\n  Its last line: ${
+      return `Node ${this.id} has printed ${text.length} characters without ` +
+        `a final newline, so they are not yet a message. End each message ` +
+        `with a newline, then flush.\n  Its last line: ${
           truncate(text, MAX_QUOTED_LINE)
         }`;
     }
     if (this.hasPrinted) return undefined;
     return `Node ${this.id} has printed nothing to stdout. If it does print, ` +
-      `its output waits in a buffer: flush stdout after each message`;
+      `its output is probably buffered. Flush stdout after each message`;
   }
 }
 

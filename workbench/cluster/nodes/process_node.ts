@@ -101,9 +101,9 @@ export class ProcessNode implements NodeHost {
     }
     if (!existsSync(folder)) {
       throw new UnusableError(
-        `Nodes can't start in ${folder}: there is no such folder` +
+        `Nodes can't start in ${folder} because the folder does not exist` +
           (this.options.folder === undefined
-            ? ". It is the one for temporary files: make it, or change TMPDIR."
+            ? ". It is the folder for temporary files. Create it or change TMPDIR."
             : "."),
       );
     }
@@ -142,13 +142,13 @@ export class ProcessNode implements NodeHost {
       await closed(streams); // Wait for the last lines of the log.
       if (this.#child !== child) return; // The node was killed deliberately.
       this.#child = undefined;
-      const how = signal ? `signal ${signal}` : `exit status ${code}`;
+      const how = signal ? `signal ${signal}` : `status ${code}`;
       const when = this.#output.hasPrinted
-        ? ", while the run went on"
+        ? " during the run"
         : " before it had printed anything to stdout";
       const { failed, exited = failed } = this.events;
       exited(
-        `Node ${this.id} ended by itself with ${how}${when}.${this.evidence}`,
+        `Node ${this.id} exited unexpectedly with ${how}${when}.${this.evidence}`,
       );
     });
   }
@@ -159,7 +159,7 @@ export class ProcessNode implements NodeHost {
     this.#unread += line.length + 1;
     if (this.#unread > MAX_UNREAD) {
       return this.#fail(
-        `does not read its stdin: ${this.#unread} characters wait for it`,
+        `is not reading its stdin, where ${this.#unread} characters are queued`,
       );
     }
     this.#toWrite.push(line, "\n");
@@ -243,10 +243,10 @@ export class ProcessNode implements NodeHost {
     return (fault ? `\n  ${fault}.` : "") +
       (unheard ? `\n  ${unheard}` : "") +
       (tail ? `\n  The end of its stderr:\n${tail}` : "") +
-      (tail ? `\n  Its whole stderr: ${this.options.log.path}` : "") +
+      (tail ? `\n  Its full stderr: ${this.options.log.path}` : "") +
       (this.#output.hasPrinted
         ? ""
-        : `\n  Try it by hand: ${this.#manualTestCommand()}`);
+        : `\n  To test it manually: ${this.#manualTestCommand()}`);
   }
 
   /** Returns a shell command that should make the node print `init_ok`. */
@@ -291,11 +291,11 @@ function explainStartError(bin: string, error: unknown): string {
   }
   if (!isFile) return "it is not a file";
   if (error instanceof Deno.errors.PermissionDenied) {
-    return `it is not executable: chmod +x ${bin}`;
+    return `it is not executable. Run chmod +x ${bin}`;
   }
   if (error instanceof Deno.errors.NotFound) {
     return faultOfFirstLine(bin) ??
-      "the interpreter that its first line names was not found";
+      "the interpreter in its shebang line was not found";
   }
   return messageOf(error);
 }

@@ -46,9 +46,9 @@ const FOLDERS = [DATA_FOLDER, "tmp"];
 /** Lines of stderr that are shown when the node fails. */
 const TAIL = 12;
 
-const SPINS = "calls sched_yield without end, and never waits for input or " +
-  "time. In Go, signal.Notify does that: leave it out, or give simulate a " +
-  "module that was built without -ldflags=-s";
+const SPINS = "calls sched_yield endlessly and never waits for input or a " +
+  "timer. In Go, signal.Notify causes this. Remove the call, or build the " +
+  "module without -ldflags=-s";
 
 /** How Go, Rust, C and the engine report a refused allocation. */
 const OUT_OF_MEMORY = /out of memory|memory allocation of \d+ bytes failed/i;
@@ -136,14 +136,15 @@ export class ModuleNode implements NodeHost {
       if (!isAlive()) return;
       log(stderr.flush());
       output.end();
-      this.#ended(wasi, `ended by itself with exit status ${code}`);
+      this.#ended(wasi, `exited unexpectedly with status ${code}`);
     }, (error) => {
       if (!isAlive()) return;
       log(stderr.flush());
       const { failed, refused = failed } = this.events;
       // An invalid module cannot run with any seed.
-      if (error instanceof TypeError) refused(`The program: ${error.message}`);
-      else if (error instanceof Spinning) this.#fail(SPINS);
+      if (error instanceof TypeError) {
+        refused(`The program cannot run: ${error.message}`);
+      } else if (error instanceof Spinning) this.#fail(SPINS);
       else if (error instanceof MemoryLimitError) this.#abort(error.message);
       else this.#ended(wasi, `crashed: ${error}`);
     });
@@ -171,7 +172,7 @@ export class ModuleNode implements NodeHost {
     const last = this.#tail.at(-1);
     const lastOutput = last === undefined
       ? ""
-      : `, and said: ${truncate(last, MAX_QUOTED_LINE)}`;
+      : `. Its last log line was: ${truncate(last, MAX_QUOTED_LINE)}`;
     stopped(`${this.id} ${how} while its disk was ${diskState}${lastOutput}`);
   }
 

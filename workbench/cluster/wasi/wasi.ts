@@ -151,7 +151,7 @@ export class Wasi {
     const { memory, _start: start } = exports;
     if (!(memory instanceof WebAssembly.Memory) || start === undefined) {
       throw new TypeError(
-        "it is no program for WASI: it exports no _start, or no memory",
+        "a WASI module must export both _start and memory",
       );
     }
     this.#memory.set(memory);
@@ -203,7 +203,7 @@ export class Wasi {
     for (const { module: from, name } of WebAssembly.Module.imports(module)) {
       if (from !== "wasi_snapshot_preview1") {
         throw new TypeError(
-          `it wants ${from}.${name}, and gets WASI preview 1 only`,
+          `it imports ${from}.${name}, but only WASI preview 1 is available`,
         );
       }
       const perform = dispatchByDescriptor(
