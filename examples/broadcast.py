@@ -21,7 +21,7 @@ for line in sys.stdin:
         messages.append(body["message"])
         for peer in peers:
             send(peer, {"type": "value", "message": body["message"]})
-    elif body["type"] == "value":  # from a peer, which waits for no reply
+    elif body["type"] == "value":  # from a peer, which expects no reply
         messages.append(body["message"])
         continue
     elif body["type"] == "read":
