@@ -1,7 +1,8 @@
 /**
- * Pairs of transactions that data puts in one order, and time in the other: the
- * shortest proof there is. A graph has no edge for most such pairs, since the
- * order of time follows from others.
+ * Finds pairs of transactions whose data dependency contradicts their session
+ * or real-time order. Such a pair is the shortest possible proof of an anomaly.
+ * The cycle search misses most of these pairs because the graph omits time
+ * edges that follow by transitivity.
  *
  * @module
  */
@@ -9,12 +10,12 @@ import { type Op } from "../history.ts";
 import { classify, type Cycle, nameOf, Rel, type Step } from "./cycles.ts";
 import { type EdgeList } from "./graph.ts";
 
-const times = Rel.process | Rel.realtime;
+const TIME_LABELS = Rel.process | Rel.realtime;
 
 /**
- * One such pair of each type.
+ * Returns one two-transaction cycle of each anomaly type.
  *
- * @param edges with those of an order of time, if that counts
+ * @param edges the dependencies, including session or real-time edges if the model requires that order
  */
 export function findAgainstTime(
   { ops, invocations }: {
@@ -25,15 +26,15 @@ export function findAgainstTime(
 ): Cycle[] {
   let labels = 0;
   edges.forEach((_from, _to, mask) => labels |= mask);
-  if ((labels & times) === 0) return [];
+  if ((labels & TIME_LABELS) === 0) return [];
   const isRealtime = (labels & Rel.realtime) !== 0;
   const found = new Map<string, Cycle>();
   edges.forEach((from, to, mask) => {
-    if ((mask & times) !== 0) return;
+    if ((mask & TIME_LABELS) !== 0) return;
     const isEarlier = ops[to].type === "ok" &&
       ops[to].index < invocations[from].index;
-    const counts = isRealtime || ops[to].process === ops[from].process;
-    if (!isEarlier || !counts) return;
+    const isOrdered = isRealtime || ops[to].process === ops[from].process;
+    if (!isEarlier || !isOrdered) return;
     const steps: Step[] = [
       { from, to, rel: nameOf(mask) },
       { from: to, to: from, rel: isRealtime ? "realtime" : "process" },

@@ -1,8 +1,9 @@
 /**
- * Which anomaly each consistency model rules out, and which model implies
- * which, as Elle documents it after Adya (Weak Consistency, MIT 1999), Bailis
- * et al. (Highly Available Transactions, VLDB 2014), Cerone et al. (A Framework
- * for Transactional Consistency Models, CONCUR 2015) and others.
+ * Defines the anomalies that each consistency model prohibits, and the
+ * implications between models. The tables follow Elle, which is based on Adya
+ * (Weak Consistency, MIT 1999), Bailis et al. (Highly Available Transactions,
+ * VLDB 2014), Cerone et al. (A Framework for Transactional Consistency Models,
+ * CONCUR 2015) and others.
  *
  * https://github.com/jepsen-io/elle, https://jepsen.io/consistency
  *
@@ -11,7 +12,7 @@
 
 type Relation = Readonly<Record<string, readonly string[]>>;
 
-/** Other names of the same models. */
+/** The canonical name for each alias of a model. */
 const canonicalNames: Readonly<Record<string, string>> = {
   "consistent-view": "PL-2+",
   "conflict-serializable": "PL-3",
@@ -34,11 +35,11 @@ const canonicalNames: Readonly<Record<string, string>> = {
 };
 
 /**
- * Models that no client can tell from others. Where the order of writes is free
- * as far as it was not seen, whatever has a view of a serial order (Bernstein et
- * al., Concurrency Control and Recovery in Database Systems, 1987) has one without
- * conflicts, too; on how many copies it ran, and at which moment of a database's
- * own time a transaction began, is not seen at all.
+ * Models that clients cannot distinguish from another model. A history fixes
+ * the version order only where it was observed, so every view-serializable
+ * history (Bernstein et al., Concurrency Control and Recovery in Database
+ * Systems, 1987) is also conflict-serializable. Clients cannot observe the
+ * number of replicas or the database's internal start timestamps either.
  */
 const indistinguishable: Readonly<Record<string, string>> = {
   "1SR": "PL-3",
@@ -58,16 +59,16 @@ const friendlyNames: Readonly<Record<string, string>> = {
   "PL-SS": "strong-serializable",
 };
 
-/** A model's name in `weakerThan`: often Adya's. */
+/** Returns the canonical name of a model, which is often Adya's name. */
 export function canonical(model: string): string {
   const name = canonicalNames[model] ?? model;
   return indistinguishable[name] ?? name;
 }
-/** A model's name for people. */
+/** Returns the name under which a model is displayed. */
 export const friendly = (model: string): string =>
   friendlyNames[model] ?? model;
 
-/** A history that satisfies the first satisfies the others too. */
+/** The models that each model directly implies. */
 const weakerModels: Relation = {
   "causal-cerone": ["read-atomic"],
   "PL-2+": ["PL-CS", "PL-2L"],
@@ -122,12 +123,12 @@ const weakerModels: Relation = {
 };
 
 /**
- * What is asked here beyond Elle. Causal consistency of transactions, and models
- * with the order of each session, as Biswas and Enea define them (On the
- * Complexity of Checking Transactional Consistency, OOPSLA 2019). And one order of
- * all transactions with the real time of those that share a partition, as Abadi
- * names it (Correctness Anomalies Under Serializable Isolation, 2019): each key is
- * a partition.
+ * Implications that Elle does not have. Transactional causal consistency and
+ * the models with session order follow Biswas and Enea (On the Complexity of
+ * Checking Transactional Consistency, OOPSLA 2019). Strong partition
+ * serializability follows Abadi (Correctness Anomalies Under Serializable
+ * Isolation, 2019). It requires a serial order that respects real time between
+ * transactions that share a partition. Here, each key is a partition.
  */
 const weakerBeyondElle: Relation = {
   "PL-SS": ["strong-partition-serializable"],
@@ -147,9 +148,12 @@ const weakerBeyondElle: Relation = {
   "strong-session-serializable": ["sequential"],
 };
 
-/** What each model rules out beyond what its weaker models do. */
+/**
+ * The anomalies that each model prohibits in addition to those of weaker
+ * models.
+ */
 const directlyProhibited: Relation = {
-  // Elle can't tell these two from read-atomic and from read-committed.
+  // Elle cannot distinguish these two from read-atomic and read-committed.
   "causal-cerone": ["internal", "G1a", "causality-violation"],
   "monotonic-atomic-view": ["observed-transaction-vanishes"],
   "PL-CS": ["G1", "G-cursor", "lost-update"],
@@ -160,7 +164,8 @@ const directlyProhibited: Relation = {
   "parallel-snapshot-isolation": ["internal", "G1a"],
   "PL-3": ["G1", "G2", "internal", "predicate-read-miss"],
   "PL-2": ["G1"],
-  // What no order of writes can show. Elle does not look for the last of them.
+  // No version order can explain these anomalies. Elle does not check for the
+  // last one.
   "PL-1": [
     "G0",
     "duplicate-elements",
@@ -204,7 +209,7 @@ const directlyProhibited: Relation = {
   "sequential": ["program-order-violation"],
 };
 
-/** Where there is the first anomaly, there are the others too. */
+/** The anomalies that each anomaly directly implies. */
 const impliedAnomalies: Relation = {
   ...cycleImplications("G0", ["G1c"]),
   "G1a": ["G1"],
@@ -245,8 +250,9 @@ const impliedAnomalies: Relation = {
 };
 
 /**
- * A cycle is a trivial process cycle, and that a trivial realtime cycle. So is one
- * that needs real time only between transactions that share a key.
+ * Returns the implications of a cycle anomaly and its variants. A cycle remains
+ * a cycle when edges are added, so the plain anomaly implies its `-process` and
+ * `-key-realtime` variants, and both imply the `-realtime` variant.
  */
 function cycleImplications(
   anomaly: string,
@@ -266,25 +272,27 @@ function cycleImplications(
 
 function invert(relation: Relation): Relation {
   const result: Record<string, string[]> = {};
-  for (const [a, all] of Object.entries(relation)) {
-    for (const b of all) (result[b] ??= []).push(a);
+  for (const [a, targets] of Object.entries(relation)) {
+    for (const b of targets) (result[b] ??= []).push(a);
   }
   return result;
 }
 
-/** Everything that can be reached, the start included. */
+/**
+ * Returns the names that are reachable from `start`, including `start` itself.
+ */
 function closure(relation: Relation, start: Iterable<string>): Set<string> {
   const result = new Set(start);
   for (const a of result) for (const b of relation[a] ?? []) result.add(b);
   return result;
 }
 
-/** All relations of some of these together. */
+/** Merges relations into one. */
 function union(...relations: readonly Relation[]): Relation {
   const result: Record<string, string[]> = {};
   for (const relation of relations) {
-    for (const [a, all] of Object.entries(relation)) {
-      (result[a] ??= []).push(...all);
+    for (const [a, targets] of Object.entries(relation)) {
+      (result[a] ??= []).push(...targets);
     }
   }
   return result;
@@ -296,7 +304,8 @@ const prohibitedBy = invert(directlyProhibited);
 const implyingAnomalies = invert(impliedAnomalies);
 
 /**
- * Every name of a consistency model that checkers take, sorted.
+ * The sorted names of all transactional and session consistency models that the
+ * checkers accept, including aliases such as `"PL-3"` for `"serializable"`.
  *
  * @example
  * ```ts
@@ -311,18 +320,18 @@ export const consistencyModelNames: readonly string[] = [
   ...new Set([
     ...Object.keys(canonicalNames),
     ...Object.keys(indistinguishable),
-    ...Object.entries(allWeakerModels).flatMap(([a, all]) => [a, ...all]),
+    ...Object.entries(allWeakerModels).flatMap(([a, weaker]) => [a, ...weaker]),
   ]),
 ].sort();
 
-/** The anomalies that none of which may be there for these models to hold. */
+/** Returns the anomalies that at least one of the models prohibits. */
 export function prohibitedAnomalies(
   models: readonly string[],
 ): ReadonlySet<string> {
   return prohibitedWith(allWeakerModels, models.map(canonical));
 }
 
-/** Those that Elle would rule out. */
+/** Returns the anomalies that Elle prohibits for the models. */
 export function prohibitedByElle(
   models: readonly string[],
 ): ReadonlySet<string> {
@@ -334,22 +343,25 @@ function prohibitedWith(
   weaker: Relation,
   models: readonly string[],
 ): ReadonlySet<string> {
-  const all = closure(weaker, models);
-  const direct = [...all].flatMap((m) => directlyProhibited[m] ?? []);
+  const implied = closure(weaker, models);
+  const direct = [...implied].flatMap((m) => directlyProhibited[m] ?? []);
   return closure(implyingAnomalies, direct);
 }
 
-/** Models and all that are weaker, by the names that are Adya's or friendly. */
+/** Returns the canonical names of the models and of all weaker models. */
 export function weakerThan(models: readonly string[]): ReadonlySet<string> {
   return closure(allWeakerModels, models.map(canonical));
 }
 
-/** These anomalies and all that they imply. */
+/** Returns the anomalies together with every anomaly that they imply. */
 export function impliedBy(anomalies: Iterable<string>): ReadonlySet<string> {
   return closure(impliedAnomalies, anomalies);
 }
 
-/** The models that anomalies rule out: the weakest, and all the others. */
+/**
+ * Returns the models that the anomalies rule out. The weakest models are in
+ * `not`, and the stronger ones are in `alsoNot`.
+ */
 export function ruledOut(
   anomalies: Iterable<string>,
 ): { not: string[]; alsoNot: string[] } {

@@ -1,25 +1,28 @@
 /**
  * Finds and classifies the cycles of a dependency graph of transactions.
  *
- * An edge says why one transaction comes before another: `ww`, it wrote a
- * version that the other's write replaced; `wr`, it wrote what the other read;
- * `rw`, it read what the other replaced (Adya's write-, read- and
- * anti-dependency); `process`, the same client ran it before the other;
- * `realtime`, it ended before the other began. A cycle is named after the
- * edges it needs:
+ * An edge from A to B is labeled with the reason why A precedes B:
+ *
+ * - `ww` (write dependency): B overwrote a version that A wrote.
+ * - `wr` (read dependency): B read a version that A wrote.
+ * - `rw` (anti-dependency): B overwrote a version that A read.
+ * - `process`: the same client ran A before B.
+ * - `realtime`: A completed before B was invoked.
+ *
+ * Following Adya and Elle, a cycle is classified by the edges that it requires:
  *
  * | anomaly            | edges                                            |
  * | ------------------ | ------------------------------------------------ |
  * | G0                 | ww                                               |
  * | G1c                | ww and wr                                        |
- * | G-single-item      | and a single rw                                  |
- * | G-nonadjacent-item | and several rw, no two of them next to each other|
- * | G2-item            | and several rw                                   |
+ * | G-single-item      | ww, wr and exactly one rw                        |
+ * | G-nonadjacent-item | ww, wr and several rw, no two of them adjacent   |
+ * | G2-item            | ww, wr and several rw                            |
  *
- * `-process` and `-realtime` follow the name where the cycle also needs such
- * edges. A cycle of wr and a single rw is a G-single-item, or, if that is asked,
- * a `causality-violation`: `WriteCORead` in Bouajjani et al., On Verifying Causal
- * Consistency, POPL 2017.
+ * The suffix `-process` or `-realtime` is added if the cycle also requires such
+ * edges. On request, a cycle of wr edges and one rw edge is reported as a
+ * `causality-violation` instead of a G-single-item. Bouajjani et al. call this
+ * pattern `WriteCORead` (On Verifying Causal Consistency, POPL 2017).
  *
  * @module
  */
@@ -33,19 +36,19 @@ import {
   IntList,
 } from "./graph.ts";
 
-/** Labels of edges. */
+/** The edge labels, as bits of a mask. */
 export const Rel = { ww: 1, wr: 2, rw: 4, process: 8, realtime: 16 } as const;
 
 export type RelName = keyof typeof Rel;
 
-/** One edge of a cycle, and the label by which it takes part. */
+/** An edge of a cycle, with the label that the cycle uses. */
 export interface Step {
   readonly from: number;
   readonly to: number;
   readonly rel: RelName;
 }
 
-/** A cycle: each step begins where the one before ends. */
+/** A cycle, in which each step begins where the previous step ends. */
 export interface Cycle {
   readonly type: string;
   readonly steps: readonly Step[];
@@ -54,27 +57,27 @@ export interface Cycle {
 const { ww, wr, rw, process, realtime } = Rel;
 const ALL = ww | wr | rw | process | realtime;
 
-/** How many edges a search for G-single cycles may look at, a component. */
+/**
+ * The maximum number of edges that the G-single search visits per component.
+ */
 const SEARCH_LIMIT = 30_000_000;
-/** How many candidates for a short cycle are tried. */
+/** The number of candidates that are compared to find a short cycle. */
 const TRIES = 16;
 
-/** What the search of a graph came to. */
+/** The result of a cycle search. */
 export interface Search {
-  /** The shortest first. */
+  /** The cycles, shortest first. */
   readonly cycles: readonly Cycle[];
-  /** Whether a search was given up that might have found one more. */
+  /** Whether a search was abandoned that might have found another cycle. */
   readonly isIncomplete: boolean;
 }
 
 /**
- * The cycles of a graph: of each strongly connected component a short cycle of
- * each type, save of types that another implies.
+ * Finds a short cycle of each type in each strongly connected component. A type
+ * is skipped if a cycle that was already found implies it.
  *
- * @param asksCausality whether a cycle of a single rw and else only wr has a
- * type of its own, `causality-violation`: causal consistency rules it out, but
- * not all of G-single. Then it is such a cycle that `isIncomplete` is about
- * @param isTimeOfKeys whether real time links only transactions that share a key
+ * @param asksCausality whether to report a cycle of wr edges and one rw edge as a `causality-violation`. Causal consistency prohibits these cycles but allows other G-single cycles. If set, `isIncomplete` refers only to this search.
+ * @param isTimeOfKeys whether real-time edges link only transactions that share a key
  */
 export function findCycles(
   graph: Graph,
@@ -105,16 +108,21 @@ export function findCycles(
   return { cycles, isIncomplete };
 }
 
-/** The name of a cycle that needs real time only between those that share a key. */
+/**
+ * Returns the name of a cycle whose real-time edges link only transactions that
+ * share a key.
+ */
 export const ofKeys = (type: string): string =>
   type.replace(/-realtime$/, "-key-realtime");
 
-/** Real time is transitive: of a chain of such steps one is enough. */
+/**
+ * Merges consecutive real-time steps, because real-time order is transitive.
+ */
 function collapseRealtime(steps: readonly Step[]): Step[] {
   const first = steps.findIndex(({ rel }) => rel !== "realtime");
-  const turned = [...steps.slice(first), ...steps.slice(0, first)];
+  const rotated = [...steps.slice(first), ...steps.slice(0, first)];
   const result: Step[] = [];
-  for (const step of turned) {
+  for (const step of rotated) {
     const before = result.at(-1);
     if (step.rel === "realtime" && before?.rel === "realtime") {
       result.splice(-1, 1, { ...before, to: step.to });
@@ -126,15 +134,16 @@ function collapseRealtime(steps: readonly Step[]): Step[] {
 /** The search of one strongly connected component. */
 class ComponentSearch {
   readonly #found: Cycle[] = [];
-  /** Whether a G-single cycle may be there that was not found. */
+  /** Whether the search may have missed a G-single cycle. */
   isIncomplete = false;
   #redundant: ReadonlySet<string> = new Set();
 
   constructor(private readonly graph: Graph) {}
 
   /**
-   * An effect is seen without its cause: a way of wr, and back by an rw. Where
-   * cause and effect are one transaction, that is a fractured read.
+   * Looks for a transaction that observes an effect without its cause, which is
+   * a path of wr edges closed by one rw edge. A cycle of two transactions is
+   * skipped because it is a fractured read.
    */
   findViolatedCausality(): void {
     const steps = this.#single(wr) ?? [];
@@ -160,7 +169,10 @@ class ComponentSearch {
     this.#redundant = impliedBy(this.#found.map(({ type }) => type));
   }
 
-  /** From the worst to the most subtle, with edges of the label `extra`. */
+  /**
+   * Searches for each type, most severe first, also allowing edges labeled
+   * `extra`.
+   */
   #search(extra: number, suffix: string): void {
     const wanted = (type: string) => this.#isWanted(type + suffix);
     const g0 = ww | extra;
@@ -174,8 +186,8 @@ class ComponentSearch {
   }
 
   /**
-   * A short cycle of edges with a label in `allowed`, at least one of which has
-   * the label `needed` and none in `without`.
+   * Returns a short cycle whose edges all have a label in `allowed`. At least
+   * one edge has the label `needed` and no label in `without`.
    */
   #shortest(
     allowed: number,
@@ -202,7 +214,7 @@ class ComponentSearch {
     return best;
   }
 
-  /** A shortest path, by breadth-first search. */
+  /** Finds a shortest path by breadth-first search. */
   #path(from: number, target: number, allowed: number): Step[] | undefined {
     const { size, start, to, mask } = this.graph;
     const cameBy = new Int32Array(size).fill(-1);
@@ -233,15 +245,15 @@ class ComponentSearch {
   }
 
   /**
-   * A cycle with a single rw edge: u -rw-> v, and a way back from v to u by
-   * other edges. These edges alone make a graph that is acyclic, or whose
-   * components are; so the way back only goes down the components' numbers,
-   * and most rw edges are ruled out by the numbers of their ends.
+   * Finds a cycle with exactly one rw edge, which consists of u -rw-> v and a
+   * path of other edges from v back to u. The components of those other edges
+   * are numbered in reverse topological order, so the component numbers never
+   * increase along the path. This rules out most rw edges without a search.
    */
   #single(others: number): Step[] | undefined {
     const { size, start, to, mask } = this.graph;
     const { of } = components(this.graph, others);
-    // Readers by the vertex that replaced what they read.
+    // Index the readers by the transaction that overwrote what they read.
     const readers = new EdgeList();
     for (let u = 0; u < size; u++) {
       for (let e = start[u]; e < start[u + 1]; e++) {
@@ -253,7 +265,7 @@ class ComponentSearch {
     const seenFor = new Int32Array(size).fill(-1);
     const isReader = new Int32Array(size).fill(-1);
     const queue = new Int32Array(size);
-    let looked = 0;
+    let visitedEdges = 0;
     let best: Step[] | undefined;
     let tries = 0;
     for (let v = 0; v < size; v++) {
@@ -272,7 +284,7 @@ class ComponentSearch {
       for (let i = 0; i < end; i++) {
         const x = queue[i];
         for (let e = start[x]; e < start[x + 1]; e++) {
-          looked++;
+          visitedEdges++;
           const w = to[e];
           if ((mask[e] & others) === 0 || seenFor[w] === v) continue;
           if (of[w] < lowest) continue;
@@ -289,7 +301,7 @@ class ComponentSearch {
         }
       }
       if (best !== undefined && (best.length === 2 || tries >= TRIES)) break;
-      if (looked > SEARCH_LIMIT) {
+      if (visitedEdges > SEARCH_LIMIT) {
         this.isIncomplete ||= best === undefined;
         break;
       }
@@ -298,9 +310,9 @@ class ComponentSearch {
   }
 
   /**
-   * A cycle in which no two rw edges follow each other. It is one of a graph
-   * with two copies of each vertex: as it is reached by an rw edge, whence no
-   * other such edge leads on, and as it is reached by another edge.
+   * Finds a cycle in which no two rw edges are adjacent. The search runs on a
+   * graph with two copies of each vertex. The odd copy is entered by rw edges
+   * and has no outgoing rw edges. The even copy is entered by all other edges.
    */
   #nonadjacent(others: number): Step[] | undefined {
     const { size, start, to, mask } = this.graph;
@@ -333,7 +345,7 @@ class ComponentSearch {
           to: to >> 1,
           rel,
         }));
-        const cycle = simple(walk);
+        const cycle = simpleCycle(walk);
         if (cycle !== undefined) return cycle;
         if (++tries >= 16 * TRIES) return undefined;
       }
@@ -343,25 +355,25 @@ class ComponentSearch {
 }
 
 /**
- * The part of a closed walk that visits no vertex twice and has rw edges, but
- * no two in a row.
+ * Extracts a simple cycle from a closed walk. The cycle must have at least one
+ * rw edge and no two adjacent rw edges.
  */
-function simple(walk: readonly Step[]): Step[] | undefined {
-  const place = new Map<number, number>();
+function simpleCycle(walk: readonly Step[]): Step[] | undefined {
+  const position = new Map<number, number>();
   for (let j = 0; j < walk.length; j++) {
-    const i = place.get(walk[j].from);
+    const i = position.get(walk[j].from);
     if (i === undefined) {
-      place.set(walk[j].from, j);
+      position.set(walk[j].from, j);
       continue;
     }
     const inner = walk.slice(i, j);
     const outer = [...walk.slice(0, i), ...walk.slice(j)];
-    return simple(inner) ?? simple(outer);
+    return simpleCycle(inner) ?? simpleCycle(outer);
   }
   return classify(walk).startsWith("G-") ? [...walk] : undefined;
 }
 
-/** Names a cycle after its edges. */
+/** Returns the anomaly type of a cycle, based on its edges. */
 export function classify(steps: readonly Step[]): string {
   const rels = steps.map(({ rel }) => rel);
   const count = rels.filter((rel) => rel === "rw").length;
@@ -385,7 +397,10 @@ export function classify(steps: readonly Step[]): string {
   return type + suffix;
 }
 
-/** The label by which an edge is shown: the most telling one. */
+/**
+ * Returns the most informative label in a mask, which is used to display the
+ * edge.
+ */
 export function nameOf(mask: number): RelName {
   if (mask & ww) return "ww";
   if (mask & wr) return "wr";

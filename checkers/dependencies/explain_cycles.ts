@@ -20,7 +20,9 @@ export interface Reason {
 
 /** Operations that may be part of a cycle. */
 interface Operations {
-  /** The completion; the invocation if there is none. */
+  /**
+   * The completion of each operation, or its invocation if it never completed.
+   */
   readonly ops: readonly Op[];
   readonly invocations: readonly Op[];
 }
@@ -31,7 +33,7 @@ interface Operations {
  * @param reason returns the reason for a ww, wr or rw edge
  * @param asksCausality see {@linkcode findCycles}
  * @param isTimeOfKeys see {@linkcode findCycles}
- * @returns the doubts that remain
+ * @returns the reasons why the search may have missed an anomaly
  */
 export function addCycles(
   txns: Operations & { readonly count: number },
@@ -57,14 +59,15 @@ export function addCycles(
 
 /** The reasons why a history without anomalies may still be invalid. */
 export interface Doubts {
-  /** No dependency between transactions was found. */
+  /** Whether no dependency between transactions was found. */
   readonly isEmpty: boolean;
   /** Whether a search was abandoned that might have found another cycle. */
   readonly isIncomplete: boolean;
 }
 
 /**
- * Returns the instance for a cycle, with the reason for each dependency.
+ * Returns the anomaly instance for a cycle, with the reason for each
+ * dependency.
  *
  * @param reason see {@linkcode addCycles}
  */
@@ -87,11 +90,11 @@ export function describe(
     type,
     cycle,
     steps: details,
-    ...(steps.length <= PICTURED && {
+    ...(steps.length <= MAX_DRAWN_STEPS && {
       evidence: {
         kind: "cycle",
         anomaly: type,
-        steps: details.map((step, i) => pictured(cycle[i].index, step)),
+        steps: details.map((step, i) => toCycleStep(cycle[i].index, step)),
       },
     }),
     explanation: [
@@ -102,12 +105,14 @@ export function describe(
         const but = i === details.length - 1 ? "but " : "";
         return `  - ${but}${before} < ${after}, because ${why}`;
       })),
-    ].join("\n") + `: a cycle.${inShort(details)}`,
+    ].join("\n") + `: a cycle.${summarize(details)}`,
   };
 }
 
-/** Summarizes a cycle of one read and one order of time. */
-function inShort(
+/**
+ * Summarizes a cycle of one wr or rw edge and one session or real-time edge.
+ */
+function summarize(
   steps: readonly {
     readonly type: RelName;
     readonly before: string;
@@ -126,10 +131,10 @@ export function introduce(op: ReturnType<typeof brief>, place: number): string {
     show(op.value);
 }
 
-/** The length of the longest cycle that gets a picture. */
-const PICTURED = 60;
+/** The maximum length of a cycle that is drawn as a diagram. */
+const MAX_DRAWN_STEPS = 60;
 
-function pictured(
+function toCycleStep(
   operation: number,
   { type, why, ...detail }:
     & { readonly type: string; readonly why: string }
@@ -148,11 +153,11 @@ function pictured(
 
 /** Omits the middle of a long list of lines. */
 function elide(lines: readonly string[]): string[] {
-  const most = 10;
-  if (lines.length <= most) return [...lines];
-  const left = lines.length - most;
-  return [...lines.slice(0, most / 2), `  … ${left} more …`].concat(
-    lines.slice(-most / 2),
+  const maxLines = 10;
+  if (lines.length <= maxLines) return [...lines];
+  const omitted = lines.length - maxLines;
+  return [...lines.slice(0, maxLines / 2), `  … ${omitted} more …`].concat(
+    lines.slice(-maxLines / 2),
   );
 }
 

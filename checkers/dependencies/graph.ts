@@ -1,11 +1,11 @@
 /**
- * Directed graphs over small integers, in typed arrays: a graph of a hundred
- * thousand transactions has millions of edges.
+ * Directed graphs whose vertices are small integers. They are stored in typed
+ * arrays because a graph of 100,000 transactions has millions of edges.
  *
  * @module
  */
 
-/** A list of integers that grows. */
+/** A growable list of integers. */
 export class IntList {
   #items = new Int32Array(256);
   length = 0;
@@ -23,13 +23,16 @@ export class IntList {
     return this.#items[i];
   }
 
-  /** The items so far, without a copy: stale after the next `push`. */
+  /**
+   * Returns a view of the items without copying. The next `push` invalidates
+   * it.
+   */
   view(): Int32Array {
     return this.#items.subarray(0, this.length);
   }
 }
 
-/** Edges as they are found, each with a set of labels (bits of `mask`). */
+/** Edges in insertion order, each with a bit mask of labels. */
 export class EdgeList {
   readonly from = new IntList();
   readonly to = new IntList();
@@ -52,10 +55,9 @@ export class EdgeList {
   }
 
   /**
-   * Adds other edges.
+   * Appends the edges of another list.
    *
-   * @param numberOf what their vertices are here, negative of those that are
-   * left out; by default the same
+   * @param numberOf maps their vertices to the vertices of this list. An edge is dropped if either end maps to a negative number. By default, vertices keep their numbers.
    */
   pushAll(edges: EdgeList, numberOf?: Int32Array): void {
     edges.forEach((from, to, mask) => {
@@ -66,7 +68,10 @@ export class EdgeList {
   }
 }
 
-/** Compressed sparse rows: the edges of `v` are `start[v]` .. `start[v+1]`. */
+/**
+ * A graph in compressed sparse row format. The edges of `v` have the indices
+ * from `start[v]` up to, but not including, `start[v + 1]`.
+ */
 export class Graph {
   private constructor(
     readonly size: number,
@@ -75,7 +80,7 @@ export class Graph {
     readonly mask: Int32Array,
   ) {}
 
-  /** @param size how many vertices there are, numbered from 0 */
+  /** Builds a graph whose vertices are numbered from 0 to `size - 1`. */
   static of(
     size: number,
     edges: Pick<EdgeList, "from" | "to" | "mask">,
@@ -96,9 +101,9 @@ export class Graph {
   }
 
   /**
-   * What is left of this graph between some of its vertices, which get new
-   * numbers: their place in `vertices`. Parallel edges are merged into one
-   * with all their labels.
+   * Returns the subgraph induced by `vertices`, which are renumbered by their
+   * position in that array. Parallel edges are merged into one edge with all
+   * their labels. `places` is scratch space and must contain only zeros.
    */
   restrict(vertices: Int32Array, places: Int32Array): Graph {
     vertices.forEach((v, i) => places[v] = i + 1);
@@ -119,9 +124,9 @@ export class Graph {
 }
 
 /**
- * Members by the number of their group, as the edges of a graph.
+ * Returns a graph with an edge from each group to each of its members.
  *
- * @param group the group of each member; negative if it is in none
+ * @param group the group of each member, or a negative number for no group
  */
 export function groups(
   count: number,
@@ -138,18 +143,19 @@ export function groups(
 /** Strongly connected components. */
 export interface Components {
   /**
-   * The component of each vertex. They are numbered against the edges: an edge
-   * between two components leads from the higher number to the lower.
+   * The component of each vertex. Components are numbered in reverse
+   * topological order, so an edge between two components leads to the lower
+   * number.
    */
   readonly of: Int32Array;
-  /** How many vertices each component has. */
+  /** The number of vertices in each component. */
   readonly sizes: Int32Array;
 }
 
 /**
- * Strongly connected components of the edges that have a label in `allowed`:
- * Tarjan, Depth-first search and linear graph algorithms, 1972, with a stack of
- * its own in place of the call stack.
+ * Computes the strongly connected components, using only edges with a label in
+ * `allowed`. This is Tarjan's algorithm (Depth-first search and linear graph
+ * algorithms, 1972) with an explicit stack instead of recursion.
  */
 export function components(graph: Graph, allowed: number): Components {
   const { size, start, to, mask } = graph;
@@ -195,7 +201,7 @@ export function components(graph: Graph, allowed: number): Components {
   return { of, sizes: sizes.view().slice() };
 }
 
-/** The members of each component of at least two vertices. */
+/** Returns the members of each component that has at least two vertices. */
 export function cyclicComponents({ of, sizes }: Components): Int32Array[] {
   const place = new Int32Array(sizes.length).fill(-1);
   const result: Int32Array[] = [];

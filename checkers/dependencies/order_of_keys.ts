@@ -1,12 +1,15 @@
 /**
- * What came before what in real time, of transactions that share a key.
+ * Computes the real-time order between transactions that share a key.
  *
  * @module
  */
 import { EdgeList } from "./graph.ts";
 import { addRealtimeOrder, type Timeline } from "./order_of_time.ts";
 
-/** The keys of `t` are `key[start[t]]` .. `key[start[t+1]]`. */
+/**
+ * A timeline with keys. Transaction `t` accesses `key.subarray(start[t],
+ * start[t + 1])`.
+ */
 interface Keyed extends Timeline {
   readonly start: Int32Array;
   readonly key: Int32Array;
@@ -14,11 +17,12 @@ interface Keyed extends Timeline {
 }
 
 /**
- * Links committed transactions to those that were invoked after their end and
- * access one of the same keys, save where that follows from other links.
+ * Adds an edge from each committed transaction to the transactions that access
+ * one of its keys and were invoked after it completed. Edges that follow by
+ * transitivity are omitted.
  *
  * @param label the label of the new edges
- * @param isVertex 1 for transactions that happened, or may have
+ * @param isVertex 1 for each transaction that committed or may have committed
  */
 export function addRealtimeOfKeys(
   { count, status, events, start, key, keys }: Keyed,
@@ -31,26 +35,26 @@ export function addRealtimeOfKeys(
     const t = event < 0 ? ~event : event;
     if (isVertex[t] === 0) continue;
     for (let m = start[t]; m < start[t + 1]; m++) {
-      const ofKey = eventsOf[key[m]];
-      if (ofKey.at(-1) !== event) ofKey.push(event);
+      const keyEvents = eventsOf[key[m]];
+      if (keyEvents.at(-1) !== event) keyEvents.push(event);
     }
   }
-  // Key by key, transactions have numbers of their own.
+  // Transactions are renumbered for each key.
   const numberOf = new Int32Array(count);
-  for (const ofKey of eventsOf) {
-    const txnOf = Int32Array.from(ofKey.filter((event) => event >= 0));
+  for (const keyEvents of eventsOf) {
+    const txnOf = Int32Array.from(keyEvents.filter((event) => event >= 0));
     txnOf.forEach((t, n) => numberOf[t] = n);
     const order = new EdgeList();
     const timeline = {
       count: txnOf.length,
       status: Uint8Array.from(txnOf, (t) => status[t]),
       events: Int32Array.from(
-        ofKey,
+        keyEvents,
         (event) => event < 0 ? ~numberOf[~event] : numberOf[event],
       ),
     };
-    const isOne = new Uint8Array(txnOf.length).fill(1);
-    addRealtimeOrder(timeline, order, label, isOne);
+    const allVertices = new Uint8Array(txnOf.length).fill(1);
+    addRealtimeOrder(timeline, order, label, allVertices);
     edges.pushAll(order, txnOf);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * What came before what by the clock: in one process, or in real time.
+ * Computes the session order and the real-time order of transactions.
  *
  * @module
  */
@@ -8,21 +8,24 @@ import { EdgeList, IntList } from "./graph.ts";
 import { type Op } from "../history.ts";
 import { Status } from "../findings/anomalies.ts";
 
-/** When transactions, which are numbered, began and ended. */
+/** The order in which numbered transactions were invoked and completed. */
 export interface Timeline {
   readonly count: number;
-  /** One of {@linkcode Status} for each. */
+  /** The {@linkcode Status} of each transaction. */
   readonly status: Uint8Array;
-  /** In order: `txn` was invoked, or `~txn` ended. */
+  /**
+   * The events in order: `txn` for an invocation and `~txn` for a completion.
+   */
   readonly events: Int32Array;
 }
 
 /**
- * Links each committed transaction to the next of the same process, also to
- * one of unknown fate: if it happened, it did so after the other.
+ * Adds an edge from each committed transaction to the next transaction of the
+ * same client. The next transaction may be indeterminate, because if it
+ * committed, it did so later.
  *
  * @param label the label of the new edges
- * @param isVertex 1 for transactions that happened, or may have
+ * @param isVertex 1 for each transaction that committed or may have committed
  */
 export function addProcessOrder(
   { count, ops, status }:
@@ -42,13 +45,12 @@ export function addProcessOrder(
 }
 
 /**
- * Links each committed transaction to those that were invoked after its end,
- * save where that follows from other links: to the ones that were invoked
- * before the end of a transaction that is linked to already. That is as many
- * links a transaction as there are processes at work, at most.
+ * Adds an edge from each committed transaction to the transactions that were
+ * invoked after it completed. Edges that follow by transitivity are omitted, so
+ * a transaction has at most one incoming edge per concurrent client.
  *
  * @param label the label of the new edges
- * @param isVertex 1 for transactions that happened, or may have
+ * @param isVertex 1 for each transaction that committed or may have committed
  */
 export function addRealtimeOrder(
   { count, events, status }: Timeline,
@@ -56,7 +58,7 @@ export function addRealtimeOrder(
   label: number,
   isVertex: Uint8Array,
 ): void {
-  // Ended transactions that later ones are to be linked to.
+  // The completed transactions that get an edge to the next invocation.
   let frontier: number[] = [];
   const first = new Int32Array(count);
   const last = new Int32Array(count);

@@ -1,26 +1,28 @@
 /**
- * Shortest ways and cycles in graphs.
+ * Finds shortest paths and short cycles in graphs.
  *
  * @module
  */
 import { components, type Graph } from "./graph.ts";
 
-/** An edge that a way takes, with its label. */
+/** An edge of a path, with its label. */
 export interface WayStep {
   readonly from: number;
   readonly to: number;
   readonly label: number;
 }
 
-/** Of so many vertices of a component the shortest cycle is looked for. */
+/**
+ * The number of vertices per component from which a shortest cycle is searched.
+ */
 const TRIES = 64;
-/** So many components with a cycle are as good as more. */
-const MANY = 1000;
+/** The maximum number of components for which a cycle is returned. */
+const MAX_COMPONENTS = 1000;
 
 /**
- * A short cycle of each strongly connected component.
+ * Returns a short cycle for each strongly connected component.
  *
- * @param graph its labels are odd
+ * @param graph a graph in which every label has its lowest bit set
  */
 export function shortCycles(
   graph: Graph,
@@ -32,13 +34,13 @@ export function shortCycles(
   const { of, sizes } = components(graph, 1);
   const tries = new Int32Array(sizes.length);
   const best = new Map<number, WayStep[]>();
-  const ways = new Ways(graph);
+  const paths = new Ways(graph);
   for (let v = 0; v < graph.size; v++) {
     const c = of[v];
     if (sizes[c] < 2 || tries[c]++ >= TRIES) continue;
-    if (best.size >= MANY && !best.has(c)) continue;
+    if (best.size >= MAX_COMPONENTS && !best.has(c)) continue;
     const known = best.get(c);
-    const cycle = ways.shortest(v, v, (w) => of[w] === c);
+    const cycle = paths.shortest(v, v, (w) => of[w] === c);
     if (cycle && (known === undefined || isSimpler(cycle, known))) {
       best.set(c, cycle);
     }
@@ -46,7 +48,7 @@ export function shortCycles(
   return [...best.values()];
 }
 
-/** Finds shortest ways by breadth-first search. */
+/** Finds shortest paths by breadth-first search. */
 export class Ways {
   readonly #cameBy: Int32Array;
   readonly #cameFrom: Int32Array;
@@ -57,10 +59,9 @@ export class Ways {
   }
 
   /**
-   * A shortest way of at least one step.
+   * Returns a shortest path that has at least one edge.
    *
-   * @param isAllowed whether it may take an edge, which leads to a vertex and
-   * has a label
+   * @param isAllowed decides whether an edge may be used, given its target and its label
    */
   shortest(
     from: number,

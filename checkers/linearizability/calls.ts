@@ -16,8 +16,9 @@ export { looksKeyed } from "../util/keyed.ts";
  * Groups operations by object, in order of invocation. Operations that the model
  * ignores are omitted.
  *
- * @param isKeyed whether values are `[key, value]`, each key an object of its own
- * @throws {TypeError} if a value is not a key and a value
+ * @param isKeyed whether values are `[key, value]` pairs, with one object per
+ * key
+ * @throws {TypeError} if a value is not such a pair
  */
 export function partsOf<State, Operation>(
   history: History,

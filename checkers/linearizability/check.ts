@@ -24,7 +24,8 @@ import { type Limits } from "./search/search.ts";
 /** Options of {@linkcode checkLinearizability}. */
 export interface LinearizabilityOptions {
   /**
-   * Whether values are `[key, value]`, each key an object of its own.
+   * Whether values are `[key, value]` pairs, with one independent object per
+   * key.
    *
    * @default true if all values are pairs and some invocation has `null` as its
    * second element
@@ -33,7 +34,7 @@ export interface LinearizabilityOptions {
   /**
    * The limits of the search. If it reaches one, the verdict is `"unknown"`.
    *
-   * @default 20 million configurations, 900 MB: about a minute
+   * @default 20 million configurations and 900 MB, which takes about a minute
    */
   readonly limits?: Limits;
   /**
@@ -88,7 +89,7 @@ export function checkLinearizability<State>(
   model: Model<State>,
   options: LinearizabilityOptions = {},
 ): CheckResult {
-  return checkModel(history, ofCalls(model), options);
+  return checkModel(history, withDefaultOperation(model), options);
 }
 
 function checkModel<State, Operation>(
@@ -109,7 +110,9 @@ function checkModel<State, Operation>(
 }
 
 /** Adds the default `operation`, which passes on every call that did not fail. */
-function ofCalls<State>(model: Model<State>): HistoryModel<State, Call> {
+function withDefaultOperation<State>(
+  model: Model<State>,
+): HistoryModel<State, Call> {
   const operation = (call: Call) => call.type === "fail" ? undefined : call;
   return "operation" in model
     ? model as HistoryModel<State, Call>
@@ -128,9 +131,9 @@ export function resultOf(
   byKey: readonly KeyDecision[],
   keyCount: number | undefined,
 ): CheckResult {
-  const wrong = anomalyOf("nonlinearizable", decisions, false);
-  const open = anomalyOf("undecided", decisions, "unknown");
-  const anomalies = [wrong, open].filter(({ count }) => count > 0);
+  const violations = anomalyOf("nonlinearizable", decisions, false);
+  const inconclusive = anomalyOf("undecided", decisions, "unknown");
+  const anomalies = [violations, inconclusive].filter(({ count }) => count > 0);
   const keys = (verdict: Validity) =>
     byKey.flatMap(({ key, decision }) =>
       key !== undefined && decision.linearizable === verdict
@@ -140,7 +143,11 @@ export function resultOf(
   const undecided = keys("unknown");
   const evidence = evidenceOf(byKey);
   return {
-    valid: wrong.count > 0 ? false : open.count > 0 ? "unknown" : true,
+    valid: violations.count > 0
+      ? false
+      : inconclusive.count > 0
+      ? "unknown"
+      : true,
     ...(anomalies.length > 0 && { anomalies }),
     ...(keyCount !== undefined && {
       details: {
@@ -169,7 +176,7 @@ function withVerdict(
   );
 }
 
-/** Returns the findings for the first decisions that have a verdict. */
+/** Returns the findings for the first few decisions with the given verdict. */
 export function draftsFor(
   type: string,
   decisions: readonly (Decision | undefined)[],
@@ -183,17 +190,17 @@ export function draftsFor(
   );
 }
 
-/** Returns the anomaly that counts all decisions that have a verdict. */
+/** Returns an anomaly that counts all decisions with the given verdict. */
 export function anomalyOf(
   type: string,
   decisions: readonly (Decision | undefined)[],
   verdict: Validity,
 ): Anomaly {
-  const all = withVerdict(decisions, verdict);
+  const matching = withVerdict(decisions, verdict);
   return {
     type,
-    count: all.length,
-    explanation: all.slice(0, MAX_REPORTED).map(({ explanation }) =>
+    count: matching.length,
+    explanation: matching.slice(0, MAX_REPORTED).map(({ explanation }) =>
       explanation
     ),
   };

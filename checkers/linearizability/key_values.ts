@@ -1,5 +1,6 @@
 /**
- * Checks that strings with `get`, `put` and `append` are linearizable.
+ * Checks the linearizability of a key-value store that supports `get`, `put`
+ * and `append` on strings.
  *
  * @module
  */
@@ -40,7 +41,10 @@ export function checkKeyValues(
   );
 }
 
-/** Checks a history in which each key may start with the value read first. */
+/**
+ * Checks a history, allowing each key to start with the first value read from
+ * it.
+ */
 export function inferKeyValues(history: History): Inferred {
   const isKeyed = looksKeyed(history);
   const traces: Traces<KeyValueOperation> = {

@@ -1,19 +1,23 @@
 /**
- * Sequential specifications: the behavior of an object that is used by one client
- * at a time, which is all that a linearizability check needs.
+ * Defines sequential specifications. A specification describes how an object
+ * behaves when one client uses it at a time, which is all that a
+ * linearizability check needs to know about the object.
  *
  * @module
  */
 
-/** An operation as a client saw it. */
+/** An operation as a client observed it, with its argument and its outcome. */
 export interface Call {
-  /** The function, such as `read` or `write`. */
+  /** The name of the function that was called, such as `read` or `write`. */
   readonly f: string;
-  /** The argument. */
+  /** The argument, which is the value of the invocation. */
   readonly input: unknown;
   /** The result, or undefined if the operation did not succeed. */
   readonly output: unknown;
-  /** The outcome: it took effect (`ok`), did not (`fail`) or may have (`info`). */
+  /**
+   * The outcome: `ok` if the operation took effect, `fail` if it did not, and
+   * `info` if it is indeterminate.
+   */
   readonly type: "ok" | "fail" | "info";
   /** The error of a failed or indeterminate operation. */
   readonly error?: unknown;
@@ -22,8 +26,10 @@ export interface Call {
 }
 
 /**
- * A sequential object: a state, and the effect of operations on it. `step` must be
- * pure, and states and operations must not be mutated.
+ * The sequential specification of an object, as a state machine. A history is
+ * linearizable if `step` accepts its operations in some order that respects
+ * real time. `step` must be pure, and states and operations must not be
+ * mutated.
  *
  * Only `name`, `init` and `step` are required. Operations are {@linkcode Call}s
  * unless the model converts them ({@linkcode HistoryModel}). Failed calls are
@@ -31,7 +37,7 @@ export interface Call {
  * at any time after its invocation, or never.
  */
 export interface Model<State, Operation = Call> {
-  /** The name that messages use. */
+  /** The name of the model, as shown in messages. */
   readonly name: string;
   /**
    * The functions of the object, such as `["read", "write"]`. A history with any
@@ -52,39 +58,45 @@ export interface Model<State, Operation = Call> {
    */
   partition?(operation: Operation): unknown;
   /**
-   * Returns a key that is equal exactly for equal states.
+   * Returns a key that identifies a state. Two states must have the same key if
+   * and only if they are equal.
    *
    * @default the state's JSON, or the state itself if it is a string or number
    */
   key?(state: State): string | number;
   /**
-   * Checks whether an operation never changes the state. The search places such
-   * operations as soon as they fit, which saves much work.
+   * Checks whether an operation is read-only in every state. The search
+   * linearizes such operations as early as possible, which avoids a lot of
+   * backtracking.
    *
    * @default false
    */
   isRead?(operation: Operation): boolean;
   /**
-   * A state that represents all states that no remaining operation distinguishes,
-   * such as the values of a register that are never read again. It must differ
-   * from `init` and from every state that `step` reaches from other states. It
-   * enables pruning with {@linkcode result} and {@linkcode mayLeadTo}.
+   * A sentinel state that stands for all states that no remaining operation can
+   * distinguish, such as the register values that are never read again.
+   * Providing it enables pruning with {@linkcode result} and {@linkcode
+   * mayLeadTo}.
    *
-   * An update that is possible in this state must be possible in every state.
+   * The sentinel must differ from `init` and from every state that `step`
+   * reaches from other states. An update that is possible in this state must be
+   * possible in every state.
    */
   readonly lost?: State;
   /**
-   * Returns the state after an operation, or undefined if that depends on the
-   * previous state.
+   * Returns the state after an operation that overwrites the state, such as a
+   * write. Returns undefined if the new state depends on the previous state.
    *
    * @default undefined
    */
   result?(operation: Operation): State | undefined;
   /**
-   * Returns false if an operation is impossible in a state and in every state
-   * reachable from it by operations without a {@linkcode result}. If it returns
-   * true, an operation that is possible in the {@linkcode lost} state must be
-   * possible in all of those states.
+   * Checks whether a state may lead to an operation without being overwritten
+   * first. It may return false only if the operation is impossible in this
+   * state and in every state that operations without a {@linkcode result} can
+   * reach from it. If it returns true for an operation that is possible in the
+   * {@linkcode lost} state, the operation must be possible in all of those
+   * states.
    *
    * @default true
    */
@@ -110,14 +122,15 @@ export interface Model<State, Operation = Call> {
   describeState?(state: State): string;
 }
 
-/** A model that converts the calls of a history to its own operations. */
+/** A model that converts the calls of a history to its own operation type. */
 export interface HistoryModel<State, Operation>
   extends Model<State, Operation> {
   /**
-   * Converts a call, or returns undefined to omit it. This decides what an
-   * indeterminate call may have done, and whether a failed call is an observation.
-   * The search distinguishes operations that differ in any field, so the result
-   * should contain only the fields that `step` reads.
+   * Converts a call to an operation, or returns undefined to omit it. The
+   * conversion decides what an indeterminate call may have done, and whether a
+   * failed call reveals anything about the state. The search treats operations
+   * as different if they differ in any field, so the result should contain only
+   * the fields that `step` reads.
    *
    * @throws {TypeError} if the model has no such operation
    */
@@ -136,14 +149,19 @@ export interface Shortcut {
   readonly linearizable: boolean;
   /** The violation, such as `1 was dequeued twice`. */
   readonly why: string;
-  /** The operations that show the violation, as indices of the intervals. */
+  /**
+   * The operations that demonstrate the violation, as indices of the intervals.
+   */
   readonly stuck: readonly number[];
 }
 
-/** An operation with its invocation and completion, as increasing numbers. */
+/** An operation with the logical times of its invocation and completion. */
 export interface Interval<Operation> {
   readonly operation: Operation;
   readonly begin: number;
-  /** Undefined for an indeterminate operation, which may take effect at any later time. */
+  /**
+   * The time of completion, or undefined for an indeterminate operation, which
+   * may take effect at any later time.
+   */
   readonly end: number | undefined;
 }

@@ -21,7 +21,10 @@ export function checkMultiRegisters(
   return checkLinearizability(history, multiRegister({}, initial), { isProbe });
 }
 
-/** Checks a history in which each key may start with the value read first. */
+/**
+ * Checks a history, allowing each key to start with the first value read from
+ * it.
+ */
 export function inferMultiRegisters(history: History): Inferred {
   const result = checkLinearizability(history, multiRegister());
   const values = valuesReadFirst(history);

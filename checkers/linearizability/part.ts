@@ -1,5 +1,5 @@
 /**
- * The operations on one object.
+ * Defines a part of a history, which consists of the operations on one object.
  *
  * @module
  */
@@ -26,7 +26,10 @@ export interface Part<Operation, State = never> {
   readonly calls: readonly Placeable<Operation>[];
 }
 
-/** The parts of a finding about one object. `details` has extra paragraphs. */
+/**
+ * The content of a finding about one object, with extra paragraphs in
+ * `details`.
+ */
 export type Explanation =
   & Description
   & Partial<Pick<Draft, "key" | "operations" | "details">>;

@@ -1,5 +1,6 @@
 /**
- * Decides each object of a history, and describes the result of the search.
+ * Decides the linearizability of each object in a history, and describes the
+ * search results.
  *
  * @module
  */
@@ -30,7 +31,7 @@ export interface Decision {
   readonly stuck: readonly Op[];
   /** A paragraph about the search. It is empty if the object is linearizable. */
   readonly explanation: string;
-  /** The model's own verdict, if it has one without a search. */
+  /** The verdict of the model's shortcut, if the shortcut applies. */
   readonly shortcut?: Shortcut;
   /** Builds the finding. This may run further searches. */
   readonly describe?: () => Explanation;
@@ -46,21 +47,24 @@ export interface KeyDecision {
 const SHOWN = 6;
 
 /** The number of keys whose evidence has a long order. */
-const PICTURED = 10;
+const MAX_DETAILED_KEYS = 10;
 /** The length of the order in the evidence for those keys. */
-const ORDER_PICTURED = 1000;
+const LONG_ORDER_LENGTH = 1000;
 /** The length of the order in the evidence for the other keys. */
-const ORDER_SHOWN = 30;
+const SHORT_ORDER_LENGTH = 30;
 
 /** The number of configurations that each part gets in the first round. */
-const CHEAP = 5 * FIRST;
+const FIRST_ROUND_CONFIGURATIONS = 5 * FIRST;
 
-/** The estimated cost of an indeterminate operation, relative to another one. */
+/**
+ * The estimated cost of an indeterminate operation, relative to a completed
+ * one.
+ */
 const INDETERMINATE_COST = 20;
 
 /**
  * Decides each part. Every part first gets a short search. The undecided parts
- * then share the rest of the limits, cheapest first, until a violation is found.
+ * then share the remaining budget, cheapest first, until a violation is found.
  */
 export function decide<State, Operation>(
   model: HistoryModel<State, Operation>,
@@ -70,10 +74,14 @@ export function decide<State, Operation>(
   let left = limits.configurations;
   const models = parts.map((part) => modelOf(model, part));
   const known = parts.map((part) => model.shortcut?.(intervalsOf(part.calls)));
-  // A part that is known to be invalid is still searched, for its longest order.
+  // A part that is known to be invalid is still searched to find its longest
+  // order.
   const linearized = parts.map((part, i) => {
-    if (known[i]?.linearizable === true) return FINE;
-    const share = { ...limits, configurations: Math.min(CHEAP, left) };
+    if (known[i]?.linearizable === true) return LINEARIZABLE;
+    const share = {
+      ...limits,
+      configurations: Math.min(FIRST_ROUND_CONFIGURATIONS, left),
+    };
     const found = linearize(models[i], intervalsOf(part.calls), share);
     left = Math.max(0, left - found.configurations);
     return found;
@@ -81,12 +89,12 @@ export function decide<State, Operation>(
   const hard = [...parts.keys()].filter((i) =>
     linearized[i].linearizable === "unknown"
   ).sort((a, b) => hardness(parts[a]) - hardness(parts[b]));
-  const isWrong = [...linearized, ...known].some((result) =>
+  const hasViolation = [...linearized, ...known].some((result) =>
     result?.linearizable === false
   );
-  for (const [place, i] of isWrong ? [] : hard.entries()) {
+  for (const [place, i] of hasViolation ? [] : hard.entries()) {
     const configurations = Math.floor(left / (hard.length - place));
-    if (configurations <= CHEAP) break;
+    if (configurations <= FIRST_ROUND_CONFIGURATIONS) break;
     const share = { ...limits, configurations };
     linearized[i] = linearize(models[i], intervalsOf(parts[i].calls), share);
     left = Math.max(0, left - linearized[i].configurations);
@@ -101,7 +109,7 @@ export function decide<State, Operation>(
 }
 
 /** The result for a part that is linearizable without a search. */
-const FINE: Linearization = {
+const LINEARIZABLE: Linearization = {
   linearizable: true,
   order: [],
   stuck: [],
@@ -124,12 +132,12 @@ function decisionOf<State, Operation>(
 ): Decision {
   const { calls } = part;
   const indices = (ids: readonly number[]) => ids.map((id) => calls[id].invoke);
-  const isFine = found.linearizable === true;
+  const isLinearizable = found.linearizable === true;
   return {
     linearizable: found.linearizable,
     order: indices(found.order),
     stuck: indices(found.stuck),
-    explanation: isFine ? "" : explain(model, part, found),
+    explanation: isLinearizable ? "" : explain(model, part, found),
     shortcut,
   };
 }
@@ -214,8 +222,10 @@ export function evidenceOf(keys: readonly KeyDecision[]): Evidence[] {
   const evidence: Evidence[] = [];
   for (const { key, decision: { linearizable, order, stuck } } of keys) {
     if (linearizable === true) continue;
-    const most = evidence.length < PICTURED ? ORDER_PICTURED : ORDER_SHOWN;
-    const shown = order.slice(-most);
+    const maxLength = evidence.length < MAX_DETAILED_KEYS
+      ? LONG_ORDER_LENGTH
+      : SHORT_ORDER_LENGTH;
+    const shown = order.slice(-maxLength);
     evidence.push({
       kind: "linearization",
       key: key === undefined ? null : parseJson(key),

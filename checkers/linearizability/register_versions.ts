@@ -1,5 +1,5 @@
 /**
- * Checks that the versions that registers return increase.
+ * Checks that the version numbers returned by registers increase over time.
  *
  * @module
  */
@@ -31,7 +31,8 @@ interface Versioned {
  * one (`old-version`). A version must belong to one write and one value
  * (`ambiguous-version`). Gaps between versions are allowed.
  *
- * @param history `ok` events may have a number in {@linkcode TOLD_VERSION}
+ * @param history a history whose `ok` events may have a version number in the
+ * {@linkcode TOLD_VERSION} field
  */
 export function checkVersions(history: History, isKeyed: boolean): CheckResult {
   const anomalies = new Anomalies(history);

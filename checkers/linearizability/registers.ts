@@ -46,12 +46,13 @@ export interface RegisterOptions extends LinearizabilityOptions {
   /**
    * The initial value of every register.
    *
-   * @default null, nothing
+   * @default null, which means that the register has no value
    */
   readonly initial?: unknown;
   /**
-   * Whether each register may instead start with the value that is read first,
-   * as with `--initial any`. A note then says so.
+   * Whether each register may instead start with the first value read from it,
+   * as with `--initial any`. The result then includes a note about this
+   * assumption.
    *
    * @default false
    */
@@ -108,7 +109,9 @@ export function checkLinearizableRegisters(
   );
 }
 
-/** Checks registers that may each start with the value that is found first. */
+/**
+ * Checks registers, allowing each to start with the first value observed in it.
+ */
 export function inferRegisters(
   history: History,
   isKeyed: boolean,
@@ -141,7 +144,7 @@ function report(
   const found = withExplanations(context, suspects, strict.filter(isSuspect));
   const seenByKnossos = suspects.map((part) => ({
     ...part,
-    calls: part.calls.filter(({ operation }) => !isLostOnKnossos(operation)),
+    calls: part.calls.filter(({ operation }) => !isIgnoredByKnossos(operation)),
   }));
   // If Knossos sees every operation, the decisions above apply unchanged.
   const isSeen = suspects.every(({ calls }, i) =>
@@ -180,7 +183,7 @@ function report(
   const failures = [...new Set(wrong)].flatMap(({ key }) =>
     key === undefined ? [] : [parseJson(key)]
   );
-  const ours = withStricterFindings(
+  const withForgotten = withStricterFindings(
     {
       ...result,
       ...(isKeyed && { details: { ...result.details, failures } }),
@@ -194,7 +197,7 @@ function report(
   return combine(
     ...(notes.length === 0 ? [] : [{ valid: true, notes }]),
     withStricterFindings(
-      ours,
+      withForgotten,
       anomalyOf("refused", refused, false),
       "refused compare-and-sets",
       draftsFor("refused", refused, false),
@@ -212,7 +215,7 @@ function isRefusal({ f }: RegisterOperation): boolean {
   return f === "refused" || f === "missing";
 }
 
-function isLostOnKnossos(operation: RegisterOperation): boolean {
+function isIgnoredByKnossos(operation: RegisterOperation): boolean {
   return isRefusal(operation) ||
     operation.f === "read" && operation.value === NOTHING;
 }
@@ -234,7 +237,9 @@ function findForgotten(
   const nothing = calls.filter(({ operation }) =>
     operation.f === "read" && operation.value === NOTHING
   );
-  const others = calls.filter(({ operation }) => !isLostOnKnossos(operation));
+  const others = calls.filter(({ operation }) =>
+    !isIgnoredByKnossos(operation)
+  );
   // If `null` is written, a later read may correctly find nothing.
   if (others.some((call) => left(call) === NOTHING)) return undefined;
   const since = init === NOTHING
@@ -289,6 +294,8 @@ function isUpdateDuring(
 const MAX_CONCURRENT = 3;
 
 /**
+ * Describes a read that found no value after the key had been written.
+ *
  * @param witness an operation that wrote or saw a value before the read
  * @param concurrent the updates that the read could also have seen
  */

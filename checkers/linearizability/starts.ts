@@ -19,7 +19,10 @@ export interface Inferred {
   readonly candidates: readonly unknown[];
 }
 
-/** What an operation reveals about the state. Undefined means nothing. */
+/**
+ * Functions that report what an operation reveals about the state. Each returns
+ * undefined if it reveals nothing.
+ */
 export interface Traces<Operation> {
   /** Returns the only state that explains the operation's result. */
   readonly found?: (operation: Operation) => string | undefined;
@@ -31,20 +34,26 @@ export interface Traces<Operation> {
 export interface Decided<Operation> {
   readonly parts: readonly Part<Operation, string>[];
   readonly decisions: readonly Decision[];
-  /** The observed starts of a key that the model's own start does not explain. */
+  /**
+   * The observed initial states of a key that the model's own initial state
+   * does not explain.
+   */
   readonly candidates: readonly string[];
 }
 
-/** The state of a key that holds 0, in both models that infer starts. */
+/**
+ * The state of a key that holds 0, in both models that infer initial states.
+ */
 const ZERO = "0";
 
-/** The number of keys, and of values, that a note lists. */
+/** The maximum number of keys, and of values, that a note lists. */
 const SHOWN = 8;
 
 /**
- * Decides each key from the model's start and, if that fails, from each start
- * that an operation observed. A key that no start explains keeps the start with
- * the longest order, which gives the most plausible explanation.
+ * Decides each key from the model's initial state and, if that fails, from each
+ * initial state that an operation observed. If none explains a key, the key
+ * keeps the state with the longest order, which gives the most plausible
+ * explanation.
  */
 export function decideFromAnyStart<Operation>(
   history: History,
@@ -104,9 +113,10 @@ function isBetter(next: Decision, best: Decision): boolean {
 }
 
 /**
- * Returns the observed starts of a key, except for values with a likelier
- * source: a write that is recorded as failed, or a write of the same value in
- * another type, such as 2 for "2". Reading such a value is a violation.
+ * Returns the observed initial states of a key, except for values that have a
+ * more likely source. Such a source is a write that is recorded as failed, or a
+ * write of the same value with another type, such as 2 for "2". Reading such a
+ * value is a violation.
  */
 function plausibleStarts<Operation>(
   model: HistoryModel<string, Operation>,

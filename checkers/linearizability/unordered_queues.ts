@@ -1,5 +1,5 @@
 /**
- * Checks that a queue without an order is linearizable.
+ * Checks that an unordered queue is linearizable.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The headlines, timelines and causes of transactional anomalies.
+ * Builds the headlines, timelines and causes of transactional anomalies.
  *
  * @module
  */
@@ -100,7 +100,10 @@ function endOf(history: History, shown: Instance["writer"]): Op | undefined {
   return operation?.complete ?? operation?.invoke;
 }
 
-/** Returns the headline of an anomaly that has no single guilty read. */
+/**
+ * Returns the headline of an anomaly that cannot be attributed to a single
+ * read.
+ */
 function keyHeadline(type: string, instance: Instance): Sentence {
   const key = nameOf(instance.key);
   switch (type) {
@@ -202,7 +205,7 @@ function expectationRemark({ value, expected, element }: Instance): Sentence {
   }.`;
 }
 
-/** Describes a read that lacks a write which it had to see. */
+/** Describes a read that lacks a write that it was required to see. */
 function describeMissed(
   { reader, key, value }: BadRead,
   reason: string,
@@ -219,7 +222,7 @@ function describeMissed(
   };
 }
 
-/** Finds the first transaction with a write to a key that passes a test. */
+/** Finds the first transaction that wrote a matching value to a key. */
 function findWrite(
   history: History,
   key: unknown,
@@ -275,7 +278,8 @@ function describeUnwritten(read: BadRead): Description {
 
 /** States the assumption under which a value cannot be the initial state. */
 function initialStateRemarks({ reader }: BadRead): Sentence[] {
-  // The workbench, which names nodes, records a run from its beginning.
+  // Only workbench histories name nodes, and they always start from an empty
+  // store.
   if (reader.node !== undefined) return [];
   return [
     say`Keys are assumed to begin empty. If the value was there before, begin the history with a transaction that writes it, and write no value twice.`,

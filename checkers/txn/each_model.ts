@@ -1,8 +1,9 @@
 /**
  * Checks a history against several consistency models.
  *
- * Each model is checked separately. The models require different orders of time,
- * and a cycle that needs a stronger order could hide one that a model forbids.
+ * Each model is checked separately because the models require different time
+ * orders (session or real time). A cycle that needs a stronger order could
+ * otherwise hide a cycle that a weaker model forbids.
  *
  * @module
  */
@@ -51,18 +52,19 @@ function judgeEach(
   options: TxnOptions,
   judge: (model: string) => CheckResult,
 ): CheckResult {
-  const all = withoutImplied(modelsOf(options)).map(judge);
-  // The only dependencies may come from an order of time that one model requires.
-  const related = all.filter((result) => !hasNoDependencies(result));
-  const results = related.length > 0 ? related : all;
+  const verdicts = withoutImplied(modelsOf(options)).map(judge);
+  // A history may have dependencies only under a model that adds session or
+  // real-time edges.
+  const related = verdicts.filter((result) => !hasNoDependencies(result));
+  const results = related.length > 0 ? related : verdicts;
   if (results.length === 1) return results[0];
   const valid = worst(results.map((result) => result.valid));
   const decisive = results.filter((result) => result.valid === valid);
-  const maelstroms = asMaelstrom(results);
+  const maelstromVerdict = asMaelstrom(results);
   const differs = results.some((result) => result.asMaelstrom !== undefined);
   return {
     ...combine(...decisive.map(withoutRepetitions)),
-    ...(differs && { asMaelstrom: maelstroms }),
+    ...(differs && { asMaelstrom: maelstromVerdict }),
     details: decisive.map(({ details = {} }) => details).reduce(mergeDetails),
   };
 }
@@ -73,7 +75,7 @@ function hasNoDependencies({ anomalies = [] }: CheckResult): boolean {
     anomalies.every(({ type }) => type === "empty-transaction-graph");
 }
 
-/** Removes duplicate models and those that another one implies. */
+/** Removes duplicate models and models that another requested model implies. */
 function withoutImplied(models: readonly string[]): string[] {
   const names = new Map(models.map((model) => [canonical(model), model]));
   return [...names].filter(([name]) =>
@@ -83,7 +85,7 @@ function withoutImplied(models: readonly string[]): string[] {
   ).map(([, model]) => model);
 }
 
-/** Removes the types of anomalies that earlier results already report. */
+/** Removes the anomaly types that earlier results already report. */
 function withoutRepetitions(
   result: CheckResult,
   position: number,
@@ -115,14 +117,14 @@ type Details = NonNullable<CheckResult["details"]>;
 
 /** Merges the lists and records of two results, without duplicates. */
 function mergeDetails(a: Details, b: Details): Details {
-  const all: Record<string, unknown> = { ...b, ...a };
+  const merged: Record<string, unknown> = { ...b, ...a };
   for (const [key, more] of Object.entries(b)) {
     const known = a[key];
     if (Array.isArray(known) && Array.isArray(more)) {
-      all[key] = [...new Set([...known, ...more])];
+      merged[key] = [...new Set([...known, ...more])];
     } else if (isObject(known) && isObject(more)) {
-      all[key] = { ...more, ...known };
+      merged[key] = { ...more, ...known };
     }
   }
-  return all;
+  return merged;
 }

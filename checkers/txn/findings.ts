@@ -16,10 +16,13 @@ import { definitionOf } from "./definitions.ts";
 import { describeAnomaly } from "./descriptions.ts";
 import { invisible } from "./visibility.ts";
 
-/** The maximum number of types that get a finding. The rest are only listed. */
+/**
+ * The maximum number of anomaly types that get a finding. The rest are only
+ * listed.
+ */
 const MAX_FINDINGS = 3;
 
-/** Anomalies that cause others, and are therefore reported first. */
+/** Anomalies that are reported first because they cause other anomalies. */
 const ROOT_ANOMALIES: readonly string[] = [
   "garbage-read",
   "duplicate-elements",
@@ -27,7 +30,7 @@ const ROOT_ANOMALIES: readonly string[] = [
   "future-read",
 ];
 
-/** Anomalies that make the order of versions, and whatever follows from it, a guess. */
+/** Anomalies that make the inferred version order unreliable. */
 const UNORDERED: ReadonlySet<string> = new Set([
   "duplicate-elements",
   "garbage-read",

@@ -1,6 +1,6 @@
 /**
- * Finds lost updates: several transactions replace the same version, so the effects
- * of all but one are lost.
+ * Finds lost updates, in which several transactions replace the same version so
+ * that only one of their updates survives.
  *
  * @module
  */
@@ -15,7 +15,8 @@ import { brief, show } from "../findings/words.ts";
 import { NIL, type Transactions } from "./transactions.ts";
 
 /**
- * Adds transactions that read the same version of a register and then wrote it.
+ * Adds an anomaly for each group of transactions that read the same version of
+ * a register and then wrote to it.
  *
  * @param isInitial whether a read of null from a key returns its initial state
  */
@@ -27,7 +28,7 @@ export function findLostUpdates(
   const { keys, ops } = txns;
   const versions = txns.values.length;
   const first = new Map<number, number>();
-  const all = new Map<number, number[]>();
+  const conflicts = new Map<number, number[]>();
   eachUpdate(txns, (t, m) => {
     const k = txns.key[m];
     const read = txns.version[m];
@@ -36,12 +37,12 @@ export function findLostUpdates(
     const other = first.get(name);
     if (other === undefined) first.set(name, t);
     else {
-      const group = all.get(name);
-      if (group === undefined) all.set(name, [other, t]);
+      const group = conflicts.get(name);
+      if (group === undefined) conflicts.set(name, [other, t]);
       else group.push(t);
     }
   });
-  for (const [name, group] of all) {
+  for (const [name, group] of conflicts) {
     anomalies.add("lost-update", () => {
       const isNil = name >= versions;
       const key = keys[isNil ? name - versions : txns.keyOf[name]];
@@ -54,7 +55,7 @@ export function findLostUpdates(
 }
 
 /**
- * Returns the instance for a lost update.
+ * Returns the anomaly instance for a lost update.
  *
  * @param ops the transactions that made the updates
  * @param value the value that they all read
@@ -76,8 +77,8 @@ export function lostUpdate(
 }
 
 /**
- * Calls back for each committed write to a key that was read before, with the
- * first read.
+ * Calls `found` for each key that a committed transaction read and then wrote,
+ * passing the first read of that key.
  */
 export function eachUpdate(
   { count, start, isWrite, key, status, keys }: Transactions,

@@ -15,7 +15,7 @@ import { transactionStep } from "./descriptions.ts";
 import { isZeroValue } from "./register/versions.ts";
 import { named } from "./result.ts";
 
-/** The number of missed writes that cannot be explained by a slow store. */
+/** The minimum number of missed writes that a slow store cannot explain. */
 const MIN_MISSED_WRITES = 50;
 
 /** A client's latest acknowledged write to a key. */

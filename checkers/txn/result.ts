@@ -28,7 +28,9 @@ import { type Transactions } from "./transactions.ts";
 
 /** The consistency models to check, by their names in Elle. */
 export interface TxnOptions {
-  /** @default ["strict-serializable"], also if empty */
+  /**
+   * @default ["strict-serializable"], which is also used if the list is empty
+   */
   readonly consistencyModels: readonly string[];
 }
 
@@ -68,11 +70,13 @@ export function modelsOf({ consistencyModels }: TxnOptions): readonly string[] {
     : ["strict-serializable"];
 }
 
-/** Returns the number of transactions in a proof, counting short ones as 2. */
+/**
+ * Returns the number of transactions in an instance's cycle, but at least 2.
+ */
 const lengthOf = ({ cycle = [] }: Instance): number =>
   Math.max(2, cycle.length);
 
-/** The subject of a check. */
+/** The history and options of a check. */
 export interface Subject {
   readonly history: History;
   readonly options: TxnOptions;
@@ -85,8 +89,8 @@ export interface Subject {
  * that was found. Other anomalies count only toward `not` and `alsoNot`, which
  * list the models that the history violates.
  *
- * @param ours the anomalies that Elle does not look for, each with a noun phrase
- * for the property that it ignores
+ * @param beyondElle the anomalies that Elle does not look for, each with a noun
+ * phrase for the property that it ignores
  */
 export function verdict(
   anomalies: Anomalies,
@@ -100,12 +104,14 @@ export function verdict(
      */
     readonly perhapsUndone?: ReadonlySet<string>;
   },
-  ours: Readonly<Record<string, string>> = {},
+  beyondElle: Readonly<Record<string, string>> = {},
 ): CheckResult {
   const models = modelsOf(options);
   const prohibited = prohibitedAnomalies(models);
   const length = (type: string) => lengthOf(anomalies.of(type)[0]);
-  const bad = [...anomalies.counts.keys()].filter((t) => prohibited.has(t))
+  const violations = [...anomalies.counts.keys()].filter((t) =>
+    prohibited.has(t)
+  )
     .sort((a, b) =>
       length(a) - length(b) ||
       severityOf(a) - severityOf(b)
@@ -115,37 +121,40 @@ export function verdict(
   const isEmpty = doubts.isEmpty && !anomalies.counts.has("G1a");
   const unsure = [
     ...(isEmpty ? ["empty-transaction-graph"] : []),
-    // Only the search for G-single, or a part of it, is ever given up. Where
-    // G-nonadjacent is ruled out too, that finds whatever it would have found.
+    // Only the G-single search can be abandoned. If G-nonadjacent is also
+    // prohibited, that search finds every cycle that the G-single search
+    // missed.
     ...(doubts.isIncomplete && prohibited.has("causality-violation") &&
         !prohibited.has("G-nonadjacent-item")
       ? ["cycle-search-timeout"]
       : []),
   ];
   const unknown = undecided.length > 0 ? [...unsure, "undecided"] : unsure;
-  if (bad.length + unknown.length === 0) {
+  if (violations.length + unknown.length === 0) {
     if (!doubts.isEmpty) return { valid: true };
     const ignores = ["reads of what was aborted, where there are no others"];
     return { valid: true, asMaelstrom: { valid: "unknown", ignores } };
   }
-  const out = ruledOut(
+  const excluded = ruledOut(
     anomalies.counts.keys().map((type) =>
       perhapsUndone?.has(type) ? type.replace("G0", "G1c") : type
     ),
   );
-  const elles = prohibitedByElle(models);
-  const stricter = bad.filter((type) => type in ours || !elles.has(type));
+  const prohibitedInElle = prohibitedByElle(models);
+  const stricter = violations.filter((type) =>
+    type in beyondElle || !prohibitedInElle.has(type)
+  );
   const ignores = [
-    ...stricter.map((type) => ours[type] ?? "what sessions must see"),
-    ...(unknown.length > unsure.length && bad.length === 0
+    ...stricter.map((type) => beyondElle[type] ?? "what sessions must see"),
+    ...(unknown.length > unsure.length && violations.length === 0
       ? ["whether a model holds against which it found nothing"]
       : []),
   ];
   return {
-    valid: bad.length > 0 ? false : "unknown",
+    valid: violations.length > 0 ? false : "unknown",
     ...(ignores.length > 0 && {
       asMaelstrom: {
-        valid: bad.length > stricter.length
+        valid: violations.length > stricter.length
           ? false
           : unsure.length > 0
           ? "unknown"
@@ -155,26 +164,28 @@ export function verdict(
     }),
     ...named(
       [
-        ...anomalies.found(bad),
+        ...anomalies.found(violations),
         ...unknown.map((type) => ({ type, count: 1 })),
       ],
       {
         anomalyCounts: Object.fromEntries(
-          bad.map((type) => [type, anomalies.counts.get(type)]),
+          violations.map((type) => [type, anomalies.counts.get(type)]),
         ),
-        anomalies: Object.fromEntries(bad.map((t) => [t, anomalies.of(t)])),
-        ...out,
+        anomalies: Object.fromEntries(
+          violations.map((t) => [t, anomalies.of(t)]),
+        ),
+        ...excluded,
       },
     ),
-    // An invalid result does not list the open questions.
-    ...(bad.length > 0 && { anomalies: anomalies.found(bad) }),
-    evidence: anomalies.evidence(bad),
+    // An invalid result does not list the reasons for an unknown verdict.
+    ...(violations.length > 0 && { anomalies: anomalies.found(violations) }),
+    evidence: anomalies.evidence(violations),
     ...reported(
-      bad.length > 0
-        ? anomalyFindings(bad, anomalies, {
+      violations.length > 0
+        ? anomalyFindings(violations, anomalies, {
           history,
           models,
-          ruledOut: out.not,
+          ruledOut: excluded.not,
           recheck,
         })
         : unknown.map((type) => doubtFinding(type, undecided)),
@@ -182,7 +193,10 @@ export function verdict(
   };
 }
 
-/** Returns the fields that list anomalies, including those of Elle's results. */
+/**
+ * Returns the result fields that list anomalies, including the fields of Elle's
+ * format.
+ */
 export function named(
   anomalies: readonly Anomaly[],
   details: Readonly<Record<string, unknown>> = {},

@@ -1,14 +1,12 @@
 /**
- * Splits transactions into parts, for the models of single objects. These models do
- * not define transactions, but under any interpretation a transaction's accesses to
- * each key, and its individual operations, must fit their order.
+ * Checks transactions against single-object consistency models by splitting
+ * them into parts. These models do not define transactions, but any
+ * interpretation of them implies the following:
  *
- * | model        | what must have an order                                     |
- * | ------------ | ----------------------------------------------------------- |
- * | linearizable | all that was done to a key, in real time: it holds if it    |
- * |              | holds for each key (Herlihy and Wing, TOPLAS 1990)          |
- * | sequential   | all reads and writes, as each process made them (Lamport,   |
- * |              | IEEE Transactions on Computers 1979)                        |
+ * - linearizable: the accesses to each key have an order that respects real
+ *   time. Keys can be checked independently (Herlihy and Wing, TOPLAS 1990).
+ * - sequential: the individual reads and writes have an order that respects
+ *   each client's program order (Lamport, IEEE Transactions on Computers 1979).
  *
  * @module
  */
@@ -20,15 +18,15 @@ import {
 import { IntList } from "../dependencies/graph.ts";
 import { type Transactions } from "./transactions.ts";
 
-interface Reading {
+interface Interpretation {
   readonly parts: "keys" | "operations";
   /** The model that the parts must satisfy. */
   readonly model: string;
-  /** The anomaly that a violation is reported as. */
+  /** The anomaly type under which a violation is reported. */
   readonly anomaly: string;
 }
 
-const readings: Readonly<Record<string, Reading>> = {
+const interpretations: Readonly<Record<string, Interpretation>> = {
   linearizable: {
     parts: "keys",
     model: "strong-partition-serializable",
@@ -41,14 +39,18 @@ const readings: Readonly<Record<string, Reading>> = {
   },
 };
 
-/** These anomalies, each with the property that Elle ignores. */
+/**
+ * The anomalies that this module reports, each with the property that Elle
+ * ignores.
+ */
 export const disorders: Readonly<Record<string, string>> = {
   "realtime-order-violation": "single keys in real time",
   "program-order-violation": "single reads and writes in their order",
 };
 
 /**
- * Adds the anomalies of the parts, if a model of single objects is requested.
+ * Adds the anomalies of the split transactions if a single-object model is
+ * requested.
  *
  * @param judge returns the anomalies of transactions under a model
  */
@@ -58,11 +60,11 @@ export function findDisorder(
   anomalies: Anomalies,
   judge: (txns: Transactions, model: string) => Anomalies,
 ): void {
-  const reading = readings[canonical(model)];
-  if (reading === undefined) return;
-  const found = judge(split(txns, reading.parts), reading.model);
-  const type = reading.anomaly;
-  const prohibited = prohibitedAnomalies([reading.model]);
+  const interpretation = interpretations[canonical(model)];
+  if (interpretation === undefined) return;
+  const found = judge(split(txns, interpretation.parts), interpretation.model);
+  const type = interpretation.anomaly;
+  const prohibited = prohibitedAnomalies([interpretation.model]);
   for (const name of found.counts.keys()) {
     if (!prohibited.has(name)) continue;
     const evidence = found.evidence([name]);
@@ -76,22 +78,22 @@ export function findDisorder(
 }
 
 /** Turns each part into a transaction that is concurrent with the other parts. */
-function split(txns: Transactions, by: Reading["parts"]): Transactions {
+function split(txns: Transactions, by: Interpretation["parts"]): Transactions {
   const { count, key, list, elements } = txns;
   const wholes = new IntList();
   const start = new IntList();
   /** The micro-operations, part by part. */
   const order = new IntList();
-  /** The parts of `t` are `first[t]` .. `first[t+1]`. */
+  /** The parts of `t` are numbered from `first[t]` to `first[t + 1] - 1`. */
   const first = new Int32Array(count + 1);
   for (let t = 0; t < count; t++) {
-    const all = Array.from(
+    const microOps = Array.from(
       { length: txns.start[t + 1] - txns.start[t] },
       (_, i) => txns.start[t] + i,
     );
     const parts = by === "keys"
-      ? Map.groupBy(all, (m) => key[m]).values()
-      : all.map((m) => [m]);
+      ? Map.groupBy(microOps, (m) => key[m]).values()
+      : microOps.map((m) => [m]);
     for (const part of parts) {
       wholes.push(t);
       start.push(order.length);

@@ -23,23 +23,39 @@ export const NIL = -1;
 export interface Transactions {
   readonly history: History;
   readonly count: number;
-  /** The completion; the invocation if there is none. */
+  /**
+   * The completion of each transaction, or its invocation if it never
+   * completed.
+   */
   readonly ops: readonly Op[];
   readonly invocations: readonly Op[];
-  /** One of {@linkcode Status}. */
+  /** The {@linkcode Status} of each transaction. */
   readonly status: Uint8Array;
-  /** The history's client events in order: `txn` invoked, or `~txn` ended. */
+  /**
+   * The client events in order: `txn` for an invocation and `~txn` for a
+   * completion.
+   */
   readonly events: Int32Array;
-  /** The micro-operations of `t` are `start[t]` .. `start[t+1]`. */
+  /**
+   * The micro-operations of `t` are numbered from `start[t]` to `start[t + 1] -
+   * 1`.
+   */
   readonly start: Int32Array;
-  /** 1 for a write, 0 for a read. Only the reads of ok transactions count. */
+  /**
+   * 1 for a write and 0 for a read. Only committed transactions have read
+   * results.
+   */
   readonly isWrite: Uint8Array;
   readonly key: Int32Array;
   /**
-   * The version written or read; for reads of lists, that of the last element.
+   * The version that was written or read. For a list read, this is the last
+   * element.
    */
   readonly version: Int32Array;
-  /** For reads of lists: the elements are `list[m]` .. `list[m+1]`. */
+  /**
+   * The offsets into `elements`. List read `m` returned the elements from
+   * `list[m]` to `list[m + 1] - 1`.
+   */
   readonly list: Int32Array;
   readonly elements: Int32Array;
   readonly keys: readonly unknown[];
@@ -48,7 +64,10 @@ export interface Transactions {
   readonly values: readonly unknown[];
 }
 
-/** Returns the owner of an item, where the items of `t` are `starts[t]` .. `starts[t+1]`. */
+/**
+ * Returns the transaction that owns an item, given the index of each
+ * transaction's first item.
+ */
 export function transactionOf(starts: Int32Array, item: number): number {
   return countLeading(starts.length - 1, (t) => starts[t + 1] <= item);
 }
@@ -72,8 +91,8 @@ class Interner {
 }
 
 /**
- * Reads the transactions of a history. Their micro-operations are reads, `r`,
- * and writes, called `write`.
+ * Converts a history to the compact form. The micro-operations must be reads,
+ * named `r`, or writes, whose name is given by `write`.
  *
  * @throws {UncheckableError} if a value is not such a transaction
  */
@@ -150,8 +169,8 @@ export function transactions(
         }
         version.push(value.length > 0 ? elements.at(elements.length - 1) : NIL);
       } else {
-        // A register that is null was never written, or seems so; null is an
-        // element of a list like any other.
+        // In a register, null is indistinguishable from the initial state. In a
+        // list, it is an ordinary element.
         const isInitial = write === "w" && value === null;
         version.push(isInitial ? NIL : versions[k].get(value));
       }
@@ -191,23 +210,23 @@ function malformed(op: Op, write: string): UncheckableError {
  * Rejects a reply that changes the type of a key. The keys 1 and "1" differ, so it
  * would be unclear which one the node accessed.
  */
-function checkKeyTypes(asked: Op, answered: Op): void {
-  if (!Array.isArray(asked.value) || !Array.isArray(answered.value)) return;
-  const micro = (value: unknown): unknown =>
+function checkKeyTypes(request: Op, reply: Op): void {
+  if (!Array.isArray(request.value) || !Array.isArray(reply.value)) return;
+  const keyIn = (value: unknown): unknown =>
     Array.isArray(value) ? value[1] : undefined;
-  const looks = (key: unknown) =>
+  const asText = (key: unknown) =>
     typeof key === "string" ? key : stringifyJson(key ?? null);
-  for (let i = 0; i < answered.value.length; i++) {
-    const [key, other] = [micro(asked.value[i]), micro(answered.value[i])];
+  for (let i = 0; i < reply.value.length; i++) {
+    const [key, other] = [keyIn(request.value[i]), keyIn(reply.value[i])];
     if (key === other || key === undefined) continue;
-    const isSame = looks(key) === looks(other) ||
-      (looks(key) !== "" && Number(looks(key)) === Number(looks(other)));
+    const isSame = asText(key) === asText(other) ||
+      (asText(key) !== "" && Number(asText(key)) === Number(asText(other)));
     if (!isSame || canonicalJson(key) === canonicalJson(other)) continue;
     throw new UncheckableError(
-      `op ${asked.index} requests key ${
+      `op ${request.index} requests key ${
         stringifyJson(key)
       }, but its reply, op ` +
-        `${answered.index}, has key ${stringifyJson(other)}, which has ` +
+        `${reply.index}, has key ${stringifyJson(other)}, which has ` +
         `another type`,
     );
   }

@@ -8,8 +8,9 @@
  * - writes that its session made or saw earlier (Terry et al., Session Guarantees for
  *   Weakly Consistent Replicated Data, PDIS 1994).
  *
- * Elle finds these only as cycles, which weak models allow. A session is a client. It
- * uses one node, and ends with its first indeterminate operation.
+ * Elle finds these anomalies only as cycles, which weak models allow. A session
+ * is the sequence of one client's operations. It uses one node and ends with
+ * its first indeterminate operation.
  *
  * @module
  */
@@ -23,7 +24,7 @@ import {
 import { brief, show } from "../findings/words.ts";
 import { NIL, type Transactions } from "./transactions.ts";
 
-/** These anomalies, each with the property that Maelstrom ignores. */
+/** The visibility anomalies, each with the property that Maelstrom ignores. */
 export const invisible: Readonly<Record<string, string>> = {
   "fractured-read": "transactions of which only a part is seen",
   "observed-transaction-vanishes":
@@ -53,7 +54,10 @@ export interface Versions {
   writerOf(version: number): number;
   /** Returns the version of a read, or the elements of a list. */
   shownBy(read: number): Iterable<number>;
-  /** Checks whether a read certainly returned a state that precedes a version. */
+  /**
+   * Checks whether a read is known to have returned a state that precedes a
+   * version.
+   */
   misses(read: number, version: number): boolean;
 }
 
@@ -70,9 +74,9 @@ interface Session {
 }
 
 /**
- * Adds the anomalies of visibility.
+ * Adds the visibility anomalies that the model forbids.
  *
- * @param prohibited the forbidden anomalies. See {@linkcode asks}
+ * @param prohibited the forbidden anomalies, as for {@linkcode asks}
  */
 export function findInvisible(
   txns: Transactions,
@@ -80,18 +84,19 @@ export function findInvisible(
   prohibited: ReadonlySet<string>,
   anomalies: Anomalies,
 ): void {
-  const asked = (type: string, other: string) => asks(prohibited, type, other);
+  const isNeeded = (type: string, other: string) =>
+    asks(prohibited, type, other);
   const ofSession = "G-single-item-process";
   const search = new Search(txns, versions, anomalies);
   search.run({
-    fractured: asked("fractured-read", "G-single-item"),
-    vanished: asked("observed-transaction-vanishes", "fractured-read"),
-    wrote: asked("missing-your-writes", ofSession),
-    saw: asked("non-monotonic-reads", ofSession),
+    fractured: isNeeded("fractured-read", "G-single-item"),
+    vanished: isNeeded("observed-transaction-vanishes", "fractured-read"),
+    wrote: isNeeded("missing-your-writes", ofSession),
+    saw: isNeeded("non-monotonic-reads", ofSession),
   });
 }
 
-type Asked = "fractured" | "vanished" | "wrote" | "saw";
+type CheckName = "fractured" | "vanished" | "wrote" | "saw";
 
 class Search {
   readonly #sessions = new Map<Op["process"], Session>();
@@ -102,25 +107,25 @@ class Search {
     private readonly anomalies: Anomalies,
   ) {}
 
-  run(asked: Readonly<Record<Asked, boolean>>): void {
-    if (!Object.values(asked).includes(true)) return;
+  run(enabled: Readonly<Record<CheckName, boolean>>): void {
+    if (!Object.values(enabled).includes(true)) return;
     const { count, status, ops } = this.txns;
     for (let t = 0; t < count; t++) {
       if (status[t] !== Status.ok) continue;
       const reads = this.#externalReads(t);
-      if (asked.fractured) {
+      if (enabled.fractured) {
         this.#findUnseen("fractured-read", t, [...reads.values()]);
       }
-      if (asked.vanished) this.#findVanished(t);
+      if (enabled.vanished) this.#findVanished(t);
       const session = this.#sessions.getOrInsertComputed(
         ops[t].process,
         () => ({ wrote: new Map(), saw: new Map() }),
       );
       for (const [key, read] of reads) {
-        if (asked.wrote) {
+        if (enabled.wrote) {
           this.#compare(t, read, session.wrote.get(key), "wrote");
         }
-        if (asked.saw) this.#compare(t, read, session.saw.get(key), "saw");
+        if (enabled.saw) this.#compare(t, read, session.saw.get(key), "saw");
       }
       this.#remember(t, reads, session);
     }
@@ -190,11 +195,13 @@ class Search {
   /** Finds writes that are missed after another write of their transaction was seen. */
   #findVanished(t: number): void {
     const { start, isWrite, key } = this.txns;
-    const own = new Set<number>();
+    const writtenKeys = new Set<number>();
     const reads: number[] = [];
     for (let m = start[t]; m < start[t + 1]; m++) {
-      if (isWrite[m] === 1) own.add(key[m]);
-      else if (this.versions.isCumulative || !own.has(key[m])) reads.push(m);
+      if (isWrite[m] === 1) writtenKeys.add(key[m]);
+      else if (this.versions.isCumulative || !writtenKeys.has(key[m])) {
+        reads.push(m);
+      }
     }
     this.#findUnseen("observed-transaction-vanishes", t, reads, true);
   }

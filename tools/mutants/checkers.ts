@@ -12,8 +12,8 @@ const linearizabilityBugs: readonly CheckerBug[] = [
     name: "check-cas-ignores-from",
     bug: "a compare-and-set succeeds whatever the register holds",
     file: "checkers/linearizability/models/register.ts",
-    from: "return it.from === state ? it.to : undefined;",
-    to: "return it.to;",
+    from: "return operation.from === state ? operation.to : undefined;",
+    to: "return operation.to;",
     test: `${TESTS}/models/objects_test.ts`,
   },
   {

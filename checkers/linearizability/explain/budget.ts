@@ -11,7 +11,10 @@ import { search } from "../search/search.ts";
 
 /** The default amount of work, in operations and configurations. */
 const DEFAULT_WORK = 1_000_000;
-/** The configurations of one search, in addition to those per operation. */
+/**
+ * The configurations that one search may visit, plus an allowance per
+ * operation.
+ */
 const BASE_CONFIGURATIONS = 50_000;
 const CONFIGURATIONS_PER_OPERATION = 10;
 const MAX_BYTES = 200_000_000;

@@ -1,5 +1,6 @@
 /**
- * Explains a small conflict by cases: the state in which each order fails.
+ * Explains a small conflict case by case, giving the state in which each order
+ * fails.
  *
  * @module
  */
@@ -10,12 +11,12 @@ import { type DeadEnd, deadEnds } from "./dead_ends.ts";
 import { type Violation } from "./first_violation.ts";
 import { type Subject } from "./subject.ts";
 
-/** The largest number of cases that still reads as an explanation. */
+/** The maximum number of cases that is still readable. */
 const MAX_CASES = 3;
 /** The largest number of operations that the cases may involve. */
 const MAX_OPERATIONS = 6;
 
-/** An argument that a conflict has no order. */
+/** An argument that the operations of a conflict cannot be linearized. */
 export interface Argument {
   /** The sentences of the argument, such as one for each case. */
   readonly remarks: readonly Sentence[];
@@ -46,15 +47,15 @@ export function explainByCases<State, Operation>(
   const fork = orders[0].findIndex((id, i) =>
     orders.some((order) => order[i] !== id)
   );
-  const all: Case[] = ends.map(({ state, next }, i) => ({
+  const failures: Case[] = ends.map(({ state, next }, i) => ({
     first: orders[i][fork],
     next,
     state: describeState(model, state),
   }));
-  const isUniform = endAlike(all);
+  const isUniform = endAlike(failures);
   const groups = isUniform
-    ? [all]
-    : [...Map.groupBy(all, ({ first }) => first).values()];
+    ? [failures]
+    : [...Map.groupBy(failures, ({ first }) => first).values()];
   if (groups.length > MAX_CASES || !groups.every(endAlike)) return undefined;
 
   const cases = groups.map(([representative]) => representative);

@@ -63,11 +63,11 @@ function isConflict<State, Operation>(
     starts: readonly State[],
     included: readonly Interval<Operation>[],
   ): Validity => {
-    const all = [
+    const candidates = [
       ...required.map((interval) => withRequirement(interval, true)),
       ...included.map((interval) => withRequirement(interval, false)),
     ].sort((a, b) => a.begin - b.begin);
-    return isLinearizableWithOptional(model, starts, all, budget);
+    return isLinearizableWithOptional(model, starts, candidates, budget);
   };
 
   const cutoff = required.reduce(

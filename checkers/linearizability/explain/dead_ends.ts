@@ -21,8 +21,9 @@ const MAX_OPERATIONS = 8;
 const MAX_ORDERS = 200;
 
 /**
- * Returns every order of a conflict and of the operations that determine the
- * states of its members. The states are therefore those of the whole history.
+ * Enumerates the orders of a conflict's members, together with the operations
+ * that may determine the states they see. The resulting states are therefore
+ * the same as in the whole history.
  *
  * @param intervals the whole history
  * @param conflict the operations that are checked against the model. The others
@@ -44,7 +45,7 @@ export function deadEnds<State, Operation>(
   }
   const found: DeadEnd<State>[] = [];
 
-  /** Checks whether every order with this beginning fails. */
+  /** Checks whether every order with this prefix fails. */
   const follow = (order: readonly number[], state: State): boolean => {
     const left = [...ids].filter((id) => !order.includes(id));
     const ends = left.flatMap((id) => intervals[id].end ?? []);
@@ -67,8 +68,9 @@ export function deadEnds<State, Operation>(
 }
 
 /**
- * Returns the updates that may have produced the state before an operation: all
- * that were not certainly overwritten before it began.
+ * Returns the updates that may have produced the state before an operation. An
+ * update is excluded only if it was definitely overwritten before the operation
+ * began.
  */
 function possibleSources<State, Operation>(
   model: Model<State, Operation>,

@@ -37,7 +37,7 @@ import {
 /** The largest number of operations that a remark names one by one. */
 const MAX_NAMED = 4;
 
-/** The history that some parts belong to, and how it is checked. */
+/** A history and the settings with which it is checked. */
 export interface Context<State, Operation> {
   readonly history: History;
   readonly model: HistoryModel<State, Operation>;
@@ -80,7 +80,10 @@ export function withExplanations<State, Operation>(
   });
 }
 
-/** Returns the key of a part as the history has it, if the history has keys. */
+/**
+ * Returns the key of a part as it appears in the history, or undefined if the
+ * history has no keys.
+ */
 export function keyOf(
   { calls: [first] }: Part<unknown, unknown>,
   isKeyed: boolean,
@@ -224,7 +227,10 @@ function proveConflict<State, Operation>(
   return { remarks: [remark], involved };
 }
 
-/** Returns the last operation invoked that leaves the state that the last one needs. */
+/**
+ * Returns the most recently invoked operation whose result makes the
+ * violation's last operation possible.
+ */
 function latestSource<State, Operation>(
   { model }: Subject<State, Operation>,
   { intervals, last }: Violation<Operation>,
@@ -257,7 +263,10 @@ function unreachableState<State, Operation>(
   }, but the recorded outcomes allow no earlier write of that value.`;
 }
 
-/** States where the history becomes invalid, without accusing an operation. */
+/**
+ * Describes where the history becomes invalid, without blaming a particular
+ * operation.
+ */
 function describePrefix<State, Operation>(
   { key, calls }: Subject<State, Operation>,
   { last }: Violation<Operation>,

@@ -24,16 +24,16 @@ import {
   valueIn,
 } from "./subject.ts";
 
-/** The number of failed operations in a timeline. */
+/** The maximum number of failed operations in a timeline. */
 const MAX_STEPS = 4;
-/** The number of failed operations in the details. */
+/** The maximum number of failed operations in the details. */
 const MAX_LISTED = 20;
 
 /** Errors after which a request may still have been processed. */
 const LOST_CONNECTION =
   /(connection|socket)[\s_-]*(reset|closed|lost)|ECONNRESET|broken[\s_-]*pipe|deadline[\s_-]*exceeded/i;
 
-/** Checks whether an operation's error leaves its outcome open. */
+/** Checks whether an operation's error leaves its outcome indeterminate. */
 function hasIndefiniteError({ complete }: Placeable<unknown>): boolean {
   if (complete === undefined || isRefused(complete)) return false;
   return saysTimeout(complete) || codeOf(complete) === ErrorCode.crash ||
@@ -60,7 +60,8 @@ export function findFailedWriters<State, Operation>(
     removed: readonly Placeable<Operation>[] = included,
   ): Validity => {
     if (!budget.spend(calls.length)) return "unknown";
-    // The model may already have a failed operation, as a refusal.
+    // A failed operation may already be in `calls` as a refusal, which must be
+    // replaced.
     const replaced = new Set(indicesOf(removed));
     const intervals = intervalsOf([
       ...calls.filter(({ invoke }) => !replaced.has(invoke.index)),
@@ -87,7 +88,8 @@ export function findFailedWriters<State, Operation>(
   );
   const minimal = sufficient && minimize(sufficient, isValid);
   if (minimal === undefined) return undefined;
-  // A wrong refusal disappears too, although the operation had no effect.
+  // Making an operation indeterminate also removes its refusal. That alone may
+  // fix the history, even if the operation had no effect.
   const refusals = new Set(indicesOf(calls));
   const allTookEffect = minimal.every((call) =>
     !refusals.has(call.invoke.index) ||

@@ -6,14 +6,17 @@
 import { type Interval, type Model } from "../model.ts";
 import { type Budget } from "./budget.ts";
 
-/** A prefix of a history that only its last completion makes invalid. */
+/** A prefix of a history that becomes invalid with its last completion. */
 export interface Violation<Operation> {
   /**
    * The operations invoked in the prefix, at their positions in the history.
    * Those that are still running at its end are indeterminate.
    */
   readonly intervals: readonly Interval<Operation>[];
-  /** The operation that completes last. Every conflict in the prefix has it. */
+  /**
+   * The operation that completes last. It is part of every conflict in the
+   * prefix.
+   */
   readonly last: number;
 }
 
@@ -50,9 +53,10 @@ export function firstViolation<State, Operation>(
 }
 
 /**
- * Looks for a running operation that produced the state which the last one saw,
- * and that is itself impossible. A read of 5 is only a consequence if a
- * compare-and-set to 5 wrongly succeeds and is acknowledged after the read.
+ * Looks for a running operation that is itself impossible and that produced the
+ * state that the last operation saw. For example, if a compare-and-set to 5
+ * wrongly succeeds but is acknowledged only after a read of 5, the read is
+ * merely a consequence.
  */
 function impossibleSource<State, Operation>(
   model: Model<State, Operation>,
@@ -87,7 +91,7 @@ function violationAt<Operation>(
   };
 }
 
-/** Returns the history up to and including the event with an index. */
+/** Returns the history up to and including the event with the given index. */
 function prefix<Operation>(
   intervals: readonly Interval<Operation>[],
   index: number,

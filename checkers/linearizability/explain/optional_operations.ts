@@ -1,7 +1,8 @@
 /**
  * Decides histories in which some operations may be skipped. The search runs on
- * sets of states, as in the subset construction for automata: an optional
- * operation adds the states that it leads to, and a required one keeps only those.
+ * sets of states, as in the subset construction for automata. An optional
+ * operation adds its successor states to the set, and a required operation
+ * replaces the set with them.
  *
  * @module
  */
@@ -16,12 +17,15 @@ export interface Requirement<Operation> {
   readonly isRequired: boolean;
 }
 
-/** The largest set of states that is followed. */
+/** The maximum size of a set of states. */
 const MAX_STATES = 1024;
 /** The length of a state's key that costs one unit of work. */
 const CHARACTERS_PER_UNIT = 16;
 
-/** Aborts a search from within `step`, which must not vary its result. */
+/**
+ * Aborts a search from within `step`, which must be deterministic and so cannot
+ * signal a limit through its result.
+ */
 class LimitReached extends Error {}
 
 /** Returns a string that is equal for equal states. */
@@ -32,7 +36,10 @@ export function stateKey<State, Operation>(
   return stringifyJson(model.key?.(state) ?? state);
 }
 
-/** Checks whether the required operations are linearizable from some start. */
+/**
+ * Checks whether the required operations are linearizable from at least one of
+ * the initial states.
+ */
 export function isLinearizableWithOptional<State, Operation>(
   model: Model<State, Operation>,
   starts: readonly State[],

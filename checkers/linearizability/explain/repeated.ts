@@ -63,8 +63,10 @@ export function describeRepeatedAppend<State, Operation>(
         () => ({ operation, begin: invoke.index, end: undefined }),
       )
     );
-    const all = [...intervals, ...copies].sort((a, b) => a.begin - b.begin);
-    return budget.isLinearizable(model, all);
+    const withCopies = [...intervals, ...copies].sort((a, b) =>
+      a.begin - b.begin
+    );
+    return budget.isLinearizable(model, withCopies);
   };
   if (candidates.length === 0 || isValid(candidates) !== true) return undefined;
   const [repeated] = minimize(candidates, (subset) => isValid([...subset])) ??
@@ -87,7 +89,10 @@ export function describeRepeatedAppend<State, Operation>(
   };
 }
 
-/** Counts a substring in a string, or an element in a list. */
+/**
+ * Counts the occurrences of a substring in a string, or of an element in a
+ * list.
+ */
 function occurrences(part: unknown, whole: unknown): number {
   if (Array.isArray(whole)) {
     return whole.filter((element) => sameJson(element, part)).length;

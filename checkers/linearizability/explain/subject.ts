@@ -1,5 +1,6 @@
 /**
- * The object whose history is being explained, and phrases about its operations.
+ * Defines the object whose history is being explained, and builds phrases about
+ * its operations.
  *
  * @module
  */
@@ -37,7 +38,10 @@ export function valueIn(event: Op, key: unknown): unknown {
   return key === undefined ? event.value : valueAtKey(event, key);
 }
 
-/** Returns ` at x`, or nothing if the history has no keys. */
+/**
+ * Returns a phrase such as ` at x`, or an empty string if the history has no
+ * keys.
+ */
 export function atKey(key: unknown): string {
   return key === undefined ? "" : ` at ${nameOf(key)}`;
 }

@@ -1,5 +1,5 @@
 /**
- * Sets, queues and stacks, as Knossos'.
+ * Models of sets, queues and stacks, following Knossos.
  *
  * @module
  */
@@ -8,7 +8,9 @@ import { type Call, type HistoryModel } from "../model.ts";
 import { type ElementOperation, NULL_ELEMENT } from "./empty_takes.ts";
 import { queueContents, queueOrder } from "./queue_order.ts";
 
-/** What is added, or all that was read, as JSON. */
+/**
+ * An add of one element or a read of all elements. Elements are JSON strings.
+ */
 export type SetOperation =
   | { readonly f: "add"; readonly element: string }
   | { readonly f: "read"; readonly elements: readonly string[] };
@@ -17,30 +19,30 @@ const list = (elements: readonly string[]) =>
   elements.length === 0 ? "nothing" : elements.slice(0, 20).join(", ") +
     (elements.length > 20 ? `, … (${elements.length})` : "");
 
-/** Elements in order; undefined once nobody reads all that is in it. */
+/** The sorted elements, or `"lost"` if no remaining read can match the set. */
 type Elements = readonly string[] | "lost";
 
-/** A set: `add` and `read`, whose value is all elements. */
+/** A set with the functions `add` and `read`. A read returns all elements. */
 export const set: HistoryModel<Elements, SetOperation> = {
   name: "set",
   init: [],
   lost: "lost",
-  step(state, it) {
-    if (it.f === "read") {
-      return state !== "lost" && state.length === it.elements.length &&
-          state.every((element, i) => element === it.elements[i])
+  step(state, operation) {
+    if (operation.f === "read") {
+      return state !== "lost" && state.length === operation.elements.length &&
+          state.every((element, i) => element === operation.elements[i])
         ? state
         : undefined;
     }
-    if (state === "lost" || state.includes(it.element)) return state;
-    return [...state, it.element].sort();
+    if (state === "lost" || state.includes(operation.element)) return state;
+    return [...state, operation.element].sort();
   },
   key: (state) => state === "lost" ? state : state.join("\n"),
   isRead: ({ f }) => f === "read",
-  mayLeadTo(state, it) {
-    if (it.f === "add") return true;
+  mayLeadTo(state, operation) {
+    if (operation.f === "add") return true;
     if (state === "lost") return false;
-    const elements = new Set(it.elements);
+    const elements = new Set(operation.elements);
     return state.every((element) => elements.has(element));
   },
   operation({ f, input, output, type }) {
@@ -51,29 +53,35 @@ export const set: HistoryModel<Elements, SetOperation> = {
     if (type !== "ok" || !Array.isArray(output)) return undefined;
     return { f, elements: [...new Set(output.map(canonicalJson))].sort() };
   },
-  describe: (it) =>
-    it.f === "add" ? `added ${it.element}` : `read ${list(it.elements)}`,
+  describe: (operation) =>
+    operation.f === "add"
+      ? `added ${operation.element}`
+      : `read ${list(operation.elements)}`,
   describeState: (state) =>
     `the set has ${list(state === "lost" ? [] : state)}`,
 };
 
-/** @throws {TypeError} no operation of a queue or stack */
+/**
+ * * Converts a call to an operation on a queue or stack.
+ * *
+ * * @throws {TypeError} if the function is not in `names`
+ */
 function elementOperation(
   names: Readonly<Record<string, ElementOperation["f"]>>,
   { f, input, output, type }: Call,
 ): ElementOperation | undefined {
-  const what = Object.hasOwn(names, f) ? names[f] : undefined;
-  if (what === undefined) {
+  const kind = Object.hasOwn(names, f) ? names[f] : undefined;
+  if (kind === undefined) {
     const known = Object.keys(names).join(" and ");
     throw new TypeError(`${f} is none of ${known}`);
   }
   if (type === "fail") return undefined;
-  if (what === "put") return { f: what, element: canonicalJson(input) };
+  if (kind === "put") return { f: kind, element: canonicalJson(input) };
   // The invocation of an indeterminate take may name its element.
   const element = output ?? (type === "info" ? input : undefined) ?? null;
   if (type === "ok" && element === null) return { f: "empty", element };
   return {
-    f: what,
+    f: kind,
     element: element === null ? null : canonicalJson(element),
   };
 }
@@ -82,9 +90,9 @@ const queueNames = { enqueue: "put", dequeue: "take" } as const;
 const stackNames = { push: "put", pop: "take" } as const;
 
 /**
- * One element of a queue without an order. The state is the number of its
- * copies. Dequeues that name no element are left to
- * {@linkcode wholeUnorderedQueue}.
+ * An unordered queue, partitioned by element. The state is the number of copies
+ * of one element. Dequeues that return no element are ignored here and checked
+ * by {@linkcode wholeUnorderedQueue}.
  */
 export const unorderedQueue: HistoryModel<number, ElementOperation> = {
   name: "unordered-queue",
@@ -101,7 +109,7 @@ export const unorderedQueue: HistoryModel<number, ElementOperation> = {
   describeState: (count) => `it is in the queue ${count} times`,
 };
 
-/** The state of a queue without an order. */
+/** The state of an unordered queue. */
 interface Bag {
   /** The elements, sorted. */
   readonly elements: readonly string[];
@@ -112,7 +120,7 @@ interface Bag {
   readonly spareTakes: number;
 }
 
-/** A queue without an order, including dequeues that find nothing. */
+/** An unordered queue as a whole, including dequeues that find it empty. */
 export const wholeUnorderedQueue: HistoryModel<Bag, ElementOperation> = {
   name: "unordered-queue",
   init: { elements: [], spareTakes: 0 },
@@ -147,10 +155,11 @@ function describeElement(
 }
 
 /**
- * A state is a text, with a newline before each element, for a search keeps
- * millions of them.
+ * Returns the model of a FIFO queue or a stack. Because a search stores
+ * millions of states, each state is a single string with a newline before each
+ * element.
  *
- * @param takesFrom which end things are taken from
+ * @param takesFrom the end from which elements are removed
  */
 function sequence(
   name: string,
@@ -180,7 +189,7 @@ function sequence(
   };
 }
 
-/** A queue, first in, first out: `enqueue` and `dequeue`. */
+/** A FIFO queue with the functions `enqueue` and `dequeue`. */
 export const fifoQueue: HistoryModel<string, ElementOperation> = {
   ...sequence(
     "fifo-queue",
@@ -191,7 +200,7 @@ export const fifoQueue: HistoryModel<string, ElementOperation> = {
   shortcut: queueOrder,
 };
 
-/** A stack: `push` and `pop`. */
+/** A stack with the functions `push` and `pop`. */
 export const stack: HistoryModel<string, ElementOperation> = sequence(
   "stack",
   stackNames,

@@ -15,7 +15,10 @@ export interface ElementOperation {
   readonly element: string | null;
 }
 
-/** An enqueued `null`, which a take returns just as it reports an empty queue. */
+/**
+ * An enqueued `null`. Taking it is indistinguishable from finding the queue
+ * empty.
+ */
 export const NULL_ELEMENT = "null";
 
 /** An operation with its position in the list of intervals. */
@@ -58,32 +61,32 @@ export function queueOperations(
 }
 
 /**
- * Returns the take of each element, where indeterminate takes remove the
+ * Returns the take of each element. Indeterminate takes are assigned to the
  * acknowledged elements that no completed take returned. The earliest take gets
  * the oldest element, which empties the queue as early as possible.
  */
 export function withIndeterminateTakes(
   { puts, takes, indeterminateTakes }: QueueOperations,
 ): ReadonlyMap<string | null, Numbered> {
-  const all = new Map(takes);
+  const assigned = new Map(takes);
   const anonymous: Numbered[] = [];
   for (const take of indeterminateTakes.toSorted((a, b) => a.begin - b.begin)) {
     const { element } = take.operation;
     if (element === null) anonymous.push(take);
     else if (puts.get(element)?.end !== undefined) {
-      all.getOrInsert(element, take);
+      assigned.getOrInsert(element, take);
     }
   }
   const remaining = [...puts]
-    .filter(([element, { end }]) => end !== undefined && !all.has(element))
+    .filter(([element, { end }]) => end !== undefined && !assigned.has(element))
     .sort(([, a], [, b]) => (a.end ?? 0) - (b.end ?? 0));
   for (const [i, [element]] of remaining.slice(0, anonymous.length).entries()) {
-    all.set(element, anonymous[i]);
+    assigned.set(element, anonymous[i]);
   }
-  return all;
+  return assigned;
 }
 
-/** The time during which an element was certainly in the queue. */
+/** The period during which an element was definitely in the queue. */
 interface Stay {
   readonly put: Numbered;
   readonly take: Numbered | undefined;
@@ -91,14 +94,14 @@ interface Stay {
   readonly until: number;
 }
 
-/** The number of elements that an explanation names. */
+/** The maximum number of elements that an explanation names. */
 const SHOWN = 3;
 
 /**
- * Finds a take that returned nothing although the queue was never empty during
- * it. An element is certainly present from the end of its put to the start of
- * its take, so the take is wrong exactly if such stays cover its interval.
- * Time: n log n.
+ * Finds a take that returned nothing although the queue was never empty while
+ * it ran. An element is definitely present from the end of its put to the start
+ * of its take, so an empty result is wrong if and only if these stays cover the
+ * take's whole interval. The check takes O(n log n) time.
  */
 export function findImpossibleEmpty(
   { puts, empties }: QueueOperations,
@@ -137,7 +140,10 @@ export function findImpossibleEmpty(
   return undefined;
 }
 
-/** Chains overlapping stays. Each stay in a chain ends after the one before. */
+/**
+ * Groups overlapping stays into chains, in which each stay ends later than the
+ * previous one.
+ */
 function occupiedPeriods(stays: readonly Stay[]): Stay[][] {
   const periods: Stay[][] = [];
   let occupiedUntil = -Infinity;

@@ -1,5 +1,6 @@
 /**
- * A value that can be extended: porcupine's key-value store, of one key.
+ * Models one key of Porcupine's key-value store, which holds a string that can
+ * be appended to.
  *
  * @module
  */
@@ -11,12 +12,14 @@ export interface KeyValueOperation {
   readonly value: string;
 }
 
-/** Beginnings that nobody gets any more; never a value. */
+/**
+ * The sentinel for strings that are not a prefix of any remaining `get` result.
+ */
 const LOST = "\uffff lost";
 
 /**
- * `get`, `put` and `append` of strings; a key that was not put has `""`. What
- * `get` was not told, it tells nothing of.
+ * A string with the functions `get`, `put` and `append`. The initial value is
+ * `""`. A `get` that did not succeed is ignored.
  */
 export const keyValue: HistoryModel<string, KeyValueOperation> = {
   name: "kv",
@@ -51,7 +54,7 @@ export const keyValue: HistoryModel<string, KeyValueOperation> = {
   describeState: (state) => `the value is ${stringifyJson(state)}`,
 };
 
-/** A value as it is kept: nothing is `""`. */
+/** Converts a value to the stored string. Null and undefined become `""`. */
 export function textOf(value: unknown): string {
   if (typeof value === "string") return value;
   return value === null || value === undefined ? "" : stringifyJson(value);

@@ -1,13 +1,16 @@
 /**
- * Registers that are read and written several at once, as Knossos'
- * `multi-register`.
+ * Models a set of registers that are read and written in atomic transactions,
+ * like the `multi-register` model of Knossos.
  *
  * @module
  */
 import { canonicalJson } from "../../util/json.ts";
 import { type HistoryModel } from "../model.ts";
 
-/** Reads and writes in turn; keys and values as JSON. */
+/**
+ * One read or write of a transaction. The key is a string, and the value is
+ * JSON.
+ */
 export type MicroOperation = readonly [
   f: "read" | "write",
   key: string,
@@ -24,13 +27,17 @@ const names: ReadonlyMap<unknown, MicroOperation[0]> = new Map([
   ["write", "write"],
 ]);
 
-/** Without what every object has: a key may be called "constructor". */
+/**
+ * Copies the registers to an object without a prototype, because a key may be
+ * named "constructor".
+ */
 const copied = (registers: Registers): Record<string, string> =>
   Object.assign(Object.create(null), registers);
 
 /**
- * Registers with transactions: `txn`, whose value is a list of `[f, key, value]`
- * with f `read` (`r`) or `write` (`w`). A read of `null` found the key empty.
+ * Returns a model of registers with the single function `txn`. Its value is a
+ * list of `[f, key, value]` triples, where `f` is `read` (or `r`) or `write`
+ * (or `w`). A read of `null` means that the key was empty.
  *
  * @param initial the initial values of particular keys
  * @param others the initial value of every other key. If it is undefined, the

@@ -1,8 +1,9 @@
 /**
- * Mutexes: Knossos' `mutex`, and those of Jepsen's tests of Hazelcast.
+ * Models of locks, following the `mutex` model of Knossos and Jepsen's
+ * Hazelcast tests.
  *
- * Operations are `acquire` and `release`. Who acquires and releases is the
- * value's `client`, or else the process.
+ * The functions are `acquire` and `release`. The caller is identified by the
+ * `client` field of the value, or by the process if that field is absent.
  *
  * @module
  */
@@ -14,7 +15,7 @@ type Fence = number | bigint;
 /** An operation on a mutex. */
 export interface MutexOperation {
   readonly f: "acquire" | "release";
-  /** As JSON. */
+  /** The caller's ID, as JSON. */
   readonly client: string;
   /** The fencing token of an acquisition, if it is known. */
   readonly fence?: Fence;
@@ -23,7 +24,7 @@ export interface MutexOperation {
 const FREE = "free";
 const HELD = "held";
 
-/** Whether somebody holds it. */
+/** A mutex that any client may release. The state is either free or held. */
 export const mutex: HistoryModel<string, MutexOperation["f"]> = {
   name: "mutex",
   init: FREE,
@@ -43,7 +44,7 @@ const describe = ({ f, client, fence }: MutexOperation) =>
   `${f === "acquire" ? "acquired" : "released"} by ${client}` +
   (fence === undefined ? "" : `, fence ${fence}`);
 
-/** Only who holds it may release it. The state is who does. */
+/** A mutex that only its owner may release. The state is the owner. */
 export const ownerAwareMutex: HistoryModel<string, MutexOperation> = {
   name: "owner-aware-mutex",
   init: FREE,
@@ -72,7 +73,7 @@ interface Holding {
   readonly isOwnersFence: boolean;
 }
 
-const nobody: Holding = {
+const unowned: Holding = {
   owner: null,
   count: 0,
   fence: null,
@@ -88,24 +89,27 @@ const describeHolding = ({ owner, count, fence }: Holding) =>
 function release(state: Holding, client: string): Holding | undefined {
   if (state.owner !== client) return undefined;
   const { count, fence } = state;
-  return count > 1 ? { ...state, count: count - 1 } : { ...nobody, fence };
+  return count > 1 ? { ...state, count: count - 1 } : { ...unowned, fence };
 }
 
 /**
- * Who holds it may acquire it again, and must release it as often.
+ * Returns a mutex that its owner may acquire again. The owner must release it
+ * once for each acquisition.
  *
- * @param most how often at most
+ * @param maxCount the maximum number of nested acquisitions
  */
 export function reentrantMutex(
-  most = 2,
+  maxCount = 2,
 ): HistoryModel<Holding, MutexOperation> {
   return {
     name: "reentrant-mutex",
-    init: nobody,
+    init: unowned,
     step(state, { f, client }) {
       const { owner, count } = state;
       if (f === "release") return release(state, client);
-      if (count >= most || owner !== null && owner !== client) return undefined;
+      if (count >= maxCount || owner !== null && owner !== client) {
+        return undefined;
+      }
       return { ...state, owner: client, count: count + 1 };
     },
     operation: withoutFence,
@@ -115,20 +119,24 @@ export function reentrantMutex(
 }
 
 /**
- * Each new holder gets a larger fence than all before it, and a reentrant
- * acquisition gets the holder's fence again. An acquisition whose fence is
- * unknown may have had any.
+ * Returns a mutex with fencing tokens. Each new owner gets a larger fence than
+ * all previous owners, and a reentrant acquisition gets the owner's fence
+ * again. An unknown fence matches any value.
  *
- * @param most how often who holds it may acquire it
+ * @param maxCount the maximum number of nested acquisitions
  */
-export function fencedMutex(most = 1): HistoryModel<Holding, MutexOperation> {
+export function fencedMutex(
+  maxCount = 1,
+): HistoryModel<Holding, MutexOperation> {
   return {
-    name: most === 1 ? "fenced-mutex" : "reentrant-fenced-mutex",
-    init: nobody,
+    name: maxCount === 1 ? "fenced-mutex" : "reentrant-fenced-mutex",
+    init: unowned,
     step(state, { f, client, fence }) {
       if (f === "release") return release(state, client);
       const { owner, count, fence: last, isOwnersFence } = state;
-      if (count >= most || owner !== null && owner !== client) return undefined;
+      if (count >= maxCount || owner !== null && owner !== client) {
+        return undefined;
+      }
       const acquired = { ...state, owner: client, count: count + 1 };
       if (fence === undefined) return acquired;
       if (isOwnersFence) return fence === last ? acquired : undefined;
@@ -142,9 +150,10 @@ export function fencedMutex(most = 1): HistoryModel<Holding, MutexOperation> {
 }
 
 /**
- * Permits that clients acquire and release, each what it has.
+ * Returns a counting semaphore. A client may release only a permit that it
+ * holds.
  *
- * @param permits how many there are
+ * @param permits the total number of permits
  */
 export function semaphore(
   permits = 2,
@@ -170,7 +179,11 @@ export function semaphore(
   };
 }
 
-/** @throws {TypeError} no operation of a mutex */
+/**
+ * * Converts a call to an operation on a mutex.
+ * *
+ * * @throws {TypeError} if the function is neither `acquire` nor `release`
+ */
 function mutexOperation(call: Call): MutexOperation | undefined {
   const { f, input, output, type, process } = call;
   if (f !== "acquire" && f !== "release") {

@@ -1,11 +1,11 @@
 /**
- * An object of which nothing is known, as Knossos' `noop`.
+ * A model that imposes no constraints, like the `noop` model of Knossos.
  *
  * @module
  */
 import { type HistoryModel } from "../model.ts";
 
-/** Whatever happens is right. */
+/** A model that accepts every history. */
 export const noop: HistoryModel<null, null> = {
   name: "noop",
   init: null,

@@ -18,7 +18,8 @@ export { type ElementOperation } from "./empty_takes.ts";
 const LINEARIZABLE: Shortcut = { linearizable: true, why: "", stuck: [] };
 
 /**
- * Decides a FIFO queue in n log n time. Its history is linearizable unless an
+ * Decides a FIFO queue in O(n log n) time. Its history is linearizable unless
+ * an
  * element is dequeued twice or before it is enqueued, an element overtakes an
  * earlier one, or a dequeue finds nothing while the queue is never empty
  * (Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs",
@@ -46,7 +47,7 @@ export function queueOrder(
 }
 
 /**
- * Decides an unordered queue in n log n time.
+ * Decides an unordered queue in O(n log n) time.
  *
  * @returns undefined if an element is enqueued twice
  */
@@ -99,7 +100,10 @@ function findImpossibleTake(
   return undefined;
 }
 
-/** Finds an element that went in before another and came out after it, or never. */
+/**
+ * Finds an element that was enqueued before another but was dequeued after it
+ * or never.
+ */
 function findOvertaken(
   puts: ReadonlyMap<string | null, Numbered>,
   takes: ReadonlyMap<string | null, Numbered>,
@@ -109,7 +113,7 @@ function findOvertaken(
   const byBegin = [...puts].filter(([element]) => takes.has(element))
     .sort(([, a], [, b]) => a.begin - b.begin);
   let next = 0;
-  // Of the elements enqueued so far, the one whose take begins last.
+  // The element whose take begins last, among those enqueued so far.
   let last: string | null = null;
   let lastTakeBegin = -Infinity;
   for (const [element, put] of byBegin) {

@@ -1,5 +1,5 @@
 /**
- * A register: one value that is read, written, compared and set.
+ * Models a register that supports read, write and compare-and-set.
  *
  * @module
  */
@@ -7,44 +7,51 @@ import { ErrorCode, errorName } from "../../../lib/errors.ts";
 import { canonicalJson } from "../../util/json.ts";
 import { type Call, type HistoryModel } from "../model.ts";
 
-/** An operation on a register; values as JSON. */
+/** An operation on a register. Values are JSON strings. */
 export type RegisterOperation =
   | { readonly f: "read" | "write"; readonly value: string }
   | { readonly f: "cas"; readonly from: string; readonly to: string }
-  /** A compare-and-set that was answered that the value is another one. */
+  /**
+   * A compare-and-set that failed because the register had a different value.
+   */
   | { readonly f: "refused"; readonly from: string; readonly to: string }
-  /** A compare-and-set that was answered that there is no value. */
+  /** A compare-and-set that failed because the register had no value. */
   | { readonly f: "missing"; readonly from: string; readonly to: string };
 
-/** No value: a register that was not written yet. */
+/** The state of a register that has not been written yet. */
 export const NOTHING = "null";
 
-/** A value that nobody tells from others any more. */
+/** The sentinel for values that no remaining operation can distinguish. */
 const LOST = "lost";
 
-const told = (value: string) => value === NOTHING ? "nothing" : value;
+const display = (value: string) => value === NOTHING ? "nothing" : value;
 
 /**
- * A register with read, write and compare-and-set, as Knossos' `cas-register`,
- * but for this: a read of `null`, or one that failed because there is no such
- * key (error 20), saw that nothing was written yet; and a compare-and-set that
- * was refused because of the value (error 22), or because there is none (20),
- * saw that. One that failed for another reason, or for none, tells nothing.
+ * A register with read, write and compare-and-set. Unlike the `cas-register`
+ * model of Knossos, it treats the following results as observations:
+ *
+ * - A read that returns `null` or fails with error 20 (key does not exist)
+ *   observed that the register had no value.
+ * - A compare-and-set that fails with error 20 observed the same.
+ * - A compare-and-set that fails with error 22 (precondition failed) observed a
+ *   different value.
+ *
+ * All other failed operations are ignored.
  */
 export const casRegister: HistoryModel<string, RegisterOperation> = {
   name: "cas-register",
   init: NOTHING,
   lost: LOST,
-  step(state, it) {
-    switch (it.f) {
+  step(state, operation) {
+    switch (operation.f) {
       case "read":
-        return it.value === state ? state : undefined;
+        return operation.value === state ? state : undefined;
       case "write":
-        return it.value;
+        return operation.value;
       case "cas":
-        return it.from === state ? it.to : undefined;
+        return operation.from === state ? operation.to : undefined;
       case "refused":
-        return it.from !== state ? state : undefined;
+        return operation.from !== state ? state : undefined;
       case "missing":
         return state === NOTHING ? state : undefined;
     }
@@ -52,37 +59,43 @@ export const casRegister: HistoryModel<string, RegisterOperation> = {
   operation: registerOperation,
   key: (state) => state,
   isRead: ({ f }) => f === "read" || f === "refused" || f === "missing",
-  result(it) {
-    if (it.f === "write") return it.value;
-    return it.f === "cas" ? it.to : undefined;
+  result(operation) {
+    if (operation.f === "write") return operation.value;
+    return operation.f === "cas" ? operation.to : undefined;
   },
-  mayLeadTo: (state, it) =>
-    it.f === "write" || casRegister.step(state, it) !== undefined,
-  onlyIn(it) {
-    if (it.f === "read") return it.value;
-    if (it.f === "missing") return NOTHING;
-    return it.f === "cas" ? it.from : undefined;
+  mayLeadTo: (state, operation) =>
+    operation.f === "write" || casRegister.step(state, operation) !== undefined,
+  onlyIn(operation) {
+    if (operation.f === "read") return operation.value;
+    if (operation.f === "missing") return NOTHING;
+    return operation.f === "cas" ? operation.from : undefined;
   },
-  describe(it) {
-    switch (it.f) {
+  describe(operation) {
+    switch (operation.f) {
       case "read":
-        return `read ${told(it.value)}`;
+        return `read ${display(operation.value)}`;
       case "write":
-        return `wrote ${told(it.value)}`;
+        return `wrote ${display(operation.value)}`;
       case "cas":
-        return `changed ${told(it.from)} to ${told(it.to)}`;
+        return `changed ${display(operation.from)} to ${display(operation.to)}`;
       case "refused":
-        return `refused to change ${told(it.from)} to ${told(it.to)}`;
+        return `refused to change ${display(operation.from)} to ${
+          display(operation.to)
+        }`;
       case "missing":
-        return `found nothing to change from ${told(it.from)} to ${
-          told(it.to)
+        return `found nothing to change from ${display(operation.from)} to ${
+          display(operation.to)
         }`;
     }
   },
-  describeState: (state) => `the value is ${told(state)}`,
+  describeState: (state) => `the value is ${display(state)}`,
 };
 
-/** @throws {TypeError} no operation of a register */
+/**
+ * * Converts a call to an operation on a register.
+ * *
+ * * @throws {TypeError} if the function is not `read`, `write` or `cas`
+ */
 function registerOperation(call: Call): RegisterOperation | undefined {
   const { f, input, output, type } = call;
   switch (f) {

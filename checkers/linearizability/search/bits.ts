@@ -1,5 +1,5 @@
 /**
- * Sets of small integers, a bit for each.
+ * Bit sets of small integers.
  *
  * @module
  */
@@ -16,7 +16,7 @@ export function remove(set: Int32Array, bit: number): void {
   set[bit >> 5] &= ~(1 << (bit & 31));
 }
 
-/** How many are in the set. */
+/** Returns the number of elements in the set. */
 export function size(set: Int32Array): number {
   let count = 0;
   for (let i = 0; i < set.length; i++) {

@@ -1,19 +1,23 @@
 /**
- * The memory of a search: which configurations it has seen, each in some tens of
- * bytes, as Lowe's ("Testing for Linearizability", 2017) and porcupine's, but
- * with an exact comparison behind the hash.
+ * The cache of configurations that a search has visited, as in Lowe ("Testing
+ * for Linearizability", 2017) and Porcupine. Each record takes a few tens of
+ * bytes. Records with equal hashes are compared exactly, so collisions cannot
+ * change the verdict.
  *
  * @module
  */
 
-/** No record. */
+/** The ID that represents no record. */
 export const NONE = -1;
 
-/** Records of a chunk of memory, as a power of two. */
+/** The base-2 logarithm of the number of records in a chunk. */
 const CHUNK_BITS = 12;
 const CHUNK_MASK = (1 << CHUNK_BITS) - 1;
 
-/** Where a record keeps what. The placed and the used follow. */
+/**
+ * The field offsets in a record. The `placed` and `used` bit sets begin at
+ * `SETS`.
+ */
 const LEVEL = 0;
 const STATE = 1;
 const PARENT = 2;
@@ -23,36 +27,42 @@ const NEXT_ALIKE = 5;
 const NEXT_OPEN = 6;
 const SETS = 7;
 
-/** What makes up a configuration; a scratch to fill. */
+/** A configuration in a mutable buffer that the search reuses. */
 export interface Draft {
   level: number;
   state: number;
-  /** Which of those that run are placed already, a bit for each slot. */
+  /**
+   * The running operations that are already linearized, with one bit per slot.
+   */
   readonly placed: Int32Array;
-  /** Which of those of unknown fate were placed, a bit for each. */
+  /** The indeterminate operations that are linearized, with one bit each. */
   readonly used: Int32Array;
-  /** How many operations are placed. */
+  /** The number of linearized operations. */
   depth: number;
 }
 
 /**
- * Configurations by number, in the order in which they were added. One that
- * is like another, but has used more operations of unknown fate, can do
- * nothing that the other can't: it is not added.
+ * A set of configurations, numbered in insertion order. Two configurations are
+ * alike if they differ only in their `used` sets. A configuration is not added
+ * if an alike one has used a subset of its indeterminate operations, because
+ * that one can reach everything that it can.
  */
 export class Configurations {
   readonly #placedWords: number;
   readonly #usedWords: number;
   readonly #width: number;
   readonly #chunks: Int32Array[] = [];
-  /** By hash: a record's number + 1, the newest of those alike; 0 if none. */
+  /**
+   * The hash table. Each slot holds 1 + the ID of the newest record in a group
+   * of alike records, or 0 if it is empty.
+   */
   #table = new Int32Array(1 << 10);
-  #kinds = 0;
+  #groupCount = 0;
   #size = 0;
 
   /**
-   * @param placed how many operations run at the same time at most
-   * @param used how many have an unknown fate
+   * @param placed the maximum number of concurrent completed operations
+   * @param used the number of indeterminate operations
    */
   constructor(placed: number, used: number) {
     this.#placedWords = (placed + 31) >> 5;
@@ -64,7 +74,7 @@ export class Configurations {
     return this.#size;
   }
 
-  /** Bytes that are in use. */
+  /** The memory in use, in bytes. */
   get bytes(): number {
     return 4 * (this.#size * this.#width + this.#table.length);
   }
@@ -80,14 +90,21 @@ export class Configurations {
   }
 
   /**
-   * @param choice the operation that led here from the parent
-   * @returns its number, or {@linkcode NONE} if it brings nothing new
+   * Adds a configuration unless an existing one subsumes it.
+   *
+   * @param choice the operation that leads from the parent to this
+   * configuration
+   * @returns the new ID, or {@linkcode NONE} if the configuration was not added
    */
   add(draft: Draft, parent: number, choice: number): number {
-    const at = this.#placeOf(draft);
+    const at = this.#slotOf(draft);
     const alike = this.#table[at] - 1; // `NONE` if there is none
-    for (let it = alike; it !== NONE; it = this.#get(it, NEXT_ALIKE)) {
-      if (this.#usesNoMore(it, draft.used)) return NONE;
+    for (
+      let other = alike;
+      other !== NONE;
+      other = this.#get(other, NEXT_ALIKE)
+    ) {
+      if (this.#usesSubsetOf(other, draft.used)) return NONE;
     }
     const id = this.#size++;
     const chunk = this.#chunks[id >> CHUNK_BITS] ??= new Int32Array(
@@ -104,24 +121,24 @@ export class Configurations {
     chunk.set(draft.placed, start + SETS);
     chunk.set(draft.used, start + SETS + this.#placedWords);
     this.#table[at] = id + 1;
-    if (alike === NONE && 2 * ++this.#kinds > this.#table.length) {
+    if (alike === NONE && 2 * ++this.#groupCount > this.#table.length) {
       this.#rehash();
     }
     return id;
   }
 
-  /** Whether one was added since that makes this one needless. */
+  /** Checks whether a configuration that was added later subsumes this one. */
   isOutdone(id: number): boolean {
     if (this.#usedWords === 0) return false;
-    const draft = this.#outdone ??= this.draft();
+    const draft = this.#scratch ??= this.draft();
     this.read(id, draft);
-    let it = this.#table[this.#placeOf(draft)] - 1;
-    for (; it > id; it = this.#get(it, NEXT_ALIKE)) {
-      if (this.#usesNoMore(it, draft.used)) return true;
+    let other = this.#table[this.#slotOf(draft)] - 1;
+    for (; other > id; other = this.#get(other, NEXT_ALIKE)) {
+      if (this.#usesSubsetOf(other, draft.used)) return true;
     }
     return false;
   }
-  #outdone: Draft | undefined;
+  #scratch: Draft | undefined;
 
   read(id: number, draft: Draft): void {
     const chunk = this.#chunks[id >> CHUNK_BITS];
@@ -162,7 +179,10 @@ export class Configurations {
     chunk[(id & CHUNK_MASK) * this.#width + NEXT_OPEN] = next;
   }
 
-  /** Whether two are at the same level and have placed the same. */
+  /**
+   * Checks whether two configurations have the same level and the same `placed`
+   * set.
+   */
   placedTheSame(a: number, b: number): boolean {
     if (this.#get(a, LEVEL) !== this.#get(b, LEVEL)) return false;
     for (let i = 0; i < this.#placedWords; i++) {
@@ -176,8 +196,11 @@ export class Configurations {
     return chunk[(id & CHUNK_MASK) * this.#width + field];
   }
 
-  /** Where in the table those like it are, or else would be. */
-  #placeOf(draft: Draft): number {
+  /**
+   * Returns the table slot of the alike records, or the empty slot where they
+   * belong.
+   */
+  #slotOf(draft: Draft): number {
     const table = this.#table;
     const mask = table.length - 1;
     let at = this.#hash(draft) & mask;
@@ -198,8 +221,8 @@ export class Configurations {
     return true;
   }
 
-  /** Whether all that it has used is among these. */
-  #usesNoMore(id: number, used: Int32Array): boolean {
+  /** Checks whether a record's `used` set is a subset of the given set. */
+  #usesSubsetOf(id: number, used: Int32Array): boolean {
     const chunk = this.#chunks[id >> CHUNK_BITS];
     const start = (id & CHUNK_MASK) * this.#width + SETS + this.#placedWords;
     for (let i = 0; i < used.length; i++) {
@@ -222,7 +245,7 @@ export class Configurations {
     for (const entry of old) {
       if (entry === 0) continue;
       this.read(entry - 1, draft);
-      this.#table[this.#placeOf(draft)] = entry;
+      this.#table[this.#slotOf(draft)] = entry;
     }
   }
 }

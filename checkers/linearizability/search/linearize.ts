@@ -1,7 +1,7 @@
 /**
- * Whether operations on one object took effect one at a time, each at some
- * moment between its invocation and its completion (Herlihy and Wing,
- * "Linearizability", TOPLAS 1990).
+ * Decides whether the operations on one object could have taken effect one at a
+ * time, each at some moment between its invocation and its completion (Herlihy
+ * and Wing, "Linearizability", TOPLAS 1990).
  *
  * @module
  */
@@ -9,15 +9,14 @@ import { type Interval, type Model } from "../model.ts";
 import { type Limits, type Linearization, search } from "./search.ts";
 import { ModelTransitions } from "./transitions.ts";
 
-/** A first look gets so many configurations. */
+/** The base number of configurations for a short search. */
 export const FIRST = 10_000;
 
-/** A search for the longest order gets so many. */
-const DEEP = 5 * FIRST;
+/** The number of configurations for the search that finds the longest order. */
+const LONGEST_ORDER_CONFIGURATIONS = 5 * FIRST;
 
 /**
- * When a search is given up that nobody told otherwise: after about a minute, or
- * with about a gigabyte.
+ * The default limits of a search, which amount to about a minute or a gigabyte.
  */
 export const DEFAULT_LIMITS: Limits = {
   configurations: 20_000_000,
@@ -25,9 +24,9 @@ export const DEFAULT_LIMITS: Limits = {
 };
 
 /**
- * Searches for an order of operations on one object in which the model allows
- * each, and which keeps to real time: what ended before another began comes
- * before it. An operation whose end is undefined may also not have happened.
+ * Searches for an order of operations on one object that the model accepts and
+ * that respects real time. An operation that completed before another was
+ * invoked must come first. An operation whose end is undefined may be omitted.
  *
  * @example
  * ```ts
@@ -38,8 +37,8 @@ export const DEFAULT_LIMITS: Limits = {
  * const register = {
  *   name: "register",
  *   init: 0,
- *   step: (state: number, it: Operation) =>
- *     "write" in it ? it.write : it.read === state ? state : undefined,
+ *   step: (state: number, op: Operation) =>
+ *     "write" in op ? op.write : op.read === state ? state : undefined,
  * };
  * const { linearizable, order } = linearize(register, [
  *   { operation: { write: 1 }, begin: 0, end: 3 },
@@ -58,8 +57,11 @@ export function linearize<State, Operation>(
   const [transitions, operations] = numbered(model, intervals);
   const found = search(transitions, operations, limits);
   if (found.linearizable === true) return found;
-  // What leaves out most, knows least of how far one gets.
-  const configurations = Math.min(DEEP, limits.configurations);
+  // Pruning shortens the longest order, so search again without it.
+  const configurations = Math.min(
+    LONGEST_ORDER_CONFIGURATIONS,
+    limits.configurations,
+  );
   const { order, stuck } = search(
     transitions,
     operations,
@@ -69,7 +71,10 @@ export function linearize<State, Operation>(
   return { ...found, order, stuck };
 }
 
-/** The transitions of a model, and the operations by their numbers there. */
+/**
+ * Returns a model's transitions, and the intervals with each operation replaced
+ * by its ID.
+ */
 export function numbered<State, Operation>(
   model: Model<State, Operation>,
   intervals: readonly Interval<Operation>[],

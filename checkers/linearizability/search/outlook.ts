@@ -1,6 +1,8 @@
 /**
- * What is yet to come, and what that says of a state: see
- * {@linkcode Model.mayLeadTo} and {@linkcode Model.lost}.
+ * Prunes the search by looking ahead at the remaining operations. It discards
+ * states from which a required operation can no longer happen ({@linkcode
+ * Model.mayLeadTo}), and merges states that no remaining operation can
+ * distinguish ({@linkcode Model.lost}).
  *
  * @module
  */
@@ -8,35 +10,52 @@ import { type Draft } from "./configurations.ts";
 import { type Timeline } from "./timeline.ts";
 import { IMPOSSIBLE, type Transitions } from "./transitions.ts";
 
-/** Where so many different operations each may follow many states, beware. */
-const MOST_OPERATIONS = 5000;
+/**
+ * Lookahead is disabled if more distinct operations than this are possible in
+ * several states, because it would be too slow.
+ */
+const MAX_OPERATIONS = 5000;
 
-/** So many of the next operations that a state may lead to are looked at. */
-const LOOKED_AT = 16;
+/**
+ * The number of upcoming operations that are examined when the search leaves a
+ * state.
+ */
+const LOOKAHEAD = 16;
 
-/** What is known of a state. */
+/** The cached lookahead for one state. */
 interface Prospect {
-  /** Operations that it may lead to, in the order of their first ends. */
+  /**
+   * The operations that the state may lead to, ordered by their first
+   * completion.
+   */
   readonly awaited: readonly number[];
-  /** When the last ends that tells it from the lost state. */
-  readonly toldUntil: number;
+  /**
+   * The last completion of an operation that distinguishes this state from the
+   * lost state.
+   */
+  readonly distinguishableUntil: number;
 }
 
-/** Different operations with the same function of a state. */
+/** A group of equal operations. */
 interface Kind {
   readonly operation: number;
-  /** Whether it can happen once all is lost; then it is a read. */
-  readonly isLostOnes: boolean;
-  /** Those that ended, in the order of their ends. */
+  /**
+   * Whether the operation is possible in the lost state, which implies that it
+   * is a read.
+   */
+  readonly isPossibleIfLost: boolean;
+  /** The completed intervals, in order of completion. */
   readonly ended: readonly number[];
-  /** When the last of them ends, or may. */
+  /** The last completion, or Infinity if an operation is indeterminate. */
   readonly lastEnd: number;
 }
 
-/** Intervals in the order of their begins. */
+/**
+ * The intervals whose results may enable an operation, in order of invocation.
+ */
 interface Sources {
   readonly ids: readonly number[];
-  /** When the last of all up to this one ends, or may. */
+  /** The running maximum of the intervals' completion times. */
   readonly lastEnds: readonly number[];
 }
 
@@ -44,16 +63,21 @@ export class Outlook {
   readonly #transitions: Transitions;
   readonly #timeline: Timeline;
   readonly #lost: number;
-  /** Those that tell anything of a state, in the order of their first ends. */
+  /**
+   * The groups of operations that depend on the state, ordered by their first
+   * completion.
+   */
   readonly #kinds = new Map<number, Kind>();
-  /** By the only state where they can happen. */
+  /** The groups that are possible in exactly one state, by that state. */
   readonly #onlyIn = new Map<number, Kind[]>();
-  /** The others. */
+  /** The groups that may be possible in several states. */
   readonly #anywhere: Kind[] = [];
   readonly #prospects: (Prospect | undefined)[] = [];
-  /** By operation: intervals whose result may lead to it. */
+  /** For each operation, the intervals whose result may lead to it. */
   readonly #sources = new Map<number, Sources>();
-  /** By state: intervals that leave it, whatever was before. */
+  /**
+   * For each state, the intervals that overwrite the previous state with it.
+   */
   readonly #results = new Map<number, number[]>();
 
   private constructor(transitions: Transitions, timeline: Timeline) {
@@ -61,21 +85,22 @@ export class Outlook {
     this.#timeline = timeline;
     this.#lost = transitions.lost;
     const { operations, ended, unended, ends, isRead } = timeline;
-    const all = new Map<number, number[]>();
+    const idsByOperation = new Map<number, number[]>();
     for (const ids of [ended, unended]) {
       for (const id of ids) {
-        all.getOrInsertComputed(operations[id], () => []).push(id);
+        idsByOperation.getOrInsertComputed(operations[id], () => []).push(id);
         const result = transitions.result(operations[id]);
         if (result === IMPOSSIBLE) continue;
         this.#results.getOrInsertComputed(result, () => []).push(id);
       }
     }
-    for (const [operation, ids] of all) {
-      const isLostOnes = transitions.step(this.#lost, operation) !== IMPOSSIBLE;
-      if (isLostOnes && !isRead[ids[0]]) continue; // it can happen in all states
+    for (const [operation, ids] of idsByOperation) {
+      const isPossibleIfLost =
+        transitions.step(this.#lost, operation) !== IMPOSSIBLE;
+      if (isPossibleIfLost && !isRead[ids[0]]) continue; // It is possible in every state.
       const lastEnd = ends[ids[ids.length - 1]];
       const finished = ids.filter((id) => ends[id] < Infinity);
-      const kind = { operation, isLostOnes, ended: finished, lastEnd };
+      const kind = { operation, isPossibleIfLost, ended: finished, lastEnd };
       this.#kinds.set(operation, kind);
       const only = transitions.onlyIn(operation);
       if (only === IMPOSSIBLE) this.#anywhere.push(kind);
@@ -83,33 +108,43 @@ export class Outlook {
     }
   }
 
-  /** Undefined if the model has none, or there is too much to look at. */
+  /**
+   * Returns the lookahead, or undefined if the model has no lost state or
+   * lookahead would be too slow.
+   */
   static of(transitions: Transitions, timeline: Timeline): Outlook | undefined {
     if (transitions.lost === IMPOSSIBLE) return undefined;
     const outlook = new Outlook(transitions, timeline);
-    return outlook.#anywhere.length > MOST_OPERATIONS ? undefined : outlook;
+    return outlook.#anywhere.length > MAX_OPERATIONS ? undefined : outlook;
   }
 
-  /** The state, or the lost one if nobody can tell it from that any more. */
+  /**
+   * Returns the lost state if no remaining operation distinguishes `state` from
+   * it, and `state` otherwise.
+   */
   settled(state: number, level: number): number {
     if (state === this.#lost) return state;
     const { ends, ended } = this.#timeline;
-    return this.#prospect(state).toldUntil < ends[ended[level]]
+    return this.#prospect(state).distinguishableUntil < ends[ended[level]]
       ? this.#lost
       : state;
   }
 
-  /** Whether something that must happen can't, from the beginning. */
+  /**
+   * Checks whether a required operation is already impossible in the initial
+   * configuration.
+   */
   isHopelessFrom(draft: Draft): boolean {
-    return this.#kinds.values().some(({ operation, isLostOnes }) =>
-      !isLostOnes && !this.#transitions.mayLeadTo(draft.state, operation) &&
+    return this.#kinds.values().some(({ operation, isPossibleIfLost }) =>
+      !isPossibleIfLost &&
+      !this.#transitions.mayLeadTo(draft.state, operation) &&
       this.#isCutOff(operation, draft)
     );
   }
 
   /**
-   * Whether something that must happen could have happened after a state that
-   * was left, but can't any more.
+   * Checks whether leaving the state `left` has made a required operation
+   * impossible.
    */
   isHopeless(left: number, draft: Draft): boolean {
     if (left === draft.state) return false;
@@ -118,14 +153,17 @@ export class Outlook {
     let looked = 0;
     for (const operation of this.#prospect(left).awaited) {
       if ((this.#kinds.get(operation)?.lastEnd ?? 0) < now) continue;
-      if (looked++ === LOOKED_AT) return false;
+      if (looked++ === LOOKAHEAD) return false;
       if (this.#transitions.mayLeadTo(draft.state, operation)) continue;
       if (this.#isCutOff(operation, draft)) return true;
     }
     return false;
   }
 
-  /** Whether nothing that can still be placed leads to an operation in time. */
+  /**
+   * Checks whether no remaining interval can enable an operation before its
+   * next completion.
+   */
   #isCutOff(operation: number, draft: Draft): boolean {
     const timeline = this.#timeline;
     const { ended = [] } = this.#kinds.get(operation) ?? {};
@@ -141,7 +179,10 @@ export class Outlook {
     return true;
   }
 
-  /** The place of the first in the order of ends that is not placed. */
+  /**
+   * Returns the index in `ended` of the first interval that is not yet
+   * linearized.
+   */
   #firstLeft(ended: readonly number[], draft: Draft): number {
     const { ends, ended: levels } = this.#timeline;
     const now = ends[levels[draft.level]];
@@ -176,23 +217,31 @@ export class Outlook {
 
   #lookFrom(state: number): Prospect {
     const kinds = [...this.#onlyIn.get(state) ?? [], ...this.#anywhere];
-    let toldUntil = -Infinity;
+    let distinguishableUntil = -Infinity;
     const awaited: Kind[] = [];
     for (const kind of kinds) {
-      const { operation, isLostOnes, lastEnd } = kind;
+      const { operation, isPossibleIfLost, lastEnd } = kind;
       const isPossible = this.#transitions.mayLeadTo(state, operation);
-      if (isPossible !== isLostOnes) toldUntil = Math.max(toldUntil, lastEnd);
-      if (isPossible && !isLostOnes && kind.ended.length > 0) {
+      if (isPossible !== isPossibleIfLost) {
+        distinguishableUntil = Math.max(distinguishableUntil, lastEnd);
+      }
+      if (isPossible && !isPossibleIfLost && kind.ended.length > 0) {
         awaited.push(kind);
       }
     }
     const { ends } = this.#timeline;
     awaited.sort((a, b) => ends[a.ended[0]] - ends[b.ended[0]]);
-    return { awaited: awaited.map(({ operation }) => operation), toldUntil };
+    return {
+      awaited: awaited.map(({ operation }) => operation),
+      distinguishableUntil,
+    };
   }
 }
 
-/** The first place from which on something is true; the length if nowhere. */
+/**
+ * Returns the first index at which a monotone predicate is true, or the length
+ * if there is none.
+ */
 function firstWhere(
   sorted: readonly number[],
   isTrue: (item: number) => boolean,

@@ -1,31 +1,31 @@
 /**
- * The search for an order of operations on one object.
+ * Searches for a linearization of the operations on one object.
  *
- * Operations are placed when somebody who ended needs them, not before: Lowe's
- * just-in-time linearization ("Testing for Linearizability", 2017) of Wing and
- * Gong's search ("Testing and Verifying Concurrent Objects", JPDC 1993). A
- * configuration is a level, the first end that is yet to be got past; a state;
- * which of those that run at that moment are placed; and which of those of
- * unknown fate. All that could come of it is searched, but for what can be shown
- * to be needless:
+ * This is Wing and Gong's search ("Testing and Verifying Concurrent Objects",
+ * JPDC 1993) with Lowe's just-in-time linearization ("Testing for
+ * Linearizability", 2017). An operation is placed in the order only when a
+ * completion requires it. A configuration consists of a level (the next
+ * completion to pass), a state, the running operations that are already placed,
+ * and the indeterminate operations that are already used.
  *
- * - A read is placed as soon as it fits: it changes nothing, so whatever could
- *   be done with it later can be done without it.
- * - Of equal operations that run, the one that ends first is placed first, and
- *   of those of unknown fate the one that began first, after those that are
- *   known to have happened: in any order two equal operations may change
- *   places so.
- * - What has an unknown fate and changes nothing need not happen.
- * - Where the same configuration was reached with fewer operations of unknown
- *   fate, the one with more can do nothing in addition. So the fewest are
- *   tried first.
- * - One of unknown fate is followed by an operation that notices it: else the
- *   same can be had without it.
- * - A state from which an operation that must come next can't happen any more
- *   leads nowhere: what the model knows as {@linkcode Model.mayLeadTo}.
+ * The search is exhaustive except for the following reductions, none of which
+ * changes the verdict:
  *
- * Nodes are taken in the order of depth first, the furthest level before all
- * others; there the one with the fewest of unknown fate.
+ * - A read is placed as soon as the state allows it, because it changes
+ *   nothing.
+ * - Equal operations are interchangeable. Completed ones are therefore placed
+ *   in order of completion, followed by indeterminate ones in order of
+ *   invocation.
+ * - An indeterminate operation that would not change the state is skipped.
+ * - A configuration is skipped if it was also reached with a subset of its
+ *   indeterminate operations.
+ * - An indeterminate operation must be followed by an operation that depends on
+ *   it. Otherwise, the same state is reachable without it.
+ * - A state is discarded if a required operation can no longer happen from it,
+ *   according to {@linkcode Model.mayLeadTo}.
+ *
+ * The search is depth-first. It prefers the highest level and, within a level,
+ * the configuration that has used the fewest indeterminate operations.
  *
  * @module
  */
@@ -37,40 +37,57 @@ import { Outlook } from "./outlook.ts";
 import { Timeline } from "./timeline.ts";
 import { IMPOSSIBLE, INITIAL, type Transitions } from "./transitions.ts";
 
-/** What the search found. */
+/** The result of a search. */
 export interface Linearization {
-  /** `"unknown"` if the search was given up. */
+  /** The verdict, which is `"unknown"` if the search reached its limits. */
   readonly linearizable: Validity;
   /**
-   * The longest order found, as indices of the intervals; of all that have
-   * ended if the history is linearizable.
+   * The longest order found, as indices of the intervals. If the history is
+   * linearizable, it contains every completed operation.
    */
   readonly order: readonly number[];
-  /** Who could have come next, had the state allowed it; empty if all is well. */
+  /**
+   * The operations that real time allows next but the state does not. Empty if
+   * the history is linearizable.
+   */
   readonly stuck: readonly number[];
-  /** How many configurations were looked at. */
+  /** The number of configurations that were visited. */
   readonly configurations: number;
 }
 
-/** When a search is given up. */
+/**
+ * The resource limits of a linearizability search. If the search exceeds either
+ * limit, it stops with the verdict `"unknown"`.
+ */
 export interface Limits {
-  /** After so many configurations; */
+  /**
+   * The maximum number of configurations (partial linearizations) to visit.
+   * This bounds the running time, independently of the machine's speed.
+   */
   readonly configurations: number;
-  /** when it takes so many bytes. */
+  /**
+   * The approximate maximum memory for visited configurations and states, in
+   * bytes.
+   */
   readonly bytes: number;
 }
 
-/** Whoever has used as many operations of unknown fate, or more, waits alike. */
-const MOST_USED = 15;
+/**
+ * Configurations that have used at least this many indeterminate operations
+ * share the lowest priority.
+ */
+const MAX_RANK = 15;
 
-/** So many attempts cost as much as a configuration. */
-const ATTEMPTS = 32;
+/**
+ * The number of attempted transitions that cost as much as one configuration.
+ */
+const ATTEMPTS_PER_CONFIGURATION = 32;
 
 /**
  * Searches for an order of operations on one object.
  *
- * @param looksAhead whether to leave out what leads nowhere by what is yet to
- *   come: then the longest order may be shorter
+ * @param looksAhead whether to prune configurations that the remaining
+ * operations rule out. Pruning may shorten the longest order that is reported.
  */
 export function search(
   transitions: Transitions,
@@ -86,17 +103,26 @@ class Search {
   readonly #timeline: Timeline;
   readonly #outlook: Outlook | undefined;
   readonly #seen: Configurations;
-  /** By level, number used, and whether it's the second time: what is open. */
+  /**
+   * The heads of the lists of open configurations, indexed by level, number of
+   * used operations, and first or second visit.
+   */
   readonly #open: Int32Array;
   readonly #openCounts: Int32Array;
   readonly #ranks: number;
   #deepest = 0;
-  /** The longest order so far, or the one that explains the history. */
+  /**
+   * The last step of the longest order so far, or of the linearization once it
+   * is found.
+   */
   #best: Step = { parent: NONE, choice: NONE };
   #bestDepth = -1;
   #isFound = false;
   #attempts = 0;
-  /** By operation: when it was met last, to tell equal ones. */
+  /**
+   * For each operation, the last expansion that considered it. This detects
+   * equal operations.
+   */
   readonly #met: Int32Array;
   #moment = 0;
   readonly #choices: number[] = [];
@@ -117,7 +143,7 @@ class Search {
     this.#seen = new Configurations(width, unended.length);
     this.#node = this.#seen.draft();
     this.#child = this.#seen.draft();
-    this.#ranks = Math.min(unended.length, MOST_USED) + 1;
+    this.#ranks = Math.min(unended.length, MAX_RANK) + 1;
     this.#open = new Int32Array(levels * 2 * this.#ranks).fill(NONE);
     this.#openCounts = new Int32Array(levels + 1);
     this.#met = new Int32Array(
@@ -130,14 +156,15 @@ class Search {
     const child = this.#child;
     child.state = INITIAL;
     this.#settle(child);
-    this.#arrive(NONE, NONE, INITIAL);
+    this.#visitChild(NONE, NONE, INITIAL);
     if (!this.#isFound && this.#outlook?.isHopelessFrom(child)) {
       return this.#result(false);
     }
     while (!this.#isFound) {
       const next = this.#next();
       if (next === NONE) return this.#result(false);
-      const cost = this.#seen.size + this.#attempts / ATTEMPTS;
+      const cost = this.#seen.size +
+        this.#attempts / ATTEMPTS_PER_CONFIGURATION;
       const bytes = this.#seen.bytes + this.#transitions.bytes;
       if (cost > limits.configurations || bytes > limits.bytes) {
         return this.#result("unknown");
@@ -147,7 +174,10 @@ class Search {
     return this.#result(true);
   }
 
-  /** Tries what ends first; the second time, all others. */
+  /**
+   * Expands a configuration. The first visit tries the operation that completes
+   * next, and the second visit tries all others.
+   */
   #expand(id: number, isSecond: boolean): void {
     const seen = this.#seen;
     if (seen.isOutdone(id)) return;
@@ -177,14 +207,17 @@ class Search {
       const other = timeline.unended[i];
       if (!this.#isMet(other, moment)) choices.push(other);
     }
-    // The last one is taken first: what ends early must come soon anyway.
+    // Push in reverse so that the earliest completion is explored first.
     for (let i = choices.length - 1; i >= 0 && !this.#isFound; i--) {
       const hasEnded = timeline.ends[choices[i]] < Infinity;
       this.#try(id, choices[i], unnoticed, hasEnded);
     }
   }
 
-  /** Whether an equal operation was met at this moment. */
+  /**
+   * Checks whether this expansion has already considered an equal operation,
+   * and marks it.
+   */
   #isMet(interval: number, moment: number): boolean {
     const operation = this.#timeline.operations[interval];
     if (this.#met[operation] === moment) return true;
@@ -193,8 +226,8 @@ class Search {
   }
 
   /**
-   * The state before the last choice, if that has an unknown fate and nobody
-   * has noticed it yet.
+   * Returns the state before the last choice if that choice was indeterminate
+   * and no operation has observed it yet. Otherwise, returns `NONE`.
    */
   #unnoticed(id: number): number {
     const [parent, choice] = [this.#seen.parent(id), this.#seen.choice(id)];
@@ -226,13 +259,14 @@ class Search {
     child.used.set(node.used);
     add(hasEnded ? child.placed : child.used, this.#timeline.bits[choice]);
     this.#settle(child);
-    this.#arrive(id, choice, node.state);
+    this.#visitChild(id, choice, node.state);
   }
 
   /**
-   * Places the reads that fit, and gets past all ends of what is placed.
+   * Places every read that the state allows, and advances the level past the
+   * completions of placed operations.
    *
-   * @param order gets the reads
+   * @param order a list to which the placed reads are appended
    */
   #settle(draft: Draft, order?: number[]): void {
     const { placed } = draft;
@@ -256,8 +290,11 @@ class Search {
     }
   }
 
-  /** The child is reached, unless it's known or hopeless. */
-  #arrive(parent: number, choice: number, left: number): void {
+  /**
+   * Records the child configuration and queues it, unless it was already
+   * visited or is pruned.
+   */
+  #visitChild(parent: number, choice: number, left: number): void {
     const child = this.#child;
     if (child.depth > this.#bestDepth) {
       this.#best = { parent, choice };
@@ -276,7 +313,7 @@ class Search {
     if (id !== NONE) this.#push(id, child, false);
   }
 
-  // ------------------------------------------------------------ what is open
+  // The queue of open configurations.
 
   #push(id: number, { level, used }: Draft, isSecond: boolean): void {
     const rank = Math.min(size(used), this.#ranks - 1);
@@ -287,7 +324,10 @@ class Search {
     if (level > this.#deepest) this.#deepest = level;
   }
 
-  /** Twice the number, and 1 more if it is the second time. */
+  /**
+   * Removes the next open configuration. Returns `2 * id`, plus 1 for a second
+   * visit, or `NONE`.
+   */
   #next(): number {
     while (this.#openCounts[this.#deepest] === 0) {
       if (this.#deepest === 0) return NONE;
@@ -301,7 +341,7 @@ class Search {
     return 2 * id + (at & 1);
   }
 
-  // ---------------------------------------------------------- what was found
+  // The result of the search.
 
   #result(linearizable: Validity): Linearization {
     const timeline = this.#timeline;

@@ -1,5 +1,6 @@
 /**
- * The operations of a search in the order of time: a level for each end.
+ * Indexes the operations of a search by time. Each completion is one level of
+ * the search.
  *
  * @module
  */
@@ -8,45 +9,63 @@ import { type Draft } from "./configurations.ts";
 import { type Interval } from "../model.ts";
 import { type Transitions } from "./transitions.ts";
 
-/** What runs at each level, over all levels: beyond, nothing is searched. */
-const MOST_RUNNING = 50_000_000;
+/**
+ * The maximum number of running operations, summed over all levels. Larger
+ * histories are not searched.
+ */
+const MAX_RUNNING = 50_000_000;
 
-/** When operations begin and end, and where in the sets their bits are. */
+/**
+ * The invocation and completion times of operations, and their positions in the
+ * bit sets.
+ */
 export class Timeline {
-  /** By interval. */
+  /** The operation ID of each interval. */
   readonly operations: Int32Array;
   readonly isRead: Uint8Array;
   readonly begins: Float64Array;
-  /** Infinity for those of unknown fate. */
+  /** The completion times, which are Infinity for indeterminate operations. */
   readonly ends: Float64Array;
-  /** Those that ended, in the order of their ends: a level each. */
+  /** The completed intervals in order of completion, one per level. */
   readonly ended: Int32Array;
   /**
-   * Those of unknown fate that may matter, in the order of their begins: reads
-   * do not.
+   * The indeterminate intervals in order of invocation. Reads are omitted
+   * because they have no effect.
    */
   readonly unended: Int32Array;
-  /** By level: how many of those have begun. */
+  /**
+   * For each level, the number of indeterminate intervals that have been
+   * invoked.
+   */
   readonly unendedBegun: Int32Array;
-  /** By interval: its bit among those that run, or among those unended. */
+  /**
+   * Each interval's bit in `placed` if it completed, or in `used` if it is
+   * indeterminate.
+   */
   readonly bits: Int32Array;
-  /** Where in `running` those begin that run at a level. */
+  /** For each level, the index in `running` at which its intervals begin. */
   readonly runningFrom: Int32Array;
-  /** Those that run, by level, in the order of their ends. */
+  /**
+   * The completed intervals that are running at each level, in order of
+   * completion.
+   */
   readonly running: Int32Array;
-  /** How many run at the same time at most. */
+  /** The maximum number of completed intervals that run concurrently. */
   readonly width: number;
-  /** Whether so many run at the same time that nothing can be searched. */
+  /** Whether the history has too much concurrency to be searched. */
   readonly isTooWide: boolean;
 
   constructor(
     transitions: Transitions,
     intervals: readonly Interval<number>[],
   ) {
-    this.operations = Int32Array.from(intervals, (it) => it.operation);
+    this.operations = Int32Array.from(
+      intervals,
+      (interval) => interval.operation,
+    );
     this.isRead = Uint8Array.from(
       intervals,
-      (it) => transitions.isRead(it.operation) ? 1 : 0,
+      (interval) => transitions.isRead(interval.operation) ? 1 : 0,
     );
     this.begins = Float64Array.from(intervals, ({ begin }) => begin);
     this.ends = Float64Array.from(intervals, ({ end }) => end ?? Infinity);
@@ -70,7 +89,7 @@ export class Timeline {
     let [width, begun, unendedBegun] = [0, 0, 0];
     this.ended.forEach((id, level) => {
       this.runningFrom[level] = running.length;
-      if (running.length > MOST_RUNNING) return;
+      if (running.length > MAX_RUNNING) return;
       const before = now.length;
       for (; begun < levels && begins[ending[begun]] <= ends[id]; begun++) {
         this.bits[ending[begun]] = free.pop() ?? width++;
@@ -87,7 +106,7 @@ export class Timeline {
       this.unendedBegun[level] = unendedBegun;
     });
     this.runningFrom[levels] = running.length;
-    this.isTooWide = running.length > MOST_RUNNING;
+    this.isTooWide = running.length > MAX_RUNNING;
     this.running = Int32Array.from(running);
     this.width = width;
   }
@@ -100,7 +119,7 @@ export class Timeline {
     return this.unended[this.bits[interval]] === interval;
   }
 
-  /** Whether an operation is placed in a configuration. */
+  /** Checks whether an interval is already linearized in a configuration. */
   isPlaced(interval: number, { level, placed, used }: Draft): boolean {
     const bit = this.bits[interval];
     if (this.ends[interval] === Infinity) return has(used, bit);

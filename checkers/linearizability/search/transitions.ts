@@ -1,60 +1,73 @@
 /**
- * The states and operations of a model as small integers.
+ * Represents the states and operations of a model as small integers.
  *
  * @module
  */
 import { canonicalJson } from "../../util/json.ts";
 import { type Model } from "../model.ts";
 
-/** An operation can't happen in a state. */
+/** The result of an operation that is impossible in a state. */
 export const IMPOSSIBLE = -1;
 
 /** The initial state. */
 export const INITIAL = 0;
 
-/** What becomes of states, as far as somebody asked. */
+/**
+ * A model whose states and operations are integer IDs. Transitions are computed
+ * on demand.
+ */
 export interface Transitions {
-  /** The state after an operation, or {@linkcode IMPOSSIBLE}. */
+  /** Returns the state after an operation, or {@linkcode IMPOSSIBLE}. */
   step(state: number, operation: number): number;
   /** The lost state, or {@linkcode IMPOSSIBLE} if the model has none. */
   readonly lost: number;
-  /** See {@linkcode Model}. */
+  /** See {@linkcode Model.mayLeadTo}. */
   mayLeadTo(state: number, operation: number): boolean;
   isRead(operation: number): boolean;
-  /** The state after it, or {@linkcode IMPOSSIBLE} if that depends. */
+  /**
+   * Returns the state after an operation, or {@linkcode IMPOSSIBLE} if it
+   * depends on the previous state.
+   */
   result(operation: number): number;
-  /** The only state where it can happen, or {@linkcode IMPOSSIBLE}. */
+  /**
+   * Returns the only state in which an operation is possible, or {@linkcode
+   * IMPOSSIBLE} if there is no single such state.
+   */
   onlyIn(operation: number): number;
-  /** About how many bytes the states take. */
+  /** The approximate memory used by the states, in bytes. */
   readonly bytes: number;
 }
 
-/** At most so many transitions are remembered. */
-const REMEMBERED = 1 << 18;
+/** The maximum number of cached transitions. */
+const MAX_CACHE_SIZE = 1 << 18;
 
-/** A state besides its key: an object in a map. */
+/** The estimated overhead of one state in bytes, excluding its key. */
 const BYTES_OF_STATE = 100;
 
-/** A state that is no text itself takes so much more than a text that tells it. */
+/**
+ * The estimated size of a non-string state, in bytes per character of its key.
+ */
 const BYTES_OF_OBJECT = 4;
 
-/** Interns the states of a model and its operations as they turn up. */
+/** Interns a model's states and operations as the search encounters them. */
 export class ModelTransitions<State, Operation> implements Transitions {
   readonly #model: Model<State, Operation>;
   readonly #states: State[] = [];
   readonly #stateIds = new Map<string | number, number>();
   readonly #operations: Operation[] = [];
   readonly #operationIds = new Map<string, number>();
-  /** Direct mapped: an entry is a state, an operation, what they lead to. */
+  /** A direct-mapped cache of (state, operation, next state) triples. */
   readonly #cache: Int32Array;
   readonly #mask: number;
   #bytes = 0;
 
-  /** @param expected about how many operations there will be */
+  /**
+   * @param expected the approximate number of operations, which sizes the cache
+   */
   constructor(model: Model<State, Operation>, expected: number) {
     this.#model = model;
     let size = 64;
-    while (size < 8 * expected && size < REMEMBERED) size *= 2;
+    while (size < 8 * expected && size < MAX_CACHE_SIZE) size *= 2;
     this.#mask = size - 1;
     this.#cache = new Int32Array(3 * size).fill(-1);
     this.#stateId(model.init);
@@ -69,7 +82,7 @@ export class ModelTransitions<State, Operation> implements Transitions {
     return this.#bytes;
   }
 
-  /** Equal ones have the same number. */
+  /** Returns the ID of an operation. Equal operations have the same ID. */
   operationId(operation: Operation): number {
     const key = canonicalJson(operation);
     const known = this.#operationIds.get(key);
@@ -133,7 +146,11 @@ export class ModelTransitions<State, Operation> implements Transitions {
   }
 }
 
-/** @throws {TypeError} JSON does not tell such states apart */
+/**
+ * * Returns the default key of a state.
+ * *
+ * * @throws {TypeError} if the state is a Map or Set, whose contents JSON omits
+ */
 function keyOf(state: unknown): string | number {
   if (typeof state === "string" || typeof state === "number") return state;
   if (state instanceof Map || state instanceof Set) {

@@ -1,18 +1,18 @@
 /**
- * Decides whether lists are causally consistent: whoever reads a key sees all
- * that was appended to it by transactions in its causal past, which is what it
- * read of others, and what those read, and so on; and what their sessions did
- * before, where the model asks for that (Biswas and Enea, On the Complexity of
- * Checking Transactional Consistency, OOPSLA 2019: an order of transactions
- * makes the lists, so what is missed comes after the reader).
+ * Checks list-append histories for causal consistency.
  *
- * A list that a transaction reads shows it all who appended to it, not only the
- * last one.
+ * A read of a key must contain every append to that key by a transaction in the
+ * reader's causal past. The causal past is the transitive closure of the read
+ * dependencies, and of the session order if the model requires it (Biswas and
+ * Enea, On the Complexity of Checking Transactional Consistency, OOPSLA 2019).
+ * A read depends on every transaction that appended to the list, not only on
+ * the last one. Because the commit order determines the lists, an append that a
+ * read missed must be ordered after the reader.
  *
- * Key by key, how much of its list is in each causal past is carried along the
- * order of transactions, from its first append to the last read that misses
- * any: the time is that of all transactions, times the keys that are in use at
- * the same time.
+ * For each key, the check propagates the highest list position in each causal
+ * past along a topological order, from the key's first append to the last read
+ * that lacks an element. The running time is proportional to the number of
+ * transactions times the number of keys that are in use at the same time.
  *
  * @module
  */
@@ -27,21 +27,24 @@ import { NIL } from "../transactions.ts";
 import { asks } from "../visibility.ts";
 
 /**
- * How many transactions and appends are looked at, each once for each key that
- * is in use at its time.
+ * The maximum number of vertex visits. Each transaction and each append is
+ * visited once for every key that is in use at that time.
  */
 const BUDGET = 2_000_000_000;
-/** So many violations are told. */
-const TOLD = 16;
-/** The place of what nobody saw, behind all others; and where nothing is. */
+/** The maximum number of violations that are reported. */
+const MAX_REPORTED = 16;
+/** The position of an unobserved append, which follows all observed appends. */
 const LAST = 2 ** 30;
+/**
+ * A read length greater than every position, for vertices that read nothing.
+ */
 const NEVER = 2 ** 30 + 1;
 
 /**
- * Adds violations of causality, of a session's order too if that is asked.
+ * Adds causality violations, including session order if the model requires it.
  *
- * @param prohibited which anomalies are of interest
- * @returns whether it was given up to decide that
+ * @param prohibited the anomalies that the requested model forbids
+ * @returns true if the check was abandoned because it exceeded its budget
  */
 export function findCausality(
   lists: ListVersions,
@@ -49,38 +52,46 @@ export function findCausality(
   anomalies: Anomalies,
 ): boolean {
   const type = "causality-violation";
-  const ofSessions = asks(
+  const includesSessions = asks(
     prohibited,
     `${type}-process`,
     "G-single-item-process",
   );
-  if (!ofSessions && !asks(prohibited, type, "G-single-item")) return false;
-  return new Search(lists, anomalies, ofSessions).run() === "too much";
+  if (!includesSessions && !asks(prohibited, type, "G-single-item")) {
+    return false;
+  }
+  return new Search(lists, anomalies, includesSessions).run() === "too much";
 }
 
 class Search {
-  /** Transactions, and behind them what a list shows up to each element. */
+  /**
+   * The causal graph. It has a vertex for each transaction, followed by a
+   * vertex for the list prefix that ends at each element.
+   */
   readonly #after: Graph;
-  /** The same edges, turned round. */
+  /** The same graph with its edges reversed. */
   readonly #before: Graph;
   readonly #size: number;
-  #told = 0;
+  #reported = 0;
 
   constructor(
     private readonly lists: ListVersions,
     private readonly anomalies: Anomalies,
-    ofSessions: boolean,
+    includesSessions: boolean,
   ) {
     const { txns, isPossible } = lists;
     this.#size = txns.count + txns.values.length;
     const edges = this.#visibility();
-    if (ofSessions) addProcessOrder(txns, edges, Rel.process, isPossible);
+    if (includesSessions) addProcessOrder(txns, edges, Rel.process, isPossible);
     this.#after = Graph.of(this.#size, edges);
     const { from, to, mask } = edges;
     this.#before = Graph.of(this.#size, { from: to, to: from, mask });
   }
 
-  /** Who appended what a list shows, and who read that. */
+  /**
+   * Returns edges from writers to the list prefixes that contain their appends,
+   * and from prefixes to their readers.
+   */
   #visibility(): EdgeList {
     const { lists } = this;
     const { count, values } = lists.txns;
@@ -100,7 +111,10 @@ class Search {
     return edges;
   }
 
-  /** The reads of committed transactions, without their own appends. */
+  /**
+   * Visits the reads of committed transactions. Each length excludes the
+   * reader's own appends.
+   */
   #reads(
     found: (txn: number, key: number, length: number, read: number) => void,
   ): void {
@@ -118,13 +132,12 @@ class Search {
   }
 
   /**
-   * For each key, what of it is in each causal past: as far as its list goes,
-   * carried from a transaction to those after it, from the first append to the
-   * last read that misses one.
+   * Propagates, for each key, the highest list position in each causal past,
+   * and reports the reads that end before that position.
    */
   run(): "decided" | "too much" {
     const order = this.#order();
-    if (order === undefined) return "decided"; // a circle: there is G1c
+    if (order === undefined) return "decided"; // The cycle is reported as G1c.
     const { lists } = this;
     const { keys } = lists.txns;
     const position = new Int32Array(this.#size);
@@ -153,21 +166,23 @@ class Search {
     const known = new Int32Array(this.#size);
     ranges.forEach(({ first, last }, k) => {
       if (last <= first) return;
-      for (const it of appends[k]) {
-        place[it.txn] = Math.max(place[it.txn], it.place);
+      for (const append of appends[k]) {
+        place[append.txn] = Math.max(place[append.txn], append.place);
       }
-      for (const it of reads[k]) {
-        least[it.txn] = Math.min(least[it.txn], it.length);
+      for (const read of reads[k]) {
+        least[read.txn] = Math.min(least[read.txn], read.length);
       }
       for (let i = first; i <= last; i++) {
         const v = order[i];
-        let far = -1;
+        let highest = -1;
         for (let e = start[v]; e < start[v + 1]; e++) {
           const before = position[to[e]];
-          if (before >= first && known[before] > far) far = known[before];
+          if (before >= first && known[before] > highest) {
+            highest = known[before];
+          }
         }
-        if (far >= least[v]) this.#tell(v, k, least[v]);
-        known[i] = Math.max(far, place[v]);
+        if (highest >= least[v]) this.#report(v, k, least[v]);
+        known[i] = Math.max(highest, place[v]);
       }
       for (const { txn } of appends[k]) place[txn] = -1;
       for (const { txn } of reads[k]) least[txn] = NEVER;
@@ -176,9 +191,9 @@ class Search {
   }
 
   /**
-   * An order of what may have happened, close to that of time.
+   * Returns a topological order that stays close to the order of the history.
    *
-   * @returns undefined if there is none
+   * @returns undefined if the graph has a cycle
    */
   #order(): Int32Array | undefined {
     const { count } = this.lists.txns;
@@ -194,7 +209,8 @@ class Search {
         const u = order[done];
         for (let e = start[u]; e < start[u + 1]; e++) {
           const w = to[e];
-          // Transactions wait for their turn, unless that is over.
+          // A transaction is added here only if the outer loop has already
+          // passed it.
           if (--waiting[w] === 0 && (w >= count || w < turn)) {
             order[added++] = w;
           }
@@ -212,7 +228,7 @@ class Search {
     return added === this.#size ? order : undefined;
   }
 
-  /** By key who appended to it, up to which place. */
+  /** Returns the writers of each key, with the list position of each append. */
   #appends(): { readonly txn: number; readonly place: number }[][] {
     const { lists } = this;
     const { count, start, isWrite, key, keys, version } = lists.txns;
@@ -228,7 +244,7 @@ class Search {
     return result;
   }
 
-  /** By key who read less of it than there may be. */
+  /** Returns the reads of each key that lack at least one of its elements. */
   #lackingReads(): { readonly txn: number; readonly length: number }[][] {
     const { lists } = this;
     const { keys, values, keyOf } = lists.txns;
@@ -241,13 +257,16 @@ class Search {
     return result;
   }
 
-  /** A transaction reads so much of a key, and has more in its past. */
-  #tell(t: number, k: number, length: number): void {
-    if (this.#told++ >= TOLD) return;
+  /**
+   * Reports that `t` read only `length` elements of key `k`, although its
+   * causal past contains more.
+   */
+  #report(t: number, k: number, length: number): void {
+    if (this.#reported++ >= MAX_REPORTED) return;
     const { txns } = this.lists;
     const path = this.#path(t, k, length);
-    const isOfSession = path.some(({ rel }) => rel === "process");
-    const type = isOfSession
+    const usesSessionOrder = path.some(({ rel }) => rel === "process");
+    const type = usesSessionOrder
       ? "causality-violation-process"
       : "causality-violation";
     const steps: Step[] = [{ from: t, to: path[0].from, rel: "rw" }, ...path];
@@ -262,7 +281,10 @@ class Search {
     );
   }
 
-  /** The shortest way to a transaction from one whose append it misses. */
+  /**
+   * Returns a shortest path to `target` from a transaction whose append it
+   * missed.
+   */
   #path(target: number, k: number, length: number): Step[] {
     const { lists } = this;
     const { count, start: starts, isWrite, key, version } = lists.txns;
@@ -275,7 +297,7 @@ class Search {
       return false;
     };
     const { start, to, mask } = this.#before;
-    /** By vertex the next transaction on the way, and how it gets there. */
+    /** For each vertex, the step to the next transaction on the path. */
     const next = new Map<number, Step>();
     const queue = [target];
     for (const v of queue) {
@@ -299,7 +321,9 @@ class Search {
         queue.push(u);
       }
     }
-    throw new Error(`nothing before transaction ${target} is missed`);
+    throw new Error(
+      `transaction ${target} missed no append in its causal past`,
+    );
   }
 
   #reason(before: number, after: number, rel: string, k: number): Reason {
@@ -307,8 +331,8 @@ class Search {
     const { start, isWrite, key, keys, values, version } = lists.txns;
     const text = (v: number) => stringifyJson(values[v]);
     const isRw = rel === "rw";
-    const [reader, maker] = isRw ? [before, after] : [after, before];
-    for (let w = start[maker]; w < start[maker + 1]; w++) {
+    const [reader, writer] = isRw ? [before, after] : [after, before];
+    for (let w = start[writer]; w < start[writer + 1]; w++) {
       if (isWrite[w] === 0) continue;
       const v = version[w];
       for (let r = start[reader]; r < start[reader + 1]; r++) {

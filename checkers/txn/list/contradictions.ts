@@ -1,10 +1,13 @@
 /**
- * Write cycles where it is open which writes count: the reads of a key may
- * contradict each other, and a transaction of unknown fate may have been undone.
+ * Checks for write cycles when the version order is ambiguous, either because
+ * the reads of a key contradict each other or because an indeterminate
+ * transaction may have been rolled back.
  *
- * Read uncommitted lets others see what is undone, and perhaps done again later.
- * So a few reads that contradict the others are no fault of the order of writes.
- * If many do, that explains nothing, and the longest count.
+ * Read uncommitted allows reads of writes that are later rolled back and
+ * possibly retried. A few contradictory reads therefore do not prove that the
+ * writes were misordered. If many reads are contradictory, rollbacks are not a
+ * plausible explanation, and the longest read of each key determines its
+ * version order.
  *
  * @module
  */
@@ -17,17 +20,21 @@ import { type ListVersions, NOBODY, startsWith } from "./versions.ts";
 import { addTimeOrders } from "../result.ts";
 import { NIL } from "../transactions.ts";
 
-/** How many choices are tried, and how many transactions they may cost. */
-const CHOICES = 256;
-const EFFORT = 20_000_000;
+/** The maximum number of combinations of version orders that are tried. */
+const MAX_CHOICES = 256;
+/** The maximum number of transactions visited across all combinations. */
+const MAX_WORK = 20_000_000;
 
 type Orders = readonly (readonly number[])[];
 
-/** So many reads, and such a share of all, do not show what was undone. */
-const MANY = 10;
-const SHARE = 0.05;
+/**
+ * Contradictory reads are not attributed to rollbacks if they exceed both this
+ * count and this share of all reads.
+ */
+const MAX_DISPUTED_READS = 10;
+const MAX_DISPUTED_SHARE = 0.05;
 
-/** Each append comes after the one before. */
+/** Adds a ww edge to each append from the previous append to the same key. */
 export function addWriteOrder(lists: ListVersions, edges: EdgeList): void {
   const { count, start, isWrite, version } = lists.txns;
   for (let t = 0; t < count; t++) {
@@ -41,46 +48,53 @@ export function addWriteOrder(lists: ListVersions, edges: EdgeList): void {
   }
 }
 
-/** Why the write cycles of the longest reads may be none. */
+/**
+ * How the version orders were chosen after the longest reads produced a write
+ * cycle.
+ */
 export interface Choice {
-  /** How many keys contradict themselves. */
+  /** The number of keys with contradictory reads. */
   readonly keys: number;
-  /** Whether so much is contradicted that the longest reads count. */
+  /**
+   * Whether the longest reads were kept, because there were too many
+   * contradictions or no alternative avoided a cycle.
+   */
   readonly isLongestRight: boolean;
 }
 
-/** Whether what is asked for lets others see what is undone. */
+/** Checks whether the model allows reads of writes that were rolled back. */
 export const showsUndone = (prohibited: ReadonlySet<string>): boolean =>
   prohibited.has("G0") && !prohibited.has("G1a");
 
 /**
- * Takes to be right what all orders have in common that may be: write cycles
- * are certain then.
+ * Reduces each key's version order to the common prefix of its candidate
+ * orders, so that any remaining write cycle is certain.
  */
 export function keepCertainOrders(lists: ListVersions): void {
   for (const [k, orders] of candidateOrders(lists)) {
-    lists.reorder(k, commonFront(orders));
+    lists.reorder(k, commonPrefix(orders));
   }
 }
 
 /**
- * Leaves out, if there is a write cycle, whose fate is unknown; and takes those
- * orders to be right that make no write cycle, if there are any.
+ * Tries to eliminate write cycles, first by treating indeterminate transactions
+ * as aborted and then by choosing other version orders for keys with
+ * contradictory reads.
  *
  * @param prohibited see {@linkcode addTimeOrders}
- * @returns undefined if there is no write cycle by the longest reads
+ * @returns undefined if the longest reads produce no write cycle
  */
 export function chooseOrders(
   lists: ListVersions,
   prohibited: ReadonlySet<string>,
 ): Choice | undefined {
-  const isWrong = () => {
+  const hasWriteCycle = () => {
     const graph = writeGraph(lists, prohibited);
     return components(graph, ~0).sizes.some((size) => size > 1);
   };
-  if (!isWrong()) return undefined;
+  if (!hasWriteCycle()) return undefined;
   const seen = contradictions(lists);
-  if (weigh(lists, seen).isMuch) {
+  if (countVotes(lists, seen).isMuch) {
     return { keys: seen.size, isLongestRight: true };
   }
   lists.forgetUnknown();
@@ -89,30 +103,31 @@ export function chooseOrders(
   const longest = choices.map(([k]) => [k, [...lists.orders[k]]] as const);
   const choose = (orders: Iterable<readonly [number, readonly number[]]>) => {
     for (const [k, order] of orders) lists.reorder(k, order);
-    return !isWrong();
+    return !hasWriteCycle();
   };
-  if (keys === 0 || !isWrong()) return { keys, isLongestRight: false };
-  if (choose(weigh(lists, new Map(choices)).likeliest)) {
+  if (keys === 0 || !hasWriteCycle()) return { keys, isLongestRight: false };
+  if (choose(countVotes(lists, new Map(choices)).likeliest)) {
     return { keys, isLongestRight: false };
   }
   const count = choices.reduce((n, [, orders]) => n * orders.length, 1);
-  const tries = Math.min(count, CHOICES, EFFORT / (lists.txns.count + 1));
+  const tries = Math.min(count, MAX_CHOICES, MAX_WORK / (lists.txns.count + 1));
   for (let i = 0; i < tries; i++) {
     let rest = i;
-    const isRight = choose(choices.map(([k, orders]) => {
+    const isAcyclic = choose(choices.map(([k, orders]) => {
       const order = orders[rest % orders.length];
       rest = Math.floor(rest / orders.length);
       return [k, order];
     }));
-    if (isRight) return { keys, isLongestRight: false };
+    if (isAcyclic) return { keys, isLongestRight: false };
   }
   choose(longest);
   return { keys, isLongestRight: true };
 }
 
 /**
- * Keys whose reads contradict each other, each with the orders that may be
- * right. Where only what was undone does, the others get theirs without it.
+ * Returns the candidate orders of each key whose reads contradict each other.
+ * If a key's reads differ only in aborted appends, the key gets the order
+ * without those appends and is not returned.
  */
 function contradictions(lists: ListVersions): ReadonlyMap<number, Orders> {
   const candidates = candidateOrders(lists);
@@ -125,8 +140,10 @@ function contradictions(lists: ListVersions): ReadonlyMap<number, Orders> {
 }
 
 /**
- * Those of these write cycles that are none if what has an unknown fate was
- * undone, where that must not be seen. Afterwards that is left out.
+ * Returns the write cycle types that disappear if all indeterminate
+ * transactions were aborted. This applies only to models that forbid aborted
+ * reads. As a side effect, `lists` may treat those transactions as aborted from
+ * then on.
  */
 export function perhapsUndone(
   lists: ListVersions,
@@ -150,8 +167,10 @@ function writeGraph(
   return Graph.of(lists.txns.count, edges);
 }
 
-/** The reads that show anything, without what was aborted. */
-function* shownOrders(lists: ListVersions): Generator<[number, number[]]> {
+/**
+ * Yields the key and elements of each non-empty read, without aborted appends.
+ */
+function* observedOrders(lists: ListVersions): Generator<[number, number[]]> {
   const { count, start, isWrite, key, status, list } = lists.txns;
   for (let t = 0; t < count; t++) {
     if (status[t] !== Status.ok) continue;
@@ -165,34 +184,41 @@ function* shownOrders(lists: ListVersions): Generator<[number, number[]]> {
 }
 
 /**
- * The order of each key that most reads agree with, and whether many reads do
- * not.
+ * Returns the order of each key that most reads agree with, and whether too
+ * many reads disagree.
  */
-function weigh(
+function countVotes(
   lists: ListVersions,
   choices: ReadonlyMap<number, Orders>,
 ): { likeliest: Map<number, readonly number[]>; isMuch: boolean } {
   const votes = new Map<number, number[]>();
   let reads = 0;
   let disputed = 0;
-  for (const [k, read] of shownOrders(lists)) {
+  for (const [k, read] of observedOrders(lists)) {
     reads++;
     const orders = choices.get(k);
     if (orders === undefined) continue;
     disputed++;
-    const all = votes.getOrInsertComputed(k, () => orders.map(() => 0));
-    orders.forEach((order, i) => all[i] += isFront(read, order) ? 1 : 0);
+    const counts = votes.getOrInsertComputed(k, () => orders.map(() => 0));
+    orders.forEach((order, i) => counts[i] += isPrefix(read, order) ? 1 : 0);
   }
   const likeliest = new Map<number, readonly number[]>();
-  for (const [k, all] of votes) {
-    const most = Math.max(...all);
+  for (const [k, counts] of votes) {
+    const most = Math.max(...counts);
     disputed -= most;
-    likeliest.set(k, choices.get(k)?.[all.indexOf(most)] ?? []);
+    likeliest.set(k, choices.get(k)?.[counts.indexOf(most)] ?? []);
   }
-  return { likeliest, isMuch: disputed > MANY && disputed > SHARE * reads };
+  return {
+    likeliest,
+    isMuch: disputed > MAX_DISPUTED_READS &&
+      disputed > MAX_DISPUTED_SHARE * reads,
+  };
 }
 
-/** By key the longest reads, without what was aborted, where there are more. */
+/**
+ * Returns the maximal reads, without aborted appends, of each key whose reads
+ * are not all prefixes of the longest one.
+ */
 function candidateOrders(
   lists: ListVersions,
 ): Map<number, number[][]> {
@@ -211,31 +237,37 @@ function candidateOrders(
   }
   const result = new Map<number, number[][]>();
   if (!suspect.includes(1)) return result;
-  for (const [k, order] of shownOrders(lists)) {
+  for (const [k, order] of observedOrders(lists)) {
     if (suspect[k] === 0) continue;
     const orders = result.getOrInsertComputed(k, () => []);
-    if (orders.length > CHOICES) {
-      // So many that they are not tried: what they have in common will do.
-      orders[CHOICES] = commonFront([orders[CHOICES], order]);
+    if (orders.length > MAX_CHOICES) {
+      // There are too many candidates to try, so keep only the common prefix of
+      // the rest.
+      orders[MAX_CHOICES] = commonPrefix([orders[MAX_CHOICES], order]);
       continue;
     }
-    if (orders.some((other) => isFront(order, other))) continue;
-    const rest = orders.filter((other) => !isFront(other, order));
+    if (orders.some((other) => isPrefix(order, other))) continue;
+    const rest = orders.filter((other) => !isPrefix(other, order));
     orders.splice(0, Infinity, ...rest, order);
   }
   return result;
 }
 
-const isFront = (a: readonly number[], b: readonly number[]) =>
+const isPrefix = (a: readonly number[], b: readonly number[]) =>
   a.length <= b.length && a.every((v, i) => v === b[i]);
 
-function commonFront(orders: Orders): number[] {
+function commonPrefix(orders: Orders): number[] {
   const [first, ...others] = orders;
-  const length = first.findIndex((v, i) => others.some((it) => it[i] !== v));
+  const length = first.findIndex((v, i) =>
+    others.some((other) => other[i] !== v)
+  );
   return first.slice(0, length < 0 ? first.length : length);
 }
 
-/** Adds the chosen orders to a result, and Maelstrom's verdict if it differs. */
+/**
+ * Adds a note about the chosen orders to a result, or Maelstrom's verdict if it
+ * differs.
+ */
 export function withChoice(
   result: CheckResult,
   { keys, isLongestRight }: Choice,

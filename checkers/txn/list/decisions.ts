@@ -1,6 +1,7 @@
 /**
- * Which models of lists hold if no anomaly speaks against them. Others hold where a
- * stronger one does; else there is no verdict.
+ * Defines which models the list checker decides completely. A history without
+ * anomalies satisfies such a model. Any other model is satisfied if a stronger
+ * model is, and is otherwise undecided.
  *
  * @module
  */
@@ -10,13 +11,14 @@ import {
   weakerThan,
 } from "../../dependencies/consistency_models.ts";
 
-/** They ask for no more than that no cycle has a single rw edge. */
+/** The models that allow every cycle with more than one rw edge. */
 export const consistentViews: ReadonlySet<string> = new Set([
   "PL-2+",
   "parallel-snapshot-isolation",
 ]);
 
-const open: ReadonlySet<string> = new Set([
+/** The models that the absence of anomalies does not prove. */
+const undecidable: ReadonlySet<string> = new Set([
   "PL-2L",
   "PL-3U",
   "PL-CS",
@@ -30,18 +32,25 @@ const open: ReadonlySet<string> = new Set([
   "writes-follow-reads",
 ]);
 
-/** What sessions are promised of single keys: decided if all else is right. */
-const keyByKey: ReadonlySet<string> = new Set([
+/**
+ * Per-key session guarantees, which are decided only if the history has no
+ * causal anomalies.
+ */
+const perKeyGuarantees: ReadonlySet<string> = new Set([
   "monotonic-reads",
   "read-your-writes",
 ]);
 
-/** Whether a model may not hold though nothing that it rules out was found. */
+/**
+ * Checks whether a model may be violated even though no prohibited anomaly was
+ * found.
+ */
 export const isOpen = (model: string, anomalies: Anomalies): boolean =>
-  open.has(model) ||
-  keyByKey.has(model) && anomalies.hasAny(prohibitedAnomalies(["causal"]));
+  undecidable.has(model) ||
+  perKeyGuarantees.has(model) &&
+    anomalies.hasAny(prohibitedAnomalies(["causal"]));
 
-/** From weak to strong. */
+/** The models that can be decided completely, from weakest to strongest. */
 const decided = [
   "causal",
   "PL-2+",
@@ -52,6 +61,10 @@ const decided = [
   "PL-SS",
 ];
 
-/** The weakest model that is decided and implies another one. */
+/**
+ * Returns the weakest decidable model that is stronger than the given model.
+ */
 export const decidedAbove = (model: string): string | undefined =>
-  decided.find((it) => it !== model && weakerThan([it]).has(model));
+  decided.find((candidate) =>
+    candidate !== model && weakerThan([candidate]).has(model)
+  );

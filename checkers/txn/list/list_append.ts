@@ -50,7 +50,7 @@ import { NIL, type Transactions } from "../transactions.ts";
 import { asks, findInvisible, invisible } from "../visibility.ts";
 
 /** Anomalies that Elle does not look for. */
-const ours = {
+const beyondElle = {
   ...invisible,
   ...disorders,
   "missed-own-write": "what a transaction appended itself",
@@ -58,8 +58,8 @@ const ours = {
 };
 
 /**
- * Checks a history of `["r", key, list]` and `["append", key, element]`. A list
- * that is missing is read as `null` or as `[]`.
+ * Checks a history of `["r", key, list]` and `["append", key, element]`
+ * micro-operations. A read of a missing list may return `null` or `[]`.
  */
 export function checkListAppend(
   history: History,
@@ -100,7 +100,7 @@ class ListAppend {
     }
     findInvisible(txns, this.lists, prohibited, this.#anomalies);
     const { edges, doubts, choice } = this.#findCycles(prohibited);
-    const isGivenUp = findCausality(this.lists, prohibited, this.#anomalies);
+    const isAbandoned = findCausality(this.lists, prohibited, this.#anomalies);
     const { undecided, added } = decideUnseen(
       this.lists,
       edges,
@@ -108,7 +108,9 @@ class ListAppend {
       this.#anomalies,
     );
     const [model] = modelsOf(options);
-    const open = doubts.isEmpty ? [] : this.#open(model, prohibited, edges);
+    const open = doubts.isEmpty
+      ? []
+      : this.#undecidedModels(model, prohibited, edges);
     const unseen = added.map((type) => [type, "appends that no read returned"]);
     const result = verdict(
       this.#anomalies,
@@ -122,22 +124,22 @@ class ListAppend {
           this.#anomalies.counts.keys(),
         ),
         undecided: [...undecided, ...open],
-        isIncomplete: isGivenUp ||
+        isIncomplete: isAbandoned ||
           (doubts.isIncomplete && prohibited.has("G-single-item")),
       },
-      { ...ours, ...Object.fromEntries(unseen) },
+      { ...beyondElle, ...Object.fromEntries(unseen) },
     );
     return choice === undefined ? result : withChoice(result, choice);
   }
 
   /** Adds any further violations of a model. Returns the model if it is undecided. */
-  #open(
+  #undecidedModels(
     model: string,
     prohibited: ReadonlySet<string>,
     edges: EdgeList,
   ): readonly string[] {
-    const isBad = () => this.#anomalies.hasAny(prohibited);
-    if (isBad()) return [];
+    const isViolated = () => this.#anomalies.hasAny(prohibited);
+    if (isViolated()) return [];
     const { txns } = this.lists;
     findDisorder(
       txns,
@@ -145,7 +147,7 @@ class ListAppend {
       this.#anomalies,
       (parts, model) => judge(parts, model).anomalies,
     );
-    if (isBad()) return [];
+    if (isViolated()) return [];
     const name = canonical(model);
     const isDecided = consistentViews.has(name);
     if (isDecided || name === "PL-3U") {
@@ -158,18 +160,23 @@ class ListAppend {
       if (hasView === false || (hasView && isDecided)) return [];
     } else if (!isOpen(name, this.#anomalies)) return [];
     const stronger = decidedAbove(name);
-    const holds = stronger !== undefined &&
+    const isSatisfied = stronger !== undefined &&
       judge(txns, stronger).result.valid === true;
-    return holds ? [] : [friendly(name)];
+    return isSatisfied ? [] : [friendly(name)];
   }
 
-  /** Finds cycles. If reads contradict each other, the longest may be the wrong one. */
+  /**
+   * Finds cycles. If reads contradict each other, it also tries version orders
+   * other than the longest read.
+   */
   #findCycles(
     prohibited: ReadonlySet<string>,
   ): { edges: EdgeList; doubts: Doubts; choice?: Choice } {
     const { txns, isPossible } = this.lists;
-    const isUndoneShown = showsUndone(prohibited);
-    if (!isUndoneShown && this.#anomalies.counts.has("incompatible-order")) {
+    const allowsAbortedReads = showsUndone(prohibited);
+    if (
+      !allowsAbortedReads && this.#anomalies.counts.has("incompatible-order")
+    ) {
       keepCertainOrders(this.lists);
     }
     const find = () => {
@@ -186,7 +193,9 @@ class ListAppend {
       return { edges, doubts };
     };
     const found = find();
-    if (!isUndoneShown || !this.#anomalies.hasAny(prohibited)) return found;
+    if (!allowsAbortedReads || !this.#anomalies.hasAny(prohibited)) {
+      return found;
+    }
     const choice = chooseOrders(this.lists, prohibited);
     if (choice === undefined) return found;
     this.#anomalies.forget((type) => /^G(0|1c|2|-)/.test(type));

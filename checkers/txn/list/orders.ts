@@ -42,7 +42,8 @@ class Orders {
             [...this.lists.read(read)].map((v) => values[v])
           );
           const other = transactionOf(start, longest);
-          // This list is not the longer one, so the two diverge within it.
+          // This read is not longer than the other, so they diverge before it
+          // ends.
           const place = [...this.lists.read(m)]
             .findIndex((v, i) => v !== elements[list[longest] + i]);
           return {
@@ -101,7 +102,7 @@ class Orders {
   /** Finds transactions that read the same list and then appended to it. */
   findLostUpdates(): void {
     const { key, version, list } = this.lists.txns;
-    /** Reads by their key, length and last element. */
+    /** The reads, grouped by key, length and last element. */
     const byEnd = new Map<string, number[]>();
     eachUpdate(this.lists.txns, (_, r) => {
       const name = `${key[r]} ${list[r + 1] - list[r]} ${version[r]}`;

@@ -8,7 +8,9 @@ import { type Anomalies, Status } from "../../findings/anomalies.ts";
 import { brief, show } from "../../findings/words.ts";
 import { type ListVersions } from "./versions.ts";
 
-/** Adds the first such read of each transaction. */
+/**
+ * Adds an anomaly for each transaction's first read that lacks its own append.
+ */
 export function findMissedAppends(
   lists: ListVersions,
   anomalies: Anomalies,
@@ -16,9 +18,9 @@ export function findMissedAppends(
   const { count, start, isWrite, key, version, status } = lists.txns;
   for (let t = 0; t < count; t++) {
     if (status[t] !== Status.ok) continue;
-    const own = new Map<number, number[]>();
+    const appendsByKey = new Map<number, number[]>();
     for (let m = start[t]; m < start[t + 1]; m++) {
-      const appended = own.getOrInsertComputed(key[m], () => []);
+      const appended = appendsByKey.getOrInsertComputed(key[m], () => []);
       if (isWrite[m] === 1) {
         appended.push(version[m]);
         continue;

@@ -16,15 +16,15 @@ import { NIL } from "../transactions.ts";
 /**
  * Adds the anomalies that do not depend on the order of transactions.
  *
- * @param isUndoneShown whether the model allows reads of aborted writes, so that part
- * of an indeterminate transaction may be absent
+ * @param allowsAbortedReads whether the model allows reads of aborted writes,
+ * so that part of an indeterminate transaction may be absent
  */
 export function checkLists(
   lists: ListVersions,
   anomalies: Anomalies,
-  isUndoneShown: boolean,
+  allowsAbortedReads: boolean,
 ): void {
-  new Check(lists, anomalies, isUndoneShown).run();
+  new Check(lists, anomalies, allowsAbortedReads).run();
 }
 
 class Check {
@@ -106,8 +106,8 @@ class Check {
   }
 
   /**
-   * Checks that an element follows its transaction's earlier appends. Only those of
-   * an aborted transaction may be absent.
+   * Checks that an element follows its transaction's earlier appends. An
+   * earlier append may be absent only if the transaction was aborted.
    */
   #checkOwnOrder(t: number, m: number, v: number, seenIn: Int32Array): void {
     const { status, ops, values } = this.lists.txns;
@@ -172,11 +172,11 @@ class Check {
       if (!isKnown && tail.length === 0) continue;
       const length = list[m + 1] - list[m];
       const prefix = isKnown ? list[before + 1] - list[before] : 0;
-      const isRight =
+      const isConsistent =
         (isKnown ? length === prefix + tail.length : length >= tail.length) &&
         tail.every((v, i) => elements[list[m + 1] - tail.length + i] === v) &&
         (!isKnown || startsWith(elements, list[m], list[before], prefix));
-      if (isRight) continue;
+      if (isConsistent) continue;
       const expected = [
         ...(isKnown
           ? [...this.lists.read(before)].map((v) => values[v])

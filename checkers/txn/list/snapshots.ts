@@ -1,11 +1,12 @@
 /**
  * Decides snapshot isolation for lists with appends that no read returned.
  *
- * Such appends follow all others, but their mutual order is unknown. Models that only
- * forbid cycles can pick any order that the other dependencies allow. Under snapshot
- * isolation, however, one of two transactions that append to the same key must end
- * before the other begins, and both orders may be impossible. This case is therefore
- * decided as for registers, given the order that the lists show.
+ * Such appends follow all others, but their relative order is unknown. Models
+ * that only forbid cycles can pick any order that the other dependencies allow.
+ * Under snapshot isolation, however, one of two transactions that append to the
+ * same key must commit before the other begins, and both orders may be
+ * impossible. The register solver therefore decides this case, with the
+ * observed list order as a constraint.
  *
  * @module
  */
@@ -29,7 +30,8 @@ export interface SnapshotDecision {
 /**
  * Decides snapshot isolation for a history without other violations.
  *
- * @param edges the certain dependencies, including the required orders of time
+ * @param edges the known dependencies, including any required session or
+ * real-time edges
  * @param prohibited the anomalies that the requested models forbid
  */
 export function decideUnseen(
@@ -40,7 +42,7 @@ export function decideUnseen(
 ): SnapshotDecision {
   const nothing = { undecided: [], added: [] };
   const snapshots = new Set(
-    [...prohibited].filter((it) => it.startsWith("G-nonadjacent-item")),
+    [...prohibited].filter((type) => type.startsWith("G-nonadjacent-item")),
   );
   if (snapshots.size === 0) return nothing;
   if (anomalies.hasAny(prohibited)) return nothing;
@@ -71,7 +73,7 @@ export function decideUnseen(
 /** Returns 1 for each transaction that was acknowledged or observed. */
 export function happenedOf(lists: ListVersions): Uint8Array {
   const { count, start, isWrite, key, version, status } = lists.txns;
-  const happened = status.map((it) => it === Status.ok ? 1 : 0);
+  const happened = status.map((outcome) => outcome === Status.ok ? 1 : 0);
   for (let t = 0; t < count; t++) {
     if (status[t] !== Status.info) continue;
     for (let m = start[t]; m < start[t + 1]; m++) {

@@ -1,5 +1,5 @@
 /**
- * The versions of lists, and their order.
+ * Infers the version order of each list.
  *
  * A list records the order of its appends, so the longest read of a key gives the
  * order of its versions. Appends that this read lacks come after it.
@@ -29,7 +29,7 @@ export class ListVersions implements Versions {
   readonly place: Int32Array;
   /** Each key's elements in order, without repetitions. */
   readonly orders: readonly number[][];
-  /** 1 for transactions that happened, or may have. */
+  /** 1 for each transaction that committed or may have committed. */
   readonly isPossible: Uint8Array;
 
   /** @throws {UncheckableError} if an element is appended twice */
@@ -80,7 +80,7 @@ export class ListVersions implements Versions {
     const { count, start, isWrite, key, version, list, keys, status } =
       this.txns;
     const length = (m: number) => m === NIL ? 0 : list[m + 1] - list[m];
-    /** The only append to a key; NIL if none, or several. */
+    /** The only append to each key, or NIL if there are none or several. */
     const only = new Int32Array(keys.length).fill(NIL);
     const appends = new Int32Array(keys.length);
     for (let t = 0; t < count; t++) {
@@ -96,7 +96,8 @@ export class ListVersions implements Versions {
     for (let k = 0; k < keys.length; k++) {
       const order = this.orders[k];
       const m = this.longest[k];
-      // An only append needs no read to be the first.
+      // If a key has only one append, that append is first even if it was never
+      // read.
       const shown = m === NIL
         ? (only[k] === NIL ? [] : [only[k]])
         : this.read(m);
@@ -137,7 +138,7 @@ export class ListVersions implements Versions {
   /**
    * Treats all indeterminate transactions as aborted.
    *
-   * @returns whether there are any
+   * @returns whether the history has any indeterminate transactions
    */
   forgetUnknown(): boolean {
     const { status } = this.txns;

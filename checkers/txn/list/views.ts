@@ -1,11 +1,12 @@
 /**
- * Consistent view (PL-2+ in Adya, Weak Consistency, MIT 1999) where appends were
- * never seen.
+ * Decides consistent view (PL-2+ in Adya, Weak Consistency, MIT 1999) for
+ * histories with unobserved appends.
  *
- * It rules out cycles with a single rw edge, which may need the order of appends
- * that no read shows. Only where transactions depend on each other in a circle
- * does that matter: others may append in any order that the rest allows. There all
- * orders are tried, if they are not too many.
+ * The model forbids cycles with a single rw edge, and such a cycle may depend
+ * on the order of appends that no read returned. That order matters only within
+ * a strongly connected component, because other transactions can append in any
+ * order that the dependencies allow. Within each component, the check tries
+ * every order, up to a limit.
  *
  * @module
  */
@@ -27,26 +28,28 @@ import { describe, type Reason } from "../../dependencies/explain_cycles.ts";
 import { happenedOf } from "./snapshots.ts";
 import { type ListVersions, NOBODY, UNSEEN } from "./versions.ts";
 
-/** So many orders are tried of transactions that depend on each other. */
-const ORDERS = 720;
-/** What they may cost together, in transactions. */
-const EFFORT = 1_000_000;
+/** The maximum number of orders that are tried per component. */
+const MAX_ORDERS = 720;
+/** The maximum number of transactions visited across those orders. */
+const MAX_WORK = 1_000_000;
 
-/** What is ruled out, the worst first. */
+/** The prohibited cycle types, most severe first. */
 const prohibited = ["G0", "G1c", "G-single-item"];
 
-/** Transactions that appended to a key what nobody saw. */
+/** The transactions that made unobserved appends to a key. */
 interface Unseen {
   readonly key: number;
   readonly txns: readonly number[];
 }
 
 /**
- * Whether some order of unseen appends makes no cycle that is ruled out; undefined
- * if they are too many to be tried. If there is none, adds a cycle.
+ * Checks whether some order of the unobserved appends avoids all prohibited
+ * cycles. If no order does, it adds a cycle to the anomalies.
  *
- * @param edges all that is certain; nothing in it is ruled out
- * @param reason why there is one of them
+ * @param edges the known dependencies, which must not contain a prohibited
+ * cycle
+ * @param reason returns the reason for one of those dependencies
+ * @returns undefined if there are too many orders to try
  */
 export function hasConsistentView(
   lists: ListVersions,
@@ -57,12 +60,12 @@ export function hasConsistentView(
   const { txns } = lists;
   const graph = Graph.of(txns.count, edges);
   const { ww, wr, rw } = Rel;
-  const circles = cyclicComponents(components(graph, ww | wr | rw));
-  if (circles.length === 0) return true;
+  const cyclic = cyclicComponents(components(graph, ww | wr | rw));
+  if (cyclic.length === 0) return true;
   const unseen = unseenOf(lists);
   const places = new Int32Array(txns.count);
   let isKnown = true;
-  for (const members of circles) {
+  for (const members of cyclic) {
     const placeOf = new Map(Array.from(members, (t, i) => [t, i]));
     const free = unseen.map(({ key, txns }): Unseen => ({
       key,
@@ -98,43 +101,44 @@ export function hasConsistentView(
   return isKnown ? true : undefined;
 }
 
-/** By key, if there are several. */
+/** Returns the writers of unobserved appends for each key that has several. */
 function unseenOf(lists: ListVersions): Unseen[] {
   const { keys, keyOf, values } = lists.txns;
   const happened = happenedOf(lists);
-  const all = keys.map(() => new Set<number>());
+  const writers = keys.map(() => new Set<number>());
   for (let v = 0; v < values.length; v++) {
     const writer = lists.writer[v];
     if (lists.place[v] !== UNSEEN || writer === NOBODY) continue;
-    if (happened[writer] === 1) all[keyOf[v]].add(writer);
+    if (happened[writer] === 1) writers[keyOf[v]].add(writer);
   }
-  return all.map((txns, key) => ({ key, txns: [...txns] }))
+  return writers.map((txns, key) => ({ key, txns: [...txns] }))
     .filter(({ txns }) => txns.length > 1);
 }
 
-/** One appended to the key before the other, as is assumed. */
+/** The assumption that `from` appended to the key before `to`. */
 interface Assumption {
   readonly from: number;
   readonly to: number;
   readonly key: number;
 }
 
-type Assuming = Cycle & { readonly assumed: readonly Assumption[] };
+type ConditionalCycle = Cycle & { readonly assumed: readonly Assumption[] };
 
 /**
- * The least of the cycles that are ruled out, if each order has one.
+ * Returns the least severe of the prohibited cycles if every order has one, and
+ * undefined if some order has none.
  *
- * @param graph what is certain
+ * @param graph the known dependencies
  */
 function inEveryOrder(
   graph: Graph,
   free: readonly Unseen[],
-): Assuming | "too many" | undefined {
-  const most = Math.min(ORDERS, EFFORT / graph.size);
-  let least: Assuming | undefined;
+): ConditionalCycle | "too many" | undefined {
+  const maxOrders = Math.min(MAX_ORDERS, MAX_WORK / graph.size);
+  let least: ConditionalCycle | undefined;
   let tried = 0;
   for (const assumed of ordersOf(free)) {
-    if (tried++ >= most) return "too many";
+    if (tried++ >= maxOrders) return "too many";
     const cycle = findCycles(withOrder(graph, assumed)).cycles
       .filter(({ type }) => prohibited.includes(type))
       .sort((a, b) => prohibited.indexOf(a.type) - prohibited.indexOf(b.type))
@@ -147,7 +151,7 @@ function inEveryOrder(
   return least;
 }
 
-/** Every order of the writers of each key, as pairs of neighbours. */
+/** Yields every combination of writer orders, as pairs of adjacent writers. */
 function* ordersOf(
   [first, ...others]: readonly Unseen[],
 ): Generator<Assumption[]> {
@@ -162,7 +166,7 @@ function* ordersOf(
 function* permutations(items: readonly number[]): Generator<number[]> {
   if (items.length === 0) yield [];
   for (const first of items) {
-    const rest = items.filter((it) => it !== first);
+    const rest = items.filter((item) => item !== first);
     for (const order of permutations(rest)) yield [first, ...order];
   }
 }

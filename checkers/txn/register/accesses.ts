@@ -1,7 +1,10 @@
 import { countLeading } from "../../util/count_leading.ts";
 import { IntList } from "../../dependencies/graph.ts";
 
-/** Which transaction accessed which version, in the order of transactions. */
+/**
+ * A list of reads or writes, each with its key and version, sorted by
+ * transaction.
+ */
 export class Accesses {
   readonly txn = new IntList();
   readonly key = new IntList();
@@ -17,7 +20,7 @@ export class Accesses {
     this.version.push(version);
   }
 
-  /** What a transaction accessed: keys and versions. */
+  /** Returns the keys and versions that a transaction accessed. */
   of(txn: number): [key: number, version: number][] {
     const first = countLeading(this.length, (i) => this.txn.at(i) < txn);
     const result: [number, number][] = [];

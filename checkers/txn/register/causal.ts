@@ -1,33 +1,37 @@
 /**
- * What must come before what under causal consistency: see `weak.ts`.
+ * Infers the commit order constraints of causal consistency. See `weak.ts` for
+ * the model and the notation.
  *
- * With sessions, what leads to a transaction is a vector clock: of each session
- * so many transactions. Where it reads `x` of `t1`, then of each session's
- * writers of `x` that lead to it, but not to `t1`, the last one comes before
- * `t1`. For n reads and writes and k sessions that is O(n·k) steps of a binary
- * search (Møldrup and Pavlogiannis, AWDIT, PLDI 2025). Since clients that crash
- * go on under new names, k may be large; but most of two clocks is the same, so
- * they share it.
+ * With sessions, the causal past of a transaction is a vector clock that counts
+ * the transactions of each session. Suppose that a transaction reads `x` from
+ * `t1`. In each session, the last writer of `x` that is in the reader's causal
+ * past but not in that of `t1` must commit before `t1`. For n reads and writes
+ * and k sessions, this takes O(n·k) binary searches (Møldrup and Pavlogiannis,
+ * AWDIT, PLDI 2025). The number of sessions can be large because a client that
+ * crashes continues under a new ID, so clocks share the chunks in which they
+ * are equal.
  *
- * Without sessions there are as many clocks as transactions. What causal
- * consistency with sessions allows is allowed without them, too; else, a key at
- * a time, the writers that may matter are handed on along `wr`, until somebody
- * reads or writes that key.
+ * Without sessions, a clock would need an entry for every transaction. A
+ * history that is causally consistent with sessions is also consistent without
+ * them, so the caller checks that first. Otherwise, for one key at a time, the
+ * relevant writers are propagated along `wr` edges until a transaction reads or
+ * writes that key.
  *
  * @module
  */
 import { type Pairs } from "./pairs.ts";
 import { INITIAL, type Registers } from "./registers.ts";
 
-/** So many steps the decision without sessions may take. */
+/** The maximum number of steps for the check without sessions. */
 const BUDGET = 400_000_000;
 
 /**
- * Adds what is inferred. There must be no cycle of `wr` and sessions; else
- * nothing is added, and the cycle is violation enough.
+ * Adds the inferred constraints to `pairs`. If `wr` and session edges already
+ * form a cycle, it adds nothing because that cycle is itself a violation.
  *
- * @param before see `violations`; undefined without sessions
- * @returns whether it did not take too long
+ * @param before each transaction's predecessor in its session, or undefined to
+ * ignore sessions
+ * @returns false if the inference exceeded its budget
  */
 export function inferCausal(
   registers: Registers,
@@ -42,8 +46,8 @@ export function inferCausal(
 }
 
 /**
- * The transactions in an order of `wr` and sessions, close to that in which they
- * began; undefined if there is none.
+ * Sorts the transactions topologically by `wr` and session edges, staying close
+ * to invocation order. Returns undefined if those edges form a cycle.
  */
 function topological(
   { count, readStart, readFrom }: Registers,
@@ -79,52 +83,57 @@ function topological(
   return order;
 }
 
-/** How many sessions share a piece of a clock. */
-const PIECE = 32;
+/** The number of sessions in one chunk of a vector clock. */
+const CHUNK = 32;
 
 /**
- * Of each session so many transactions, in pieces that clocks share. What is
- * absent is zeros.
+ * A vector clock, split into chunks that clocks can share. A missing chunk
+ * represents zeros.
  */
 type Clock = (Int32Array | undefined)[];
 
 const at = (clock: Clock, session: number) =>
-  clock[session >> 5]?.[session & PIECE - 1] ?? 0;
+  clock[session >> 5]?.[session & CHUNK - 1] ?? 0;
 
-/** Adds to a clock what another one knows. */
+/** Updates `clock` to the pointwise maximum of both clocks. */
 function join(clock: Clock, other: Clock): void {
   for (let p = 0; p < other.length; p++) {
-    const theirs = other[p];
-    const mine = clock[p];
-    if (theirs === mine || theirs === undefined) continue;
-    if (mine === undefined) {
-      clock[p] = theirs;
+    const otherChunk = other[p];
+    const chunk = clock[p];
+    if (otherChunk === chunk || otherChunk === undefined) continue;
+    if (chunk === undefined) {
+      clock[p] = otherChunk;
       continue;
     }
     let [less, more] = [false, false];
-    for (let i = 0; i < PIECE; i++) {
-      if (mine[i] < theirs[i]) less = true;
-      else if (mine[i] > theirs[i]) more = true;
+    for (let i = 0; i < CHUNK; i++) {
+      if (chunk[i] < otherChunk[i]) less = true;
+      else if (chunk[i] > otherChunk[i]) more = true;
     }
     if (!less) continue;
     clock[p] = more
-      ? mine.map((n, i) => n < theirs[i] ? theirs[i] : n)
-      : theirs;
+      ? chunk.map((n, i) => n < otherChunk[i] ? otherChunk[i] : n)
+      : otherChunk;
   }
 }
 
-/** Sessions whose every transaction comes before the next, and places in them. */
+/**
+ * A partition of the transactions into chains that are totally ordered by
+ * session.
+ */
 interface Chains {
+  /** The chain of each transaction. */
   readonly of: Int32Array;
-  /** From 1. */
+  /** The position of each transaction in its chain, starting at 1. */
   readonly place: Int32Array;
 }
 
 function chainsOf(count: number, before: Int32Array): Chains {
   const of = new Int32Array(count);
   const place = new Int32Array(count);
-  // Of those after the same one all but one are of unknown fate: each of them
-  // may have come late, and begins a chain of its own.
+  // Several transactions have the same predecessor if all but one of them are
+  // indeterminate. They are not ordered among themselves, so only the first
+  // extends the chain and the others start new chains.
   const isFollowed = new Uint8Array(count);
   let chains = 0;
   for (let t = 0; t < count; t++) {
@@ -154,7 +163,10 @@ function inferBySession(
   const uses = new Int32Array(count);
   for (const t of before) if (t >= 0) uses[t]++;
   for (const t of readFrom) if (t >= 0) uses[t]++;
-  /** What leads to a transaction, itself included, while somebody may ask. */
+  /**
+   * The causal past of each transaction, including itself. A clock is freed
+   * after its last use.
+   */
   const clocks: (Clock | undefined)[] = new Array(count);
   const none: Clock = [];
 
@@ -164,7 +176,7 @@ function inferBySession(
     const known = t1 === INITIAL ? none : clocks[t1] ?? none;
     const begin = writers.start[x];
     const end = writers.start[x + 1];
-    const isFew = end - begin <= 2 * PIECE;
+    const isFew = end - begin <= 2 * CHUNK;
     if (isFew) {
       let last = -1;
       for (let w = begin; w < end; w++) {
@@ -180,30 +192,33 @@ function inferBySession(
       return;
     }
     for (let p = 0; p < clock.length; p++) {
-      const piece = clock[p];
-      const knownPiece = known[p];
-      if (piece === undefined || piece === knownPiece) continue;
-      for (let i = 0; i < PIECE; i++) {
-        const from = knownPiece?.[i] ?? 0;
-        if (piece[i] <= from) continue;
-        const t2 = lastWriter(begin, end, p * PIECE + i, piece[i]);
+      const chunk = clock[p];
+      const knownChunk = known[p];
+      if (chunk === undefined || chunk === knownChunk) continue;
+      for (let i = 0; i < CHUNK; i++) {
+        const from = knownChunk?.[i] ?? 0;
+        if (chunk[i] <= from) continue;
+        const t2 = lastWriter(begin, end, p * CHUNK + i, chunk[i]);
         if (t2 >= 0 && place[t2] > from) pairs.infer(t2, t1, r);
       }
     }
   };
-  /** Of a chain's writers, sorted, the last one of at most that place. */
+  /**
+   * Finds the last writer in a chain whose position is at most `maxPlace`, or
+   * -1.
+   */
   const lastWriter = (
     begin: number,
     end: number,
     chain: number,
-    most: number,
+    maxPlace: number,
   ): number => {
     let low = begin;
     let high = end;
     while (low < high) {
       const middle = (low + high) >> 1;
       const t = writers.txn[middle];
-      const isAfter = of[t] > chain || of[t] === chain && place[t] > most;
+      const isAfter = of[t] > chain || of[t] === chain && place[t] > maxPlace;
       if (isAfter) high = middle;
       else low = middle + 1;
     }
@@ -219,24 +234,26 @@ function inferBySession(
       if (from !== INITIAL) join(clock, clocks[from] ?? none);
     }
     for (let r = readStart[t]; r < readStart[t + 1]; r++) inferOne(clock, r);
-    const done = (other: number) => {
+    const release = (other: number) => {
       if (--uses[other] === 0) clocks[other] = undefined;
     };
-    if (b >= 0) done(b);
+    if (b >= 0) release(b);
     for (let r = readStart[t]; r < readStart[t + 1]; r++) {
-      if (readFrom[r] !== INITIAL) done(readFrom[r]);
+      if (readFrom[r] !== INITIAL) release(readFrom[r]);
     }
     if (uses[t] === 0) continue;
     const p = of[t] >> 5;
     while (clock.length < p) clock.push(undefined);
-    const piece = clock[p]?.slice() ?? new Int32Array(PIECE);
-    piece[of[t] & PIECE - 1] = place[t];
-    clock[p] = piece;
+    const chunk = clock[p]?.slice() ?? new Int32Array(CHUNK);
+    chunk[of[t] & CHUNK - 1] = place[t];
+    clock[p] = chunk;
     clocks[t] = clock;
   }
 }
 
-/** The transactions, chain by chain, each in its order. */
+/**
+ * Returns the transactions sorted by chain, and then by position in the chain.
+ */
 function byChain({ of }: Chains): Int32Array {
   const chains = of.reduce((most, chain) => Math.max(most, chain + 1), 0);
   const next = new Int32Array(chains + 1);
@@ -247,7 +264,7 @@ function byChain({ of }: Chains): Int32Array {
   return sorted;
 }
 
-/** By key who wrote it, in a given order. */
+/** Returns the writers of each key in the given order. */
 function writersByKey(
   { keyCount, writeStart, writeKey }: Registers,
   order: Int32Array,
@@ -265,16 +282,19 @@ function writersByKey(
   return { start, txn };
 }
 
-const nobody: readonly number[] = [];
+const noWriters: readonly number[] = [];
 
 /**
- * For each key along `wr`: who wrote it and leads to a transaction without that
- * anybody on the way read or wrote the key. Who does so reads `t1`, say; then
- * the others come before `t1`, and only `t1`, or its own write, is handed on.
- *
- * For let `t2` lead to `t3`, which reads `x` of `t1`. On the way from `t2`, each
- * who reads or writes `x` hands on one that comes after `t2`, or is `t2`; so
- * does the last of them, and that one is `t1`, or is inferred to come before.
+ * * Infers the constraints without sessions, one key `x` at a time. Each
+ * transaction passes along its `wr` edges the writers of `x` that reach it with
+ * no read or write of `x` in between. If a transaction reads `x` from `t1`, all
+ * the other writers that reach it must commit before `t1`. It then passes on
+ * only `t1`, or only itself if it also writes `x`.
+ * *
+ * * This is complete. Suppose that the writer `t2` reaches `t3`, which reads
+ * `x` from `t1`. By induction, each transaction on the path that accesses `x`
+ * passes on `t2` or a writer ordered after `t2`. The writer that arrives at
+ * `t3` is either `t1` or is inferred to precede `t1`.
  */
 function inferByKey(
   registers: Registers,
@@ -284,7 +304,7 @@ function inferByKey(
   const { count, keyCount, readStart, readKey, readFrom } = registers;
   const position = new Int32Array(count);
   order.forEach((t, i) => position[t] = i);
-  // The last place in that order where a key is read.
+  // The last position in that order at which each key is read.
   const last = new Int32Array(keyCount).fill(-1);
   const isInitialRead = new Uint8Array(keyCount);
   for (const t of order) {
@@ -293,7 +313,7 @@ function inferByKey(
       if (readFrom[r] === INITIAL) isInitialRead[readKey[r]] = 1;
     }
   }
-  const handsOn: (readonly number[] | undefined)[] = new Array(count);
+  const propagated: (readonly number[] | undefined)[] = new Array(count);
   const writes = new Int32Array(count).fill(-1);
   const writers = writersByKey(registers, order);
   let steps = 0;
@@ -305,28 +325,30 @@ function inferByKey(
     const first = position[writers.txn[begin]];
     for (let i = first; i <= last[x]; i++) {
       const t = order[i];
-      let past = nobody;
-      let own = -1;
+      let past = noWriters;
+      let readOfKey = -1;
       for (let r = readStart[t]; r < readStart[t + 1]; r++) {
-        if (readKey[r] === x) own = r;
+        if (readKey[r] === x) readOfKey = r;
         const from = readFrom[r];
-        if (from !== INITIAL) past = union(past, handsOn[from] ?? nobody);
+        if (from !== INITIAL) past = union(past, propagated[from] ?? noWriters);
       }
       steps += 1 + readStart[t + 1] - readStart[t] + past.length;
       if (steps > BUDGET) return false;
-      if (own >= 0) {
-        const t1 = readFrom[own];
-        for (const t2 of past) if (t2 !== t1) pairs.infer(t2, t1, own);
-        past = t1 === INITIAL ? nobody : [t1];
+      if (readOfKey >= 0) {
+        const t1 = readFrom[readOfKey];
+        for (const t2 of past) if (t2 !== t1) pairs.infer(t2, t1, readOfKey);
+        past = t1 === INITIAL ? noWriters : [t1];
       }
-      handsOn[t] = writes[t] === x ? [t] : past;
+      propagated[t] = writes[t] === x ? [t] : past;
     }
-    for (let i = first; i <= last[x]; i++) handsOn[order[i]] = undefined;
+    for (let i = first; i <= last[x]; i++) propagated[order[i]] = undefined;
   }
   return true;
 }
 
-/** Of two lists in ascending order. */
+/**
+ * Merges two sorted lists, and reuses an input that already equals the result.
+ */
 function union(a: readonly number[], b: readonly number[]): readonly number[] {
   if (a === b || b.length === 0) return a;
   if (a.length === 0) return b;

@@ -12,24 +12,25 @@ import { isEmptyValue } from "../nothing_stored.ts";
 import { named } from "../result.ts";
 
 /** The number of keys that an explanation lists. */
-const SHOWN = 3;
+const MAX_LISTED_KEYS = 3;
 
-/** A value of a key, and the first final read that found it. */
-interface Found {
+/** A value of a key, and the first final read that returned it. */
+interface FinalValue {
   readonly op: Op;
   readonly value: unknown;
   readonly text: string;
 }
 
-/** The results of the first round of final reads, or of the second. */
+/** The results of one round of final reads. */
 interface Round {
-  /** The number of events in the round, and of successful reads. */
+  /** The number of events in the round. */
   readonly asked: number;
+  /** The number of successful reads. */
   readonly answered: number;
   /** The distinct values of each key. */
-  readonly found: ReadonlyMap<string, readonly Found[]>;
+  readonly found: ReadonlyMap<string, readonly FinalValue[]>;
   /** For each divergent key, two values whose difference no late write explains. */
-  readonly divergent: ReadonlyMap<string, readonly [Found, Found]>;
+  readonly divergent: ReadonlyMap<string, readonly [FinalValue, FinalValue]>;
 }
 
 /** An acknowledged write to a key that a final read found empty. */
@@ -37,21 +38,23 @@ interface Forgotten {
   readonly key: unknown;
   readonly value: unknown;
   readonly writer: Op;
-  readonly read: Found;
+  readonly read: FinalValue;
 }
 
 /**
- * Checks that the final reads agree, and that they find a value in every key that
- * was written. They begin after the faults have ended and the nodes have had time
- * to replicate. If nodes were killed, empty keys are accepted, because durability
- * is a separate guarantee.
+ * Checks that the final reads agree and that they return a value for every key
+ * that was written. The final reads begin after the faults have ended and the
+ * nodes have had time to replicate. If nodes were killed, empty keys are
+ * accepted because durability is a separate guarantee.
  *
- * An indeterminate write may still take effect between two final reads. They may
- * therefore differ by such writes, unless a client had read them before. A second
- * round ({@linkcode isLanding}) shows whether those writes reach every node.
+ * An indeterminate write may still take effect between two final reads. The
+ * reads may therefore differ by such a write, unless a client had already
+ * observed it. A second round ({@linkcode isLanding}) shows whether those
+ * writes reach every node.
  *
- * Consistency models restrict which writes are seen together, not how soon. A node
- * that never replicates its writes satisfies most of them.
+ * This check is necessary because consistency models restrict which writes are
+ * seen together, not how soon. A node that never replicates its writes
+ * satisfies most models.
  */
 export function checkConvergence(history: History): CheckResult {
   const first = roundOf(history, false);
@@ -120,8 +123,9 @@ export function checkConvergence(history: History): CheckResult {
 }
 
 /**
- * Checks whether the final reads differ only by indeterminate writes that may have
- * taken effect between them. If so, the reads must be repeated, marked `again`.
+ * Checks whether the final reads differ only by indeterminate writes that may
+ * have taken effect between them. If so, the reads must be repeated with the
+ * `again` flag set.
  */
 export function isLanding(history: History): boolean {
   const { found, divergent } = roundOf(history, false);
@@ -131,7 +135,7 @@ export function isLanding(history: History): boolean {
 
 function divergenceFinding(
   { type, explanation = [] }: Anomaly,
-  differences: ReadonlyMap<string, readonly [Found, Found]>,
+  differences: ReadonlyMap<string, readonly [FinalValue, FinalValue]>,
 ): Draft {
   const [[name, reads]] = differences;
   const key = parseJson(name);
@@ -163,7 +167,7 @@ function forgottenFinding(
   return { ...describedDraft(type, description, ...explanation), key };
 }
 
-function finalReadStep({ op, value }: Found, key: unknown): Step {
+function finalReadStep({ op, value }: FinalValue, key: unknown): Step {
   const text = say`${capital(who(op))} read ${drawn(value)} from ${
     nameOf(key)
   }.`;
@@ -175,7 +179,7 @@ function roundOf(history: History, isAgain: boolean): Round {
     final === true && (again === true) === isAgain
   );
   const reads = ops.filter(({ type }) => type === "ok");
-  const found = new Map<string, Found[]>();
+  const found = new Map<string, FinalValue[]>();
   for (const op of reads) {
     for (const [, key, value] of op.value as [string, unknown, unknown][]) {
       const values = found.getOrInsertComputed(stringifyJson(key), () => []);
@@ -187,7 +191,7 @@ function roundOf(history: History, isAgain: boolean): Round {
     }
   }
   const unequal = [...found].filter(([, { length }]) => length > 1);
-  const divergent = new Map<string, readonly [Found, Found]>();
+  const divergent = new Map<string, readonly [FinalValue, FinalValue]>();
   if (unequal.length > 0) {
     const late = lateWrites(history, ops[0].index);
     for (const [name, values] of unequal) {
@@ -203,7 +207,10 @@ function roundOf(history: History, isAgain: boolean): Round {
   };
 }
 
-/** Returns the indeterminate writes of each key that were not read before an event. */
+/**
+ * Returns the indeterminate writes of each key that no read observed before
+ * index `start`.
+ */
 function lateWrites(history: History, start: number): Map<string, Set<string>> {
   const late = new Map<string, Set<string>>();
   const open = new Map<Op["process"], Op>();
@@ -238,37 +245,48 @@ function lateWrites(history: History, start: number): Map<string, Set<string>> {
 
 /** Finds two values of a key that differ by more than late writes. */
 function findDifference(
-  values: readonly Found[],
+  values: readonly FinalValue[],
   late: ReadonlySet<string>,
-): readonly [Found, Found] | undefined {
+): readonly [FinalValue, FinalValue] | undefined {
   const settled = values.filter(({ text }) => !late.has(text));
   for (const [i, other] of settled.entries()) {
-    const one = settled.slice(0, i).find((it) => !isSame(it, other, late));
+    const one = settled.slice(0, i).find((candidate) =>
+      !isSame(candidate, other, late)
+    );
     if (one) return [one, other];
   }
   return undefined;
 }
 
-/** Checks whether two lists are equal except for late appends that one lacks. */
-function isSame(a: Found, b: Found, late: ReadonlySet<string>): boolean {
-  if (late.size === 0) return false; // their texts differ
+/**
+ * Checks whether two lists are equal except for late appends that only one of
+ * them contains.
+ */
+function isSame(
+  a: FinalValue,
+  b: FinalValue,
+  late: ReadonlySet<string>,
+): boolean {
+  if (late.size === 0) return false; // The values are known to differ.
   const [one, other] = [a, b].map(({ value }) =>
     Array.isArray(value ?? []) ? (value ?? []) as unknown[] : undefined
   ).map((list) => list?.map((element) => stringifyJson(element)));
   if (one === undefined || other === undefined) return false;
-  const common = (list: string[], those: ReadonlySet<string>) =>
-    list.filter((it) => !late.has(it) || those.has(it)).join();
+  const common = (list: string[], otherElements: ReadonlySet<string>) =>
+    list.filter((element) => !late.has(element) || otherElements.has(element))
+      .join();
   return common(one, new Set(other)) === common(other, new Set(one));
 }
 
 /**
  * Returns the last acknowledged write of each key that a final read found empty.
  *
- * @param emptyRead returns that read for a key in JSON
+ * @param emptyRead returns the empty final read of a JSON-encoded key, if there
+ * is one
  */
 function findForgotten(
   history: History,
-  emptyRead: (key: string) => Found | undefined,
+  emptyRead: (key: string) => FinalValue | undefined,
 ): Forgotten[] {
   const isKill = ({ process, f, value }: Op) =>
     process === NEMESIS && f === "kill" &&
@@ -288,17 +306,20 @@ function findForgotten(
   return [...found.values()];
 }
 
-/** @param keys a sentence for each affected key */
+/**
+ * Builds an anomaly from one sentence per affected key. Returns `[]` if there
+ * are no such keys.
+ */
 function anomalyOf(
   type: string,
   definition: string,
   keys: readonly string[],
 ): Anomaly[] {
   if (keys.length === 0) return [];
-  const more = keys.length - SHOWN;
+  const more = keys.length - MAX_LISTED_KEYS;
   const paragraph = [
     `${type} (${keys.length}): ${definition}.`,
-    ...keys.slice(0, SHOWN),
+    ...keys.slice(0, MAX_LISTED_KEYS),
     ...(more > 0 ? [`... and ${more} more keys`] : []),
   ].join("\n");
   return [{ type, count: keys.length, explanation: [paragraph] }];

@@ -1,6 +1,6 @@
 /**
- * The decision of every model of transactions on registers, by name: which
- * method decides it, and which others it settles.
+ * Selects the decision procedure for each consistency model of register
+ * transactions. A model that is satisfied also settles every weaker model.
  *
  * @module
  */
@@ -19,11 +19,12 @@ import { type Transactions } from "../transactions.ts";
 import { decideWeak } from "./weak_models.ts";
 
 /**
- * Models of predicates, cursors, begin times or single objects, and ones between
- * those that are decided: there is no method for them here, nor are all of them
- * told in one way. They hold where a stronger model does.
+ * Models that have no decision procedure here. They concern predicates,
+ * cursors, start times or single objects, or they lie between the decidable
+ * models, and some have several competing definitions. Such a model is
+ * satisfied if a stronger model is.
  */
-const open: ReadonlySet<string> = new Set([
+const undecidable: ReadonlySet<string> = new Set([
   "PL-2+",
   "PL-2L",
   "PL-3U",
@@ -36,7 +37,7 @@ const open: ReadonlySet<string> = new Set([
   "update-atomic",
 ]);
 
-/** From weak to strong. */
+/** The models that the solver decides, from weakest to strongest. */
 const strong = [
   "snapshot-isolation",
   "serializable",
@@ -44,22 +45,24 @@ const strong = [
   "strict-serializable",
 ] as const;
 
-/** What came of models about which certain edges leave doubts. */
+/**
+ * The verdicts on models that the known dependencies alone could not settle.
+ */
 export interface Decision {
+  /** The models that are satisfied. */
   readonly holding: readonly string[];
-  /** For which there is no verdict, and why. */
+  /** The models without a verdict, each with the reason. */
   readonly undecided: readonly string[];
-  /** Whether `causal-cerone` holds. */
+  /** Whether `causal-cerone` is satisfied. */
   readonly isCausal: boolean;
-  /** Anomalies that were found besides. */
+  /** The anomaly types that the solver added. */
   readonly inferred: readonly string[];
 }
 
 /**
- * Decides the models that are asked for. Adds anomalies that rule one of them
- * out, if there are any.
+ * Decides the requested models, and adds any anomalies that violate them.
  *
- * @param replaced versions of whose order one can be certain
+ * @param replaced returns the pairs of versions whose order is known
  */
 export function decideModels(
   txns: Transactions,
@@ -69,40 +72,42 @@ export function decideModels(
   replaced: () => Iterable<Replaced>,
 ): Decision {
   const prohibited = prohibitedBy(options);
-  const isBad = () => anomalies.hasAny(prohibited);
+  const isViolated = () => anomalies.hasAny(prohibited);
   const order = decideOrder(txns, registers, prohibited);
   const holding = new Set(order.holding);
-  const left = (models: ReadonlySet<string>) =>
+  const unsettled = (models: ReadonlySet<string>) =>
     models.difference(weakerThan([...holding]));
-  const asked = weakerThan(modelsOf(options));
-  const weak = decideWeak(txns, registers, left(asked), anomalies);
+  const requested = weakerThan(modelsOf(options));
+  const weak = decideWeak(txns, registers, unsettled(requested), anomalies);
   for (const model of weak.holding) holding.add(model);
   const undecided = [...weak.undecided];
-  if (!isBad()) {
+  if (!isViolated()) {
     const sessions = decideGuarantees(
       txns,
       registers,
-      left(asked),
+      unsettled(requested),
       anomalies,
       replaced,
     );
     for (const model of sessions.holding) holding.add(model);
     undecided.push(...sessions.undecided);
   }
-  // What rules out weaker models tells more.
-  const inferred = isBad() ? [] : order.tell(anomalies);
+  // A violation of a weaker model is more informative, so it takes precedence.
+  const inferred = isViolated() ? [] : order.tell(anomalies);
   undecided.push(...order.undecided);
-  if (!isBad()) {
+  if (!isViolated()) {
     const orders = new Map<string, OrderDecision>();
-    for (const model of left(new Set(modelsOf(options).map(canonical)))) {
-      if (!open.has(model)) continue;
-      const stronger = strong.find((it) => weakerThan([it]).has(model));
-      const holds = stronger !== undefined &&
+    for (const model of unsettled(new Set(modelsOf(options).map(canonical)))) {
+      if (!undecidable.has(model)) continue;
+      const stronger = strong.find((candidate) =>
+        weakerThan([candidate]).has(model)
+      );
+      const isSatisfied = stronger !== undefined &&
         orders.getOrInsertComputed(
           stronger,
           () => decideOrder(txns, registers, prohibitedAnomalies([stronger])),
-        ).holding.some((it) => weakerThan([it]).has(model));
-      if (holds) holding.add(model);
+        ).holding.some((satisfied) => weakerThan([satisfied]).has(model));
+      if (isSatisfied) holding.add(model);
       else undecided.push(friendly(model));
     }
   }

@@ -14,21 +14,22 @@ import { NOBODY, type RegisterVersions } from "./versions.ts";
 import { NIL, type Transactions } from "../transactions.ts";
 
 /**
- * Adds the anomalies that do not depend on the order of transactions. Also records
- * which transactions took effect and which versions represent the initial state.
+ * Adds the anomalies that do not depend on the order of transactions. It also
+ * records which transactions took effect and which versions represent the
+ * initial state.
  *
- * @param isOwnAsked whether to look for missed own writes, which `internal` already
- * covers if the model forbids it
+ * @param checksOwnWrites whether to look for missed own writes. This is
+ * unnecessary if the model forbids `internal`, which covers them.
  * @throws {UncheckableError} if a value that was read was written twice
  */
 export function checkRegisters(
   versions: RegisterVersions,
   anomalies: Anomalies,
-  isOwnAsked: boolean,
+  checksOwnWrites: boolean,
 ): void {
   const check = new Check(versions, anomalies);
   check.checkReads();
-  if (isOwnAsked) check.findMissedOwnWrites();
+  if (checksOwnWrites) check.findMissedOwnWrites();
 }
 
 class Check {
@@ -69,13 +70,13 @@ class Check {
   /** Finds reads that do not return their own transaction's latest write. */
   findMissedOwnWrites(): void {
     const { count, start, isWrite, key, version, status } = this.txns;
-    const own = new Map<number, number>();
+    const ownWrites = new Map<number, number>();
     for (let t = 0; t < count; t++) {
       if (status[t] !== Status.ok) continue;
-      own.clear();
+      ownWrites.clear();
       for (let m = start[t]; m < start[t + 1]; m++) {
-        const wrote = own.get(key[m]);
-        if (isWrite[m] === 1) own.set(key[m], version[m]);
+        const wrote = ownWrites.get(key[m]);
+        if (isWrite[m] === 1) ownWrites.set(key[m], version[m]);
         else if (wrote !== undefined && wrote !== version[m]) {
           this.#internal(t, m, wrote, "missed-own-write");
         }

@@ -1,7 +1,8 @@
 /**
- * Which transaction read from which: all that the decision of a consistency
- * model looks at where writes are unique (Biswas and Enea, On the Complexity of
- * Checking Transactional Consistency, OOPSLA 2019).
+ * Builds the read-from relation of a history. If writes are unique, this
+ * relation and the session order are all that is needed to decide a consistency
+ * model (Biswas and Enea, On the Complexity of Checking Transactional
+ * Consistency, OOPSLA 2019).
  *
  * @module
  */
@@ -9,53 +10,61 @@ import { Status } from "../../findings/anomalies.ts";
 import { IntList } from "../../dependencies/graph.ts";
 import { NIL, type Transactions } from "../transactions.ts";
 
-/** The writer of what was there before all transactions. */
+/** The pseudo-transaction that wrote the initial state. */
 export const INITIAL = -1;
 
 /**
- * The transactions that happened, by numbers of their own, in the order of
- * their invocation. One of unknown fate happened if somebody read from it; of
- * others it can't be told, and leaving them out breaks no model.
+ * The transactions that took effect, renumbered in invocation order. An
+ * indeterminate transaction is included only if another transaction read from
+ * it. The outcome of the others is unknown, and omitting them cannot cause a
+ * violation.
  */
 export interface Registers {
   readonly count: number;
-  /** Whether reads are left out that may be of a written null. */
+  /**
+   * Whether reads of null were omitted because they may have returned a written
+   * null.
+   */
   readonly isAmbiguous: boolean;
   readonly keyCount: number;
-  /** The number of each in {@linkcode Transactions}. */
+  /** The index of each transaction in {@linkcode Transactions}. */
   readonly txnOf: Int32Array;
-  /** The number here of each there, negative of those that are left out. */
+  /** The inverse of `txnOf`, which is negative for omitted transactions. */
   readonly numberOf: Int32Array;
-  /** Which process ran it, as a number from 0. */
+  /** The session (client) of each transaction, numbered from 0. */
   readonly sessionOf: Int32Array;
   readonly sessionCount: number;
   /**
-   * The last one of its session before each that is known to have ended before
-   * it began, or -1: one of unknown fate may take effect at any later time.
+   * The previous committed transaction in the same session, or -1.
+   * Indeterminate transactions are skipped because they may take effect at any
+   * later time.
    */
   readonly before: Int32Array;
   /**
-   * What `t` read of others, in the order of its program, is in `readKey` and
-   * `readFrom` at `readStart[t]` .. `readStart[t+1]`. Reads of unknown results,
-   * and those of what it wrote itself, are left out.
+   * The start of each transaction's reads in `readKey` and `readFrom`. The
+   * reads of `t` are in program order and end before `readStart[t + 1]`. Reads
+   * with unknown results and reads of the transaction's own writes are omitted.
    */
   readonly readStart: Int32Array;
   readonly readKey: Int32Array;
-  /** Who wrote it, or {@linkcode INITIAL}. */
+  /** The writer of each value that was read, or {@linkcode INITIAL}. */
   readonly readFrom: Int32Array;
   /**
-   * The keys that `t` wrote, each once, are in `writeKey` at `writeStart[t]` ..
-   * `writeStart[t+1]`.
+   * The start of each transaction's distinct written keys in `writeKey`. The
+   * keys of `t` end before `writeStart[t + 1]`.
    */
   readonly writeStart: Int32Array;
   readonly writeKey: Int32Array;
 }
 
 /**
- * @param happened 1 for transactions that happened
- * @param writerOf who wrote a version that others may see, or a negative number
- * for what was there before all; undefined to leave reads of it out
- * @param hasNulls 1 for keys where reads of null are left out: it was written
+ * Extracts the read-from relation of the transactions that took effect.
+ *
+ * @param happened 1 for each transaction that took effect
+ * @param writerOf returns the writer of a visible version, a negative number
+ * for the initial state, or undefined to omit reads of that version
+ * @param hasNulls 1 for each key to which null was written. Reads of null from
+ * these keys are omitted.
  */
 export function registersOf(
   txns: Transactions,

@@ -3,14 +3,16 @@
  * (Kingsbury and Alvaro, Elle: Inferring isolation anomalies from experimental
  * observations, VLDB 2020).
  *
- * A write that its transaction overwrites is a version too, as in lists. A
- * transaction that read it and then wrote lies between the two writes (Berenson et al., A
- * Critique of ANSI SQL Isolation Levels, SIGMOD 1995: P0, dirty writes).
+ * As with lists, an intermediate write also counts as a version. A transaction
+ * that reads such a version and then writes the key is ordered between the two
+ * writes of the other transaction (P0, dirty write, in Berenson et al., A
+ * Critique of ANSI SQL Isolation Levels, SIGMOD 1995).
  *
- * The order of a key's versions is known in part: the initial `null` comes
- * before all others, and where a transaction read a version and then wrote
- * another, the one came before the other. Unlike Elle, which looks at the first
- * read of a key only, this takes every read of what another transaction wrote.
+ * The version order of a key is only partially known. The initial `null`
+ * precedes all other versions, and a version that a transaction read precedes
+ * the version that it then wrote. Elle considers only a transaction's first
+ * read of each key, whereas this checker uses every read of another
+ * transaction's write.
  *
  * @module
  */
@@ -59,14 +61,17 @@ import { NIL, type Transactions } from "../transactions.ts";
 import { asks, findInvisible, invisible } from "../visibility.ts";
 import { inferredAnomalies } from "./weak_models.ts";
 
-/** The property that Elle ignores if writes are replaced without being read. */
+/**
+ * The description of what Elle ignores when writes are replaced without being
+ * read.
+ */
 const unordered = "orders of writes that follow from what else was seen";
-const ofOrders = (types: readonly string[]) =>
+const asInferredOrders = (types: readonly string[]) =>
   Object.fromEntries(types.map((type) => [type, unordered]));
 
 /** Anomalies that Elle looks for in lists only, or not at all. */
-const ours = {
-  ...ofOrders(inferredAnomalies),
+const beyondElle = {
+  ...asInferredOrders(inferredAnomalies),
   ...invisible,
   ...disorders,
   "missed-own-write": "what a transaction wrote itself",
@@ -74,7 +79,10 @@ const ours = {
   "garbage-read": "values that nobody wrote",
 };
 
-/** Checks a history of `["r", key, value]` and `["w", key, value]`. */
+/**
+ * Checks a history of `["r", key, value]` and `["w", key, value]`
+ * micro-operations.
+ */
 export function checkRwRegister(
   history: History,
   options: TxnOptions,
@@ -159,14 +167,17 @@ class RwRegister {
       this.#anomalies,
       { history: txns.history, options, recheck },
       { ...doubts, isIncomplete, undecided },
-      { ...ours, ...dirty, ...ofOrders(inferred) },
+      { ...beyondElle, ...dirty, ...asInferredOrders(inferred) },
     );
     const explained = this.#withStaleRead(result, options);
     if (versions.zeros.size === 0) return explained;
     return { ...explained, notes: this.#notes() };
   }
 
-  /** Puts a stale read, which is easier to follow, before a long cycle. */
+  /**
+   * Reports a stale read ahead of a long cycle, because it is easier to
+   * understand.
+   */
   #withStaleRead(result: CheckResult, options: TxnOptions): CheckResult {
     const prohibited = prohibitedBy(options);
     const { findings = [] } = result;
@@ -186,8 +197,9 @@ class RwRegister {
   }
 
   /**
-   * Decides the models that no cycle has refuted. The cycles use only the certain
-   * order of each key, but all keys together may still rule a model out.
+   * Decides the models that no cycle has refuted. The cycle search uses only
+   * the known version order of each key, but the keys together may still rule
+   * out a model.
    */
   #decide(options: TxnOptions, prohibited: ReadonlySet<string>): Decision {
     if (this.#anomalies.hasAny(prohibited)) {
@@ -227,10 +239,10 @@ class RwRegister {
   }
 
   /**
-   * Adds the edges from writes that their transaction overwrote. Only where
-   * such a version may be read do they make a difference.
+   * Adds the ww edges from intermediate writes. They matter only if the model
+   * allows intermediate reads.
    *
-   * @returns the cycles that Elle, which leaves them out, does not find
+   * @returns the cycle types that Elle misses because it omits these edges
    */
   #dirtyWriteCycles(
     edges: EdgeList,
@@ -305,7 +317,9 @@ class RwRegister {
 
     const nilReaders = groups(keys.length, nilKeys, nilTxns);
     const isCyclic = this.#findCyclicVersions();
-    /** 1 for versions that are known to follow another one's writer. */
+    /**
+     * 1 for each version that is known to follow another transaction's write.
+     */
     const follows = new Uint8Array(values.length);
     for (let i = 0; i < this.#replaced.length; i++) {
       if (isCyclic[this.#replaced.key.at(i)] === 1) continue;
@@ -326,8 +340,8 @@ class RwRegister {
         if (readers.to[r] !== t) edges.push(readers.to[r], t, Rel.rw);
       }
     }
-    // All versions follow the initial state; those that follow another write,
-    // through that.
+    // Every version follows the initial state. A version that follows another
+    // write needs no rw edge because the order is implied transitively.
     for (let i = 0; i < this.#writes.length; i++) {
       if (follows[this.#writes.version.at(i)] === 1) continue;
       const t = this.#writes.txn.at(i);
@@ -374,8 +388,8 @@ class RwRegister {
     const { start, isWrite, key, version } = this.txns;
     const result: [number, number][] = [];
     for (let m = start[t]; m < start[t + 1]; m++) {
-      const isOne = isWrite[m] === 1 && version[m] !== NIL;
-      if (isOne) result.push([key[m], version[m]]);
+      const isValueWrite = isWrite[m] === 1 && version[m] !== NIL;
+      if (isValueWrite) result.push([key[m], version[m]]);
     }
     return result;
   }
@@ -417,7 +431,7 @@ class RwRegister {
     for (const [k, v] of from) {
       for (const [k2, v2] of this.#writes.of(after)) {
         if (k !== k2) continue;
-        const did = rel === "ww" ? "wrote" : "read";
+        const verb = rel === "ww" ? "wrote" : "read";
         if (v === NIL) {
           return found(
             k,
@@ -434,7 +448,7 @@ class RwRegister {
           v,
           v2,
           (a, b) =>
-            `${a} ${did} ${text(v)} of key ${name(k)}, and ${b}, which read ` +
+            `${a} ${verb} ${text(v)} of key ${name(k)}, and ${b}, which read ` +
             `that, replaced it with ${text(v2)}`,
         );
       }

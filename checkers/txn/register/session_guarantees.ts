@@ -1,23 +1,26 @@
 /**
- * Decides what sessions are promised of each key by itself (Terry et al.,
- * Session Guarantees for Weakly Consistent Replicated Data, PDIS 1994; in the
- * words of Viotti and Vukolić, Consistency in Non-Transactional Distributed
- * Storage Systems, 2016): there is an order of each key's versions, in which a
- * read shows the last one that it must see, or a later one.
+ * Decides per-key session guarantees (Terry et al., Session Guarantees for
+ * Weakly Consistent Replicated Data, PDIS 1994, as formalized by Viotti and
+ * Vukolić, Consistency in Non-Transactional Distributed Storage Systems, 2016).
+ * Each guarantee requires a version order for each key in which every read
+ * returns the latest version that it must see, or a later version.
  *
- * | model            | a read must see                                         |
- * | ---------------- | ------------------------------------------------------- |
- * | read-your-writes | what its session's earlier transactions wrote           |
- * | monotonic-reads  | what its session read of others before                  |
- * | PRAM             | both, and a session's writes of a key are in its order  |
+ * - read-your-writes: a read must see the earlier writes of its session.
+ * - monotonic-reads: a read must see the writes of other transactions that its
+ *   session has already read.
+ * - PRAM: both rules apply, and a session's writes to a key are in session
+ *   order.
  *
- * Besides, what a transaction read comes before what it then put in its place.
+ * In addition, a version that a transaction read precedes the version that it
+ * then wrote.
  *
- * So versions come before others, and the model holds for single keys if and
- * only if no circle comes of that. Two of the models ask for no more. PRAM does,
- * as do monotonic-writes and writes-follow-reads: in what way is told in several
- * ways where transactions have many keys. All are implied by causal consistency;
- * if that does not hold, and no key is in a circle, they are left open.
+ * These rules define a graph of versions, and a guarantee is satisfied per key
+ * if and only if that graph is acyclic. This decides read-your-writes and
+ * monotonic-reads. PRAM, monotonic-writes and writes-follow-reads also
+ * constrain the order across keys, for which transactions have several
+ * competing definitions. Causal consistency implies all of the guarantees. If
+ * the history is not causally consistent and no key has a cycle, those three
+ * remain undecided.
  *
  * @module
  */
@@ -50,30 +53,48 @@ const names = [
 ] as const;
 
 /**
- * Why a version comes before another: a session had read or written it, and
- * then read, or wrote, the other one. Writes are indices in `writeKey`.
+ * The reason why one version precedes another. A session read or wrote the
+ * first version and later read or wrote the second. Versions are indices in
+ * `writeKey`.
  */
 interface VersionStep {
   readonly from: number;
-  /** {@linkcode INITIAL}, where that was read. */
+  /**
+   * The second version, or {@linkcode INITIAL} if the session read the initial
+   * state.
+   */
   readonly to: number;
-  /** Index in `readKey`; -1 if the session wrote the first. */
+  /**
+   * The index in `readKey` of the first version's read, or -1 if the session
+   * wrote it.
+   */
   readonly earlier: number;
-  /** Index in `readKey`; -1 if the session wrote the second. */
+  /**
+   * The index in `readKey` of the second version's read, or -1 if the session
+   * wrote it.
+   */
   readonly later: number;
-  /** Whether the writer of the second read the first, and replaced it. */
+  /**
+   * Whether the second version's writer read the first version and replaced it.
+   */
   readonly isReplaced?: boolean;
 }
 
-/** The writers, numbered as in `Transactions`, of versions one of a key. */
+/**
+ * The writers of two consecutive versions of a key, numbered as in
+ * `Transactions`.
+ */
 export interface Replaced {
   readonly key: number;
   readonly before: number;
   readonly after: number;
 }
 
-/** Each a circle, or a step to the initial state. */
-function brokenGuarantees(
+/**
+ * Returns the violations of a guarantee. Each is a cycle of versions or a
+ * single step back to the initial state.
+ */
+function findViolations(
   registers: Registers,
   guarantee: Guarantee,
   replaced: Iterable<Replaced>,
@@ -83,17 +104,19 @@ function brokenGuarantees(
   const found: VersionStep[][] = [];
   const steps: VersionStep[] = [];
   const edges = new EdgeList();
-  /** Edges are labelled with their steps, or 1 if they are none. */
+  /** Encodes a step as an edge label. Auxiliary edges have the label 1. */
   const label = (step: VersionStep) => steps.push(step) << 1 | 1;
   const add = (step: VersionStep) => {
     if (step.to === INITIAL) found.push([step]);
     else edges.push(step.from, step.to, label(step));
   };
-  // Behind the writes stands, for each, that and all earlier ones of its session.
+  // Each write has an auxiliary vertex that represents it and its session's
+  // earlier writes to the key.
   const upTo = (write: number) => writeKey.length + write;
   const written = sessionMaps<number[]>(sessionCount);
   const lastRead = sessionMaps<number>(sessionCount);
-  // Others come last in their session, or nobody knows when.
+  // A transaction without a successor is either last in its session or
+  // indeterminate.
   const hasEnded = new Uint8Array(count);
   for (const t of before) if (t >= 0) hasEnded[t] = 1;
   const writeOf = (t: number, key: number) => {
@@ -107,15 +130,15 @@ function brokenGuarantees(
     for (let r = readStart[t]; r < readStart[t + 1]; r++) {
       const key = readKey[r];
       const to = readFrom[r] === INITIAL ? INITIAL : writeOf(readFrom[r], key);
-      const own = written[session].get(key) ?? [];
-      if (guarantee !== "monotonic-reads" && own.length > 0) {
-        const place = own.indexOf(to);
-        const from = place < 0 ? own.length - 1 : place - 1;
-        const step = { from: own[from], to, earlier: -1, later: r };
+      const ownWrites = written[session].get(key) ?? [];
+      if (guarantee !== "monotonic-reads" && ownWrites.length > 0) {
+        const place = ownWrites.indexOf(to);
+        const from = place < 0 ? ownWrites.length - 1 : place - 1;
+        const step = { from: ownWrites[from], to, earlier: -1, later: r };
         if (from < 0 || to === INITIAL) {
           if (to === INITIAL) add(step);
-        } else edges.push(upTo(own[from]), to, label(step));
-        for (const later of place < 0 ? [] : own.slice(place + 1)) {
+        } else edges.push(upTo(ownWrites[from]), to, label(step));
+        for (const later of place < 0 ? [] : ownWrites.slice(place + 1)) {
           add({ from: later, to, earlier: -1, later: r });
         }
       }
@@ -128,15 +151,18 @@ function brokenGuarantees(
       if (to !== INITIAL) lastRead[session].set(key, r);
     }
     for (let w = writeStart[t]; w < writeStart[t + 1]; w++) {
-      const own = written[session].getOrInsertComputed(writeKey[w], () => []);
-      const last = own.at(-1);
+      const ownWrites = written[session].getOrInsertComputed(
+        writeKey[w],
+        () => [],
+      );
+      const last = ownWrites.at(-1);
       if (guarantee === "PRAM" && last !== undefined) {
         add({ from: last, to: w, earlier: -1, later: -1 });
       }
       if (hasEnded[t] === 0) continue;
       edges.push(w, upTo(w), 1);
       if (last !== undefined) edges.push(upTo(last), upTo(w), 1);
-      own.push(w);
+      ownWrites.push(w);
     }
   }
   for (const { key, before, after } of replaced) {
@@ -148,41 +174,41 @@ function brokenGuarantees(
     edges.push(from, to, label(step));
   }
   const graph = Graph.of(2 * writeKey.length, edges);
-  const circles = shortCycles(graph).map((way) => {
-    // Turned so that it begins with a write.
-    const first = way.findIndex(({ from }) => from < writeKey.length);
-    const turned = [...way.slice(first), ...way.slice(0, first)];
-    let { from } = turned[0];
-    return turned.flatMap(({ to, label }): VersionStep[] => {
+  const cycles = shortCycles(graph).map((path) => {
+    // Rotate the cycle so that it begins with a write.
+    const first = path.findIndex(({ from }) => from < writeKey.length);
+    const rotated = [...path.slice(first), ...path.slice(0, first)];
+    let { from } = rotated[0];
+    return rotated.flatMap(({ to, label }): VersionStep[] => {
       if (label === 1) return [];
       const step = { ...steps[(label >> 1) - 1], from };
       from = to;
       return [step];
     });
   });
-  return [...found, ...circles].sort((a, b) => a.length - b.length);
+  return [...found, ...cycles].sort((a, b) => a.length - b.length);
 }
 
 const sessionMaps = <T>(count: number) =>
   Array.from({ length: count }, () => new Map<number, T>());
 
 /**
- * Decides the session guarantees among the models asked for, and adds what
- * breaks the weakest one of them.
+ * Decides the requested session guarantees, and adds the violations of the
+ * weakest guarantee that fails.
  *
- * @param asked with all the weaker ones
- * @param replaced versions of whose order one can be certain
+ * @param requested the requested models and all weaker models
+ * @param replaced returns the pairs of versions whose order is known
  */
 export function decideGuarantees(
   txns: Transactions,
   registers: Registers,
-  asked: ReadonlySet<string>,
+  requested: ReadonlySet<string>,
   anomalies: Anomalies,
   replaced: () => Iterable<Replaced>,
 ): WeakDecision {
   const holding = new Set<string>();
   const undecided = new Set<string>();
-  const wanted = names.filter((name) => asked.has(name));
+  const wanted = names.filter((name) => requested.has(name));
   if (wanted.length === 0) return { holding, undecided };
   const isClean = !anomalies.hasAny(prohibitedAnomalies(["causal"]));
   if (isClean && isCausal(registers)) {
@@ -191,14 +217,18 @@ export function decideGuarantees(
   for (const name of wanted) {
     const isOpen = name === "monotonic-writes" ||
       name === "writes-follow-reads";
-    const found = isOpen ? [] : brokenGuarantees(registers, name, replaced());
+    const found = isOpen ? [] : findViolations(registers, name, replaced());
     if (!isOpen && found.length > 0) {
       for (const steps of found) {
-        anomalies.add(anomalyOf[name], () => told(txns, registers, steps));
+        anomalies.add(
+          anomalyOf[name],
+          () => describeViolation(txns, registers, steps),
+        );
       }
       break;
     }
-    // What was aborted, or never written, is left out of what was read.
+    // The graph omits aborted and garbage reads, so it proves the guarantee
+    // only for a history without such anomalies.
     if (isDecided.has(name) && isClean) holding.add(name);
     else undecided.add(name);
   }
@@ -208,7 +238,7 @@ export function decideGuarantees(
 const isCausal = (registers: Registers) =>
   violations(registers, "causal", registers.before)?.length === 0;
 
-function told(
+function describeViolation(
   txns: Transactions,
   registers: Registers,
   steps: readonly VersionStep[],
@@ -236,14 +266,16 @@ function told(
     }
     const first = earlier < 0 ? writerOf(from) : readerOf(earlier);
     const then = later < 0 ? writerOf(to) : readerOf(later);
-    const did =
+    const actions =
       `${who(then)} ${
         earlier < 0 ? "wrote" : "read"
       } ${old} in op ${first.index} ${show(first.value)}, and then ${
         later < 0 ? "wrote" : "read"
       } ${to === INITIAL ? "the initial state" : seen} in op ${then.index} ` +
       show(then.value);
-    return to === INITIAL ? `${did}.` : `${did}: ${old} comes before ${seen}.`;
+    return to === INITIAL
+      ? `${actions}.`
+      : `${actions}: ${old} comes before ${seen}.`;
   });
   return {
     ops: [...new Map(involved.map((op) => [op.index, brief(op)])).values()],

@@ -1,6 +1,6 @@
 /**
- * Finds a read of a register that had already been overwritten, which is the
- * simplest proof that transactions do not respect real time.
+ * Finds a read that returned a value that had already been overwritten. Such a
+ * read is the simplest proof that transactions do not respect real time.
  *
  * @module
  */
@@ -26,9 +26,10 @@ interface Write {
 }
 
 /**
- * Returns a finding for the first read of a value that was replaced before the
- * reader began, by a transaction that began after the value's writer had ended.
- * Takes O(m log m) time for m reads and writes.
+ * Returns a finding for the first stale read. A read is stale if another write
+ * to the key began after the value's writer completed and itself completed
+ * before the reader began. The search takes O(m log m) time for m reads and
+ * writes.
  *
  * @param isInitial whether a read of null from a key returns its initial state
  * @param models the requested consistency models
@@ -75,6 +76,8 @@ export function findStaleRead(
 }
 
 /**
+ * Builds the finding for a stale read.
+ *
  * @param read the micro-operation with which the reader returned the old value
  * @param old the write of that value, or undefined for the initial state
  */
@@ -123,7 +126,10 @@ function staleReadFinding(
   };
 }
 
-/** Sorts writes by their ends, each with the one so far that began last. */
+/**
+ * Sorts writes by completion, and pairs each completion with the
+ * latest-starting write completed so far.
+ */
 function latestOf(
   writes: readonly Write[],
 ): { readonly end: number; readonly last: Write }[] {

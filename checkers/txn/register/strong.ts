@@ -1,6 +1,6 @@
 /**
- * Decides serializability and snapshot isolation of transactions on registers,
- * and tells the verdict: see `solver/decide.ts`.
+ * Decides serializability and snapshot isolation for register transactions, and
+ * reports violations. The solver is in `solver/decide.ts`.
  *
  * @module
  */
@@ -20,17 +20,23 @@ import { prove, typeOfProof } from "../solver/prove.ts";
 import { ProofFormatter } from "../solver/explain_proof.ts";
 import { type Transactions } from "../transactions.ts";
 
-/** What an order must respect beside the data. */
+/**
+ * The time order that a commit order must respect in addition to the data
+ * dependencies.
+ */
 type Time = "any" | "process" | "key-realtime" | "realtime";
 
-interface Asked {
+interface Requirement {
   readonly level: Level;
   readonly time: Time;
 }
 
-/** What is to be decided where these anomalies are ruled out. */
-function asked(prohibited: ReadonlySet<string>): Asked[] {
-  const find = (level: Level, anomaly: string): Asked[] =>
+/**
+ * Returns the isolation levels and time orders to decide, given the prohibited
+ * anomalies.
+ */
+function requirementsOf(prohibited: ReadonlySet<string>): Requirement[] {
+  const find = (level: Level, anomaly: string): Requirement[] =>
     prohibited.has(`${anomaly}-realtime`)
       ? [{ level, time: "realtime" }]
       : prohibited.has(`${anomaly}-key-realtime`)
@@ -46,23 +52,26 @@ function asked(prohibited: ReadonlySet<string>): Asked[] {
   return isMore ? [...serial, ...snapshots] : serial;
 }
 
-/** What came out of a decision. */
+/** The result of {@linkcode decideOrder}. */
 export interface OrderDecision {
-  /** Models that hold, and so do all that they imply. */
+  /**
+   * The models that are satisfied. The models that they imply are not listed.
+   */
   readonly holding: readonly string[];
-  /** Those for which there is no verdict, each with why. */
+  /** The models without a verdict, each with the reason. */
   readonly undecided: readonly string[];
-  /** Adds the reason why a model does not hold; returns the types added. */
+  /**
+   * Adds the anomaly that refutes a model, if any, and returns the added types.
+   */
   readonly tell: (anomalies: Anomalies) => readonly string[];
 }
 
 /**
- * Decides those models of one order of transactions, or of snapshots, that are
- * asked for.
+ * Decides the requested variants of serializability and snapshot isolation.
  *
- * @param prohibited what the models asked for rule out
- * @param known writers of the same key, by their numbers in `registers`, whose
- * order is known; labelled `ww`
+ * @param prohibited the anomalies that the requested models forbid
+ * @param known `ww` edges between writers whose order is known, numbered as in
+ * `registers`
  * @param budget see {@linkcode decide}
  */
 export function decideOrder(
@@ -74,7 +83,7 @@ export function decideOrder(
 ): OrderDecision {
   const holding: string[] = [];
   const undecided: string[] = [];
-  const wanted = asked(prohibited);
+  const wanted = requirementsOf(prohibited);
   if (wanted.length === 0) return { holding, undecided, tell: () => [] };
   const likeliest = likeliestOrder(txns, registers);
   for (const { level, time } of wanted) {
@@ -84,8 +93,9 @@ export function decideOrder(
       known: withTime(txns, registers, known, time),
       ...likeliest,
     });
-    // Most databases keep the order of sessions unasked, and more is certain
-    // with it. If they don't, that tells nothing.
+    // Most databases preserve session order even if the model does not require
+    // it, and the extra edges make the problem easier. A failure with session
+    // order proves nothing, so the problem is then solved without it.
     if (time === "any") {
       const { valid } = decide(problemWith("process"), level, budget);
       if (valid === true) {
@@ -106,10 +116,12 @@ export function decideOrder(
         );
         const proof = prove(core, level);
         if (proof === undefined) {
-          throw new Error("transactions without an order, but with no proof");
+          throw new Error(
+            "the transactions have no valid order, but no proof was found",
+          );
         }
-        const ofProof = typeOfProof(proof);
-        const type = time === "key-realtime" ? ofKeys(ofProof) : ofProof;
+        const proofType = typeOfProof(proof);
+        const type = time === "key-realtime" ? ofKeys(proofType) : proofType;
         const formatter = new ProofFormatter(txns, registers, numbers);
         anomalies.add(type, () => formatter.instance(type, proof));
         return [type];
@@ -143,17 +155,18 @@ function withTime(
   const edges = new EdgeList();
   const label = time === "process" ? Rel.process : Rel.realtime;
   orders[time].add(txns, edges, label, happened);
-  const all = new EdgeList();
-  all.pushAll(known);
-  all.pushAll(edges, numberOf);
-  return all;
+  const combined = new EdgeList();
+  combined.pushAll(known);
+  combined.pushAll(edges, numberOf);
+  return combined;
 }
 
 /**
- * The order of completion. Where no process runs before another one has done all
- * that it ever does, times are not known: then all are taken to have begun and
- * ended together. Where the fate of a transaction is unknown, it comes right
- * before the first one that read from it.
+ * Guesses a commit order for the solver to try first, which is normally the
+ * order of completion. If the history lists one client after another, it
+ * contains no timing information, so the clients are assumed to have run
+ * concurrently from start to finish. An indeterminate transaction is placed
+ * directly before its first reader.
  */
 function likeliestOrder(
   { events, status }: Transactions,
@@ -165,7 +178,7 @@ function likeliestOrder(
     .map((event) => numberOf[~event])
     .filter((n) => n >= 0);
   const hasTimes = registers.sessionCount < 2 ||
-    !isOneAfterTheOther(ended, sessionOf);
+    !areSessionsSequential(ended, sessionOf);
   if (!hasTimes) {
     const total = new Int32Array(registers.sessionCount);
     const progress = new Float64Array(registers.count);
@@ -192,8 +205,13 @@ function likeliestOrder(
   return { hint: order, hasTimes };
 }
 
-/** Whether sessions never alternate. */
-function isOneAfterTheOther(ended: Int32Array, sessionOf: Int32Array): boolean {
+/**
+ * Checks whether the sessions appear one after another, without interleaving.
+ */
+function areSessionsSequential(
+  ended: Int32Array,
+  sessionOf: Int32Array,
+): boolean {
   const seen = new Set<number>();
   return ended.every((n, i) => {
     const session = sessionOf[n];

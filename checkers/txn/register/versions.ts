@@ -1,5 +1,5 @@
 /**
- * The versions of registers, with their writers and their known order.
+ * Indexes the versions of registers, with their writers and their known order.
  *
  * @module
  */
@@ -20,10 +20,14 @@ export function isZeroValue(value: unknown): boolean {
 }
 
 export class RegisterVersions implements Versions {
-  /** The successful or indeterminate transaction whose final write a version is. */
+  /**
+   * For each version, the committed or indeterminate transaction that wrote it
+   * as its final write.
+   */
   readonly writer: Int32Array;
   /** The transaction that wrote a version and then overwrote it itself. */
   readonly overwriter: Int32Array;
+  /** The failed transaction that wrote a version. */
   readonly aborted: Int32Array;
   /** A second writer of a version, unless all of its writers failed. */
   readonly second: Int32Array;
@@ -95,11 +99,14 @@ export class RegisterVersions implements Versions {
     return this.zeros.has(version) ? INITIAL : undefined;
   }
 
-  /** Yields the pairs of writers of which one certainly replaced the other. */
+  /**
+   * Yields the pairs of writers where the second is known to have replaced the
+   * first's version.
+   */
   *replaced(): Generator<Replaced> {
-    for (const [version, all] of this.before) {
+    for (const [version, predecessors] of this.before) {
       const after = this.writer[version];
-      for (const replaced of all) {
+      for (const replaced of predecessors) {
         const before = this.writer[replaced];
         if (before === NOBODY) continue;
         yield { key: this.txns.keyOf[version], before, after };
@@ -109,7 +116,7 @@ export class RegisterVersions implements Versions {
 
   #indexWrites(): void {
     const { count, start, isWrite, key, version, status, keys } = this.txns;
-    // The last write to each key by the transaction at hand.
+    // The current transaction's last write to each key.
     const last = new Int32Array(keys.length).fill(-1);
     const lastBy = new Int32Array(keys.length).fill(NOBODY);
     for (let t = 0; t < count; t++) {

@@ -1,28 +1,30 @@
 /**
- * Decides the consistency models that are decidable in polynomial time where
- * writes are unique, after Biswas and Enea (On the Complexity of Checking
- * Transactional Consistency, OOPSLA 2019). Each says that there is a commit
- * order, a total order that contains who read from whom, `wr`, and the order of
- * each session, `so`, where that is asked; and that each transaction reads of a
- * key the last write before it, in that order, of those that it must see:
+ * Decides the consistency models that can be checked in polynomial time if
+ * writes are unique, following Biswas and Enea (On the Complexity of Checking
+ * Transactional Consistency, OOPSLA 2019).
  *
- * | level     | `t3`, which reads `x` of `t1`, must see                       |
- * | --------- | ------------------------------------------------------------- |
- * | monotonic | `t2`, if it read something of it before                       |
- * | atomic    | `t2`, if it reads something of it; its session's earlier ones |
- * | causal    | whatever leads to it by `wr` and `so`                         |
+ * Each model requires a total commit order that contains the read-from relation
+ * `wr` and, optionally, the session order `so`. Every read must return the last
+ * write to its key, in commit order, among the transactions that are visible to
+ * it. The levels differ in which transactions `t2` are visible when `t3` reads
+ * `x` from `t1`:
  *
- * If `t2` writes `x` too, then it comes before `t1` in the commit order. What
- * must be seen does not depend on that order. So all such pairs are inferred at
- * once, and a history satisfies the level if and only if they are acyclic
- * together with `wr` and `so`: any total order that contains them will do.
+ * - monotonic: `t2` is visible if an earlier read of `t3` read from it.
+ * - atomic: `t2` is visible if any read of `t3` reads from it, or if it
+ *   precedes `t3` in the same session.
+ * - causal: `t2` is visible if a path of `wr` and `so` edges leads from it to
+ *   `t3`.
  *
- * Of a read of the initial state, every write that must be seen is a violation.
+ * If a visible `t2` also writes `x`, it must commit before `t1`. Visibility
+ * does not depend on the commit order, so all of these constraints are inferred
+ * in one pass. A history satisfies the level if and only if the constraints,
+ * `wr` and `so` together are acyclic. A read of the initial state is a
+ * violation if any write to its key is visible.
  *
- * The pairs that follow from others are left out, by which there are few enough
- * (Møldrup and Pavlogiannis, AWDIT: An Optimal Weak Database Isolation Tester,
- * PLDI 2025): time is O(n^1.5) for monotonic and atomic, where n counts all
- * reads and writes; for causal see `causal.ts`.
+ * Constraints that follow by transitivity are omitted (Møldrup and
+ * Pavlogiannis, AWDIT: An Optimal Weak Database Isolation Tester, PLDI 2025).
+ * The monotonic and atomic levels then take O(n^1.5) time for n reads and
+ * writes. See `causal.ts` for the causal level.
  *
  * @module
  */
@@ -38,29 +40,30 @@ import { Pairs, stepOf, type WeakStep } from "./pairs.ts";
 import { INITIAL, type Registers } from "./registers.ts";
 import { transactionOf } from "../transactions.ts";
 
-/** From weak to strong. */
+/** The visibility levels, from weakest to strongest. */
 export type Level = "monotonic" | "atomic" | "causal";
 
-/** What came of the models that were asked for. */
+/** The verdicts on the requested models. */
 export interface WeakDecision {
-  /** They hold. */
+  /** The models that are satisfied. */
   readonly holding: ReadonlySet<string>;
-  /** To decide them would take too long. */
+  /** The models that could not be decided. */
   readonly undecided: ReadonlySet<string>;
 }
 
-/** Each of them a cycle: each step ends where the next one begins. */
+/** A list of cycles, in which each step ends where the next step begins. */
 export type Violations = readonly (readonly WeakStep[])[];
 
 /**
- * Looks for what makes a level impossible. In `registers`, no transaction reads
- * what was aborted, or overwritten by its own transaction; from `atomic` on,
- * each reads of a key of others only before it writes it, and from one writer.
+ * Finds the violations of a level. The caller must already have excluded
+ * aborted and intermediate reads. For `atomic` and `causal`, a transaction's
+ * external reads of a key must also precede its own write and come from a
+ * single writer.
  *
- * @param before the last transaction before each that certainly comes before it
- * by its session, or a negative number; undefined to leave sessions out
- * @returns none if the history satisfies the level; undefined if it was given
- * up to decide that
+ * @param before each transaction's predecessor in its session (negative for
+ * none), or undefined to ignore sessions
+ * @returns an empty list if the history satisfies the level, or undefined if
+ * the check exceeded its budget
  */
 export function violations(
   registers: Registers,
@@ -81,16 +84,16 @@ export function violations(
 }
 
 /**
- * Where a read follows the first one of `t2`, and is of a key that `t2` wrote,
- * but not of `t2`, then `t2` comes before its writer. Of reads of the same key
- * the next one will do: that one has been read then, too, and comes before the
- * writers of those that follow.
+ * Infers the constraints of the monotonic level. Once a transaction has read
+ * from `t2`, a later read of any key that `t2` wrote orders `t2` before that
+ * read's writer. Only the next such read of each key is needed, because its
+ * writer becomes visible in turn and precedes the writers of later reads.
  */
 function inferMonotonic(registers: Registers, pairs: Pairs): void {
   const { count, keyCount, readStart, readKey, readFrom } = registers;
   const writes = new Writes(registers);
-  // By key the next read, and the next one of another writer, and for which
-  // transaction that is.
+  // For each key: its next read, its next read from a different writer, and the
+  // transaction to which these two entries belong.
   const next = new Int32Array(keyCount);
   const other = new Int32Array(keyCount);
   const of = new Int32Array(keyCount).fill(-1);
@@ -130,8 +133,8 @@ function inferMonotonic(registers: Registers, pairs: Pairs): void {
 }
 
 /**
- * Of the writes of a session the last one to each key will do: the others come
- * before that.
+ * Infers the constraints of the atomic level. Only a session's last write to
+ * each key is needed, because its earlier writes already precede that write.
  */
 function inferAtomic(
   registers: Registers,
@@ -164,15 +167,18 @@ function inferAtomic(
     }
   }
   if (before === undefined) return;
-  for (const { t, read, t2 } of ownWrites(registers, before)) {
+  for (const { t, read, t2 } of readsAfterSessionWrites(registers, before)) {
     if (readFrom[read] !== t2 && readFrom[read] !== t) {
       pairs.infer(t2, readFrom[read], read);
     }
   }
 }
 
-/** Each read of a key that its session wrote before, and its last writer. */
-function* ownWrites(
+/**
+ * Yields each read of a key that its session wrote earlier, with the session's
+ * last writer of that key.
+ */
+function* readsAfterSessionWrites(
   registers: Registers,
   before: Int32Array,
 ): Generator<{ t: number; read: number; t2: number }> {
@@ -197,7 +203,7 @@ function* ownWrites(
   }
 }
 
-/** A set of numbers that is emptied at once. */
+/** A set of small integers that can be cleared in constant time. */
 class Marks {
   readonly #at: Int32Array;
   #now = 0;
@@ -210,7 +216,7 @@ class Marks {
     this.#now++;
   }
 
-  /** @returns whether it was new */
+  /** Adds an item and returns whether it was new. */
   add(item: number): boolean {
     if (this.#at[item] === this.#now) return false;
     this.#at[item] = this.#now;
@@ -232,8 +238,9 @@ class Writes {
   }
 
   /**
-   * Calls back for the keys that `t` wrote and that may be among `keys`, in time
-   * of the smaller of the two sets: that is where the bound comes from.
+   * Calls `found` for at least the keys in `keys` that `t` wrote, and possibly
+   * for other keys that it wrote. Iterating over the smaller of the two sets
+   * gives the O(n^1.5) bound.
    */
   each(t: number, keys: readonly number[], found: (key: number) => void): void {
     const { writeStart } = this.registers;
@@ -251,7 +258,7 @@ class Writes {
   }
 }
 
-/** The ways from transactions to others by `wr` and sessions. */
+/** Returns a path finder for the graph of `wr` and session edges. */
 export function certainWays(
   registers: Registers,
   before: Int32Array | undefined,
@@ -260,7 +267,7 @@ export function certainWays(
   return new Ways(Graph.of(registers.count, edges));
 }
 
-/** Sessions, and who read from whom. */
+/** Returns the session order and the read-from relation as constraints. */
 function certainPairs(
   { count, readStart, readFrom }: Registers,
   before: Int32Array | undefined,
@@ -278,20 +285,23 @@ function certainPairs(
   return pairs;
 }
 
-/** Reads of the initial state that a write leads to. */
+/**
+ * Yields a cycle for each read of the initial state that missed a visible
+ * write.
+ */
 function* missedOf(
   registers: Registers,
   before: Int32Array | undefined,
   { write, read }: Pairs["missed"],
 ): Generator<WeakStep[]> {
   if (read.length === 0) return;
-  const ways = certainWays(registers, before);
+  const paths = certainWays(registers, before);
   for (let i = 0; i < read.length; i++) {
     const [from, r] = [write.at(i), read.at(i)];
     const reader = transactionOf(registers.readStart, r);
-    const way = ways.shortest(from, reader);
-    if (way) {
-      yield [...way.map(stepOf), {
+    const path = paths.shortest(from, reader);
+    if (path) {
+      yield [...path.map(stepOf), {
         from: reader,
         to: from,
         kind: "rw",
@@ -301,7 +311,10 @@ function* missedOf(
   }
 }
 
-/** Shorter, or as short and less of it is inferred. */
+/**
+ * Checks whether `a` is shorter than `b`, or equally long with fewer inferred
+ * edges.
+ */
 function isSimpler(a: readonly WayStep[], b: readonly WayStep[]): boolean {
   if (a.length !== b.length) return a.length < b.length;
   const inferred = (steps: readonly WayStep[]) =>

@@ -1,6 +1,6 @@
 /**
- * The models that `weak.ts` decides, by their names, and its violations in
- * words.
+ * Maps model names to the levels that `weak.ts` decides, and explains their
+ * violations.
  *
  * @module
  */
@@ -23,14 +23,14 @@ import {
 interface Model {
   readonly level: Level;
   readonly hasSessions: boolean;
-  /** What its violations are called. */
+  /** The anomaly type of the model's violations. */
   readonly anomaly: string;
 }
 
 /**
- * Those with a session's order are Biswas and Enea's as published; those
- * without are what Adya, Bailis et al. and Cerone et al. name so. The first ones
- * are looked at first to name a violation.
+ * The models in the order in which they are checked. The first violated model
+ * names the anomaly. The models with session order follow Biswas and Enea, and
+ * the others follow Adya, Bailis et al. and Cerone et al.
  */
 const models: Readonly<Record<string, Model>> = {
   "monotonic-atomic-view": {
@@ -65,42 +65,43 @@ const models: Readonly<Record<string, Model>> = {
   },
 };
 
-/** These anomalies, which Elle does not infer. */
+/** The anomaly types that Elle does not infer. */
 export const inferredAnomalies: readonly string[] = [
   ...Object.values(models).map(({ anomaly }) => anomaly),
   "session-order-violation",
 ];
 
 /**
- * Decides the models among those asked for. Adds the violations of the weakest
- * one that does not hold.
+ * Decides the requested weak models, and adds the violations of the weakest
+ * model that fails.
  *
- * @param asked with all the weaker ones
+ * @param requested the requested models and all weaker models
  */
 export function decideWeak(
   txns: Transactions,
   registers: Registers,
-  asked: ReadonlySet<string>,
+  requested: ReadonlySet<string>,
   anomalies: Anomalies,
 ): WeakDecision {
-  const names = Object.keys(models).filter((name) => asked.has(name));
+  const names = Object.keys(models).filter((name) => requested.has(name));
   const holding = new Set<string>();
   const undecided = new Set<string>();
   if (names.length === 0) return { holding, undecided };
   const { before } = registers;
   const implies = (strong: Model, weak: Model) =>
     rank(weak) <= rank(strong) && (strong.hasSessions || !weak.hasSessions);
-  const holds = (strong: Model) => {
+  const markSatisfied = (strong: Model) => {
     for (const name of names) {
       if (implies(strong, models[name])) holding.add(name);
     }
   };
-  // Sessions make causal consistency cheap to decide; as a rule, it holds.
+  // Causal consistency is cheap to decide with sessions and is usually
+  // satisfied, so check it first.
   const isCausalAsked = names.some((name) => models[name].level === "causal");
   const strongest = isCausalAsked
     ? violations(registers, "causal", before)
     : undefined;
-  if (strongest?.length === 0) holds(models.causal);
+  if (strongest?.length === 0) markSatisfied(models.causal);
   for (const name of names) {
     if (holding.has(name)) continue;
     const model = models[name];
@@ -110,11 +111,11 @@ export function decideWeak(
       model.hasSessions ? before : undefined,
     );
     if (found === undefined) undecided.add(name);
-    else if (found.length === 0) holds(model);
+    else if (found.length === 0) markSatisfied(model);
     else {
-      const told = new Telling(txns, registers, model);
+      const formatter = new ViolationFormatter(txns, registers, model);
       for (const steps of found) {
-        anomalies.add(model.anomaly, () => told.instance(steps));
+        anomalies.add(model.anomaly, () => formatter.instance(steps));
       }
       break;
     }
@@ -127,9 +128,9 @@ const rank = ({ level }: Model) =>
 
 const relations = { so: "process", wr: "wr", ww: "ww", rw: "rw" } as const;
 
-/** Violations in words. */
-class Telling {
-  #ways?: Ways;
+/** Formats violations as anomaly instances. */
+class ViolationFormatter {
+  #paths?: Ways;
 
   constructor(
     private readonly txns: Transactions,
@@ -195,7 +196,7 @@ class Telling {
     };
   }
 
-  /** Why a transaction must see another one. */
+  /** Explains why `other` must be visible to `t`. */
   #sees(t: number, other: number, read: number, names: Names): string {
     const { before, readStart, readKey, readFrom, sessionOf } = this.registers;
     const a = this.#name(other, names);
@@ -211,11 +212,11 @@ class Telling {
     if (hasSessions && sessionOf[t] === sessionOf[other]) {
       return `client ${this.#op(t).process} ran after ${a}`;
     }
-    this.#ways ??= certainWays(
+    this.#paths ??= certainWays(
       this.registers,
       hasSessions ? before : undefined,
     );
-    const between = (this.#ways.shortest(other, t) ?? []).slice(1)
+    const between = (this.#paths.shortest(other, t) ?? []).slice(1)
       .map(({ from }) => this.#name(from, names));
     return `depends on ${a} by way of ${elided(between)}`;
   }
@@ -224,7 +225,10 @@ class Telling {
     return this.txns.ops[this.registers.txnOf[t]];
   }
 
-  /** `T1`, if it is in the cycle. */
+  /**
+   * Returns a label such as `T1` for a member of the cycle, and a description
+   * otherwise.
+   */
   #name(t: number, names: Names): string {
     const op = this.#op(t);
     return names.get(t) ?? `op ${op.index} of ${who(op)} ${show(op.value)}`;
@@ -235,7 +239,9 @@ class Telling {
   }
 }
 
-/** What a transaction left of a key; null for the initial state. */
+/**
+ * Returns a transaction's final write to a key, or null for the initial state.
+ */
 export function writtenBy(
   { start, isWrite, key: keys, version, values }: Transactions,
   { txnOf }: Registers,
@@ -254,8 +260,8 @@ export function writtenBy(
 type Names = ReadonlyMap<number, string>;
 
 function elided(names: readonly string[]): string {
-  const most = 4;
-  if (names.length <= most) return names.join(", then ");
+  const maxNames = 4;
+  if (names.length <= maxNames) return names.join(", then ");
   return `${names.slice(0, 2).join(", then ")}, then ${names.length - 3} ` +
     `more, then ${names[names.length - 1]}`;
 }

@@ -1,7 +1,8 @@
 /**
- * Vector clocks over chains of a graph's vertices: who comes before whom
- * (Jagadish, A compression technique to materialize transitive closure, TODS
- * 1990). Chains are few where the order of sessions or real time is kept.
+ * Answers reachability queries with vector clocks over a chain decomposition of
+ * a graph (Jagadish, A compression technique to materialize transitive closure,
+ * TODS 1990). A graph that includes session or real-time order needs only a few
+ * chains.
  *
  * @module
  */
@@ -10,21 +11,22 @@ import { type Graph } from "../../dependencies/graph.ts";
 const NONE = -1;
 
 export class Clocks {
-  /** The chain of each vertex, and its place there, from 1. */
+  /** The chain of each vertex. */
   readonly #chain: Int32Array;
+  /** The position of each vertex in its chain, starting at 1. */
   readonly #place: Int32Array;
-  /** How many chains there are. */
+  /** The number of chains. */
   #width = 0;
   #clocks?: Int32Array;
-  /** Work done, in parts of clocks. */
+  /** The work done so far, in units of eight clock entries. */
   steps = 0;
 
   /**
-   * Finds chains: vertices one after the other, until one has no more that is in
-   * no chain.
+   * Builds the chains greedily. A chain is extended until its last vertex has
+   * no unassigned successor.
    *
-   * @param order all vertices, each after those that lead to it
-   * @param preferred labels of edges that chains follow where they can
+   * @param order all vertices in topological order
+   * @param preferred the labels of the edges that a chain follows if possible
    */
   constructor(
     graph: Graph,
@@ -58,37 +60,43 @@ export class Clocks {
     }
   }
 
-  /** How many numbers all clocks have. */
+  /** The total number of entries in all clocks. */
   get size(): number {
     return this.#width * this.#chain.length;
   }
 
-  /** For each vertex the last one of each chain that leads to it. */
+  /**
+   * Computes each vertex's clock, which holds the last position in each chain
+   * that reaches the vertex.
+   */
   tick({ start, to }: Graph, order: Int32Array): void {
     const width = this.#width;
     const clocks = this.#clocks?.fill(0) ?? new Int32Array(this.size);
     for (const v of order) {
-      const own = v * width;
-      clocks[own + this.#chain[v]] = this.#place[v];
+      const offset = v * width;
+      clocks[offset + this.#chain[v]] = this.#place[v];
       for (let e = start[v]; e < start[v + 1]; e++) {
         const other = to[e] * width;
         if (clocks[other + this.#chain[v]] >= this.#place[v]) continue;
-        merge(clocks, own, other, width);
+        merge(clocks, offset, other, width);
         this.steps += width >> 3;
       }
     }
     this.#clocks = clocks;
   }
 
-  /** Whether one vertex is another or leads to it, as of the last tick. */
+  /**
+   * Checks whether `u` equals or reaches `v`, as of the last call to `tick`.
+   */
   isBefore(u: number, v: number): boolean {
     const clock = v * this.#width + this.#chain[u];
     return this.#clocks !== undefined && this.#clocks[clock] >= this.#place[u];
   }
 
   /**
-   * For each vertex how many come before it, less those that come after it. The
-   * clocks are of no use after that, until they tick.
+   * Returns the number of ancestors minus the number of descendants of each
+   * vertex. This overwrites the clocks, so `tick` must be called before the
+   * next query.
    */
   lateness({ start, to }: Graph, order: Int32Array): Float64Array {
     const width = this.#width;
@@ -97,24 +105,24 @@ export class Clocks {
     for (const c of this.#chain) lengths[c]++;
     const count = (_: number, v: number) =>
       clocks.subarray(v * width, (v + 1) * width)
-        .reduce((sum, it) => sum + it, 0);
+        .reduce((sum, entry) => sum + entry, 0);
     const before = Float64Array.from({ length: order.length }, count);
-    // The same backwards: how many of each chain it leads to.
+    // Repeat in reverse to count the descendants in each chain.
     clocks.fill(0);
     for (const v of order.toReversed()) {
-      const own = v * width;
+      const offset = v * width;
       const chain = this.#chain[v];
-      clocks[own + chain] = lengths[chain] - this.#place[v] + 1;
+      clocks[offset + chain] = lengths[chain] - this.#place[v] + 1;
       for (let e = start[v]; e < start[v + 1]; e++) {
-        merge(clocks, to[e] * width, own, width);
+        merge(clocks, to[e] * width, offset, width);
         this.steps += width >> 3;
       }
     }
-    return before.map((it, v) => it - count(0, v));
+    return before.map((ancestors, v) => ancestors - count(0, v));
   }
 }
 
-/** Takes over what is later. */
+/** Updates the clock at offset `to` to the pointwise maximum of both clocks. */
 function merge(
   clocks: Int32Array,
   from: number,

@@ -1,8 +1,8 @@
 /**
- * Why there is no order of transactions, in as few of them as possible: none of
- * those that are left can be left out (a minimal core, by deletion, as Zeller
- * and Hildebrandt, Simplifying and Isolating Failure-Inducing Input, IEEE TSE
- * 2002), nor can any order of time.
+ * Reduces an unsatisfiable problem to a minimal core, from which no transaction
+ * and no known ordering edge can be removed. The reduction uses delta debugging
+ * (Zeller and Hildebrandt, Simplifying and Isolating Failure-Inducing Input,
+ * IEEE TSE 2002).
  *
  * @module
  */
@@ -12,17 +12,20 @@ import { INITIAL } from "../register/registers.ts";
 import { decide } from "./decide.ts";
 import { type Edge, type Level, type Problem } from "./problem.ts";
 
-/** A part of a problem that has no solution. */
+/** An unsatisfiable subproblem. */
 export interface Core {
   readonly problem: Problem;
-  /** The number in the whole problem of each transaction. */
+  /** Each transaction's number in the original problem. */
   readonly txns: readonly number[];
 }
 
-/** The work that a part of a core may take: it has few transactions. */
+/** The budget for deciding one candidate core, which has few transactions. */
 const BUDGET = 1_000_000;
 
-/** @param cycles why a problem has no solution */
+/**
+ * Returns a minimal core of a problem, given the cycles that make it
+ * unsatisfiable.
+ */
 export function minimalCore(
   problem: Problem,
   level: Level,
@@ -31,7 +34,7 @@ export function minimalCore(
   const isImpossible = (core: Core) =>
     decide(core.problem, level, BUDGET).valid === false;
   const members = membersOf(problem, cycles);
-  const whole = closed(restrict(problem, members).problem);
+  const whole = withTransitiveClosure(restrict(problem, members).problem);
   const txns = shrink(
     members.map((_, i) => i),
     (part) => isImpossible(restrict(whole, part)),
@@ -51,7 +54,10 @@ export function minimalCore(
   return withKnown(shrink(edges, (part) => isImpossible(withKnown(part))));
 }
 
-/** The transactions of cycles, and those from whose writes these follow. */
+/**
+ * Returns the transactions in the cycles, and the writers on which their edges
+ * depend.
+ */
 function membersOf(
   { registers }: Problem,
   cycles: readonly (readonly Edge[])[],
@@ -68,26 +74,29 @@ function membersOf(
   return [...members].sort((a, b) => a - b);
 }
 
-/** Leaves out what can be left out while a predicate holds. */
+/** Removes as many items as possible while the predicate remains true. */
 function shrink(
   items: readonly number[],
-  holds: (part: readonly number[]) => boolean,
+  predicate: (part: readonly number[]) => boolean,
 ): readonly number[] {
-  let left = items;
-  for (let size = left.length; size >= 1; size = Math.floor(size / 2)) {
-    for (let i = 0; i < left.length;) {
-      const part = left.toSpliced(i, size);
-      if (holds(part)) left = part;
+  let remaining = items;
+  for (let size = remaining.length; size >= 1; size = Math.floor(size / 2)) {
+    for (let i = 0; i < remaining.length;) {
+      const part = remaining.toSpliced(i, size);
+      if (predicate(part)) remaining = part;
       else i += size;
     }
   }
-  return left;
+  return remaining;
 }
 
-/** A problem of some transactions, in their order. */
+/**
+ * Restricts a problem to the given transactions, which are renumbered in that
+ * order.
+ */
 function restrict(problem: Problem, members: readonly number[]): Core {
   const { registers, hint } = problem;
-  const { count, keyCount, ...all } = registers;
+  const { count, keyCount, ...original } = registers;
   const numbers = new Int32Array(count).fill(INITIAL);
   members.forEach((t, n) => numbers[t] = n);
   const readStart = new Int32Array(members.length + 1);
@@ -96,14 +105,14 @@ function restrict(problem: Problem, members: readonly number[]): Core {
   const readFrom = new IntList();
   const writeKey = new IntList();
   members.forEach((t, n) => {
-    for (let i = all.readStart[t]; i < all.readStart[t + 1]; i++) {
-      const from = all.readFrom[i];
+    for (let i = original.readStart[t]; i < original.readStart[t + 1]; i++) {
+      const from = original.readFrom[i];
       if (from >= 0 && numbers[from] < 0) continue;
-      readKey.push(all.readKey[i]);
+      readKey.push(original.readKey[i]);
       readFrom.push(from < 0 ? INITIAL : numbers[from]);
     }
-    for (let w = all.writeStart[t]; w < all.writeStart[t + 1]; w++) {
-      writeKey.push(all.writeKey[w]);
+    for (let w = original.writeStart[t]; w < original.writeStart[t + 1]; w++) {
+      writeKey.push(original.writeKey[w]);
     }
     readStart[n + 1] = readKey.length;
     writeStart[n + 1] = writeKey.length;
@@ -129,8 +138,8 @@ function restrict(problem: Problem, members: readonly number[]): Core {
   };
 }
 
-/** Adds what orders of time imply of each other. */
-function closed(problem: Problem): Problem {
+/** Replaces the session and real-time edges with their transitive closure. */
+function withTransitiveClosure(problem: Problem): Problem {
   const next = new Map<number, [to: number, label: number][]>();
   const closure = new EdgeList();
   problem.known.forEach((from, to, label) => {
@@ -138,7 +147,8 @@ function closed(problem: Problem): Problem {
     else next.getOrInsertComputed(from, () => []).push([to, label]);
   });
   for (const t of next.keys()) {
-    // With real time, if that is needed to get there.
+    // An edge of the closure is labeled real-time if its path uses a real-time
+    // edge.
     const labels = new Map<number, number>([[t, 0]]);
     for (const from of labels.keys()) {
       for (const [to, label] of next.get(from) ?? []) {

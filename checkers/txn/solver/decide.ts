@@ -1,18 +1,20 @@
 /**
- * Decides whether transactions can be put in an order that explains what they
- * read: serializability and snapshot isolation, which are NP-complete
- * (Papadimitriou, The serializability of concurrent database updates, JACM 1979;
- * Biswas and Enea, OOPSLA 2019).
+ * Decides whether transactions have an order that explains their reads under
+ * serializability or snapshot isolation. Both problems are NP-complete
+ * (Papadimitriou, The serializability of concurrent database updates, JACM
+ * 1979; Biswas and Enea, OOPSLA 2019).
  *
- * An order is tried (`schedule.ts`). That takes linear time, and where the
- * database did right, in most cases works at once. If it does not, each obstacle
- * is a cycle that holds for some orders of writers of a key: one of these must
- * be the other way round. A SAT solver (`sat.ts`) chooses which, the order is
- * tried again with that, and so on: lazily what Cobra (Tan et al., OSDI 2020)
- * and PolySI (Huang et al., VLDB 2023) tell their solvers beforehand. Each round
- * excludes at least one choice of finitely many, so it ends: with a witness,
- * which is replayed; or with clauses that exclude each other, each one the
- * reason of a cycle; or at its budget.
+ * The solver first tries to build an order greedily (`schedule.ts`). This takes
+ * linear time and usually succeeds if the database is correct. Otherwise, each
+ * obstacle is a cycle that depends on the order of some pairs of writers, so at
+ * least one of those pairs must be reversed. The cycle becomes a clause, a SAT
+ * solver (`sat.ts`) chooses new orders for the pairs, and the scheduler runs
+ * again. This lazily generates the constraints that Cobra (Tan et al., OSDI
+ * 2020) and PolySI (Huang et al., VLDB 2023) encode up front.
+ *
+ * Each round excludes at least one of finitely many assignments, so the loop
+ * terminates. The result is a witness order that is verified by replay, an
+ * unsatisfiable set of cycles, or "unknown" if the budget runs out.
  *
  * @module
  */
@@ -28,30 +30,30 @@ import { Sat } from "./sat.ts";
 import { saturate, type Saturation } from "./saturate.ts";
 import { schedule } from "./schedule.ts";
 
-/** What came out. */
+/** The result of {@linkcode decide}. */
 export type Decision =
-  /** Moments in an order that explains everything. */
+  /** A witness, which is an order of moments that explains every read. */
   | { readonly valid: true; readonly order: Int32Array }
   /**
-   * Cycles, one of which there is in each order; each edge of them is certain,
-   * or given the order of two writers of a key.
+   * A set of cycles such that every order contains at least one. Each edge is
+   * either unconditional or depends on the order of two writers of a key.
    */
   | { readonly valid: false; readonly cycles: readonly (readonly Edge[])[] }
   | { readonly valid: "unknown"; readonly why: string };
 
 /**
- * How much work is put into a decision before it is given up, in looks at
- * transactions and clauses: some ten million of them take a second.
+ * The default work limit, counted in visits to transactions and clauses.
+ * Roughly ten million visits take a second.
  */
 export const BUDGET = 100_000_000;
 
 /**
- * What an edge of a cycle that is kept counts for: so no more than some ten
- * million are kept, a GB.
+ * The cost in steps of storing one edge of a cycle. This limits the stored
+ * cycles to several million edges, or less than a gigabyte.
  */
-const STEPS_KEPT = 30;
+const STEPS_PER_STORED_EDGE = 30;
 
-/** Decides within a budget; the same each time. */
+/** Decides a problem within a budget. The result is deterministic. */
 export function decide(
   problem: Problem,
   level: Level,
@@ -68,7 +70,9 @@ export function decide(
     const tried = schedule(situation, hint, choices.made());
     if (tried.violations === 0) {
       if (!isWitness(situation, tried.order)) {
-        throw new Error("an order of transactions does not explain them");
+        throw new Error(
+          "the scheduled order does not explain the transactions' reads",
+        );
       }
       return { valid: true, order: tried.order };
     }
@@ -90,7 +94,7 @@ export function decide(
     fewest = Math.min(fewest, tried.violations);
     for (const cycle of tried.cycles) {
       choices.exclude(cycle);
-      steps += STEPS_KEPT * cycle.length;
+      steps += STEPS_PER_STORED_EDGE * cycle.length;
     }
     const isPossible = choices.choose(budget - steps);
     if (isPossible === false) return { valid: false, cycles: choices.core() };
@@ -106,18 +110,27 @@ export function decide(
   }
 }
 
-/** Which of two writers comes first, where that has mattered. */
+/**
+ * The SAT encoding of the order of those writer pairs that have appeared in a
+ * constraint.
+ */
 class Choices {
   readonly #sat = new Sat();
-  /** The variable of each pair: whether the lower number comes first. */
+  /**
+   * The variable of each pair, which is true if the lower-numbered writer comes
+   * first.
+   */
   readonly #variables = new Map<string, number>();
   readonly #pairs: Pair[] = [];
-  /** By the number of its clause. */
+  /** The cycle that each clause excludes, by clause number. */
   readonly #cycles = new Map<number, readonly Edge[]>();
 
-  /** Why clauses of a single literal hold, by their numbers. */
+  /** The explanations of the inferred unit clauses, by clause number. */
   readonly #certain = new Map<number, () => (readonly Edge[])[]>();
-  /** By transaction its place in the hint: who is earlier there, is here. */
+  /**
+   * Each transaction's position in the hint, which determines the initial phase
+   * of new variables.
+   */
   readonly #rank: Int32Array;
 
   constructor(hint: Int32Array) {
@@ -139,7 +152,10 @@ class Choices {
     );
   }
 
-  /** Not all that a cycle is given may be. */
+  /**
+   * Adds a clause that requires at least one of the cycle's assumptions to be
+   * false.
+   */
   exclude(cycle: readonly Edge[]): void {
     const literals = cycle.flatMap(({ given }) =>
       given === undefined ? [] : [this.#literal(given) ^ 1]
@@ -147,7 +163,7 @@ class Choices {
     this.#cycles.set(this.#sat.addClause(literals), cycle);
   }
 
-  /** What is certain is chosen. */
+  /** Adds a unit clause for each order that saturation inferred. */
   require({ inferred, explain }: Pick<Saturation, "inferred" | "explain">) {
     inferred.forEach((pair, i) => {
       const clause = this.#sat.addClause([this.#literal(pair)]);

@@ -108,7 +108,10 @@ export class ProofFormatter {
     };
   }
 
-  /** Returns the value that a reader saw of a key before another transaction wrote it. */
+  /**
+   * Returns the value that the source of an rw edge read before the target
+   * overwrote it.
+   */
   #readBefore({ from, to, given }: Edge, key: number): unknown {
     const { readStart, readKey, readFrom } = this.registers;
     const t = this.numbers[from];
@@ -117,8 +120,8 @@ export class ProofFormatter {
       if (readKey[i] === key) writers.push(readFrom[i]);
     }
     const before = given === undefined ? undefined : this.numbers[given[0]];
-    const writer = writers.find((it) => it === before) ??
-      writers.find((it) => it !== this.numbers[to]) ?? NIL;
+    const writer = writers.find((candidate) => candidate === before) ??
+      writers.find((candidate) => candidate !== this.numbers[to]) ?? NIL;
     return writer < 0 ? null : this.#valueOf(this.registers.txnOf[writer], key);
   }
 

@@ -1,33 +1,33 @@
 /**
- * What is to be put in an order: transactions that read and wrote versions of
- * keys, and what is known of their order beforehand.
+ * Defines the ordering problem, which consists of transactions that read and
+ * wrote versions of keys, and of the known constraints on their order.
  *
- * A transaction begins at one moment and commits at one. If it is serializable,
- * these are the same; else (snapshot isolation) it reads at the first and writes
- * at the second. With `a -> b` for "the moment a before the moment b", a history
- * is possible if and only if the writers of each key can be so ordered that
- * these make no cycle:
+ * A transaction has two moments: its begin, when it reads, and its commit, when
+ * it writes. Under serializability they coincide, and under snapshot isolation
+ * they are separate. A history is valid if and only if the writers of each key
+ * can be ordered so that the following edges between moments form no cycle:
  *
- * - the begin of a transaction -> its commit;
- * - what is known: a's commit -> b's begin, if a comes before b;
- * - wr: a's commit -> b's begin, if b read what a wrote;
- * - ww: a's commit -> b's begin, if b replaced (soon or late) what a wrote;
- * - rw: a's begin -> b's commit, if b replaced what a read.
+ * - A transaction's begin precedes its commit.
+ * - Known order: A's commit precedes B's begin if A is known to precede B.
+ * - wr: A's commit precedes B's begin if B read A's write.
+ * - ww: A's commit precedes B's begin if B wrote a later version than A.
+ * - rw: A's begin precedes B's commit if B overwrote a version that A read.
  *
- * Then a topological order is the witness. With snapshots that is Adya's G-SI
- * (Weak Consistency, MIT 1999) in the form of Cerone and Gotsman (Analysing
- * Snapshot Isolation, PODC 2016): no cycle without two adjacent rw edges, since
- * nothing leads from a commit to the begin of the same transaction.
+ * Any topological order of the moments is then a witness. For snapshot
+ * isolation, this is Adya's G-SI (Weak Consistency, MIT 1999) as formulated by
+ * Cerone and Gotsman (Analysing Snapshot Isolation, PODC 2016). Only cycles of
+ * transactions with two adjacent rw edges are allowed, because no edge leads
+ * from a transaction's commit to its own begin.
  *
  * @module
  */
 import { EdgeList, Graph } from "../../dependencies/graph.ts";
 import { INITIAL, type Registers } from "../register/registers.ts";
 
-/** Whether transactions begin and commit at one moment. */
+/** The isolation level, which determines whether begin and commit coincide. */
 export type Level = "serializable" | "snapshot-isolation";
 
-/** What is to be decided. */
+/** The input of the solver. */
 export interface Problem {
   readonly registers: Pick<
     Registers,
@@ -40,38 +40,40 @@ export interface Problem {
     | "writeKey"
   >;
   /**
-   * Orders of transactions that must be kept, with one label of `Rel` each:
-   * process order, real time; or `ww`, where the order of two writers of a key
-   * is known.
+   * The edges that the order must respect. Each has one `Rel` label: `process`,
+   * `realtime`, or `ww` for two writers whose order is known.
    */
   readonly known: EdgeList;
   /**
-   * In what order to try them, the likeliest first: as they were completed. Each
-   * once. Only speed depends on it.
+   * All transactions in their most likely order, normally that of completion.
+   * The hint affects only the solver's speed.
    */
   readonly hint: Int32Array;
-  /** Whether the hint comes from times; else a better one is looked for. */
+  /**
+   * Whether the hint is based on timing. If not, the solver looks for a better
+   * hint.
+   */
   readonly hasTimes: boolean;
 }
 
-/** A problem with all that its solution looks up. */
+/** A problem with the indexes that the solver needs. */
 export class Situation {
   readonly count: number;
-  /** How many moments there are to be ordered. */
+  /** The number of moments to order. */
   readonly moments: number;
   readonly isSnapshot: boolean;
   /**
-   * Versions are numbered as the registers' writes; after them come the
-   * initial ones, by key.
+   * The number of versions. A written version has its index in `writeKey` as
+   * its number. The initial versions follow, one per key.
    */
   readonly versionCount: number;
-  /** Who wrote a version, or {@linkcode INITIAL}. */
+  /** The writer of each version, or {@linkcode INITIAL}. */
   readonly writerOf: Int32Array;
-  /** What was read, parallel to the registers' `readKey`. */
+  /** The version that each read returned, indexed like `readKey`. */
   readonly readVersion: Int32Array;
-  /** Which transactions read a version. */
+  /** The readers of each version. */
   readonly readers: Graph;
-  /** Which must come before a transaction; the label says why. */
+  /** The known predecessors of each transaction, labeled with the reason. */
   readonly before: Graph;
 
   constructor(readonly problem: Problem, readonly level: Level) {
@@ -111,17 +113,17 @@ export class Situation {
     this.before = Graph.of(count, before);
   }
 
-  /** When a transaction reads. */
+  /** Returns the moment at which a transaction reads. */
   begin(t: number): number {
     return this.isSnapshot ? 2 * t : t;
   }
 
-  /** When it writes. */
+  /** Returns the moment at which a transaction writes. */
   commit(t: number): number {
     return this.isSnapshot ? 2 * t + 1 : t;
   }
 
-  /** Whose moment it is. */
+  /** Returns the transaction to which a moment belongs. */
   txnOf(moment: number): number {
     return this.isSnapshot ? moment >> 1 : moment;
   }
@@ -137,7 +139,7 @@ export class Situation {
       : version - writeKey.length;
   }
 
-  /** Whether a transaction read a version. */
+  /** Checks whether a transaction read a version. */
   hasRead(t: number, version: number): boolean {
     const { readStart } = this.problem.registers;
     for (let i = readStart[t]; i < readStart[t + 1]; i++) {
@@ -147,38 +149,42 @@ export class Situation {
   }
 }
 
-/** Why one transaction comes before another, perhaps only in a certain case. */
+/** A dependency between two transactions, which may be conditional. */
 export interface Edge {
   readonly from: number;
   readonly to: number;
-  /** One label of `Rel`. */
+  /** A single `Rel` label. */
   readonly rel: number;
-  /** The key that they share; -1 for orders of time, and by assumption. */
+  /**
+   * The key that causes the dependency, or -1 for time edges and assumed
+   * orders.
+   */
   readonly key: number;
   /**
-   * It holds only if the first of these two, which wrote the same key, comes
-   * before the second one.
+   * The order of two writers on which the edge depends. Absent if the edge is
+   * unconditional.
    */
   readonly given?: Pair;
 }
 
-/** Two writers of a key, the first before the second. */
+/** An ordered pair of writers of the same key. */
 export type Pair = readonly [before: number, after: number];
 
 /**
- * Whether moments in this order make a possible run: a replay, which knows
- * nothing of how the order was found.
+ * Checks whether an order of moments is a valid execution by replaying it. The
+ * replay is independent of the search that found the order.
  */
 export function isWitness(
-  { problem, isSnapshot, ...it }: Situation,
+  { problem, isSnapshot, ...indexes }: Situation,
   order: Int32Array,
 ): boolean {
   const { count, keyCount, ...registers } = problem.registers;
   const { readStart, readKey, readFrom, writeStart, writeKey } = registers;
-  const { before } = it;
+  const { before } = indexes;
   const current = new Int32Array(keyCount).fill(INITIAL);
-  /** How often a key was committed; and at each begin, by write. */
+  /** The number of commits to each key. */
   const commits = new Int32Array(keyCount);
+  /** For each write, its key's commit count when the transaction began. */
   const seen = new Int32Array(writeKey.length);
   const state = new Uint8Array(count);
   const begin = (t: number): boolean => {
@@ -204,5 +210,5 @@ export function isWitness(
     isSnapshot
       ? moment % 2 === 0 ? begin(moment >> 1) : commit(moment >> 1)
       : begin(moment) && commit(moment)
-  ) && state.every((it) => it === 2);
+  ) && state.every((phase) => phase === 2);
 }

@@ -1,7 +1,8 @@
 /**
- * Why a few transactions have no order, in steps that a person can follow: what
- * is certain of the writers of a key, because the other order would make a cycle
- * at once; in the end a cycle, or two cases, each of which ends in cycles.
+ * Builds a human-readable proof that a few transactions have no valid order.
+ * The proof first infers the order of writer pairs whose opposite order would
+ * immediately create a cycle. It ends either with a cycle or with a case split
+ * in which both cases lead to cycles.
  *
  * @module
  */
@@ -19,31 +20,34 @@ import {
   Situation,
 } from "./problem.ts";
 
-/** A cycle, shortest first; edges of it may be given the order of two writers. */
+/** A cycle whose edges may depend on the order of two writers. */
 type Cycle = readonly Edge[];
 
-/** One of two writers of a key comes first. */
+/** The inferred order of two writers of a key. */
 interface Inference {
   readonly pair: Pair;
-  /** What would be, were it the other way round. */
+  /** The cycle that the opposite order would create. */
   readonly otherwise: Cycle;
 }
 
-/** A proof that there is no order. */
+/** A proof that no valid order exists. */
 export interface Proof {
   readonly inferred: readonly Inference[];
   readonly end:
     | { readonly cycle: Cycle }
-    /** Either the first comes before the second, or after it. */
+    /** A case split on the order of a pair of writers. */
     | { readonly pair: Pair; readonly before: Proof; readonly after: Proof };
 }
 
-/** @returns undefined if there is none */
+/**
+ * Returns a proof that the problem is unsatisfiable, or undefined if it has a
+ * solution.
+ */
 export function prove(problem: Problem, level: Level): Proof | undefined {
   return new Prover(new Situation(problem, level)).prove([]);
 }
 
-/** All cycles of a proof: in each order there is one of them. */
+/** Returns all cycles of a proof. Every order contains at least one of them. */
 export function cyclesOf({ inferred, end }: Proof): Cycle[] {
   return [
     ...("cycle" in end
@@ -53,21 +57,21 @@ export function cyclesOf({ inferred, end }: Proof): Cycle[] {
   ];
 }
 
-/** The kinds of cycles, from those that weak models rule out already. */
+/** The cycle types, from the most severe to the least. */
 const kinds = ["G0", "G1c", "G-single-item", "G-nonadjacent-item", "G2-item"];
 const suffixes = ["", "-process", "-realtime"];
 
 /**
- * What the cycles of a proof have in common: the weakest of their kinds, with
- * the latest of their orders of time.
+ * Returns the anomaly type that covers all cycles of a proof. It combines their
+ * least severe type with the strongest time order that they use.
  */
 export function typeOfProof(proof: Proof): string {
   const types = cyclesOf(proof).map((cycle) => classify(cycle.map(stepOf)));
   const kind = kinds.findLast((kind) =>
     types.some((type) => suffixes.some((suffix) => type === kind + suffix))
   );
-  const suffix = suffixes.findLast((it) =>
-    types.some((type) => type.endsWith(it))
+  const suffix = suffixes.findLast((candidate) =>
+    types.some((type) => type.endsWith(candidate))
   );
   return `${kind}${suffix}`;
 }
@@ -83,8 +87,11 @@ function nameOf(rel: number): RelName {
   return rel === Rel.process ? "process" : "realtime";
 }
 
-/** How many cases are tried as the first one, to find a short proof. */
-const TRIED = 8;
+/**
+ * The number of pairs that are tried for the first case split, to find a short
+ * proof.
+ */
+const SPLIT_CANDIDATES = 8;
 
 class Prover {
   readonly #pairs: readonly Pair[];
@@ -95,13 +102,13 @@ class Prover {
     this.#certain = this.#certainEdges();
   }
 
-  prove(given: readonly Pair[], tried = TRIED): Proof | undefined {
+  prove(given: readonly Pair[], tried = SPLIT_CANDIDATES): Proof | undefined {
     const orders = [...given];
     const inferred: Inference[] = [];
     for (;;) {
       const edges = this.#edges(orders);
       const cycle = this.#shortest(edges);
-      if (cycle !== undefined) return needed(inferred, { cycle });
+      if (cycle !== undefined) return withoutUnused(inferred, { cycle });
       const open = this.#pairs.filter(([a, b]) =>
         !orders.some((pair) => pair.includes(a) && pair.includes(b))
       );
@@ -110,8 +117,10 @@ class Prover {
         const [after, before] = pair;
         const otherwise = this.#shortest([...edges, ...this.#given(pair)]);
         if (otherwise === undefined) continue;
-        const it = { pair: [before, after], otherwise } as const;
-        if (best === undefined || costOf(it) < costOf(best)) best = it;
+        const inference = { pair: [before, after], otherwise } as const;
+        if (best === undefined || costOf(inference) < costOf(best)) {
+          best = inference;
+        }
       }
       if (best === undefined) return this.#split(inferred, orders, open, tried);
       inferred.push(best);
@@ -130,13 +139,13 @@ class Prover {
       const before = this.prove([...orders, [a, b]], 1);
       const after = this.prove([...orders, [b, a]], 1);
       if (before === undefined || after === undefined) return undefined;
-      const proof = needed(inferred, { pair: [a, b], before, after });
+      const proof = withoutUnused(inferred, { pair: [a, b], before, after });
       if (best === undefined || sizeOf(proof) < sizeOf(best)) best = proof;
     }
     return best;
   }
 
-  /** Pairs of transactions that wrote the same key. */
+  /** Returns the pairs of transactions that wrote the same key. */
   #writers(): Pair[] {
     const { count } = this.s;
     const pairs: Pair[] = [];
@@ -148,7 +157,7 @@ class Prover {
     return pairs;
   }
 
-  /** What `a` wrote to keys that `b` wrote too. */
+  /** Returns the versions that `a` wrote to keys that `b` also wrote. */
   #shared(a: number, b: number): number[] {
     const keys = this.#writes(b).map((w) => this.s.keyOf(w));
     return this.#writes(a).filter((w) => keys.includes(this.s.keyOf(w)));
@@ -195,7 +204,7 @@ class Prover {
     return [...this.#certain, ...orders.flatMap((pair) => this.#given(pair))];
   }
 
-  /** What follows where one writer of a key comes before another. */
+  /** Returns the edges that follow from an order of two writers. */
   #given(given: Pair): Edge[] {
     const [a, b] = given;
     const [first] = this.#shared(a, b);
@@ -205,7 +214,10 @@ class Prover {
     ];
   }
 
-  /** Who read what the first wrote comes before the second. */
+  /**
+   * Returns the rw edges from the readers of `a`'s versions to the later writer
+   * `b`.
+   */
   #consequences([a, b]: Pair): Edge[] {
     return this.#shared(a, b).flatMap((version) =>
       [...this.#readers(version)].filter((reader) => reader !== b)
@@ -218,7 +230,7 @@ class Prover {
     );
   }
 
-  /** A shortest cycle, by breadth-first search from each transaction. */
+  /** Finds a shortest cycle by breadth-first search from each transaction. */
   #shortest(edges: readonly Edge[]): Cycle | undefined {
     const { s } = this;
     const next = Map.groupBy(
@@ -228,12 +240,12 @@ class Prover {
     let best: Cycle | undefined;
     for (let t = 0; t < s.count; t++) {
       const cameBy = new Map<number, readonly Edge[]>();
-      const come = (moment: number, path: readonly Edge[]) => {
+      const reach = (moment: number, path: readonly Edge[]) => {
         if (!cameBy.has(moment)) cameBy.set(moment, path);
         const commit = s.commit(s.txnOf(moment));
         if (!cameBy.has(commit)) cameBy.set(commit, path);
       };
-      come(s.begin(t), []);
+      reach(s.begin(t), []);
       search:
       for (const [moment, path] of cameBy) {
         if (best !== undefined && path.length + 1 >= best.length) break;
@@ -244,7 +256,7 @@ class Prover {
             best = [...path, edge];
             break search;
           }
-          come(end, [...path, edge]);
+          reach(end, [...path, edge]);
         }
       }
     }
@@ -252,29 +264,35 @@ class Prover {
   }
 }
 
-/** How much there is to read and, for the same, to think about. */
+/**
+ * Returns the length of an inference's cycle. Ties favor fewer rw edges, which
+ * are harder to follow.
+ */
 function costOf({ otherwise }: Inference): number {
   const subtle = otherwise.filter(({ rel }) => rel === Rel.rw).length;
   return otherwise.length + subtle / (otherwise.length + 1);
 }
 
-/** How much there is to read. */
+/** Returns the total number of edges in a proof. */
 function sizeOf(proof: Proof): number {
   return cyclesOf(proof).reduce((sum, cycle) => sum + cycle.length, 0);
 }
 
-/** The proof without inferences that nothing uses. */
-function needed(inferred: readonly Inference[], end: Proof["end"]): Proof {
+/** Builds a proof, omitting the inferences that it does not use. */
+function withoutUnused(
+  inferred: readonly Inference[],
+  end: Proof["end"],
+): Proof {
   const used = cyclesOf({ inferred: [], end });
   const kept: Inference[] = [];
-  for (const it of inferred.toReversed()) {
-    const [a, b] = it.pair;
+  for (const inference of inferred.toReversed()) {
+    const [a, b] = inference.pair;
     const isUsed = used.flat().some(({ given }) =>
       given?.[0] === a && given[1] === b
     );
     if (!isUsed) continue;
-    kept.unshift(it);
-    used.push(it.otherwise);
+    kept.unshift(inference);
+    used.push(inference.otherwise);
   }
   return { inferred: kept, end };
 }

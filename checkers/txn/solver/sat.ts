@@ -1,46 +1,54 @@
 /**
- * A small solver of propositional clauses that learns from conflicts: two
- * watched literals (Moskewicz et al., Chaff, DAC 2001), first unique implication
- * points (Marques-Silva and Sakallah, GRASP, 1996), variables of late conflicts
- * first (Ryan's move to front, as in Biere and Fröhlich, Evaluating CDCL Variable
- * Scoring Schemes, SAT 2015). It makes the same decisions whenever it is asked
- * the same.
+ * A small, deterministic SAT solver with conflict-driven clause learning
+ * (CDCL). It uses two watched literals (Moskewicz et al., Chaff, DAC 2001),
+ * first unique implication points (Marques-Silva and Sakallah, GRASP, 1996),
+ * and Ryan's variable move-to-front heuristic (as described by Biere and
+ * Fröhlich, Evaluating CDCL Variable Scoring Schemes, SAT 2015).
  *
- * Literals are numbers: `2 * variable`, and one more for its negation.
+ * A literal is encoded as `2 * variable`, and its negation as `2 * variable +
+ * 1`.
  *
  * @module
  */
 const NONE = -1;
 
 interface Clause {
-  /** The first two are watched. */
+  /** The literals, of which the first two are watched. */
   readonly literals: Int32Array;
-  /** Of what it was learnt, as numbers of clauses; empty if it was given. */
+  /**
+   * The numbers of the clauses from which this clause was learned. Empty for an
+   * input clause.
+   */
   readonly parents: readonly number[];
 }
 
-/** Clauses come at any time; each `solve` goes on where the last one ended. */
+/**
+ * An incremental solver. Clauses can be added between calls to `solve`, which
+ * keeps its learned clauses.
+ */
 export class Sat {
   readonly #clauses: Clause[] = [];
   readonly #watches: number[][] = [];
-  /** By variable: 1 true, -1 false, 0 open. */
+  /**
+   * The value of each variable: 1 for true, -1 for false and 0 for unassigned.
+   */
   readonly #value: number[] = [];
-  /** What a variable was last, and is tried as first. */
+  /** The saved phase of each variable, which the next decision tries first. */
   readonly #phase: number[] = [];
   readonly #level: number[] = [];
   readonly #reason: number[] = [];
   readonly #trail: number[] = [];
-  /** By level above 0, where the trail began it. */
+  /** The trail index at which each decision level above 0 begins. */
   readonly #levels: number[] = [];
-  readonly #order = new Recency();
-  /** So much of the trail has been propagated. */
+  readonly #order = new VariableQueue();
+  /** The number of literals on the trail that have been propagated. */
   #propagated = 0;
-  /** The number of the clause that can't be satisfied, if there is one. */
-  #impossible = NONE;
-  /** Work done, in looks at watched clauses. */
+  /** The number of the empty clause, once it has been derived. */
+  #emptyClause = NONE;
+  /** The work done so far, counted in visits to watched clauses. */
   steps = 0;
 
-  /** @param phase how it is tried first */
+  /** Adds a variable with the given initial phase, and returns its number. */
   addVariable(phase: boolean): number {
     const variable = this.#value.push(0) - 1;
     this.#watches.push([], []);
@@ -51,23 +59,23 @@ export class Sat {
     return variable;
   }
 
-  /** Whether a variable was true in the last solution. */
+  /** Returns whether a variable was true in the last solution. */
   isTrue(variable: number): boolean {
     return this.#phase[variable] > 0;
   }
 
-  /** @returns its number, see {@linkcode core} */
+  /** Adds a clause and returns its number, as used by {@linkcode core}. */
   addClause(literals: readonly number[]): number {
     this.#backtrack(0);
     return this.#attach(Int32Array.from(new Set(literals)), []);
   }
 
   /**
-   * Whether all clauses can be satisfied; undefined if that was not found out
-   * before `steps` reached the limit.
+   * Returns whether the clauses are satisfiable, or undefined if `steps`
+   * exceeds the limit first.
    */
   solve(limit: number): boolean | undefined {
-    while (this.#impossible === NONE) {
+    while (this.#emptyClause === NONE) {
       const conflict = this.#propagate();
       if (conflict !== NONE) this.#learn(conflict);
       else {
@@ -87,9 +95,12 @@ export class Sat {
     return false;
   }
 
-  /** After `solve` said no: the numbers of given clauses that exclude it. */
+  /**
+   * Returns the numbers of the input clauses in an unsatisfiable core. Requires
+   * that `solve` returned false.
+   */
   core(): number[] {
-    const seen = new Set<number>([this.#impossible]);
+    const seen = new Set<number>([this.#emptyClause]);
     const given: number[] = [];
     for (const c of seen) {
       const { parents } = this.#clauses[c];
@@ -99,32 +110,36 @@ export class Sat {
     return given.sort((a, b) => a - b);
   }
 
-  #of(literal: number): number {
+  #valueOf(literal: number): number {
     const value = this.#value[literal >> 1];
     return literal % 2 === 0 ? value : -value;
   }
 
-  /** Takes a clause in, at level 0 or right after a backjump. */
+  /**
+   * Stores and watches a clause. Must be called at level 0 or directly after a
+   * backjump.
+   */
   #attach(literals: Int32Array, parents: readonly number[]): number {
     const number = this.#clauses.push({ literals, parents }) - 1;
-    // Those that are not false first, then the ones that became so last.
+    // Watch literals that are not false, or else those that became false most
+    // recently.
     const rank = (literal: number) =>
-      this.#of(literal) < 0 ? this.#level[literal >> 1] : Infinity;
+      this.#valueOf(literal) < 0 ? this.#level[literal >> 1] : Infinity;
     literals.sort((a, b) => rank(b) === rank(a) ? a - b : rank(b) - rank(a));
     if (literals.length > 1) {
       this.#watches[literals[0]].push(number);
       this.#watches[literals[1]].push(number);
     }
-    if (literals.length === 0) this.#impossible = number;
-    else if (this.#of(literals[0]) < 0) this.#refute(number);
+    if (literals.length === 0) this.#emptyClause = number;
+    else if (this.#valueOf(literals[0]) < 0) this.#refute(number);
     else if (
-      this.#of(literals[0]) === 0 &&
-      (literals.length === 1 || this.#of(literals[1]) < 0)
+      this.#valueOf(literals[0]) === 0 &&
+      (literals.length === 1 || this.#valueOf(literals[1]) < 0)
     ) this.#assign(literals[0], number);
     return number;
   }
 
-  /** A clause is false at level 0: so it is with all that made it so. */
+  /** Derives the empty clause from a clause that is false at level 0. */
   #refute(clause: number): void {
     const parents = new Set([clause]);
     for (const literal of this.#clauses[clause].literals) {
@@ -154,7 +169,7 @@ export class Sat {
     this.#propagated = Math.min(this.#propagated, keep);
   }
 
-  /** @returns a clause all of whose literals are false, or none */
+  /** Runs unit propagation. Returns a conflicting clause, or `NONE`. */
   #propagate(): number {
     while (this.#propagated < this.#trail.length) {
       const falsified = this.#trail[this.#propagated++] ^ 1;
@@ -168,10 +183,12 @@ export class Sat {
           literals[0] = literals[1];
           literals[1] = falsified;
         }
-        const first = this.#of(literals[0]);
+        const first = this.#valueOf(literals[0]);
         const other = first > 0
           ? NONE
-          : literals.findIndex((it, j) => j > 1 && this.#of(it) >= 0);
+          : literals.findIndex((literal, j) =>
+            j > 1 && this.#valueOf(literal) >= 0
+          );
         if (other > 0) {
           literals[1] = literals[other];
           literals[other] = falsified;
@@ -192,22 +209,25 @@ export class Sat {
     return NONE;
   }
 
-  /** Learns a clause of a conflict, and goes back to where it matters first. */
+  /**
+   * Learns the first-UIP clause of a conflict, and backjumps to the level at
+   * which it becomes unit.
+   */
   #learn(conflict: number): void {
     const level = this.#levels.length;
     if (level === 0) return this.#refute(conflict);
     const seen = new Set<number>();
     const parents = new Set([conflict]);
-    const learnt: number[] = [];
+    const learned: number[] = [];
     let open = 0;
     let place = this.#trail.length;
     const see = (clause: number) => {
       for (const literal of this.#clauses[clause].literals) {
         const variable = literal >> 1;
-        if (seen.has(variable) || this.#of(literal) > 0) continue;
+        if (seen.has(variable) || this.#valueOf(literal) > 0) continue;
         seen.add(variable);
         if (this.#level[variable] === level) open++;
-        else if (this.#level[variable] > 0) learnt.push(literal);
+        else if (this.#level[variable] > 0) learned.push(literal);
         else this.#addReasons(variable, parents);
       }
     };
@@ -216,77 +236,82 @@ export class Sat {
       let literal: number;
       do literal = this.#trail[--place]; while (!seen.has(literal >> 1));
       if (--open === 0) {
-        learnt.push(literal ^ 1);
+        learned.push(literal ^ 1);
         break;
       }
       const reason = this.#reason[literal >> 1];
       parents.add(reason);
       see(reason);
     }
-    const back = learnt.slice(0, -1)
-      .reduce((most, it) => Math.max(most, this.#level[it >> 1]), 0);
-    this.#backtrack(back);
+    const backjumpLevel = learned.slice(0, -1)
+      .reduce((most, literal) => Math.max(most, this.#level[literal >> 1]), 0);
+    this.#backtrack(backjumpLevel);
     this.#order.bump([...seen]);
-    this.#attach(Int32Array.from(learnt), [...parents]);
+    this.#attach(Int32Array.from(learned), [...parents]);
   }
 
-  /** The clauses by which a variable of level 0 has its value. */
+  /** Adds to `parents` the clauses that imply a variable's value at level 0. */
   #addReasons(variable: number, parents: Set<number>): void {
     const todo = [variable];
     for (const v of todo) {
       const reason = this.#reason[v];
       if (reason === NONE || parents.has(reason)) continue;
       parents.add(reason);
-      for (const it of this.#clauses[reason].literals) todo.push(it >> 1);
+      for (const literal of this.#clauses[reason].literals) {
+        todo.push(literal >> 1);
+      }
     }
   }
 }
 
-/** Variables, those of the latest conflicts first. */
-class Recency {
+/**
+ * The move-to-front queue of variables, with those of the latest conflicts
+ * first.
+ */
+class VariableQueue {
   readonly #newer: number[] = [];
   readonly #older: number[] = [];
-  /** When each was moved to the front. */
+  /** The time at which each variable was last moved to the front. */
   readonly #moved: number[] = [];
   #first = NONE;
   #moves = 0;
-  /** No newer one is open. */
-  #place = NONE;
+  /** The search cursor. All newer variables are assigned. */
+  #cursor = NONE;
 
   add(): void {
     const variable = this.#newer.push(NONE) - 1;
     this.#older.push(NONE);
     this.#moved.push(0);
     this.#toFront(variable);
-    this.#place = variable;
+    this.#cursor = variable;
   }
 
   next(value: readonly number[]): number {
-    while (this.#place !== NONE && value[this.#place] !== 0) {
-      this.#place = this.#older[this.#place];
+    while (this.#cursor !== NONE && value[this.#cursor] !== 0) {
+      this.#cursor = this.#older[this.#cursor];
     }
-    return this.#place;
+    return this.#cursor;
   }
 
   reopen(variable: number): void {
-    const isNewer = this.#place === NONE ||
-      this.#moved[variable] > this.#moved[this.#place];
-    if (isNewer) this.#place = variable;
+    const isNewer = this.#cursor === NONE ||
+      this.#moved[variable] > this.#moved[this.#cursor];
+    if (isNewer) this.#cursor = variable;
   }
 
-  /** The newest of them stay newest. */
+  /** Moves variables to the front, preserving their relative order. */
   bump(variables: number[]): void {
     variables.sort((a, b) => this.#moved[a] - this.#moved[b]);
     for (const variable of variables) {
       if (this.#first === variable) continue;
       const newer = this.#newer[variable];
       const older = this.#older[variable];
-      if (this.#place === variable) this.#place = newer;
+      if (this.#cursor === variable) this.#cursor = newer;
       this.#older[newer] = older;
       if (older !== NONE) this.#newer[older] = newer;
       this.#toFront(variable);
     }
-    this.#place = this.#first;
+    this.#cursor = this.#first;
   }
 
   #toFront(variable: number): void {

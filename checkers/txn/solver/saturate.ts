@@ -1,9 +1,9 @@
 /**
- * What is certain of the order of writers, however the others are ordered: if
- * one order of two of them would make a cycle at once, the other one holds, and
- * with it its consequences; and so on until nothing follows any more. That is
- * what Cobra (Tan et al., OSDI 2020) and PolySI (Huang et al., VLDB 2023) do
- * before they call a solver.
+ * Infers the writer orders that hold in every solution. If one order of two
+ * writers would immediately create a cycle, the opposite order must hold, and
+ * its edges are added to the graph. This repeats until a fixed point is
+ * reached. Cobra (Tan et al., OSDI 2020) and PolySI (Huang et al., VLDB 2023)
+ * prune their constraints in the same way before they call a solver.
  *
  * @module
  */
@@ -13,56 +13,64 @@ import { Ways } from "../../dependencies/shortest_paths.ts";
 import { Clocks } from "./clocks.ts";
 import { type Edge, type Pair, type Situation } from "./problem.ts";
 
-/** What is certain, or why nothing is possible. */
+/** The inferred orders, or a proof that the problem has no solution. */
 export interface Saturation {
-  /** Each the consequence of what is known and of those before it. */
+  /**
+   * The inferred orders. Each follows from the known edges and the earlier
+   * inferences.
+   */
   readonly inferred: readonly Pair[];
-  /** Cycles that exclude each other; empty if no contradiction was found. */
+  /**
+   * The cycles that prove a contradiction, or an empty list if none was found.
+   */
   readonly contradiction: readonly (readonly Edge[])[];
-  /** The cycles that show that one was inferred rightly. */
+  /** Returns the cycles that justify the inference with the given index. */
   readonly explain: (inferred: number) => (readonly Edge[])[];
   /**
-   * For each transaction how late it comes, as far as that is certain: between
-   * all that comes before it and all that comes after it. Undefined if that was
-   * not found out.
+   * The estimated position of each transaction, computed as its number of
+   * ancestors minus its number of descendants. Undefined if saturation did not
+   * reach a fixed point.
    */
   readonly lateness?: Float64Array;
-  /** Work done, in looks at pairs and parts of clocks. */
+  /** The work done, counted in visits to pairs and in clock merges. */
   readonly steps: number;
 }
 
-/** As many numbers as all clocks together may have: 200 MB. */
-const CLOCKS = 50_000_000;
-/** As many pairs of writers and readers as are looked at each time. */
-const PAIRS = 20_000_000;
-const PASSES = 50;
+/** The maximum total number of clock entries, which take 200 MB. */
+const MAX_CLOCK_ENTRIES = 50_000_000;
+/** The maximum number of writer and reader pairs that one pass examines. */
+const MAX_PAIRS = 20_000_000;
+const MAX_PASSES = 50;
 const NONE = -1;
 
 export function saturate(situation: Situation): Saturation {
   return new Saturator(situation).run();
 }
 
-/** The order of two writers, and why it is none other. */
+/** The inferred order of two writers, with the reason. */
 interface Inference {
   readonly pair: Pair;
-  /** Were it the other way round, this edge would close a cycle. */
+  /** The edge that would close a cycle under the opposite order. */
   readonly closing: Edge;
-  /** The moments between which there is a way, which it closes. */
+  /** The first and last moments of the path that this edge would close. */
   readonly from: number;
   readonly to: number;
-  /** So many inferences were known then. */
+  /** The number of inferences that the path may use. */
   readonly known: number;
 }
 
 class Saturator {
-  /** Of moments. The label is a relation and a key, or `~` an inference. */
+  /**
+   * The edges between moments. A label encodes a relation and a key, or is `~i`
+   * for inference `i`.
+   */
   readonly #edges = new EdgeList();
   readonly #inferences: Inference[] = [];
   readonly #writersOf: Graph;
   #graph: Graph;
   #clocks?: Clocks;
-  /** Of the last graph. */
-  #ways?: Ways;
+  /** The path finder for the final graph. */
+  #paths?: Ways;
   #steps = 0;
 
   constructor(private readonly s: Situation) {
@@ -77,15 +85,15 @@ class Saturator {
   run(): Saturation {
     let contradiction: Edge[][] = [];
     let lateness: Float64Array | undefined;
-    if (this.#size() <= PAIRS) {
-      for (let pass = 0; pass < PASSES; pass++) {
+    if (this.#size() <= MAX_PAIRS) {
+      for (let pass = 0; pass < MAX_PASSES; pass++) {
         const order = this.#topological();
         if (order.length < this.s.moments) {
           contradiction = this.#contradict(order);
           break;
         }
-        this.#clocks ??= new Clocks(this.#graph, order, time);
-        if (this.#clocks.size > CLOCKS) break;
+        this.#clocks ??= new Clocks(this.#graph, order, sessionLabels);
+        if (this.#clocks.size > MAX_CLOCK_ENTRIES) break;
         this.#clocks.tick(this.#graph, order);
         if (!this.#infer()) {
           const moments = this.#clocks.lateness(this.#graph, order);
@@ -109,7 +117,7 @@ class Saturator {
     };
   }
 
-  /** How many pairs of writers and readers there are to be looked at. */
+  /** Returns the number of writer and reader pairs that a pass must examine. */
   #size(): number {
     const { start, to } = this.#writersOf;
     const { readers } = this.s;
@@ -148,7 +156,8 @@ class Saturator {
         const writer = s.writerOf[version];
         if (writer >= 0) this.#add(writer, t, Rel.wr, key);
         if (written[key] !== t) continue;
-        // It replaced what it read: all others read it before.
+        // This transaction overwrote the version that it read, so all other
+        // readers precede it.
         const { start, to } = s.readers;
         for (let r = start[version]; r < start[version + 1]; r++) {
           if (to[r] !== t) this.#add(to[r], t, Rel.rw, key);
@@ -174,7 +183,9 @@ class Saturator {
     }
   }
 
-  /** Moments in an order of the edges; in a circle or after one, they lack. */
+  /**
+   * Sorts the moments topologically. Moments in or after a cycle are omitted.
+   */
   #topological(): Int32Array {
     const { size, start, to } = this.#graph;
     const open = new Int32Array(size);
@@ -195,7 +206,7 @@ class Saturator {
     return this.#clocks?.isBefore(u, v) ?? false;
   }
 
-  /** @returns whether anything new follows */
+  /** Runs one pass, and returns whether it inferred anything new. */
   #infer(): boolean {
     const { start, to } = this.#writersOf;
     const known = this.#inferences.length;
@@ -209,7 +220,10 @@ class Saturator {
     return this.#inferences.length > known;
   }
 
-  /** Whether the writer of `v` can't come after that of `w`. */
+  /**
+   * Infers that the writer of `v` precedes the writer of `w` if the opposite
+   * order would create a cycle.
+   */
   #test(v: number, w: number, known: number): void {
     const { s } = this;
     const { readers } = s;
@@ -234,7 +248,10 @@ class Saturator {
     }
   }
 
-  /** The writer of `v` comes before `b`: what is new of that is noted. */
+  /**
+   * Records that the writer of `v` precedes `b`, and adds the edges that are
+   * not already implied.
+   */
   #conclude(
     v: number,
     b: number,
@@ -262,12 +279,16 @@ class Saturator {
     this.#inferences.push({ pair: [a, b], closing, from, to, known });
   }
 
-  /** A circle of edges, and what they follow from. */
+  /**
+   * Returns a cycle of the graph, followed by the cycles that justify its
+   * inferred edges.
+   */
   #contradict(order: Int32Array): Edge[][] {
     const { size, start, to } = this.#graph;
     const isOutside = new Uint8Array(size);
     for (const v of order) isOutside[v] = 1;
-    // Backwards from a moment that lacks, one always comes upon such.
+    // Every unsorted moment has an unsorted predecessor, so walking backward
+    // reaches a cycle.
     const from = new Int32Array(size).fill(NONE);
     for (let v = 0; v < size; v++) {
       if (isOutside[v] === 1) continue;
@@ -301,18 +322,18 @@ class Saturator {
   }
 
   /**
-   * A shortest way.
+   * Returns a shortest path between two moments.
    *
-   * @param known so many inferences may be used
+   * @param known the number of inferences whose edges may be used
    */
   #path(from: number, to: number, known: number): Edge[] {
-    this.#ways ??= new Ways(this.#graph);
-    const way = this.#ways.shortest(
+    this.#paths ??= new Ways(this.#graph);
+    const way = this.#paths.shortest(
       from,
       to,
       (_, label) => label >= 0 || ~label < known,
     );
-    if (way === undefined) throw new Error("an inference follows from nothing");
+    if (way === undefined) throw new Error("no path justifies an inference");
     return way.map(({ from, to, label }) => this.#edgeOf(from, to, label))
       .filter(({ rel }) => rel !== 0);
   }
@@ -338,5 +359,8 @@ class Saturator {
 
 const labelOf = (rel: number, key: number) => rel + 32 * (key + 1);
 
-/** Edges that follow the time of one session. */
-const time: ReadonlySet<number> = new Set([0, labelOf(Rel.process, NONE)]);
+/** The labels of the edges within a session, which chains prefer to follow. */
+const sessionLabels: ReadonlySet<number> = new Set([
+  0,
+  labelOf(Rel.process, NONE),
+]);

@@ -1,19 +1,20 @@
 /**
- * Puts transactions in an order one after the other, the likeliest first, each
- * after all that must come before it, given what has been put in order so far:
+ * Builds an order of moments greedily, following the hint. Before a moment is
+ * scheduled, its prerequisites are scheduled recursively:
  *
- * - it begins after what is known to come before it, and after the commits of
- *   what it read;
- * - it replaces the current version of a key only after all who read that have
- *   begun;
- * - with snapshots: it begins after the commits of those that have begun and
- *   write the same keys.
+ * - A transaction begins after its known predecessors and the writers that it
+ *   read from have committed.
+ * - A transaction overwrites the current version of a key only after all
+ *   readers of that version have begun.
+ * - Under snapshot isolation, a transaction begins only after all running
+ *   transactions that write the same keys have committed.
  *
- * Whatever is demanded is done first, and demands in turn. Each demand must be
- * met in every order that continues the present one; so if they form a circle,
- * nothing continues it. The circle is a cycle of edges, each of which is certain
- * or follows from the order of two writers of a key: a lesson for the next try.
- * After that the order is of no use, but goes on, to learn more.
+ * Every extension of the current partial schedule must meet these
+ * prerequisites, so a cycle among them proves that it cannot be completed. Each
+ * edge of the cycle is either unconditional or depends on the order of two
+ * writers, which gives the SAT solver a clause for the next attempt. The
+ * schedule is invalid after the first cycle, but the scheduler continues in
+ * order to find more cycles.
  *
  * @module
  */
@@ -22,27 +23,29 @@ import { EdgeList, Graph, IntList } from "../../dependencies/graph.ts";
 import { INITIAL } from "../register/registers.ts";
 import { type Edge, type Pair, type Situation } from "./problem.ts";
 
-/** An order, or why it is none. */
+/** The result of one scheduling attempt. */
 export interface Schedule {
-  /** Moments. */
+  /** The moments in the order in which they were scheduled. */
   readonly order: Int32Array;
-  /** Cycles of the order. If there are none, it is a witness. */
+  /** The cycles that were found. If there are none, the order is a witness. */
   readonly cycles: readonly (readonly Edge[])[];
-  /** How many demands could not be met. */
+  /** The number of prerequisites that could not be met. */
   readonly violations: number;
-  /** Work done, in looks at moments. */
+  /** The work done, counted in visits to moments. */
   readonly steps: number;
 }
 
-/** So many edges of cycles are remembered, at least of one. */
-const MOST_EDGES = 20_000;
-/** What it costs to remember one, in steps. */
+/** The number of cycle edges after which no more cycles are recorded. */
+const MAX_EDGES = 20_000;
+/** The cost in steps of recording one edge. */
 const EDGE_STEPS = 40;
 const NONE = -1;
 
 /**
- * @param hint all transactions, the likeliest first
- * @param assumed pairs of writers of a key whose order is tried
+ * Tries to order the moments of a problem.
+ *
+ * @param hint all transactions in their most likely order
+ * @param assumed the orders of writer pairs to assume in this attempt
  */
 export function schedule(
   situation: Situation,
@@ -53,26 +56,33 @@ export function schedule(
 }
 
 class Scheduler {
-  /** The version of each key. */
+  /** The current version of each key. */
   readonly #current: Int32Array;
   readonly #isDone: Uint8Array;
-  /** The readers of a version before this one have begun. */
+  /**
+   * For each version, the index of its first reader that may not have begun.
+   */
   readonly #nextReader: Int32Array;
-  /** With snapshots: who has begun and is to write a key. */
+  /**
+   * Under snapshot isolation, the last transaction to begin that writes each
+   * key.
+   */
   readonly #writing: Int32Array;
-  /** Whose place before a transaction is tried. */
+  /** The assumed predecessors of each transaction. */
   readonly #assumed: Graph;
   readonly #order = new IntList();
   readonly #cycles: Edge[][] = [];
   #violations = 0;
-  /** In all cycles. */
+  /** The total number of edges in the recorded cycles. */
   #edges = 0;
   #steps = 0;
-  /** Moments that wait for the next one, and why: see {@linkcode Why}. */
+  /**
+   * The pending moments. Each waits for the next, for the reason in `#reasons`.
+   */
   readonly #stack: number[] = [];
   readonly #place: Int32Array;
-  readonly #whys: Why[] = [];
-  #why: Why = { rel: 0, version: NONE, before: NONE };
+  readonly #reasons: Prerequisite[] = [];
+  #reason: Prerequisite = { rel: 0, version: NONE, before: NONE };
 
   constructor(private readonly s: Situation, assumed: readonly Pair[]) {
     const { keyCount } = s.problem.registers;
@@ -104,18 +114,18 @@ class Scheduler {
       const moment = stack[stack.length - 1];
       const demanded = this.#next(moment);
       if (demanded !== NONE && this.#place[demanded] === NONE) {
-        this.#whys[stack.length - 1] = this.#why;
+        this.#reasons[stack.length - 1] = this.#reason;
         this.#push(demanded);
         continue;
       }
       if (demanded !== NONE) {
-        this.#whys[stack.length - 1] = this.#why;
+        this.#reasons[stack.length - 1] = this.#reason;
         this.#violations++;
-        if (this.#edges < MOST_EDGES) this.#addCycle(demanded);
+        if (this.#edges < MAX_EDGES) this.#addCycle(demanded);
       }
       stack.pop();
       this.#place[moment] = NONE;
-      this.#do(moment);
+      this.#append(moment);
     }
   }
 
@@ -124,7 +134,7 @@ class Scheduler {
     this.#stack.push(moment);
   }
 
-  /** A moment that must come before this one, or none. */
+  /** Returns an unscheduled prerequisite of a moment, or `NONE`. */
   #next(moment: number): number {
     this.#steps++;
     const { s } = this;
@@ -136,7 +146,7 @@ class Scheduler {
     if (moment === s.begin(t)) return this.#beforeBegin(t);
     const demanded = this.#beforeCommit(t);
     if (demanded !== NONE || this.#isDone[s.begin(t)] === 1) return demanded;
-    this.#why = { rel: 0, version: NONE, before: NONE };
+    this.#reason = { rel: 0, version: NONE, before: NONE };
     return s.begin(t);
   }
 
@@ -146,14 +156,14 @@ class Scheduler {
     for (let e = before.start[t]; e < before.start[t + 1]; e++) {
       const moment = s.commit(before.to[e]);
       if (this.#isDone[moment] === 1) continue;
-      this.#why = { rel: before.mask[e], version: NONE, before: NONE };
+      this.#reason = { rel: before.mask[e], version: NONE, before: NONE };
       return moment;
     }
     const assumed = this.#assumed;
     for (let e = assumed.start[t]; e < assumed.start[t + 1]; e++) {
       const moment = s.commit(assumed.to[e]);
       if (this.#isDone[moment] === 1) continue;
-      this.#why = { rel: Rel.ww, version: NONE, before: assumed.to[e] };
+      this.#reason = { rel: Rel.ww, version: NONE, before: assumed.to[e] };
       return moment;
     }
     const { readStart, writeStart, writeKey } = s.problem.registers;
@@ -161,14 +171,14 @@ class Scheduler {
       const version = s.readVersion[i];
       const writer = s.writerOf[version];
       if (writer === INITIAL || this.#isDone[s.commit(writer)] === 1) continue;
-      this.#why = { rel: Rel.wr, version, before: NONE };
+      this.#reason = { rel: Rel.wr, version, before: NONE };
       return s.commit(writer);
     }
     if (!s.isSnapshot) return NONE;
     for (let w = writeStart[t]; w < writeStart[t + 1]; w++) {
       const other = this.#writing[writeKey[w]];
       if (other === NONE || this.#isDone[s.commit(other)] === 1) continue;
-      this.#why = { rel: Rel.ww, version: NONE, before: other };
+      this.#reason = { rel: Rel.ww, version: NONE, before: other };
       return s.commit(other);
     }
     return NONE;
@@ -188,14 +198,14 @@ class Scheduler {
           continue;
         }
         if (reader === t) continue;
-        this.#why = { rel: Rel.rw, version, before: s.writerOf[version] };
+        this.#reason = { rel: Rel.rw, version, before: s.writerOf[version] };
         return s.begin(reader);
       }
     }
     return NONE;
   }
 
-  #do(moment: number): void {
+  #append(moment: number): void {
     const { s } = this;
     const t = s.txnOf(moment);
     this.#isDone[moment] = 1;
@@ -209,7 +219,10 @@ class Scheduler {
     }
   }
 
-  /** The top of the stack demands what is in it already. */
+  /**
+   * Records the cycle that forms when the top of the stack requires a moment
+   * that is already on the stack.
+   */
   #addCycle(demanded: number): void {
     const { s } = this;
     const cycle: Edge[] = [];
@@ -217,9 +230,10 @@ class Scheduler {
     for (let i = this.#place[demanded]; i <= top; i++) {
       const to = s.txnOf(this.#stack[i]);
       const from = s.txnOf(i === top ? demanded : this.#stack[i + 1]);
-      const { rel, version, before } = this.#whys[i];
+      const { rel, version, before } = this.#reasons[i];
       if (rel === 0) continue;
-      // Who read a version and then replaced it comes after its writer.
+      // A transaction that read a version and then overwrote it always follows
+      // that version's writer.
       const isCertain = before < 0 ||
         (version !== NONE && s.hasRead(to, version));
       cycle.push({
@@ -235,11 +249,16 @@ class Scheduler {
   }
 }
 
-/** Why a moment is demanded. */
-interface Why {
-  /** The label of an edge; 0 between the moments of a transaction. */
+/** The reason why a moment is a prerequisite. */
+interface Prerequisite {
+  /**
+   * The edge label, or 0 for the edge from a transaction's begin to its commit.
+   */
   readonly rel: number;
   readonly version: number;
-  /** Whose place before the demanding one is a choice; negative if none is. */
+  /**
+   * The writer that is assumed to precede the waiting transaction, or a
+   * negative number if nothing is assumed.
+   */
   readonly before: number;
 }

@@ -1,6 +1,6 @@
 /**
- * Random histories of one register, and a brute-force test of their
- * linearizability that shares no code with the checker.
+ * Generates random histories of one register and checks their linearizability
+ * by brute force, without sharing any code with the checker.
  *
  * @module
  */
@@ -23,7 +23,7 @@ const VALUES = 3;
 const OUTCOMES = ["ok", "ok", "ok", "ok", "ok", "fail", "info"] as const;
 const FUNCTIONS = ["read", "read", "write", "write", "cas"] as const;
 
-/** Returns a function that draws integers below its argument. */
+/** Returns a seeded generator of random integers below a given bound. */
 export function randomFrom(seed: number): (bound: number) => number {
   let state = seed * 7919 + 1;
   return (bound) => {
@@ -57,7 +57,7 @@ export function randomOperations(seed: number): Operation[] {
   });
 }
 
-/** Returns the history in which each operation has a client of its own. */
+/** Builds a history in which each operation has its own client. */
 export function historyOf(operations: readonly Operation[]): History {
   return operations.flatMap((operation, process): Op[] => {
     const { f, from, to, outcome, error, begin, end } = operation;

@@ -1,5 +1,6 @@
 /**
- * Operations at random times on an object, and the plainest of all checks.
+ * Generates randomly timed operations on an object and checks their
+ * linearizability by brute force.
  *
  * @module
  */
@@ -9,7 +10,10 @@ import {
 } from "../../../checkers/linearizability/model.ts";
 import { type Random } from "../../../workbench/cluster/clock/random.ts";
 
-/** Tries every order of every choice of operations of unknown fate. */
+/**
+ * Checks linearizability by trying every order, with every subset of the
+ * indeterminate operations.
+ */
 export function hasOrder<State, Operation>(
   model: Model<State, Operation>,
   intervals: readonly Interval<Operation>[],
@@ -29,27 +33,31 @@ export function hasOrder<State, Operation>(
 }
 
 /**
- * What is wrong with an order of operations, if anything.
+ * Describes why an order is not a valid linearization, or returns undefined if
+ * it is valid.
  *
- * @param isAll whether all that have ended must be in it
+ * @param mustBeComplete whether the order must contain every completed
+ * operation
  */
 export function faultOf<State, Operation>(
   model: Model<State, Operation>,
   intervals: readonly Interval<Operation>[],
   order: readonly number[],
-  isAll: boolean,
+  mustBeComplete: boolean,
 ): string | undefined {
   let state: State | undefined = model.init;
   for (const [place, id] of order.entries()) {
     state = model.step(state, intervals[id].operation);
-    if (state === undefined) return `${id} can't happen there`;
+    if (state === undefined) {
+      return `operation ${id} is impossible at its position`;
+    }
     const before = order.slice(0, place);
-    if (before.includes(id)) return `${id} is there twice`;
+    if (before.includes(id)) return `operation ${id} appears twice`;
     const { end = Infinity } = intervals[id];
     const late = before.find((other) => intervals[other].begin > end);
     if (late !== undefined) return `${id} had ended before ${late} began`;
   }
-  if (!isAll) return undefined;
+  if (!mustBeComplete) return undefined;
   const missing = intervals.findIndex(({ end }, id) =>
     end !== undefined && !order.includes(id)
   );
@@ -57,21 +65,21 @@ export function faultOf<State, Operation>(
 }
 
 /**
- * Up to so many operations, all ends at different times. Half of the histories
- * come from an order in which each operation is one of a few that could happen
- * there; the others are of any operations.
+ * Generates up to `maxCount` operations with distinct invocation and completion
+ * times. Half of the histories follow a sequential execution and are therefore
+ * usually linearizable. The others consist of arbitrary operations.
  *
- * @param draw an operation
- * @param crashed the share of those of unknown fate
+ * @param draw returns a random operation
+ * @param crashed the probability that an operation is indeterminate
  */
 export function randomIntervals<State, Operation>(
   model: Model<State, Operation>,
   draw: (random: Random) => Operation,
   random: Random,
-  most: number,
+  maxCount: number,
   crashed: number,
 ): Interval<Operation>[] {
-  const count = 1 + random.integer(most);
+  const count = 1 + random.integer(maxCount);
   const spread = 1 + random.integer(12);
   const isOrdered = random.chance(0.5);
   let state = model.init;
@@ -88,7 +96,7 @@ export function randomIntervals<State, Operation>(
         operation = draw(random);
       }
     }
-    // The moment i lies between the ends; ties are broken by i.
+    // Each interval contains time i. The fractions make all times distinct.
     const [before, after] = [random.integer(spread), random.integer(spread)];
     return {
       operation,

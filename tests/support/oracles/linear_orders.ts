@@ -1,7 +1,7 @@
 /**
- * Whether operations could have taken effect one after the other, each between
- * its begin and its end, found out by trying all orders: slow, and too simple
- * to be wrong. And small random histories to try it on.
+ * A brute-force linearizability check for histories, and a generator of small
+ * random histories. The check tries every order, so it is slow but simple
+ * enough to trust.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import {
 } from "../../../checkers/history.ts";
 import { hasOrder } from "./intervals.ts";
 
-/** What an operation asks, and what it was told if it ended ok. */
+/** An operation's request, with its result if it succeeded. */
 export interface Asked {
   readonly f: string;
   readonly value: unknown;
@@ -22,15 +22,16 @@ export interface Asked {
 }
 
 /**
- * Whether some order works. What is not known to have happened may, at any
- * time after its begin.
+ * Checks whether a history is linearizable. An indeterminate operation may take
+ * effect at any time after its invocation, or never.
  *
- * @param step the state after an operation; undefined if it can't be
+ * @param step returns the state after an operation, or undefined if the
+ * operation is impossible
  */
 export function isLinearizable<S>(
   history: History,
   initial: S,
-  step: (state: S, asked: Asked) => S | undefined,
+  step: (state: S, request: Asked) => S | undefined,
 ): boolean {
   const intervals = pairs(history)
     .filter(({ complete }) => complete?.type !== "fail")
@@ -42,9 +43,12 @@ export function isLinearizable<S>(
   return hasOrder({ name: "", init: initial, step }, intervals);
 }
 
-/** Random histories of a few processes whose operations overlap. */
+/**
+ * Generates random histories of overlapping operations, each from a different
+ * client.
+ */
 export function concurrent(
-  asked: fc.Arbitrary<Asked>,
+  requests: fc.Arbitrary<Asked>,
   { maxLength }: { readonly maxLength: number },
 ): fc.Arbitrary<History> {
   const ending = fc.constantFrom<OpType>(
@@ -56,7 +60,7 @@ export function concurrent(
     "fail",
   );
   const call = fc.record({
-    asked,
+    asked: requests,
     ending,
     begin: fc.nat(99),
     span: fc.nat(60),

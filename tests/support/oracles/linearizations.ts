@@ -1,5 +1,5 @@
 /**
- * The searches for an order against trying every one, for each model.
+ * Compares the linearizability search with a brute-force check for each model.
  *
  * @module
  */
@@ -34,27 +34,34 @@ import { search } from "../../../checkers/linearizability/search/search.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { faultOf, hasOrder, randomIntervals } from "./intervals.ts";
 
-/** Of how many histories the searches were right, and of which they were not. */
+/**
+ * The numbers of linearizable and other histories, and the search's mistakes.
+ */
 export interface Comparison {
   linearizable: number;
   others: number;
-  /** As JSON, with what is wrong. */
+  /** A description of each mistake, followed by the history as JSON. */
   readonly wrong: string[];
 }
 
-/** Compares so many random small histories, by a seed. */
+/**
+ * Runs the comparison on `count` small random histories generated from `seed`.
+ */
 export type Compare = (count: number, seed: string) => Comparison;
 
-/** By model. */
+/** The comparison for each model, by name. */
 export const comparisons = new Map<string, Compare>();
 
-const some = <const T>(random: Random, ...items: readonly T[]): T =>
+const pick = <const T>(random: Random, ...items: readonly T[]): T =>
   items[random.integer(items.length)];
 
-const value = (random: Random, most = 3) => `${random.integer(most)}`;
+const value = (random: Random, bound = 3) => `${random.integer(bound)}`;
 
-/** All searches agree with trying every order, and the orders are right. */
-function agrees<State, Operation>(
+/**
+ * Registers a comparison that checks the verdict and the order of every search
+ * variant.
+ */
+function addComparison<State, Operation>(
   name: string,
   model: Model<State, Operation>,
   draw: (random: Random) => Operation,
@@ -90,47 +97,47 @@ function searches<State, Operation>(
   ];
 }
 
-agrees("cas-register", casRegister, (random): RegisterOperation => {
+addComparison("cas-register", casRegister, (random): RegisterOperation => {
   const [from, to] = [value(random), value(random)];
-  const f = some(random, "read", "read", "write", "cas", "refused", "missing");
+  const f = pick(random, "read", "read", "write", "cas", "refused", "missing");
   return f === "read" || f === "write" ? { f, value: to } : { f, from, to };
 });
 
-agrees("register", casRegister, (random) => ({
-  f: some(random, "read", "write"),
+addComparison("register", casRegister, (random) => ({
+  f: pick(random, "read", "write"),
   value: value(random, 4),
 }));
 
-agrees("multi-register", multiRegister({ x: 0 }), (random) =>
+addComparison("multi-register", multiRegister({ x: 0 }), (random) =>
   Array.from(
     { length: 1 + random.integer(2) },
     (): MicroOperation => [
-      some(random, "read", "write"),
-      some(random, "x", "y"),
+      pick(random, "read", "write"),
+      pick(random, "x", "y"),
       value(random, 2),
     ],
   ));
 
-agrees("mutex", mutex, (random) => some(random, "acquire", "release"));
+addComparison("mutex", mutex, (random) => pick(random, "acquire", "release"));
 
 const onMutex = (random: Random): MutexOperation => {
-  const f = some(random, "acquire", "release");
+  const f = pick(random, "acquire", "release");
   const client = value(random, 2);
   const fence = random.integer(3);
   return f === "acquire" && fence > 0 ? { f, client, fence } : { f, client };
 };
 const unfenced = (random: Random): MutexOperation => ({
-  f: some(random, "acquire", "release"),
+  f: pick(random, "acquire", "release"),
   client: value(random, 2),
 });
 
-agrees("owner-aware-mutex", ownerAwareMutex, unfenced);
-agrees("reentrant-mutex", reentrantMutex(), unfenced);
-agrees("fenced-mutex", fencedMutex(), onMutex);
-agrees("reentrant-fenced-mutex", fencedMutex(2), onMutex);
-agrees("semaphore", semaphore(), unfenced);
+addComparison("owner-aware-mutex", ownerAwareMutex, unfenced);
+addComparison("reentrant-mutex", reentrantMutex(), unfenced);
+addComparison("fenced-mutex", fencedMutex(), onMutex);
+addComparison("reentrant-fenced-mutex", fencedMutex(2), onMutex);
+addComparison("semaphore", semaphore(), unfenced);
 
-agrees("set", set, (random): SetOperation => {
+addComparison("set", set, (random): SetOperation => {
   const elements = ["0", "1", "2"].filter(() => random.chance(0.5));
   return random.chance(0.4)
     ? { f: "read", elements }
@@ -138,21 +145,24 @@ agrees("set", set, (random): SetOperation => {
 });
 
 const onQueue = (random: Random) => {
-  const f = some(random, "put", "take");
+  const f = pick(random, "put", "take");
   const element = random.chance(0.1) && f === "take" ? null : value(random);
   return { f, element };
 };
 
-agrees("fifo-queue", fifoQueue, onQueue);
-agrees("stack", stack, onQueue);
-agrees("unordered-queue, of one value", unorderedQueue, (random) => ({
-  f: some(random, "put", "take"),
+addComparison("fifo-queue", fifoQueue, onQueue);
+addComparison("stack", stack, onQueue);
+addComparison("unordered-queue, of one value", unorderedQueue, (random) => ({
+  f: pick(random, "put", "take"),
   element: "0",
 }));
 
-agrees("kv", keyValue, (random) => {
-  const f = some(random, "get", "get", "append", "append", "put");
-  const most = f === "get" ? random.integer(4) : 1;
-  const letters = Array.from({ length: most }, () => some(random, "a", "b"));
+addComparison("kv", keyValue, (random) => {
+  const f = pick(random, "get", "get", "append", "append", "put");
+  const letterCount = f === "get" ? random.integer(4) : 1;
+  const letters = Array.from(
+    { length: letterCount },
+    () => pick(random, "a", "b"),
+  );
   return { f, value: letters.join("") };
 });

@@ -1,6 +1,6 @@
 /**
- * Whether transactions could have run as a model says, found out by trying all
- * orders: slow, and too simple to be wrong.
+ * Brute-force checks of serializability and snapshot isolation. They try every
+ * order, so they are slow but simple enough to trust.
  *
  * @module
  */
@@ -11,27 +11,35 @@ type Mop = readonly [f: string, key: unknown, value: unknown];
 
 interface Txn {
   readonly mops: readonly Mop[];
-  /** Whether its reads are known, and it certainly happened. */
+  /**
+   * Whether the transaction is known to have committed, so its reads have
+   * results.
+   */
   readonly isOk: boolean;
   readonly process: Op["process"];
   readonly begin: number;
-  /** Infinite, if nobody knows when, or whether, it ended. */
+  /**
+   * The index of the completion, or Infinity if the transaction is
+   * indeterminate.
+   */
   readonly end: number;
 }
 
 /**
- * What is respected beside the data: nothing, sessions, real time, or that of
- * transactions that share a key.
+ * The time order that an execution must respect: none, session order, real
+ * time, or real time between transactions that share a key.
  */
 export type Order = "any" | "session" | "realtime" | "key-realtime";
 
-function possible(history: History): Txn[] {
+function possibleTransactions(history: History): Txn[] {
   return pairs(history)
     .filter(({ complete }) => complete?.type !== "fail")
     .map(({ invoke, complete }) => {
       const isOk = complete?.type === "ok";
       const shown = isOk ? complete : invoke;
-      if (!Array.isArray(shown.value)) throw new TypeError("no transaction");
+      if (!Array.isArray(shown.value)) {
+        throw new TypeError("expected a transaction");
+      }
       return {
         mops: shown.value,
         isOk,
@@ -50,7 +58,10 @@ function isEqual(a: unknown, b: unknown): boolean {
   return text(isEmpty(a) ? null : a) === text(isEmpty(b) ? null : b);
 }
 
-/** The state after a transaction; undefined if it can't have read this. */
+/**
+ * Returns the state after a transaction, or undefined if its reads do not match
+ * the state.
+ */
 function execute({ mops, isOk }: Txn, before: State): State | undefined {
   const state = new Map(before);
   for (const [f, key, value] of mops) {
@@ -63,7 +74,7 @@ function execute({ mops, isOk }: Txn, before: State): State | undefined {
   return state;
 }
 
-/** Whether `a` must come before `b`. */
+/** Checks whether `a` must come before `b`. */
 function precedes(a: Txn, b: Txn, order: Order): boolean {
   if (order === "any" || a.end >= b.begin) return false;
   if (order === "key-realtime") {
@@ -72,7 +83,7 @@ function precedes(a: Txn, b: Txn, order: Order): boolean {
   return order === "realtime" || a.process === b.process;
 }
 
-/** Whether the transactions could have run one after the other. */
+/** Checks whether the transactions could have run one at a time. */
 export function isSerializable(history: History, order: Order): boolean {
   const search = (left: readonly Txn[], state: State): boolean =>
     left.every(({ isOk }) => !isOk) ||
@@ -82,12 +93,12 @@ export function isSerializable(history: History, order: Order): boolean {
       const next = execute(txn, state);
       return next !== undefined && search(others, next);
     });
-  return search(possible(history), new Map());
+  return search(possibleTransactions(history), new Map());
 }
 
 /**
- * Whether each transaction could have read from a snapshot, and committed at a
- * moment after which no other one that wrote the same keys had committed since.
+ * Checks whether each transaction could have read from a snapshot and then
+ * committed, with no other commit to a key that it wrote in between.
  */
 export function isSnapshotIsolated(history: History, order: Order): boolean {
   const writes = ({ mops }: Txn) =>
@@ -100,12 +111,12 @@ export function isSnapshotIsolated(history: History, order: Order): boolean {
     const unfinished = [...waiting, ...running.map(({ txn }) => txn)];
     if (unfinished.every(({ isOk }) => !isOk)) return true;
     const commit = running.some(({ txn, conflicts }, i) => {
-      const mine = writes(txn);
-      if (!mine.isDisjointFrom(conflicts)) return false;
+      const writtenKeys = writes(txn);
+      if (!writtenKeys.isDisjointFrom(conflicts)) return false;
       const next = execute({ ...txn, isOk: false }, state);
       const others = running.filter((_, j) => j !== i).map((other) => ({
         txn: other.txn,
-        conflicts: other.conflicts.union(mine),
+        conflicts: other.conflicts.union(writtenKeys),
       }));
       return next !== undefined && search(waiting, others, next);
     });
@@ -120,5 +131,5 @@ export function isSnapshotIsolated(history: History, order: Order): boolean {
       );
     });
   };
-  return search(possible(history), [], new Map());
+  return search(possibleTransactions(history), [], new Map());
 }

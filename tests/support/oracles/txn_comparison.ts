@@ -1,5 +1,5 @@
 /**
- * The checkers of transactions held against the oracle.
+ * Compares the transaction checkers with the brute-force oracle.
  *
  * @module
  */
@@ -10,22 +10,23 @@ import { isAllowed, type OracleModel } from "./txn_oracle.ts";
 
 const checkers = { w: checkRwRegister, append: checkListAppend };
 
-/** What came of the same histories, which are named by their seeds. */
+/** The result of a comparison. Histories are identified by their seeds. */
 export interface Comparison {
-  /** How many the oracle allows, and how many it does not. */
+  /** The number of histories that the oracle allows. */
   readonly allowed: number;
+  /** The number of histories that the oracle forbids. */
   readonly forbidden: number;
-  /** How many of the allowed ones the checker can't tell. */
+  /** The number of allowed histories for which the checker has no verdict. */
   readonly unknown: number;
-  /** Forbidden, and the checker can't tell. */
+  /** The forbidden histories for which the checker has no verdict. */
   readonly undecided: readonly string[];
-  /** Allowed, and called invalid. */
+  /** The allowed histories that the checker rejects. */
   readonly falseAlarms: readonly string[];
-  /** Forbidden, and called valid. */
+  /** The forbidden histories that the checker accepts. */
   readonly missed: readonly string[];
 }
 
-/** What the checker and the oracle say of random histories. */
+/** Runs the checker and the oracle on one random history per seed. */
 export function compare(
   write: Write,
   model: OracleModel,
@@ -39,15 +40,15 @@ export function compare(
   const undecided: string[] = [];
   for (const seed of seeds) {
     const history = randomTransactions(seed, write);
-    const isRight = isAllowed(history, model);
-    if (isRight) allowed++;
+    const expected = isAllowed(history, model);
+    if (expected) allowed++;
     else forbidden++;
     const { valid } = checkers[write](history, { consistencyModels: [model] });
     if (valid === "unknown") {
-      if (isRight) unknown++;
+      if (expected) unknown++;
       else undecided.push(seed);
-    } else if (valid && !isRight) missed.push(seed);
-    else if (!valid && isRight) falseAlarms.push(seed);
+    } else if (valid && !expected) missed.push(seed);
+    else if (!valid && expected) falseAlarms.push(seed);
   }
   return { allowed, forbidden, unknown, undecided, falseAlarms, missed };
 }

@@ -1,6 +1,6 @@
 /**
- * A small transactional database in memory, as good or bad as one asks, and
- * clients that use it at random.
+ * Simulates a small in-memory transactional database with a configurable
+ * isolation level, and clients that run random transactions on it.
  *
  * @module
  */
@@ -8,28 +8,39 @@
 import { type History, type Op } from "../../../checkers/history.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 
-/** What the database promises; each keeps its promise and no stronger one. */
+/**
+ * The isolation level. The database provides this level and no stronger one.
+ */
 export type Isolation =
-  /** Each transaction happens at one moment while it runs. */
+  /** Each transaction takes effect atomically while it runs. */
   | "strict-serializable"
-  /** As above, but transactions that only read may see an old state. */
+  /**
+   * Like strict serializability, but read-only transactions may see a stale
+   * state.
+   */
   | "serializable"
-  /** Reads from one old state; the first of two that write a key commits. */
+  /**
+   * Transactions read from a snapshot, and the first committer wins a write
+   * conflict.
+   */
   | "snapshot-isolation"
-  /** Reads what is committed at that moment; writes wait for the commit. */
+  /**
+   * Reads return the latest committed value, and writes are buffered until
+   * commit.
+   */
   | "read-committed"
-  /** Reads and writes are done at once, in the open; nothing is undone. */
+  /** Writes are visible immediately and are never rolled back. */
   | "none";
 
 export interface DatabaseOptions {
   readonly isolation: Isolation;
   readonly seed: string;
   readonly write: "w" | "append";
-  /** How many transactions. */
+  /** The number of transactions. */
   readonly count: number;
   /** @default 5 */
   readonly processes?: number;
-  /** How many keys are in use at a time. @default 5 */
+  /** The number of keys in use at a time. @default 5 */
   readonly keyCount?: number;
   /** @default 4 */
   readonly maxTxnLength?: number;
@@ -37,7 +48,7 @@ export interface DatabaseOptions {
   readonly maxWritesPerKey?: number;
   /** The share of transactions that fail. @default 0 */
   readonly failing?: number;
-  /** The share of transactions of unknown fate. @default 0 */
+  /** The share of transactions that are indeterminate. @default 0 */
   readonly unknown?: number;
 }
 
@@ -45,9 +56,9 @@ type Mop = [f: string, key: number, value: unknown];
 
 interface Running {
   readonly mops: Mop[];
-  /** The next micro-operation. */
+  /** The index of the next micro-operation. */
   next: number;
-  /** The commit whose state is read. */
+  /** The number of the commit whose state the transaction reads. */
   snapshot: number;
 }
 
@@ -56,14 +67,14 @@ interface Version {
   readonly value: unknown;
 }
 
-/** How old a state may be that is read, in commits. */
+/** The bound on the age of a stale snapshot, in commits. */
 const STALENESS = 8;
 
 class Store {
   readonly #versions = new Map<number, Version[]>();
   commit = 0;
 
-  /** The value as it was after a commit. */
+  /** Returns the value of a key as of a commit. */
   read(key: number, commit = this.commit): unknown {
     return this.#versions.get(key)?.findLast((v) => v.commit <= commit)
       ?.value ?? null;
@@ -74,13 +85,13 @@ class Store {
   }
 
   write(key: number, value: unknown): void {
-    const all = this.#versions.get(key) ?? [];
-    all.push({ commit: this.commit, value });
-    this.#versions.set(key, all);
+    const versions = this.#versions.get(key) ?? [];
+    versions.push({ commit: this.commit, value });
+    this.#versions.set(key, versions);
   }
 }
 
-/** A run of the database. */
+/** Runs random transactions on the database and returns the history. */
 export function runDatabase(options: DatabaseOptions): History {
   const {
     isolation,
@@ -123,16 +134,19 @@ export function runDatabase(options: DatabaseOptions): History {
   const apply = (state: unknown, value: unknown): unknown =>
     isAppend ? [...(Array.isArray(state) ? state : []), value] : value;
 
-  /** Does a micro-operation; `mine` are the writes that wait. */
-  const execute = (txn: Running, m: number, isOpen: boolean) => {
+  /**
+   * Executes a micro-operation. Unless `isUnbuffered` is set, writes wait for
+   * the commit.
+   */
+  const execute = (txn: Running, m: number, isUnbuffered: boolean) => {
     const mop = txn.mops[m];
     const [f, key, value] = mop;
     if (f !== "r") {
-      if (isOpen) store.write(key, apply(store.read(key), value));
+      if (isUnbuffered) store.write(key, apply(store.read(key), value));
       return;
     }
     let state = store.read(key, txn.snapshot);
-    if (!isOpen) {
+    if (!isUnbuffered) {
       for (const [f, k, v] of txn.mops.slice(0, m)) {
         if (f !== "r" && k === key) state = apply(state, v);
       }
@@ -151,7 +165,7 @@ export function runDatabase(options: DatabaseOptions): History {
   let nextName = processes;
   let begun = 0;
   const end = (i: number, txn: Running, canFail: boolean) => {
-    const asked = txn.mops.map((
+    const request = txn.mops.map((
       [f, k, v],
     ): Mop => [f, k, f === "r" ? null : v]);
     const isAbort = canFail && random.chance(failing);
@@ -160,10 +174,10 @@ export function runDatabase(options: DatabaseOptions): History {
       txn.mops.some(([f, k]) =>
         f !== "r" && store.lastCommit(k) > txn.snapshot
       );
-    if (isAbort || conflicts) record(names[i], "fail", asked);
+    if (isAbort || conflicts) record(names[i], "fail", request);
     else {
       if (isolation !== "none" && !(isLost && random.chance(0.5))) commit(txn);
-      record(names[i], isLost ? "info" : "ok", isLost ? asked : txn.mops);
+      record(names[i], isLost ? "info" : "ok", isLost ? request : txn.mops);
       if (isLost) names[i] = nextName++;
     }
     running.delete(i);
@@ -179,9 +193,9 @@ export function runDatabase(options: DatabaseOptions): History {
       record(names[i], "invoke", mops.map((mop): Mop => [...mop]));
       continue;
     }
-    const isWhole = isolation === "strict-serializable" ||
+    const isAtomic = isolation === "strict-serializable" ||
       isolation === "serializable";
-    if (isWhole) {
+    if (isAtomic) {
       const isReader = txn.mops.every(([f]) => f === "r");
       txn.snapshot = isReader && isolation === "serializable"
         ? Math.max(0, store.commit - random.integer(STALENESS))

@@ -1,24 +1,26 @@
 /**
- * All that may have happened in a history of transactions, and all orders of
- * it, for the oracle.
+ * Enumerates the possible executions of a transactional history, and their
+ * orders, for the brute-force oracle.
  *
  * @module
  */
 import { type History, pairs } from "../../../checkers/history.ts";
 
-/** A written version: a key with a value, or with an element of its list. */
+/** A written version, encoded as a key followed by a value or list element. */
 export type Version = string;
 
 export interface Read {
   readonly key: string;
-  /** A register's version, or a list's elements; nothing of a missing one. */
+  /**
+   * A register's version or a list's elements. Empty if the key had no value.
+   */
   readonly shown: readonly Version[];
 }
 
 export interface Mop {
   readonly key: string;
   readonly write?: Version;
-  /** Absent if nobody knows what was read. */
+  /** The result of a read. Absent if the result is unknown. */
   readonly read?: Read;
 }
 
@@ -27,20 +29,21 @@ export interface Txn {
   readonly status: "ok" | "info" | "fail";
   readonly process: unknown;
   readonly begin: number;
-  /** Infinite if nobody knows when, or whether, it ended. */
+  /**
+   * The index of the completion, or Infinity unless the transaction is known to
+   * have committed.
+   */
   readonly end: number;
 }
 
 export type Graph = ReadonlyMap<Txn, Set<Txn>>;
-
-// ---- what happened
 
 function parse(history: History): { txns: Txn[]; isList: boolean } {
   let isList = false;
   const txns = pairs(history).map(({ invoke, complete }): Txn => {
     const isOk = complete?.type === "ok";
     const { value } = isOk ? complete : invoke;
-    if (!Array.isArray(value)) throw new TypeError("no transaction");
+    if (!Array.isArray(value)) throw new TypeError("expected a transaction");
     return {
       mops: value.map(([f, name, value]): Mop => {
         const key = JSON.stringify(name);
@@ -64,7 +67,10 @@ function parse(history: History): { txns: Txn[]; isList: boolean } {
   return { txns, isList };
 }
 
-/** A choice of what happened of transactions of unknown fate. */
+/**
+ * A history in which each indeterminate transaction is assumed to have either
+ * committed or aborted.
+ */
 export class Execution {
   readonly #writers = new Map<Version, Txn>();
   readonly keys: readonly string[];
@@ -86,7 +92,7 @@ export class Execution {
     return this.#writers.get(version);
   }
 
-  /** Of a key by one transaction. */
+  /** Returns a transaction's writes to a key. */
   writes(t: Txn, key: string): Version[] {
     return t.mops.flatMap((m) => m.key === key && m.write ? [m.write] : []);
   }
@@ -101,13 +107,13 @@ export class Execution {
       this.writes(writer, key).at(-1) === version;
   }
 
-  /** The list after these transactions' appends. */
+  /** Returns the list that these transactions' appends produce. */
   state(txns: readonly Txn[], key: string): Version[] {
     return txns.flatMap((t) => this.writes(t, key));
   }
 }
 
-/** What may have happened, by what happened of the unknown. */
+/** Returns one execution for each subset of the indeterminate transactions. */
 export function executions(history: History): Execution[] {
   const { txns, isList } = parse(history);
   const unknown = txns.filter(({ status }) => status === "info");
@@ -120,32 +126,33 @@ export function executions(history: History): Execution[] {
   });
 }
 
-// ---- orders
-
+/** Yields every permutation of the items that respects `isBefore`. */
 export function* orders<T>(
   items: readonly T[],
   isBefore: (a: T, b: T) => boolean,
 ): Generator<T[]> {
   if (items.length === 0) yield [];
   for (const first of items) {
-    const rest = items.filter((it) => it !== first);
-    if (rest.some((it) => isBefore(it, first))) continue;
+    const rest = items.filter((item) => item !== first);
+    if (rest.some((item) => isBefore(item, first))) continue;
     for (const order of orders(rest, isBefore)) yield [first, ...order];
   }
 }
 
-/** Whether some choice of one thing for each key is right. */
+/**
+ * Checks whether some combination of one choice per key satisfies a predicate.
+ */
 export function someChoice<T>(
   keys: readonly string[],
   choices: (key: string) => Iterable<T>,
-  isRight: (chosen: ReadonlyMap<string, T>) => boolean,
+  predicate: (chosen: ReadonlyMap<string, T>) => boolean,
   chosen: ReadonlyMap<string, T> = new Map(),
 ): boolean {
-  if (keys.length === 0) return isRight(chosen);
+  if (keys.length === 0) return predicate(chosen);
   const [key, ...rest] = keys;
   for (const choice of choices(key)) {
     const next = new Map(chosen).set(key, choice);
-    if (someChoice(rest, choices, isRight, next)) return true;
+    if (someChoice(rest, choices, predicate, next)) return true;
   }
   return false;
 }
@@ -170,4 +177,4 @@ export function isAcyclic(graph: Graph): boolean {
 }
 
 export const isPrefix = (a: readonly Version[], b: readonly Version[]) =>
-  a.length <= b.length && a.every((it, i) => it === b[i]);
+  a.length <= b.length && a.every((version, i) => version === b[i]);

@@ -1,7 +1,7 @@
 /**
- * Small histories of transactions, right ones and broken ones: executions of a
- * store that shows each transaction, or each read, as much of what was written
- * as a model asks for, some of whose answers are then tampered with.
+ * Generates small transactional histories, both valid and invalid. A simulated
+ * store shows each transaction or read a random subset of the earlier writes,
+ * according to a visibility level. Some read results are then corrupted.
  *
  * @module
  */
@@ -16,14 +16,17 @@ interface Txn {
   readonly mops: Mop[];
   readonly process: number;
   readonly status: Op["type"];
-  /** Whether others may see it. */
+  /** Whether other transactions may see its writes. */
   readonly isVisible: boolean;
 }
 
-/** What a transaction sees of those before it. */
+/**
+ * The visibility levels, which determine the earlier transactions that a
+ * transaction sees.
+ */
 const levels = ["read", "transaction", "causal", "prefix", "all"] as const;
 
-/** A history of at most six transactions, the same for the same seed. */
+/** Generates a history of at most six transactions from a seed. */
 export function randomTransactions(seed: string, write: Write): History {
   const random = new Random(seed);
   const txns = randomRequests(random, write);
@@ -31,7 +34,7 @@ export function randomTransactions(seed: string, write: Write): History {
   const pasts: Set<number>[] = [];
   txns.forEach((_, t) => {
     const past = pastOf(random, level, txns, pasts, t);
-    if (write === "append") addBelow(txns, past);
+    if (write === "append") addEarlierAppenders(txns, past);
     pasts.push(past);
     execute(random, write, txns, t, () => {
       return level === "read" ? subset(random, t) : past;
@@ -70,9 +73,9 @@ function randomRequests(random: Random, write: Write): Txn[] {
 }
 
 function subset(random: Random, t: number): Set<number> {
-  const all = Array.from({ length: t }, (_, i) => i);
+  const earlier = Array.from({ length: t }, (_, i) => i);
   const share = random.pick([0.5, 0.8, 0.9]);
-  return new Set(all.filter(() => random.chance(share)));
+  return new Set(earlier.filter(() => random.chance(share)));
 }
 
 function pastOf(
@@ -90,13 +93,16 @@ function pastOf(
   for (let i = 0; i < t; i++) {
     if (txns[i].process === txns[t].process) past.add(i);
   }
-  // A set that grows while it is gone through.
+  // The loop also visits the elements that it adds.
   for (const i of past) pasts[i].forEach((j) => past.add(j));
   return past;
 }
 
-/** A list shows all that was appended before the last that it shows. */
-function addBelow(txns: readonly Txn[], past: Set<number>): void {
+/**
+ * Adds earlier appenders to `past`, because a list contains every append before
+ * its last element.
+ */
+function addEarlierAppenders(txns: readonly Txn[], past: Set<number>): void {
   const keys = ({ mops }: Txn) =>
     new Set(mops.flatMap(([f, key]) => f === "append" ? [key] : []));
   for (const i of past) {
@@ -119,27 +125,27 @@ function execute(
     if (f !== "r") return;
     const past = pastOf();
     const visible = txns.filter((txn, i) => txn.isVisible && past.has(i));
-    const own = mops.slice(0, m);
+    const earlierMops = mops.slice(0, m);
     if (write === "w") {
       const written = (mops: readonly Mop[]) =>
         mops.findLast(([f, k]) => f === write && k === key)?.[2];
       const last = visible.findLast((txn) => written(txn.mops) !== undefined);
-      mop[2] = written(own) ?? written(last?.mops ?? []) ?? null;
+      mop[2] = written(earlierMops) ?? written(last?.mops ?? []) ?? null;
       return;
     }
-    // A list shows all that was appended before the last that it shows.
+    // A list contains every append before its last element.
     const appended = (mops: readonly Mop[]) =>
       mops.flatMap(([f, k, v]) => f === write && k === key ? [v] : []);
     const last = visible.findLast((txn) => appended(txn.mops).length > 0);
     const shown = txns.slice(0, last ? txns.indexOf(last) + 1 : 0)
       .filter(({ isVisible }) => isVisible)
       .flatMap(({ mops }) => appended(mops));
-    const list = [...shown, ...appended(own)];
+    const list = [...shown, ...appended(earlierMops)];
     mop[2] = list.length === 0 && random.chance(0.5) ? null : list;
   });
 }
 
-/** Makes a read show something else that was written, or might have been. */
+/** Replaces the result of a random read with another plausible value. */
 function tamper(random: Random, write: Write, txns: readonly Txn[]): void {
   const reads = txns.filter(({ status }) => status === "ok")
     .flatMap(({ mops }) => mops.filter(([f]) => f === "r"));
@@ -168,7 +174,10 @@ function tamper(random: Random, write: Write, txns: readonly Txn[]): void {
   ])();
 }
 
-/** The transactions of a process one after the other, all else at random. */
+/**
+ * Interleaves the transactions randomly, keeping each client's transactions
+ * sequential.
+ */
 function timeline(random: Random, txns: readonly Txn[]): History {
   const history: Op[] = [];
   const record = (
@@ -182,7 +191,7 @@ function timeline(random: Random, txns: readonly Txn[]): History {
       : mops.map(([f, k, v]) => [f, k, f === "r" ? null : v]);
     history.push({ index, time: index * 1e6, type, process, f: "txn", value });
   };
-  // Some stores take their time, others answer one request after the other.
+  // A higher eagerness completes transactions sooner, so fewer of them overlap.
   const eagerness = random.pick([0.5, 0.9]);
   const waiting = [...txns];
   const running = new Map<number, Txn>();
@@ -204,7 +213,8 @@ function timeline(random: Random, txns: readonly Txn[]): History {
     if (txn === undefined) continue;
     running.delete(process);
     record(txn, names.get(process) ?? process, txn.status);
-    // A process whose operation ends in info invokes no other.
+    // After an indeterminate operation, the client continues under a new
+    // process ID.
     if (txn.status === "info") names.set(process, nextName++);
   }
   return history;

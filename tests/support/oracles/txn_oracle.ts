@@ -1,12 +1,12 @@
 /**
- * Whether a history of a few transactions on registers or lists is allowed by
- * a consistency model, straight from the model's definition: every choice of
- * which transactions of unknown fate happened, every order of versions, every
- * order of transactions is tried. Slow, and too simple to be wrong.
+ * Decides whether a consistency model allows a small history of register or
+ * list transactions, directly from the model's definition. The oracle tries
+ * every outcome of the indeterminate transactions, every version order and
+ * every transaction order, so it is slow but simple enough to trust.
  *
- * Registers have unique writes and are `null` at first. A list that is missing
- * is `null` or `[]`. Whatever is read of a transaction of unknown fate shows
- * that it happened, save at read uncommitted, which shows what is undone, too.
+ * Registers have unique writes and start as `null`. A missing list is `null` or
+ * `[]`. Reading a write of an indeterminate transaction proves that it
+ * committed, except under read uncommitted, which also exposes aborted writes.
  *
  * @module
  */
@@ -28,36 +28,41 @@ import {
 } from "./txn_executions.ts";
 
 type Precedes = (a: Txn, b: Txn) => boolean;
-/** The models, and how each is decided. */
+/** The decision procedure for each model. */
 const deciders = {
-  /** Adya 1999, PL-1: an order of versions without G0. */
-  "read-uncommitted": (h) => some(h, isReadUncommitted),
-  /** Adya 1999, PL-2: an order of versions without G1. */
-  "read-committed": (h) => some(h, (e) => isReadCommitted(e)),
+  /** Adya 1999, PL-1: some version order has no G0. */
+  "read-uncommitted": (h) => someExecution(h, isReadUncommitted),
+  /** Adya 1999, PL-2: some version order has no G1. */
+  "read-committed": (h) => someExecution(h, (e) => isReadCommitted(e)),
   /** Biswas and Enea, OOPSLA 2019: their read committed, without sessions. */
-  "monotonic-atomic-view": (h) => some(h, (e) => isMonotonic(e, never)),
+  "monotonic-atomic-view": (h) =>
+    someExecution(h, (e) => isMonotonic(e, never)),
   "strong-session-monotonic-atomic-view": (h) =>
-    some(h, (e) => seesItself(e) && isMonotonic(e, inSession)),
+    someExecution(h, (e) => seesItself(e) && isMonotonic(e, inSession)),
   /** Biswas and Enea, without sessions. */
-  "read-atomic": (h) => some(h, (e) => isArbitrated(e, "direct", never)),
+  "read-atomic": (h) =>
+    someExecution(h, (e) => isArbitrated(e, "direct", never)),
   "strong-session-read-atomic": (h) =>
-    some(h, (e) => isArbitrated(e, "direct", inSession)),
+    someExecution(h, (e) => isArbitrated(e, "direct", inSession)),
   /** Biswas and Enea's causal consistency, without sessions. */
-  "causal-cerone": (h) => some(h, (e) => isArbitrated(e, "causal", never)),
-  "causal": (h) => some(h, (e) => isArbitrated(e, "causal", inSession)),
-  /** Adya 1999, PL-2+: an order of versions without G1 and G-single. */
-  "consistent-view": (h) => some(h, (e) => isReadCommitted(e, "one rw")),
+  "causal-cerone": (h) =>
+    someExecution(h, (e) => isArbitrated(e, "causal", never)),
+  "causal": (h) =>
+    someExecution(h, (e) => isArbitrated(e, "causal", inSession)),
+  /** Adya 1999, PL-2+: some version order has neither G1 nor G-single. */
+  "consistent-view": (h) =>
+    someExecution(h, (e) => isReadCommitted(e, "one rw")),
   /** Cerone and Gotsman, Analysing Snapshot Isolation, PODC 2016. */
   "parallel-snapshot-isolation": (h) =>
-    some(
+    someExecution(
       h,
       (e) => views(e).size === e.txns.length && isReadCommitted(e, "one rw"),
     ),
-  "snapshot-isolation": (h) => some(h, (e) => hasSnapshots(e, never)),
+  "snapshot-isolation": (h) => someExecution(h, (e) => hasSnapshots(e, never)),
   "strong-session-snapshot-isolation": (h) =>
-    some(h, (e) => hasSnapshots(e, inSession)),
+    someExecution(h, (e) => hasSnapshots(e, inSession)),
   "strong-snapshot-isolation": (h) =>
-    some(h, (e) => hasSnapshots(e, inRealTime)),
+    someExecution(h, (e) => hasSnapshots(e, inRealTime)),
   "serializable": (h) => isSerializable(h, "any"),
   "strong-session-serializable": (h) => isSerializable(h, "session"),
   "strict-serializable": (h) => isSerializable(h, "realtime"),
@@ -69,7 +74,7 @@ export type OracleModel = keyof typeof deciders;
 
 export const oracleModels = Object.keys(deciders) as readonly OracleModel[];
 
-/** Whether a model allows a history. */
+/** Checks whether a model allows a history. */
 export function isAllowed(history: History, model: OracleModel): boolean {
   return deciders[model](history);
 }
@@ -80,12 +85,15 @@ const inRealTime: Precedes = (a, b) => a.end < b.begin;
 const inSession: Precedes = (a, b) =>
   a.process === b.process && a.end < b.begin;
 
-const some = (history: History, isRight: (e: Execution) => boolean) =>
-  executions(history).some(isRight);
+const someExecution = (history: History, isValid: (e: Execution) => boolean) =>
+  executions(history).some(isValid);
 
-// ---- read uncommitted, read committed
+// Read uncommitted and read committed.
 
-/** Every write counts, in the order in which its transaction made them. */
+/**
+ * Checks for a version order without write cycles. Intermediate writes count as
+ * versions.
+ */
 function isReadUncommitted(e: Execution): boolean {
   const reads = e.txns.flatMap(({ mops }) => mops.flatMap((m) => m.read ?? []));
   const seen = reads.flatMap(({ shown }) => shown);
@@ -114,8 +122,9 @@ function isReadUncommitted(e: Execution): boolean {
 }
 
 /**
- * Whether a list shows an append without, or before, one that its transaction
- * made earlier: others wrote in between. What was undone may be gone in part.
+ * Checks whether a list contains an append that is not preceded by its
+ * transaction's earlier appends. Appends of an aborted transaction may be
+ * missing.
  */
 function isReordered(
   e: Execution,
@@ -123,46 +132,58 @@ function isReordered(
   shown: readonly Version[],
 ): boolean {
   return e.all.some((t) => {
-    const own = e.writes(t, key);
+    const ownWrites = e.writes(t, key);
     const expected = e.txns.includes(t)
-      ? own
-      : own.filter((it) => shown.includes(it));
-    return !isPrefix(shown.filter((it) => own.includes(it)), expected);
+      ? ownWrites
+      : ownWrites.filter((candidate) => shown.includes(candidate));
+    return !isPrefix(
+      shown.filter((candidate) => ownWrites.includes(candidate)),
+      expected,
+    );
   });
 }
 
-/** Orders of all of a key's writes that are possible where G0 is not. */
+/**
+ * Yields the version orders of a key that agree with the reads and keep each
+ * transaction's writes together.
+ */
 function* versionOrders(e: Execution, key: string): Generator<Version[]> {
-  const all = e.state(e.txns, key);
+  const versions = e.state(e.txns, key);
   const before = new Map<Version, Set<Version>>();
   const precede = (a: Version, b: Version) =>
     before.set(b, (before.get(b) ?? new Set()).add(a));
   const lists: (readonly Version[])[] = [];
   for (const t of e.txns) {
-    const own = e.writes(t, key);
-    own.forEach((a, i) => own.slice(i + 1).forEach((b) => precede(a, b)));
+    const ownWrites = e.writes(t, key);
+    ownWrites.forEach((a, i) =>
+      ownWrites.slice(i + 1).forEach((b) => precede(a, b))
+    );
     const seen: Version[] = [];
     for (const { key: k, read, write } of t.mops) {
       if (k !== key) continue;
       if (read) {
-        lists.push(read.shown.filter((it) => all.includes(it)));
+        lists.push(
+          read.shown.filter((candidate) => versions.includes(candidate)),
+        );
         seen.push(...read.shown);
         continue;
       }
-      // Who reads versions and then writes puts one in their place.
+      // A write follows the versions that its transaction has read.
       if (e.isList || !write) continue;
       for (const replaced of seen) {
-        if (replaced === write || !all.includes(replaced)) continue;
+        if (replaced === write || !versions.includes(replaced)) continue;
         if (e.writer(replaced) !== t) precede(replaced, write);
       }
     }
   }
-  // Where lists contradict each other, one of the longest is right.
+  // If list reads contradict each other, any maximal read may be the correct
+  // one.
   const longest = lists.filter((a) =>
     !lists.some((b) => a.length < b.length && isPrefix(a, b))
   );
   const bases = e.isList && longest.length > 0 ? longest : [[]];
-  // One that tears a transaction's writes apart makes a circle by itself.
+  // An order that interleaves two transactions' writes is already a write
+  // cycle.
   for (const writers of orders(e.writersOf(key), anyOrder)) {
     const order = e.state(writers, key);
     const isKept = order.every((b, i) =>
@@ -173,9 +194,9 @@ function* versionOrders(e: Execution, key: string): Generator<Version[]> {
 }
 
 /**
- * What each read shows of others; of no transaction if a read shows what never
- * was, was aborted, was overwritten by its own transaction, or is only to be
- * written.
+ * Returns each transaction's reads, with the other transactions that they read
+ * from. Returns an empty map if there is a garbage, aborted, intermediate or
+ * future read, or a duplicate element.
  */
 function committedReads(
   e: Execution,
@@ -188,7 +209,7 @@ function committedReads(
       if (write) written.add(write);
       if (!read) continue;
       const writers = read.shown.map((version) => e.writer(version));
-      const isRight = writers.every((writer, i) =>
+      const isValid = writers.every((writer, i) =>
         writer !== undefined &&
         (writer !== t || written.has(read.shown[i]))
       );
@@ -196,7 +217,7 @@ function committedReads(
       const isWhole = last === undefined || e.writer(last) === t ||
         e.isFinal(last, read.key);
       const isOnce = new Set(read.shown).size === read.shown.length;
-      if (!isRight || !isWhole || !isOnce) return new Map();
+      if (!isValid || !isWhole || !isOnce) return new Map();
       const sources = writers.filter((writer) => writer !== t);
       reads.push({ ...read, sources });
     }
@@ -205,7 +226,10 @@ function committedReads(
   return result;
 }
 
-/** @param ruledOut cycles of writes and of who read them; or with one rw, too */
+/**
+ * Checks for a version order without ww and wr cycles. With `"one rw"`, cycles
+ * with a single rw edge are also forbidden.
+ */
 function isReadCommitted(
   e: Execution,
   ruledOut: "no rw" | "one rw" = "no rw",
@@ -229,25 +253,28 @@ function isReadCommitted(
           }
         });
         if (!e.isList) continue;
-        for (const all of reads.values()) {
-          for (const { key: k, shown } of all) {
-            if (k === key && !shown.every((it, i) => it === order[i])) {
+        for (const txnReads of reads.values()) {
+          for (const { key: k, shown } of txnReads) {
+            if (
+              k === key &&
+              !shown.every((candidate, i) => candidate === order[i])
+            ) {
               return false;
             }
           }
         }
       }
-      for (const [t, all] of reads) {
-        for (const { sources } of all) {
+      for (const [t, txnReads] of reads) {
+        for (const { sources } of txnReads) {
           for (const source of sources) addEdge(graph, source, t);
         }
       }
       if (!isAcyclic(graph)) return false;
       if (ruledOut === "no rw") return true;
-      const reachable = closed(graph);
-      return [...reads].every(([t, all]) =>
-        all.every(({ key, shown }) => {
-          // What it wrote itself comes before what is later, anyway.
+      const reachable = transitiveClosure(graph);
+      return [...reads].every(([t, txnReads]) =>
+        txnReads.every(({ key, shown }) => {
+          // A read of the transaction's own write adds nothing to the ww edges.
           if (e.writer(shown.at(-1) ?? "") === t) return true;
           const order = chosen.get(key) ?? [];
           const later = order.slice(order.indexOf(shown.at(-1)) + 1);
@@ -262,8 +289,8 @@ function isReadCommitted(
   );
 }
 
-/** Who leads to whom, in however many steps. */
-function closed(graph: Graph): Graph {
+/** Returns the transitive closure of a graph. */
+function transitiveClosure(graph: Graph): Graph {
   const result = new Map([...graph].map(([t, next]) => [t, new Set(next)]));
   for (const after of result.values()) {
     for (const t of after) graph.get(t)?.forEach((next) => after.add(next));
@@ -271,23 +298,26 @@ function closed(graph: Graph): Graph {
   return result;
 }
 
-// ---- orders of transactions
+// Models that require an order of transactions.
 
-/** Whether each transaction reads what it wrote to a key before, or more. */
+/** Checks whether each read reflects its own transaction's earlier writes. */
 function seesItself(e: Execution): boolean {
   return e.txns.every((t) =>
     t.mops.every(({ key, read }, i) => {
-      const own = t.mops.slice(0, i)
+      const ownWrites = t.mops.slice(0, i)
         .flatMap((m) => m.key === key && m.write ? [m.write] : []);
-      if (read === undefined || own.length === 0) return true;
+      if (read === undefined || ownWrites.length === 0) return true;
       return e.isList
-        ? own.every((version) => read.shown.includes(version))
-        : read.shown[0] === own.at(-1);
+        ? ownWrites.every((version) => read.shown.includes(version))
+        : read.shown[0] === ownWrites.at(-1);
     })
   );
 }
 
-/** What was seen in a transaction may not be missed by it later. */
+/**
+ * Checks that once a transaction has observed another, its later reads do not
+ * miss that one's writes.
+ */
 function isMonotonic(e: Execution, session: Precedes): boolean {
   const reads = committedReads(e);
   if (reads.size < e.txns.length) return false;
@@ -296,7 +326,7 @@ function isMonotonic(e: Execution, session: Precedes): boolean {
   const isBefore = (a: Txn, b: Txn) => sees(b, a) || session(a, b);
   for (const order of orders(e.txns, isBefore)) {
     const place = (t: Txn) => order.indexOf(t);
-    const isRight = e.txns.every((t) => {
+    const isValid = e.txns.every((t) => {
       const seen = new Set<Txn>();
       return (reads.get(t) ?? []).every(({ key, shown, sources }) => {
         const isOwn = sources.length === 0 && shown.length > 0;
@@ -304,7 +334,9 @@ function isMonotonic(e: Execution, session: Precedes): boolean {
         const right = e.isList
           ? isPrefix(shown, e.state(order, key)) &&
             [...seen].every((other) =>
-              e.writes(other, key).every((it) => shown.includes(it))
+              e.writes(other, key).every((candidate) =>
+                shown.includes(candidate)
+              )
             )
           : isOwn ||
             [...seen].every((other) =>
@@ -315,49 +347,56 @@ function isMonotonic(e: Execution, session: Precedes): boolean {
         return right;
       });
     });
-    if (isRight) return true;
+    if (isValid) return true;
   }
   return false;
 }
 
-/** By key what a transaction read that others had written. */
+/**
+ * The versions written by other transactions that a transaction read, by key.
+ */
 type Views = ReadonlyMap<string, readonly Version[]>;
 
 /**
- * The views of each transaction; fewer than there are transactions if one of
- * them did not see its own reads and writes, or what no other one committed.
+ * Returns the view of each transaction. Returns an empty map if a transaction
+ * is internally inconsistent or reads a version that no other transaction
+ * committed.
  */
 function views(e: Execution): Map<Txn, Views> {
   const result = new Map<Txn, Views>();
   for (const t of e.txns) {
     const view = new Map<string, readonly Version[]>();
-    const own = new Map<string, Version[]>();
+    const ownWrites = new Map<string, Version[]>();
     for (const { key, read, write } of t.mops) {
-      const mine = own.get(key) ?? [];
-      if (write) own.set(key, e.isList ? [...mine, write] : [write]);
+      const earlierWrites = ownWrites.get(key) ?? [];
+      if (write) {
+        ownWrites.set(key, e.isList ? [...earlierWrites, write] : [write]);
+      }
       if (!read) continue;
       const { shown } = read;
       const base = view.get(key);
-      if (!e.isList && mine.length > 0) {
-        if (shown[0] !== mine[0]) return new Map();
+      if (!e.isList && earlierWrites.length > 0) {
+        if (shown[0] !== earlierWrites[0]) return new Map();
       } else if (base !== undefined) {
-        const expected = [...base, ...mine];
+        const expected = [...base, ...earlierWrites];
         if (!isPrefix(shown, expected) || shown.length < expected.length) {
           return new Map();
         }
       } else {
-        const rest = shown.length - mine.length;
-        if (rest < 0 || !isPrefix(mine, shown.slice(rest))) return new Map();
+        const rest = shown.length - earlierWrites.length;
+        if (rest < 0 || !isPrefix(earlierWrites, shown.slice(rest))) {
+          return new Map();
+        }
         view.set(key, shown.slice(0, rest));
       }
     }
     for (const [key, base] of view) {
-      const isRight = base.every((version, i) => {
+      const isValid = base.every((version, i) => {
         const writer = e.writer(version);
         return writer !== undefined && writer !== t &&
           (i < base.length - 1 || e.isFinal(version, key));
       });
-      if (!isRight) return new Map();
+      if (!isValid) return new Map();
     }
     result.set(t, view);
   }
@@ -365,8 +404,8 @@ function views(e: Execution): Map<Txn, Views> {
 }
 
 /**
- * Whether what was read is a part of the list that an order of its writers
- * makes. There is but one list: own appends are part of it too, where they are.
+ * Checks whether each of a transaction's reads of a key, including its own
+ * appends, is a prefix of the list that the writers produce in this order.
  */
 function isListOf(
   e: Execution,
@@ -381,7 +420,9 @@ function isListOf(
   );
 }
 
-/** Whether the order of a list's writers makes this part of it. */
+/**
+ * Checks whether `base` is the list that some prefix of the writers produces.
+ */
 function isState(
   e: Execution,
   key: string,
@@ -396,33 +437,33 @@ function isState(
 }
 
 /**
- * Whether an order of all transactions arbitrates: of the writers of a key that
- * a transaction must see, it reads the last one.
+ * Checks for an arbitration order, in which every transaction reads each key
+ * from the last writer that it must see, or from a later one.
  */
 function isArbitrated(
   e: Execution,
   seen: "direct" | "causal",
   session: Precedes,
 ): boolean {
-  const all = views(e);
-  if (all.size < e.txns.length) return false;
+  const txnViews = views(e);
+  if (txnViews.size < e.txns.length) return false;
   const sees = emptyGraph(e.txns);
   for (const t of e.txns) {
-    for (const base of all.get(t)?.values() ?? []) {
+    for (const base of txnViews.get(t)?.values() ?? []) {
       for (const version of base) sees.get(t)?.add(e.writer(version) ?? t);
     }
     for (const other of e.txns) if (session(other, t)) sees.get(t)?.add(other);
   }
   if (seen === "causal") {
-    // A set that grows while it is gone through.
+    // The loop also visits the elements that it adds.
     for (const past of sees.values()) {
       for (const t of past) sees.get(t)?.forEach((other) => past.add(other));
     }
   }
   for (const order of orders(e.txns, (a, b) => sees.get(b)?.has(a) ?? false)) {
     const place = (t: Txn | undefined) => t ? order.indexOf(t) : -1;
-    const isRight = e.txns.every((t) =>
-      [...all.get(t) ?? []].every(([key, base]) => {
+    const isValid = e.txns.every((t) =>
+      [...txnViews.get(t) ?? []].every(([key, base]) => {
         const read = place(e.writer(base.at(-1) ?? ""));
         return isState(e, key, base, order) && isListOf(e, t, key, order) &&
           e.writersOf(key).every((other) =>
@@ -430,15 +471,18 @@ function isArbitrated(
           );
       })
     );
-    if (isRight) return true;
+    if (isValid) return true;
   }
   return false;
 }
 
-/** ((SO or WR or WW) ; RW?) is acyclic for some order of each key's writers. */
+/**
+ * Checks whether ((SO ∪ WR ∪ WW) ; RW?) is acyclic for some order of each key's
+ * writers.
+ */
 function hasSnapshots(e: Execution, before: Precedes): boolean {
-  const all = views(e);
-  if (all.size < e.txns.length) return false;
+  const txnViews = views(e);
+  if (txnViews.size < e.txns.length) return false;
   return someChoice(
     e.keys,
     (key) => orders(e.writersOf(key), anyOrder),
@@ -453,7 +497,7 @@ function hasSnapshots(e: Execution, before: Precedes): boolean {
           for (const b of order.slice(i + 1)) addEdge(dependencies, a, b);
         });
       }
-      for (const [t, view] of all) {
+      for (const [t, view] of txnViews) {
         for (const [key, base] of view) {
           const order = chosen.get(key) ?? [];
           if (!isState(e, key, base, order)) return false;
@@ -467,8 +511,8 @@ function hasSnapshots(e: Execution, before: Precedes): boolean {
         }
       }
       const composed = emptyGraph(e.txns);
-      for (const [a, all] of dependencies) {
-        for (const b of all) {
+      for (const [a, successors] of dependencies) {
+        for (const b of successors) {
           composed.get(a)?.add(b);
           for (const c of antidependencies.get(b) ?? []) {
             composed.get(a)?.add(c);
