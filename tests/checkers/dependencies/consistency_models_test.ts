@@ -8,8 +8,12 @@ import {
 const prohibits = (model: string, anomaly: string) =>
   prohibitedAnomalies([model]).has(anomaly);
 
-Deno.test("models: each rules out what its definition names, and no more", () => {
-  const table: readonly [model: string, not: string[], may: string[]][] = [
+Deno.test("models: each model prohibits only the anomalies in its definition", () => {
+  const table: readonly [
+    model: string,
+    prohibited: string[],
+    allowed: string[],
+  ][] = [
     ["read-uncommitted", ["G0", "duplicate-elements", "cyclic-versions"], [
       "G1a",
       "G1b",
@@ -72,17 +76,17 @@ Deno.test("models: each rules out what its definition names, and no more", () =>
       "lost-update",
     ], []],
   ];
-  for (const [model, not, may] of table) {
-    for (const anomaly of not) {
+  for (const [model, prohibited, allowed] of table) {
+    for (const anomaly of prohibited) {
       assert.ok(prohibits(model, anomaly), `${model} rules out ${anomaly}`);
     }
-    for (const anomaly of may) {
+    for (const anomaly of allowed) {
       assert.ok(!prohibits(model, anomaly), `${model} allows ${anomaly}`);
     }
   }
 });
 
-Deno.test("models: all names of Elle's are known, several for the same model", () => {
+Deno.test("models: Elle's aliases of a model prohibit the same anomalies", () => {
   for (
     const [a, b] of [
       ["strict-serializable", "PL-SS"],
@@ -97,7 +101,7 @@ Deno.test("models: all names of Elle's are known, several for the same model", (
   }
 });
 
-Deno.test("models: an anomaly rules out the weakest models that forbid it, and all stronger", () => {
+Deno.test("models: an anomaly rules out the weakest models that forbid it and all stronger models", () => {
   const { not, alsoNot } = ruledOut(["G1c", "G-single-item"]);
   assert.deepEqual(not, ["read-committed"]);
   assert.ok(alsoNot.includes("serializable"));

@@ -26,7 +26,7 @@ function graphOf(size: number, edges: readonly Edge[]): Graph {
   return Graph.of(size, list);
 }
 
-const name = (rels: readonly RelName[]) => {
+const cycleType = (rels: readonly RelName[]) => {
   const count = rels.filter((rel) => rel === "rw").length;
   const isAdjacent = rels.some((rel, i) =>
     rel === "rw" && rels.at(i - 1) === "rw"
@@ -42,7 +42,7 @@ const name = (rels: readonly RelName[]) => {
   return time === undefined ? base : `${base}-${time}`;
 };
 
-/** The names of all cycles, found by trying all paths. */
+/** Returns the types of all cycles, found by trying every path. */
 function allCycles(size: number, edges: readonly Edge[]): Set<string> {
   const found = new Set<string>();
   const extend = (start: number, path: readonly Edge[]) => {
@@ -50,8 +50,9 @@ function allCycles(size: number, edges: readonly Edge[]): Set<string> {
     for (const edge of edges) {
       const [from, to] = edge;
       if (from !== at) continue;
-      if (to === start) found.add(name([...path, edge].map(([, , r]) => r)));
-      else if (to > start && path.every(([from]) => from !== to)) {
+      if (to === start) {
+        found.add(cycleType([...path, edge].map(([, , r]) => r)));
+      } else if (to > start && path.every(([from]) => from !== to)) {
         extend(start, [...path, edge]);
       }
     }
@@ -60,7 +61,7 @@ function allCycles(size: number, edges: readonly Edge[]): Set<string> {
   return found;
 }
 
-/** The models that none of these anomalies contradicts. */
+/** Returns the models that allow all of these anomalies. */
 const allowing = (anomalies: ReadonlySet<string>) =>
   consistencyModelNames.filter((model) =>
     prohibitedAnomalies([model]).isDisjointFrom(anomalies)
@@ -68,7 +69,9 @@ const allowing = (anomalies: ReadonlySet<string>) =>
 
 const SIZE = 6;
 const vertex = fc.integer({ min: 0, max: SIZE - 1 });
-/** Time has no cycles: it leads to higher numbers. */
+/**
+ * Generates an edge. Time edges lead to higher vertices, so they form no cycle.
+ */
 const edgeWith = (time: "process" | "realtime") =>
   fc.tuple(
     vertex,
@@ -80,7 +83,7 @@ const edgeWith = (time: "process" | "realtime") =>
 const edge = edgeWith("realtime");
 
 for (const time of ["process", "realtime"] as const) {
-  Deno.test(`cycles: what is found is there, and no model is spared, ${time}`, () => {
+  Deno.test(`cycles: the reported cycles exist and rule out the same models as brute force (${time})`, () => {
     fc.assert(
       fc.property(fc.array(edgeWith(time), { maxLength: 14 }), (edges) => {
         const expected = allCycles(SIZE, edges);
@@ -89,10 +92,10 @@ for (const time of ["process", "realtime"] as const) {
         assert.deepEqual(allowing(found), allowing(expected));
         for (const { type, steps } of cycles) {
           assert.ok(expected.has(type), type);
-          assert.equal(name(steps.map(({ rel }) => rel)), type);
+          assert.equal(cycleType(steps.map(({ rel }) => rel)), type);
           steps.forEach(({ from, to, rel }, i) => {
             assert.equal(steps[(i + 1) % steps.length].from, to);
-            // Steps of real time may stand for several.
+            // A real-time step may represent a chain of real-time edges.
             assert.ok(
               rel === "realtime"
                 ? from < to
@@ -108,7 +111,7 @@ for (const time of ["process", "realtime"] as const) {
   });
 }
 
-Deno.test("cycles: components are those of the vertices that reach each other", () => {
+Deno.test("cycles: two vertices share a component if and only if they reach each other", () => {
   const edges = fc.array(edge, { maxLength: 12 });
   fc.assert(fc.property(edges, (edges) => {
     const reach = Array.from({ length: SIZE }, (_, v) => {
@@ -129,7 +132,7 @@ Deno.test("cycles: components are those of the vertices that reach each other", 
   }));
 });
 
-Deno.test("cycles: a path of a hundred thousand transactions does not overflow", () => {
+Deno.test("cycles: a path of 100,000 transactions does not overflow the stack", () => {
   const size = 100_000;
   const edges = Array.from(
     { length: size },
@@ -140,8 +143,9 @@ Deno.test("cycles: a path of a hundred thousand transactions does not overflow",
   assert.equal(cycles[0].steps.length, size);
 });
 
-Deno.test("cycles: a search that takes too long leaves doubts, but no verdict", () => {
-  // Every `b` must be followed to its end to see that no `a` can be reached.
+Deno.test("cycles: an abandoned search makes the verdict unknown only for models that depend on it", () => {
+  // The search must follow the chain from every `b` to learn that it reaches no
+  // `a`.
   const length = 8000;
   const edges: Edge[] = [];
   const a = (i: number) => i;

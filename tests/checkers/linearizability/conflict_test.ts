@@ -41,7 +41,10 @@ const samples = Array.from({ length: SEEDS }, (_, seed): Sample[] => {
   return [{ seed: `seed ${seed}`, operations, finding, named }];
 }).flat();
 
-/** Returns the samples that meet a condition, and requires a fair number. */
+/**
+ * Returns the samples that meet a condition, and asserts that there are enough
+ * of them.
+ */
 function samplesWith(condition: (finding: Finding) => boolean): Sample[] {
   const selected = samples.filter(({ finding }) => condition(finding));
   assert.ok(selected.length > SEEDS / 200, `only ${selected.length} samples`);
@@ -52,7 +55,7 @@ function without<T>(items: readonly T[], item: T): T[] {
   return items.filter((other) => other !== item);
 }
 
-Deno.test("the accused operations are a minimal set that has no order", () => {
+Deno.test("the reported operations are a minimal set that cannot be linearized", () => {
   for (const sample of samplesWith(({ cause }) => cause === undefined)) {
     const { seed, operations, named } = sample;
     assert.equal(hasOrder(operations, named), false, seed);
@@ -62,7 +65,7 @@ Deno.test("the accused operations are a minimal set that has no order", () => {
   }
 });
 
-Deno.test("the blamed failed operations are a minimal set that restores an order", () => {
+Deno.test("the blamed failed operations are a minimal set that would make the history linearizable", () => {
   for (const sample of samplesWith(({ cause }) => cause !== undefined)) {
     const { seed, operations, named, finding } = sample;
     const isValidWith = (counted: readonly Operation[]): boolean =>

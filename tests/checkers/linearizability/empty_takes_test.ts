@@ -1,4 +1,4 @@
-/** Dequeues and pops that find nothing. */
+/** Tests dequeues and pops that return no element. */
 import assert from "node:assert/strict";
 import { checkLinearizability } from "../../../checkers/linearizability/check.ts";
 import { linearize } from "../../../checkers/linearizability/search/linearize.ts";

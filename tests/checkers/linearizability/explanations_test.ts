@@ -1,11 +1,11 @@
-/** Checks which operations and causes the findings of small histories name. */
+/** Tests which operations and causes are reported for small histories. */
 import assert from "node:assert/strict";
 import { formatFindings } from "../../../checkers/findings/text.ts";
 import { check } from "../../../checkers/mod.ts";
 import { type Event, history, op } from "../../support/history.ts";
 import { assertSnapshot } from "../../support/snapshot.ts";
 
-/** A history, and the data of its first finding. */
+/** A history and the expected fields of its first finding. */
 interface Example {
   readonly model: string;
   readonly events: readonly (readonly Event[] | Event)[];
@@ -69,7 +69,7 @@ const examples: Readonly<Record<string, Example>> = {
     type: "refused",
     operations: [0, 2],
   },
-  "an impossible compare-and-set is accused instead of a correct read": {
+  "an impossible compare-and-set is blamed instead of a correct read": {
     model: "cas-register",
     events: [
       write(6),
@@ -81,7 +81,7 @@ const examples: Readonly<Record<string, Example>> = {
     ],
     operations: [3],
   },
-  "an impossible compare-and-set is accused instead of the read of its value": {
+  "an impossible compare-and-set is blamed instead of the read of its value": {
     model: "cas-register",
     events: [write(6), slowCas[0], read(5), slowCas[1]],
     operations: [2],
@@ -91,11 +91,12 @@ const examples: Readonly<Record<string, Example>> = {
     events: [write(2), slowCas[0], write(0), slowCas[1], read(5)],
     operations: [3, 6],
   },
-  "a new value and then the old one conflict, without being stale": {
-    model: "register",
-    events: [write(1), slowWrite[0], read(9), read(1), slowWrite[1]],
-    operations: [3, 5],
-  },
+  "reading a new value and then the old one is a conflict but not a stale read":
+    {
+      model: "register",
+      events: [write(1), slowWrite[0], read(9), read(1), slowWrite[1]],
+      operations: [3, 5],
+    },
   "a conflict after a long history stays small": {
     model: "register",
     events: [
@@ -104,24 +105,25 @@ const examples: Readonly<Record<string, Example>> = {
     ],
     operations: [1201, 1203],
   },
-  "a read of nothing follows a write": {
+  "an empty read after a write is reported as forgotten": {
     model: "register",
     events: [write(1), read(null)],
     type: "forgotten",
     operations: [0, 2],
   },
-  "two clients hold a lock after many correct turns": {
-    model: "mutex",
-    events: [
-      repeat(
-        100,
-        (i) => [...op(i % 5, "acquire", null), ...op(i % 5, "release", null)],
-      ),
-      op(1, "acquire", null),
-      op(2, "acquire", null),
-    ],
-    operations: [400, 402],
-  },
+  "two clients that hold a lock at once are found after many correct acquisitions":
+    {
+      model: "mutex",
+      events: [
+        repeat(
+          100,
+          (i) => [...op(i % 5, "acquire", null), ...op(i % 5, "release", null)],
+        ),
+        op(1, "acquire", null),
+        op(2, "acquire", null),
+      ],
+      operations: [400, 402],
+    },
   "an append is applied twice": {
     model: "kv",
     events: [
@@ -141,14 +143,15 @@ const examples: Readonly<Record<string, Example>> = {
     ],
     operations: [4],
   },
-  "nothing is accused if the search for a conflict reaches its limit": {
-    model: "linearizable-set",
-    events: [
-      repeat(12, (i) => op(0, "add", i)),
-      read(Array.from({ length: 11 }, (_, i) => i + 1)),
-    ],
-    operations: [25],
-  },
+  "only the last operation is reported if the conflict search reaches its limit":
+    {
+      model: "linearizable-set",
+      events: [
+        repeat(12, (i) => op(0, "add", i)),
+        read(Array.from({ length: 11 }, (_, i) => i + 1)),
+      ],
+      operations: [25],
+    },
   "an element is popped twice": {
     model: "stack",
     events: [op(0, "push", 1), op(1, "pop", null, 1), op(2, "pop", null, 1)],
@@ -172,20 +175,20 @@ const examples: Readonly<Record<string, Example>> = {
     ],
     operations: [0, 2, 4],
   },
-  "a changed type is the first finding": {
+  "a value whose type changed is the first finding": {
     model: "register",
     events: [write(12), read("12"), write(13), read("13")],
     type: "types-differ",
     cause: "changed-types",
     operations: [1, 3],
   },
-  "a type does not change between different keys": {
+  "values of different keys are not compared for type changes": {
     model: "register",
     events: [atKey("x", write(1)), atKey("y", [...write(2), ...read("1")])],
     operations: [4],
     key: "y",
   },
-  "a type does not matter to a model that compares text": {
+  "type changes are ignored by a model that compares text": {
     model: "kv",
     events: [op(0, "put", 1), op(0, "get", null, "1"), op(0, "get", null, "2")],
     operations: [4],
@@ -213,14 +216,14 @@ for (const [name, example] of Object.entries(examples)) {
   });
 }
 
-Deno.test("the wording of the findings", () => {
+Deno.test("the findings match their snapshot", () => {
   const texts = Object.entries(examples).map(([name, example]) =>
     [`# ${name}`, ...formatFindings(findingsOf(example))].join("\n")
   );
   assertSnapshot("linearizability/explanations", texts.join("\n\n"));
 });
 
-Deno.test("the findings of each key of a set have that key", () => {
+Deno.test("each finding for a keyed set names its key", () => {
   const events = ["x", "y"].flatMap((key) =>
     atKey(key, [...op(0, "add", 1), ...read([])])
   );

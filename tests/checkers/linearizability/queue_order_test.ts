@@ -9,7 +9,7 @@ import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { history, op } from "../../support/history.ts";
 import { hasOrder, randomIntervals } from "../../support/oracles/intervals.ts";
 
-Deno.test("linearizability: queues are decided without a search as by trying every order", () => {
+Deno.test("linearizability: the FIFO queue shortcut agrees with brute force", () => {
   const random = new Random("queue order");
   const counts = { yes: 0, no: 0, undecided: 0 };
   for (let i = 0; i < 4000; i++) {
@@ -41,11 +41,11 @@ Deno.test("linearizability: a queue with many clients is decided, and the overta
   const clients = Array.from({ length: 30 }, (_, i) => i);
   const puts = clients.map((i) => op(i, "enqueue", i));
   const takes = clients.map((i) => op(i, "dequeue", null, i));
-  const all = (ops: typeof puts) => [
+  const concurrently = (ops: typeof puts) => [
     ...ops.map(([begin]) => begin),
     ...ops.map(([, end]) => end),
   ];
-  const events = [...all(puts), ...all(takes)];
+  const events = [...concurrently(puts), ...concurrently(takes)];
   const check = (...more: typeof events) =>
     checkLinearizability(history(...more, ...events), fifoQueue);
   assert.equal(check().valid, true);

@@ -16,7 +16,7 @@ type Step = [
   value: unknown,
 ];
 
-/** A history of operations on key `x`. */
+/** Builds a history of operations on key `x`. */
 function register(...steps: readonly Step[]) {
   return history(
     ...steps.map(([process, type, f, value]) => ({
@@ -40,7 +40,7 @@ const valid: Readonly<Record<string, readonly Step[]>> = {
     [1, "ok", "read", 1],
     [0, "ok", "write", 1],
   ],
-  "Herlihy and Wing's H1, for a register: writes take effect in the other order":
+  "overlapping writes take effect in reverse order (like Herlihy and Wing's H1)":
     [
       [0, "invoke", "write", 1],
       [1, "invoke", "write", 2],
@@ -67,13 +67,13 @@ const valid: Readonly<Record<string, readonly Step[]>> = {
     [1, "invoke", "read", null],
     [1, "ok", "read", null],
   ],
-  "what failed did not happen": [
+  "a failed write has no effect": [
     [0, "invoke", "write", 1],
     [0, "fail", "write", 1],
     [1, "invoke", "cas", [1, 2]],
     [1, "info", "cas", [1, 2]],
   ],
-  "the run ended before a write did": [
+  "a write is still in flight when the history ends": [
     [0, "invoke", "write", 1],
     [1, "invoke", "read", null],
     [1, "ok", "read", 1],
@@ -89,7 +89,7 @@ const invalid: Readonly<Record<string, readonly Step[]>> = {
     [1, "invoke", "read", null],
     [1, "ok", "read", 1],
   ],
-  "a new value is seen, then the old one, while the write goes on": [
+  "reads of a new value and then the old value during a write": [
     [0, "invoke", "write", 1],
     [0, "ok", "write", 1],
     [0, "invoke", "write", 2],
@@ -99,7 +99,7 @@ const invalid: Readonly<Record<string, readonly Step[]>> = {
     [2, "ok", "read", 1],
     [0, "ok", "write", 2],
   ],
-  "two compare-and-sets from one value": [
+  "two successful compare-and-sets from the same value": [
     [0, "invoke", "write", 1],
     [0, "ok", "write", 1],
     [0, "invoke", "cas", [1, 2]],
@@ -107,13 +107,13 @@ const invalid: Readonly<Record<string, readonly Step[]>> = {
     [0, "ok", "cas", [1, 2]],
     [1, "ok", "cas", [1, 3]],
   ],
-  "a read of what nobody wrote": [
+  "a read of a value that was never written": [
     [0, "invoke", "write", 1],
     [0, "ok", "write", 1],
     [1, "invoke", "read", null],
     [1, "ok", "read", 9],
   ],
-  "a read of what failed": [
+  "a read of a failed write": [
     [0, "invoke", "write", 1],
     [0, "fail", "write", 1],
     [1, "invoke", "read", null],
@@ -132,19 +132,19 @@ const invalid: Readonly<Record<string, readonly Step[]>> = {
 };
 
 for (const [name, steps] of Object.entries(valid)) {
-  Deno.test(`linearizable: passed: ${name}`, () => {
+  Deno.test(`linearizable: valid: ${name}`, () => {
     const result = check(...steps);
     assert.equal(result.valid, true, result.explanation?.join("\n"));
   });
 }
 
 for (const [name, steps] of Object.entries(invalid)) {
-  Deno.test(`linearizable: found: ${name}`, () => {
+  Deno.test(`linearizable: invalid: ${name}`, () => {
     assert.equal(check(...steps).valid, false);
   });
 }
 
-/** A read that was answered with an error. */
+/** Returns a read that failed with an error code. */
 const failedRead = (code: number, process = 1) =>
   op(process, "read", ["x", null], ["x", null], "fail", {
     error: [code, "no such key"],
@@ -156,19 +156,19 @@ for (
     ["error 20", failedRead(20)],
   ] as const
 ) {
-  Deno.test(`linearizable: a read of nothing, reported as ${answer}, comes before all writes`, () => {
+  Deno.test(`linearizable: an empty read, reported as ${answer}, must precede all writes`, () => {
     const write = op(0, "write", ["x", 1]);
     const forgot = checkLinearizableRegisters(history(...write, ...read));
     assert.equal(forgot.valid, false);
-    assert.equal(forgot.asMaelstrom?.valid, true); // Knossos asks no more
+    assert.equal(forgot.asMaelstrom?.valid, true); // Knossos ignores empty reads.
     assert.equal(forgot.findings?.[0].type, "forgotten");
 
     const isValid = (...events: Event[]) =>
       checkLinearizableRegisters(history(...events)).valid;
     assert.equal(isValid(...read, ...write), true);
     const [begin, end] = write;
-    assert.equal(isValid(begin, ...read, end), true, "while it is written");
-    assert.equal(isValid(begin, ...read), true, "if its outcome is unknown");
+    assert.equal(isValid(begin, ...read, end), true, "during the write");
+    assert.equal(isValid(begin, ...read), true, "after an indeterminate write");
     assert.equal(isValid(begin, { ...end, type: "fail" }, ...read), true);
     const cas = op(2, "cas", ["x", [1, 2]]);
     assert.equal(isValid(...write, ...cas, ...read), false);
@@ -182,34 +182,34 @@ Deno.test("linearizable: other errors of a read do not constrain the order", () 
   }
 });
 
-/** A compare-and-set from 1 to 2 that failed. */
+/** Returns a failed compare-and-set from 1 to 2. */
 const failedCas = (error?: unknown) =>
   op(1, "cas", ["x", [1, 2]], ["x", [1, 2]], "fail", { error });
 
-Deno.test("linearizable: a compare-and-set that is refused saw another value", () => {
+Deno.test("linearizable: a refused compare-and-set must have seen a different value", () => {
   const write = op(0, "write", ["x", 1]);
   for (const error of [[22, ""], ["precondition-failed", ""], [20, ""]]) {
     const result = checkLinearizableRegisters(
       history(...write, ...failedCas(error)),
     );
     assert.equal(result.valid, false);
-    assert.equal(result.asMaelstrom?.valid, true); // Knossos asks no more
+    assert.equal(result.asMaelstrom?.valid, true); // Knossos ignores refusals.
     assert.deepEqual(result.details?.failures, ["x"]);
     assert.equal(result.findings?.[0].type, "refused");
     assert.deepEqual(result.findings[0].operations, [0, 2]);
   }
 });
 
-Deno.test("linearizable: a compare-and-set that is refused is placed like a read", () => {
+Deno.test("linearizable: a refused compare-and-set is linearized like a read", () => {
   const isValid = (...events: Event[]) =>
     checkLinearizableRegisters(history(...events)).valid;
   const other = op(0, "write", ["x", 3]);
   const [begin, end] = op(2, "write", ["x", 1]);
   for (const code of [20, 22]) {
     const cas = failedCas([code, ""]);
-    assert.equal(isValid(...cas), true, "before there is anything");
+    assert.equal(isValid(...cas), true, "before any write");
     assert.equal(isValid(...cas, begin, end), true);
-    assert.equal(isValid(begin, ...cas, end), true, "while it is written");
+    assert.equal(isValid(begin, ...cas, end), true, "during the write");
     assert.equal(isValid(begin, end, ...other, ...cas), code === 22);
   }
 });
@@ -234,7 +234,7 @@ Deno.test("linearizable: Maelstrom also rejects a violation that needs no empty 
   assert.equal(result.explanation?.length, 2);
 });
 
-Deno.test("linearizable: each key is on its own, whatever its JSON", () => {
+Deno.test("linearizable: keys of any JSON type are checked independently", () => {
   const result = checkLinearizableRegisters(history(
     ...op(0, "write", [1, "a"]),
     ...op(0, "write", ["1", "b"]),
@@ -246,7 +246,7 @@ Deno.test("linearizable: each key is on its own, whatever its JSON", () => {
   assert.deepEqual(result.details?.failures, [{ k: 1 }]);
 });
 
-Deno.test("linearizable: a key is the same whatever the order of its fields", () => {
+Deno.test("linearizable: the order of an object key's fields does not matter", () => {
   const result = checkLinearizableRegisters(history(
     ...op(0, "write", [{ a: 1, b: 2 }, 5]),
     ...op(1, "read", [{ b: 2, a: 1 }, null], [{ b: 2, a: 1 }, 5]),
@@ -279,7 +279,7 @@ Deno.test("linearizable: the details show the longest order and what cannot foll
   wording.assert(t, explanation?.join("\n"));
 });
 
-Deno.test("linearizable: forty crashed writes cost little, whether valid or not", () => {
+Deno.test("linearizable: valid and invalid histories with 40 indeterminate writes are decided", () => {
   const crashed = Array.from({ length: 40 }, (_, i) => i + 1);
   const writes = crashed.flatMap((value) => [
     {
@@ -312,5 +312,9 @@ Deno.test("linearizable: a search that reaches its limit is undecided", (t) => {
   assert.deepEqual(result.details?.undecided, ["x"]);
   assert.deepEqual(result.findings?.map(({ type }) => type), ["undecided"]);
   wording.assert(t, formatFindings(result.findings, { verbose: true })[0]);
-  assert.equal(result.asMaelstrom, undefined, "Maelstrom looks at all of it");
+  assert.equal(
+    result.asMaelstrom,
+    undefined,
+    "Maelstrom checks the same operations",
+  );
 });

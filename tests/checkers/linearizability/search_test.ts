@@ -1,11 +1,14 @@
 import assert from "node:assert/strict";
 import { comparisons } from "../../support/oracles/linearizations.ts";
 
-/** So many histories of each model; bench/checkers/linearizability_oracle.ts has more. */
+/**
+ * The number of histories per model. bench/checkers/linearizability_oracle.ts
+ * checks more.
+ */
 const HISTORIES = 400;
 
 for (const [name, compare] of comparisons) {
-  Deno.test(`linearizability: ${name}: the searches agree with trying every order`, () => {
+  Deno.test(`linearizability: ${name}: the search agrees with brute force`, () => {
     const { linearizable, others, wrong } = compare(HISTORIES, "test");
     assert.deepEqual(wrong, []);
     const counts = `${linearizable} linearizable, ${others} not`;

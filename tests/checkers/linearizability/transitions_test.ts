@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { ModelTransitions } from "../../../checkers/linearizability/search/transitions.ts";
 
-Deno.test("transitions: a state that is a list counts with all its elements", () => {
+Deno.test("transitions: the memory estimate of a list state includes its elements", () => {
   const LENGTH = 1000;
   const transitions = new ModelTransitions<readonly number[], number>({
     name: "list",

@@ -1,4 +1,7 @@
-/** The picture of anomalies shows what the checkers forbid, and where first. */
+/**
+ * Tests that the diagram of anomalies shows each anomaly under the weakest
+ * model that forbids it.
+ */
 import assert from "node:assert/strict";
 import { check } from "../../../checkers/mod.ts";
 import { type Op, type OpType } from "../../../checkers/history.ts";
@@ -10,16 +13,19 @@ const picture = Deno.readTextFileSync(
 const BOX =
   /class="(transaction|aborted)" x="(\d+)" y="(\d+)" width="(\d+)".*\n((?: *<text x.*\n)+)/g;
 
-/** The transactions of a panel: a row is a client, and time runs to the right. */
+/**
+ * Parses the history in a panel, where each row is a client and time runs to
+ * the right.
+ */
 function historyIn(panel: string): Op[] {
   const events = [...panel.matchAll(BOX)].flatMap(
     ([, kind, x, y, w, texts]) => {
       const steps = [...texts.matchAll(/>(read|write) (\w): (\d|–)</g)]
-        .map(([, what, key, value]) =>
-          [what[0], key, value === "–" ? null : Number(value)] as const
+        .map(([, action, key, value]) =>
+          [action[0], key, value === "–" ? null : Number(value)] as const
         );
-      const asked = steps.map(([what, key, value]) =>
-        [what, key, what === "r" ? null : value] as const
+      const request = steps.map(([action, key, value]) =>
+        [action, key, action === "r" ? null : value] as const
       );
       const event = (type: OpType, time: number, value: unknown) => ({
         index: 0,
@@ -31,7 +37,7 @@ function historyIn(panel: string): Op[] {
       });
       const end = kind === "aborted" ? "fail" : "ok";
       return [
-        event("invoke", Number(x), asked),
+        event("invoke", Number(x), request),
         event(end, Number(x) + Number(w), steps),
       ];
     },
@@ -40,7 +46,7 @@ function historyIn(panel: string): Op[] {
     .map((event, index) => ({ ...event, index }));
 }
 
-Deno.test("picture: each anomaly is forbidden by its model and all later ones, and allowed by the one before", () => {
+Deno.test("picture: each anomaly is allowed by the previous model and forbidden by its own and all later models", () => {
   const panels = [...picture.matchAll(/<g id="([\w-]+)">\n(.*?)<\/g>/gs)];
   assert.equal(panels.length, 6);
   const models = panels.map(([, model]) => model);

@@ -13,7 +13,7 @@ import {
 } from "../../support/oracles/txn_database.ts";
 import { trials, tries } from "../../support/tries.ts";
 
-/** Each model, and whether a history is possible under it. */
+/** Each model with its brute-force check. */
 const models: readonly [string, (history: History) => boolean][] = [
   ["strict-serializable", (h) => isSerializable(h, "realtime")],
   ["strong-session-serializable", (h) => isSerializable(h, "session")],
@@ -31,7 +31,9 @@ const check = (history: History, write: "w" | "append", model: string) =>
     consistencyModels: [model],
   });
 
-/** Another history, in which some reads are what they should not be. */
+/**
+ * Returns a copy of a history in which some reads return another read's result.
+ */
 function tamper(history: History, places: readonly number[]): History {
   const reads = history.flatMap(({ type, value }) =>
     type === "ok" && Array.isArray(value)
@@ -55,7 +57,10 @@ function tamper(history: History, places: readonly number[]): History {
   }));
 }
 
-/** A last transaction that reads everything, as the database would show it. */
+/**
+ * Appends a final transaction that reads every list, including all acknowledged
+ * appends.
+ */
 function withFinalRead(history: History): History {
   const lists = new Map<unknown, unknown>();
   for (const { type, value } of history) {
@@ -72,9 +77,9 @@ function withFinalRead(history: History): History {
     if (type !== "ok" || !Array.isArray(value)) continue;
     for (const [f, key, element] of value) {
       const list = lists.get(key);
-      const all = Array.isArray(list) ? list : [];
-      if (f === "append" && !all.includes(element)) {
-        lists.set(key, [...all, element]);
+      const elements = Array.isArray(list) ? list : [];
+      if (f === "append" && !elements.includes(element)) {
+        lists.set(key, [...elements, element]);
       }
     }
   }
@@ -110,7 +115,7 @@ const inputs = fc.record({
 });
 
 for (const write of ["append", "w"] as const) {
-  Deno.test(`txn checkers: whatever is called impossible is in no order possible, ${write}`, () => {
+  Deno.test(`txn checkers: brute force rejects every history that the checker rejects (${write})`, () => {
     let invalid = 0;
     fc.assert(
       fc.property(inputs, ({ tampered, ...options }) => {
@@ -128,7 +133,7 @@ for (const write of ["append", "w"] as const) {
   });
 }
 
-Deno.test("txn checkers: with all versions known, whatever is possible in no order is called impossible", () => {
+Deno.test("txn checkers: if the version order is known, the checker rejects every history that brute force rejects", () => {
   let impossible = 0;
   fc.assert(
     fc.property(inputs, ({ tampered, ...options }) => {

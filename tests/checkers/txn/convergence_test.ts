@@ -13,7 +13,7 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** Transactions that ended ok, one a process. */
+/** Builds a history of committed transactions, each from a different client. */
 function history(
   ...txns: readonly (readonly [final: boolean, txn: readonly unknown[]])[]
 ): History {
@@ -28,7 +28,7 @@ function history(
   }));
 }
 
-Deno.test("convergence: equal final reads pass, whatever was read before", () => {
+Deno.test("convergence: equal final reads pass regardless of earlier reads", () => {
   const result = checkConvergence(history(
     [false, [["r", 1, 5]]],
     [true, [["r", 1, 7], ["r", 2, null]]],
@@ -37,7 +37,7 @@ Deno.test("convergence: equal final reads pass, whatever was read before", () =>
   assert.deepEqual(result, { valid: true });
 });
 
-Deno.test("convergence: one key that differs is named with both values", (t) => {
+Deno.test("convergence: a divergent key is reported with both values", (t) => {
   const { valid, explanation, details: { anomalyTypes } = {} } =
     checkConvergence(history(
       [true, [["r", 1, 7], ["r", 2, [1, 2]]]],
@@ -61,7 +61,7 @@ Deno.test("convergence: a key that was written must not be empty", (t) => {
   wording.assert(t, `${explanation}`);
 });
 
-Deno.test("convergence: what a kill may have taken is not asked for", () => {
+Deno.test("convergence: an empty key is accepted if a node was killed", () => {
   const [first, ...others] = history(
     [false, [["w", 1, 5]]],
     [true, [["r", 1, null]]],
@@ -78,12 +78,15 @@ Deno.test("convergence: what a kill may have taken is not asked for", () => {
   const check = (value: string[]) =>
     checkConvergence([first, kill(value), ...others]).valid;
   assert.equal(check(["n0"]), true);
-  assert.equal(check([]), false); // a kill of none of the nodes
+  assert.equal(check([]), false); // This fault killed no nodes.
 });
 
 type Ended = readonly [Op["type"], unknown, marks?: Partial<Op>];
 
-/** Transactions with how they ended, one a process. */
+/**
+ * Builds a history of transactions with the given outcomes, each from a
+ * different client.
+ */
 function ended(
   ...ops: readonly Ended[]
 ): History {
@@ -101,7 +104,7 @@ function ended(
 const final = { final: true };
 const again = { final: true, again: true };
 
-Deno.test("convergence: a write of unknown fate may land between two final reads, and then reaches all", () => {
+Deno.test("convergence: an indeterminate write may take effect between two final reads, but must then reach every node", () => {
   const cases = [
     { f: "append", before: [1], after: [1, 2] },
     { f: "append", before: null, after: [2] },
@@ -124,7 +127,7 @@ Deno.test("convergence: a write of unknown fate may land between two final reads
       assert.equal(check(late, ["ok", read(before), again]), false);
       assert.equal(check(late), "unknown");
     }
-    // Some had read it long before.
+    // The write is not late if a client read it before the final reads.
     const known = ended(
       ["info", [[f, 1, 2]]],
       ["ok", read(after)],
@@ -136,11 +139,11 @@ Deno.test("convergence: a write of unknown fate may land between two final reads
   }
 });
 
-Deno.test("convergence: a write that may land late explains no other difference", () => {
+Deno.test("convergence: a late write does not excuse other differences", () => {
   const check = (...reads: readonly unknown[]) =>
     checkConvergence(ended(
       ["info", [["append", 1, 7], ["append", 1, 8], ["w", 1, 9]]],
-      ...reads.map((it) => ["ok", [["r", 1, it]], final] as const),
+      ...reads.map((value) => ["ok", [["r", 1, value]], final] as const),
     )).valid;
   assert.equal(check([1], [1, 7], [1, 7, 8]), true);
   assert.equal(check([1], [2, 7]), false);
@@ -150,7 +153,7 @@ Deno.test("convergence: a write that may land late explains no other difference"
   assert.equal(check(9, 3, 4), false);
 });
 
-Deno.test("convergence: one answer alone says nothing", () => {
+Deno.test("convergence: a single final read gives an unknown verdict", () => {
   const { valid } = checkConvergence(history([true, [["r", 1, 7]]]));
   assert.equal(valid, "unknown");
 });
@@ -182,8 +185,10 @@ function run(program: (node: Node) => void, ...flags: string[]) {
   return simulate(options, program);
 }
 
-/** A node that keeps to itself: it keeps read committed all the same. */
-function hermit(node: Node): void {
+/**
+ * A node that never replicates its writes but still satisfies read committed.
+ */
+function isolatedNode(node: Node): void {
   const store = new Map<unknown, unknown>();
   node.serve("txn-rw-register", {
     txn: ({ txn }) => ({
@@ -197,8 +202,8 @@ function hermit(node: Node): void {
   });
 }
 
-/** Acknowledges every transaction, and forgets it. */
-function oblivion(node: Node): void {
+/** A node that acknowledges every transaction but stores nothing. */
+function forgetfulNode(node: Node): void {
   node.serve("txn-rw-register", {
     txn: ({ txn }) => ({
       type: "txn_ok",
@@ -210,7 +215,7 @@ function oblivion(node: Node): void {
 }
 
 Deno.test("nothing stored: a node that reads null for every key is rejected by default", async () => {
-  const { valid, workload } = await run(oblivion);
+  const { valid, workload } = await run(forgetfulNode);
   assert.equal(valid, false);
   assert.deepEqual(findingTypes(workload), ["nothing-stored"]);
   assert.equal(workload.asMaelstrom?.valid, true);
@@ -234,26 +239,27 @@ Deno.test("nothing stored: a store that shows its own writes late passes", async
   assert.ok(!findingTypes(workload).includes("nothing-stored"));
 });
 
-Deno.test("convergence: nodes that never talk pass only if nobody asks", async () => {
-  assert.equal((await run(hermit)).valid, true);
-  const { valid, workload } = await run(hermit, "--check-convergence");
+Deno.test("convergence: nodes that never replicate fail only with --check-convergence", async () => {
+  assert.equal((await run(isolatedNode)).valid, true);
+  const { valid, workload } = await run(isolatedNode, "--check-convergence");
   assert.equal(valid, false);
   assert.deepEqual(findingTypes(workload), ["divergence"]);
 });
 
 /**
- * Leaves writes without an answer from 3 s on: n0 shows them 8 s later, when
- * nobody reads, and the others when it is said.
+ * Returns a node program that stops acknowledging writes after 3 s. Those
+ * writes become visible 8 s later on n0, and after `otherDelay` ms on the other
+ * nodes.
  */
-function straggler(others: number) {
+function straggler(otherDelay: number) {
   const settled = new Map<unknown, unknown>();
   const late: { at: number; key: unknown; value: unknown }[] = [];
   let start: number | undefined;
   return (node: Node): void => {
-    const wait = () => node.id === "n0" ? 8000 : others;
+    const wait = () => node.id === "n0" ? 8000 : otherDelay;
     const read = (key: unknown) => {
-      const isShown = (it: typeof late[number]) =>
-        it.key === key && node.now() - it.at >= wait();
+      const isShown = (write: typeof late[number]) =>
+        write.key === key && node.now() - write.at >= wait();
       return (late.findLast(isShown)?.value ?? settled.get(key) ?? null);
     };
     node.serve("txn-rw-register", {
@@ -280,11 +286,11 @@ function straggler(others: number) {
   };
 }
 
-Deno.test("convergence: writes that land between final reads are looked for again, 10 s later", async () => {
+Deno.test("convergence: the final reads are repeated after 10 s if a write took effect between them", async () => {
   const models = ["--consistency-models", "read-uncommitted"];
-  for (const [others, expected] of [[20_000, true], [Infinity, false]]) {
+  for (const [otherDelay, expected] of [[20_000, true], [Infinity, false]]) {
     const { valid, explanation, history } = await run(
-      straggler(Number(others)),
+      straggler(Number(otherDelay)),
       "--check-convergence",
       ...models,
     );
@@ -293,7 +299,7 @@ Deno.test("convergence: writes that land between final reads are looked for agai
   }
 });
 
-Deno.test("convergence: txn.ts agrees in the end", async () => {
+Deno.test("convergence: the txn.ts solution converges", async () => {
   const { valid, explanation } = await run(txn, "--check-convergence");
   assert.equal(valid, true, explanation.join("\n"));
 });

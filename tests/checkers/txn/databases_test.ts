@@ -12,8 +12,9 @@ const checkers = { w: checkRwRegister, append: checkListAppend } as const;
 interface Database {
   readonly isolation: Isolation;
   readonly write: keyof typeof checkers;
-  /** The strongest model that holds, and a weak one that does not. */
+  /** The strongest model that the database satisfies. */
   readonly keeps?: string;
+  /** A weak model that the database violates. */
   readonly breaks?: string;
 }
 
@@ -35,8 +36,8 @@ const databases: readonly Database[] = (["w", "append"] as const).flatMap(
     {
       isolation: "read-committed",
       write,
-      // Lists show more: a read of one's own append, before the commit, is of
-      // a list that never was.
+      // Lists reveal more than registers. A transaction that reads its own
+      // uncommitted append can see a list that never exists in the database.
       keeps: write === "w" ? "read-committed" : undefined,
       breaks: "cursor-stability",
     },
@@ -45,7 +46,7 @@ const databases: readonly Database[] = (["w", "append"] as const).flatMap(
 );
 
 for (const { isolation, write, keeps, breaks } of databases) {
-  Deno.test(`txn checkers: a database that is ${isolation}, ${write}`, () => {
+  Deno.test(`txn checkers: a simulated database with isolation "${isolation}" gets the expected verdicts (${write})`, () => {
     for (let seed = 0; seed < tries(5); seed++) {
       const history = runDatabase({
         isolation,

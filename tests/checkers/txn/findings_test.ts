@@ -42,7 +42,7 @@ for (
   });
 }
 
-Deno.test("txn findings: reading an own write does not observe a failed write of the same value", () => {
+Deno.test("txn findings: a transaction that reads its own write does not observe a failed write of the same value", () => {
   const history = transactionHistory("fail: w x 1\n\nw x 1, r x 1\n\nw y 1");
   assert.equal(checkRwRegister(history, strict).valid, true);
 });
@@ -56,7 +56,7 @@ Deno.test("txn findings: a value whose type changed is the first finding", (t) =
   wording.assert(t, describeFindings(result, history));
 });
 
-Deno.test("txn findings: an append that was applied twice shows the append and the read", (t) => {
+Deno.test("txn findings: the finding for a duplicated append shows the append and the read", (t) => {
   const history = transactionHistory("append x 1\n\nr x [1 1]");
   const result = checkListAppend(history, strict);
   const steps = result.findings?.[0].steps.map(({ operation }) => operation);
@@ -64,7 +64,7 @@ Deno.test("txn findings: an append that was applied twice shows the append and t
   wording.assert(t, describeFindings(result, history));
 });
 
-Deno.test("txn findings: a stale read comes before a longer cycle", (t) => {
+Deno.test("txn findings: a stale read is reported before a longer cycle", (t) => {
   const history = transactionHistory("w x 1\n\nw x 2\n\nr x 1");
   const result = checkRwRegister(history, strict);
   assert.equal(findingTypes(result)[0], "stale");
@@ -79,7 +79,7 @@ for (
     checkListAppend,
   ]] as const
 ) {
-  Deno.test(`txn findings: random histories of ${write} support every statement`, () => {
+  Deno.test(`txn findings: every claim about a random history is supported by that history (${write})`, () => {
     const models = [
       "read-uncommitted",
       "monotonic-atomic-view",

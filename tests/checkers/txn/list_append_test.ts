@@ -14,8 +14,9 @@ const check = (model: string, text: string) =>
 interface Example {
   readonly history: string;
   readonly anomalies: readonly string[];
-  /** A model that it breaks, and one that it does not. */
+  /** A model that the history violates, or "" if it is valid. */
   readonly breaks: string;
+  /** A model that the history does not violate. */
   readonly keeps?: string;
   readonly not?: readonly string[];
 }
@@ -42,7 +43,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "read-uncommitted",
     not: ["read-uncommitted"],
   },
-  "a write cycle by an append that no read shows": {
+  "a write cycle through an unobserved append": {
     history: `
       append x 1, append y 1
       append x 2, append y 2
@@ -60,7 +61,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "read-committed",
     keeps: "read-uncommitted",
   },
-  "a committed append behind an aborted one": {
+  "a committed append after an aborted one": {
     history: `
       fail: append x 1
       append x 2
@@ -87,7 +88,7 @@ const examples: Readonly<Record<string, Example>> = {
     keeps: "read-uncommitted",
     not: ["read-committed"],
   },
-  "a transaction's own appends in another order": {
+  "a transaction's appends in the wrong order": {
     history: `
       append x 1, append x 2
       append x 3
@@ -96,14 +97,14 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "read-uncommitted",
     not: ["read-uncommitted"],
   },
-  "an append without the one before it by the same transaction": {
+  "an append without its transaction's earlier append": {
     history: `
       append x 1, append x 2
       r x [2]`,
     anomalies: ["reordered-appends"],
     breaks: "read-uncommitted",
   },
-  "a transaction's own appends, and another one between them": {
+  "another transaction's append between two appends of one transaction": {
     history: `
       append x 1, append x 2
       append x 3
@@ -111,7 +112,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomalies: ["G0"],
     breaks: "read-uncommitted",
   },
-  "the first of a transaction's own appends, and another one behind it": {
+  "another transaction's append directly after an intermediate append": {
     history: `
       append x 1, append x 2
       append x 3
@@ -119,7 +120,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomalies: ["G0"],
     breaks: "read-uncommitted",
   },
-  "own appends of a failed transaction, of which the first was undone": {
+  "a failed transaction whose first append was rolled back": {
     history: `
       fail: append x 1, append x 2
       r x [2]`,
@@ -136,7 +137,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomalies: ["G0"],
     breaks: "read-uncommitted",
   },
-  "a write cycle whichever of two reads that contradict each other is right": {
+  "a write cycle under both of two contradictory reads": {
     history: `
       append x 1, append y 1
       append x 2, append y 2
@@ -148,9 +149,8 @@ const examples: Readonly<Record<string, Example>> = {
     anomalies: ["G0"],
     breaks: "read-uncommitted",
   },
-  "a write cycle only if one of two reads that contradict each other is right":
-    {
-      history: `
+  "a write cycle under only one of two contradictory reads": {
+    history: `
       append x 1, append y 1
       append x 2, append y 2
       append x 3
@@ -158,10 +158,10 @@ const examples: Readonly<Record<string, Example>> = {
       r x [1 2 3]
       r x [2 1]
       r y [2 1]`,
-      anomalies: ["incompatible-order"],
-      breaks: "read-committed",
-      keeps: "read-uncommitted",
-    },
+    anomalies: ["incompatible-order"],
+    breaks: "read-committed",
+    keeps: "read-uncommitted",
+  },
   "a list that shrinks within a transaction": {
     history: `
       append x 1
@@ -170,7 +170,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "monotonic-atomic-view",
     keeps: "read-committed",
   },
-  "a part of a transaction, seen below one's own append": {
+  "a partially observed transaction before the reader's own append": {
     history: `
       append x 1, append y 1
       append x 2, r x [1 2], r y _`,
@@ -201,7 +201,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomalies: ["incompatible-order"],
     breaks: "read-committed",
   },
-  "an element that is there twice": {
+  "a duplicate element": {
     history: `
       append x 1
       append x 2
@@ -209,7 +209,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomalies: ["duplicate-elements"],
     breaks: "read-uncommitted",
   },
-  "an element that nobody appended": {
+  "an element that was never appended": {
     history: `
       append x 1
       r x [1 2]`,
@@ -222,7 +222,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "read-atomic",
     keeps: "read-committed",
   },
-  "an append between a transaction's own and its read": {
+  "another transaction's append between an append and its own read": {
     history: `
       append x 1, r x [1 2]
       append x 2`,
@@ -238,7 +238,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "read-atomic",
     keeps: "read-committed",
   },
-  "a read of one's own later append": {
+  "a read of the transaction's own later append": {
     history: "r x [1], append x 1",
     anomalies: ["future-read"],
     breaks: "read-committed",
@@ -284,7 +284,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "causal-cerone",
     keeps: "read-atomic",
   },
-  "an effect without its cause, seen below a later append": {
+  "an effect without its cause, observed before a later append": {
     history: `
       append z 1
 
@@ -295,7 +295,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "causal-cerone",
     keeps: "read-atomic",
   },
-  "a cause that is missed though a later append to its key is not": {
+  "a missed cause whose key has an earlier append that was observed": {
     history: `
       append x 1
       append x 2, append z 1
@@ -308,7 +308,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "causal-cerone",
     keeps: "read-atomic",
   },
-  "an effect without its cause, which nobody saw": {
+  "an effect whose cause was never observed": {
     history: `
       append x 1, append y 1
 
@@ -318,7 +318,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "causal-cerone",
     keeps: "read-atomic",
   },
-  "an effect without what its session did before": {
+  "an effect without an earlier write of its session": {
     history: `
       0: append x 1
       0: append y 1
@@ -330,7 +330,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "causal",
     keeps: "causal-cerone",
   },
-  "a blind append above another one tells nothing of its causes": {
+  "a blind append does not causally depend on earlier appends": {
     history: `
       append x 1
       append x 2, append y 1
@@ -356,7 +356,7 @@ const examples: Readonly<Record<string, Example>> = {
     keeps: "read-committed",
     not: ["cursor-stability", "update-atomic"],
   },
-  "a lost update with the order shown": {
+  "a lost update with a known version order": {
     history: `
       append x 0
 
@@ -368,7 +368,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "snapshot-isolation",
     keeps: "read-committed",
   },
-  "two appends that nobody saw, by transactions that overlap either way": {
+  "two unobserved appends whose transactions overlap in both orders": {
     history: `
       append y 1, r x _
       r y _, r x _, append y 2, append x 1`,
@@ -376,7 +376,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "snapshot-isolation",
     keeps: "causal",
   },
-  "two appends that nobody saw, of which one may have come first": {
+  "two unobserved appends that have one valid order": {
     history: `
       append y 1, r x _
       r x _, append y 2, append x 1
@@ -417,7 +417,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "serializable",
     keeps: "snapshot-isolation",
   },
-  "TiDB's blind retries, the example of Elle's paper": {
+  "TiDB's blind retries, from the Elle paper": {
     history: `
       append a 1, append b 1, append b 2, append c 1
 
@@ -429,7 +429,7 @@ const examples: Readonly<Record<string, Example>> = {
     keeps: "read-committed",
     not: ["consistent-view", "repeatable-read"],
   },
-  "two ways from a reader, both by rw edges in a row": {
+  "two cycles from one reader, both with adjacent rw edges": {
     history: `
       append x 1
       append y 1, r x _
@@ -476,17 +476,18 @@ const examples: Readonly<Record<string, Example>> = {
     keeps: "serializable",
     not: ["strong-session-read-committed"],
   },
-  "an append of unknown fate that came before the same client's last": {
-    history: `
+  "an indeterminate append that is observed without its client's earlier append":
+    {
+      history: `
       1: append y 1
       1 info: append x 1
 
       2: r x [1], r y _`,
-    anomalies: ["G-single-item-process"],
-    breaks: "strong-session-snapshot-isolation",
-    keeps: "serializable",
-  },
-  "long fork by the order in a process": {
+      anomalies: ["G-single-item-process"],
+      breaks: "strong-session-snapshot-isolation",
+      keeps: "serializable",
+    },
+  "a long fork that depends on session order": {
     history: `
       0: r x _, r z [1]
 
@@ -499,7 +500,7 @@ const examples: Readonly<Record<string, Example>> = {
     keeps: "serializable",
     not: ["strong-session-snapshot-isolation"],
   },
-  "an append of unknown fate that took place later": {
+  "an indeterminate append that takes effect late": {
     history: `
       info: append x 1
 
@@ -510,7 +511,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "",
     keeps: "strict-serializable",
   },
-  "an append of unknown fate that nobody saw": {
+  "an indeterminate append that is never observed": {
     history: `
       info: append x 1, append y 1
 
@@ -556,7 +557,7 @@ Deno.test("list-append: a cycle is a chain of transactions, each with a reason",
   wording.assert(t, result.explanation?.join("\n"));
 });
 
-Deno.test("list-append: a history that can't be checked is unknown, and says why", (t) => {
+Deno.test("list-append: a history that cannot be checked is unknown, with a reason", (t) => {
   for (
     const history of [
       "append x 1\nappend x 1",
@@ -571,18 +572,18 @@ Deno.test("list-append: a history that can't be checked is unknown, and says why
 });
 
 const txns = (
-  ...values: readonly (readonly [asked: unknown, answered: unknown])[]
+  ...values: readonly (readonly [request: unknown, reply: unknown])[]
 ) =>
   history(
-    ...values.flatMap(([asked, answered], process) =>
-      op(process, "txn", asked, answered)
+    ...values.flatMap(([request, reply], process) =>
+      op(process, "txn", request, reply)
     ),
   );
 
-Deno.test('list-append: keys may be of several types, and 1 and "1" are different ones', () => {
-  const asked = [["append", 1, 1], ["append", "1", 2], ["append", [1], 3]];
+Deno.test('list-append: keys may have any type, and 1 differs from "1"', () => {
+  const appends = [["append", 1, 1], ["append", "1", 2], ["append", [1], 3]];
   const read = [["r", 1, [1]], ["r", "1", [2]], ["r", [1], [3]]];
-  const result = checkListAppend(txns([asked, asked], [read, read]), {
+  const result = checkListAppend(txns([appends, appends], [read, read]), {
     consistencyModels: ["strict-serializable"],
   });
   assert.equal(result.valid, true);
@@ -597,7 +598,7 @@ Deno.test('list-append: a reply for key "1" instead of key 1 cannot be checked',
   wording.assert(t, result.explanation?.[0]);
 });
 
-Deno.test("list-append: Maelstrom does not order appends that nobody saw", (t) => {
+Deno.test("list-append: Maelstrom does not order unobserved appends", (t) => {
   const result = check(
     "snapshot-isolation",
     `
@@ -608,7 +609,10 @@ Deno.test("list-append: Maelstrom does not order appends that nobody saw", (t) =
   wording.assert(t, result.asMaelstrom?.ignores.join("\n"));
 });
 
-/** Write cycles if the longest list of x is right, and none if the other is. */
+/**
+ * A history with a write cycle if the longest read of x is correct, but none if
+ * the other read is.
+ */
 const eitherList = `
     append x 1, append y 1
     append x 2, append y 2
@@ -618,7 +622,7 @@ const eitherList = `
     r x [2 1]
     r y [2 1]`;
 
-Deno.test("list-append: where reads contradict each other, Maelstrom takes the longest to be right", (t) => {
+Deno.test("list-append: Maelstrom trusts the longest of several contradictory reads", (t) => {
   const longest = check(
     "read-uncommitted",
     eitherList,
@@ -637,7 +641,7 @@ Deno.test("list-append: where reads contradict each other, Maelstrom takes the l
   wording.assert(t, reordered.asMaelstrom?.ignores.join("\n"));
 });
 
-Deno.test("list-append: reads that contradict each other do not rule out more than is certain", () => {
+Deno.test("list-append: contradictory reads rule out only the models that are definitely violated", () => {
   const result = check(
     "read-committed",
     eitherList,
@@ -646,7 +650,7 @@ Deno.test("list-append: reads that contradict each other do not rule out more th
   assert.deepEqual(result.details?.not, ["read-committed"]);
 });
 
-Deno.test("list-append: at read uncommitted a few reads of many keys may contradict the others", () => {
+Deno.test("list-append: read uncommitted allows a few contradictory reads across many keys", () => {
   const keys = Array.from({ length: 10 }, (_, i) => `k${i}`);
   const appends = (n: number) => keys.map((k) => `append ${k} ${n}`).join(", ");
   const reads = (list: string) => keys.map((k) => `r ${k} ${list}`).join(", ");
@@ -667,7 +671,7 @@ Deno.test("list-append: at read uncommitted a few reads of many keys may contrad
   assert.equal(certain.valid, false);
 });
 
-/** What clients see of nodes that never hear of each other. */
+/** Returns a history of three nodes that never replicate to each other. */
 function isolatedNodes(seed: string, ended: "ok" | "info"): History {
   const random = new Random(seed);
   const keys = ["u", "v", "w", "x", "y", "z"];
@@ -689,7 +693,7 @@ function isolatedNodes(seed: string, ended: "ok" | "info"): History {
   );
 }
 
-Deno.test("list-append: where many reads contradict each other, none of them shows only what was undone", (t) => {
+Deno.test("list-append: a large number of contradictory reads is not attributed to rollbacks", (t) => {
   for (let seed = 0; seed < 10; seed++) {
     for (const ended of ["ok", "info"] as const) {
       const { valid, notes, details } = checkListAppend(
@@ -704,7 +708,7 @@ Deno.test("list-append: where many reads contradict each other, none of them sho
   }
 });
 
-Deno.test("list-append: at read uncommitted others see what was undone, and perhaps was", () => {
+Deno.test("list-append: read uncommitted allows reads of failed and indeterminate appends", () => {
   const torn = (end: string) => `
     append x 1, r x [2 1]
     ${end}append x 2, append x 3`;
@@ -720,7 +724,7 @@ Deno.test("list-append: at read uncommitted others see what was undone, and perh
   assert.equal(check("read-committed", part).valid, false);
 });
 
-Deno.test("list-append: a stale read is proved by two transactions before it is by a long cycle", (t) => {
+Deno.test("list-append: a stale read is reported as a two-transaction cycle before any longer cycle", (t) => {
   const stale = `
     1: append x 1
 
@@ -784,7 +788,7 @@ Deno.test("list-append: reads in different orders are compared", (t) => {
   wording.assert(t, result.explanation?.[0]);
 });
 
-Deno.test("list-append: one wrong read at the end of a thousand appends, explained in a few lines", () => {
+Deno.test("list-append: a cycle through 1,000 appends is explained in a few lines", () => {
   const count = 1000;
   const appends = Array.from({ length: count }, (_, i) => {
     if (i === 0) return "append ring 0, append other 1";

@@ -10,7 +10,10 @@ import { worst } from "../../../checkers/result.ts";
 import { history, transactionHistory } from "../../support/history.ts";
 import { triedOf } from "../../support/tries.ts";
 
-/** The same transactions on lists and on registers. */
+/**
+ * The list and register checkers, each with a conversion from the list
+ * notation.
+ */
 const kinds = {
   append: { check: checkListAppend, in: (text: string) => text },
   w: {
@@ -26,34 +29,34 @@ function verdictOn(kind: Kind, text: string, ...consistencyModels: string[]) {
   return kinds[kind].check(history, { consistencyModels });
 }
 
-/** Its session misses what it wrote. */
-const missedByItself = `
+/** A history in which a session misses its own write. */
+const missedOwnWrite = `
   0: append x 1
   0: r x _`;
 
 for (const kind of ["append", "w"] as const) {
-  Deno.test(`consistency models: of several, all must hold, ${kind}`, () => {
+  Deno.test(`consistency models: every requested model must be satisfied (${kind})`, () => {
     const models = ["strong-session-serializable", "strong-read-uncommitted"];
     for (const both of [models, models.toReversed()]) {
-      const result = verdictOn(kind, missedByItself, ...both);
+      const result = verdictOn(kind, missedOwnWrite, ...both);
       assert.equal(result.valid, false);
       assert.deepEqual(
         result.anomalies?.map(({ type }) => type),
         ["G-single-item-process"],
       );
     }
-    const { valid } = verdictOn(kind, missedByItself, models[1]);
+    const { valid } = verdictOn(kind, missedOwnWrite, models[1]);
     assert.equal(valid, true);
   });
 
-  Deno.test(`consistency models: where only time relates transactions, several hold, ${kind}`, () => {
+  Deno.test(`consistency models: session edges under one model are enough to avoid an unknown verdict (${kind})`, () => {
     const text = "0: append x 1\n0: append y 1";
     const models = ["causal-cerone", "strong-session-read-committed"];
     assert.equal(verdictOn(kind, text, models[0]).valid, "unknown");
     assert.equal(verdictOn(kind, text, ...models).valid, true);
   });
 
-  Deno.test(`consistency models: an anomaly that violates several is reported once, ${kind}`, () => {
+  Deno.test(`consistency models: an anomaly that violates several models is reported once (${kind})`, () => {
     const models = ["strong-session-serializable", "strong-snapshot-isolation"];
     const text = `
       0: append x 1, append y 1
@@ -70,12 +73,14 @@ for (const kind of ["append", "w"] as const) {
   });
 }
 
-/** The weakest models that it breaks, and those that nothing decides. */
+/** A history and its expected verdicts. Model names are separated by spaces. */
 interface Verdicts {
   readonly text: string;
+  /** The weakest models that the history violates. */
   readonly broken: string;
+  /** The models for which the verdict is unknown. */
   readonly open?: string;
-  /** Of registers, if it is another one. */
+  /** The verdicts for registers, if they differ from those for lists. */
   readonly registers?: { readonly broken?: string; readonly open: string };
 }
 
@@ -91,13 +96,13 @@ const examples: Readonly<Record<string, Verdicts>> = {
     broken: "linearizable strong-partition-serializable " +
       "strong-snapshot-isolation",
   },
-  "a session misses what it wrote": {
-    text: missedByItself,
+  "a session misses its own write": {
+    text: missedOwnWrite,
     broken: "read-your-writes strong-partition-serializable " +
       "strong-session-read-atomic",
     open: "monotonic-writes writes-follow-reads",
   },
-  "a session goes back": {
+  "a session's reads are not monotonic": {
     text: `
       0: append x 1
       1: r x [1]
@@ -113,7 +118,7 @@ const examples: Readonly<Record<string, Verdicts>> = {
     broken: "causal strong-partition-serializable",
     open: sessions,
   },
-  "each session misses what the other one wrote before": {
+  "two sessions miss each other's earlier writes": {
     text: `
       0: append x 1
       1: append y 1
@@ -129,7 +134,7 @@ const examples: Readonly<Record<string, Verdicts>> = {
     broken: "repeatable-read",
     open: "update-serializable linearizable sequential",
   },
-  "write skew, and a key that both write": {
+  "write skew with a key that both transactions write": {
     text: `
       r x _, append y 1
       r y _, append y 2, append x 1`,
@@ -162,7 +167,7 @@ const examples: Readonly<Record<string, Verdicts>> = {
     broken: "cursor-stability linearizable update-atomic",
     open: "monotonic-view monotonic-snapshot-read prefix sequential",
   },
-  "a transaction that is seen in part": {
+  "a partially observed transaction": {
     text: `
       append x 1, append y 1
       r x [1], r y _`,
@@ -177,7 +182,7 @@ const examples: Readonly<Record<string, Verdicts>> = {
     broken: "consistent-view repeatable-read causal-cerone",
     open: `${views} ${sessions} update-atomic`,
   },
-  "information in a circle": {
+  "circular information flow": {
     text: `
       append x 1, r y [1]
       append y 1, r x [1]`,
@@ -190,7 +195,7 @@ const distinct = [...new Set(consistencyModelNames.map(canonical))];
 
 for (const kind of ["append", "w"] as const) {
   for (const [name, example] of Object.entries(examples)) {
-    Deno.test(`consistency models: ${name}: each by itself, and in pairs, ${kind}`, () => {
+    Deno.test(`consistency models: ${name}: single models and pairs get the expected verdicts (${kind})`, () => {
       const { text, broken, open = "" } = {
         ...example,
         ...(kind === "w" && example.registers),
@@ -198,7 +203,9 @@ for (const kind of ["append", "w"] as const) {
       const names = (list: string) => list.split(" ").map(canonical);
       const expected = (model: string) => {
         const implied = weakerThan([model]);
-        if (names(broken).some((it) => implied.has(it))) return false;
+        if (names(broken).some((violated) => implied.has(violated))) {
+          return false;
+        }
         return names(open).includes(canonical(model)) ? "unknown" : true;
       };
       for (const model of consistencyModelNames) {
@@ -210,16 +217,16 @@ for (const kind of ["append", "w"] as const) {
       }
       for (const [i, model] of distinct.entries()) {
         for (const other of triedOf(distinct.slice(i + 1))) {
-          const all = [model, other].map(expected);
-          if (all[0] === all[1]) continue;
+          const verdicts = [model, other].map(expected);
+          if (verdicts[0] === verdicts[1]) continue;
           const { valid } = verdictOn(kind, text, model, other);
-          assert.equal(valid, worst(all), `${model} and ${other}`);
+          assert.equal(valid, worst(verdicts), `${model} and ${other}`);
         }
       }
     });
   }
 
-  Deno.test(`consistency models: real time may count only where a key is shared, ${kind}`, () => {
+  Deno.test(`consistency models: strong partition serializability applies real time only within a key (${kind})`, () => {
     const txn = (process: number, type: "invoke" | "ok", value: unknown) => ({
       process,
       type,

@@ -13,7 +13,7 @@ import { triedOf } from "../../support/tries.ts";
 const seeds = Array.from({ length: 250 }, (_, i) => `oracle/${i}`);
 const writes = ["append", "w"] as const;
 
-/** Each model, and those that it implies. */
+/** Pairs of a model and a weaker model that it implies. */
 const weaker: readonly (readonly [OracleModel, OracleModel])[] = [
   ["strict-serializable", "strong-session-serializable"],
   ["strict-serializable", "strong-snapshot-isolation"],
@@ -32,7 +32,7 @@ const weaker: readonly (readonly [OracleModel, OracleModel])[] = [
 ];
 
 for (const write of writes) {
-  Deno.test(`oracle: what a model allows, weaker ones allow too, ${write}`, () => {
+  Deno.test(`oracle: a history that a model allows is also allowed by weaker models (${write})`, () => {
     const counts = new Map<OracleModel, number>();
     for (const seed of seeds) {
       const history = randomTransactions(seed, write);
@@ -48,12 +48,12 @@ for (const write of writes) {
       }
     }
     for (const [strong, weak] of weaker) {
-      const [few, many] = [strong, weak].map((it) => counts.get(it) ?? 0);
+      const [few, many] = [strong, weak].map((model) => counts.get(model) ?? 0);
       assert.ok(0 < few && few <= many && many < seeds.length);
     }
   });
 
-  Deno.test(`oracle: snapshots by Cerone's definition are those of a database that runs, ${write}`, () => {
+  Deno.test(`oracle: Cerone's definition of snapshot isolation agrees with the operational definition (${write})`, () => {
     for (const seed of triedOf(seeds)) {
       const history = randomTransactions(seed, write);
       for (
@@ -70,7 +70,7 @@ for (const write of writes) {
   });
 
   for (const model of oracleModels) {
-    Deno.test(`txn checkers: no false alarm, and nothing missed: ${model}, ${write}`, () => {
+    Deno.test(`txn checkers: the verdicts for ${model} never contradict the oracle (${write})`, () => {
       const { falseAlarms, missed } = compare(write, model, triedOf(seeds));
       assert.deepEqual(falseAlarms, []);
       assert.deepEqual(missed, []);
@@ -78,7 +78,10 @@ for (const write of writes) {
   }
 }
 
-/** The models that allow a history, and those that don't, of one chain. */
+/**
+ * Each history with a model that allows it and a stronger model that forbids
+ * it. If the two are equal, only that model is checked.
+ */
 const examples: Readonly<Record<string, [string, OracleModel, OracleModel]>> = {
   "a write between two writes": [
     `
@@ -102,14 +105,14 @@ const examples: Readonly<Record<string, [string, OracleModel, OracleModel]>> = {
     "read-committed",
     "monotonic-atomic-view",
   ],
-  "a part of a transaction, seen before the rest was missed": [
+  "a transaction that becomes visible between two reads": [
     `
     w x 1, w y 1
     r y _, r x 1`,
     "monotonic-atomic-view",
     "read-atomic",
   ],
-  "two transactions, each seen in part by a third one": [
+  "two transactions that a third observes only in part": [
     `
     w x 1, w y 1
     w x 2, w y 2

@@ -19,8 +19,9 @@ const check = (model: string, text: string) =>
 interface Example {
   readonly history: string;
   readonly anomalies: readonly string[];
-  /** A model that it breaks, and the strongest one that it does not. */
+  /** A model that the history violates, or "" if it is valid. */
   readonly breaks: string;
+  /** A model that the history does not violate. */
   readonly keeps?: string;
   readonly not?: readonly string[];
 }
@@ -53,7 +54,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomalies: ["G0"],
     breaks: "read-uncommitted",
   },
-  "a write cycle that a read between two writes shows": {
+  "a write cycle revealed by a read between two writes": {
     history: `
       w x 1, w y 1, r y 2, w y 3
       r x 1, w x 2, w y 2`,
@@ -76,7 +77,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomalies: ["G0"],
     breaks: "read-uncommitted",
   },
-  "a write cycle of a key's first writes through three transactions": {
+  "a write cycle through the intermediate writes of three transactions": {
     history: `
       w x 1, w x 10, r z 1, w z 2
       r x 1, w x 2, w y 1, w y 10
@@ -84,7 +85,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomalies: ["G0"],
     breaks: "read-uncommitted",
   },
-  "a write that follows another one's first write only": {
+  "a write that follows only an intermediate write of another transaction": {
     history: `
       w x 1, w x 3
       r x 1, w x 2
@@ -93,7 +94,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "read-committed",
     keeps: "read-uncommitted",
   },
-  "a write after what a failed transaction wrote in between": {
+  "a write between two writes of a failed transaction": {
     history: `
       fail: w x 1, r x 2, w x 3
       r x 1, w x 2`,
@@ -101,8 +102,8 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "read-committed",
     keeps: "read-uncommitted",
   },
-  "a write cycle that no read before a write shows is not seen": {
-    // Whether y was 1 and then 2, or 2 and then 1, nobody can tell.
+  "a write cycle of blind writes is undetectable": {
+    // The history does not reveal the order of the two writes to y.
     history: `
       w x 1, w y 1
       w x 2, w y 2
@@ -128,7 +129,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "read-committed",
     keeps: "read-uncommitted",
   },
-  "an intermediate read from a transaction of unknown fate": {
+  "an intermediate read from an indeterminate transaction": {
     history: `
       info: w x 1, w x 2
       r x 1`,
@@ -145,7 +146,7 @@ const examples: Readonly<Record<string, Example>> = {
     keeps: "read-uncommitted",
     not: ["read-committed"],
   },
-  "circular information flow through a write of unknown fate": {
+  "circular information flow through an indeterminate write": {
     history: `
       w x 1, r z 1
       r y 1, w z 1
@@ -163,7 +164,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "read-atomic",
     keeps: "read-committed",
   },
-  "a non-repeatable read of what was missing": {
+  "a non-repeatable read of a missing key": {
     history: `
       r x _, r x 1
       w x 1`,
@@ -171,19 +172,19 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "read-atomic",
     keeps: "read-committed",
   },
-  "a read of one's own later write": {
+  "a read of the transaction's own later write": {
     history: "r x 1, w x 1",
     anomalies: ["future-read"],
     breaks: "read-committed",
     keeps: "read-uncommitted",
   },
-  "a read of one's own later write, which another one then overwrites": {
+  "a read of the transaction's own later intermediate write": {
     history: "r x 1, w x 1, w x 2",
     anomalies: ["future-read"],
     breaks: "read-committed",
     keeps: "read-uncommitted",
   },
-  "a read of what nobody wrote": {
+  "a read of a value that was never written": {
     history: `
       w x 1
       r x 7`,
@@ -211,7 +212,7 @@ const examples: Readonly<Record<string, Example>> = {
     keeps: "read-committed",
     not: ["consistent-view", "read-atomic", "repeatable-read"],
   },
-  "read skew by versions that a transaction replaced": {
+  "read skew involving a version that the writer replaced": {
     history: `
       w y 1
       r y 1, w x 1, w y 2
@@ -250,7 +251,7 @@ const examples: Readonly<Record<string, Example>> = {
     keeps: "consistent-view",
     not: ["repeatable-read", "snapshot-isolation"],
   },
-  "versions in a circle": {
+  "cyclic versions": {
     history: `
       r x 1, w x 2
       r x 2, w x 1`,
@@ -276,7 +277,7 @@ const examples: Readonly<Record<string, Example>> = {
     keeps: "serializable",
     not: ["strong-session-snapshot-isolation"],
   },
-  "a read of what is written only after it": {
+  "a read of a value that is written only later": {
     history: `
       r x 1
 
@@ -285,7 +286,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "strong-read-committed",
     keeps: "strong-session-serializable",
   },
-  "an overwrite of what is written only after it": {
+  "an update of a value that is written only later": {
     history: `
       r x 1, w x 2
 
@@ -294,7 +295,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "strong-read-uncommitted",
     keeps: "strong-session-serializable",
   },
-  "a write of unknown fate that took place later": {
+  "an indeterminate write that takes effect late": {
     history: `
       info: w x 1
 
@@ -305,7 +306,7 @@ const examples: Readonly<Record<string, Example>> = {
     breaks: "",
     keeps: "strict-serializable",
   },
-  "a write of unknown fate that came and went": {
+  "an indeterminate write that appears and then disappears": {
     history: `
       info: w x 1
 
@@ -341,7 +342,7 @@ for (const [name, example] of Object.entries(examples)) {
   });
 }
 
-Deno.test("rw-register: Maelstrom finds no write cycle of overwritten writes, and this says so", (t) => {
+Deno.test("rw-register: the result notes that Maelstrom misses write cycles through intermediate writes", (t) => {
   const dirty = check(
     "read-uncommitted",
     `
@@ -373,7 +374,7 @@ Deno.test("rw-register: a cycle is a chain of transactions, each with a reason",
   wording.assert(t, result.explanation?.join("\n"));
 });
 
-Deno.test("rw-register: nothing is known if no transaction depends on another", () => {
+Deno.test("rw-register: the verdict is unknown if no transaction depends on another", () => {
   assert.equal(check("read-uncommitted", "w x 1").valid, "unknown");
 });
 
@@ -382,7 +383,7 @@ Deno.test("rw-register: a transaction may restore a value that it overwrote", ()
   assert.equal(check("strict-serializable", history).valid, true);
 });
 
-Deno.test("rw-register: a history that can't be checked is unknown, and says why", (t) => {
+Deno.test("rw-register: a history that cannot be checked is unknown, with a reason", (t) => {
   for (
     const history of [
       "w x 1\nw x 1\nr x 1",
@@ -410,7 +411,7 @@ Deno.test("rw-register: keys and values may be any JSON", () => {
   ];
   const options = { consistencyModels: ["strict-serializable"] };
   assert.equal(checkRwRegister(history, options).valid, true);
-  // The first writer's value was aborted: only who reads the same is wrong.
+  // If the write fails, reading an equal value is an aborted read.
   history[1] = { ...history[1], type: "fail" };
   assert.equal(checkRwRegister(history, options).valid, false);
   const other: unknown = { b: null, a: [1n << 70n, 1] };
@@ -421,7 +422,7 @@ Deno.test("rw-register: keys and values may be any JSON", () => {
   );
 });
 
-Deno.test("rw-register: a stale read is proved by two transactions before it is by a long cycle", () => {
+Deno.test("rw-register: a stale read is reported as a two-transaction cycle before any longer cycle", () => {
   const result = check(
     "strict-serializable",
     `
@@ -440,7 +441,7 @@ Deno.test("rw-register: a stale read is proved by two transactions before it is 
   assert.equal(result.findings?.[0].operations.length, 2);
 });
 
-Deno.test("rw-register: a result names as wrong only what it explains", () => {
+Deno.test("rw-register: an invalid result lists only the anomalies that it explains", () => {
   const result = checkRwRegister(
     transactionHistory("fail: w x 1\nr x 1"),
     { consistencyModels: ["read-committed"] },
@@ -448,14 +449,14 @@ Deno.test("rw-register: a result names as wrong only what it explains", () => {
   assert.deepEqual(anomalyTypes(result), ["G1a"]);
 });
 
-// ----------------------------------------------------------- without a model
+// The following tests use the default consistency model.
 
 const txn = (process: number, mops: unknown[], type: Op["type"] = "ok") =>
   op(process, "txn", mops, mops, type);
 const checkAll = (...events: Event[]) =>
   checkRwRegister(history(...events), { consistencyModels: [] });
 
-Deno.test("rw-register: what a serial execution gives is valid", () => {
+Deno.test("rw-register: a serial execution is valid", () => {
   const result = checkAll(
     ...txn(0, [["r", 1, null], ["w", 1, 1], ["r", 1, 1]]),
     ...txn(1, [["r", 1, 1], ["w", 1, 2], ["w", 1, 3]]),
@@ -474,7 +475,8 @@ for (
       ...txn(1, [["w", 2, 1], ["r", 1, 1]]),
     ],
     "G0": [
-      // On key 1 the second comes after the first, on key 2 before it.
+      // The second transaction follows the first on key 1 but precedes it on
+      // key 2.
       ...txn(0, [["w", 1, 1], ["r", 2, 1], ["w", 2, 2]]),
       ...txn(1, [["r", 1, 1], ["w", 1, 2], ["w", 2, 1]]),
     ],

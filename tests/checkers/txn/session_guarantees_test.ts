@@ -20,9 +20,9 @@ const models = [
   "PRAM",
 ];
 
-/** Of each history, what each model's verdict is, in the order of `models`. */
+/** Each history with its expected verdicts, in the order of `models`. */
 const examples: Readonly<Record<string, [string, ...unknown[]]>> = {
-  "what is causal keeps all of them": [
+  "a causally consistent history satisfies every guarantee": [
     `
     1: w x 1
     1: r x 1
@@ -34,7 +34,7 @@ const examples: Readonly<Record<string, [string, ...unknown[]]>> = {
     true,
     true,
   ],
-  "two sessions that each miss what they wrote": [
+  "two sessions that each miss their own write": [
     `
     1: w x 1
     1: r x 2
@@ -60,7 +60,7 @@ const examples: Readonly<Record<string, [string, ...unknown[]]>> = {
     "unknown",
     false,
   ],
-  "a session that reads its own writes backwards": [
+  "a session that reads its own overwritten write": [
     `
     1: w x 1
     1: w x 2
@@ -71,7 +71,7 @@ const examples: Readonly<Record<string, [string, ...unknown[]]>> = {
     "unknown",
     false,
   ],
-  "a session that sees another's writes backwards": [
+  "a session that sees another session's writes in reverse order": [
     `
     1: w x 1
     1: w x 2
@@ -122,7 +122,7 @@ Deno.test("session guarantees: a cycle of versions is explained", (t) => {
 
 type Order = readonly (readonly [before: unknown, after: unknown])[];
 
-function isCircle(order: Order): boolean {
+function isCyclic(order: Order): boolean {
   const after = new Map<unknown, Set<unknown>>();
   for (const [a, b] of order) {
     after.getOrInsertComputed(a, () => new Set()).add(b);
@@ -130,23 +130,32 @@ function isCircle(order: Order): boolean {
   for (const reached of after.values()) {
     for (const b of reached) after.get(b)?.forEach((c) => reached.add(c));
   }
-  return after.entries().some(([a, all]) => all.has(a) || all.has(null));
+  return after.entries().some(([a, successors]) =>
+    successors.has(a) || successors.has(null)
+  );
 }
 
-/** Whether some order of each key's versions is as a model says. */
+/**
+ * Checks by brute force whether each key has a version order that satisfies a
+ * model.
+ */
 function isPossible(history: History, model: string): boolean {
   const before = new Map<unknown, [unknown, unknown][]>();
   const replaced = new Map<unknown, [unknown, unknown][]>();
   const earlier = new Map<string, unknown[]>();
-  const all = pairs(history).filter(({ complete }) => complete?.type === "ok");
-  for (const { invoke, complete } of all) {
-    if (!Array.isArray(complete?.value)) throw new TypeError("no transaction");
+  const committed = pairs(history).filter(({ complete }) =>
+    complete?.type === "ok"
+  );
+  for (const { invoke, complete } of committed) {
+    if (!Array.isArray(complete?.value)) {
+      throw new TypeError("expected a transaction");
+    }
     const mops: [string, unknown, unknown][] = complete.value;
     mops.forEach(([f, key, value], i) => {
-      const own = mops.slice(0, i).some(([g, k, v]) =>
+      const isOwnWrite = mops.slice(0, i).some(([g, k, v]) =>
         g === "w" && k === key && v === value
       );
-      if (f !== "r" || own) return;
+      if (f !== "r" || isOwnWrite) return;
       const name = `${invoke.process} ${key}`;
       for (const a of earlier.get(name) ?? []) {
         if (a === value) continue;
@@ -172,12 +181,12 @@ function isPossible(history: History, model: string): boolean {
   }
   return before.entries().every(([key, order]) => {
     const known = replaced.get(key) ?? [];
-    return !isCircle([...order, ...isCircle(known) ? [] : known]);
+    return !isCyclic([...order, ...isCyclic(known) ? [] : known]);
   });
 }
 
 for (const model of ["read-your-writes", "monotonic-reads"]) {
-  Deno.test(`session guarantees: decided as by all pairs of operations: ${model}`, () => {
+  Deno.test(`session guarantees: ${model} agrees with a check of all pairs of operations`, () => {
     let impossible = 0;
     fc.assert(
       fc.property(fc.nat(), (seed) => {

@@ -30,7 +30,7 @@ const wording = await loadWording(import.meta.url);
 
 const levels: readonly Level[] = ["serializable", "snapshot-isolation"];
 
-Deno.test("sat: finds a solution if and only if there is one, and a core if not", () => {
+Deno.test("sat: finds a solution if one exists, and an unsatisfiable core otherwise", () => {
   const counts = { true: 0, false: 0 };
   for (let seed = 0; seed < tries(500); seed++) {
     const random = new Random(`sat/${seed}`);
@@ -47,21 +47,21 @@ Deno.test("sat: finds a solution if and only if there is one, and a core if not"
     for (let v = 0; v < variables; v++) sat.addVariable(random.chance(0.5));
     const given = new Map<number, number[]>();
     let isPossible: boolean | undefined = true;
-    // Each clause comes after the others were solved.
+    // Solve after each clause to test incremental solving.
     for (const clause of clauses) {
       given.set(sat.addClause(clause), clause);
       isPossible = sat.solve(Infinity);
       if (!isPossible) break;
     }
-    const all = [...given.values()];
+    const added = [...given.values()];
     const value = (literal: number) =>
       sat.isTrue(literal >> 1) === (literal % 2 === 0);
-    if (isPossible) assert.ok(all.every((clause) => clause.some(value)));
+    if (isPossible) assert.ok(added.every((clause) => clause.some(value)));
     else {
       const core = sat.core().map((c) => given.get(c) ?? []);
       assert.ok(!isSatisfiable(variables, core));
     }
-    assert.equal(isPossible, isSatisfiable(variables, all));
+    assert.equal(isPossible, isSatisfiable(variables, added));
     counts[`${isPossible === true}`]++;
   }
   assert.ok(counts.true > tries(100) && counts.false > tries(100));
@@ -72,13 +72,17 @@ function isSatisfiable(
   clauses: readonly (readonly number[])[],
 ): boolean {
   for (let values = 0; values < 1 << variables; values++) {
-    const isTrue = (it: number) => ((values >> (it >> 1)) + it) % 2 === 1;
+    const isTrue = (literal: number) =>
+      ((values >> (literal >> 1)) + literal) % 2 === 1;
     if (clauses.every((clause) => clause.some(isTrue))) return true;
   }
   return false;
 }
 
-/** Transactions that read whatever was or will be written. */
+/**
+ * Generates transactions that read from arbitrary writers, including later
+ * ones.
+ */
 function randomProblem(seed: string): Problem {
   const random = new Random(seed);
   const count = 2 + random.integer(3);
@@ -109,7 +113,7 @@ function randomProblem(seed: string): Problem {
     registers: {
       count,
       keyCount,
-      readStart: starts(reads.map((all) => all.map(([key]) => key))),
+      readStart: starts(reads.map((txnReads) => txnReads.map(([key]) => key))),
       readKey: Int32Array.from(reads.flat(), ([key]) => key),
       readFrom: Int32Array.from(reads.flat(), ([, from]) => from),
       writeStart: starts(writes),
@@ -121,7 +125,7 @@ function randomProblem(seed: string): Problem {
   };
 }
 
-/** Tries all orders. */
+/** Decides a problem by trying every order of moments. */
 function isPossible(problem: Problem, level: Level): boolean {
   const situation = new Situation(problem, level);
   const search = (order: readonly number[]): boolean => {
@@ -140,7 +144,10 @@ function isPossible(problem: Problem, level: Level): boolean {
   return search([]);
 }
 
-/** Fails if a step of a proof does not follow. */
+/**
+ * Asserts that each cycle of a proof is closed and uses only established
+ * orders.
+ */
 function verify({ inferred, end }: Proof, assumed: readonly Pair[]): void {
   const known = [...assumed];
   for (const { pair: [a, b], otherwise } of inferred) {
@@ -164,7 +171,7 @@ function verifyCycle(cycle: readonly Edge[], known: readonly Pair[]): void {
 }
 
 for (const level of levels) {
-  Deno.test(`solver: ${level}: finds an order if and only if there is one, and a proof if not`, () => {
+  Deno.test(`solver: ${level}: finds an order if one exists, and a proof otherwise`, () => {
     const counts = { possible: 0, impossible: 0 };
     for (let seed = 0; seed < tries(400); seed++) {
       const problem = randomProblem(`solver/${seed}`);
@@ -188,7 +195,10 @@ for (const level of levels) {
 const check = (model: string, text: string) =>
   checkRwRegister(transactionHistory(text), { consistencyModels: [model] });
 
-/** Each order of x and y contradicts what two of the readers saw. */
+/**
+ * A history in which every order of the writes to x and y contradicts two of
+ * the readers.
+ */
 const eitherWay = `
   w x 1, w a 1
   w x 2, w b 1
@@ -203,7 +213,7 @@ const eitherWay = `
   r x 2, r c 1
   r y 2, r a 1`;
 
-Deno.test("solver: where it takes two cases, both are explained", (t) => {
+Deno.test("solver: a proof with a case split explains both cases", (t) => {
   for (const model of ["serializable", "snapshot-isolation"]) {
     const { valid, anomalies = [], ...result } = check(model, eitherWay);
     assert.equal(valid, false);
@@ -213,9 +223,9 @@ Deno.test("solver: where it takes two cases, both are explained", (t) => {
   }
 });
 
-Deno.test("solver: what takes two cases is minimal, and all else is left out", () => {
+Deno.test("solver: a proof with a case split omits unrelated transactions", () => {
   const lines = eitherWay.trim().split("\n");
-  // Those that only read.
+  // Removing any read-only transaction makes the history valid.
   for (let i = 4; i < lines.length; i++) {
     const { valid } = check("serializable", lines.toSpliced(i, 1).join("\n"));
     assert.equal(valid, true);
@@ -225,7 +235,7 @@ Deno.test("solver: what takes two cases is minimal, and all else is left out", (
   assert.equal(anomaly.operations?.length, lines.length);
 });
 
-Deno.test("solver: a search that is given up says so, and is not called valid", (t) => {
+Deno.test("solver: a search that exceeds its budget reports the model as undecided", (t) => {
   const txns = transactions(transactionHistory(eitherWay), "w");
   const happened = new Uint8Array(txns.count).fill(1);
   const registers = registersOf(
@@ -277,7 +287,7 @@ const violations: Readonly<Record<string, string>> = {
 };
 
 for (const [model, text] of Object.entries(violations)) {
-  Deno.test(`solver: ${model}: what Elle misses is found, and explained`, (t) => {
+  Deno.test(`solver: ${model}: a violation that Elle misses is found and explained`, (t) => {
     const { valid, asMaelstrom, explanation = [], evidence = [] } = check(
       model,
       text,
@@ -289,7 +299,7 @@ for (const [model, text] of Object.entries(violations)) {
   });
 }
 
-Deno.test("solver: null that was written cannot be distinguished from the initial state", (t) => {
+Deno.test("solver: a written null cannot be distinguished from the initial state", (t) => {
   const { valid, explanation } = check(
     "strict-serializable",
     `

@@ -9,7 +9,7 @@ const wording = await loadWording(import.meta.url);
 interface Example {
   readonly history: string;
   readonly isList?: boolean;
-  /** Empty: it passes with the model. */
+  /** The expected anomaly, or "" if the history satisfies the model. */
   readonly anomaly: string;
   readonly model: string;
 }
@@ -20,34 +20,36 @@ const check = ({ history, isList, model }: Example) =>
   });
 
 const examples: Readonly<Record<string, Example>> = {
-  "half of a transaction is seen, the other key is still empty": {
+  "a reader sees one write of a transaction and finds its other key empty": {
     history: `
       w x 1, w y 1
       r x 1, r y _`,
     anomaly: "fractured-read",
     model: "read-atomic",
   },
-  "half of a transaction is seen, the other key as it found it": {
-    history: `
+  "a reader sees one write of a transaction and the previous version of its other key":
+    {
+      history: `
       w y 1
 
       r y 1, w x 1, w y 2
       r y 1, r x 1`,
-    anomaly: "fractured-read",
-    model: "causal-cerone",
-  },
-  "two steps behind the other half": {
-    history: `
+      anomaly: "fractured-read",
+      model: "causal-cerone",
+    },
+  "a reader sees one write of a transaction and a much older version of its other key":
+    {
+      history: `
       w y 1
 
       r y 1, w y 2
 
       r y 2, w x 1, w y 3
       r x 1, r y 1`,
-    anomaly: "fractured-read",
-    model: "read-atomic",
-  },
-  "a later version of the other key is whole enough": {
+      anomaly: "fractured-read",
+      model: "read-atomic",
+    },
+  "a reader may see a later version of the other key": {
     history: `
       w x 1, w y 1
       r y 1, w y 2
@@ -55,7 +57,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "",
     model: "read-atomic",
   },
-  "the order of two versions that nobody knows proves nothing": {
+  "two versions with an unknown order prove nothing": {
     history: `
       w x 1, w y 1
       w y 2
@@ -63,14 +65,14 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "",
     model: "read-atomic",
   },
-  "one's own write hides the other half": {
+  "a reader's own write hides the other key's version": {
     history: `
       w x 1, w y 1
       r x 1, w y 2, r y 2`,
     anomaly: "",
     model: "read-atomic",
   },
-  "what failed need not be seen as a whole": {
+  "the writes of a failed transaction need not be seen": {
     history: `
       fail: w x 1, w y 1
       w x 2
@@ -78,7 +80,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "",
     model: "read-atomic",
   },
-  "half of a transaction is seen of lists": {
+  "a reader sees only one append of a transaction": {
     isList: true,
     history: `
       append x 1, append y 1
@@ -87,7 +89,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "fractured-read",
     model: "read-atomic",
   },
-  "lists that are seen as a whole": {
+  "readers see all appends of a transaction or none": {
     isList: true,
     history: `
       append x 1, append y 1
@@ -104,21 +106,21 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "observed-transaction-vanishes",
     model: "monotonic-atomic-view",
   },
-  "a transaction that was seen vanishes from what was read before": {
+  "a transaction that was seen vanishes from a key that was read before": {
     history: `
       w x 1, w y 1
       r y _, r x 1, r y _`,
     anomaly: "observed-transaction-vanishes",
     model: "monotonic-atomic-view",
   },
-  "a transaction comes while another one reads": {
+  "a transaction becomes visible between two reads": {
     history: `
       w x 1, w y 1
       r y _, r x 1, r y 1`,
     anomaly: "",
     model: "monotonic-atomic-view",
   },
-  "what vanishes is committed all the same": {
+  "read committed allows an observed transaction to vanish": {
     history: `
       w x 1, w y 1
       r x 1, r y _`,
@@ -152,7 +154,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "causality-violation",
     model: "causal-cerone",
   },
-  "an effect without its cause is atomic all the same": {
+  "read atomic allows an effect without its cause": {
     history: `
       w x 1
       r x 1, w y 1
@@ -160,7 +162,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "",
     model: "read-atomic",
   },
-  "a lost update violates no causality": {
+  "a lost update does not violate causality": {
     history: `
       r x _, w x 1
       r x _, w x 2
@@ -168,7 +170,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "",
     model: "causal-cerone",
   },
-  "two that miss each other violate no causality": {
+  "write skew does not violate causality": {
     history: `
       r x _, w y 1
       r y _, w x 1
@@ -176,7 +178,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "",
     model: "causal-cerone",
   },
-  "where snapshots are asked for, such a circle is a G-single": {
+  "snapshot isolation reports a causality violation as G-single": {
     history: `
       w x 1
       r x 1, w y 1
@@ -184,7 +186,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "G-single-item",
     model: "snapshot-isolation",
   },
-  "an effect is seen without its cause, of lists": {
+  "an append is seen without its cause": {
     isList: true,
     history: `
       append x 1
@@ -200,7 +202,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "missing-your-writes",
     model: "read-your-writes",
   },
-  "a session sees what it replaced": {
+  "a session reads a version that it replaced": {
     history: `
       1: w x 1
 
@@ -219,7 +221,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "missing-your-writes",
     model: "read-your-writes",
   },
-  "another session need not see it": {
+  "a session need not see another session's write": {
     history: `
       0: w x 1
       1: r x _
@@ -227,7 +229,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "",
     model: "PRAM",
   },
-  "another's write may have replaced one's own": {
+  "another session may overwrite a session's write": {
     history: `
       0: w x 1
       1: w x 2
@@ -236,7 +238,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "",
     model: "PRAM",
   },
-  "a session goes back to nothing": {
+  "a session reads the initial state after a later version": {
     history: `
       1: w x 1
       0: r x 1
@@ -244,7 +246,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "non-monotonic-reads",
     model: "monotonic-reads",
   },
-  "a session goes back to what was replaced": {
+  "a session reads a replaced version after its successor": {
     history: `
       1: w x 1
       1: r x 1, w x 2
@@ -253,7 +255,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "non-monotonic-reads",
     model: "causal",
   },
-  "a session goes back to a shorter list": {
+  "a session reads a shorter list than before": {
     isList: true,
     history: `
       1: append x 1
@@ -263,7 +265,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "non-monotonic-reads",
     model: "monotonic-reads",
   },
-  "monotonic reads say nothing of one's own writes": {
+  "monotonic reads does not constrain a session's own writes": {
     history: `
       0: w x 1
       0: r x _
@@ -271,7 +273,7 @@ const examples: Readonly<Record<string, Example>> = {
     anomaly: "",
     model: "monotonic-reads",
   },
-  "what is of unknown fate ends a session": {
+  "an indeterminate write need not be visible immediately": {
     history: `
       0 info: w x 1
       1: r x _
@@ -292,20 +294,21 @@ for (const [name, example] of Object.entries(examples)) {
     assert.equal(result.valid, false);
     assert.deepEqual(result.details?.anomalyTypes, [anomaly]);
     assert.notEqual(result.asMaelstrom?.valid, false);
-    // A weak model asks nothing of the kind.
+    // Read committed allows all of these anomalies.
     assert.notEqual(
       check({ ...example, model: "read-committed" }).valid,
       false,
     );
-    // What rules out the cycle finds it as that, as Maelstrom does.
+    // A model that forbids the underlying cycle reports it, just as Maelstrom
+    // does.
     const strict = check({ ...example, model: "strict-serializable" });
     assert.deepEqual([strict.valid, strict.asMaelstrom], [false, undefined]);
   });
 }
 
-Deno.test("visibility: both transactions and the session are named", (t) => {
+Deno.test("visibility: an explanation names both transactions and the session", (t) => {
   const { explanation } = check(
-    examples["a session sees what it replaced"],
+    examples["a session reads a version that it replaced"],
   );
   wording.assert(t, explanation?.[0]);
 });

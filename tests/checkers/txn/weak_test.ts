@@ -24,7 +24,7 @@ interface Example {
 }
 
 const examples: Readonly<Record<string, Example>> = {
-  "two transactions, each seen in part": {
+  "two partially observed transactions": {
     history: `
       w x 1, w y 1
       w x 2, w y 2
@@ -33,7 +33,7 @@ const examples: Readonly<Record<string, Example>> = {
     keeps: "monotonic-atomic-view",
     anomaly: "fractured-read",
   },
-  "what was seen is gone, twice": {
+  "two readers that each lose sight of an observed transaction": {
     history: `
       w x 1, w y 1
       w x 2, w y 2
@@ -43,7 +43,7 @@ const examples: Readonly<Record<string, Example>> = {
     keeps: "read-committed",
     anomaly: "observed-transaction-vanishes",
   },
-  "effects without their causes, for a version that is not the first": {
+  "two readers that miss causes and require opposite version orders": {
     history: `
       w x 1
       w x 2
@@ -55,7 +55,7 @@ const examples: Readonly<Record<string, Example>> = {
     keeps: "read-atomic",
     anomaly: "causality-violation",
   },
-  "a session that goes back behind its own write": {
+  "a session that reads its own overwritten write": {
     history: `
       1: w x 1
       1: w x 2
@@ -64,7 +64,7 @@ const examples: Readonly<Record<string, Example>> = {
     keeps: "causal-cerone",
     anomaly: "fractured-read-process",
   },
-  "a session that sees another one go back": {
+  "a session that sees another session's writes in reverse order": {
     history: `
       1: w x 1
       1: w x 2
@@ -82,7 +82,7 @@ const examples: Readonly<Record<string, Example>> = {
     keeps: "monotonic-atomic-view",
     anomaly: "missed-own-write",
   },
-  "a session whose order says what came first": {
+  "a version order that follows from session order": {
     history: `
       1: w x 1
       1: w x 2, w y 2
@@ -111,7 +111,7 @@ for (const [name, example] of Object.entries(examples)) {
   });
 }
 
-Deno.test("weak models: a value that stands for the initial one is taken for it, and a note says so", (t) => {
+Deno.test("weak models: an unwritten 0 is treated as the initial value, with a note", (t) => {
   const history = `
     w x 1, w y 1
     r x 1, r y 0`;
@@ -124,16 +124,20 @@ Deno.test("weak models: a value that stands for the initial one is taken for it,
   assert.equal(written.notes, undefined);
 });
 
-Deno.test("weak models: what nobody wrote is found, and Maelstrom does not look at it", () => {
+Deno.test("weak models: a garbage read is found although Maelstrom ignores it", () => {
   const result = check("read-uncommitted", "w x 1\nr x 1\nr x 2");
   assert.deepEqual(result.details?.anomalyTypes, ["garbage-read"]);
   assert.equal(result.asMaelstrom?.ignores.length, 1);
 });
 
-// ---- against the definition, word by word
+// The following tests compare the checker with a literal implementation of the
+// axioms.
 
-/** Who wrote what is found out from who read it. */
-interface Random {
+/**
+ * The random parameters of a history. A read's `age` selects the writer that it
+ * reads from.
+ */
+interface HistorySpec {
   readonly sessions: number;
   readonly keys: number;
   readonly txns: readonly {
@@ -144,14 +148,14 @@ interface Random {
   readonly isStale: boolean;
 }
 
-const randoms = (most: {
+const historySpecs = (limits: {
   readonly txns: number;
   readonly sessions: number;
   readonly keys: number;
-}): fc.Arbitrary<Random> =>
+}): fc.Arbitrary<HistorySpec> =>
   fc.record({
-    sessions: fc.integer({ min: 1, max: most.sessions }),
-    keys: fc.integer({ min: 1, max: most.keys }),
+    sessions: fc.integer({ min: 1, max: limits.sessions }),
+    keys: fc.integer({ min: 1, max: limits.keys }),
     isStale: fc.boolean(),
     txns: fc.array(
       fc.record({
@@ -159,13 +163,15 @@ const randoms = (most: {
         reads: fc.array(fc.tuple(fc.nat(), fc.nat()), { maxLength: 4 }),
         writes: fc.array(fc.nat(), { maxLength: 3 }),
       }),
-      { minLength: 2, maxLength: most.txns },
+      { minLength: 2, maxLength: limits.txns },
     ),
   });
 
-/** Each reads what earlier ones wrote, as a rule one of the last. */
+/**
+ * Builds transactions that read from earlier writers, usually from the latest.
+ */
 function registersOf(
-  { sessions, keys, txns, isStale }: Random,
+  { sessions, keys, txns, isStale }: HistorySpec,
   level: Level,
 ): Registers {
   const readStart = [0];
@@ -187,10 +193,10 @@ function registersOf(
       const key = k % keys;
       if (level !== "monotonic" && seen.has(key)) continue;
       seen.add(key);
-      const all = written[key];
-      const back = isStale || age % 9 === 0 ? age % all.length : 0;
+      const writers = written[key];
+      const back = isStale || age % 9 === 0 ? age % writers.length : 0;
       readKey.push(key);
-      readFrom.push(all[all.length - 1 - back]);
+      readFrom.push(writers[writers.length - 1 - back]);
     }
     readStart.push(readKey.length);
     for (const key of new Set(writes.map((w) => w % keys))) {
@@ -216,7 +222,10 @@ function registersOf(
   };
 }
 
-function closed(size: number, edges: readonly (readonly [number, number])[]) {
+function transitiveClosure(
+  size: number,
+  edges: readonly (readonly [number, number])[],
+) {
   const reach = Array.from({ length: size }, () => new Set<number>());
   for (const [a, b] of edges) reach[a].add(b);
   for (const set of reach) {
@@ -225,7 +234,7 @@ function closed(size: number, edges: readonly (readonly [number, number])[]) {
   return reach;
 }
 
-/** The axiom for every three transactions. */
+/** Checks a level by applying its axiom to every triple of transactions. */
 function isPossible(
   registers: Registers,
   level: Level,
@@ -241,8 +250,8 @@ function isPossible(
       if (readFrom[r] >= 0) wr.push([readFrom[r], t]);
     }
   }
-  const session = closed(count, so);
-  const past = closed(count, [...so, ...wr]);
+  const session = transitiveClosure(count, so);
+  const past = transitiveClosure(count, [...so, ...wr]);
   const inferred: [number, number][] = [];
   for (let t = 0; t < count; t++) {
     const seen = new Set<number>();
@@ -263,18 +272,18 @@ function isPossible(
       seen.add(readFrom[r]);
     }
   }
-  return closed(count, [...so, ...wr, ...inferred])
+  return transitiveClosure(count, [...so, ...wr, ...inferred])
     .every((after, t) => !after.has(t));
 }
 
 for (const level of ["monotonic", "atomic", "causal"] as const) {
   for (const hasSessions of [false, true]) {
     const name = `${level}${hasSessions ? ", with sessions" : ""}`;
-    Deno.test(`weak models: violations are those of the axiom for every three transactions: ${name}`, () => {
+    Deno.test(`weak models: the checker agrees with the axioms (${name})`, () => {
       let possible = 0;
       let runs = 0;
-      const agree = (random: Random) => {
-        const registers = registersOf(random, level);
+      const agree = (spec: HistorySpec) => {
+        const registers = registersOf(spec, level);
         const found = violations(
           registers,
           level,
@@ -291,19 +300,17 @@ for (const level of ["monotonic", "atomic", "causal"] as const) {
         runs++;
         if (expected) possible++;
       };
-      const small = randoms({ txns: 12, sessions: 4, keys: 4 });
+      const small = historySpecs({ txns: 12, sessions: 4, keys: 4 });
       fc.assert(fc.property(small, agree), trials(1000));
-      // Many writers of a key, in many sessions.
-      const large = randoms({ txns: 150, sessions: 90, keys: 2 });
+      // Also test keys that have many writers in many sessions.
+      const large = historySpecs({ txns: 150, sessions: 90, keys: 2 });
       fc.assert(fc.property(large, agree), trials(30));
       assert.ok(possible > runs / 20 && possible < runs * 19 / 20);
     });
   }
 }
 
-// ---- models that nothing decides
-
-Deno.test("weak models: one that nothing decides holds where a stronger one does, and is unknown else", (t) => {
+Deno.test("weak models: a model without a decision procedure is valid if a stronger model is, and unknown if no anomaly refutes it", (t) => {
   const longFork = `
     w x 1
     w y 1
