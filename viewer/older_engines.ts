@@ -1,6 +1,6 @@
 /**
- * What pages and checkers use, and browsers of the last two years and Node.js 20
- * may not have.
+ * Polyfills for features that the pages and checkers use but that Node.js 20
+ * and browsers of the last two years may lack.
  *
  * @module
  */

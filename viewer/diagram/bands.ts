@@ -1,5 +1,5 @@
 /**
- * Faults as bands, and what they leave of nodes' lives.
+ * Lays out faults as labeled bands and computes the incarnations of each node.
  *
  * @module
  */
@@ -7,31 +7,35 @@ import { type Fault, type RunDocument } from "../run/document.ts";
 import { namesOf, sidesOf } from "../run/sides.ts";
 import { type Span } from "./messages/causality.ts";
 
-/** A fault's name over the times. */
+/** The labeled band that shows a fault above the lanes. */
 export interface Band extends Span {
-  /** Position in the run's faults. */
+  /** Index into the run's faults. */
   readonly fault: number;
-  /** Which of the rows over the lanes. */
+  /** The row of the band, counted from the top. */
   readonly row: number;
   readonly label: string;
 }
 
-/** There are no more rows than this; further faults share the last. */
-const MOST_ROWS = 3;
+/**
+ * The maximum number of rows. Further overlapping faults share the last row.
+ */
+const MAX_ROWS = 3;
 
-/** Faults that overlap are in different rows. */
+/**
+ * Returns a band for each fault, placing overlapping faults in different rows.
+ */
 export function bandsOf({ faults, duration }: RunDocument): Band[] {
   const ends: number[] = [];
   return faults.map((fault, i): Band => {
     const { start, end = duration } = fault;
-    const free = ends.findIndex((it) => it <= start);
-    const row = Math.min(free >= 0 ? free : ends.length, MOST_ROWS - 1);
+    const free = ends.findIndex((rowEnd) => rowEnd <= start);
+    const row = Math.min(free >= 0 ? free : ends.length, MAX_ROWS - 1);
     ends[row] = Math.max(end, ends[row] ?? 0);
     return { fault: i, row, start, end, label: labelOf(fault) };
   });
 }
 
-/** Number of rows. */
+/** Returns the number of rows that the bands occupy. */
 export const rowsOf = (bands: readonly Band[]) =>
   Math.max(0, ...bands.map(({ row }) => row + 1));
 
@@ -53,7 +57,7 @@ function labelOf(fault: Fault): string {
   }
 }
 
-/** Which side of a partition each node is on, the smallest first. */
+/** Maps each node to its side of a partition. Side 0 is the smallest. */
 export function sideOf({ unheard }: Fault): ReadonlyMap<string, number> {
   const sides = unheard && sidesOf(unheard);
   return new Map(
@@ -61,7 +65,10 @@ export function sideOf({ unheard }: Fault): ReadonlyMap<string, number> {
   );
 }
 
-/** Whom a node does not hear, in words; undefined without a partition. */
+/**
+ * Describes which senders a partition blocks for a node. Returns undefined if
+ * it blocks none.
+ */
 export function cutOffAt(
   { unheard }: Fault,
   node: string | undefined,
@@ -70,18 +77,18 @@ export function cutOffAt(
   return others && `${node} does not hear ${others.join(" ")}`;
 }
 
-/** From each start of a node to its next kill. */
+/** Returns a node's incarnations, each from a start to the next kill. */
 export function livesOf(
   { faults, duration }: RunDocument,
   node: string,
 ): Span[] {
-  const lives: Span[] = [];
+  const incarnations: Span[] = [];
   let start = 0;
-  for (const it of faults) {
-    if (it.kind !== "kill" || !it.nodes.includes(node)) continue;
-    if (it.start > start) lives.push({ start, end: it.start });
-    start = Math.max(start, it.end ?? Infinity);
+  for (const fault of faults) {
+    if (fault.kind !== "kill" || !fault.nodes.includes(node)) continue;
+    if (fault.start > start) incarnations.push({ start, end: fault.start });
+    start = Math.max(start, fault.end ?? Infinity);
   }
-  if (start <= duration) lives.push({ start, end: duration });
-  return lives;
+  if (start <= duration) incarnations.push({ start, end: duration });
+  return incarnations;
 }

@@ -1,5 +1,5 @@
 /**
- * The space-time diagram, and what a pointer does to it.
+ * The space-time diagram component and its pointer and wheel handling.
  *
  * @module
  */
@@ -29,14 +29,17 @@ import { type Playhead } from "../playback/playhead.ts";
 import { Overlay } from "./overlay.tsx";
 import { type Actions } from "../report/actions.ts";
 
-/** A pointer that moves less has clicked, in pixels. */
-const STILL = 4;
+/** A press that moves less than this many pixels counts as a click. */
+const DRAG_THRESHOLD = 4;
 
 export function Diagram(
   { scene, view, scroll, setScroll, looks, actions, playhead }: {
     readonly scene: Scene;
     readonly view: View;
-    /** How far the lanes are scrolled up, in pixels; too far is as far as it goes. */
+    /**
+     * The vertical scroll offset of the lanes, in pixels. Clamped to the valid
+     * range.
+     */
     readonly scroll: number;
     readonly setScroll: (scroll: number) => void;
     readonly looks: Omit<Looks, "colours">;
@@ -62,20 +65,20 @@ export function Diagram(
   useEffect(() => {
     if (size.width > 0 && scroll > room) setScroll(room);
   }, [scroll, room, size.width]);
-  /** What is drawn next, and what pointers act upon. */
-  const now = useRef({ scene, frame, room, looks, colours });
-  now.current = { scene, frame, room, looks, colours };
+  /** The latest state, read by the next repaint and by the pointer handlers. */
+  const latest = useRef({ scene, frame, room, looks, colours });
+  latest.current = { scene, frame, room, looks, colours };
 
-  // At most once for each frame of the screen, whatever has changed.
-  const wait = useRef(0);
+  // Repaint at most once per animation frame.
+  const pendingFrame = useRef(0);
   useLayoutEffect(() => {
-    if (wait.current !== 0) return;
-    wait.current = requestAnimationFrame(() => {
-      wait.current = 0;
-      if (ref.current) paint(ref.current, now.current);
+    if (pendingFrame.current !== 0) return;
+    pendingFrame.current = requestAnimationFrame(() => {
+      pendingFrame.current = 0;
+      if (ref.current) paint(ref.current, latest.current);
     });
   });
-  useEffect(() => () => cancelAnimationFrame(wait.current), []);
+  useEffect(() => () => cancelAnimationFrame(pendingFrame.current), []);
   useLayoutEffect(() => {
     const element = bar.current;
     if (element && Math.abs(element.scrollTop - frame.scroll) > 1) {
@@ -86,20 +89,20 @@ export function Diagram(
   useEffect(() => {
     const canvas = ref.current;
     if (canvas === null) return;
-    const forget = listen(canvas, {
+    const stopListening = listen(canvas, {
       scrollsPage: playhead !== undefined,
-      frame: () => now.current.frame,
+      frame: () => latest.current.frame,
       duration: run.duration,
       look: actions.look,
-      scroll: (to) => setScroll(Math.min(now.current.room, Math.max(0, to))),
+      scroll: (to) => setScroll(Math.min(latest.current.room, Math.max(0, to))),
       choose(x, y) {
-        const { frame, looks } = now.current;
+        const { frame, looks } = latest.current;
         if (playhead && y < BANDS_TOP && x >= frame.left) {
           playhead.seek(timeAt(frame, x));
         } else actions.select(hit(scene, frame, x, y, looks));
       },
       point(x, y) {
-        const { frame, looks } = now.current;
+        const { frame, looks } = latest.current;
         const found = x === undefined || y === undefined
           ? undefined
           : hit(scene, frame, x, y, looks);
@@ -111,7 +114,7 @@ export function Diagram(
         );
       },
     });
-    return forget;
+    return stopListening;
   }, [scene, actions, setScroll, run, playhead]);
 
   const isEmpty = run.messages === undefined || run.messages.count === 0;
@@ -164,7 +167,7 @@ export function Diagram(
   );
 }
 
-/** What is below the pointer. */
+/** The tooltip for the item under the pointer. */
 interface Hint {
   readonly x: number;
   readonly y: number;
@@ -185,20 +188,22 @@ function paint(
   draw(context, scene, frame, { ...looks, colours });
 }
 
-/** What pointers and the wheel may do. */
+/** Callbacks and settings for pointer and wheel input. */
 interface Handlers {
-  /** Whether the wheel does, until somebody has clicked here. */
+  /** Whether the wheel scrolls the page until the user clicks the diagram. */
   readonly scrollsPage: boolean;
   readonly frame: () => Frame;
   readonly duration: number;
   look(view: View): void;
   scroll(to: number): void;
   choose(x: number, y: number): void;
-  /** Without a place: at nothing. */
+  /**
+   * Reports the hover position. Called without arguments when hovering ends.
+   */
   point(x?: number, y?: number): void;
 }
 
-/** Where a pointer is, was last, and went down. */
+/** A pointer's latest position and the position where it was pressed. */
 interface Pointer {
   x: number;
   y: number;
@@ -206,16 +211,16 @@ interface Pointer {
   readonly downY: number;
 }
 
-/** @returns what ends it */
+/** Adds the input listeners and returns a function that removes them. */
 function listen(canvas: HTMLCanvasElement, on: Handlers): () => void {
   const pointers = new Map<number, Pointer>();
   let hasMoved = false;
   let waiting = 0;
   const listening = new AbortController();
   const { signal } = listening;
-  let isMeant = !on.scrollsPage;
+  let capturesWheel = !on.scrollsPage;
   const wheel = (event: WheelEvent) => {
-    if (!isMeant && !event.ctrlKey && !event.metaKey) return;
+    if (!capturesWheel && !event.ctrlKey && !event.metaKey) return;
     event.preventDefault();
     const frame = on.frame();
     const { view, left, width, scroll } = frame;
@@ -231,7 +236,7 @@ function listen(canvas: HTMLCanvasElement, on: Handlers): () => void {
   const down = (event: PointerEvent) => {
     if (event.button !== 0) return;
     canvas.setPointerCapture(event.pointerId);
-    isMeant = true;
+    capturesWheel = true;
     const { offsetX: x, offsetY: y } = event;
     if (pointers.size === 0) hasMoved = false;
     pointers.set(event.pointerId, { x, y, downX: x, downY: y });
@@ -246,8 +251,8 @@ function listen(canvas: HTMLCanvasElement, on: Handlers): () => void {
       return;
     }
     if (!hasMoved) {
-      const far = Math.hypot(x - pointer.downX, y - pointer.downY);
-      if (pointers.size === 1 && far < STILL) return;
+      const distance = Math.hypot(x - pointer.downX, y - pointer.downY);
+      if (pointers.size === 1 && distance < DRAG_THRESHOLD) return;
       hasMoved = true;
     }
     const frame = on.frame();
@@ -273,7 +278,7 @@ function listen(canvas: HTMLCanvasElement, on: Handlers): () => void {
   };
   const leave = () => {
     cancelAnimationFrame(waiting);
-    isMeant = !on.scrollsPage;
+    capturesWheel = !on.scrollsPage;
     on.point();
   };
   canvas.addEventListener("wheel", wheel, { signal, passive: false });

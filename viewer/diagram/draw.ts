@@ -40,7 +40,7 @@ export function draw(
     drawLanes(picture);
     drawMessages(picture);
     drawOperations(picture);
-    drawWords(picture);
+    drawLabels(picture);
   });
   drawNames(picture);
 
@@ -62,8 +62,8 @@ function drawTimes({ canvas, frame, colours }: Picture): void {
   for (const time of times) {
     const x = xOf(frame, time);
     const text = seconds(time, step);
-    const most = width - canvas.measureText(text).width / 2 - 4;
-    if (x > left + 20) canvas.fillText(text, Math.min(x, most), 12);
+    const maxX = width - canvas.measureText(text).width / 2 - 4;
+    if (x > left + 20) canvas.fillText(text, Math.min(x, maxX), 12);
   }
   canvas.fillStyle = colours.line;
   canvas.globalAlpha = 0.5;
@@ -74,22 +74,22 @@ function drawTimes({ canvas, frame, colours }: Picture): void {
   canvas.globalAlpha = 1;
 }
 
-/** More labels than this are not read by anybody. */
-const MOST_WORDS = 250;
+/** The maximum number of labels. More would be unreadable. */
+const MAX_LABELS = 250;
 
-/** The most important first; what finds no free place is left out. */
-function drawWords({ canvas, frame, words, colours }: Picture): void {
+/** Draws the labels in order of priority, omitting those that do not fit. */
+function drawLabels({ canvas, frame, words, colours }: Picture): void {
   const labels = new Labels();
   const { left, width } = frame;
   canvas.textAlign = "left";
   const widthOf = (text: string) => canvas.measureText(text).width;
   words.sort((a, b) => b.weight - a.weight);
-  for (const it of words.slice(0, MOST_WORDS)) {
-    const text = fitted(it.text, it.width, widthOf);
+  for (const label of words.slice(0, MAX_LABELS)) {
+    const text = fitted(label.text, label.width, widthOf);
     if (text === undefined) continue;
     const wide = widthOf(text) + 4;
     const box = labels.place(
-      it.places.filter(({ x }) => x + wide > left && x < width)
+      label.places.filter(({ x }) => x + wide > left && x < width)
         .map(({ x, y }) => ({
           x: Math.max(left + 2, Math.min(x, width - wide)),
           y: y - 8,
@@ -102,7 +102,7 @@ function drawWords({ canvas, frame, words, colours }: Picture): void {
     canvas.fillStyle = colours.page;
     canvas.fillRect(box.x, box.y + 1, box.width, box.height - 2);
     canvas.globalAlpha = 1;
-    canvas.fillStyle = it.colour;
+    canvas.fillStyle = label.colour;
     canvas.fillText(text, box.x + 2, box.y + 8);
   }
 }

@@ -1,4 +1,4 @@
-/** What all who draw the diagram need. @module */
+/** Types and helpers shared by the functions that draw the diagram. @module */
 import { type Frame, type Projection } from "./frame.ts";
 import { type Scene, type Selection } from "./scene.ts";
 import { type Lit } from "./messages/causality.ts";
@@ -6,26 +6,31 @@ import { type Colours } from "../ui/colors.ts";
 
 export const FONT = "12px system-ui, sans-serif";
 
-/** A label that is drawn if one of its places is free. */
+/**
+ * A label that is drawn at the first of its candidate positions that is free.
+ */
 export interface Words {
   readonly text: string;
-  /** The heaviest are placed first. */
+  /** The priority. Labels with higher weights are placed first. */
   readonly weight: number;
   readonly colour: string;
-  /** It may be at most so wide, in pixels. */
+  /** The maximum width, in pixels. */
   readonly width: number;
-  /** Its left end's middle. */
+  /** Candidate positions for the middle of the label's left edge. */
   readonly places: readonly { readonly x: number; readonly y: number }[];
 }
 
-/** What is to be seen beside the scene itself. */
+/** Display state that is not part of the scene, such as the selection. */
 export interface Looks {
   readonly colours: Colours;
   readonly selection?: Selection;
   readonly light?: Lit;
-  /** 1 for each message that is shown; all are if it is absent. */
+  /**
+   * 1 for each message that passes the filter. If absent, all messages are
+   * shown.
+   */
   readonly shown?: Uint8Array;
-  /** Operations that are wrong. */
+  /** Indexes of the operations that findings refer to. */
   readonly wrong: ReadonlySet<number>;
 }
 
@@ -36,10 +41,12 @@ export interface Picture {
   readonly place: Projection;
   readonly looks: Looks;
   readonly colours: Colours;
-  /** Collected while shapes are drawn, and drawn above them. */
+  /**
+   * Labels collected while the shapes are drawn, to be drawn on top of them.
+   */
   readonly words: Words[];
 }
 
-/** Whether something of so many pixels around y is to be seen. */
+/** Returns whether any point within `around` pixels of `y` is visible. */
 export const isInSight = ({ frame }: Picture, y: number, around: number) =>
   y + around > frame.top && y - around < frame.height;

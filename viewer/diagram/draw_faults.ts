@@ -1,4 +1,7 @@
-/** Draws faults: bands over lanes, with their names on top. @module */
+/**
+ * Draws faults as shaded areas on the lanes and as labeled bands above them.
+ * @module
+ */
 import { cutOffAt, sideOf } from "./bands.ts";
 import { xOf } from "./frame.ts";
 import { fitted } from "./labels.ts";
@@ -7,7 +10,7 @@ import { coloursOfFault } from "../ui/colors.ts";
 import { isInSight, type Picture } from "./draw_context.ts";
 import { hatch } from "../ui/pen.ts";
 
-/** Each fault's name, once. */
+/** Draws the labeled band of each fault. */
 export function drawBands({ canvas, scene, frame, colours, looks }: Picture) {
   canvas.textAlign = "left";
   const { selection } = looks;
@@ -16,29 +19,29 @@ export function drawBands({ canvas, scene, frame, colours, looks }: Picture) {
     const x2 = Math.min(xOf(frame, end), frame.width);
     if (x2 < frame.left || x1 > frame.width) continue;
     const y = BANDS_TOP + row * BAND_ROW;
-    const isChosen = selection?.kind === "fault" && selection.at === fault;
+    const isSelected = selection?.kind === "fault" && selection.at === fault;
     const width = Math.max(2, x2 - x1 - 1);
     const [colour, wash] = coloursOfFault(scene.run.faults[fault], colours);
-    canvas.fillStyle = isChosen ? colour : wash;
+    canvas.fillStyle = isSelected ? colour : wash;
     canvas.fillRect(x1, y, width, BAND_ROW - 2);
     canvas.fillStyle = colour;
     canvas.fillRect(x1, y, 2, BAND_ROW - 2);
     if (scene.run.faults[fault].byHand) {
-      stitches(canvas, x1, x1 + width, y + BAND_ROW - 4);
+      drawDashedEdge(canvas, x1, x1 + width, y + BAND_ROW - 4);
     }
     const text = fitted(
       label,
       width - 10,
-      (it) => canvas.measureText(it).width,
+      (candidate) => canvas.measureText(candidate).width,
     );
     if (text === undefined) continue;
-    canvas.fillStyle = isChosen ? colours.page : colours.ink;
+    canvas.fillStyle = isSelected ? colours.page : colours.ink;
     canvas.fillText(text, x1 + 6, y + BAND_ROW / 2 - 0.5);
   }
 }
 
-/** What a hand did has an edge of its own, beside its colour. */
-function stitches(
+/** Draws the dashed edge that marks a manual fault without relying on color. */
+function drawDashedEdge(
   canvas: CanvasRenderingContext2D,
   x1: number,
   x2: number,
@@ -49,7 +52,10 @@ function stitches(
   canvas.fill();
 }
 
-/** A pattern beside the colour says what kind of fault it is. */
+/**
+ * Shades the lanes that each fault affects. Both color and pattern show the
+ * kind of fault.
+ */
 export function drawFaults(picture: Picture): void {
   const { canvas, scene, frame, place, looks, colours, words } = picture;
   const { run, lanes } = scene;
@@ -58,11 +64,11 @@ export function drawFaults(picture: Picture): void {
     const from = xOf(frame, fault.start);
     const to = xOf(frame, fault.end ?? run.duration);
     if (to < frame.left || from > frame.width) return;
-    // No pattern is longer than what is in sight.
+    // Clip the pattern to the visible area.
     const x1 = Math.max(from, frame.left - 10);
     const x2 = Math.max(x1 + 1, Math.min(to, frame.width + 10));
     const { selection } = looks;
-    const isChosen = selection?.kind === "fault" && selection.at === i;
+    const isSelected = selection?.kind === "fault" && selection.at === i;
     const sides = sideOf(fault);
     const [colour, wash] = coloursOfFault(fault, colours);
     for (const node of fault.nodes) {
@@ -70,7 +76,7 @@ export function drawFaults(picture: Picture): void {
       if (lane === undefined || !isInSight(picture, ys[lane], scale)) continue;
       const [y, tall] = [ys[lane] - scale / 2 + 1, scale - 2];
       canvas.fillStyle = wash;
-      canvas.globalAlpha = isChosen ? 1 : 0.7;
+      canvas.globalAlpha = isSelected ? 1 : 0.7;
       canvas.fillRect(x1, y, x2 - x1, tall);
       canvas.globalAlpha = 1;
       if (!fault.byHand && fault.kind !== "pause") {
@@ -84,8 +90,8 @@ export function drawFaults(picture: Picture): void {
         continue;
       }
       if (fault.byHand) {
-        stitches(canvas, x1, x2, y);
-        stitches(canvas, x1, x2, y + tall - 2);
+        drawDashedEdge(canvas, x1, x2, y);
+        drawDashedEdge(canvas, x1, x2, y + tall - 2);
       }
       if (fault.kind === "kill") {
         canvas.fillRect(from, y, 2, tall);
@@ -94,17 +100,18 @@ export function drawFaults(picture: Picture): void {
         stripes(picture, colour, x1, x2, y, tall);
       } else if (fault.kind === "partition") {
         const text = cutOffAt(fault, node);
-        // Sides are told by the fault's name; a ring of majorities has none.
-        if (text !== undefined && (isChosen || sides.size === 0)) {
+        // The band's label lists the sides. A ring of majorities has no sides,
+        // so label each of its lanes instead.
+        if (text !== undefined && (isSelected || sides.size === 0)) {
           words.push({
             text,
-            weight: isChosen ? 7 : 1,
+            weight: isSelected ? 7 : 1,
             colour,
             width: x2 - x1 - 8,
             places: [10, -10].map((dy) => ({ x: x1 + 4, y: ys[lane] + dy })),
           });
         }
-        // The smaller side has rules above and below.
+        // Mark the smaller side with lines above and below.
         canvas.fillRect(x1, y, x2 - x1, 1);
         if (sides.get(node) === 0) {
           canvas.fillRect(x1, y + 2, x2 - x1, 1);
@@ -116,7 +123,7 @@ export function drawFaults(picture: Picture): void {
   });
 }
 
-/** What has no length. */
+/** Draws the diamond that marks an instantaneous fault. */
 function diamond(
   canvas: CanvasRenderingContext2D,
   x: number,

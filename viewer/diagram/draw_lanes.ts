@@ -1,4 +1,7 @@
-/** Draws lanes: a line for each life, and names beside them. @module */
+/**
+ * Draws the lanes and their names, with one line segment per incarnation.
+ * @module
+ */
 import { livesOf } from "./bands.ts";
 import { xOf } from "./frame.ts";
 import { fitted } from "./labels.ts";
@@ -43,7 +46,7 @@ export function drawLanes(picture: Picture): void {
   });
 }
 
-/** Names nearer to each other than this can't be read. */
+/** The minimum vertical distance between readable names, in pixels. */
 const NAME_HEIGHT = 13;
 
 export function drawNames(picture: Picture): void {
@@ -54,19 +57,22 @@ export function drawNames(picture: Picture): void {
     name,
     y: place.ys[i],
   })).filter(({ y }) => y > frame.top && y < frame.height + NAME_HEIGHT);
-  // Nodes' names come first, others' where they leave room.
+  // Names of nodes and services have priority. Client names appear only where
+  // there is room.
   const taken = names.filter(({ kind }) => kind !== "client")
     .map(({ y }) => y);
   for (const { kind, name, y } of names) {
     const isClient = kind === "client";
-    if (isClient && taken.some((it) => Math.abs(it - y) < NAME_HEIGHT)) {
+    if (
+      isClient && taken.some((takenY) => Math.abs(takenY - y) < NAME_HEIGHT)
+    ) {
       continue;
     }
     canvas.fillStyle = kind === "node" ? colours.ink : colours.soft;
     const text = fitted(
       name,
       frame.left - 14,
-      (it) => canvas.measureText(it).width,
+      (candidate) => canvas.measureText(candidate).width,
     );
     if (text) canvas.fillText(text, frame.left - 8, y);
   }

@@ -1,46 +1,50 @@
 /**
- * Where times and lanes are on the screen.
+ * Converts times and lanes to screen coordinates.
  *
  * @module
  */
 import { type Lanes } from "./lanes.ts";
 import { type View } from "./view.ts";
 
-/** A piece of the screen, in CSS pixels. */
+/** The diagram's area on the screen, in CSS pixels. */
 export interface Frame {
   readonly width: number;
   readonly height: number;
-  /** Left of it are the lanes' names. */
+  /** The width of the gutter that holds the lane names. */
   readonly left: number;
-  /** Above it are the times and the faults' names. */
+  /** The height of the header that holds the time axis and the fault bands. */
   readonly top: number;
   readonly view: View;
-  /** How far the lanes are scrolled up. */
+  /** The vertical scroll offset of the lanes. */
   readonly scroll: number;
 }
 
-/** A node's lane is at least so high, in pixels, and at most. */
-const [LOWEST, HIGHEST] = [14, 58];
-/** Above the first lane, for the names of its operations, and below the last. */
+/** The minimum and maximum height of a node's lane, in pixels. */
+const [MIN_LANE_HEIGHT, MAX_LANE_HEIGHT] = [14, 58];
+/**
+ * Padding above the first lane (for operation labels) and below the last lane.
+ */
 const [HEAD, FOOT] = [10, 8];
 
-/** Pixels per unit of a lane's height. */
+/** Returns the number of pixels per unit of lane height. */
 function laneScale(lanes: Lanes, { height, top }: Frame): number {
   const fitting = (height - top - HEAD - FOOT) / Math.max(1, lanes.height);
-  return Math.min(HIGHEST, Math.max(LOWEST, fitting));
+  return Math.min(MAX_LANE_HEIGHT, Math.max(MIN_LANE_HEIGHT, fitting));
 }
 
-/** How far the lanes can be scrolled up, in pixels. */
+/** Returns the maximum vertical scroll offset, in pixels. */
 export function scrollRoom(lanes: Lanes, frame: Frame): number {
   const high = lanes.height * laneScale(lanes, frame) + frame.top + HEAD + FOOT;
   return Math.max(0, Math.ceil(high - frame.height));
 }
 
-/** So high is a picture with all lanes, as low as they can be, in pixels. */
+/** Returns the minimum height at which all lanes are visible, in pixels. */
 export const leastHeight = ({ height }: Lanes, top: number): number =>
-  Math.ceil(height * LOWEST + top + HEAD + FOOT);
+  Math.ceil(height * MIN_LANE_HEIGHT + top + HEAD + FOOT);
 
-/** Room for the longest name, but not for more than a share of the width. */
+/**
+ * Returns a gutter width that fits the longest name, up to 30% of the width.
+ */
 export function gutterOf({ all }: Lanes, width: number): number {
   const longest = Math.max(0, ...all.map(({ name }) => name.length));
   return Math.min(Math.max(56, longest * 6.4 + 24), 190, width * 0.3);
@@ -52,11 +56,11 @@ export const xOf = ({ left, width, view }: Frame, time: number) =>
 export const timeAt = ({ left, width, view }: Frame, x: number) =>
   view.start + (x - left) / (width - left) * (view.end - view.start);
 
-/** Where all lanes are. */
+/** The screen positions of all lanes. */
 export interface Projection {
   readonly frame: Frame;
   readonly scale: number;
-  /** The middle of each lane. */
+  /** The y coordinate of the middle of each lane. */
   readonly ys: Float64Array;
   readonly perMs: number;
 }

@@ -1,5 +1,5 @@
 /**
- * What is lit, and what it is dimmed for.
+ * Decides which messages and lanes are highlighted. The rest is dimmed.
  *
  * @module
  */
@@ -7,10 +7,16 @@ import { cone, type Lit } from "./messages/causality.ts";
 import { type Scene, type Selection } from "./scene.ts";
 import { spreadOf } from "./messages/spread.ts";
 
-/** All, what hangs together with the chosen, or a value's way. */
+/**
+ * The highlight mode: everything, the causal cone of the selection, or the
+ * spread of a value.
+ */
 export type Lighting = "all" | "cone" | "value";
 
-/** @returns undefined if nothing is dimmed */
+/**
+ * Returns the highlighted messages and lanes, or undefined if nothing is
+ * dimmed.
+ */
 export function litBy(
   lighting: Lighting,
   scene: Scene,
@@ -37,6 +43,7 @@ export function litBy(
   const { node = "", start, end = start } = run.operations[at];
   const lane = lanes.byId.get(node);
   if (lane === undefined) return undefined;
-  // What it read was there before its end; what it wrote, from its begin on.
+  // An operation can read anything written before its end, and its writes can
+  // be visible from its start.
   return cone(events, { lane, time: end }, { lane, time: start });
 }

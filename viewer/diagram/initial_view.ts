@@ -1,5 +1,6 @@
 /**
- * Where to look at first: at what is wrong.
+ * Chooses the diagram's initial time range and selection so that a finding is
+ * visible.
  *
  * @module
  */
@@ -11,15 +12,16 @@ import { slowestStory } from "../causes/slowest.ts";
 import { spreadOf } from "./messages/spread.ts";
 import { around, type View, whole } from "./view.ts";
 
-/** What came of a value later than this is not shown at first, in ms. */
-const FIRST_SIGHT = 3000;
+/** The initial view covers at most this much of a value's spread, in ms. */
+const MAX_INITIAL_SPAN = 3000;
 
-/** More messages than this are a wall of lines. */
-const FEW = 300;
+/** With this many messages or more, a view of the whole run is unreadable. */
+const MAX_READABLE_MESSAGES = 300;
 
 /**
- * The stretch in which a finding is seen. If there is none, it is the whole run,
- * or the value that took longest, if all messages are too many to be told apart.
+ * Returns the time range that shows a finding. Without a finding, it returns
+ * the whole run or, if the run has too many messages, the range in which the
+ * slowest value spread.
  */
 export function windowOf({ run, events }: Scene, finding: number): View {
   const found = run.findings.at(finding);
@@ -27,33 +29,37 @@ export function windowOf({ run, events }: Scene, finding: number): View {
   const [at] = operationPositions(run, found?.operations ?? []);
   if (at === undefined) {
     const steps = slowestStory(run)?.steps ?? [];
-    return steps.length === 0 || (run.messages?.count ?? 0) < FEW
+    return steps.length === 0 ||
+        (run.messages?.count ?? 0) < MAX_READABLE_MESSAGES
       ? whole(run.duration)
       : around(steps.map(({ at }) => at), run.duration);
   }
   const { start, end = start } = run.operations[at];
   if (subject === undefined || events === undefined) {
-    const near = requestsOf(run, finding).flatMap((it) =>
-      timesOf(run, operation(it))
+    const near = requestsOf(run, finding).flatMap((request) =>
+      timesOf(run, operation(request))
     )
-      .filter((time) => Math.abs(time - start) < FIRST_SIGHT);
+      .filter((time) => Math.abs(time - start) < MAX_INITIAL_SPAN);
     return around([start, end, ...near], run.duration);
   }
-  // How far it came, as far as that can be seen at once.
+  // Show the value's spread, up to the maximum initial span.
   const { messages, lanes } = spreadOf(events, subject);
   const { sent } = events.messages;
   let last = end;
-  for (let i = 0; i < sent.length && sent[i] < start + FIRST_SIGHT; i++) {
+  for (let i = 0; i < sent.length && sent[i] < start + MAX_INITIAL_SPAN; i++) {
     if (messages[i] === 1) last = Math.max(last, sent[i]);
   }
   const known = lanes.flatMap((spans) => spans.map(({ start }) => start))
-    .filter((time) => time < start + FIRST_SIGHT);
+    .filter((time) => time < start + MAX_INITIAL_SPAN);
   return around([start, last, ...known], run.duration);
 }
 
 const operation = (at: number): Selection => ({ kind: "operation", at });
 
-/** The operation that shows a finding: what fits nowhere, or else the first. */
+/**
+ * Returns the operation to select for a finding: one that cannot be linearized,
+ * or else the first.
+ */
 export function operationOf(
   run: RunDocument,
   finding: number,
@@ -63,13 +69,15 @@ export function operationOf(
     run.findings.at(finding)?.operations ?? [],
   );
   const stuck = new Set(
-    run.evidence.flatMap((it) => it.kind === "linearization" ? it.stuck : []),
+    run.evidence.flatMap((evidence) =>
+      evidence.kind === "linearization" ? evidence.stuck : []
+    ),
   );
-  const at = operations.find((it) => stuck.has(it)) ?? operations[0];
+  const at = operations.find((index) => stuck.has(index)) ?? operations[0];
   return at === undefined ? undefined : operation(at);
 }
 
-/** When something that can be chosen began and ended. */
+/** Returns the start and end time of a selection. */
 export function timesOf(run: RunDocument, { kind, at }: Selection): number[] {
   if (kind === "message") {
     const { sent, ended } = run.messages ?? { sent: [], ended: [] };

@@ -1,4 +1,4 @@
-/** Room for words in a picture. @module */
+/** Places labels on a canvas so that they do not overlap. @module */
 import { countLeading } from "../../checkers/util/count_leading.ts";
 
 export interface Box {
@@ -8,14 +8,17 @@ export interface Box {
   readonly height: number;
 }
 
-/** Rows in which boxes are looked for, in pixels. */
+/** The row height of the spatial index, in pixels. */
 const ROW = 32;
 
-/** Words that were placed, which no others may cover. */
+/** Tracks the boxes of the labels placed so far. */
 export class Labels {
   readonly #rows = new Map<number, Box[]>();
 
-  /** Takes the first of some places that is free; undefined if none is. */
+  /**
+   * Reserves and returns the first free box, or returns undefined if none is
+   * free.
+   */
   place(places: readonly Box[]): Box | undefined {
     const free = places.find((box) =>
       rowsOf(box).every((row) =>
@@ -40,7 +43,10 @@ const overlap = (a: Box, b: Box) =>
   a.x < b.x + b.width && b.x < a.x + a.width &&
   a.y < b.y + b.height && b.y < a.y + a.height;
 
-/** A text with an ellipsis, if it would be wider; undefined: no room at all. */
+/**
+ * Truncates text with an ellipsis to fit a width. Returns undefined if no
+ * character fits.
+ */
 export function fitted(
   text: string,
   width: number,
@@ -48,6 +54,9 @@ export function fitted(
 ): string | undefined {
   if (widthOf(text) <= width) return text;
   const cut = (length: number) => `${text.slice(0, length)}…`;
-  const most = countLeading(text.length, (i) => widthOf(cut(i + 1)) <= width);
-  return most === 0 ? undefined : cut(most);
+  const maxLength = countLeading(
+    text.length,
+    (i) => widthOf(cut(i + 1)) <= width,
+  );
+  return maxLength === 0 ? undefined : cut(maxLength);
 }

@@ -1,35 +1,38 @@
 /**
- * Where everybody's line is: each node below its clients, services at the end.
+ * Orders the lanes: each node is below its clients, and the services come last.
  *
  * @module
  */
 import { type RunDocument } from "../run/document.ts";
 
 export interface Lane {
-  /** As a person reads it. */
+  /** The display name. */
   readonly name: string;
   readonly kind: "client" | "node" | "service";
-  /** In the network: messages from and to these belong here. */
+  /** The network IDs whose messages are drawn on this lane. */
   readonly ids: readonly string[];
-  /** Positions of the run's clients whose operations are shown here. */
+  /** Indexes of the clients whose operations are drawn on this lane. */
   readonly clients: readonly number[];
 }
 
-/** In units of a node's lane. */
+/** The height of a client's lane, relative to a node's lane. */
 const CLIENT_HEIGHT = 0.7;
-/** A node's line is nearer to its own clients' than to the next node's. */
+/**
+ * Offsets that keep a node's line closer to its own clients than to those of
+ * the next node.
+ */
 const [NODE_MIDDLE, GAP] = [0.4, 0.25];
 
 export interface Lanes {
   readonly all: readonly Lane[];
-  /** Position among all by the name in the network. */
+  /** Maps a network ID to the index of its lane. */
   readonly byId: ReadonlyMap<string, number>;
-  /** Where each lane's middle is, from 0 to {@linkcode height}. */
+  /** The middle of each lane, from 0 to {@linkcode height}. */
   readonly middles: readonly number[];
   readonly height: number;
 }
 
-/** With more lanes than this, clients are shown on their node's. */
+/** With more lanes than this, clients share their node's lane. */
 export const MOST_LANES = 60;
 
 export function lanesOf(run: RunDocument): Lanes {
@@ -46,15 +49,15 @@ export function lanesOf(run: RunDocument): Lanes {
   };
   return arrange([
     ...nodes.flatMap((node): Lane[] => {
-      const own = clientsAt((it) => it === node);
-      const ids = isMerged ? own.flatMap((i) => clients[i].ids) : [];
+      const nodeClients = clientsAt((id) => id === node);
+      const ids = isMerged ? nodeClients.flatMap((i) => clients[i].ids) : [];
       return [
-        ...isMerged ? [] : own.map(lane),
+        ...isMerged ? [] : nodeClients.map(lane),
         {
           kind: "node",
           name: node,
           ids: [node, ...ids],
-          clients: isMerged ? own : [],
+          clients: isMerged ? nodeClients : [],
         },
       ];
     }),
@@ -74,10 +77,10 @@ function arrange(all: readonly Lane[]): Lanes {
   all.forEach(({ kind, clients }, i) => {
     const isClient = kind === "client";
     if (isClient && all[i - 1]?.kind === "node") height += GAP;
-    const own = isClient ? CLIENT_HEIGHT : 1;
+    const laneHeight = isClient ? CLIENT_HEIGHT : 1;
     const isBelow = all[i - 1]?.kind === "client" && clients.length === 0;
-    middles.push(height + own * (isBelow ? NODE_MIDDLE : 0.5));
-    height += own;
+    middles.push(height + laneHeight * (isBelow ? NODE_MIDDLE : 0.5));
+    height += laneHeight;
   });
   const byId = new Map(
     all.flatMap(({ ids }, i) => ids.map((id) => [id, i] as const)),

@@ -1,6 +1,6 @@
 /**
- * The whole run in a strip: messages a second, faults, what is wrong, and the
- * stretch that is in sight.
+ * An overview of the whole run that shows the message rate, the faults, the
+ * operations in findings and the visible time range.
  *
  * @module
  */
@@ -20,11 +20,14 @@ export function Minimap({ scene, view, look, wrong }: {
   const { width } = useSize(ref);
   const colours = useColours();
   const { run } = scene;
-  const all = whole(run.duration);
+  const fullView = whole(run.duration);
   const xOf = (time: number) =>
-    MARGIN + (time - all.start) / (all.end - all.start) * (width - MARGIN);
+    MARGIN +
+    (time - fullView.start) / (fullView.end - fullView.start) *
+      (width - MARGIN);
   const timeAt = (x: number) =>
-    all.start + (x - MARGIN) / (width - MARGIN) * (all.end - all.start);
+    fullView.start +
+    (x - MARGIN) / (width - MARGIN) * (fullView.end - fullView.start);
 
   useLayoutEffect(() => {
     const height = 45;
@@ -48,11 +51,11 @@ export function Minimap({ scene, view, look, wrong }: {
     const columns = new Uint32Array(Math.ceil(width));
     const { sent, count } = run.messages ?? { sent: [], count: 0 };
     for (let i = 0; i < count; i++) columns[Math.floor(xOf(sent[i]))]++;
-    const most = Math.max(1, ...columns);
+    const maxCount = Math.max(1, ...columns);
     context.fillStyle = ink;
     context.globalAlpha = 0.6;
     columns.forEach((n, x) => {
-      const tall = Math.sqrt(n / most) * (height - 10);
+      const tall = Math.sqrt(n / maxCount) * (height - 10);
       if (n > 0) context.fillRect(x, height - tall, 1, tall);
     });
     context.globalAlpha = 1;
@@ -62,7 +65,7 @@ export function Minimap({ scene, view, look, wrong }: {
     }
   }, [scene, width, wrong, colours]);
 
-  const centre = (event: PointerEvent) => {
+  const centerOnPointer = (event: PointerEvent) => {
     if (event.buttons !== 1) return;
     const length = view.end - view.start;
     const time = timeAt(event.offsetX);
@@ -78,8 +81,8 @@ export function Minimap({ scene, view, look, wrong }: {
       <canvas
         ref={ref}
         aria-hidden="true"
-        onPointerDown={centre}
-        onPointerMove={centre}
+        onPointerDown={centerOnPointer}
+        onPointerMove={centerOnPointer}
       />
       <div
         class="window"

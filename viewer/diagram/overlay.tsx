@@ -1,5 +1,6 @@
 /**
- * Covers what is after the playhead's moment, and moves the playhead.
+ * Covers the part of the diagram after the playhead and lets the user drag the
+ * playhead.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * What was chosen, in words.
+ * The panel that describes the selected message, operation or fault.
  *
  * @module
  */
@@ -116,7 +116,7 @@ function Message({ scene, at, actions }: {
   );
 }
 
-/** A body over several lines, if it is JSON. */
+/** Pretty-prints a message body if it is valid JSON. */
 export function pretty(body: string): string {
   try {
     return JSON.stringify(JSON.parse(body), null, 1);
@@ -132,7 +132,8 @@ function OperationText({ run, at }: {
   const { f, value, result, omitted, error, type, start, end, node } =
     run.operations[at];
   const { index, completed = index } = run.operations[at];
-  const show = (it: unknown) => it === undefined ? "" : JSON.stringify(it);
+  const show = (data: unknown) =>
+    data === undefined ? "" : JSON.stringify(data);
   return (
     <section data-f={f} data-events={`${index} ${completed}`}>
       <h2>{f}, by {clientName(run.operations[at])}{node && ` at ${node}`}</h2>
@@ -223,7 +224,7 @@ function FaultText({ run, at }: {
   );
 }
 
-/** An operation's requests and replies. */
+/** Lists an operation's requests and replies. */
 function Exchange({ scene, at, actions }: {
   readonly scene: Scene;
   readonly at: number;

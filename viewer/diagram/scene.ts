@@ -1,6 +1,5 @@
 /**
- * A run's picture, but for its pixels: where everything is, what is where, and
- * what hangs together.
+ * The diagram's model of a run (lanes, bands and indexes), and hit testing.
  *
  * @module
  */
@@ -15,14 +14,14 @@ import { distanceTo, lineOf } from "./messages/lines.ts";
 import { MessageIndex } from "./messages/message_index.ts";
 import { OperationIndex } from "./operations/operation_index.ts";
 
-/** Something that can be chosen. */
+/** A selected message, operation or fault. */
 export type Selection =
   | { readonly kind: "message"; readonly at: number }
   | { readonly kind: "operation"; readonly at: number }
   | {
     readonly kind: "fault";
     readonly at: number;
-    /** On whose lane it is pointed at. */
+    /** The node whose lane is under the pointer. */
     readonly node?: string;
   };
 
@@ -31,7 +30,7 @@ export interface Scene {
   readonly lanes: Lanes;
   readonly bands: readonly Band[];
   readonly operations: OperationIndex;
-  /** 1 for each message that came late; found out when first asked. */
+  /** Returns 1 for each late message. Computed on first use. */
   readonly late: () => Uint8Array;
   /** Absent if there is no journal. */
   readonly index?: MessageIndex;
@@ -55,7 +54,9 @@ export function sceneOf(run: RunDocument): Scene {
   const deaths = lanes.all.map(({ kind, name }) =>
     kind !== "node"
       ? []
-      : run.faults.filter((it) => it.kind === "kill" && it.nodes.includes(name))
+      : run.faults.filter((fault) =>
+        fault.kind === "kill" && fault.nodes.includes(name)
+      )
         .map(({ start }) => start)
   );
   return {
@@ -65,16 +66,16 @@ export function sceneOf(run: RunDocument): Scene {
   };
 }
 
-/** More messages than this are not drawn one by one. */
+/** The maximum number of messages that are drawn individually. */
 export const MAX_LINES = 1500;
 
-/** Where the faults' names are, in pixels from the top. */
+/** The top of the fault bands and the height of one row, in pixels. */
 export const [BANDS_TOP, BAND_ROW] = [24, 17];
 
-/** How near the pointer must be to a message, in pixels. */
-const NEAR = 6;
+/** The maximum distance at which the pointer hits a message, in pixels. */
+const HIT_RADIUS = 6;
 
-/** What is at a place on the screen, the nearest within some pixels. */
+/** Returns the item at or near a screen position. */
 export function hit(
   { run, lanes, bands, index, operations }: Scene,
   frame: Frame,
@@ -100,24 +101,26 @@ export function hit(
   });
   if (found >= 0) return { kind: "operation", at: found };
   if (index !== undefined) {
-    let [best, distance] = [-1, NEAR];
+    let [best, distance] = [-1, HIT_RADIUS];
     const { lit, dimmed } = index.inSight(frame.view, {
       light: light?.messages,
       shown,
       most: MAX_LINES,
     });
-    const look = (messages: readonly number[]) => {
+    const findNearest = (messages: readonly number[]) => {
       for (const i of messages) {
         const line = lineOf(index, place, i);
-        const far = line && distanceTo(line, x, y);
-        if (far !== undefined && far < distance) [best, distance] = [i, far];
+        const lineDistance = line && distanceTo(line, x, y);
+        if (lineDistance !== undefined && lineDistance < distance) {
+          [best, distance] = [i, lineDistance];
+        }
       }
     };
-    look(lit);
-    if (best < 0) look(dimmed);
+    findNearest(lit);
+    if (best < 0) findNearest(dimmed);
     if (best >= 0) return { kind: "message", at: best };
   }
-  const lane = ys.findIndex((it) => Math.abs(y - it) < scale / 2);
+  const lane = ys.findIndex((laneY) => Math.abs(y - laneY) < scale / 2);
   const { kind = "client", name = "" } = lanes.all[lane] ?? {};
   if (kind !== "node") return undefined;
   const fault = run.faults.findIndex(({ start, end = run.duration, nodes }) =>

@@ -1,4 +1,4 @@
-/** What can be chosen, in a few words. @module */
+/** Short descriptions of messages, operations and faults. @module */
 import { plain } from "../../checkers/findings/sentence.ts";
 import { truncate } from "../../checkers/util/truncate.ts";
 import { deedsOf } from "../workloads/requests.ts";
@@ -12,7 +12,7 @@ export const MAX_LABEL_LENGTH = 60;
 export const titleOf = (operation: Operation): string =>
   truncate(deedsOf(operation).map(plain).join(", "), MAX_LABEL_LENGTH);
 
-/** In one line, for a label beside the pointer. */
+/** Returns a one-line description for a tooltip. */
 export function nameOf(scene: Scene, selection: Selection): string {
   const { run, bands, late } = scene;
   const { kind, at } = selection;
@@ -28,8 +28,8 @@ export function nameOf(scene: Scene, selection: Selection): string {
   }
   if (run.messages === undefined) return "";
   const { names, types, from, to, type, sent, ended, fate } = run.messages;
-  const way = `${types[type[at]]}, ${names[from[at]]} → ${names[to[at]]}`;
-  if (fate[at] !== ARRIVED) return `${way}: ${tellFate(fates[fate[at]])}`;
+  const route = `${types[type[at]]}, ${names[from[at]]} → ${names[to[at]]}`;
+  if (fate[at] !== ARRIVED) return `${route}: ${tellFate(fates[fate[at]])}`;
   const took = (ended[at] - sent[at]).toFixed(1);
-  return `${way}, ${took} ms${late()[at] === 1 ? ": late" : ""}`;
+  return `${route}, ${took} ms${late()[at] === 1 ? ": late" : ""}`;
 }

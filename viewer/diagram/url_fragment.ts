@@ -1,5 +1,5 @@
 /**
- * A place in a run as the end of an address: `#t=3.21-3.61&m=8123`.
+ * Encodes the diagram's state as a URL fragment, such as `#t=3.21-3.61&m=8123`.
  *
  * @module
  */
@@ -8,19 +8,22 @@ import { type Lighting } from "./highlight.ts";
 import { type Selection } from "./scene.ts";
 import { type View, zoom } from "./view.ts";
 
-/** Where somebody looks, at what, and in which light. */
+/** The visible time range, the selection and the highlight mode. */
 export interface Place {
   readonly view: View;
   readonly selection?: Selection;
   readonly lighting: Lighting;
-  /** Position of the sentence that is shown. */
+  /** The index of the finding that is shown. */
   readonly finding: number;
 }
 
 const letters = { message: "m", operation: "o", fault: "f" } as const;
 const kinds = ["message", "operation", "fault"] as const;
 
-/** Times in seconds, as exact as the eye: a thousandth of what is in sight. */
+/**
+ * Returns the URL fragment. Times are in seconds, precise to a thousandth of
+ * the visible range.
+ */
 export function addressOf(place: Place): string {
   const { view: { start, end }, selection, lighting, finding } = place;
   const digits = Math.max(0, Math.ceil(6 - Math.log10(end - start)));
@@ -33,7 +36,7 @@ export function addressOf(place: Place): string {
   return `#${parts.join("&")}`;
 }
 
-/** @returns undefined if it names no place in this run */
+/** Parses a URL fragment. Returns undefined if it has no valid time range. */
 export function placeOf(address: string, run: RunDocument): Place | undefined {
   const parts = new URLSearchParams(address.replace(/^#/, ""));
   const [, from, to] = /^(-?[\d.]+)-(-?[\d.]+)$/.exec(parts.get("t") ?? "") ??
@@ -47,7 +50,7 @@ export function placeOf(address: string, run: RunDocument): Place | undefined {
   };
   const selection = kinds.map((kind) => ({
     kind,
-    at: position(parts.get(letters[kind]), counts[kind]),
+    at: parseIndex(parts.get(letters[kind]), counts[kind]),
   })).find(({ at }) => at >= 0);
   const finding = Number(parts.get("finding") ?? 1) - 1;
   const light = parts.get("light");
@@ -55,12 +58,14 @@ export function placeOf(address: string, run: RunDocument): Place | undefined {
     view: zoom({ start, end }, 1, (start + end) / 2, run.duration),
     selection,
     lighting: light === "cone" || light === "value" ? light : "all",
-    finding: Math.max(0, position(String(finding), run.findings.length)),
+    finding: Math.max(0, parseIndex(String(finding), run.findings.length)),
   };
 }
 
-/** A whole number below a count; -1 for anything else. */
-function position(text: string | null, count: number): number {
+/**
+ * Parses an index below `count`. Returns -1 if the text is not such an index.
+ */
+function parseIndex(text: string | null, count: number): number {
   return text !== null && /^\d+$/.test(text) && Number(text) < count
     ? Number(text)
     : -1;

@@ -1,33 +1,33 @@
 /**
- * The stretch of time that is in sight.
+ * Zooms and pans the visible time range.
  *
  * @module
  */
 
 export interface View {
-  /** ms */
+  /** The start time, in ms. */
   readonly start: number;
   readonly end: number;
 }
 
-/** Shorter stretches are not shown, in ms. */
+/** The shortest visible range, in ms. */
 const SHORTEST = 0.02;
 
-/** A little of nothing on both sides. */
+/** Returns a view of the whole run with a small margin on both sides. */
 export const whole = (duration: number): View => {
   const margin = Math.max(duration, 1) * 0.01;
   return { start: -margin, end: Math.max(duration, 1) + margin };
 };
 
-/** Closer for factors below 1, around a time that stays where it is. */
+/** Zooms while keeping the time `around` in place. Factors below 1 zoom in. */
 export function zoom(
   view: View,
   factor: number,
   around: number,
   duration: number,
 ): View {
-  const all = whole(duration);
-  const longest = all.end - all.start;
+  const bounds = whole(duration);
+  const longest = bounds.end - bounds.start;
   const before = view.end - view.start;
   const length = Math.min(longest, Math.max(SHORTEST, before * factor));
   const share = (around - view.start) / before;
@@ -39,15 +39,18 @@ export function pan(view: View, ms: number, duration: number): View {
   return within({ start: view.start + ms, end: view.end + ms }, duration);
 }
 
-/** Moves a view that looks beyond the run. */
+/** Shifts a view so that it lies within the run. */
 function within(view: View, duration: number): View {
-  const all = whole(duration);
+  const bounds = whole(duration);
   const length = view.end - view.start;
-  const start = Math.min(Math.max(view.start, all.start), all.end - length);
+  const start = Math.min(
+    Math.max(view.start, bounds.start),
+    bounds.end - length,
+  );
   return { start, end: start + length };
 }
 
-/** A stretch around some times, so that they can be seen in their context. */
+/** Returns a view that contains the given times and some context. */
 export function around(times: readonly number[], duration: number): View {
   const [first, last] = [Math.min(...times), Math.max(...times)];
   const length = Math.max((last - first) * 1.3, Math.min(duration, 400));
@@ -60,20 +63,27 @@ export function around(times: readonly number[], duration: number): View {
   );
 }
 
-/** In s, with as many digits as neighbours need to differ. */
+/**
+ * Formats a time in seconds, with enough digits to distinguish times `step` ms
+ * apart.
+ */
 export function seconds(ms: number, step = 1): string {
   const digits = Math.max(0, Math.ceil(-Math.log10(step / 1000) - 1e-9));
   return `${(ms / 1000).toFixed(Math.min(6, digits))} s`;
 }
 
-/** Fingers nearer to each other than this share of the width don't zoom. */
-const NEAREST = 0.02;
+/**
+ * The minimum distance between two fingers for a pinch, as a fraction of the
+ * width.
+ */
+const MIN_PINCH_DISTANCE = 0.02;
 
 /**
- * Brings times below the fingers that hold them.
+ * Applies a pinch gesture so that each finger stays on the time that it
+ * touched.
  *
- * @param times what the two fingers hold
- * @param shares where they are now: from 0, the view's start, to 1, its end
+ * @param times The times that the two fingers touched.
+ * @param shares The fingers' positions, from 0 (left edge) to 1 (right edge).
  */
 export function pinch(
   view: View,
@@ -82,7 +92,7 @@ export function pinch(
   duration: number,
 ): View {
   const apart = shares[1] - shares[0];
-  if (Math.abs(apart) < NEAREST) return view;
+  if (Math.abs(apart) < MIN_PINCH_DISTANCE) return view;
   const length = (times[1] - times[0]) / apart;
   if (!(length > 0)) return view;
   const start = times[0] - shares[0] * length;

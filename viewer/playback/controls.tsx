@@ -1,5 +1,5 @@
 /**
- * Plays a run, steps through it, and moves to any moment of it.
+ * The playback controls: play, pause, step and seek.
  *
  * @module
  */
@@ -9,13 +9,15 @@ import { type Player } from "./player.ts";
 import { usePlayhead } from "./playhead_now.ts";
 import { Strip } from "./scrubber.tsx";
 
-/** Nobody wants it faster, or slower. */
+/** The limits of the playback speed. */
 const [SLOWEST, FASTEST] = [1 / 16, 64];
 
-/** Elements that have a use of their own for keys, but the strip. */
+/**
+ * Elements that handle key presses themselves. The scrubber is not among them.
+ */
 const TAKES_KEYS = "input, select, textarea, [contenteditable]";
 
-const stillWanted = () =>
+const prefersReducedMotion = () =>
   matchMedia("(prefers-reduced-motion: reduce)").matches;
 
 const isPlayingNow = ({ isPlaying }: Player) => isPlaying;
@@ -23,16 +25,16 @@ const isPlayingNow = ({ isPlaying }: Player) => isPlaying;
 export function Clock({ shape, player, step }: {
   readonly shape: Shape;
   readonly player: Player;
-  /** The time of the next event, or of the last one before. */
+  /** Returns the time of the next or previous event. */
   readonly step: (time: number, direction: -1 | 1) => number;
 }) {
   const isPlaying = usePlayhead(player, isPlayingNow);
-  const isStill = stillWanted();
-  const act = useMemo(() => {
+  const isMotionReduced = prefersReducedMotion();
+  const actions = useMemo(() => {
     const on = () => player.show(step(player.time, 1));
     return {
       play: () =>
-        stillWanted()
+        prefersReducedMotion()
           ? on()
           : player.isPlaying
           ? player.pause()
@@ -47,19 +49,19 @@ export function Clock({ shape, player, step }: {
   }, [player, step]);
   useEffect(() => {
     const keys: Readonly<Record<string, () => void>> = {
-      " ": act.play,
-      ",": act.back,
-      ".": act.on,
-      "Home": act.toStart,
-      "End": act.toEnd,
-      "-": act.slower,
-      "+": act.faster,
-      "=": act.faster,
+      " ": actions.play,
+      ",": actions.back,
+      ".": actions.on,
+      "Home": actions.toStart,
+      "End": actions.toEnd,
+      "-": actions.slower,
+      "+": actions.faster,
+      "=": actions.faster,
     };
     const press = (event: KeyboardEvent) => {
       if (event.ctrlKey || event.metaKey || event.altKey) return;
       if (document.querySelector("dialog[open]")) return;
-      // Within a shadow tree, too.
+      // Use the composed path so that targets inside a shadow tree are found.
       const [target] = event.composedPath();
       const taken = event.key === " "
         ? `button, summary, a, ${TAKES_KEYS}`
@@ -72,8 +74,8 @@ export function Clock({ shape, player, step }: {
     };
     addEventListener("keydown", press);
     return () => removeEventListener("keydown", press);
-  }, [act]);
-  const [name, shapeOfIcon] = isStill
+  }, [actions]);
+  const [name, shapeOfIcon] = isMotionReduced
     ? ["On to the next event", "M2.5 1.5v13L10.5 8zM11.5 2H14v12h-2.5z"]
     : isPlaying
     ? ["Pause", "M3.5 2h3v12h-3zM9.5 2h3v12h-3z"]
@@ -85,7 +87,7 @@ export function Clock({ shape, player, step }: {
         class="play"
         aria-label={name}
         title={`${name} (space)`}
-        onClick={act.play}
+        onClick={actions.play}
       >
         <svg viewBox="0 0 16 16" aria-hidden="true">
           <path d={shapeOfIcon} />
@@ -96,7 +98,7 @@ export function Clock({ shape, player, step }: {
         class="step"
         aria-label="Back to the last event"
         title="Back to the last event (,)"
-        onClick={act.back}
+        onClick={actions.back}
       >
         ‹
       </button>
@@ -105,7 +107,7 @@ export function Clock({ shape, player, step }: {
         class="step"
         aria-label="On to the next event"
         title="On to the next event (.)"
-        onClick={act.on}
+        onClick={actions.on}
       >
         ›
       </button>

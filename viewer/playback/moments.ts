@@ -1,49 +1,50 @@
 /**
- * When something happens in a run: where one steps to.
+ * Lists the times of a run's events, for stepping through the run.
  *
  * @module
  */
 import { type Messages, type RunDocument } from "../run/document.ts";
 import { lowerBound } from "../diagram/operations/spans.ts";
 
-/** What is nearer together than this is one moment, in ms. */
-const NEAR = 1e-3;
+/** Events closer together than this count as simultaneous, in ms. */
+const TOLERANCE = 1e-3;
 
 /**
- * All moments at which something happens, in order. Histories and journals round
- * their times differently: what is together happens at the latest of its times.
+ * Returns the times of all events, in ascending order. Histories and journals
+ * round times differently, so nearly equal times are merged into the latest of
+ * them.
  */
 export function momentsOf({ messages, ...run }: RunDocument): Float64Array {
   const others = [...run.operations, ...run.faults].flatMap((
     { start, end = NaN },
   ) => [start, end]);
-  const { sent, ended, duplicates } = messages ?? nothing;
-  const all = new Float64Array(
+  const { sent, ended, duplicates } = messages ?? noMessages;
+  const times = new Float64Array(
     sent.length + ended.length + duplicates.length + others.length,
   );
-  all.set(sent);
-  all.set(ended, sent.length);
-  all.set(duplicates.map(({ at }) => at), 2 * sent.length);
-  all.set(others, 2 * sent.length + duplicates.length);
-  // What has no end is NaN, which is sorted behind all others.
-  all.sort();
+  times.set(sent);
+  times.set(ended, sent.length);
+  times.set(duplicates.map(({ at }) => at), 2 * sent.length);
+  times.set(others, 2 * sent.length + duplicates.length);
+  // Missing end times are NaN, which sorts last.
+  times.sort();
   let [count, first] = [0, -Infinity];
-  for (const at of all) {
+  for (const at of times) {
     if (Number.isNaN(at)) break;
-    if (at - first > NEAR) [count, first] = [count + 1, at];
-    all[count - 1] = at;
+    if (at - first > TOLERANCE) [count, first] = [count + 1, at];
+    times[count - 1] = at;
   }
-  return all.slice(0, count);
+  return times.slice(0, count);
 }
 
 const none = new Float64Array();
-const nothing: Pick<Messages, "sent" | "ended" | "duplicates"> = {
+const noMessages: Pick<Messages, "sent" | "ended" | "duplicates"> = {
   sent: none,
   ended: none,
   duplicates: [],
 };
 
-/** The next or last moment from a time on. */
+/** Returns the time of the next or previous event. */
 export function step(
   moments: Float64Array,
   time: number,

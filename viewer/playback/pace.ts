@@ -1,6 +1,6 @@
 /**
- * How fast a run is played: slowly while somebody talks, fast where nothing
- * happens.
+ * Sets the playback speed, which is slow while messages are in flight and fast
+ * while the run is idle.
  *
  * @module
  */
@@ -11,34 +11,37 @@ import { Recorded } from "../ring/recorded.ts";
 import { type Stretch } from "./step_function.ts";
 import { ValuesNow } from "../ring/values_now.ts";
 
-/** So long a message takes for whoever watches, in ms. */
+/** The real time that a typical message takes to cross the screen, in ms. */
 const TRAVEL = 1100;
-/** Virtual ms for each ms while nobody talks. */
+/** Virtual ms per real ms while the run is idle. */
 const QUIET = 0.5;
-/** Nobody watches one run for longer, in ms. */
+/** The maximum real time spent on a run's busy periods, in ms. */
 const LONGEST = 120_000;
 
 export class Pace {
-  /** Virtual ms for each ms while somebody talks. */
+  /** Virtual ms per real ms during busy periods. */
   readonly #slow: number;
-  /** When talks begin and end; they don't overlap. */
+  /** The start and end times of the busy periods, which do not overlap. */
   readonly #starts: Float64Array;
   readonly #ends: Float64Array;
 
-  /** @param fold time that is passed over */
+  /** @param fold A time range that playback skips. */
   constructor(run: RunDocument, private readonly fold?: Stretch) {
     const { flight } = Recorded.of(run);
-    const talks = talksOf(run, flight);
-    this.#starts = Float64Array.from(talks, ([start]) => start);
-    this.#ends = Float64Array.from(talks, ([, end]) => end);
-    const talking = talks.reduce((sum, [start, end]) => sum + end - start, 0);
+    const periods = busyPeriods(run, flight);
+    this.#starts = Float64Array.from(periods, ([start]) => start);
+    this.#ends = Float64Array.from(periods, ([, end]) => end);
+    const busyTime = periods.reduce(
+      (sum, [start, end]) => sum + end - start,
+      0,
+    );
     this.#slow = Math.min(
       QUIET,
-      Math.max(flight / TRAVEL, talking / LONGEST),
+      Math.max(flight / TRAVEL, busyTime / LONGEST),
     );
   }
 
-  /** Where a run is so many ms of the watcher's later. */
+  /** Returns the virtual time after `passed` ms of playback from `time`. */
   after(time: number, passed: number): number {
     const next = lowerBound(this.#ends, time, true);
     const start = this.#starts[next] ?? Infinity;
@@ -49,21 +52,21 @@ export class Pace {
   }
 }
 
-/** When something is under way that brings news. */
-function talksOf(run: RunDocument, flight: number): [number, number][] {
+/** Returns the periods in which messages with new information are in flight. */
+function busyPeriods(run: RunDocument, flight: number): [number, number][] {
   const { messages } = run;
   if (messages === undefined) return [];
   const { count, names, from, to, sent, ended } = messages;
   const values = ValuesNow.of(run);
   const knowsWords = values?.spread.words !== undefined;
   const isOutside = names.map(isClient);
-  // Around a single node requests and answers are seen one after the other.
+  // With a single node, requests and replies are animated one after the other.
   const isAlone = run.nodes.length === 1;
   const before = isAlone ? 0 : flight / 3;
-  const talks: [number, number][] = [];
+  const periods: [number, number][] = [];
   for (let i = 0; i < count; i++) {
     const isOfClient = isOutside[from[i]] || isOutside[to[i]];
-    // What only repeats what is known does not hold anybody up.
+    // Do not slow down for messages that carry only known values.
     if (knowsWords && values.newsOf(i).length === 0) continue;
     if (isOfClient && values !== undefined && isOutside[to[i]]) continue;
     const start = sent[i] - (isOfClient ? before : 0);
@@ -71,10 +74,10 @@ function talksOf(run: RunDocument, flight: number): [number, number][] {
       sent[i] + (isAlone ? 2 : 1) * flight,
       Math.min(ended[i], sent[i] + 3 * flight) || 0,
     );
-    const last = talks.at(-1);
+    const last = periods.at(-1);
     if (last !== undefined && start <= last[1]) {
       last[1] = Math.max(last[1], end);
-    } else talks.push([start, end]);
+    } else periods.push([start, end]);
   }
-  return talks;
+  return periods;
 }

@@ -1,19 +1,22 @@
 /**
- * Moves the playhead with the screen's frames.
+ * Advances the playhead on each animation frame.
  *
  * @module
  */
 import { type Playhead } from "./playhead.ts";
 
-/** So long a run stays at its end before it starts again, in ms. */
-const STAYS = 4000;
-/** After a hidden page comes back, it goes on from where it was. */
+/** How long playback waits at the end before it restarts, in ms. */
+const RESTART_DELAY = 4000;
+/**
+ * Limits one frame's duration (in ms), so that a hidden page resumes where it
+ * stopped.
+ */
 const LONGEST_FRAME = 60;
 
-/** What is played: a run, or whatever else has a time. */
+/** Anything that can be played, such as a run. */
 export interface Played {
   readonly duration: number;
-  /** Where it is so many ms of the watcher's later. */
+  /** Returns the virtual time after `passed` ms of playback from `time`. */
   after(time: number, passed: number): number;
 }
 
@@ -22,7 +25,7 @@ export class Player implements Playhead {
   #time = 0;
   #speed = 1;
   #isPlaying = false;
-  /** Where it begins when it starts again. */
+  /** The time from which playback restarts. */
   #first = 0;
   #frame = 0;
   #last = 0;
@@ -41,12 +44,12 @@ export class Player implements Playhead {
     return this.#isPlaying;
   }
 
-  /** 1: as fast as one can follow. */
+  /** The speed factor. The default of 1 is slow enough to follow. */
   get speed(): number {
     return this.#speed;
   }
 
-  /** Plays another run, from a time on. */
+  /** Loads another run and seeks to a time. */
   load(played: Played, time = this.#time): void {
     this.#played = played;
     this.#first = time;
@@ -56,10 +59,10 @@ export class Player implements Playhead {
   seek(time: number): void {
     this.#time = Math.max(0, Math.min(this.duration, time));
     this.#atEnd = 0;
-    this.#tell();
+    this.#notify();
   }
 
-  /** Goes there, and stays. */
+  /** Pauses and seeks to a time. */
   show(time: number): void {
     this.pause();
     this.seek(time);
@@ -75,24 +78,24 @@ export class Player implements Playhead {
     this.#isPlaying = true;
     this.#last = performance.now();
     this.#frame = requestAnimationFrame(this.#next);
-    this.#tell();
+    this.#notify();
   }
 
   pause(): void {
     if (!this.#isPlaying) return;
     cancelAnimationFrame(this.#frame);
     this.#isPlaying = false;
-    this.#tell();
+    this.#notify();
   }
 
   setSpeed(speed: number): void {
     this.#speed = speed;
-    this.#tell();
+    this.#notify();
   }
 
-  watch(moved: () => void): () => void {
-    this.#watchers.add(moved);
-    return () => this.#watchers.delete(moved);
+  watch(listener: () => void): () => void {
+    this.#watchers.add(listener);
+    return () => this.#watchers.delete(listener);
   }
 
   readonly #next = () => {
@@ -102,16 +105,16 @@ export class Player implements Playhead {
     this.#frame = requestAnimationFrame(this.#next);
     if (this.#time >= this.duration) {
       this.#atEnd += passed;
-      if (this.#atEnd < STAYS) return;
+      if (this.#atEnd < RESTART_DELAY) return;
       [this.#time, this.#atEnd] = [this.#first, 0];
     } else {
       const next = this.#played.after(this.#time, passed * this.#speed);
       this.#time = Math.min(this.duration, next);
     }
-    this.#tell();
+    this.#notify();
   };
 
-  #tell(): void {
-    for (const moved of [...this.#watchers]) moved();
+  #notify(): void {
+    for (const listener of [...this.#watchers]) listener();
   }
 }

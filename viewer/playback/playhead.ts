@@ -1,17 +1,23 @@
 /**
- * Where a run is that is played: what is after it has not happened yet.
+ * The interface of the playhead, which marks the current time during playback.
  *
  * @module
  */
 
-/** A moment that moves. It moves often: whoever follows draws by itself. */
+/**
+ * The current playback time. It changes on every frame, so components subscribe
+ * and redraw themselves.
+ */
 export interface Playhead {
-  /** Virtual ms. */
+  /** The virtual time, in ms. */
   readonly time: number;
   readonly isPlaying: boolean;
   seek(time: number): void;
-  /** Told where the picture opened: there it begins, if it is played from the end. */
+  /**
+   * Sets the time from which playback restarts: the time at which the view
+   * opened.
+   */
   opened(time: number): void;
-  /** Calls back whenever it has moved. @returns ends that */
-  watch(moved: () => void): () => void;
+  /** Calls `listener` whenever the playhead moves. Returns a function that unsubscribes. */
+  watch(listener: () => void): () => void;
 }

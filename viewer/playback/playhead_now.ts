@@ -1,29 +1,34 @@
-/** What the playhead says, for who writes instead of drawing. @module */
+/** A hook for components that show the playhead's state as text. @module */
 import { useEffect, useState } from "preact/hooks";
 import { type Player } from "./player.ts";
 
-/** So often at most words are written anew, in ms: nobody reads faster. */
-const OFTEN = 100;
+/** The minimum interval between renders during playback, in ms. */
+const THROTTLE_MS = 100;
 
-/** Renders again when an answer has changed, but not at each frame. */
-export function usePlayhead<T>(player: Player, ask: (player: Player) => T): T {
+/**
+ * Returns `select(player)` and rerenders when it changes, at a limited rate.
+ */
+export function usePlayhead<T>(
+  player: Player,
+  select: (player: Player) => T,
+): T {
   const [, draw] = useState<T>();
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined;
-    const now = () => {
+    const update = () => {
       clearTimeout(timer);
       timer = undefined;
-      draw(() => ask(player));
+      draw(() => select(player));
     };
-    const forget = player.watch(() => {
-      // Whoever moves it by hand sees at once where it is.
-      if (!player.isPlaying) now();
-      else timer ??= setTimeout(now, OFTEN);
+    const unsubscribe = player.watch(() => {
+      // Update immediately when the user moves the playhead.
+      if (!player.isPlaying) update();
+      else timer ??= setTimeout(update, THROTTLE_MS);
     });
     return () => {
       clearTimeout(timer);
-      forget();
+      unsubscribe();
     };
-  }, [player, ask]);
-  return ask(player);
+  }, [player, select]);
+  return select(player);
 }

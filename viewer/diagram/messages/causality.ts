@@ -1,26 +1,27 @@
 /**
- * What happened before, and what may have followed (Lamport, "Time, Clocks, and
- * the Ordering of Events in a Distributed System", 1978).
+ * Computes the happened-before relation (Lamport, "Time, Clocks, and the
+ * Ordering of Events in a Distributed System", 1978).
  *
- * An event of a lane comes before all later ones of the same life, and a
- * message's sending comes before its arrival. A node that is killed forgets.
+ * An event precedes all later events of the same incarnation, and the sending
+ * of a message precedes its arrival. A kill breaks the chain, because the node
+ * loses its state.
  *
  * @module
  */
 import { ARRIVED } from "../../run/document.ts";
 import { type Events, Traffic } from "./traffic.ts";
 
-/** A place in the picture: somebody, at some time. */
+/** A point in the diagram: a lane and a time. */
 export interface Moment {
   readonly lane: number;
   readonly time: number;
 }
 
-/** What is connected with something; all else is dimmed. */
+/** The highlighted messages and lane segments. Everything else is dimmed. */
 export interface Lit {
-  /** 1 for each message that is. */
+  /** 1 for each highlighted message. */
   readonly messages: Uint8Array;
-  /** For each lane from when until when it is; empty: never. */
+  /** The highlighted time spans of each lane. */
   readonly lanes: readonly (readonly Span[])[];
 }
 
@@ -29,13 +30,13 @@ export interface Span {
   readonly end: number;
 }
 
-/** All that may have followed from a moment, itself included. */
+/** Returns the causal future of a point, including the point. */
 export function future(events: Events, { lane, time }: Moment): Lit {
   const { messages: { count, sent, ended, fate }, from, to } = events;
   const lives = new Lives(events);
   const found = new Uint8Array(count);
   lives.reachFrom(lane, time);
-  // In the order of sending, an arrival is known before what it leads to.
+  // Iterating in send order visits each message before those that it caused.
   for (let i = 0; i < count; i++) {
     if (from[i] < 0 || !lives.isReached(from[i], sent[i])) continue;
     found[i] = 1;
@@ -44,7 +45,7 @@ export function future(events: Events, { lane, time }: Moment): Lit {
   return { messages: found, lanes: lives.spans() };
 }
 
-/** All that may have led to a moment, itself included. */
+/** Returns the causal past of a point, including the point. */
 export function past(events: Events, { lane, time }: Moment): Lit {
   const { messages: { count, sent, ended, fate }, from, to } = events;
   const lives = new Lives(events);
@@ -61,16 +62,16 @@ export function past(events: Events, { lane, time }: Moment): Lit {
   return { messages: found, lanes: lives.spans() };
 }
 
-/** What led to one moment, and what may have followed from another. */
+/** Returns the union of the past of `start` and the future of `end`. */
 export function cone(events: Events, start: Moment, end: Moment): Lit {
   const [before, after] = [past(events, start), future(events, end)];
   return {
-    messages: before.messages.map((it, i) => it | after.messages[i]),
+    messages: before.messages.map((bit, i) => bit | after.messages[i]),
     lanes: before.lanes.map((spans, lane) => [...spans, ...after.lanes[lane]]),
   };
 }
 
-/** What is reached of each life of each lane. */
+/** Tracks which part of each incarnation of each lane has been reached. */
 export class Lives {
   readonly #deaths: Events["deaths"];
   readonly #duration: number;
@@ -79,55 +80,68 @@ export class Lives {
   constructor({ deaths, duration }: Events) {
     this.#deaths = deaths;
     this.#duration = duration;
-    this.#reached = deaths.map((own) => own.map(() => undefined));
+    this.#reached = deaths.map((kills) => kills.map(() => undefined));
   }
 
-  #life(lane: number, time: number): number {
+  #incarnationAt(lane: number, time: number): number {
     const later = this.#deaths[lane].findIndex((death) => death > time);
     return later === -1 ? this.#deaths[lane].length : later;
   }
 
   reachFrom(lane: number, time: number): void {
-    const life = this.#life(lane, time);
-    const before = this.#reached[lane][life];
-    const end = this.#deaths[lane][life] ?? Math.max(time, this.#duration);
+    const incarnation = this.#incarnationAt(lane, time);
+    const before = this.#reached[lane][incarnation];
+    const end = this.#deaths[lane][incarnation] ??
+      Math.max(time, this.#duration);
     const start = Math.min(time, before?.start ?? Infinity);
-    this.#reached[lane][life] = { start, end };
+    this.#reached[lane][incarnation] = { start, end };
   }
 
   reachUntil(lane: number, time: number): void {
-    const life = this.#life(lane, time);
-    const before = this.#reached[lane][life];
-    const start = life === 0 ? 0 : this.#deaths[lane][life - 1];
+    const incarnation = this.#incarnationAt(lane, time);
+    const before = this.#reached[lane][incarnation];
+    const start = incarnation === 0 ? 0 : this.#deaths[lane][incarnation - 1];
     const end = Math.max(time, before?.end ?? -Infinity);
-    this.#reached[lane][life] = { start, end };
+    this.#reached[lane][incarnation] = { start, end };
   }
 
   isReached(lane: number, time: number): boolean {
-    const span = this.#reached[lane][this.#life(lane, time)];
+    const span = this.#reached[lane][this.#incarnationAt(lane, time)];
     return span !== undefined && span.start <= time && time <= span.end;
   }
 
   spans(): Span[][] {
-    return this.#reached.map((own) => own.filter((it) => it !== undefined));
+    return this.#reached.map((spans) =>
+      spans.filter((span) => span !== undefined)
+    );
   }
 }
 
-/** The last message that somebody had received before sending this one. */
+/**
+ * Returns the last message that this message's sender received before sending
+ * it.
+ */
 export const causeOf = (events: Events, message: number): number | undefined =>
   Traffic.of(events).receivedBefore(message, 1)[0];
 
-/** The messages that somebody sent upon this one, before receiving another. */
+/**
+ * Returns the messages that the receiver sent after this message and before
+ * receiving another.
+ */
 export function effectsOf(events: Events, message: number): number[] {
   const { messages: { sent, ended, fate }, to } = events;
   const lane = to[message];
   if (fate[message] !== ARRIVED || lane < 0) return [];
   const traffic = Traffic.of(events);
-  const all = traffic.sentBy(lane);
+  const outgoing = traffic.sentBy(lane);
   const effects: number[] = [];
-  for (let i = traffic.firstSent(lane, ended[message]); i < all.length; i++) {
-    if (causeOf(events, all[i]) === message) effects.push(all[i]);
-    else if (sent[all[i]] > ended[message]) break;
+  for (
+    let i = traffic.firstSent(lane, ended[message]);
+    i < outgoing.length;
+    i++
+  ) {
+    if (causeOf(events, outgoing[i]) === message) effects.push(outgoing[i]);
+    else if (sent[outgoing[i]] > ended[message]) break;
   }
   return effects;
 }

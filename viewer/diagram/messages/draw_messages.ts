@@ -1,4 +1,6 @@
-/** Draws messages as lines, or, where there are too many, their density. @module */
+/**
+ * Draws messages as lines, or as a density plot if there are too many. @module
+ */
 import { truncate } from "../../../checkers/util/truncate.ts";
 import {
   ARRIVED,
@@ -12,13 +14,16 @@ import { MAX_LINES } from "../scene.ts";
 import { MAX_LABEL_LENGTH } from "../selection_text.ts";
 import { isInSight, type Picture } from "../draw_context.ts";
 
-/** A late one is known by long dashes, a second arrival by short ones. */
-const [LATE, AGAIN, UNKNOWN] = [[8, 4], [2, 3], [1, 3]];
+/** Dash patterns for late messages, duplicates and messages still in flight. */
+const [LATE, DUPLICATE, UNKNOWN] = [[8, 4], [2, 3], [1, 3]];
 
-/** Up to so many have a point where they arrive. */
-const MOST_POINTS = 700;
-/** Up to so many are named; up to so many with their bodies. */
-const [MOST_NAMED, MOST_BODIES] = [90, 16];
+/** The maximum number of messages for which arrival dots are drawn. */
+const MAX_ARRIVAL_DOTS = 700;
+/**
+ * The maximum numbers of messages that are labeled with their type and with
+ * their body.
+ */
+const [MAX_TYPE_LABELS, MAX_BODY_LABELS] = [90, 16];
 
 export function drawMessages(picture: Picture): void {
   const { canvas, scene, frame, looks, colours } = picture;
@@ -31,17 +36,17 @@ export function drawMessages(picture: Picture): void {
     most: MAX_LINES,
   });
   if (isCrowded) drawDensity(picture);
-  // In a crowd nobody tells dashes.
+  // Dashes are indistinguishable in a crowded diagram.
   const isLate = isCrowded ? undefined : scene.late();
   const { fate, duplicates } = index.messages;
   const inTime = lit.filter((i) => fate[i] === ARRIVED && isLate?.[i] !== 1);
   const late = lit.filter((i) => fate[i] === ARRIVED && isLate?.[i] === 1);
   const colour = light ? colours.link : colours.ink;
-  const strength = isCrowded ? 0.16 : light ? 0.9 : 0.65;
+  const opacity = isCrowded ? 0.16 : light ? 0.9 : 0.65;
   strokes(picture, dimmed, colours.soft, 0.16);
-  strokes(picture, inTime, colour, strength, true);
+  strokes(picture, inTime, colour, opacity, true);
   canvas.setLineDash(LATE);
-  strokes(picture, late, colour, strength, true);
+  strokes(picture, late, colour, opacity, true);
   canvas.setLineDash([]);
   for (const i of lit) {
     if (fate[i] !== ARRIVED && !(isCrowded && fate[i] === UNDER_WAY)) {
@@ -50,7 +55,7 @@ export function drawMessages(picture: Picture): void {
   }
   if (!isCrowded) {
     const isLit = new Set(duplicates.length > 0 ? lit : []);
-    canvas.setLineDash(AGAIN);
+    canvas.setLineDash(DUPLICATE);
     for (const { message, at } of duplicates) {
       const line = isLit.has(message) && lineOf(index, picture.place, message);
       if (!line) continue;
@@ -60,7 +65,7 @@ export function drawMessages(picture: Picture): void {
       stroke(picture, { ...line, x2, y2 }, colour, 0.55);
     }
     canvas.setLineDash([]);
-    nameMessages(picture, lit);
+    labelMessages(picture, lit);
   }
   if (selection?.kind === "message") {
     const line = lineOf(index, picture.place, selection.at);
@@ -74,10 +79,10 @@ function stroke(
   { canvas }: Picture,
   { x1, y1, x2, y2 }: Line,
   colour: string,
-  strength: number,
+  opacity: number,
 ): void {
   canvas.strokeStyle = colour;
-  canvas.globalAlpha = strength;
+  canvas.globalAlpha = opacity;
   canvas.beginPath();
   canvas.moveTo(x1, y1);
   canvas.lineTo(x2, y2);
@@ -85,18 +90,18 @@ function stroke(
   canvas.globalAlpha = 1;
 }
 
-/** Many lines at once, with points where they arrive. */
+/** Draws the lines of many messages, optionally with a dot at each arrival. */
 function strokes(
   picture: Picture,
   messages: readonly number[],
   colour: string,
-  strength: number,
+  opacity: number,
   hasPoints = false,
 ): void {
   const { canvas, scene: { index }, place, frame } = picture;
   if (index === undefined || messages.length === 0) return;
   canvas.strokeStyle = canvas.fillStyle = colour;
-  canvas.globalAlpha = strength;
+  canvas.globalAlpha = opacity;
   const ends: number[] = [];
   for (const i of messages) {
     const line = lineOf(index, place, i);
@@ -104,14 +109,14 @@ function strokes(
       continue;
     }
     const { x1, y1, x2, y2 } = line;
-    // One path of all would be slower: its lines would be unified.
+    // A single path would be slower, because the canvas would merge its lines.
     canvas.beginPath();
     canvas.moveTo(x1, y1);
     canvas.lineTo(x2, y2);
     canvas.stroke();
     if (hasPoints) ends.push(x2, y2);
   }
-  if (ends.length <= 2 * MOST_POINTS && place.scale > 12) {
+  if (ends.length <= 2 * MAX_ARRIVAL_DOTS && place.scale > 12) {
     canvas.beginPath();
     for (let i = 0; i < ends.length; i += 2) {
       canvas.moveTo(ends[i] + 2, ends[i + 1]);
@@ -125,7 +130,10 @@ function strokes(
 const isBetween = ({ y1, y2 }: Line, top: number, bottom: number) =>
   Math.max(y1, y2) > top && Math.min(y1, y2) < bottom;
 
-/** What did not arrive ends in a cross; what was cut off, in a bar. */
+/**
+ * Draws an undelivered message. Its line ends in a bar if a partition blocked
+ * it, and in a cross if it was lost.
+ */
 function drawFailed(picture: Picture, i: number): void {
   const { canvas, scene: { index }, place, colours } = picture;
   const line = index && lineOf(index, place, i);
@@ -157,21 +165,21 @@ function drawFailed(picture: Picture, i: number): void {
   canvas.lineWidth = 1;
 }
 
-/** Types, or bodies, where there is room for them. */
-function nameMessages(picture: Picture, messages: readonly number[]): void {
+/** Labels messages with their types or bodies if there is room. */
+function labelMessages(picture: Picture, messages: readonly number[]): void {
   const { scene: { index }, place, words, colours, looks } = picture;
-  if (index === undefined || messages.length > MOST_NAMED) return;
+  if (index === undefined || messages.length > MAX_TYPE_LABELS) return;
   const { types, type, bodies } = index.messages;
-  const hasBodies = messages.length <= MOST_BODIES;
+  const hasBodies = messages.length <= MAX_BODY_LABELS;
   for (const i of messages) {
     const line = lineOf(index, place, i);
     if (line === undefined) continue;
     const { x1, y1, x2, y2 } = line;
     const { selection } = looks;
-    const isChosen = selection?.kind === "message" && selection.at === i;
+    const isSelected = selection?.kind === "message" && selection.at === i;
     words.push({
       text: hasBodies ? truncate(bodies[i], MAX_LABEL_LENGTH) : types[type[i]],
-      weight: isChosen ? 9 : 3,
+      weight: isSelected ? 9 : 3,
       colour: looks.light ? colours.link : colours.ink,
       width: hasBodies ? 360 : 160,
       places: [0.4, 0.6, 0.25].map((share) => ({
@@ -182,12 +190,15 @@ function nameMessages(picture: Picture, messages: readonly number[]): void {
   }
 }
 
-/** Pixels of a column of the density. */
+/** The width of a column of the density plot, in pixels. */
 const COLUMN = 2;
 
 let pixels: OffscreenCanvas | undefined;
 
-/** How much each lane sends and receives, where there is too much for lines. */
+/**
+ * Plots how many messages each lane sends and receives, for views with too many
+ * lines.
+ */
 function drawDensity(picture: Picture): void {
   const { canvas, scene: { index, lanes }, frame, place, looks, colours } =
     picture;
@@ -197,7 +208,8 @@ function drawDensity(picture: Picture): void {
   const rows = Math.ceil(height - top);
   if (columns < 1 || rows < 1) return;
   const counts = index.density(view, columns, looks.shown);
-  // Pixel by pixel: so many rectangles would take longer than a frame.
+  // Write pixels directly, because this many rectangles would take longer than
+  // a frame to draw.
   const image = new ImageData(columns, rows);
   const data = new Uint32Array(image.data.buffer);
   lanes.all.forEach((_, lane) => {

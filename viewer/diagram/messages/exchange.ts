@@ -1,5 +1,5 @@
 /**
- * What an operation sent and was answered.
+ * Finds the requests and replies that belong to an operation.
  *
  * @module
  */
@@ -8,10 +8,8 @@ import { lowerBound } from "../operations/spans.ts";
 import { type Scene } from "../scene.ts";
 
 /**
- * The requests that its client sent in its time, and the replies to them,
- * those included that came too late.
- *
- * @returns messages, in the order of sending
+ * Returns the indexes of the requests that the client sent during an operation
+ * and of their replies, including late replies, in send order.
  */
 export function exchangeOf(
   { run: { messages, operations, clients, duration } }: Scene,
@@ -20,27 +18,27 @@ export function exchangeOf(
   if (messages === undefined) return [];
   const { client, start, end = duration } = operations[operation];
   const ids = new Set(clients[client]?.ids ?? []);
-  const isOwn = messages.names.map((name) => ids.has(name));
+  const isOperationClient = messages.names.map((name) => ids.has(name));
   const { count, sent, from, to, bodies } = messages;
   const found: number[] = [];
-  /** Of what asked: the client's id and the message's. */
-  const asked = new Set<string>();
+  /** The client ID and message ID of each request. */
+  const requests = new Set<string>();
   const first = lowerBound(sent, start - ROUNDING);
   for (let i = first; i < count; i++) {
-    if (isOwn[from[i]]) {
+    if (isOperationClient[from[i]]) {
       const id = numberOf(bodies[i], "msg_id");
-      // The next operation has begun: only replies may still come.
+      // Ignore requests that belong to later operations.
       if (sent[i] > end + ROUNDING || id === undefined) continue;
-      asked.add(`${from[i]} ${id}`);
+      requests.add(`${from[i]} ${id}`);
       found.push(i);
-    } else if (isOwn[to[i]] && asked.size > 0) {
+    } else if (isOperationClient[to[i]] && requests.size > 0) {
       const id = numberOf(bodies[i], "in_reply_to");
-      if (asked.has(`${to[i]} ${id}`)) found.push(i);
+      if (requests.has(`${to[i]} ${id}`)) found.push(i);
     }
   }
   return found;
 }
 
-/** A number of an envelope, without parsing the body. */
+/** Extracts a numeric field such as `msg_id` without parsing the body. */
 const numberOf = (body: string, name: string): string | undefined =>
   new RegExp(`"${name}":(\\d+)`).exec(body)?.[1];

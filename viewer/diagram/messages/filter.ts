@@ -1,16 +1,17 @@
-/** Which messages a person wants to see. @module */
+/** Applies the user's message filter. @module */
 import { type RunDocument } from "../../run/document.ts";
 
 /**
- * Words that are all in a message: in its type, sender, receiver or body.
+ * Matches the messages whose type, sender, receiver or body contain every word
+ * of the filter.
  *
- * @returns 1 for each message that is shown; undefined if all are
+ * @returns 1 for each matching message, or undefined if the filter is empty
  */
 export function shownBy(
   filter: string,
   { messages }: RunDocument,
 ): Uint8Array | undefined {
-  const words = filter.toLowerCase().split(/\s+/).filter((it) => it !== "");
+  const words = filter.toLowerCase().split(/\s+/).filter((word) => word !== "");
   if (words.length === 0 || messages === undefined) return undefined;
   const { names, from, to, bodies, count } = messages;
   return Uint8Array.from({ length: count }, (_, i) => {

@@ -1,6 +1,6 @@
 /**
- * Which messages came late: far slower than others and than nearly all, or to a
- * client that waited no more.
+ * Detects late messages. A message is late if it was much slower than the
+ * others, or if it reached a client that was no longer waiting.
  *
  * @module
  */
@@ -8,36 +8,43 @@ import { countLeading } from "../../../checkers/util/count_leading.ts";
 import { ARRIVED, ROUNDING, type RunDocument } from "../../run/document.ts";
 import { isClient } from "../../run/recording.ts";
 
-/** Times the median, and slower than such a share. */
-const [SLOW, MOST] = [3, 0.99];
-/** Faster than this nothing is late, in ms. */
-const QUICK = 1;
-/** For both so many are looked at. */
+/**
+ * A late message exceeds both this multiple of the median latency and this
+ * quantile.
+ */
+const [MEDIAN_FACTOR, QUANTILE] = [3, 0.99];
+/** Messages faster than this are never late, in ms. */
+const MIN_LATE_LATENCY = 1;
+/** The number of messages sampled to estimate the median and the quantile. */
 const SAMPLE = 5000;
-/** @returns 1 for each message that arrived late */
+/** Returns 1 for each message that arrived late. */
 export function lateOf(
   { messages, clients, operations, duration }: RunDocument,
 ) {
   if (messages === undefined) return new Uint8Array();
   const { count, names, from, to, sent, ended, fate } = messages;
   const isOutside = names.map(isClient);
-  const took: number[] = [];
+  const latencies: number[] = [];
   const every = Math.max(1, Math.floor(count / SAMPLE));
   for (let i = 0; i < count; i += every) {
     if (fate[i] === ARRIVED && !isOutside[from[i]] && !isOutside[to[i]]) {
-      took.push(ended[i] - sent[i]);
+      latencies.push(ended[i] - sent[i]);
     }
   }
-  took.sort((a, b) => a - b);
-  const at = (share: number) =>
-    took[Math.floor(share * (took.length - 1))] ?? 0;
-  const limit = Math.max(QUICK, SLOW * at(0.5), at(MOST));
+  latencies.sort((a, b) => a - b);
+  const quantile = (share: number) =>
+    latencies[Math.floor(share * (latencies.length - 1))] ?? 0;
+  const limit = Math.max(
+    MIN_LATE_LATENCY,
+    MEDIAN_FACTOR * quantile(0.5),
+    quantile(QUANTILE),
+  );
   const clientOf = new Map(
     clients.flatMap(({ ids }, i) => ids.map((id) => [id, i] as const)),
   );
-  const own: [number, number][][] = clients.map(() => []);
+  const intervals: [number, number][][] = clients.map(() => []);
   for (const { client, start, end = duration } of operations) {
-    own[client]?.push([start, end]);
+    intervals[client]?.push([start, end]);
   }
   const late = new Uint8Array(count);
   for (let i = 0; i < count; i++) {
@@ -45,14 +52,20 @@ export function lateOf(
     const client = isOutside[to[i]] ? clientOf.get(names[to[i]]) : undefined;
     const isLate = client === undefined
       ? ended[i] - sent[i] > limit
-      : !isAwaited(own[client], ended[i]);
+      : !isAwaited(intervals[client], ended[i]);
     if (isLate) late[i] = 1;
   }
   return late;
 }
 
-/** Whether an operation of the client is going on. */
-function isAwaited(own: readonly [number, number][], time: number): boolean {
-  const begun = countLeading(own.length, (i) => own[i][0] <= time + ROUNDING);
-  return begun > 0 && own[begun - 1][1] >= time - ROUNDING;
+/** Returns whether one of the client's operations is in progress at a time. */
+function isAwaited(
+  intervals: readonly [number, number][],
+  time: number,
+): boolean {
+  const begun = countLeading(
+    intervals.length,
+    (i) => intervals[i][0] <= time + ROUNDING,
+  );
+  return begun > 0 && intervals[begun - 1][1] >= time - ROUNDING;
 }

@@ -1,5 +1,5 @@
 /**
- * A message as a line.
+ * Computes the line that represents a message.
  *
  * @module
  */
@@ -19,18 +19,19 @@ export interface Line {
   readonly y2: number;
 }
 
-/** How far on its way a message is taken to have come that was lost. */
+/** The fraction of its path that is drawn for a lost message. */
 const LOST_AFTER = 0.5;
-/** How much is seen of one of which it is not known what became of it. */
+/** The length drawn for a message that is still in flight, in pixels. */
 const STUB = 14;
-/** What did not arrive is at least so long, in pixels. */
+/** The minimum horizontal length of an undelivered message, in pixels. */
 const SHORTEST = 6;
 
 /**
- * From the sender's lane to the receiver's; what was lost ends at half way,
- * what was cut off or met nobody ends where the receiver's band begins.
+ * Returns the line from the sender's lane to the receiver's. The line of a lost
+ * message ends halfway. If the message was blocked by a partition or its
+ * receiver was down, the line ends at the edge of the receiver's lane.
  *
- * @returns undefined if one of its ends has no lane, or both have the same
+ * @returns undefined if either end has no lane or both ends share a lane
  */
 export function lineOf(
   { messages: { sent, ended, fate }, from, to }: MessageIndex,
@@ -44,21 +45,21 @@ export function lineOf(
     ? x1 + SHORTEST
     : left + (ended[i] - view.start) * perMs;
   if (fate[i] === ARRIVED) return { x1, y1, x2, y2: end };
-  const way = end - y1;
-  const far = fate[i] === LOST || fate[i] === DROPPED_BY_HAND
-    ? Math.abs(way) * LOST_AFTER
+  const dy = end - y1;
+  const length = fate[i] === LOST || fate[i] === DROPPED_BY_HAND
+    ? Math.abs(dy) * LOST_AFTER
     : fate[i] === UNDER_WAY
-    ? Math.min(STUB, Math.abs(way) * LOST_AFTER)
-    : Math.max(Math.abs(way) - scale / 2 + 1, Math.abs(way) * LOST_AFTER);
+    ? Math.min(STUB, Math.abs(dy) * LOST_AFTER)
+    : Math.max(Math.abs(dy) - scale / 2 + 1, Math.abs(dy) * LOST_AFTER);
   return {
     x1,
     y1,
     x2: Math.max(x2, x1 + SHORTEST),
-    y2: y1 + Math.sign(way) * far,
+    y2: y1 + Math.sign(dy) * length,
   };
 }
 
-/** In pixels. */
+/** Returns the distance from a point to a line segment, in pixels. */
 export function distanceTo(
   { x1, y1, x2, y2 }: Line,
   x: number,

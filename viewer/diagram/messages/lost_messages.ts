@@ -1,8 +1,11 @@
-/** What a fault did to messages. @module */
+/** Counts the messages that were lost because of a fault. @module */
 import { CUT_OFF, type RunDocument, UNDELIVERED } from "../../run/document.ts";
 import { lowerBound } from "../operations/spans.ts";
 
-/** Number of messages that a partition cut off, or that met a dead node. */
+/**
+ * Returns the number of messages that a partition blocked or that were sent to
+ * a killed node.
+ */
 export function lostMessages(
   { messages, faults, duration }: RunDocument,
   fault: number,
@@ -11,15 +14,15 @@ export function lostMessages(
   const { kind, start, end = duration, nodes, unheard } = faults[fault];
   const { names, from, to, sent, fate } = messages;
   const isHit = names.map((name) => nodes.includes(name));
-  let toll = 0;
+  let count = 0;
   const last = lowerBound(sent, end, true);
   for (let i = lowerBound(sent, start); i < last; i++) {
-    const isEaten = kind === "partition"
+    const isLost = kind === "partition"
       ? fate[i] === CUT_OFF &&
         (unheard === undefined ||
           unheard[names[to[i]]]?.includes(names[from[i]]) === true)
       : fate[i] === UNDELIVERED && isHit[to[i]];
-    if (isEaten) toll++;
+    if (isLost) count++;
   }
-  return toll;
+  return count;
 }

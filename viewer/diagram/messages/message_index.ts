@@ -1,6 +1,6 @@
 /**
- * Finds the messages of a stretch of time, among hundreds of thousands, and
- * counts them where there are too many to be drawn one by one.
+ * An index that finds the messages in a time range, even among hundreds of
+ * thousands. It also computes their density when there are too many to draw.
  *
  * @module
  */
@@ -9,18 +9,20 @@ import { type Lanes } from "../lanes.ts";
 import { Spans } from "../operations/spans.ts";
 import { type View } from "../view.ts";
 
-/** Which messages are drawn. */
+/** The messages to draw. */
 export interface InSight {
-  /** Those that are lit, or a share of them. */
+  /** The highlighted messages, or a sample of them. */
   readonly lit: readonly number[];
-  /** Those that are not, or a share of them. */
+  /** The dimmed messages, or a sample of them. */
   readonly dimmed: readonly number[];
-  /** Whether they are more than can be drawn one by one. */
+  /** Whether there are too many messages to draw individually. */
   readonly isCrowded: boolean;
 }
 
 export class MessageIndex {
-  /** For each message the lane of sender and receiver; -1 if it has none. */
+  /**
+   * The lane of each message's sender and receiver, or -1 if there is no lane.
+   */
   readonly from: Int16Array;
   readonly to: Int16Array;
   readonly #spans: Spans;
@@ -39,18 +41,18 @@ export class MessageIndex {
     }
   }
 
-  /** Visits the messages that are under way in a stretch of time. */
-  visit(view: View, see: (message: number) => void): void {
-    this.#spans.visit(view, see);
+  /** Visits the messages that are in flight during a time range. */
+  visit(view: View, callback: (message: number) => void): void {
+    this.#spans.visit(view, callback);
   }
 
   /**
-   * What is drawn of a stretch of time.
+   * Selects the messages to draw for a time range.
    *
-   * @param light 1 for each that is lit; all are if it is absent
-   * @param shown 1 for each that is drawn at all; all are if it is absent
-   * @param most how many lines there may be; the same messages are left out
-   * however the view moves
+   * @param light 1 for each highlighted message. Defaults to all messages.
+   * @param shown 1 for each message that passes the filter. Defaults to all.
+   * @param most The maximum number of lines. Sampling is stable as the view
+   * moves.
    */
   inSight(
     view: View,
@@ -70,7 +72,7 @@ export class MessageIndex {
       else dimmedCount++;
     });
     const isCrowded = litCount > most;
-    // Under a crowd a few lines show the directions.
+    // In a crowded view, a small sample of lines shows the directions.
     const share = isCrowded ? most / 6 / litCount : 1;
     const dimmedShare = most / 6 / Math.max(1, dimmedCount);
     const lit: number[] = [];
@@ -78,16 +80,16 @@ export class MessageIndex {
     this.visit(view, (i) => {
       if (!isDrawn(i)) return;
       if (light === undefined || light[i] === 1) {
-        if (isCrowded === false || lot(i) < share) lit.push(i);
-      } else if (lot(i) < dimmedShare) dimmed.push(i);
+        if (isCrowded === false || hashToUnit(i) < share) lit.push(i);
+      } else if (hashToUnit(i) < dimmedShare) dimmed.push(i);
     });
     return { lit, dimmed, isCrowded };
   }
 
   /**
-   * How much each lane sends and receives in a stretch of time.
+   * Counts the messages that each lane sends and receives in a time range.
    *
-   * @returns for each lane as many counts as there are columns, lane by lane
+   * @returns one count per column for each lane, in lane order
    */
   density(
     { start, end }: View,
@@ -112,5 +114,8 @@ export class MessageIndex {
   }
 }
 
-/** A number below 1 that is a message's own (Knuth's hashing). */
-const lot = (i: number) => (Math.imul(i, 2654435761) >>> 0) / 2 ** 32;
+/**
+ * Hashes a message index to a number in [0, 1), using Knuth's multiplicative
+ * hash.
+ */
+const hashToUnit = (i: number) => (Math.imul(i, 2654435761) >>> 0) / 2 ** 32;

@@ -1,5 +1,6 @@
 /**
- * How a value spread: which messages carried it, and who had it from when on.
+ * Traces the spread of a value: the messages that carried it and the times at
+ * which each node had it.
  *
  * @module
  */
@@ -7,14 +8,14 @@ import { ARRIVED, type Messages } from "../../run/document.ts";
 import { type Lit, Lives } from "./causality.ts";
 import { type Events } from "./traffic.ts";
 
-/** Numbers that say which message this is, and nothing else. */
+/** Matches message IDs, which must not be mistaken for values. */
 const ENVELOPE = /"(?:msg_id|in_reply_to)":\d+/g;
 
 /**
- * The messages whose bodies have a value in them, as a number or a text of its
- * own; for a small number these may be some that mean something else by it.
+ * Finds the messages whose bodies contain a value as a complete number or
+ * string. Small numbers can produce false positives.
  *
- * @returns 1 for each that has
+ * @returns 1 for each message that contains the value
  */
 function carriersOf(
   { bodies }: Pick<Messages, "bodies">,
@@ -31,12 +32,17 @@ function carriersOf(
   );
 }
 
-/** Searching all bodies takes long, and more than one part of a page asks. */
-const known = new WeakMap<Events, Map<string | number, Lit>>();
+/**
+ * Caches results, because the search is slow and several components need it.
+ */
+const cache = new WeakMap<Events, Map<string | number, Lit>>();
 
-/** Who had a value, from the first message of it until a kill. */
+/**
+ * Returns the spread of a value. A node has the value from the first message
+ * that carries it until the node is killed.
+ */
 export const spreadOf = (events: Events, value: string | number): Lit =>
-  known.getOrInsertComputed(events, () => new Map())
+  cache.getOrInsertComputed(events, () => new Map())
     .getOrInsertComputed(value, () => search(events, value));
 
 function search(events: Events, value: string | number): Lit {

@@ -1,5 +1,5 @@
 /**
- * From one message to the next: along the chain of causes, or along a lane.
+ * Moves the selection between messages, along the causal chain or along a lane.
  *
  * @module
  */
@@ -9,8 +9,10 @@ import { type Scene, type Selection } from "../scene.ts";
 import { Traffic } from "./traffic.ts";
 
 /**
- * The last message that the chosen one's sender had received, or the first that
- * its receiver sent upon it; of an operation its request, or its reply.
+ * Steps along the causal chain. From a message, it steps back to the last
+ * message that the sender received, or forward to the first message that the
+ * receiver sent in response. From an operation, it steps to the request or the
+ * reply.
  */
 export function alongChain(
   scene: Scene,
@@ -29,7 +31,7 @@ export function alongChain(
   );
 }
 
-/** The message that the chosen one's sender sent before or after it. */
+/** Steps to the previous or next message from the same sender. */
 export function alongLane(
   { events }: Scene,
   { kind, at }: Selection,
@@ -38,8 +40,8 @@ export function alongLane(
   if (kind !== "message" || events === undefined || events.from[at] < 0) {
     return undefined;
   }
-  const all = Traffic.of(events).sentBy(events.from[at]);
-  return message(all[all.indexOf(at) + direction]);
+  const outgoing = Traffic.of(events).sentBy(events.from[at]);
+  return message(outgoing[outgoing.indexOf(at) + direction]);
 }
 
 const message = (at: number | undefined): Selection | undefined =>

@@ -1,28 +1,31 @@
 /**
- * Who sent and received what, in order, lane by lane; sorted when first asked.
+ * Lists the messages that each lane sent and received, in order. The lists are
+ * sorted on first use.
  *
  * @module
  */
 import { countLeading } from "../../../checkers/util/count_leading.ts";
 import { ARRIVED, type Messages } from "../../run/document.ts";
 
-/** What the messages and lanes are. */
+/** A run's messages, mapped to lanes. */
 export interface Events {
   readonly messages: Messages;
-  /** For each message the lane; -1 if it has none. */
+  /**
+   * The lane of each message's sender and receiver, or -1 if there is no lane.
+   */
   readonly from: Int16Array;
   readonly to: Int16Array;
-  /** For each lane when it forgot all, in order. */
+  /** The times at which each lane's node was killed, in ascending order. */
   readonly deaths: readonly (readonly number[])[];
   readonly duration: number;
 }
 
 export class Traffic {
-  static readonly #known = new WeakMap<Events, Traffic>();
+  static readonly #cache = new WeakMap<Events, Traffic>();
 
-  /** Of the same events always the same. */
+  /** Returns the cached instance for these events. */
   static of(events: Events): Traffic {
-    return Traffic.#known.getOrInsertComputed(
+    return Traffic.#cache.getOrInsertComputed(
       events,
       () => new Traffic(events),
     );
@@ -36,68 +39,73 @@ export class Traffic {
   private constructor(events: Events) {
     const { from, to, messages: { fate }, deaths } = events;
     this.#events = events;
-    this.#sent = split(from, deaths.length);
-    this.#received = split(
+    this.#sent = groupByLane(from, deaths.length);
+    this.#received = groupByLane(
       to.map((lane, i) => fate[i] === ARRIVED ? lane : -1),
       deaths.length,
     );
     this.#isSorted = new Uint8Array(deaths.length);
   }
 
-  /** What a lane sent, in order. */
+  /** Returns the messages that a lane sent, in send order. */
   sentBy(lane: number): Int32Array {
     return this.#sent[lane];
   }
 
-  /** What arrived at a lane, in the order of arrival. */
+  /** Returns the messages that a lane received, in arrival order. */
   receivedBy(lane: number): Int32Array {
-    const own = this.#received[lane];
+    const received = this.#received[lane];
     if (this.#isSorted[lane] === 0) {
       const { ended } = this.#events.messages;
-      own.sort((a, b) => ended[a] - ended[b] || a - b);
+      received.sort((a, b) => ended[a] - ended[b] || a - b);
       this.#isSorted[lane] = 1;
     }
-    return own;
+    return received;
   }
 
   /**
-   * What the sender of a message had received in the same life, latest first.
-   *
-   * @param most how many are wanted
+   * Returns up to `limit` messages that the sender of a message received
+   * earlier in the same incarnation, latest first.
    */
-  receivedBefore(message: number, most: number): number[] {
+  receivedBefore(message: number, limit: number): number[] {
     const { from, deaths, messages: { sent, ended } } = this.#events;
     const lane = from[message];
     if (lane < 0) return [];
     const time = sent[message];
     const birth = deaths[lane].findLast((death) => death <= time) ?? -Infinity;
-    const all = this.receivedBy(lane);
+    const received = this.receivedBy(lane);
     const found: number[] = [];
-    const arrived = countLeading(all.length, (i) => ended[all[i]] <= time);
+    const arrived = countLeading(
+      received.length,
+      (i) => ended[received[i]] <= time,
+    );
     for (let i = arrived - 1; i >= 0; i--) {
-      if (found.length === most || ended[all[i]] < birth) break;
-      // At the same time, what was sent later can't have been there before.
-      if (all[i] < message) found.push(all[i]);
+      if (found.length === limit || ended[received[i]] < birth) break;
+      // When times are equal, a message that was sent later cannot be a cause.
+      if (received[i] < message) found.push(received[i]);
     }
     return found;
   }
 
-  /** What a lane sent from some time on, as positions in {@linkcode sentBy}. */
+  /**
+   * Returns the index in {@linkcode sentBy} of the first message sent at or
+   * after a time.
+   */
   firstSent(lane: number, time: number): number {
     const { sent } = this.#events.messages;
-    const all = this.#sent[lane];
-    return countLeading(all.length, (i) => sent[all[i]] < time);
+    const outgoing = this.#sent[lane];
+    return countLeading(outgoing.length, (i) => sent[outgoing[i]] < time);
   }
 }
 
-/** For each lane the positions at which it stands. */
-function split(lanes: Int16Array, count: number): Int32Array[] {
+/** Groups message indexes by lane. */
+function groupByLane(lanes: Int16Array, count: number): Int32Array[] {
   const sizes = new Uint32Array(count);
   for (const lane of lanes) if (lane >= 0) sizes[lane]++;
-  const all = Array.from(sizes, (size) => new Int32Array(size));
+  const groups = Array.from(sizes, (size) => new Int32Array(size));
   const filled = new Uint32Array(count);
   lanes.forEach((lane, i) => {
-    if (lane >= 0) all[lane][filled[lane]++] = i;
+    if (lane >= 0) groups[lane][filled[lane]++] = i;
   });
-  return all;
+  return groups;
 }

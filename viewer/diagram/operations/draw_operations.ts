@@ -4,10 +4,10 @@ import { xOf } from "../frame.ts";
 import { titleOf } from "../selection_text.ts";
 import { isInSight, type Picture } from "../draw_context.ts";
 
-/** Lanes lower than this have no room for words, in pixels. */
-const ROOM_FOR_WORDS = 26;
-/** More than this are not named. */
-const MOST_NAMED = 400;
+/** The minimum lane height at which operations are labeled, in pixels. */
+const MIN_HEIGHT_FOR_LABELS = 26;
+/** The maximum number of labeled operations. */
+const MAX_LABELS = 400;
 
 export function drawOperations(picture: Picture): void {
   const { canvas, scene, frame, place, looks, colours, words } = picture;
@@ -27,40 +27,45 @@ export function drawOperations(picture: Picture): void {
     const y = ys[lane];
     const width = Math.max(2, x2 - x1);
     const isWrong = wrong.has(i);
-    const isChosen = selection?.kind === "operation" && selection.at === i;
-    canvas.globalAlpha = isChosen || isWrong ? 1 : light || isNode ? 0.35 : 1;
+    const isSelected = selection?.kind === "operation" && selection.at === i;
+    canvas.globalAlpha = isSelected || isWrong ? 1 : light || isNode ? 0.35 : 1;
     bar(picture, operation, x1, y, width, tall, isWrong);
     canvas.globalAlpha = 1;
-    if (isChosen) {
+    if (isSelected) {
       canvas.strokeStyle = colours.link;
       canvas.lineWidth = 2;
       canvas.strokeRect(x1 - 3, y - tall / 2 - 3, width + 6, tall + 6);
       canvas.lineWidth = 1;
     }
-    if (!isChosen && (scale < ROOM_FOR_WORDS || named++ > MOST_NAMED)) return;
+    if (
+      !isSelected && (scale < MIN_HEIGHT_FOR_LABELS || named++ > MAX_LABELS)
+    ) return;
     words.push({
       text: titleOf(operation),
-      weight: isChosen ? 9 : isWrong ? 8 : light ? 2 : 4,
+      weight: isSelected ? 9 : isWrong ? 8 : light ? 2 : 4,
       colour: isWrong
         ? colours.bad
-        : light && !isChosen
+        : light && !isSelected
         ? colours.soft
         : colours.ink,
-      width: isChosen || isWrong ? 320 : Math.max(90, Math.min(320, width)),
+      width: isSelected || isWrong ? 320 : Math.max(90, Math.min(320, width)),
       places: [{ x: x1 - 2, y: y - tall / 2 - 9 }],
     });
   };
   const above: [number, number][] = [];
   operations.visit(frame.view, (i, lane) => {
     if (!isInSight(picture, ys[lane], 30)) return;
-    const isChosen = selection?.kind === "operation" && selection.at === i;
-    if (isChosen || wrong.has(i)) above.push([i, lane]);
+    const isSelected = selection?.kind === "operation" && selection.at === i;
+    if (isSelected || wrong.has(i)) above.push([i, lane]);
     else paint(i, lane);
   });
   for (const [i, lane] of above) paint(i, lane);
 }
 
-/** Ok is full, failed is hollow, unknown is open at its end. */
+/**
+ * Draws an operation's bar: filled if it succeeded, hollow if it failed, and
+ * open-ended if it is indeterminate.
+ */
 function bar(
   { canvas, colours }: Picture,
   { type }: Operation,

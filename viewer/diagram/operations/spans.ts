@@ -1,21 +1,24 @@
 /**
- * Finds those of many stretches of time that touch another one.
+ * An interval index that finds the time spans overlapping a given range.
  *
  * @module
  */
 import { countLeading } from "../../../checkers/util/count_leading.ts";
 import { type View } from "../view.ts";
 
-/** So many neighbours are passed over at once if all have ended before. */
+/**
+ * The number of spans per block. A block is skipped if all its spans end before
+ * the range.
+ */
 const BLOCK = 256;
 
 export class Spans {
-  /** The latest end of each block. */
+  /** The latest end time in each block. */
   readonly #latest: Float64Array;
 
   /**
-   * @param starts ascending
-   * @param ends NaN: at its start
+   * @param starts The start times, in ascending order.
+   * @param ends The end times. NaN means that the span ends at its start.
    */
   constructor(
     private readonly starts: Float64Array,
@@ -30,8 +33,11 @@ export class Spans {
     }
   }
 
-  /** Visits those that begin by the end of a stretch and end from its start on. */
-  visit({ start, end }: View, see: (position: number) => void): void {
+  /**
+   * Visits the spans that overlap a time range, including those that only touch
+   * it.
+   */
+  visit({ start, end }: View, callback: (position: number) => void): void {
     const { starts, ends } = this;
     const last = lowerBound(starts, end, true);
     const first = lowerBound(starts, start);
@@ -39,13 +45,16 @@ export class Spans {
       if (this.#latest[block] < start) continue;
       const stop = Math.min(last, (block + 1) * BLOCK);
       for (let i = block * BLOCK; i < stop; i++) {
-        if (i >= first || ends[i] >= start) see(i);
+        if (i >= first || ends[i] >= start) callback(i);
       }
     }
   }
 }
 
-/** The first position whose value is not below; or, with `above`, above. */
+/**
+ * Returns the first index whose value is at least `value`, or greater than
+ * `value` if `above` is set.
+ */
 export function lowerBound(
   values: Float64Array,
   value: number,
