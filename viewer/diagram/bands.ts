@@ -41,19 +41,19 @@ export const rowsOf = (bands: readonly Band[]) =>
 
 function labelOf(fault: Fault): string {
   const { kind, f, nodes, unheard, label, byHand, why } = fault;
-  const names = (side: readonly string[]) => namesOf(side) || "nobody";
-  const hand = byHand ? " by hand" : "";
+  const names = (side: readonly string[]) => namesOf(side) || "no nodes";
+  const hand = byHand ? " manually" : "";
   switch (kind) {
     case "partition":
-      if (byHand) return `cut by hand: ${nodes.join(" – ")}`;
+      if (byHand) return `manual partition: ${nodes.join(" – ")}`;
       return unheard && sidesOf(unheard)?.map(names).join(" | ") || label;
     case "kill":
-      return `${why ? "stopped by itself" : `killed${hand}`}: ${names(nodes)}`;
+      return `${why ? "crashed" : `killed${hand}`}: ${names(nodes)}`;
     case "pause":
       return `paused${hand}: ${names(nodes)}`;
     case "other":
-      if (byHand) return `by hand: ${label}`;
-      return `${f === "remove-member" ? "no member" : f}: ${label}`;
+      if (byHand) return `manual: ${label}`;
+      return `${f === "remove-member" ? "removed from cluster" : f}: ${label}`;
   }
 }
 
@@ -74,7 +74,7 @@ export function cutOffAt(
   node: string | undefined,
 ): string | undefined {
   const others = node === undefined ? undefined : unheard?.[node];
-  return others && `${node} does not hear ${others.join(" ")}`;
+  return others && `${node} cannot receive from ${others.join(" ")}`;
 }
 
 /** Returns a node's incarnations, each from a start to the next kill. */

@@ -129,7 +129,7 @@ export function Diagram(
       <canvas
         ref={ref}
         role="img"
-        aria-label="Space-time diagram: who sent what to whom, and when. The same is in the tables below."
+        aria-label="Space-time diagram: the messages and operations of the run over time. The tables below list the same data."
       />
       {playhead && <Overlay frame={frame} playhead={playhead} />}
       {room > 0 && (
@@ -145,10 +145,10 @@ export function Diagram(
       {isEmpty && (
         <p class="empty">
           {run.operations.length === 0
-            ? "Nothing happened in this run: it has no operations."
+            ? "This run has no operations."
             : run.messages === undefined
-            ? "Messages were not recorded in this run: only operations are shown."
-            : "No message was sent in this run."}
+            ? "Messages were not recorded in this run, so only operations are shown."
+            : "No messages were sent in this run."}
         </p>
       )}
       {hint && (

@@ -27,10 +27,10 @@ export function drawLanes(picture: Picture): void {
       if (life === 0 || xOf(frame, start) < left - 40) return;
       canvas.fillRect(xOf(frame, start) - 1, y - 5, 2, 11);
       words.push({
-        text: `life ${life + 1}`,
+        text: `incarnation ${life + 1}`,
         weight: 5,
         colour: colours.soft,
-        width: 80,
+        width: 110,
         places: [10, -10].map((dy) => ({
           x: xOf(frame, start) + 3,
           y: y + dy,

@@ -31,7 +31,7 @@ export function Overlay({ frame, playhead }: {
     <div ref={ref} class="veil">
       <div
         class="playhead"
-        title="Drag it through time"
+        title="Drag to move through the run"
         onPointerDown={(event) => {
           event.preventDefault();
           event.currentTarget.setPointerCapture(event.pointerId);

@@ -23,9 +23,9 @@ export function Panel({ scene, selection, actions }: {
   readonly actions: Actions;
 }) {
   return (
-    <aside class="panel" aria-live="polite" aria-label="What is chosen">
+    <aside class="panel" aria-live="polite" aria-label="Selection">
       {selection === undefined
-        ? <p class="grey">Click anything</p>
+        ? <p class="grey">Select a message, operation or fault.</p>
         : selection.kind === "message"
         ? <Message scene={scene} at={selection.at} actions={actions} />
         : selection.kind === "operation"
@@ -102,13 +102,13 @@ function Message({ scene, at, actions }: {
       </section>
       {before.length > 0 && (
         <section>
-          <h2>What its sender had received before, latest first</h2>
+          <h2>Received earlier by the sender (latest first)</h2>
           <ul>{before.map((i) => <li key={i}>{link(i)}</li>)}</ul>
         </section>
       )}
       {effects.length > 0 && (
         <section>
-          <h2>What the receiver sent upon it</h2>
+          <h2>Sent next by the receiver</h2>
           <ul>{effects.map((i) => <li key={i}>{link(i)}</li>)}</ul>
         </section>
       )}
@@ -143,26 +143,26 @@ function OperationText({ run, at }: {
         <dt>to</dt>
         <dd>
           {end === undefined
-            ? "it had not ended when the run did"
+            ? "still in progress at the end of the run"
             : `${seconds(end)}, after ${(end - start).toFixed(1)} ms`}
         </dd>
-        <dt>ended</dt>
+        <dt>outcome</dt>
         <dd>
-          {type === "info" ? "unknown: it may have happened" : type}
+          {type === "info" ? "indeterminate (may have taken effect)" : type}
         </dd>
         {value !== undefined && value !== null && (
           <>
-            <dt>asked</dt>
+            <dt>request</dt>
             <dd>{show(value)}</dd>
           </>
         )}
         {type === "ok" && (
           <>
-            <dt>answer</dt>
+            <dt>result</dt>
             <dd>
               {omitted === undefined
                 ? show(result)
-                : `${omitted} elements, left out of this page`}
+                : `${omitted} elements (omitted from this report)`}
             </dd>
           </>
         )}
@@ -187,7 +187,7 @@ function FaultText({ run, at }: {
   return (
     <section data-events={`${index} ${endIndex}`}>
       <h2>
-        {why ? "stopped by itself" : byHand ? `${f}, by hand` : f}
+        {why ? "crashed" : byHand ? `${f} (manual)` : f}
       </h2>
       <dl>
         <dt>{isPoint ? "at" : "from"}</dt>
@@ -198,18 +198,18 @@ function FaultText({ run, at }: {
             <dd>{end === undefined ? "the end" : seconds(end)}</dd>
           </>
         )}
-        <dt>{isPoint ? "what" : "whom"}</dt>
-        <dd>{label || "nobody"}</dd>
+        <dt>{isPoint ? "action" : "affects"}</dt>
+        <dd>{label || "no nodes"}</dd>
         {!isPoint && (
           <>
             <dt>messages</dt>
-            <dd>{lostMessages(run, at)} that it kept from arriving</dd>
+            <dd>{lostMessages(run, at)} lost to this fault</dd>
           </>
         )}
       </dl>
       {unheard && (
         <table>
-          <caption>Who does not hear whom</caption>
+          <caption>Blocked senders, by receiver</caption>
           <tbody>
             {Object.entries(unheard).map(([node, others]) => (
               <tr key={node}>
@@ -234,7 +234,7 @@ function Exchange({ scene, at, actions }: {
   if (messages.length === 0) return null;
   return (
     <section>
-      <h2>Its request, and what was answered</h2>
+      <h2>Requests and replies</h2>
       <ul>
         {messages.map((i) => (
           <li key={i}>

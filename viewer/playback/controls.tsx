@@ -76,7 +76,7 @@ export function Clock({ shape, player, step }: {
     return () => removeEventListener("keydown", press);
   }, [actions]);
   const [name, shapeOfIcon] = isMotionReduced
-    ? ["On to the next event", "M2.5 1.5v13L10.5 8zM11.5 2H14v12h-2.5z"]
+    ? ["Next event", "M2.5 1.5v13L10.5 8zM11.5 2H14v12h-2.5z"]
     : isPlaying
     ? ["Pause", "M3.5 2h3v12h-3zM9.5 2h3v12h-3z"]
     : ["Play", "M4 1.5v13l10.5-6.5z"];
@@ -96,8 +96,8 @@ export function Clock({ shape, player, step }: {
       <button
         type="button"
         class="step"
-        aria-label="Back to the last event"
-        title="Back to the last event (,)"
+        aria-label="Previous event"
+        title="Previous event (,)"
         onClick={actions.back}
       >
         ‹
@@ -105,8 +105,8 @@ export function Clock({ shape, player, step }: {
       <button
         type="button"
         class="step"
-        aria-label="On to the next event"
-        title="On to the next event (.)"
+        aria-label="Next event"
+        title="Next event (.)"
         onClick={actions.on}
       >
         ›

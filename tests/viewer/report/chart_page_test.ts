@@ -32,7 +32,7 @@ testPage(
     await area.click({
       position: { x: box.width * 0.99, y: box.height * 0.07 },
     });
-    await page.getByRole("complementary", { name: "What is chosen" })
+    await page.getByRole("complementary", { name: "Selection" })
       .locator("[data-f=read]").waitFor();
     assert.deepEqual(complaints, []);
   },

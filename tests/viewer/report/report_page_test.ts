@@ -28,7 +28,7 @@ const partitions = "-w broadcast --node-count 5 --rate 10 --time-limit 8" +
   " --nemesis partition --nemesis-interval 2";
 
 const chosen = (page: Page) =>
-  page.getByRole("complementary", { name: "What is chosen" });
+  page.getByRole("complementary", { name: "Selection" });
 const diagram = (page: Page) =>
   page.getByRole("img", { name: /space-time diagram/i });
 const headline = (page: Page) => page.getByRole("heading", { level: 1 });
