@@ -1,5 +1,5 @@
 /**
- * A run's shape, which is also its scrubber: click or drag it to be there.
+ * The scrubber, a small plot of the run that the user clicks or drags to seek.
  *
  * @module
  */
@@ -14,14 +14,14 @@ import { type Player } from "./player.ts";
 import { usePlayhead } from "./playhead_now.ts";
 import { painted, type Pen } from "../ring/stamp.ts";
 
-/** Above the curve stand the words, below it the times. */
+/** Margins for the caption above the curve and the time labels below it. */
 const [TOP, BOTTOM] = [17, 17];
-/** The middle of the words. */
-const WORDS = 8;
-/** Where it is narrower, fewer words fit. */
+/** The y coordinate of the middle of the caption. */
+const CAPTION_Y = 8;
+/** At this width or less, the scrubber uses the short caption. */
 const NARROW = 420;
-/** A few that lack something are no mountain. */
-const LEAST_HIGH = 4;
+/** The minimum range of the y axis, so that small counts look small. */
+const MIN_Y_RANGE = 4;
 
 export function Strip({ shape, player }: {
   readonly shape: Shape;
@@ -35,28 +35,31 @@ export function Strip({ shape, player }: {
   const time = usePlayhead(player, timeOf);
   useEffect(() => {
     const strip = { shape, colours, width, height };
-    /** All but the playhead, which alone moves; the caption makes way for it. */
-    const still = new Map<CaptionSide, OffscreenCanvas>();
+    /**
+     * Caches everything except the playhead, once for each side that the
+     * caption can be on.
+     */
+    const backgrounds = new Map<CaptionSide, OffscreenCanvas>();
     const paint = () => {
       const pen = blank(canvas.current, width, height);
       if (pen === undefined) return;
       const x = scale.at(player.time) * width;
       const side = x < (isWide(strip) ? 220 : 140) ? "right" : "left";
-      const picture = still.getOrInsertComputed(side, () => {
+      const picture = backgrounds.getOrInsertComputed(side, () => {
         const { width: wide, height: high } = pen.canvas;
-        return painted(wide, high, (quiet) => {
-          quiet.setTransform(pen.getTransform());
-          draw(quiet, strip, side);
+        return painted(wide, high, (offscreen) => {
+          offscreen.setTransform(pen.getTransform());
+          draw(offscreen, strip, side);
         });
       });
       pen.drawImage(picture, 0, 0, width, height);
-      drawNow(pen, strip, x, player.time);
+      drawPlayhead(pen, strip, x, player.time);
     };
     paint();
     return player.watch(paint);
   }, [shape, scale, player, colours, width, height]);
 
-  const go = ({ buttons, clientX, currentTarget }: PointerEvent) => {
+  const seekToPointer = ({ buttons, clientX, currentTarget }: PointerEvent) => {
     if (buttons !== 1 || !(currentTarget instanceof Element)) return;
     const { left } = currentTarget.getBoundingClientRect();
     const share = (clientX - left) / Math.max(1, width);
@@ -77,9 +80,9 @@ export function Strip({ shape, player }: {
       }`}
       onPointerDown={(event) => {
         event.currentTarget.setPointerCapture(event.pointerId);
-        go(event);
+        seekToPointer(event);
       }}
-      onPointerMove={go}
+      onPointerMove={seekToPointer}
       onKeyDown={(event) => {
         const by = { ArrowLeft: -0.01, ArrowRight: 0.01 }[event.key];
         if (by === undefined) return;
@@ -115,8 +118,8 @@ function draw(pen: Pen, picture: StripPicture, side: CaptionSide): void {
   const scale = scaleOf(shape);
   const x = (time: number) => scale.at(time) * width;
   const bottom = height - BOTTOM;
-  const most = steps.reduce((most, [, n]) => Math.max(most, n), LEAST_HIGH);
-  const y = (count: number) => bottom - count / most * (bottom - TOP - 2);
+  const max = steps.reduce((max, [, n]) => Math.max(max, n), MIN_Y_RANGE);
+  const y = (count: number) => bottom - count / max * (bottom - TOP - 2);
   for (const { start, end, byHand } of trouble) {
     const [left, right] = [x(start), x(end)];
     pen.fillStyle = byHand ? colours.hand : hatch(pen, colours.hatch);
@@ -147,7 +150,7 @@ function draw(pen: Pen, picture: StripPicture, side: CaptionSide): void {
   const small = { size: 12, colour: colours.soft };
   write(pen, isWide(picture) ? caption : brief, {
     x: side === "right" ? width : 0,
-    y: WORDS,
+    y: CAPTION_Y,
   }, { ...small, align: side });
   const under = height - 7;
   const final = Number((end / 1000).toPrecision(3));
@@ -185,8 +188,8 @@ function drawFold(
   }
 }
 
-/** The playhead, with its time. */
-function drawNow(
+/** Draws the playhead and its time label. */
+function drawPlayhead(
   pen: Pen,
   { colours, width, height }: StripPicture,
   x: number,
@@ -194,14 +197,14 @@ function drawNow(
 ): void {
   pen.fillStyle = colours.link;
   pen.fillRect(x - 1, TOP - 5, 2, height - BOTTOM - TOP + 10);
-  const says = moment(time);
+  const label = moment(time);
   pen.font = `650 12px ${FONT}`;
-  const wide = pen.measureText(says).width + 12;
+  const wide = pen.measureText(label).width + 12;
   const left = Math.max(0, Math.min(width - wide, x - wide / 2));
   pen.beginPath();
-  pen.roundRect(left, 0, wide, 2 * WORDS, 4);
+  pen.roundRect(left, 0, wide, 2 * CAPTION_Y, 4);
   pen.fill();
-  write(pen, says, { x: left + wide / 2, y: WORDS }, {
+  write(pen, label, { x: left + wide / 2, y: CAPTION_Y }, {
     size: 12,
     weight: 650,
     colour: colours.page,

@@ -1,5 +1,6 @@
 /**
- * A run's shape: how much somebody lacks, over time. Back to nothing: it holds.
+ * Computes a run's shape: a curve that shows over time how far the nodes are
+ * from agreement, such as the number of missing values.
  *
  * @module
  */
@@ -12,41 +13,43 @@ import { joined, overlap, type Step, type Stretch } from "./step_function.ts";
 import { missedWrites, unreadMessages } from "./unseen.ts";
 import { ValuesNow } from "../ring/values_now.ts";
 
-/** What the strip draws; it is the scrubber, and a run's signature in lists. */
+/**
+ * The curve that the scrubber draws. Lists of runs also show it as a thumbnail.
+ */
 export interface Shape {
-  /** What is counted: `Numbers that somebody lacks`. */
+  /** The name of the plotted quantity, such as `Values missing from a node`. */
   readonly caption: string;
-  /** The same for narrow screens: `Numbers missing`. */
+  /** A shorter caption for narrow screens, such as `Missing values`. */
   readonly brief: string;
-  /** Ascending. */
+  /** The points of the curve, in ascending order of time. */
   readonly steps: readonly Step[];
-  /** Absent: neither good nor bad, nobody could judge it. */
+  /** The color scheme for the verdict. Absent if the verdict is unknown. */
   readonly mood?: "good" | "bad";
-  /** When links were cut, nodes killed. */
+  /** The time ranges of the faults. */
   readonly trouble: readonly Trouble[];
   readonly start: number;
   readonly end: number;
-  /** Time in which nothing happens, which is folded away. */
+  /** An idle time range that the scrubber collapses. */
   readonly fold?: Stretch;
 }
 
 export interface Trouble extends Stretch {
-  /** Whether a hand did it. */
+  /** Whether the fault was injected manually. */
   readonly byHand: boolean;
 }
 
-type Counted = Pick<Shape, "caption" | "brief" | "steps">;
+type Curve = Pick<Shape, "caption" | "brief" | "steps">;
 
-/** What is counted of each workload; of others it is requests a second. */
-const counted: Readonly<Record<string, (run: RunDocument) => Counted>> = {
-  "broadcast": valuesLacking,
-  "g-set": valuesLacking,
-  "set": valuesLacking,
-  "set-full": valuesLacking,
-  "g-counter": sumsLacking,
-  "pn-counter": sumsLacking,
-  "counter": sumsLacking,
-  "unique-ids": idsTwice,
+/** The curve of each workload. Other workloads plot requests per second. */
+const curves: Readonly<Record<string, (run: RunDocument) => Curve>> = {
+  "broadcast": missingValues,
+  "g-set": missingValues,
+  "set": missingValues,
+  "set-full": missingValues,
+  "g-counter": sumErrors,
+  "pn-counter": sumErrors,
+  "counter": sumErrors,
+  "unique-ids": duplicateIds,
   "kafka": messagesUnread,
   "txn-list-append": writesUnseen,
   "txn-rw-register": writesUnseen,
@@ -56,7 +59,7 @@ const counted: Readonly<Record<string, (run: RunDocument) => Counted>> = {
 
 export function shapeOf(run: RunDocument): Shape {
   const { workload, valid, duration, faults } = run;
-  const count = Object.hasOwn(counted, workload) ? counted[workload] : requests;
+  const count = Object.hasOwn(curves, workload) ? curves[workload] : requests;
   return {
     ...count(run),
     mood: valid === true ? "good" : valid === false ? "bad" : undefined,
@@ -67,33 +70,34 @@ export function shapeOf(run: RunDocument): Shape {
     })),
     start: 0,
     end: duration,
-    fold: quietest(run),
+    fold: longestIdleRange(run),
   };
 }
 
-/** So many times as long as a message a value may take: it only travels. */
-const TRAVELS = 2;
+/** A value counts as missing only after this many message latencies. */
+const GRACE_LATENCIES = 2;
 
-function valuesLacking(run: RunDocument): Counted {
-  const grace = TRAVELS * Recorded.of(run).flight;
+function missingValues(run: RunDocument): Curve {
+  const grace = GRACE_LATENCIES * Recorded.of(run).flight;
   const { spread, forgotten = [] } = ValuesNow.of(run) ?? {};
   const stretches = (spread?.values ?? []).flatMap((value, row): Stretch[] => {
     const { start, had, onlyRead, fate, missedBy } = value;
     if (fate === "refused") return [];
     if (fate === "lost" || fate === "missing") {
-      // Who forgot it when killed had it until then.
+      // A node that lost the value in a kill was not missing it before the
+      // kill.
       const since = value.lackedBy.map((node) =>
         forgotten[node]?.get(row)?.at(-1)?.start ?? start + grace
       );
       const from = since.length === 0 ? start + grace : Math.min(...since);
       return [{ start: from, end: Infinity }];
     }
-    const told = had.filter((at, node) => at >= 0 && !onlyRead.has(node));
+    const arrivals = had.filter((at, node) => at >= 0 && !onlyRead.has(node));
     const missed = missedBy === undefined
       ? start
       : run.operations[missedBy].start;
-    const end = Math.max(missed, ...told);
-    // Who was killed may lack it a second time.
+    const end = Math.max(missed, ...arrivals);
+    // A node that was killed can miss the value a second time.
     const again = forgotten.flatMap((gaps) => gaps.get(row) ?? []).filter((
       gap,
     ) => gap.start > end);
@@ -106,8 +110,8 @@ function valuesLacking(run: RunDocument): Counted {
   };
 }
 
-/** By how much the latest reads of all nodes were off, together. */
-function sumsLacking(run: RunDocument): Counted {
+/** Plots the largest error among the latest reads of all nodes. */
+function sumErrors(run: RunDocument): Curve {
   const latest = new Map<string, number>();
   const steps: Step[] = [[0, 0]];
   for (const { node, end, off } of readsOfSums(run)) {
@@ -121,7 +125,7 @@ function sumsLacking(run: RunDocument): Counted {
   };
 }
 
-function idsTwice(run: RunDocument): Counted {
+function duplicateIds(run: RunDocument): Curve {
   const times = idsOf(run).duplicates.flatMap(({ operations }) =>
     operations.slice(1).map((at) => run.operations[at].end ?? run.duration)
   ).toSorted((a, b) => a - b);
@@ -132,7 +136,7 @@ function idsTwice(run: RunDocument): Counted {
   };
 }
 
-function messagesUnread(run: RunDocument): Counted {
+function messagesUnread(run: RunDocument): Curve {
   return {
     caption: "Messages that nobody has read yet",
     brief: "Unread messages",
@@ -140,7 +144,7 @@ function messagesUnread(run: RunDocument): Counted {
   };
 }
 
-function writesUnseen(run: RunDocument): Counted {
+function writesUnseen(run: RunDocument): Curve {
   return {
     caption: "Writes that a later read should have seen",
     brief: "Writes not seen",
@@ -148,8 +152,9 @@ function writesUnseen(run: RunDocument): Counted {
   };
 }
 
-function requests({ operations, duration }: RunDocument): Counted {
-  // With a request or none in each bucket, a steady rate would look like a comb.
+function requests({ operations, duration }: RunDocument): Curve {
+  // Aim for five requests per bucket. With fewer, a steady rate would look
+  // jagged.
   const wanted = Math.min(60, Math.ceil((operations.length + 1) / 5));
   const buckets = bucketsOf(duration, wanted);
   const rates = ratesOf(buckets, operations.map(({ start }) => start));
@@ -160,11 +165,16 @@ function requests({ operations, duration }: RunDocument): Counted {
   };
 }
 
-/** What is folded is at least so long, and such a share of the run. */
-const [LONG, SHARE] = [2000, 0.25];
+/**
+ * The minimum length of a collapsed range, in ms and as a fraction of the run.
+ */
+const [MIN_FOLD_MS, MIN_FOLD_FRACTION] = [2000, 0.25];
 
-/** The longest time without a request or a fault, but for its edges. */
-function quietest({ operations, faults, duration }: RunDocument) {
+/**
+ * Returns the longest range without requests or faults, less a margin, if it is
+ * long enough to collapse.
+ */
+function longestIdleRange({ operations, faults, duration }: RunDocument) {
   const times = [...operations, ...faults].flatMap(({ start, end = start }) => [
     start,
     end,
@@ -176,15 +186,18 @@ function quietest({ operations, faults, duration }: RunDocument) {
   }
   const edge = duration * 0.015;
   const long = longest.end - longest.start;
-  return long >= Math.max(LONG, SHARE * duration)
+  return long >= Math.max(MIN_FOLD_MS, MIN_FOLD_FRACTION * duration)
     ? { start: longest.start + edge, end: longest.end - edge }
     : undefined;
 }
 
-/** How much of the strip's width a fold takes. */
+/** The fraction of the scrubber's width that a collapsed range occupies. */
 const FOLDED = 0.03;
 
-/** Where times are on the strip, from 0 to 1, and which time is at a place. */
+/**
+ * Returns functions that convert between times and positions (0 to 1) on the
+ * scrubber.
+ */
 export function scaleOf({ start, end, fold }: Shape): {
   at(time: number): number;
   timeAt(share: number): number;

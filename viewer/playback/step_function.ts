@@ -1,6 +1,6 @@
-/** Counts over time. @module */
+/** Step functions that represent counts over time. @module */
 
-/** From a time on, in ms, so many. */
+/** A count that applies from the given time (in ms) until the next step. */
 export type Step = readonly [at: number, count: number];
 
 export interface Stretch {
@@ -8,7 +8,10 @@ export interface Stretch {
   readonly end: number;
 }
 
-/** How many stretches hold at each time; one that never ends holds for good. */
+/**
+ * Counts the time ranges that are active at each time. A range may end at
+ * Infinity.
+ */
 export function overlap(stretches: readonly Stretch[]): Step[] {
   const edges = stretches.flatMap(({ start, end }) =>
     end > start ? [[start, 1] as const, [end, -1] as const] : []
@@ -24,13 +27,13 @@ export function overlap(stretches: readonly Stretch[]): Step[] {
   return steps;
 }
 
-/** Those that overlap are one. */
+/** Merges overlapping time ranges. */
 export function joined(stretches: readonly Stretch[]): Stretch[] {
-  const all: Stretch[] = [];
-  for (const it of stretches.toSorted((a, b) => a.start - b.start)) {
-    const last = all.at(-1);
-    if (last === undefined || it.start > last.end) all.push(it);
-    else all.splice(-1, 1, { ...last, end: Math.max(last.end, it.end) });
+  const merged: Stretch[] = [];
+  for (const range of stretches.toSorted((a, b) => a.start - b.start)) {
+    const last = merged.at(-1);
+    if (last === undefined || range.start > last.end) merged.push(range);
+    else merged.splice(-1, 1, { ...last, end: Math.max(last.end, range.end) });
   }
-  return all;
+  return merged;
 }

@@ -1,6 +1,6 @@
 /**
- * What later reads should have seen: writes of transactions that had been
- * acknowledged, and messages in logs that nobody has read yet.
+ * Finds acknowledged writes that later transactions missed, and log messages
+ * that have not been polled yet.
  *
  * @module
  */
@@ -10,7 +10,10 @@ import { logsOf } from "../workloads/kafka.ts";
 import { type RunDocument } from "../run/document.ts";
 import { type Step, type Stretch } from "./step_function.ts";
 
-/** For each message in a log the time until somebody read it. */
+/**
+ * Returns, for each log message, the time range from its acknowledgment to its
+ * first poll.
+ */
 export const unreadMessages = (run: RunDocument): Stretch[] =>
   logsOf(run).flatMap(({ rows }) =>
     rows.flatMap(({ sent, polls }): Stretch[] => {
@@ -25,16 +28,19 @@ interface Write extends Stretch {
   readonly value: string;
 }
 
-/** What was written to a key, by when it was acknowledged. */
+/** The writes to a key, in order of acknowledgment. */
 interface Key {
   readonly writes: Write[];
-  /** By value. */
+  /** The same writes, indexed by value. */
   readonly by: Map<string, Write>;
-  /** For each write the latest start of those up to it. */
+  /** The running maximum of the writes' start times. */
   readonly latest: number[];
 }
 
-/** How many writes the latest reads of all keys lack that they must have seen. */
+/**
+ * Counts, over time, the acknowledged writes that the latest read of each key
+ * missed.
+ */
 export function missedWrites({ operations }: RunDocument): Step[] {
   const ended = operations.filter(({ type, end }) =>
     type === "ok" && end !== undefined
@@ -68,22 +74,29 @@ export function missedWrites({ operations }: RunDocument): Step[] {
   return steps;
 }
 
-/** What a read from some time on lacks. */
+/**
+ * Counts the writes that were acknowledged before a read started but that the
+ * read missed.
+ */
 function missedBy(key: Key | undefined, seen: unknown, start: number): number {
   if (key === undefined) return 0;
   const { writes, by, latest } = key;
-  const sure = countLeading(writes.length, (i) => writes[i].end < start);
-  if (sure === 0) return 0;
+  const acknowledged = countLeading(
+    writes.length,
+    (i) => writes[i].end < start,
+  );
+  if (acknowledged === 0) return 0;
   if (Array.isArray(seen)) {
-    const found = seen.filter((it) =>
-      (by.get(canonicalJson(it))?.end ?? Infinity) < start
+    const found = seen.filter((element) =>
+      (by.get(canonicalJson(element))?.end ?? Infinity) < start
     );
-    return sure - found.length;
+    return acknowledged - found.length;
   }
-  // A register has one value: it is too old if another came wholly after it.
+  // A register read is stale if another write began after the observed write
+  // ended.
   const write = by.get(canonicalJson(seen));
   if (write === undefined && seen !== null) return 0;
-  return latest[sure - 1] > (write?.end ?? -Infinity) ? 1 : 0;
+  return latest[acknowledged - 1] > (write?.end ?? -Infinity) ? 1 : 0;
 }
 
 interface Micro {
@@ -92,7 +105,7 @@ interface Micro {
   readonly value: unknown;
 }
 
-/** `[["r", 3, 7], ["append", 3, 8]]` */
+/** Parses micro-operations such as `[["r", 3, 7], ["append", 3, 8]]`. */
 const microsOf = (result: unknown): Micro[] =>
   Array.isArray(result)
     ? result.flatMap((micro: unknown): Micro[] => {

@@ -1,44 +1,45 @@
 /**
- * Stretches of equal length into which a run is cut, to count what happens.
+ * Divides a run into time buckets of equal width for computing rates.
  *
  * @module
  */
 
 export interface Buckets {
-  /** ms; the last one may be up to twice as long. */
+  /** The width in ms. The last bucket may be up to twice as wide. */
   readonly width: number;
   readonly count: number;
-  /** ms; where the last one ends. */
+  /** The end of the last bucket, in ms. */
   readonly end: number;
 }
 
-/** Round lengths, so that there are about so many buckets. */
+/** Returns roughly `wanted` buckets whose width is a round number. */
 export function bucketsOf(duration: number, wanted = 60): Buckets {
   const end = Math.max(duration, 1);
-  const least = end / wanted;
-  const power = 10 ** Math.floor(Math.log10(least));
+  const minWidth = end / wanted;
+  const power = 10 ** Math.floor(Math.log10(minWidth));
   const width = [1, 2, 5, 10].map((n) => n * power)
-    .find((it) => it >= least * 0.999) ?? 10 * power;
-  // A short rest would make rates of nothing: it belongs to the last one.
+    .find((candidate) => candidate >= minWidth * 0.999) ?? 10 * power;
+  // Add the remainder to the last bucket, because a short bucket would give a
+  // noisy rate.
   return { width, count: Math.max(1, Math.floor(end / width + 1e-9)), end };
 }
 
-/** The bucket of a time; those of before and after are the outer ones. */
+/** Returns the index of the bucket for a time, clamped to the valid range. */
 export const bucketAt = ({ width, count }: Buckets, time: number): number =>
   Math.min(count - 1, Math.max(0, Math.floor(time / width)));
 
-/** How long a bucket is, in ms. */
+/** Returns the width of a bucket, in ms. */
 export const lengthOf = ({ width, count, end }: Buckets, at: number): number =>
   at === count - 1 ? end - at * width : width;
 
-/** The middle of each, in ms. */
+/** Returns the midpoint of each bucket, in ms. */
 export const middlesOf = (buckets: Buckets): number[] =>
   Array.from(
     { length: buckets.count },
     (_, i) => i * buckets.width + lengthOf(buckets, i) / 2,
   );
 
-/** How many times a second something happened, for each bucket. */
+/** Returns the number of events per second in each bucket. */
 export function ratesOf(
   buckets: Buckets,
   times: Iterable<number>,

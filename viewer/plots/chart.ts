@@ -24,7 +24,7 @@ export interface Chart {
 }
 
 /**
- * Draws a chart into an element, and follows changes of its width. The chart is
+ * Draws a chart into an element and follows changes of its width. The chart is
  * created again when the theme or one of the inputs changes.
  */
 export function useChart(

@@ -1,6 +1,6 @@
 /**
- * Faults behind a plot: a wash over its height, and at its upper edge a strip
- * for each kind, with a pattern of its own.
+ * Draws faults behind a plot. Each fault shades the plot's full height, and
+ * each kind of fault has a patterned strip along the top edge.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { type Fault, type RunDocument } from "../run/document.ts";
 import { type Colours, coloursOfFault } from "../ui/colors.ts";
 import { faultKinds, type Strip, stripOf } from "./legend.tsx";
 
-/** CSS pixels for each kind. */
+/** The height of each strip, in CSS pixels. */
 const STRIP = 7;
 
 export const stripsHeight = (faults: readonly Fault[]): number =>
@@ -34,7 +34,7 @@ export function drawFaults(
     };
   });
   canvas.save();
-  // Where faults of one colour overlap, it is no darker.
+  // Fill one path per color, so that overlapping faults do not look darker.
   const washes = new Map<string, Path2D>();
   for (const { x, width, colours: [, wash] } of stretches) {
     washes.getOrInsertComputed(wash, () => new Path2D())

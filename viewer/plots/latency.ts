@@ -1,5 +1,5 @@
 /**
- * How long operations took, and how often they ended, over time.
+ * Computes the latency and the completion rate of operations over time.
  *
  * @module
  */
@@ -7,19 +7,24 @@ import { type Operation } from "../run/document.ts";
 import { quantiles } from "../../checkers/result.ts";
 import { bucketAt, type Buckets, ratesOf } from "./buckets.ts";
 
-/** How operations can end; those that did not have no latency. */
+/**
+ * The outcomes of completed operations. Incomplete operations have no latency.
+ */
 export const outcomes = ["ok", "info", "fail"] as const;
 export type Outcome = typeof outcomes[number];
 
-/** Operations of one kind that ended in one way. */
+/** The operations that share a kind and an outcome. */
 export interface Group {
   readonly f: string;
   readonly type: Outcome;
-  /** Positions in the run's operations, in the order of their beginnings. */
+  /** Indexes into the run's operations, ordered by start time. */
   readonly operations: readonly number[];
 }
 
-/** Kinds in the order in which they first come; ok before the others. */
+/**
+ * Groups operations by kind, in order of first appearance, and then by outcome,
+ * with `ok` first.
+ */
 export function groupsOf(operations: readonly Operation[]): Group[] {
   const groups = new Map<string, Map<Outcome, number[]>>();
   operations.forEach(({ f, type, end }, i) => {
@@ -39,17 +44,17 @@ export function groupsOf(operations: readonly Operation[]): Group[] {
   );
 }
 
-/** In ms; NaN if it has not ended. */
+/** Returns the latency in ms, or NaN if the operation did not complete. */
 export const latencyOf = ({ start, end }: Operation): number =>
   end === undefined ? NaN : Math.max(0, end - start);
 
 export const shownQuantiles = [0.5, 0.95, 0.99, 1] as const;
 
 /**
- * Quantiles of the latencies of operations that begin in each bucket.
+ * Computes latency quantiles for the operations that start in each bucket.
  *
- * @returns for each of {@linkcode shownQuantiles} a column, in ms; null where
- *   nothing began
+ * @returns one column (in ms) for each of {@linkcode shownQuantiles}, with null
+ * for empty buckets
  */
 export function quantilesOverTime(
   operations: readonly Operation[],
@@ -64,13 +69,16 @@ export function quantilesOverTime(
     latencies[bucketAt(buckets, operation.start)].push(latencyOf(operation));
   }
   const found = latencies.map((values) => quantiles(values));
-  return shownQuantiles.map((q) => found.map((it) => it?.[q] ?? null));
+  return shownQuantiles.map((q) => found.map((bucket) => bucket?.[q] ?? null));
 }
 
-/** How many of a group ended in each bucket, a second. */
+/** Returns a group's completions per second in each bucket. */
 export const ratesOfGroup = (
-  all: readonly Operation[],
+  allOperations: readonly Operation[],
   { operations }: Group,
   buckets: Buckets,
 ): number[] =>
-  ratesOf(buckets, operations.map((at) => all[at].end ?? all[at].start));
+  ratesOf(
+    buckets,
+    operations.map((at) => allOperations[at].end ?? allOperations[at].start),
+  );

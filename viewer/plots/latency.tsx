@@ -1,5 +1,6 @@
 /**
- * How long operations took: each of them, and quantiles over time.
+ * The Latency tab, which plots each operation's latency and quantiles over
+ * time.
  *
  * @module
  */
@@ -27,9 +28,12 @@ import {
 } from "./marks.ts";
 import { type Column, Plot } from "./plot.tsx";
 
-/** Shorter ones are drawn as if they had taken so long, in ms. */
+/**
+ * The lowest latency on the logarithmic axis, in ms. Lower values are rounded
+ * up.
+ */
 const SHORTEST = 0.1;
-/** Of more operations than this, those that ended ok are drawn faintly. */
+/** With more operations than this, successful operations are drawn faintly. */
 const MANY = 2000;
 const FAINT = { radius: 2, opacity: 0.4 };
 
@@ -46,8 +50,8 @@ export function Latency(props: TabProps) {
   const raw = useMemo(() => rawOf(run, chosen, kinds), [run, chosen, kinds]);
   const buckets = useMemo(() => bucketsOf(run.duration), [run]);
   const quantiles = useMemo(() => {
-    const operations = chosen.flatMap((it) =>
-      it.type === "ok" ? it.operations : []
+    const operations = chosen.flatMap((group) =>
+      group.type === "ok" ? group.operations : []
     )
       .map((at) => run.operations[at]);
     const values = quantilesOverTime(operations, buckets);
@@ -55,7 +59,9 @@ export function Latency(props: TabProps) {
       times: middlesOf(buckets),
       values,
       columns: values.map((column, i): Column => ({
-        values: column.map((it) => it === null ? null : Math.max(SHORTEST, it)),
+        values: column.map((latency) =>
+          latency === null ? null : Math.max(SHORTEST, latency)
+        ),
         style: lineStyle(i),
       })),
     };
@@ -90,7 +96,7 @@ export function Latency(props: TabProps) {
       {kinds.length > 1 && (
         <OneOf<string | undefined>
           label="Kind of operations"
-          all={[undefined, ...kinds].map((it) => [it, it ?? "All kinds"])}
+          all={[undefined, ...kinds].map((name) => [name, name ?? "All kinds"])}
           now={kind}
           choose={choose}
         />
@@ -185,7 +191,10 @@ function shown(column: readonly (number | null)[], at: number | undefined) {
 const axisText = (ms: number) =>
   ms > SHORTEST ? duration(ms) : `≤ ${duration(ms)}`;
 
-/** A row for each operation, a column for each group. */
+/**
+ * Returns the scatter plot's data, with a row per operation and a column per
+ * group.
+ */
 function rawOf(
   run: RunDocument,
   groups: readonly Group[],

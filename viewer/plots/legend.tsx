@@ -1,5 +1,5 @@
 /**
- * What the marks of a plot mean.
+ * Legends and swatches for the plots.
  *
  * @module
  */
@@ -49,7 +49,10 @@ export function ShapeSwatch({ kind, outcome }: {
   );
 }
 
-/** The kinds of faults that there were, as the plots' upper edges show them. */
+/**
+ * Lists the run's kinds of faults with the patterns that the plots use for
+ * them.
+ */
 export function FaultLegend({ run }: { readonly run: RunDocument }) {
   const kinds = faultKinds(run.faults);
   return kinds.map((kind) => (
@@ -63,7 +66,7 @@ export const faultKinds = (faults: readonly Fault[]): Strip[] => [
   ...new Set(faults.map(stripOf)),
 ];
 
-/** Faults that share a strip: what a hand did has one for all kinds. */
+/** The strip in which a fault is drawn. All manual faults share one strip. */
 export type Strip = Fault["kind"] | "by hand";
 
 export const stripOf = ({ byHand, kind }: Fault): Strip =>

@@ -1,5 +1,5 @@
 /**
- * What each server sends and receives, the busiest first.
+ * A table of the messages that each server sent and received, busiest first.
  *
  * @module
  */
@@ -15,10 +15,10 @@ export function Load({ run }: TabProps) {
     return <p class="grey">The run has no journal of its messages.</p>;
   }
   const nodes = loads.filter(({ isService }) => !isService);
-  const average = nodes.reduce((sum, it) => sum + it.perSecond, 0) /
+  const average = nodes.reduce((sum, load) => sum + load.perSecond, 0) /
     nodes.length;
   const [busiest] = nodes;
-  const most = Math.max(...loads.map(({ share }) => share));
+  const maxShare = Math.max(...loads.map(({ share }) => share));
   return (
     <>
       {nodes.length > 1 && average > 0 && (
@@ -40,21 +40,23 @@ export function Load({ run }: TabProps) {
           </tr>
         </thead>
         <tbody>
-          {loads.map((it) => (
-            <tr key={it.name}>
+          {loads.map((load) => (
+            <tr key={load.name}>
               <th scope="row">
-                {it.name}
-                {it.isService && <span class="grey">, a service</span>}
+                {load.name}
+                {load.isService && <span class="grey">, a service</span>}
               </th>
-              <td class="number">{count(it.sent)}</td>
-              <td class="number">{count(it.received)}</td>
-              <td class="number">{count(it.withClients)}</td>
-              <td class="number">{rate(it.perSecond)}</td>
+              <td class="number">{count(load.sent)}</td>
+              <td class="number">{count(load.received)}</td>
+              <td class="number">{count(load.withClients)}</td>
+              <td class="number">{rate(load.perSecond)}</td>
               <td>
                 <span class="load-share">
-                  <i style={{ width: `${it.share / (most || 1) * 100}%` }} />
+                  <i
+                    style={{ width: `${load.share / (maxShare || 1) * 100}%` }}
+                  />
                 </span>{" "}
-                {(it.share * 100).toFixed(1)}%
+                {(load.share * 100).toFixed(1)}%
               </td>
             </tr>
           ))}

@@ -1,6 +1,7 @@
 /**
- * Marks that can be told apart without colours: shapes for kinds of operations,
- * how they are filled for how they ended, dashes for lines.
+ * Plot styles that can be distinguished without color. The shape shows an
+ * operation's kind, the fill shows its outcome, and lines differ in their
+ * dashes.
  *
  * @module
  */
@@ -15,7 +16,7 @@ const regular = (corners: number, turn = 0): Point[] =>
     return [Math.sin(angle), -Math.cos(angle)];
   });
 
-/** Corners, about the origin, at a distance of about 1. */
+/** Polygons centered on the origin, with a radius of about 1. */
 const shapes: readonly (readonly Point[])[] = [
   regular(16),
   regular(4, 1 / 8).map(([x, y]) => [x * 1.2, y * 1.2]),
@@ -25,11 +26,11 @@ const shapes: readonly (readonly Point[])[] = [
   regular(5),
 ];
 
-/** For the nth kind of operations. */
+/** Returns the shape for the nth kind of operation. */
 export const shapeOf = (kind: number): readonly Point[] =>
   shapes[kind % shapes.length];
 
-/** Ok is full; unknown is half full: it may have happened; failed is hollow. */
+/** The color of each outcome. */
 export const outcomeColours: Readonly<Record<Outcome, keyof Colours>> = {
   ok: "ink",
   info: "amber",
@@ -42,7 +43,10 @@ export const outcomeWords: Readonly<Record<Outcome, string>> = {
   fail: "failed",
 };
 
-/** The part of a shape that is filled. */
+/**
+ * Returns the filled part of a shape: all of it for `ok`, half for `info` and
+ * none for `fail`.
+ */
 export function filledPart(
   shape: readonly Point[],
   outcome: Outcome,
@@ -52,15 +56,15 @@ export function filledPart(
   return shape.map(([x, y]) => [Math.min(0, x), y]);
 }
 
-/** How a line is drawn. */
+/** The style of a line. */
 export interface LineStyle {
   readonly colour: keyof Colours;
   readonly width: number;
-  /** Lengths of strokes and gaps in pixels. */
+  /** The lengths of dashes and gaps, in pixels. */
   readonly dash: readonly number[];
 }
 
-/** The first are the strongest. */
+/** The available styles, most prominent first. */
 const lineStyles: readonly LineStyle[] = [
   { colour: "ink", width: 1.75, dash: [] },
   { colour: "ink", width: 1.25, dash: [5, 3] },
@@ -73,16 +77,16 @@ const lineStyles: readonly LineStyle[] = [
 export const lineStyle = (n: number): LineStyle =>
   lineStyles[n % lineStyles.length];
 
-/** A point that is drawn by itself. */
+/** The style of the points in a scatter plot. */
 export interface PointStyle {
   readonly colour: keyof Colours;
   /** From 0 to 1. @default 1 */
   readonly opacity?: number;
-  /** Adds a point, of which x and y are in device pixels. */
+  /** Adds a point at (x, y), in device pixels, to the paths. */
   mark(fill: Path2D, outline: Path2D, x: number, y: number): void;
 }
 
-/** The marks of a kind of operations that ended in one way. */
+/** Returns the point style for a kind of operation and an outcome. */
 export function pointStyle(
   kind: number,
   outcome: Outcome,

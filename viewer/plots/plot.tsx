@@ -12,26 +12,29 @@ import { type Chart, timeAxis, useChart, valueAxis } from "./chart.ts";
 import { drawFaults, stripsHeight } from "./faults.ts";
 import { type LineStyle, type PointStyle } from "./marks.ts";
 
-/** A column of a plot. */
+/** One series of a plot. */
 export interface Column {
   readonly values: readonly (number | null)[];
   readonly style: LineStyle | PointStyle;
 }
 
 export interface PlotProps extends TabProps {
-  /** What a screen reader says. */
+  /** The description for screen readers. */
   readonly label: string;
   readonly height: number;
-  /** ms, from early to late. */
+  /** The x values in ms, in ascending order. */
   readonly times: readonly number[];
   readonly columns: readonly Column[];
-  /** How values are written at the axis, with their unit. */
+  /** Formats an axis value, including its unit. */
   text(value: number): string;
-  /** Values above 0 only, by orders of magnitude. */
+  /** Whether the y axis is logarithmic, which requires positive values. */
   readonly isLog?: boolean;
-  /** The column under the pointer; undefined if there is none. */
+  /**
+   * Called with the index of the time under the pointer, or with undefined if
+   * there is none.
+   */
   hover?(at: number | undefined): void;
-  /** Chooses what is near; false if nothing is. */
+  /** Selects the point near a click. Returns false if there is none. */
   pick?(
     time: number,
     value: number,
@@ -49,12 +52,12 @@ export function Plot(props: PlotProps) {
     data: [[...times], ...columns.map(({ values }) => [...values])],
   }), [run, times, columns, height]);
 
-  useEffect(() => plot && pointing(plot, latest), [plot]);
+  useEffect(() => plot && handlePointer(plot, latest), [plot]);
 
-  const all = whole(run.duration);
-  const isWhole = view.end - view.start > (all.end - all.start) * 0.999;
+  const bounds = whole(run.duration);
+  const isWhole = view.end - view.start > (bounds.end - bounds.start) * 0.999;
   const share = (time: number) =>
-    (time - all.start) / (all.end - all.start) * 100;
+    (time - bounds.start) / (bounds.end - bounds.start) * 100;
   return (
     <div class="chart" style={{ height: `${height}px` }}>
       <div ref={ref} role="img" aria-label={label} />
@@ -115,8 +118,8 @@ function optionsOf(latest: Latest, colours: Colours): Chart["options"] {
 }
 
 /**
- * So many points make a path, and such paths the whole one: the longer a path
- * is, the longer Chromium takes to add a corner to it.
+ * The number of points per partial path. Paths are built in parts because
+ * Chromium takes longer to extend a path the longer it is.
  */
 const PART = 100;
 
@@ -155,11 +158,11 @@ function seriesOf({ style }: Column, colours: Colours): uPlot.Series {
   };
 }
 
-/** From one power of ten to another, around all values. */
+/** Returns a range between powers of ten that contains all values. */
 function decades(low: number | null, high: number | null): [number, number] {
   const first = Math.floor(Math.log10(low ?? 1) + 1e-9);
   const last = Math.ceil(Math.log10((high ?? 1) * 1.05));
-  // The lowest are not cut in half.
+  // Leave a margin so that the lowest points are not clipped.
   return [10 ** first * 0.75, 10 ** Math.max(first + 1, last)];
 }
 
@@ -169,8 +172,11 @@ function powers(low: number, high: number): number[] {
   return Array.from({ length: count }, (_, i) => 10 ** (first + i));
 }
 
-/** What a pointer does: a drag looks at a stretch, a click at what is there. */
-function pointing(plot: uPlot, latest: Latest): () => void {
+/**
+ * Handles the pointer. Dragging zooms the diagram to a range, and clicking
+ * selects a point or centers the diagram.
+ */
+function handlePointer(plot: uPlot, latest: Latest): () => void {
   const { over } = plot;
   const down = (event: PointerEvent) => {
     if (event.button !== 0) return;
@@ -211,9 +217,9 @@ function pointing(plot: uPlot, latest: Latest): () => void {
       };
       if (pick?.(timeAt(from), value, perPixel)) return;
       const half = (view.end - view.start) / 2;
-      const centre = timeAt(from);
-      const around = { start: centre - half, end: centre + half };
-      actions.look(zoom(around, 1, centre, run.duration));
+      const center = timeAt(from);
+      const around = { start: center - half, end: center + half };
+      actions.look(zoom(around, 1, center, run.duration));
     };
     over.addEventListener("pointermove", move);
     over.addEventListener("pointerup", end);

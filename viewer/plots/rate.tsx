@@ -1,5 +1,6 @@
 /**
- * How often operations ended, and how many messages servers sent, over time.
+ * The Rate tab, which plots completed operations and messages between servers
+ * per second.
  *
  * @module
  */
@@ -46,15 +47,15 @@ export function Rate(props: TabProps) {
   }, [run, buckets]);
   const streams = useMemo(() =>
     run.messages &&
-    streamsOf(run.messages, buckets).map((it, i): Series => ({
-      name: it.type,
-      count: it.count,
-      values: it.rates,
+    streamsOf(run.messages, buckets).map((stream, i): Series => ({
+      name: stream.type,
+      count: stream.count,
+      values: stream.rates,
       style: lineStyle(i),
     })), [run, buckets]);
   return (
     <div class="charts">
-      <Over
+      <RatePlot
         {...props}
         title={`Operations that ended, a second, over each ${
           duration(buckets.width)
@@ -63,7 +64,7 @@ export function Rate(props: TabProps) {
         series={operations}
         hasFaults
       />
-      <Over
+      <RatePlot
         {...props}
         title="Messages between servers by type, a second"
         nothing={run.messages === undefined
@@ -75,7 +76,7 @@ export function Rate(props: TabProps) {
   );
 }
 
-function Over(
+function RatePlot(
   props: TabProps & {
     readonly title: string;
     readonly nothing: string;
@@ -90,7 +91,7 @@ function Over(
     columns: series.flatMap(({ values, style, marks }): Column[] => [
       { values, style },
       ...marks === undefined ? [] : [{
-        values: values.map((it) => it > 0 ? it : null),
+        values: values.map((value) => value > 0 ? value : null),
         style: pointStyle(marks.kind, marks.outcome),
       }],
     ]),
@@ -110,15 +111,15 @@ function Over(
         {hovered !== undefined && `: at ${duration(times[hovered])}`}
       </h3>
       <Legend>
-        {series.map((it) => (
-          <li key={it.name}>
-            {it.marks
-              ? <ShapeSwatch {...it.marks} />
-              : <LineSwatch {...it.style} />} {it.name}{" "}
+        {series.map((entry) => (
+          <li key={entry.name}>
+            {entry.marks
+              ? <ShapeSwatch {...entry.marks} />
+              : <LineSwatch {...entry.style} />} {entry.name}{" "}
             <b>
               {hovered === undefined
-                ? count(it.count)
-                : rate(it.values[hovered] ?? 0)}
+                ? count(entry.count)
+                : rate(entry.values[hovered] ?? 0)}
             </b>
           </li>
         ))}
@@ -129,7 +130,9 @@ function Over(
         times={times}
         columns={columns}
         label={`${title}: in all ${
-          series.map((it) => `${count(it.count)} ${it.name}`).join(", ")
+          series.map((entry) => `${count(entry.count)} ${entry.name}`).join(
+            ", ",
+          )
         }; the table below has the same`}
         height={240}
         text={rate}

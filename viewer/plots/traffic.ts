@@ -1,6 +1,5 @@
 /**
- * What the network carries: messages between servers by type, and each node's
- * share.
+ * Computes message rates between servers by type, and the load on each server.
  *
  * @module
  */
@@ -8,15 +7,15 @@ import { ARRIVED, type Messages, type RunDocument } from "../run/document.ts";
 import { isClient } from "../run/recording.ts";
 import { type Buckets, ratesOf } from "./buckets.ts";
 
-/** A type of message between servers. */
+/** The traffic of one message type between servers. */
 export interface Stream {
   readonly type: string;
   readonly count: number;
-  /** Messages a second, for each bucket. */
+  /** Messages per second in each bucket. */
   readonly rates: readonly number[];
 }
 
-/** 1 for each message that neither comes from a client nor goes to one. */
+/** Returns 1 for each message that does not involve a client. */
 function betweenServers({ names, from, to, count }: Messages): Uint8Array {
   const isServer = names.map((name) => !isClient(name));
   return Uint8Array.from(
@@ -26,52 +25,57 @@ function betweenServers({ names, from, to, count }: Messages): Uint8Array {
 }
 
 /**
- * Messages between servers by type, most frequent first.
+ * Groups the messages between servers by type, most frequent first.
  *
- * @param most so many types at most: the others become one
+ * @param maxStreams The maximum number of groups. Rarer types share the last
+ * group.
  */
 export function streamsOf(
   messages: Messages,
   buckets: Buckets,
-  most = 6,
+  maxStreams = 6,
 ): Stream[] {
   const { types, type, sent, sampling } = messages;
   const times = new Map<number, number[]>();
-  betweenServers(messages).forEach((is, i) => {
-    if (is) times.getOrInsert(type[i], []).push(sent[i]);
+  betweenServers(messages).forEach((isBetweenServers, i) => {
+    if (isBetweenServers) times.getOrInsert(type[i], []).push(sent[i]);
   });
   const sorted = [...times].toSorted(([, a], [, b]) => b.length - a.length);
-  const named = sorted.length > most ? sorted.slice(0, most - 1) : sorted;
+  const named = sorted.length > maxStreams
+    ? sorted.slice(0, maxStreams - 1)
+    : sorted;
   const others = sorted.slice(named.length);
-  const rest = others.flatMap(([, its]) => its);
+  const rest = others.flatMap(([, sendTimes]) => sendTimes);
   const stream = (type: string, times: readonly number[]): Stream => ({
     type,
     count: times.length * sampling,
     rates: ratesOf(buckets, times, sampling),
   });
   return [
-    ...named.map(([at, its]) => stream(types[at] || "no type", its)),
+    ...named.map(([at, sendTimes]) =>
+      stream(types[at] || "no type", sendTimes)
+    ),
     ...rest.length > 0 ? [stream(`${others.length} other types`, rest)] : [],
   ];
 }
 
-/** What a server sends and receives. */
+/** The message counts of one server. */
 export interface Load {
   readonly name: string;
   readonly isService: boolean;
-  /** To other servers. */
+  /** Messages sent to other servers. */
   readonly sent: number;
-  /** From other servers; each arrival of a duplicate counts. */
+  /** Messages received from other servers, including duplicates. */
   readonly received: number;
-  /** To clients and from them. */
+  /** Messages exchanged with clients. */
   readonly withClients: number;
-  /** Of all that it sent and received, clients' included. */
+  /** Messages sent and received per second, including those of clients. */
   readonly perSecond: number;
-  /** Of what all servers sent and received, from 0 to 1. */
+  /** This server's fraction of the total load, from 0 to 1. */
   readonly share: number;
 }
 
-/** Busiest first. */
+/** Returns the load of each server, busiest first. */
 export function loadsOf(
   { nodes, services, duration }: RunDocument,
   messages: Messages,
@@ -92,8 +96,9 @@ export function loadsOf(
   for (const { message } of duplicates) arrives(message);
   const at = new Map(names.map((name, i) => [name, i]));
   const rows = [...nodes, ...services].map((name, i) => {
-    const its = at.get(name);
-    const of = (counts: Float64Array) => its === undefined ? 0 : counts[its];
+    const index = at.get(name);
+    const of = (counts: Float64Array) =>
+      index === undefined ? 0 : counts[index];
     return {
       name,
       isService: i >= nodes.length,
@@ -102,13 +107,13 @@ export function loadsOf(
       withClients: of(withClients),
     };
   });
-  const total = (it: typeof rows[number]) =>
-    it.sent + it.received + it.withClients;
-  const all = rows.reduce((sum, it) => sum + total(it), 0);
+  const total = (row: typeof rows[number]) =>
+    row.sent + row.received + row.withClients;
+  const grandTotal = rows.reduce((sum, row) => sum + total(row), 0);
   const length = Math.max(duration, 1) / 1000;
-  return rows.map((it) => ({
-    ...it,
-    perSecond: total(it) / length,
-    share: all === 0 ? 0 : total(it) / all,
+  return rows.map((row) => ({
+    ...row,
+    perSecond: total(row) / length,
+    share: grandTotal === 0 ? 0 : total(row) / grandTotal,
   })).toSorted((a, b) => b.perSecond - a.perSecond);
 }

@@ -1,5 +1,5 @@
 /**
- * What the parts of the page are given.
+ * The props and actions that the components of a report share.
  *
  * @module
  */
@@ -7,21 +7,22 @@ import { type RunDocument } from "../run/document.ts";
 import { type Selection } from "../diagram/scene.ts";
 import { type View } from "../diagram/view.ts";
 
-/** What the parts of the page can do. */
+/** Actions with which components control the diagram. */
 export interface Actions {
   look(view: View): void;
   select(selection: Selection | undefined): void;
-  /** Chooses something, and brings it into view. */
+  /** Selects an item and brings it into view. */
   show(selection: Selection): void;
   /**
-   * Lights the way of a value.
+   * Highlights the spread of a value.
    *
-   * @param times when it was somewhere first, which is brought into view
+   * @param times The times at which nodes first had the value. The view moves
+   * to them.
    */
   trace(value: string | number, times: readonly number[]): void;
 }
 
-/** What a tab is given. */
+/** The props of every tab. */
 export interface TabProps {
   readonly run: RunDocument;
   readonly view: View;

@@ -1,12 +1,15 @@
 /**
- * Why something went wrong, and which lesson explains that.
+ * Shows the likely cause of a finding and the lesson that explains it.
  *
  * @module
  */
 import { type Cause } from "../../checkers/findings/finding.ts";
 import { Said } from "./sentence.tsx";
 
-/** @param isInLab false: there are no lessons that a link could lead to */
+/**
+ * Renders a cause. The lesson is a link only in the lab, because a standalone
+ * report has no lessons.
+ */
 export function Why({ cause: { type, text, lesson }, isInLab }: {
   readonly cause: Cause;
   readonly isInLab: boolean;

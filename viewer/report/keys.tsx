@@ -1,11 +1,11 @@
 /**
- * What the keys do, and the list of them.
+ * The dialog that lists the keyboard shortcuts.
  *
  * @module
  */
 import { useEffect, useRef } from "preact/hooks";
 
-/** Keys as a browser calls them, and what they do, for people. */
+/** A row of the list: a group heading, the key names and a description. */
 export type Key = readonly [
   group: string,
   names: readonly string[],
@@ -32,9 +32,9 @@ const keys: readonly Key[] = [
   ["Help", ["?"], "this list"],
 ];
 
-/** A list of the keys, above the page. */
+/** Shows the keyboard shortcuts in a modal dialog. */
 export function Keys({ more = [], close }: {
-  /** What the page around has. */
+  /** Additional shortcuts of the host page. */
   readonly more?: readonly Key[];
   readonly close: () => void;
 }) {

@@ -1,5 +1,5 @@
 /**
- * The report: unpacks the run that the page holds, and shows it.
+ * The entry point of a report page. It unpacks the embedded run and renders it.
  *
  * @module
  */
@@ -8,8 +8,8 @@ import { Component, type ComponentChildren, render } from "preact";
 import { unpack } from "../run/pack.ts";
 import { Report } from "./viewer.tsx";
 
-/** What is shown instead of a page that can't be. */
-function Broken({ error }: { readonly error: unknown }) {
+/** Shows an error message in place of a report that cannot be displayed. */
+function ErrorPage({ error }: { readonly error: unknown }) {
   return (
     <div class="broken" role="alert">
       <h1>This report can't be read.</h1>
@@ -26,8 +26,9 @@ function Broken({ error }: { readonly error: unknown }) {
   );
 }
 
-/** Whatever goes wrong below ends in words, not in an empty page. */
-class Guard extends Component<{ readonly children: ComponentChildren }> {
+/** Catches rendering errors and shows a message instead of a blank page. */
+class ErrorBoundary
+  extends Component<{ readonly children: ComponentChildren }> {
   override state: { readonly error?: unknown } = {};
 
   override componentDidCatch(error: unknown): void {
@@ -37,7 +38,9 @@ class Guard extends Component<{ readonly children: ComponentChildren }> {
 
   override render() {
     const { error } = this.state;
-    return error === undefined ? this.props.children : <Broken error={error} />;
+    return error === undefined
+      ? this.props.children
+      : <ErrorPage error={error} />;
   }
 }
 
@@ -50,11 +53,11 @@ if (page !== null) {
   try {
     const run = await unpack(document.getElementById("run")?.textContent ?? "");
     show(
-      <Guard>
+      <ErrorBoundary>
         <Report run={run} />
-      </Guard>,
+      </ErrorBoundary>,
     );
   } catch (error) {
-    show(<Broken error={error} />);
+    show(<ErrorPage error={error} />);
   }
 }

@@ -1,5 +1,6 @@
 /**
- * The screen of one run: what happened left, the cluster right, its time below.
+ * The first screen of a report: the finding on the left, the cluster on the
+ * right and the playback controls below it.
  *
  * @module
  */
@@ -49,23 +50,23 @@ import { Requests } from "../workloads/requests.tsx";
 import { unbroken } from "../ui/number_format.ts";
 import { verdictAttributes } from "./verdict_attributes.ts";
 
-/** So high is the way of a value at least, in pixels. */
-const WAY = 232;
+/** The minimum height of the diagram of a value's route, in pixels. */
+const ROUTE_HEIGHT = 232;
 
 export interface RunScreenProps {
   readonly run: RunDocument;
   readonly player: Player;
   readonly actions: Actions;
-  /** Whether the lab is around it, with its lessons. */
+  /** Whether the screen is embedded in the lab, where lessons can be linked. */
   readonly isInLab: boolean;
-  /** Which finding is told. */
+  /** The index of the finding that is shown. */
   readonly at: number;
   readonly go: (at: number) => void;
-  /** The value that is followed; undefined: all are. */
+  /** The value that is followed, or undefined to show all values. */
   readonly subject: unknown;
-  /** Follows another value, or all. */
+  /** Follows a value, or all values if the argument is undefined. */
   readonly follow: (value: string | number | undefined) => void;
-  /** Words that a message must contain. */
+  /** Sets the message filter. */
   readonly filter: (words: string) => void;
 }
 
@@ -78,10 +79,10 @@ export function RunScreen(props: RunScreenProps) {
     [run, at, about],
   );
   const slowest = useMemo(() => slowestStory(run), [run]);
-  const told = finding ?? slowest;
+  const story = finding ?? slowest;
   const shape = useMemo(() => shapeOf(run), [run]);
-  const value = subject ?? told?.subject?.value;
-  const way = useMemo(() => wayOf(run, value), [run, value]);
+  const value = subject ?? story?.subject?.value;
+  const route = useMemo(() => wayOf(run, value), [run, value]);
   const recorded = useMemo(() => Recorded.of(run), [run]);
   const now = useCallback(
     () => recorded.at(player.time, subject),
@@ -105,9 +106,9 @@ export function RunScreen(props: RunScreenProps) {
     );
     scrollToPart("messages");
   };
-  const own = explanationOf(run);
+  const explanation = explanationOf(run);
   const requests = useMemo(() => requestsOf(run, at), [run, at]);
-  const isBrief = run.nodes.length === 0 && !way && !own &&
+  const isBrief = run.nodes.length === 0 && !route && !explanation &&
     requests.length === 0;
   const view = useMemo(() => whole(run.duration), [run]);
   const choose = (value: string | number) => {
@@ -130,16 +131,16 @@ export function RunScreen(props: RunScreenProps) {
         >
           {finding ? <Said text={finding.headline} /> : whatHolds(run)}
         </h1>
-        {told && (
-          <Told
+        {story && (
+          <FindingStory
             run={run}
             player={player}
             actions={actions}
-            finding={told}
+            finding={story}
             choose={choose}
             isInLab={props.isInLab}
             isFinding={finding !== undefined}
-            about={subjectOf(told)}
+            about={subjectOf(story)}
           />
         )}
         <Facts run={run} />
@@ -159,25 +160,25 @@ export function RunScreen(props: RunScreenProps) {
             now={now}
             watch={watch}
             act={act}
-            deed={deed}
+            deed={describeClick}
             label={`${run.nodes.length} nodes, and what they say to each other. The finding beside it says the same.`}
             mood={shape.mood}
           />
         )}
-        {way
+        {route
           ? (
             <WayOfValue
-              way={way}
+              way={route}
               player={player}
-              height={WAY}
+              height={ROUTE_HEIGHT}
               choose={(at) => show({ kind: "message", at })}
             />
           )
-          : own
+          : explanation
           ? (
             <section class="explains" aria-labelledby="explains">
-              <h2 id="explains">{own.title}</h2>
-              <own.Picture run={run} view={view} actions={actions} />
+              <h2 id="explains">{explanation.title}</h2>
+              <explanation.Picture run={run} view={view} actions={actions} />
             </section>
           )
           : requests.length > 0 && (
@@ -194,15 +195,15 @@ export function RunScreen(props: RunScreenProps) {
         <div class="terms">
           <span>{unbroken(termsOf(run))}</span>
           <span>
-            {told?.subject && way && (
+            {story?.subject && route && (
               <button
                 type="button"
                 class="dial"
                 aria-pressed={subject !== undefined}
                 onClick={() =>
-                  follow(subject === undefined ? way.value : undefined)}
+                  follow(subject === undefined ? route.value : undefined)}
               >
-                {subject === undefined ? `Only ${way.value}` : "All values"}
+                {subject === undefined ? `Only ${route.value}` : "All values"}
               </button>
             )}
             <a class="dial" href="#messages" onClick={jump}>Every message</a>
@@ -214,15 +215,21 @@ export function RunScreen(props: RunScreenProps) {
   );
 }
 
-/** The picture that explains a run, where no value goes from node to node. */
+/**
+ * Returns the workload's own visualization, unless the run shows the routes of
+ * values instead.
+ */
 export function explanationOf(run: RunDocument): WorkloadPicture | undefined {
-  const hasWays = run.nodes.length > 0 && ValuesNow.of(run) !== undefined;
-  return !hasWays && Object.hasOwn(pictures, run.workload)
+  const hasRoutes = run.nodes.length > 0 && ValuesNow.of(run) !== undefined;
+  return !hasRoutes && Object.hasOwn(pictures, run.workload)
     ? pictures[run.workload]
     : undefined;
 }
 
-/** The address has the place in the run, so the page does not use it. */
+/**
+ * Scrolls to a link's target without changing the URL fragment, which stores
+ * the diagram's state.
+ */
 function jump(event: MouseEvent): void {
   event.preventDefault();
   const { currentTarget } = event;
@@ -237,14 +244,14 @@ function scrollToPart(id: string): void {
   part?.focus({ preventScroll: true });
 }
 
-const deed = (target: Target): string =>
+const describeClick = (target: Target): string =>
   target.kind === "node"
     ? `every message of ${target.node}`
     : target.kind === "link"
     ? `what ${target.link.join(" and ")} said`
     : "what it says";
 
-/** What came of it, and what it cost. */
+/** Shows the verdict and the cost of a run. */
 function Verdict({ run }: { readonly run: RunDocument }) {
   const [cost] = factsOf(run);
   const tokens = tokensOf(run);
@@ -271,7 +278,7 @@ function Limits({ of }: { readonly of: readonly Limit[] }) {
   ));
 }
 
-/** What else it took, and what others reached. */
+/** Lists the remaining measurements and the best published results. */
 function Facts({ run }: { readonly run: RunDocument }) {
   const [, ...others] = factsOf(run);
   return (
@@ -287,7 +294,7 @@ function Facts({ run }: { readonly run: RunDocument }) {
   );
 }
 
-function Told(
+function FindingStory(
   { run, player, actions, finding, isFinding, isInLab, about, choose }: {
     readonly run: RunDocument;
     readonly player: Player;
@@ -295,20 +302,20 @@ function Told(
     readonly finding: Finding;
     readonly isFinding: boolean;
     readonly isInLab: boolean;
-    /** The value that it is about, if there is one. */
+    /** The value that the finding is about, if any. */
     readonly about: unknown;
     readonly choose: (value: string | number) => void;
   },
 ) {
   const { steps, cause, remarks = [], meaning } = finding;
   const others = useMemo(
-    () => isFinding ? lostValues(run).filter((it) => it !== about) : [],
+    () => isFinding ? lostValues(run).filter((value) => value !== about) : [],
     [run, about, isFinding],
   );
   const shown = useMemo(() => seenSteps(run, steps), [run, steps]);
   const [isWhole, showAll] = useState(false);
   useEffect(() => showAll(false), [finding]);
-  const few = isWhole ? others : others.slice(0, MOST_OTHERS);
+  const shownValues = isWhole ? others : others.slice(0, MAX_OTHER_VALUES);
   return (
     <>
       {!isFinding && (
@@ -333,9 +340,9 @@ function Told(
         }}
       />
       {cause && <Why cause={cause} isInLab={isInLab} />}
-      {remarks.map((it, i) => (
+      {remarks.map((remark, i) => (
         <p key={i} class="cause">
-          <Said text={it} />
+          <Said text={remark} />
         </p>
       ))}
       {meaning && (
@@ -346,7 +353,7 @@ function Told(
       {others.length > 0 && (
         <p class="others">
           <span class="grey">{others.length} more got lost:</span>
-          {few.map((value) => (
+          {shownValues.map((value) => (
             <TokenButton
               key={value}
               value={value}
@@ -354,7 +361,7 @@ function Told(
               choose={() => choose(value)}
             />
           ))}
-          {few.length < others.length && (
+          {shownValues.length < others.length && (
             <button
               type="button"
               class="link"
@@ -375,23 +382,26 @@ function Told(
   );
 }
 
-/** When a finding is seen best. */
+/** Returns the playhead time that best shows a finding. */
 export const openingOf = (run: RunDocument, finding = 0): number =>
   momentOf(run, run.findings.at(finding) ?? slowestStory(run));
 
-/** When what a finding is about got lost, or began. */
+/**
+ * Returns the time of a finding's first step that involves a message, or else
+ * of its first step.
+ */
 function momentOf(run: RunDocument, finding: Finding | undefined): number {
   const steps = seenSteps(run, finding?.steps ?? []);
-  const telling = steps.find(({ message }) => message !== undefined) ??
+  const keyStep = steps.find(({ message }) => message !== undefined) ??
     steps[0];
-  return telling?.playhead ?? 0;
+  return keyStep?.playhead ?? 0;
 }
 
-/** More values than this are shown when asked for. */
-const MOST_OTHERS = 24;
+/** The number of other lost values listed before the user expands the list. */
+const MAX_OTHER_VALUES = 24;
 
-/** How far a message is when one sees best that it is lost. */
-const SEEN = 0.62;
+/** The fraction of a message's flight at which its loss is easiest to see. */
+const BEST_VISIBLE_AT = 0.62;
 
 /** Adds to each step the playhead position at which the ring shows its event. */
 function seenSteps(
@@ -408,7 +418,7 @@ function seenSteps(
     if (message === undefined) return { ...step, playhead: step.at };
     // A message that is dropped at once is also drawn in flight.
     const took = Math.max(flight, ended[message] - sent[message] || 0);
-    return { ...step, playhead: sent[message] + SEEN * took };
+    return { ...step, playhead: sent[message] + BEST_VISIBLE_AT * took };
   });
 }
 

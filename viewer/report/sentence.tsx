@@ -1,5 +1,5 @@
 /**
- * A sentence whose values are tokens, as on a wire.
+ * Renders sentences, styling their values like the tokens in the ring.
  *
  * @module
  */
@@ -28,11 +28,11 @@ export const headlineClass = (headline: Sentence): string | undefined =>
 /** Renders the text between backticks as code. */
 function Words({ text }: { readonly text: string }) {
   return text.split("`").map((part, i) =>
-    i % 2 === 0 ? bound(part) : <code key={i}>{part}</code>
+    i % 2 === 0 ? preventBreaks(part) : <code key={i}>{part}</code>
   );
 }
 
-/** A value that can be clicked: its way is shown then. */
+/** Renders a value as a button that shows the value's route. */
 export function TokenButton({ value, isLost = false, choose }: {
   readonly value: unknown;
   readonly isLost?: boolean;
@@ -50,7 +50,10 @@ export function TokenButton({ value, isLost = false, choose }: {
   );
 }
 
-/** Names of nodes, and numbers with their units, are not torn apart. */
-const bound = (text: string): string =>
+/**
+ * Prevents line breaks before a final node name and between numbers and their
+ * units.
+ */
+const preventBreaks = (text: string): string =>
   unbroken(text)
     .replaceAll(/\b(and) (n\d+)\b/g, "$1\u00a0$2");

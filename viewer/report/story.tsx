@@ -12,7 +12,10 @@ import { type Player } from "../playback/player.ts";
 import { usePlayhead } from "../playback/playhead_now.ts";
 import { Said } from "./sentence.tsx";
 
-/** Histories and journals round their times differently, in ms. */
+/**
+ * The tolerance in ms for histories and journals rounding their times
+ * differently.
+ */
 const ROUNDING = 0.01;
 
 export interface ShownStep extends Step {
@@ -27,9 +30,9 @@ export function Steps({ steps, player, choose }: {
   readonly choose?: (step: Step) => void;
 }) {
   /** The step that was clicked, which takes precedence over simultaneous ones. */
-  const asked = useRef<ShownStep>();
+  const clickedStep = useRef<ShownStep>();
   const at = useCallback(({ time }: Player) => {
-    const clicked = asked.current;
+    const clicked = clickedStep.current;
     if (clicked?.playhead === time && steps.includes(clicked)) {
       return steps.indexOf(clicked);
     }
@@ -52,7 +55,7 @@ export function Steps({ steps, player, choose }: {
             <button
               type="button"
               onClick={() => {
-                asked.current = step;
+                clickedStep.current = step;
                 player.show(step.playhead);
                 choose?.(step);
               }}

@@ -42,8 +42,8 @@ export function whatHolds(
 ): string {
   if (valid !== true) return wordsOf(valid);
   if (forgiven) {
-    const all = counted(forgiven.of, "value");
-    return `The loss of ${forgiven.count} of ${all} was forgiven`;
+    const total = counted(forgiven.of, "value");
+    return `The loss of ${forgiven.count} of ${total} was forgiven`;
   }
   return GUARANTEES.get(workload) ?? "No anomalies were found";
 }

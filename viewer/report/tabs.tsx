@@ -1,5 +1,5 @@
 /**
- * What stands below the diagram: the workload's own picture, plots, tables.
+ * The tabs below the diagram: the workload's visualization, plots and tables.
  *
  * @module
  */
@@ -20,41 +20,41 @@ import { count } from "../ui/number_format.ts";
 
 interface Tab {
   readonly name: string;
-  /** How much there is. */
+  /** The number of items, shown beside the name. */
   readonly count?: number;
-  /** Of more lines than anybody would print. */
+  /** Whether the tab is too long to print. */
   readonly isLong?: boolean;
-  /** Keeps its own distances. */
+  /** Whether the content manages its own spacing. */
   readonly isOwn?: boolean;
   readonly Content: (props: TabProps) => ComponentChildren;
 }
 
 /**
- * One after the other on paper.
+ * Renders the tabs. In print, their contents appear one after another.
  *
- * @param first position of the one that is open first
+ * @param first The index of the tab that is open initially.
  */
 export function Tabs({ first = 0, ...props }: TabProps & {
   readonly first?: number;
 }) {
   const { run } = props;
-  const [at, go] = useState(first);
+  const [activeTab, setActiveTab] = useState(first);
   const isPrinting = usePrinting();
-  const isSeen = useFirstFrame();
+  const isPainted = useFirstFrame();
   const list = useRef<HTMLDivElement>(null);
   const tabs = tabsOf(run);
   const press = (event: KeyboardEvent) => {
     const to = {
-      ArrowLeft: (at + tabs.length - 1) % tabs.length,
-      ArrowRight: (at + 1) % tabs.length,
+      ArrowLeft: (activeTab + tabs.length - 1) % tabs.length,
+      ArrowRight: (activeTab + 1) % tabs.length,
       Home: 0,
       End: tabs.length - 1,
     }[event.key];
     if (to === undefined) return;
     event.preventDefault();
-    // Else the diagram would move, too.
+    // Otherwise the arrow key would also pan the diagram.
     event.stopPropagation();
-    go(to);
+    setActiveTab(to);
     list.current?.querySelectorAll<HTMLElement>("[role=tab]")[to]?.focus();
   };
   if (isPrinting) {
@@ -83,9 +83,9 @@ export function Tabs({ first = 0, ...props }: TabProps & {
             role="tab"
             id={`tab-${i}`}
             aria-controls={`panel-${i}`}
-            aria-selected={i === at}
-            tabIndex={i === at ? 0 : -1}
-            onClick={() => go(i)}
+            aria-selected={i === activeTab}
+            tabIndex={i === activeTab ? 0 : -1}
+            onClick={() => setActiveTab(i)}
           >
             {name}
             {n !== undefined && <span class="count">{` ${count(n)}`}</span>}
@@ -99,44 +99,55 @@ export function Tabs({ first = 0, ...props }: TabProps & {
           role="tabpanel"
           id={`panel-${i}`}
           aria-labelledby={`tab-${i}`}
-          hidden={i !== at}
+          hidden={i !== activeTab}
           tabIndex={0}
         >
-          {i === at &&
-            (isSeen ? <Content {...props} /> : <p class="grey">Drawing …</p>)}
+          {i === activeTab &&
+            (isPainted
+              ? <Content {...props} />
+              : <p class="grey">Drawing …</p>)}
         </div>
       ))}
     </section>
   );
 }
 
-/** The diagram is measured in one frame, and drawn in the next. */
+/**
+ * The number of frames to wait, because the diagram is measured in one frame
+ * and drawn in the next.
+ */
 const FIRST_FRAMES = 3;
 
-/** Whether the diagram has been seen: what takes long waits for that. */
+/**
+ * Returns whether the diagram has been painted, so that slow content can wait
+ * for it.
+ */
 function useFirstFrame(): boolean {
-  const [isSeen, see] = useState(false);
+  const [isPainted, setPainted] = useState(false);
   useEffect(() => {
     let frame = 0;
     const wait = (frames: number) => {
       frame = requestAnimationFrame(() => {
         if (frames > 1) wait(frames - 1);
-        // A frame's callbacks come before it is painted, a task after it.
-        else setTimeout(() => see(true));
+        // Frame callbacks run before the paint, whereas a timeout runs after
+        // it.
+        else setTimeout(() => setPainted(true));
       });
     };
     wait(FIRST_FRAMES);
     return () => cancelAnimationFrame(frame);
   }, []);
-  return isSeen;
+  return isPainted;
 }
 
 function tabsOf({ workload, operations, messages, findings }: RunDocument) {
-  const own = Object.hasOwn(pictures, workload)
+  const picture = Object.hasOwn(pictures, workload)
     ? pictures[workload]
     : undefined;
   const tabs: Tab[] = [
-    ...own ? [{ name: own.title, isOwn: true, Content: own.Picture }] : [],
+    ...picture
+      ? [{ name: picture.title, isOwn: true, Content: picture.Picture }]
+      : [],
     { name: "Latency", Content: Latency },
     { name: "Rate", Content: Rate },
     { name: "Load by node", Content: Load },

@@ -1,5 +1,6 @@
 /**
- * The whole page around one run.
+ * The root component of a report, which owns the view state and the keyboard
+ * shortcuts.
  *
  * @module
  */
@@ -33,22 +34,28 @@ import { Pace } from "../playback/pace.ts";
 import { shapeOf } from "../playback/shape.ts";
 import { Tabs } from "./tabs.tsx";
 
-/** What stands still below the diagram while somebody moves, in ms. */
-const REST = 150;
+/**
+ * How long the view must be unchanged before the tabs and the URL update, in
+ * ms.
+ */
+const SETTLE_MS = 150;
 
-/** Where a playhead is in sight, while it moves: shares of the window. */
+/**
+ * The part of the view in which a moving playhead is kept, as fractions of its
+ * width.
+ */
 const [NEAREST, FARTHEST] = [0.1, 0.85];
 
-/** How far the lanes are moved by a key, in pixels. */
-const LANES = 60;
+/** How far an arrow key scrolls the lanes, in pixels. */
+const SCROLL_STEP = 60;
 
-/** A page around the report, which has an address of its own. */
+/** A page that embeds the report and manages the URL itself. */
 export interface Host {
-  /** Where that is in the run's time, the report is. */
+  /** The host's player, whose time the report follows. */
   readonly player: Player;
 }
 
-/** @param host absent: the report is the whole page */
+/** Renders a report. Without a `host`, the report is the whole page. */
 export function Report({ run, host }: {
   readonly run: RunDocument;
   readonly host?: Host;
@@ -61,7 +68,7 @@ export function Report({ run, host }: {
   const [scroll, setScroll] = useState(0);
   const [traced, setTraced] = useState<string | number | undefined>();
   const subject = traced ?? subjectOf(run.findings[finding]);
-  // The selection lights up nothing but its own cone.
+  // The selection affects the highlight only in the cone mode.
   const chosen = lighting === "cone" ? selection : undefined;
   const light = useMemo(
     () => litBy(lighting, scene, chosen, subject),
@@ -86,7 +93,7 @@ export function Report({ run, host }: {
     if (count > 0) go(placeOfFinding(scene, (finding + count) % count));
   }, [run, scene, go]);
 
-  const own = useMemo(() => {
+  const defaultPlayer = useMemo(() => {
     const player = new Player();
     const pace = new Pace(run, shapeOf(run).fold);
     const played = {
@@ -96,30 +103,32 @@ export function Report({ run, host }: {
     player.load(played, openingOf(run));
     return player;
   }, [run]);
-  const player = host?.player ?? own;
+  const player = host?.player ?? defaultPlayer;
   useEffect(() => {
     const press = (event: KeyboardEvent) => {
       if (event.ctrlKey || event.metaKey || event.altKey) return;
       if (document.querySelector("dialog[open]")) return;
       const { key } = event;
-      // Within a shadow tree, too.
+      // Use the composed path so that targets inside a shadow tree are found.
       const [target] = event.composedPath();
       if (target instanceof HTMLInputElement) {
         if (key === "Escape") target.blur();
         return;
       }
       if (target instanceof HTMLSelectElement) return;
-      // Whoever writes there means letters, not keys of ours.
+      // Keys typed into an editor are text, not shortcuts.
       if (target instanceof HTMLElement && target.isContentEditable) return;
       const { view, selection, lighting, finding } = latest.current;
       const { duration } = run;
       const middle = (view.start + view.end) / 2;
       const step = (view.end - view.start) * 0.2;
-      const toggle = (it: Lighting) =>
-        go({ lighting: lighting === it ? "all" : it });
+      const toggle = (mode: Lighting) =>
+        go({ lighting: lighting === mode ? "all" : mode });
       const follow = (next: typeof alongChain, direction: -1 | 1) => {
         const found = selection && next(scene, selection, direction);
-        if (found) go({ selection: found, view: seen(run, view, found) });
+        if (found) {
+          go({ selection: found, view: viewContaining(run, view, found) });
+        }
       };
       const keys: Record<string, () => void> = {
         w: () => go({ view: zoom(view, 0.7, middle, duration) }),
@@ -144,17 +153,18 @@ export function Report({ run, host }: {
             },
           ),
       };
-      // Tabs and lists have arrow keys of their own.
+      // Tabs and lists handle the arrow keys themselves.
       if (target === document.body || target instanceof HTMLCanvasElement) {
         keys.ArrowLeft = keys.a;
         keys.ArrowRight = keys.d;
       }
-      // Where all lanes are in sight, these scroll the page.
+      // If all lanes are visible, leave these keys to scroll the page.
       if (
         target === document.body && document.querySelector(".scrollbar")
       ) {
-        keys.ArrowUp = () => setScroll((it) => Math.max(0, it - LANES));
-        keys.ArrowDown = () => setScroll((it) => it + LANES);
+        keys.ArrowUp = () =>
+          setScroll((offset) => Math.max(0, offset - SCROLL_STEP));
+        keys.ArrowDown = () => setScroll((offset) => offset + SCROLL_STEP);
       }
       const act = keys[key];
       if (act === undefined) return;
@@ -168,36 +178,40 @@ export function Report({ run, host }: {
   useEffect(() =>
     player.watch(() => {
       const { time, isPlaying } = player;
-      // Where all is over, one looks at what one likes.
+      // After playback has ended, let the user move the view freely.
       if (!isPlaying && time >= run.duration) return;
       const { view } = latest.current;
       const { start, end } = view;
-      const far = (time - start) / (end - start);
-      // It stays in sight, with room for what comes.
-      const isOut = far < 0 || far > (isPlaying ? FARTHEST : 1);
+      const position = (time - start) / (end - start);
+      // Keep the playhead visible, with room ahead of it.
+      const isOut = position < 0 || position > (isPlaying ? FARTHEST : 1);
       if (!isOut) return;
-      const to = far > 1 || far < 0 ? NEAREST : FARTHEST;
-      const moved = pan(view, (far - to) * (end - start), run.duration);
+      const to = position > 1 || position < 0 ? NEAREST : FARTHEST;
+      const moved = pan(view, (position - to) * (end - start), run.duration);
       if (moved.start !== start) go({ view: moved });
     }), [player, run, go, latest]);
 
-  // Only where it opened: later on somebody has moved.
+  // Report only the initial view. Later changes come from the user.
   useEffect(() => player.opened(latest.current.view.start), [
     player,
     latest,
   ]);
   const isHost = host !== undefined;
-  // A host's playhead is anywhere, and has yet to come to the first finding.
+  // A host's playhead can be anywhere, so it must still be moved to the first
+  // finding.
   const shownFinding = useRef(isHost && run.findings.length > 0 ? -1 : 0);
   useEffect(() => {
-    const isStill = matchMedia("(prefers-reduced-motion: reduce)").matches;
+    const isMotionReduced =
+      matchMedia("(prefers-reduced-motion: reduce)").matches;
     if (finding !== shownFinding.current) player.show(openingOf(run, finding));
-    else if (!isHost && run.findings.length === 0 && !isStill) player.play();
+    else if (!isHost && run.findings.length === 0 && !isMotionReduced) {
+      player.play();
+    }
     shownFinding.current = finding;
     return () => isHost || player.pause();
   }, [player, run, finding, isHost]);
 
-  const settled = useSettled(view, REST);
+  const settled = useSettled(view, SETTLE_MS);
   const tabs = useMemo(
     () => (
       <Tabs
@@ -312,14 +326,17 @@ export function Report({ run, host }: {
   );
 }
 
-/** Where somebody is; the address keeps it, if it is the report's. */
+/**
+ * Holds the diagram's state and, if the report owns the URL, syncs it with the
+ * fragment.
+ */
 function usePlace(scene: Scene, hasAddress: boolean) {
   const { run } = scene;
   const [place, setPlace] = useState<Place>(() =>
     (hasAddress ? placeOf(location.hash, run) : undefined) ??
       placeOfFinding(scene, 0)
   );
-  /** Also between two frames, when the page has not caught up yet. */
+  /** The latest state, including changes that have not been rendered yet. */
   const latest = useRef(place);
   const go = useCallback((change: Partial<Place>) => {
     latest.current = { ...latest.current, ...change };
@@ -331,17 +348,19 @@ function usePlace(scene: Scene, hasAddress: boolean) {
     addEventListener("hashchange", open);
     return () => removeEventListener("hashchange", open);
   }, [run, go, hasAddress]);
-  const settled = useSettled(place, REST);
+  const settled = useSettled(place, SETTLE_MS);
   const first = useRef(place);
   useEffect(() => {
-    // An address without a place stays so until somebody moves.
+    // Leave the URL unchanged until the user changes the view.
     if (!hasAddress || settled === first.current) return;
     history.replaceState(null, "", addressOf(settled));
   }, [settled, hasAddress]);
   return [place, go, latest] as const;
 }
 
-/** A value once it has not changed for so many ms. */
+/**
+ * Returns a debounced value, which updates once it has been unchanged for `ms`.
+ */
 function useSettled<T>(value: T, ms: number): T {
   const [settled, set] = useState(value);
   useEffect(() => {
@@ -351,7 +370,10 @@ function useSettled<T>(value: T, ms: number): T {
   return settled;
 }
 
-/** A finding in its window, with what shows it, and its value's way. */
+/**
+ * Returns the state that shows a finding: its time range, its operation and its
+ * value's spread.
+ */
 const placeOfFinding = (scene: Scene, finding: number): Place => ({
   finding,
   view: windowOf(scene, finding),
@@ -361,8 +383,15 @@ const placeOfFinding = (scene: Scene, finding: number): Place => ({
     : "value",
 });
 
-/** The same view, if something is in it; else as long a one around that. */
-function seen(run: RunDocument, view: View, selection: Selection): View {
+/**
+ * Returns a view that contains the selection, panning or zooming out only if
+ * necessary.
+ */
+function viewContaining(
+  run: RunDocument,
+  view: View,
+  selection: Selection,
+): View {
   const [start, end] = timesOf(run, selection);
   if (view.start <= start && end <= view.end) return view;
   if (end - start > view.end - view.start) {

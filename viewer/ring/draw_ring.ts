@@ -1,5 +1,6 @@
 /**
- * Draws a cluster at a moment: who talks, and who knows what.
+ * Draws the ring, which shows the nodes, their values and the messages in
+ * flight at one moment.
  *
  * @module
  */
@@ -28,9 +29,9 @@ export interface RingPicture {
   readonly moment: Moment;
   readonly layout: Layout;
   readonly colours: Colours;
-  /** What is below the pointer, and what a click does to it. */
+  /** The target under the pointer, with a description of what a click does. */
   readonly over?: { readonly target: Target; readonly says: string };
-  /** A node that asks to be clicked, in words. */
+  /** A node that the user is prompted to click, with the prompt's text. */
   readonly invite?: { readonly node: string; readonly says: string };
 }
 
@@ -50,12 +51,12 @@ export function drawRing(pen: Pen, picture: RingPicture): void {
   drawTrails(
     pen,
     picture,
-    places.filter(({ message: it }) => it.token && it.lost === undefined),
+    places.filter(({ message }) => message.token && message.lost === undefined),
   );
   for (const name of moment.services ?? []) drawService(pen, picture, name);
   for (const node of moment.nodes) drawNode(pen, picture, node);
   for (const node of moment.nodes) drawBadge(pen, picture, node);
-  // Tokens last: they are what it is about.
+  // Draw tokens last so that they appear on top.
   for (const isToken of [false, true]) {
     for (const { message, at } of places) {
       if ((message.token !== undefined) !== isToken) continue;
@@ -66,7 +67,7 @@ export function drawRing(pen: Pen, picture: RingPicture): void {
   drawHint(pen, picture);
 }
 
-/** Adds a line to what is drawn next. */
+/** Adds a line to the current path. */
 function trace(pen: Pen, [a, b]: readonly [Point, Point]): void {
   pen.moveTo(a.x, a.y);
   pen.lineTo(b.x, b.y);
@@ -105,7 +106,9 @@ function circle(
   pen.setLineDash([]);
 }
 
-/** All links: those that only lie there are one line, which is drawn once. */
+/**
+ * Draws all links. Ordinary links share one path, so they take a single stroke.
+ */
 function drawWires(pen: Pen, picture: RingPicture): void {
   const { moment: { links }, layout, colours, over } = picture;
   const marked: [LinkNow, boolean][] = [];
@@ -121,10 +124,10 @@ function drawWires(pen: Pen, picture: RingPicture): void {
   pen.strokeStyle = colours.wire;
   pen.lineWidth = 1;
   pen.stroke();
-  for (const it of marked) drawMarked(pen, picture, ...it);
+  for (const entry of marked) drawMarked(pen, picture, ...entry);
 }
 
-/** A link that is cut, or below the pointer. */
+/** Draws a link that is partitioned or under the pointer. */
 function drawMarked(
   pen: Pen,
   { layout, colours }: RingPicture,
@@ -152,13 +155,16 @@ function drawMarked(
   pen.globalAlpha = 1;
 }
 
-/** A message, and where it is. */
+/** A message and its position. */
 interface Placed {
   readonly message: MessageNow;
   readonly at: Point;
 }
 
-/** So a still picture, too, says where they go. */
+/**
+ * Draws trails behind messages, so that their direction is clear in a still
+ * image.
+ */
 function drawTrails(
   pen: Pen,
   { layout, colours }: RingPicture,
@@ -225,13 +231,15 @@ function drawNode(
   const y = outside + thick + 4;
   stamp(pen, colours, spot, {
     key: JSON.stringify(["node", name, is, byHand, isOver, y, radius]),
-    // A long name goes past its circle.
+    // A long name extends beyond its circle.
     reach: () => ({ x: Math.max(y, name.length * radius), y }),
     draw: (pen) =>
       drawCircle(pen, layout, colours, { name, is, byHand }, isOver),
   });
   if (is !== "up" || rim === undefined) return;
-  const shown = typeof rim === "number" ? Math.ceil(rim * FINE) / FINE : rim;
+  const shown = typeof rim === "number"
+    ? Math.ceil(rim * RIM_STEPS) / RIM_STEPS
+    : rim;
   stamp(pen, colours, spot, {
     key: JSON.stringify(["rim", shown, outside, thick]),
     reach: () => ({ x: y, y }),
@@ -239,7 +247,7 @@ function drawNode(
   });
 }
 
-/** At the outer edge of its node, out of the way of messages. */
+/** Draws a badge at the outer edge of its node, clear of the messages. */
 function drawBadge(
   pen: Pen,
   { layout, colours }: RingPicture,
@@ -259,13 +267,16 @@ function drawBadge(
   });
 }
 
-/** A rim grows in so many steps, which nodes share. */
-const FINE = 120;
+/**
+ * The number of steps to which a rim's fill is rounded, so that nodes can share
+ * cached images.
+ */
+const RIM_STEPS = 120;
 
-/** Where what is stamped is drawn. */
+/** The origin around which cached images are drawn. */
 const MIDDLE: Point = { x: 0, y: 0 };
 
-/** A node without its rim, around the middle. */
+/** Draws a node without its rim, centered on the origin. */
 function drawCircle(
   pen: Pen,
   layout: Layout,
@@ -275,7 +286,7 @@ function drawCircle(
 ): void {
   const { radius, thick } = layout;
   const words = { size: Math.max(9, radius * 0.56), weight: 650 };
-  // In a small circle only the number fits.
+  // Only the number fits in a small circle.
   const label = radius < 13 ? name.replace(/^n(?=\d)/, "") : name;
   pen.beginPath();
   pen.arc(0, 0, radius, 0, 2 * Math.PI);
@@ -292,7 +303,7 @@ function drawCircle(
       is === "down" ? [3, 4] : [],
     );
     write(pen, label, MIDDLE, { ...words, colour });
-    // One that stands still has two bars, as on a player.
+    // Mark a paused node with the pause symbol.
     if (is === "paused") {
       for (const side of [-1, 1]) {
         const x = side * radius * 0.14;
@@ -313,13 +324,19 @@ function drawCircle(
   if (isOver) circle(pen, MIDDLE, layout.rim + thick + 2, colours.ink, 2);
 }
 
-/** Somebody who knows so much lacks only what is on its way. */
+/**
+ * A node with more than this fraction of the values counts as complete, because
+ * the rest are in flight.
+ */
 const NEARLY_ALL = 0.97;
 
-/** Clockwise from the top. */
+/** The angle at which a rim starts. It fills clockwise. */
 const TOP = -Math.PI / 2;
 
-/** What a node knows: a gap is what it has not got, a red line what it missed. */
+/**
+ * Draws the rim that shows a node's values. A gap is a value that has not
+ * arrived, and a red line is one that was lost.
+ */
 function drawRim(
   pen: Pen,
   { rim: radius, thick }: Layout,
@@ -333,7 +350,10 @@ function drawRim(
     pen.lineWidth = width;
     pen.stroke();
   };
-  /** Yellow alone is too pale on a light stage. */
+  /**
+   * Draws an outlined arc, because yellow alone is too pale on a light
+   * background.
+   */
   const edged = (from: number, to: number) => {
     arc(from, to, colours["on-news"], thick + 2);
     arc(from, to, colours.news, thick);
@@ -373,8 +393,15 @@ function drawMessage(
 ): void {
   pen.globalAlpha = lost === undefined ? 1 : Math.min(1, 2.2 - 2.2 * lost);
   if (token !== undefined) {
-    const is = isQuestion ? "question" : "news";
-    drawToken(pen, colours, token, at, size, lost === undefined ? is : "lost");
+    const style = isQuestion ? "question" : "news";
+    drawToken(
+      pen,
+      colours,
+      token,
+      at,
+      size,
+      lost === undefined ? style : "lost",
+    );
   } else if (lost === undefined) {
     pen.beginPath();
     pen.arc(at.x, at.y, 3, 0, 2 * Math.PI);
@@ -396,17 +423,19 @@ function drawMessage(
   pen.globalAlpha = 1;
 }
 
-/** How a value looks: it travels, is asked for, or was lost. */
-type TokenIs = "news" | "question" | "lost";
+/**
+ * The style of a token: a value in flight, a requested value or a lost value.
+ */
+type TokenStyle = "news" | "question" | "lost";
 
-/** A value. Lost: struck through, in red. */
+/** Draws a value as a token. A lost value is red and struck through. */
 function drawToken(
   pen: Pen,
   colours: Colours,
   text: string,
   at: Point,
   size: number,
-  is: TokenIs,
+  style: TokenStyle,
 ): void {
   const sizeOf = (pen: Pen) => {
     pen.font = `700 ${size}px ${FONT}`;
@@ -414,7 +443,7 @@ function drawToken(
     return { wide: Math.max(size * 1.95, wide), high: size * 1.5 };
   };
   stamp(pen, colours, at, {
-    key: JSON.stringify(["value", text, size, is]),
+    key: JSON.stringify(["value", text, size, style]),
     reach(pen) {
       const { wide, high } = sizeOf(pen);
       return { x: wide / 2 + 2, y: high / 2 + 4 };
@@ -426,16 +455,16 @@ function drawToken(
         news: [colours.news, colours["on-news"]],
         question: [colours.page, colours.ink],
         lost: [colours.stage, colours.bad],
-      }[is];
+      }[style];
       pen.beginPath();
       pen.roundRect(left, top, wide, high, high / 2);
       pen.fillStyle = fill;
       pen.fill();
       pen.strokeStyle = ink;
-      pen.lineWidth = is === "lost" ? 2 : 1.25;
+      pen.lineWidth = style === "lost" ? 2 : 1.25;
       pen.stroke();
       write(pen, text, MIDDLE, { size, weight: 700, colour: ink });
-      if (is !== "lost") return;
+      if (style !== "lost") return;
       line(
         pen,
         [{ x: left + 1, y: high / 2 + 2 }, { x: -left - 1, y: top - 2 }],
@@ -462,7 +491,7 @@ function drawInvitation(
   });
 }
 
-/** What a click does, beside what is below the pointer. */
+/** Draws a tooltip that describes what a click does. */
 function drawHint(pen: Pen, { moment, layout, colours, over }: RingPicture) {
   if (over === undefined || over.says === "") return;
   const at = placeOf(over.target, moment, layout);
@@ -498,6 +527,6 @@ function placeOf(
     const side = Math.sin(spot.angle) > 0.3 ? 1 : -1;
     return { x: spot.x, y: spot.y + side * (layout.rim + 24) };
   }
-  const [a, b] = target.link.map((it) => layout.spots.get(it));
+  const [a, b] = target.link.map((node) => layout.spots.get(node));
   return a && b && between(layout, a, b, 0.5);
 }

@@ -1,6 +1,6 @@
 /**
- * The messages that are under way at a moment, found among all of a run fast
- * enough to be drawn with each of the screen's frames.
+ * Finds the messages that are in flight at a given time, fast enough to run on
+ * every animation frame.
  *
  * @module
  */
@@ -16,28 +16,31 @@ import {
 import { isClient } from "../run/recording.ts";
 import { Spans } from "../diagram/operations/spans.ts";
 
-/** A message on its way, as it is seen. */
+/** A message in flight, as the ring displays it. */
 export interface Flight {
-  /** Position among the run's messages. */
+  /** The index into the run's messages. */
   readonly message: number;
-  /** From 0, where it was sent, to 1, where it arrives. */
+  /** The position, from 0 (sender) to 1 (receiver). */
   readonly share: number;
-  /** Whether it gets no further than here. */
+  /** Whether the message has been lost at this position. */
   readonly isLost: boolean;
-  /** How much of the time for which one sees where it got lost is over. */
+  /** The progress of a lost message's fade-out, from 0 to 1. */
   readonly lost: number;
 }
 
-/** How far those get that the network loses, and those that nobody takes. */
+/** The positions at which a lost message and an undeliverable message stop. */
 export const LOST_AT = 0.45;
 const WAITS_AT = 0.92;
-/** Who takes so many times as long as others waits for most of it. */
-const LONG = 8;
+/**
+ * A message that takes this many times the median latency is shown waiting at
+ * its receiver.
+ */
+const WAIT_FACTOR = 8;
 
-/** Of more than so many messages, some tell how long they all take. */
+/** The maximum number of messages sampled to estimate the latency. */
 const SAMPLE = 5000;
 
-/** How long messages between servers take, in the median, in ms. */
+/** Returns the median latency of messages between servers, in ms. */
 export function flightOf(messages: Messages | undefined): number {
   if (messages === undefined) return 0;
   const { count, names, from, to, sent, ended, fate } = messages;
@@ -53,24 +56,29 @@ export function flightOf(messages: Messages | undefined): number {
 }
 
 export class Flights {
-  static readonly #known = new WeakMap<Messages, Flights>();
+  static readonly #cache = new WeakMap<Messages, Flights>();
 
-  /** Of the same messages always the same. */
+  /** Returns the cached instance for these messages. */
   static of(messages: Messages): Flights {
-    return Flights.#known.getOrInsertComputed(
+    return Flights.#cache.getOrInsertComputed(
       messages,
       () => new Flights(messages),
     );
   }
 
   readonly #messages: Messages;
-  /** When each is no longer under way; Infinity if the run ends before. */
+  /**
+   * The time at which each message arrived or was lost, or Infinity if the run
+   * ended first.
+   */
   readonly #ends: Float64Array;
   readonly #spans: Spans;
-  /** Further arrivals, by when they were sent. */
+  /** The duplicate deliveries, in send order. */
   readonly #copies: Messages["duplicates"];
   readonly #copySpans: Spans;
-  /** How long one takes of which nothing else is known, in ms. */
+  /**
+   * The typical latency in ms, assumed when a message's own latency is unknown.
+   */
   readonly #usual: number;
 
   private constructor(messages: Messages) {
@@ -87,37 +95,39 @@ export class Flights {
   }
 
   /**
-   * What is seen under way at a moment, and where what is lost has just ended.
+   * Returns the messages that are in flight at a time or that have just been
+   * lost.
    *
-   * @param linger so long, in virtual ms, a message is seen at least, and the
-   * place where one was lost: without latency there would be nothing to see
+   * @param linger The minimum virtual time (in ms) for which a message or its
+   * loss stays visible. Without it, messages with zero latency would never
+   * appear.
    */
   at(time: number, linger: number): Flight[] {
     const { sent, fate } = this.#messages;
     const found: Flight[] = [];
     const usual = this.#usual;
-    const see = (message: number, end: number, isLost: boolean) => {
+    const addFlight = (message: number, end: number, isLost: boolean) => {
       const begin = sent[message];
       const until = Math.max(end, begin + linger);
-      // It does not take so long to fly: it waits for its receiver.
-      const waits = end - begin > LONG * usual;
+      // Such a long delay means that the message is waiting for its receiver.
+      const waits = end - begin > WAIT_FACTOR * usual;
       const flies = waits ? usual : until - begin;
       const isCut = isLost &&
         (fate[message] === LOST || fate[message] === CUT_OFF);
-      // Until then it is as fast as others.
+      // Until it is lost, the message moves at the usual speed.
       const gone = isCut ? begin + LOST_AT * flies : until;
       if (begin > time || gone + (isLost ? linger : 0) <= time) return;
       const progress = Math.min(1, (time - begin) / flies);
-      const most = !isLost
+      const maxShare = !isLost
         ? waits ? WAITS_AT : 1
         : fate[message] === UNDELIVERED
         ? WAITS_AT
-        // It had not come further, if it was as fast as others.
+        // Estimate how far the message had traveled at the usual speed.
         : Math.min(WAITS_AT, Math.max(0.1, (end - begin) / usual));
       const isGone = isLost && time >= gone;
       found.push({
         message,
-        share: isCut ? Math.min(LOST_AT, progress) : progress * most,
+        share: isCut ? Math.min(LOST_AT, progress) : progress * maxShare,
         isLost: isGone,
         lost: isGone && linger > 0 ? (time - gone) / linger : 0,
       });
@@ -125,11 +135,11 @@ export class Flights {
     const view = { start: time - 2 * linger, end: time };
     this.#spans.visit(view, (i) => {
       const arrives = fate[i] === ARRIVED || fate[i] === UNDER_WAY;
-      see(i, this.#ends[i], !arrives);
+      addFlight(i, this.#ends[i], !arrives);
     });
     this.#copySpans.visit(view, (i) => {
       const { message, at } = this.#copies[i];
-      see(message, at, false);
+      addFlight(message, at, false);
     });
     return found;
   }

@@ -1,5 +1,6 @@
 /**
- * What nodes forgot when they were killed, until somebody told them again.
+ * Finds the periods in which a restarted node lacked values that it had before
+ * it was killed.
  *
  * @module
  */
@@ -7,10 +8,13 @@ import { type Spread } from "../workloads/values/values.ts";
 import { ARRIVED, type RunDocument } from "../run/document.ts";
 import { type Stretch } from "../playback/step_function.ts";
 
-/** By node, and by the position of the value. */
+/** The periods without a value, indexed by node and then by value. */
 export type Forgotten = readonly ReadonlyMap<number, readonly Stretch[]>[];
 
-/** Who is told nothing again, and has it in the end, had kept it on disk. */
+/**
+ * Computes the periods. A node that has a value at the end without receiving it
+ * again is assumed to have kept it on disk.
+ */
 export function forgottenBy(run: RunDocument, spread: Spread): Forgotten {
   return run.nodes.map((name, node) => {
     const gaps = new Map<number, Stretch[]>();
@@ -18,15 +22,15 @@ export function forgottenBy(run: RunDocument, spread: Spread): Forgotten {
       kind === "kill" && nodes.includes(name)
     );
     if (kills.length === 0) return gaps;
-    const told = toldTo(run, spread, name);
+    const arrivals = arrivalsAt(run, spread, name);
     for (const { start: death, end: birth = Infinity } of kills) {
       const again = new Map<number, number>();
-      for (const { at, rows } of told) {
+      for (const { at, rows } of arrivals) {
         if (at < birth) continue;
         for (const row of rows) again.getOrInsert(row, at);
       }
       for (const [row, { had, lackedBy }] of spread.values.entries()) {
-        // What it did not know then it can't forget.
+        // A node cannot forget a value that it did not have when it was killed.
         const last = gaps.get(row)?.at(-1)?.end ?? -Infinity;
         if (!(had[node] < death) || last > death) continue;
         const end = again.get(row) ??
@@ -38,8 +42,8 @@ export function forgottenBy(run: RunDocument, spread: Spread): Forgotten {
   });
 }
 
-/** Which values arrived at a node, in order of time. */
-function toldTo(
+/** Returns the values that arrived at a node, in order of time. */
+function arrivalsAt(
   { messages }: RunDocument,
   { words = [] }: Spread,
   name: string,
