@@ -104,8 +104,8 @@ function missingValues(run: RunDocument): Curve {
     return [{ start: start + grace, end }, ...joined(again)];
   });
   return {
-    caption: "Numbers that somebody lacks",
-    brief: "Numbers missing",
+    caption: "Values missing from a node",
+    brief: "Missing values",
     steps: overlap(stretches),
   };
 }
@@ -119,8 +119,8 @@ function sumErrors(run: RunDocument): Curve {
     steps.push([end, Math.max(...latest.values())]);
   }
   return {
-    caption: "What the worst sum is off by",
-    brief: "Sum is off by",
+    caption: "Largest error in a read",
+    brief: "Read error",
     steps,
   };
 }
@@ -130,15 +130,15 @@ function duplicateIds(run: RunDocument): Curve {
     operations.slice(1).map((at) => run.operations[at].end ?? run.duration)
   ).toSorted((a, b) => a - b);
   return {
-    caption: "Ids that were given twice",
-    brief: "Given twice",
+    caption: "Duplicate IDs",
+    brief: "Duplicate IDs",
     steps: [[0, 0], ...times.map((at, i): Step => [at, i + 1])],
   };
 }
 
 function messagesUnread(run: RunDocument): Curve {
   return {
-    caption: "Messages that nobody has read yet",
+    caption: "Messages not yet polled",
     brief: "Unread messages",
     steps: overlap(unreadMessages(run)),
   };
@@ -146,8 +146,8 @@ function messagesUnread(run: RunDocument): Curve {
 
 function writesUnseen(run: RunDocument): Curve {
   return {
-    caption: "Writes that a later read should have seen",
-    brief: "Writes not seen",
+    caption: "Writes missed by later reads",
+    brief: "Missed writes",
     steps: missedWrites(run),
   };
 }
@@ -159,8 +159,8 @@ function requests({ operations, duration }: RunDocument): Curve {
   const buckets = bucketsOf(duration, wanted);
   const rates = ratesOf(buckets, operations.map(({ start }) => start));
   return {
-    caption: "Requests a second",
-    brief: "Requests a second",
+    caption: "Requests per second",
+    brief: "Requests per second",
     steps: rates.map((rate, i): Step => [i * buckets.width, rate]),
   };
 }

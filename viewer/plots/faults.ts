@@ -81,7 +81,7 @@ function strip(
     }
   } else {
     if (kind === "other") canvas.setLineDash([height / 2, height / 2]);
-    if (kind === "by hand") {
+    if (kind === "manual") {
       canvas.lineWidth = height;
       canvas.setLineDash([height / 2, height / 3]);
     }

@@ -67,7 +67,9 @@ export function Latency(props: TabProps) {
     };
   }, [run, chosen, buckets]);
   if (groups.length === 0) {
-    return <p class="grey">No operation has ended: there are no latencies.</p>;
+    return (
+      <p class="grey">No operations completed, so there are no latencies.</p>
+    );
   }
   const pick = (
     time: number,
@@ -91,11 +93,11 @@ export function Latency(props: TabProps) {
   return (
     <div class="charts">
       <h3>
-        Latency of each operation, from when it began; a logarithmic scale
+        Latency of each operation by start time (logarithmic scale)
       </h3>
       {kinds.length > 1 && (
         <OneOf<string | undefined>
-          label="Kind of operations"
+          label="Kind of operation"
           all={[undefined, ...kinds].map((name) => [name, name ?? "All kinds"])}
           now={kind}
           choose={choose}
@@ -120,7 +122,7 @@ export function Latency(props: TabProps) {
                 stroke-width="1.5"
               />
             </svg>{" "}
-            named by a finding
+            part of a finding
           </li>
         )}
         <FaultLegend run={run} />
@@ -135,7 +137,8 @@ export function Latency(props: TabProps) {
         pick={pick}
       />
       <h3>
-        Quantiles of what ended ok, of each {duration(buckets.width)}
+        Latency quantiles of successful operations, per{" "}
+        {duration(buckets.width)}
         {hovered !== undefined &&
           `: at ${duration(quantiles.times[hovered])}`}
       </h3>
@@ -150,7 +153,7 @@ export function Latency(props: TabProps) {
       <Plot
         {...props}
         {...quantiles}
-        label="Quantiles of latency over time; the table below has the same"
+        label="Latency quantiles over time. The table below lists the same data."
         height={220}
         isLog
         text={axisText}

@@ -67,13 +67,13 @@ export const faultKinds = (faults: readonly Fault[]): Strip[] => [
 ];
 
 /** The strip in which a fault is drawn. All manual faults share one strip. */
-export type Strip = Fault["kind"] | "by hand";
+export type Strip = Fault["kind"] | "manual";
 
 export const stripOf = ({ byHand, kind }: Fault): Strip =>
-  byHand ? "by hand" : kind;
+  byHand ? "manual" : kind;
 
 function FaultSwatch({ kind }: { readonly kind: Strip }) {
-  const colour = kind === "by hand" ? "hand" : "luck";
+  const colour = kind === "manual" ? "hand" : "luck";
   return (
     <svg width="28" height="12" aria-hidden="true">
       <rect width="28" height="12" fill={`var(--${colour}-wash)`} />
@@ -83,7 +83,7 @@ function FaultSwatch({ kind }: { readonly kind: Strip }) {
         {kind === "pause" && (
           <path d="M-2 6l6-6M4 6l6-6M10 6l6-6M16 6l6-6M22 6l6-6" />
         )}
-        {kind === "by hand" && (
+        {kind === "manual" && (
           <path d="M0 3H28" stroke-width="5" stroke-dasharray="3 2" />
         )}
         {kind === "other" && <path d="M0 3H28" stroke-dasharray="2 3" />}

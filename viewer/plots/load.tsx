@@ -12,7 +12,7 @@ export function Load({ run }: TabProps) {
   const { messages } = run;
   const loads = useMemo(() => messages && loadsOf(run, messages), [run]);
   if (loads === undefined || messages === undefined || loads.length === 0) {
-    return <p class="grey">The run has no journal of its messages.</p>;
+    return <p class="grey">Messages were not recorded in this run.</p>;
   }
   const nodes = loads.filter(({ isService }) => !isService);
   const average = nodes.reduce((sum, load) => sum + load.perSecond, 0) /
@@ -34,9 +34,9 @@ export function Load({ run }: TabProps) {
             <th scope="col">node</th>
             <th scope="col" class="number">sent</th>
             <th scope="col" class="number">received</th>
-            <th scope="col" class="number">clients'</th>
-            <th scope="col" class="number">a second</th>
-            <th scope="col">share of all</th>
+            <th scope="col" class="number">with clients</th>
+            <th scope="col" class="number">per second</th>
+            <th scope="col">share of total</th>
           </tr>
         </thead>
         <tbody>
@@ -44,7 +44,7 @@ export function Load({ run }: TabProps) {
             <tr key={load.name}>
               <th scope="row">
                 {load.name}
-                {load.isService && <span class="grey">, a service</span>}
+                {load.isService && <span class="grey">{" (service)"}</span>}
               </th>
               <td class="number">{count(load.sent)}</td>
               <td class="number">{count(load.received)}</td>
@@ -63,10 +63,11 @@ export function Load({ run }: TabProps) {
         </tbody>
       </table>
       <p class="grey small">
-        Sent and received: to and from other servers; what is lost counts as
-        sent only, what arrives twice is received twice.
+        The sent and received columns count messages between servers. A lost
+        message counts only as sent, and a duplicated message counts as received
+        twice.
         {messages.sampling > 1 &&
-          ` Estimated: one in ${messages.sampling} of these was kept.`}
+          ` The counts are estimates, because only one in ${messages.sampling} of these messages was kept.`}
       </p>
     </>
   );

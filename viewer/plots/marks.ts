@@ -39,7 +39,7 @@ export const outcomeColours: Readonly<Record<Outcome, keyof Colours>> = {
 
 export const outcomeWords: Readonly<Record<Outcome, string>> = {
   ok: "ok",
-  info: "unknown",
+  info: "indeterminate",
   fail: "failed",
 };
 

@@ -57,19 +57,19 @@ export function Rate(props: TabProps) {
     <div class="charts">
       <RatePlot
         {...props}
-        title={`Operations that ended, a second, over each ${
+        title={`Completed operations per second, averaged over ${
           duration(buckets.width)
         }`}
-        nothing="No operation has ended."
+        nothing="No operations completed."
         series={operations}
         hasFaults
       />
       <RatePlot
         {...props}
-        title="Messages between servers by type, a second"
+        title="Messages between servers per second, by type"
         nothing={run.messages === undefined
-          ? "The run has no journal of its messages."
-          : "The servers sent each other nothing."}
+          ? "Messages were not recorded in this run."
+          : "No messages were sent between servers."}
         series={streams ?? []}
       />
     </div>
@@ -129,11 +129,11 @@ function RatePlot(
         {...props}
         times={times}
         columns={columns}
-        label={`${title}: in all ${
+        label={`${title}. Totals: ${
           series.map((entry) => `${count(entry.count)} ${entry.name}`).join(
             ", ",
           )
-        }; the table below has the same`}
+        }. The table below lists the same data.`}
         height={240}
         text={rate}
         hover={hover}
@@ -143,7 +143,7 @@ function RatePlot(
         <table>
           <thead>
             <tr>
-              <th scope="col">about</th>
+              <th scope="col">time</th>
               {series.map(({ name }) => <th key={name} scope="col">{name}</th>)}
             </tr>
           </thead>

@@ -17,8 +17,12 @@ export function Why({ cause: { type, text, lesson }, isInLab }: {
   return (
     <p class="cause" data-cause={type} data-lesson={lesson}>
       <Said text={text} /> {lesson !== undefined && (isInLab
-        ? <a class="link" href={`#lesson/${lesson}`}>A lesson explains it.</a>
-        : `The lab explains it in the lesson ${lesson}.`)}
+        ? (
+          <a class="link" href={`#lesson/${lesson}`}>
+            Open the related lesson.
+          </a>
+        )
+        : `See the lesson ${lesson} in the lab.`)}
     </p>
   );
 }

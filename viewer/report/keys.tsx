@@ -13,23 +13,23 @@ export type Key = readonly [
 ];
 
 const keys: readonly Key[] = [
-  ["Play", ["space"], "plays, or pauses"],
-  ["", [",", "."], "back to what happened before, on to what happens next"],
-  ["", ["Home", "End"], "to the start, to the end"],
-  ["", ["−", "+"], "slower, faster"],
-  ["Look", ["w", "s"], "closer, further away"],
-  ["", ["a", "d"], "earlier, later; the arrow keys, too"],
-  ["", ["↑", "↓"], "lanes further up, further down"],
-  ["", ["0"], "the whole run"],
-  ["", ["/"], "filter: words that a message must contain"],
-  ["Findings", ["p", "n"], "the previous, the next finding"],
-  ["Light up", ["c"], "what may have led to the chosen, and what may follow"],
-  ["", ["v"], "the way of the value that the finding is about"],
-  ["Step", ["["], "to the message that its sender had last received before"],
-  ["", ["]"], "to the first message that its receiver sent upon it"],
-  ["", ["<", ">"], "to the one that its sender sent before, after"],
-  ["", ["esc"], "lights up all again; then chooses nothing"],
-  ["Help", ["?"], "this list"],
+  ["Play", ["space"], "Play or pause"],
+  ["", [",", "."], "Go to the previous or next event"],
+  ["", ["Home", "End"], "Go to the start or end"],
+  ["", ["−", "+"], "Slow down or speed up"],
+  ["View", ["w", "s"], "Zoom in or out"],
+  ["", ["a", "d"], "Pan left or right (also the arrow keys)"],
+  ["", ["↑", "↓"], "Scroll the lanes"],
+  ["", ["0"], "Show the whole run"],
+  ["", ["/"], "Filter the messages"],
+  ["Findings", ["p", "n"], "Show the previous or next finding"],
+  ["Highlight", ["c"], "Possible causes and effects of the selection"],
+  ["", ["v"], "The route of the finding's value"],
+  ["Step", ["["], "Select the last message that the sender received"],
+  ["", ["]"], "Select the first message that the receiver sent next"],
+  ["", ["<", ">"], "Select the sender's previous or next message"],
+  ["", ["esc"], "Clear the highlight, then the selection"],
+  ["Help", ["?"], "Show this list"],
 ];
 
 /** Shows the keyboard shortcuts in a modal dialog. */
@@ -67,9 +67,9 @@ export function Keys({ more = [], close }: {
       <p class="grey">
         From an operation, <kbd>[</kbd> goes to its request and <kbd>]</kbd>
         {" "}
-        to its reply. The wheel zooms, with shift it moves in time, with alt it
-        moves the lanes; dragging moves both, two fingers zoom. The address
-        keeps the place: copy it to show somebody what you see.
+        to its reply. Use the mouse wheel or pinch to zoom. Drag to pan, or hold
+        Shift to pan with the wheel and Alt to scroll the lanes. The URL stores
+        the current view, so you can copy it to share what you see.
       </p>
       <button type="button" class="link" onClick={() => ref.current?.close()}>
         Close

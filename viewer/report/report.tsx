@@ -14,12 +14,12 @@ function ErrorPage({ error }: { readonly error: unknown }) {
     <div class="broken" role="alert">
       <h1>This report can't be read.</h1>
       <p>
-        It is damaged, or was cut off on its way:{" "}
+        The file is damaged or incomplete:{" "}
         {error instanceof Error ? error.message : String(error)}
       </p>
       <p>
-        Make it anew with <code>workbench report</code>{" "}
-        and the run's folder in store/. If that ends here, too, this browser may
+        To generate it again, run <code>workbench report</code>{" "}
+        on the run's folder in store/. If the error persists, this browser may
         be too old.
       </p>
     </div>
@@ -33,7 +33,7 @@ class ErrorBoundary
 
   override componentDidCatch(error: unknown): void {
     console.error(error);
-    this.setState({ error: error ?? "for no reason given" });
+    this.setState({ error: error ?? "unknown error" });
   }
 
   override render() {

@@ -161,7 +161,7 @@ export function RunScreen(props: RunScreenProps) {
             watch={watch}
             act={act}
             deed={describeClick}
-            label={`${run.nodes.length} nodes, and what they say to each other. The finding beside it says the same.`}
+            label={`${run.nodes.length} nodes and the messages between them. The timeline beside this diagram describes the same events.`}
             mood={shape.mood}
           />
         )}
@@ -183,7 +183,7 @@ export function RunScreen(props: RunScreenProps) {
           )
           : requests.length > 0 && (
             <section class="explains" aria-labelledby="explains">
-              <h2 id="explains">The requests that show it</h2>
+              <h2 id="explains">Requests involved in this finding</h2>
               <Requests run={run} requests={requests} show={show} />
             </section>
           )}
@@ -206,7 +206,7 @@ export function RunScreen(props: RunScreenProps) {
                 {subject === undefined ? `Only ${route.value}` : "All values"}
               </button>
             )}
-            <a class="dial" href="#messages" onClick={jump}>Every message</a>
+            <a class="dial" href="#messages" onClick={jump}>All messages</a>
             <a class="dial" href="#more" onClick={jump}>More about this run</a>
           </span>
         </div>
@@ -246,10 +246,10 @@ function scrollToPart(id: string): void {
 
 const describeClick = (target: Target): string =>
   target.kind === "node"
-    ? `every message of ${target.node}`
+    ? `show messages of ${target.node}`
     : target.kind === "link"
-    ? `what ${target.link.join(" and ")} said`
-    : "what it says";
+    ? `show messages between ${target.link.join(" and ")}`
+    : "show this message";
 
 /** Shows the verdict and the cost of a run. */
 function Verdict({ run }: { readonly run: RunDocument }) {
@@ -352,7 +352,7 @@ function FindingStory(
       )}
       {others.length > 0 && (
         <p class="others">
-          <span class="grey">{others.length} more got lost:</span>
+          <span class="grey">{others.length} more lost:</span>
           {shownValues.map((value) => (
             <TokenButton
               key={value}
@@ -367,7 +367,7 @@ function FindingStory(
               class="link"
               onClick={() => showAll(true)}
             >
-              all of them
+              Show all
             </button>
           )}
         </p>

@@ -42,7 +42,7 @@ export function TokenButton({ value, isLost = false, choose }: {
     <button
       type="button"
       class={isLost ? "token lost" : "token"}
-      aria-label={`The way of ${textOf(value)}`}
+      aria-label={`Route of ${textOf(value)}`}
       onClick={choose}
     >
       {textOf(value)}

@@ -68,12 +68,12 @@ export function Tabs({ first = 0, ...props }: TabProps & {
     );
   }
   return (
-    <section aria-label="Pictures and tables">
+    <section aria-label="Charts and tables">
       <div
         ref={list}
         class="tabs"
         role="tablist"
-        aria-label="Pictures and tables"
+        aria-label="Charts and tables"
         onKeyDown={press}
       >
         {tabs.map(({ name, count: n }, i) => (
@@ -103,9 +103,7 @@ export function Tabs({ first = 0, ...props }: TabProps & {
           tabIndex={0}
         >
           {i === activeTab &&
-            (isPainted
-              ? <Content {...props} />
-              : <p class="grey">Drawing …</p>)}
+            (isPainted ? <Content {...props} /> : <p class="grey">Drawing…</p>)}
         </div>
       ))}
     </section>

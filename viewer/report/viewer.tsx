@@ -241,7 +241,7 @@ export function Report({ run, host }: {
           />
         </label>
         <OneOf<Lighting>
-          label="What is lit"
+          label="Highlight"
           now={lighting}
           choose={(lighting) => go({ lighting })}
           all={[
@@ -256,7 +256,7 @@ export function Report({ run, host }: {
               [
                 "value",
                 <Fragment key="value">
-                  The way of {String(subject)} <kbd>v</kbd>
+                  Route of {String(subject)} <kbd>v</kbd>
                 </Fragment>,
               ] as const,
             ],
@@ -275,8 +275,9 @@ export function Report({ run, host }: {
       </div>
       {(run.messages?.sampling ?? 1) > 1 && (
         <p class="sampled">
-          A long run: the diagram shows one in {run.messages?.sampling}{" "}
-          messages between servers, and all of clients' messages.
+          Because this run is long, the diagram shows one in{" "}
+          {run.messages?.sampling}{" "}
+          messages between servers. All client messages are shown.
         </p>
       )}
       <div class="stage">
@@ -313,7 +314,7 @@ export function Report({ run, host }: {
           }}
         />
         <section id="messages" tabIndex={-1} aria-labelledby="every-message">
-          <h2 id="every-message">Every message</h2>
+          <h2 id="every-message">All messages</h2>
           {everything}
         </section>
         <section id="more" tabIndex={-1} aria-labelledby="more-about">

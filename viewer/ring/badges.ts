@@ -33,8 +33,8 @@ const write: BadgeRule = {
 };
 
 const kinds = new Map<string, BadgeRule>([
-  ["echo", { says: "was asked", isAsked: true, of: ({ value }) => value }],
-  ["unique-ids", { says: "last id", of: ({ result }) => result }],
+  ["echo", { says: "last request", isAsked: true, of: ({ value }) => value }],
+  ["unique-ids", { says: "last ID", of: ({ result }) => result }],
   ["g-counter", sum],
   ["pn-counter", sum],
   ["kafka", { says: "last entry", of: ({ value }) => lastWritten(value) }],

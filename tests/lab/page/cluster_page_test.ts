@@ -176,7 +176,7 @@ testRun(
       .selectOption("lessons/counter/1_read_then_write.ts");
     await seeVerdict(page, "invalid");
     await page.locator(".say").getByRole("button").first().click();
-    await page.getByRole("heading", { name: "Every message" }).waitFor();
+    await page.getByRole("heading", { name: "All messages" }).waitFor();
     await page.getByRole("button", { name: "Back to the program" }).click();
     await page.getByRole("combobox", { name: "Program" })
       .selectOption("lessons/echo/your_own.ts");

@@ -93,7 +93,7 @@ for (const colorScheme of triedOf(["light", "dark"] as const)) {
     const lesson = page.locator('[data-lesson="broadcast/2_until_heard"]');
     await lesson.waitFor();
     assert.equal(await lesson.getByRole("link").count(), 0);
-    await page.getByRole("img", { name: `The way of ${value}` }).waitFor();
+    await page.getByRole("img", { name: `Route of ${value}` }).waitFor();
 
     const times: number[] = [];
     for (const step of await page.locator(".story > li").all()) {
@@ -105,10 +105,10 @@ for (const colorScheme of triedOf(["light", "dark"] as const)) {
     assert.ok(times.length > 2);
     assert.ok(times[0] < times[times.length - 1], times.join());
 
-    await page.getByRole("button", { name: /^The way of \d+$/ }).first()
+    await page.getByRole("button", { name: /^Route of \d+$/ }).first()
       .click();
     assert.notEqual(await headline(page).innerText(), text);
-    await page.getByRole("button", { name: `The way of ${value}`, exact: true })
+    await page.getByRole("button", { name: `Route of ${value}`, exact: true })
       .click();
     assert.equal(await headline(page).innerText(), text);
     await page.locator(".exactly summary").click();
@@ -153,7 +153,7 @@ test("by keyboard alone one plays a run, comes to a node's messages and to what 
       await page.keyboard.press("Tab");
     }
   };
-  await tabTo(/^every message of n1$/);
+  await tabTo(/^show messages of n1$/);
   await page.keyboard.press("Enter");
   assert.equal(await page.getByRole("searchbox").inputValue(), "n1");
   await page.getByRole("searchbox").fill("");
