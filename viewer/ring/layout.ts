@@ -1,5 +1,5 @@
 /**
- * Where everything in the ring is, and what is at a place in it.
+ * Computes the positions of everything in the ring, and does hit testing.
  *
  * @module
  */
@@ -19,30 +19,31 @@ export interface Point {
 
 export interface Spot extends Point {
   readonly radius: number;
-  /** Away from the ring's middle, in radians. */
+  /** The direction from the center of the ring, in radians. */
   readonly angle: number;
 }
 
-/** In CSS pixels. */
+/** The geometry of the ring, in CSS pixels. */
 export interface Layout {
   readonly width: number;
   readonly height: number;
-  /** Nodes and services by name. */
+  /** The positions of nodes and services, by name. */
   readonly spots: ReadonlyMap<string, Spot>;
-  /** Of a node's circle, and of the middle of its rim. */
+  /** The radius of a node's circle. */
   readonly radius: number;
+  /** The radius of the center line of a node's rim. */
   readonly rim: number;
-  /** How thick the rim is. */
+  /** The thickness of the rim. */
   readonly thick: number;
-  /** Of a token's type. */
+  /** The font size of tokens. */
   readonly size: number;
 }
 
-/** A node's circle is never smaller or larger. */
-const [SMALLEST, LARGEST] = [8, 44];
-/** Where the ring is lower than this, there is less room around it. */
-const LOW = 300;
-/** How much wider than high the ring may be; on low stages it is wider. */
+/** The minimum and maximum radius of a node. */
+const [MIN_RADIUS, MAX_RADIUS] = [8, 44];
+/** Below this height, the ring uses smaller margins. */
+const COMPACT_HEIGHT = 300;
+/** The ring's maximum aspect ratio, normally and in the compact layout. */
 const [ROUND, WIDE] = [1.28, 1.6];
 
 export function layoutOf(
@@ -52,33 +53,36 @@ export function layoutOf(
 ): Layout {
   const count = nodes.length;
   const isCrowd = count > MOST_WHOLE;
-  const isLow = height < LOW;
+  const isLow = height < COMPACT_HEIGHT;
   const edge = isLow ? 27 : 40;
-  const few = Math.max(
+  const baseRadius = Math.max(
     isLow ? 17 : 20,
-    Math.min(LARGEST, Math.min(width, height * 1.15) * 0.074),
+    Math.min(MAX_RADIUS, Math.min(width, height * 1.15) * 0.074),
   );
-  const most = isLow ? WIDE : ROUND;
+  const maxAspect = isLow ? WIDE : ROUND;
   const halfOf = (radius: number) => {
     const high = Math.max(0, (height - 2 * (radius + edge)) / 2);
-    // Of an odd number nobody stands at the lowest point.
+    // With an odd number of nodes, no node is at the bottom, so the ring can be
+    // taller.
     const down = count > 2 && count % 2 === 1
       ? 2 * high / (1 + Math.cos(Math.PI / count))
       : high;
-    const wide = Math.min(width / 2 - radius - 34, down * most);
+    const wide = Math.min(width / 2 - radius - 34, down * maxAspect);
     return { high, down, wide: Math.max(0, wide) };
   };
-  // Many stand so close that their rims just do not touch.
-  const crowd = halfOf(SMALLEST);
+  // Shrink the nodes of a large cluster until their rims no longer touch.
+  const crowd = halfOf(MIN_RADIUS);
   const apart = Math.PI * (crowd.wide + crowd.down) / Math.max(1, count);
   const radius = isCrowd
-    ? Math.max(SMALLEST, Math.min(few, (apart / 2 - 4) / 1.36))
-    : few;
+    ? Math.max(MIN_RADIUS, Math.min(baseRadius, (apart / 2 - 4) / 1.36))
+    : baseRadius;
   const { high, down, wide } = halfOf(radius);
-  const angles = isCrowd ? evenly(count, wide, down) : nodes.map((_, i) =>
-    // Two stand beside each other.
-    (count === 2 ? Math.PI : TOP) + i * 2 * Math.PI / count
-  );
+  const angles = isCrowd
+    ? evenlySpacedAngles(count, wide, down)
+    : nodes.map((_, i) =>
+      // Place two nodes side by side.
+      (count === 2 ? Math.PI : TOP) + i * 2 * Math.PI / count
+    );
   const middle = count <= 2 ? height / 2 : radius + edge + down;
   const spots = new Map<string, Spot>();
   for (const [i, { name }] of nodes.entries()) {
@@ -96,7 +100,7 @@ export function layoutOf(
         : count === 1
         ? height / 2 + high / 2
         : height - radius - edge,
-      radius: few * 0.7,
+      radius: baseRadius * 0.7,
       angle: Math.PI / 2,
     });
   }
@@ -107,14 +111,21 @@ export function layoutOf(
     radius,
     rim: radius + Math.max(isCrowd ? 5 : 7, radius * 0.26),
     thick: Math.max(isCrowd ? 4 : 5, radius * 0.19),
-    size: isCrowd ? 11 : Math.max(10.5, few * 0.43),
+    size: isCrowd ? 11 : Math.max(10.5, baseRadius * 0.43),
   };
 }
 
 const TOP = -Math.PI / 2;
 
-/** Angles of points at equal distances along an ellipse, from its top on. */
-function evenly(count: number, wide: number, high: number): number[] {
+/**
+ * Returns the angles of points that are evenly spaced along an ellipse,
+ * starting at the top.
+ */
+function evenlySpacedAngles(
+  count: number,
+  wide: number,
+  high: number,
+): number[] {
   const steps = 720;
   const at = (step: number) => TOP + 2 * Math.PI * step / steps;
   const lengths = [0];
@@ -129,14 +140,17 @@ function evenly(count: number, wide: number, high: number): number[] {
   }
   return Array.from({ length: count }, (_, i) => {
     const wanted = lengths[steps] * i / count;
-    return at(lengths.findLastIndex((it) => it <= wanted));
+    return at(lengths.findLastIndex((length) => length <= wanted));
   });
 }
 
-/** From rims to where a message starts and ends. */
+/** The gap between a rim and the start or end of a message's path. */
 const GAP = 6;
 
-/** A place between two spots: 0 is at the rim of one, 1 at that of the other. */
+/**
+ * Interpolates between two spots, from the rim of `a` (0) to the rim of `b`
+ * (1).
+ */
 export function between(
   { radius, rim }: Layout,
   a: Spot,
@@ -145,15 +159,18 @@ export function between(
 ): Point {
   const [dx, dy] = [b.x - a.x, b.y - a.y];
   const long = Math.hypot(dx, dy) || 1;
-  const [start, end] = [a, b].map((it) => it.radius - radius + rim + GAP);
+  const [start, end] = [a, b].map((spot) => spot.radius - radius + rim + GAP);
   const far = (start + share * (long - start - end)) / long;
   return { x: a.x + dx * far, y: a.y + dy * far };
 }
 
-/** How far from its node a client is. */
-const AWAY = 38;
+/** The distance between a client and its node's rim. */
+const CLIENT_DISTANCE = 38;
 
-/** Where those are who have no place: outside, beside whom they talk to. */
+/**
+ * Returns a message's endpoints. A client has no fixed spot, so it is placed
+ * outside the ring next to its node.
+ */
 function endsOf(
   layout: Layout,
   { from, to }: Pick<MessageNow, "from" | "to">,
@@ -169,22 +186,25 @@ function endsOf(
   return [spots.get(from) ?? client, spots.get(to) ?? client];
 }
 
-/** Outside the ring; where a token would be cut off, further along the edge. */
+/**
+ * Places a client outside the ring, moving it along the edge if its token would
+ * be clipped.
+ */
 function clientOf(
   { width, height, rim, size }: Layout,
   { x, y, angle }: Spot,
 ): Point {
-  const far = rim + AWAY;
+  const far = rim + CLIENT_DISTANCE;
   const [right, down] = [far * Math.cos(angle), far * Math.sin(angle)];
-  // Half a token of two digits, and a little.
+  // Leave room for slightly more than half of a two-digit token.
   const [wide, high] = [size * 1.35, size];
   const inX = within(x + right, wide, width - wide) - x;
   const inY = within(y + down, high, height - high) - y;
-  const besides = (it: number) => Math.sqrt(far ** 2 - it ** 2);
+  const otherOffset = (offset: number) => Math.sqrt(far ** 2 - offset ** 2);
   const [dx, dy] = inY !== down
-    ? [right < 0 ? -besides(inY) : besides(inY), inY]
+    ? [right < 0 ? -otherOffset(inY) : otherOffset(inY), inY]
     : inX !== right
-    ? [inX, down > 0 ? besides(inX) : -besides(inX)]
+    ? [inX, down > 0 ? otherOffset(inX) : -otherOffset(inX)]
     : [right, down];
   return {
     x: within(x + dx, wide, width - wide),
@@ -192,14 +212,20 @@ function clientOf(
   };
 }
 
-/** A number, or the nearest that is allowed. */
-export const within = (it: number, least: number, most: number): number =>
-  Math.max(least, Math.min(most, it));
+/** Clamps a number to a range. */
+export const within = (value: number, min: number, max: number): number =>
+  Math.max(min, Math.min(max, value));
 
-/** Before the two bars of a cut link a message ends, in pixels. */
+/**
+ * The gap between a blocked message and the bars of a partitioned link, in
+ * pixels.
+ */
 const WALL = 13;
 
-/** Where a message is; undefined if both its ends are nowhere. */
+/**
+ * Returns a message's position, or undefined if neither endpoint is in the
+ * layout.
+ */
 export function pointOf(
   layout: Layout,
   message: Pick<MessageNow, "from" | "to" | "share">,
@@ -214,49 +240,49 @@ export function pointOf(
   return between(layout, a, b, share);
 }
 
-/** How near the pointer must be, in pixels. */
+/** The maximum distances at which the pointer hits a target, in pixels. */
 const [NEAR_NODE, NEAR_MESSAGE, NEAR_LINK] = [14, 19, 13];
 
-/** What is at a place. */
+/** Returns the node, message or link at a point. */
 export function targetAt(
   layout: Layout,
   { nodes, links, messages }: Moment,
   { x, y }: Point,
 ): Target | undefined {
-  const far = (it: Point | undefined) =>
-    it === undefined ? Infinity : Math.hypot(it.x - x, it.y - y);
+  const distanceFrom = (point: Point | undefined) =>
+    point === undefined ? Infinity : Math.hypot(point.x - x, point.y - y);
   const node = nodes.find(({ name }) =>
-    far(layout.spots.get(name)) < layout.radius + NEAR_NODE
+    distanceFrom(layout.spots.get(name)) < layout.radius + NEAR_NODE
   );
   if (node !== undefined) return { kind: "node", node: node.name };
   const message = nearest(
     messages.filter(({ lost, token }) => lost === undefined && token),
-    (it) => far(pointOf(layout, it)),
+    (candidate) => distanceFrom(pointOf(layout, candidate)),
     NEAR_MESSAGE,
   );
   if (message) return { kind: "message", message: message.id };
   const link = nearest(
     links,
-    (it) => distanceToLink(layout, it, { x, y }),
+    (candidate) => distanceToLink(layout, candidate, { x, y }),
     NEAR_LINK,
   );
   return link && { kind: "link", link: link.between };
 }
 
 function nearest<T>(
-  all: readonly T[],
-  far: (it: T) => number,
-  most: number,
+  items: readonly T[],
+  distanceOf: (item: T) => number,
+  maxDistance: number,
 ): T | undefined {
-  let [best, least]: [T | undefined, number] = [undefined, most];
-  for (const it of all) {
-    const distance = far(it);
-    if (distance < least) [best, least] = [it, distance];
+  let [best, least]: [T | undefined, number] = [undefined, maxDistance];
+  for (const item of items) {
+    const distance = distanceOf(item);
+    if (distance < least) [best, least] = [item, distance];
   }
   return best;
 }
 
-/** Where a link leaves the rims of its nodes. */
+/** Returns the points at which a link meets the rims of its nodes. */
 export function endsOfLink(
   layout: Layout,
   { between: [from, to] }: LinkNow,

@@ -1,23 +1,28 @@
 /**
- * A cluster at a moment, as plain data: what the ring draws. A finished run and
- * one that goes on give the same.
+ * The data that the ring draws: a snapshot of the cluster at one moment.
+ * Recorded runs and live runs both produce this format.
  *
  * @module
  */
 
 /**
- * What a node's rim says of a value: `has`: it, but not everybody; `all`:
- * everybody has it; `lacks`: it missed it; `none`: it can't have it yet.
+ * The state of one value on a node's rim.
+ *
+ * - `has`: this node has the value, but some other node does not.
+ * - `all`: every node has the value.
+ * - `lacks`: the value was lost before it reached this node, or in a kill.
+ * - `none`: the value has not reached this node yet.
  */
 export type Slot = "has" | "all" | "lacks" | "none";
 
 /**
- * What a node knows: a slot for each value, by time, or how much of all, from 0
- * to 1. A single slot is a whole ring: the way of one value.
+ * The values that a node has: either one slot per value, in order of time, or
+ * the fraction of all values, from 0 to 1. When one value is followed, its slot
+ * fills the whole rim.
  */
 export type Rim = readonly Slot[] | number;
 
-/** A value that a node wears, and what it is: `last id`. */
+/** A value shown beside a node, with a label such as `last ID`. */
 export interface Badge {
   readonly token: string;
   readonly says: string;
@@ -26,53 +31,61 @@ export interface Badge {
 export interface NodeNow {
   readonly name: string;
   readonly is: "up" | "down" | "paused";
-  /** Whether a hand did it that it is down or paused. */
+  /** Whether the node was killed or paused manually. */
   readonly byHand?: boolean;
-  /** Absent where nobody can say what it knows. */
+  /** The node's values. Absent if they cannot be determined. */
   readonly rim?: Rim;
   readonly badge?: Badge;
 }
 
 export interface LinkNow {
   readonly between: readonly [string, string];
-  /** Absent if both hear each other. */
+  /**
+   * Whether a random or a manual fault partitioned the link. Absent if the link
+   * works.
+   */
   readonly cut?: "luck" | "hand";
-  /** Whether it has nothing to do with what is told. */
+  /** Whether the link is irrelevant to the value that is followed. */
   readonly isAside?: boolean;
 }
 
 export interface MessageNow {
-  /** The same as long as it is under way. */
+  /** An ID that is stable while the message is in flight. */
   readonly id: number;
-  /** Names of nodes and services; whoever is neither is a client. */
+  /** The name of a node or service. Any other name denotes a client. */
   readonly from: string;
   readonly to: string;
-  /** How far it is, from 0 to 1. */
+  /** The progress along the link, from 0 to 1. */
   readonly share: number;
-  /** What it brings, as short as a token is: `32`, `+3`. Absent: a dot. */
+  /**
+   * A short form of the payload, such as `32` or `+3`. Without it, the message
+   * is a dot.
+   */
   readonly token?: string;
-  /** Whether it asks for something, and brings nothing. */
+  /** Whether the message requests a value instead of carrying one. */
   readonly isQuestion?: boolean;
-  /** Since it got lost, from 0 to 1, when it can't be seen any more. */
+  /** The progress of a lost message's fade-out, from 0 to 1 (invisible). */
   readonly lost?: number;
 }
 
 export interface Moment {
   readonly nodes: readonly NodeNow[];
-  /** What else has a name in the network, such as `lin-kv`. */
+  /** The names of services, such as `lin-kv`. */
   readonly services?: readonly string[];
   readonly links: readonly LinkNow[];
   readonly messages: readonly MessageNow[];
 }
 
-/** Something in the ring that can be clicked. */
+/** A clickable item in the ring. */
 export type Target =
   | { readonly kind: "node"; readonly node: string }
   | { readonly kind: "link"; readonly link: readonly [string, string] }
-  /** Its {@linkcode MessageNow.id}. */
+  /** A message, identified by its {@linkcode MessageNow.id}. */
   | { readonly kind: "message"; readonly message: number };
 
-/** Among so many nodes all links are drawn, and each value has a slot. */
+/**
+ * The maximum number of nodes for which all links and value slots are drawn.
+ */
 export const MOST_WHOLE = 9;
-/** More values than this have no slots of their own. */
+/** The maximum number of values for which a rim has individual slots. */
 export const MOST_SLOTS = 64;

@@ -1,5 +1,5 @@
 /**
- * A run that is over, moment by moment.
+ * Produces the ring's snapshots from a finished run.
  *
  * @module
  */
@@ -20,33 +20,40 @@ import { linkKey, States } from "./state.ts";
 import { broughtBy, shortOf } from "./token_text.ts";
 import { ValuesNow } from "./values_now.ts";
 
-/** Without messages between nodes, and without latency, in ms. */
+/**
+ * The default and minimum display time of a message, in ms. The default applies
+ * if no latency was measured.
+ */
 const [NO_FLIGHT, LEAST_FLIGHT] = [20, 1];
 
-/** A client is near: what it says takes this share of a message's time. */
-const NEAR = 0.35;
-/** Who talks to a single node has a place, as a service has. */
+/**
+ * The display time of a client's message, relative to that of other messages.
+ */
+const CLIENT_FLIGHT_SHARE = 0.35;
+/**
+ * The name of the spot that represents all clients in a single-node cluster.
+ */
 const CLIENTS = "clients";
-/** Around a single node there is nothing else to see, in ms. */
-const ALONE = 100;
+/** The maximum display time of a message in a single-node cluster, in ms. */
+const SINGLE_NODE_FLIGHT = 100;
 
-/** So long, in messages' times, one sees where one got lost. */
+/** How long a lost message stays visible, relative to the display time. */
 const LINGER = 0.9;
 
 export class Recorded {
-  static readonly #known = new WeakMap<RunDocument, Recorded>();
+  static readonly #cache = new WeakMap<RunDocument, Recorded>();
 
-  /** Of the same run always the same. */
+  /** Returns the cached instance for this run. */
   static of(run: RunDocument): Recorded {
-    return Recorded.#known.getOrInsertComputed(run, () => new Recorded(run));
+    return Recorded.#cache.getOrInsertComputed(run, () => new Recorded(run));
   }
 
-  /** How long a message is seen under way, in ms of the run. */
+  /** How long a message is displayed in flight, in virtual ms. */
   readonly flight: number;
-  /** The share of that for what clients say and hear. */
-  readonly #near: number;
+  /** The fraction of `flight` for which client messages are displayed. */
+  readonly #clientShare: number;
   readonly #links: readonly (readonly [string, string])[];
-  /** What clients say and hear, when it is seen. */
+  /** The messages to and from clients, indexed by display time. */
   readonly #clients?: { readonly all: Int32Array; readonly spans: Spans };
   readonly #tokens = new Map<number, string | undefined>();
   #badgeOf?: ReturnType<typeof badgesOf>;
@@ -55,12 +62,15 @@ export class Recorded {
     const { nodes, messages } = run;
     const usual = flightOf(messages);
     const isAlone = nodes.length === 1;
-    this.#near = isAlone ? 1 : NEAR;
+    this.#clientShare = isAlone ? 1 : CLIENT_FLIGHT_SHARE;
     this.flight = isAlone
-      // Of many requests no more than two are seen at once.
+      // Show at most about two requests at once.
       ? Math.max(
         LEAST_FLIGHT,
-        Math.min(ALONE, 2 * run.duration / (run.operations.length || 1)),
+        Math.min(
+          SINGLE_NODE_FLIGHT,
+          2 * run.duration / (run.operations.length || 1),
+        ),
       )
       : usual > 0
       ? Math.max(LEAST_FLIGHT, usual)
@@ -80,27 +90,34 @@ export class Recorded {
       all: Int32Array.from(order, (i) => all[i]),
       spans: new Spans(
         Float64Array.from(order, (i) => starts[i]),
-        Float64Array.from(order, (i) => starts[i] + this.#near * this.flight),
+        Float64Array.from(
+          order,
+          (i) => starts[i] + this.#clientShare * this.flight,
+        ),
       ),
     };
   }
 
   /**
-   * A request is seen before it arrives, an answer after it was sent. Around a
-   * single node one sees them as they come, one after the other.
+   * Returns the time at which a client message appears. A request is shown
+   * before its arrival, and a reply after it was sent. With a single node, the
+   * reply is delayed so that it follows the request.
    */
   #seenFrom(i: number): number {
-    const { names, to, sent, ended } = this.run.messages ?? NOTHING;
+    const { names, to, sent, ended } = this.run.messages ?? NO_MESSAGES;
     const isAnswer = isClient(names[to[i]]);
     if (this.run.nodes.length === 1) {
       return sent[i] + (isAnswer ? this.flight : 0);
     }
     if (isAnswer) return sent[i];
     return (Number.isNaN(ended[i]) ? sent[i] : ended[i]) -
-      this.#near * this.flight;
+      this.#clientShare * this.flight;
   }
 
-  /** @param subject the only value of interest, if there is one */
+  /**
+   * Returns the snapshot at a time. If `subject` is given, only that value is
+   * shown.
+   */
   at(time: number, subject?: unknown): Moment {
     const { run, flight } = this;
     const state = States.of(run).at(time);
@@ -109,7 +126,9 @@ export class Recorded {
     const flights = run.messages === undefined
       ? []
       : Flights.of(run.messages).at(time, LINGER * flight);
-    const isDown = run.nodes.map((it) => state.nodes.get(it)?.is === "down");
+    const isDown = run.nodes.map((node) =>
+      state.nodes.get(node)?.is === "down"
+    );
     const rims = values?.rims(time, isDown, follow);
     const nodes = run.nodes.map((name, i): NodeNow => {
       const { is = "up", byHand = false } = state.nodes.get(name) ?? {};
@@ -122,22 +141,25 @@ export class Recorded {
       };
     });
     const messages = [
-      ...flights.flatMap((it) => this.#between(it, values, follow) ?? []),
+      ...flights.flatMap((flight) =>
+        this.#between(flight, values, follow) ?? []
+      ),
       ...this.#ofClients(time, values, follow),
     ];
     const source = follow < 0
       ? undefined
       : run.operations[values?.spread.values[follow].operation ?? -1]?.node;
-    const links = (this.#links.length > 0 ? this.#links : used(messages)).map(
-      (between): LinkNow => {
-        const cut = state.cuts.get(linkKey(...between));
-        return {
-          between,
-          cut: cut && (cut.byHand ? "hand" : "luck"),
-          isAside: source !== undefined && !between.includes(source),
-        };
-      },
-    );
+    const links = (this.#links.length > 0 ? this.#links : activeLinks(messages))
+      .map(
+        (between): LinkNow => {
+          const cut = state.cuts.get(linkKey(...between));
+          return {
+            between,
+            cut: cut && (cut.byHand ? "hand" : "luck"),
+            isAside: source !== undefined && !between.includes(source),
+          };
+        },
+      );
     const isAlone = run.nodes.length === 1;
     const services = isAlone ? [...run.services, CLIENTS] : run.services;
     return { nodes, services, links, messages };
@@ -147,7 +169,8 @@ export class Recorded {
     const { length } = this.run.nodes;
     if (length > MOST_WHOLE) return undefined;
     this.#badgeOf ??= badgesOf(this.run);
-    // A single node is seen to get a request later than it does.
+    // With a single node, a request is displayed as arriving later than it
+    // does.
     return this.#badgeOf(node, length === 1 ? time - this.flight : time);
   }
 
@@ -156,7 +179,7 @@ export class Recorded {
     values: ValuesNow | undefined,
     follow: number,
   ): MessageNow | undefined {
-    const { names, from, to } = this.run.messages ?? NOTHING;
+    const { names, from, to } = this.run.messages ?? NO_MESSAGES;
     const [sender, receiver] = [names[from[message]], names[to[message]]];
     if (isClient(sender) || isClient(receiver)) return undefined;
     return {
@@ -174,7 +197,7 @@ export class Recorded {
     values: ValuesNow | undefined,
     follow: number,
   ): MessageNow[] {
-    const { names, from, to } = this.run.messages ?? NOTHING;
+    const { names, from, to } = this.run.messages ?? NO_MESSAGES;
     const found: MessageNow[] = [];
     this.#clients?.spans.visit({ start: time, end: time }, (at) => {
       const message = this.#clients?.all[at] ?? -1;
@@ -185,7 +208,8 @@ export class Recorded {
         token,
         from: this.#placeOf(names[from[message]]),
         to: this.#placeOf(names[to[message]]),
-        share: (time - this.#seenFrom(message)) / (this.#near * this.flight),
+        share: (time - this.#seenFrom(message)) /
+          (this.#clientShare * this.flight),
       });
     });
     return found;
@@ -210,19 +234,21 @@ export class Recorded {
     if (follow >= 0) {
       return values.says(message, follow) ? text(follow) : undefined;
     }
-    const news = values.newsOf(message);
-    return news.length > 1
-      ? `+${news.length}`
-      : news.length === 1
-      ? text(news[0])
+    const newValues = values.newsOf(message);
+    return newValues.length > 1
+      ? `+${newValues.length}`
+      : newValues.length === 1
+      ? text(newValues[0])
       : undefined;
   }
 }
 
-const NOTHING = { names: [], from: [], to: [], sent: [], ended: [] };
+const NO_MESSAGES = { names: [], from: [], to: [], sent: [], ended: [] };
 
-/** The links on which something is under way. */
-function used(messages: readonly MessageNow[]): (readonly [string, string])[] {
+/** Returns the links that have a message in flight. */
+function activeLinks(
+  messages: readonly MessageNow[],
+): (readonly [string, string])[] {
   const links = new Map(
     messages.filter(({ from, to }) => !isClient(from) && !isClient(to))
       .map(({ from, to }) => [linkKey(from, to), [from, to] as const]),

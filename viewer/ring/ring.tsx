@@ -1,6 +1,6 @@
 /**
- * The cluster at a moment: nodes wear what they know, values travel as tokens.
- * What is in it can be clicked, and reached by keyboard.
+ * The ring component, which shows the nodes with their values and the messages
+ * in flight. Its nodes and links respond to the pointer and the keyboard.
  *
  * @module
  */
@@ -12,35 +12,40 @@ import { useColours } from "../ui/colors.ts";
 import { drawRing, type RingPicture } from "./draw_ring.ts";
 
 export interface RingProps {
-  /** What is drawn, asked anew for each frame. */
+  /** Returns the snapshot to draw. Called for every frame. */
   readonly now: () => Moment;
-  /** Calls back whenever there is something new to draw. @returns ends that */
+  /** Subscribes to changes and returns a function that unsubscribes. */
   readonly watch: (changed: () => void) => () => void;
-  /** What it shows, for who can't see it. */
+  /** The description for screen readers. */
   readonly label: string;
-  /** What a click does, such as `kill n2`; undefined: nothing. */
+  /**
+   * Describes what a click does, such as `kill n2`. Returns undefined if the
+   * target is not clickable.
+   */
   readonly deed?: (target: Target) => string | undefined;
   readonly act?: (target: Target) => void;
-  /** What else can be done: a right click, a long press, or `m`. */
+  /**
+   * Opens the context menu, after a right click, a long press or the `m` key.
+   */
   readonly menu?: (target: Target, at: Point) => void;
-  /** A node that asks to be clicked, with its words. */
+  /** A node that the user is prompted to click, with the prompt's text. */
   readonly invite?: RingPicture["invite"];
-  /** Whatever changes the colours of the stage. */
+  /** The color scheme. The colors are read again when it changes. */
   readonly mood?: string;
 }
 
-/** A finger that stays so long asks for the menu, in ms. */
+/** The duration of a long press, which opens the menu, in ms. */
 const LONG_PRESS = 500;
 
-/** More nodes leave no corner free for words. */
-const MOST_WITH_CORNERS = 5;
+/** With more nodes than this, the corners have no room for text. */
+const MAX_NODES_WITH_FREE_CORNERS = 5;
 
 export function Ring(props: RingProps) {
   const { now, watch, label, deed, act, menu, invite, mood } = props;
-  const room = useRef<HTMLDivElement>(null);
+  const container = useRef<HTMLDivElement>(null);
   const canvas = useRef<HTMLCanvasElement>(null);
-  const { width, height } = useSize(room);
-  const colours = useColours(room, mood);
+  const { width, height } = useSize(container);
+  const colours = useColours(container, mood);
   const { nodes, services, links } = now();
   const names = [...nodes.map(({ name }) => name), "", ...services ?? []];
   const layout = useMemo(() => layoutOf({ nodes, services }, width, height), [
@@ -70,23 +75,23 @@ export function Ring(props: RingProps) {
     if (canvas.current) canvas.current.style.cursor = target ? "pointer" : "";
     paint.current();
   };
-  const under = ({ offsetX: x, offsetY: y }: MouseEvent) => {
+  const targetUnder = ({ offsetX: x, offsetY: y }: MouseEvent) => {
     const target = targetAt(layout, now(), { x, y });
     return target && deed?.(target) !== undefined ? target : undefined;
   };
-  const offer = (target: Target, at: Point) => {
+  const openMenu = (target: Target, at: Point) => {
     clearTimeout(pressed.current);
-    menu?.(target, { x: at.x, y: at.y + (room.current?.offsetTop ?? 0) });
+    menu?.(target, { x: at.x, y: at.y + (container.current?.offsetTop ?? 0) });
   };
 
-  /** The same for the keyboard: each node and each link is a button. */
+  /** Renders a button that makes a node or link accessible by keyboard. */
   const button = (target: Target, at: Point) => {
-    const says = deed?.(target);
-    return says !== undefined && (
+    const description = deed?.(target);
+    return description !== undefined && (
       <button
         key={JSON.stringify(target)}
         type="button"
-        aria-label={says}
+        aria-label={description}
         style={{ left: `${at.x}px`, top: `${at.y}px` }}
         onClick={() => act?.(target)}
         onFocus={() => point(target)}
@@ -95,46 +100,48 @@ export function Ring(props: RingProps) {
           if (event.key !== "m" || menu === undefined) return;
           event.preventDefault();
           event.stopPropagation();
-          offer(target, at);
+          openMenu(target, at);
         }}
       />
     );
   };
   return (
     <div
-      ref={room}
-      class={nodes.length > MOST_WITH_CORNERS ? "round full" : "round"}
+      ref={container}
+      class={nodes.length > MAX_NODES_WITH_FREE_CORNERS
+        ? "round full"
+        : "round"}
     >
       <canvas
         ref={canvas}
         role="img"
         aria-label={label}
         onClick={(event) => {
-          const target = under(event);
+          const target = targetUnder(event);
           if (target) act?.(target);
         }}
         onPointerMove={(event) => {
-          if (event.pointerType !== "touch") point(under(event));
+          if (event.pointerType !== "touch") point(targetUnder(event));
         }}
         onPointerLeave={() => {
           clearTimeout(pressed.current);
           point(undefined);
         }}
         onPointerDown={(event) => {
-          const target = under(event);
+          const target = targetUnder(event);
           if (event.pointerType !== "touch" || !target || !menu) return;
           const { offsetX: x, offsetY: y } = event;
           pressed.current = setTimeout(
-            () => offer(target, { x, y }),
+            () => openMenu(target, { x, y }),
             LONG_PRESS,
           );
         }}
         onPointerUp={() => clearTimeout(pressed.current)}
         onContextMenu={(event) => {
-          const target = under(event);
+          const target = targetUnder(event);
           if (!target || !menu) return;
           event.preventDefault();
-          offer(target, { x: event.offsetX, y: event.offsetY });
+          openMenu(target, { x: event.offsetX, y: event.offsetY });
         }}
       />
       {width > 0 && nodes.map(({ name }) => {
@@ -142,7 +149,7 @@ export function Ring(props: RingProps) {
         return spot && button({ kind: "node", node: name }, spot);
       })}
       {width > 0 && links.map(({ between: link }) => {
-        const [a, b] = link.map((it) => layout.spots.get(it));
+        const [a, b] = link.map((node) => layout.spots.get(node));
         return a && b &&
           button({ kind: "link", link }, between(layout, a, b, 0.5));
       })}

@@ -1,6 +1,5 @@
 /**
- * Small pictures that are drawn in frame after frame, such as nodes and values:
- * a pen draws each once.
+ * Caches small images that are drawn in every frame, such as nodes and tokens.
  *
  * @module
  */
@@ -9,21 +8,21 @@ import { type Colours } from "../ui/colors.ts";
 
 export type Pen = CanvasRenderingContext2D | OffscreenCanvasRenderingContext2D;
 
-/** With more pictures than these it begins anew. */
-const MOST = 500;
+/** The cache is cleared when it reaches this number of images. */
+const MAX_CACHED_IMAGES = 500;
 
-const kept = new WeakMap<Colours, Map<string, OffscreenCanvas>>();
+const cache = new WeakMap<Colours, Map<string, OffscreenCanvas>>();
 
 export interface Stamp {
-  /** All that it depends on, but for the colours. */
+  /** The cache key. It must cover every input except the colors. */
   readonly key: string;
-  /** How far it goes from its middle, to the right and down. */
+  /** Returns half the image's width and height. */
   readonly reach: (pen: Pen) => Point;
-  /** Draws it around 0, 0. */
+  /** Draws the image centered on the origin. */
   readonly draw: (pen: Pen) => void;
 }
 
-/** Draws a picture around a place. */
+/** Draws a cached image centered on a point. */
 export function stamp(
   pen: Pen,
   colours: Colours,
@@ -31,19 +30,19 @@ export function stamp(
   { key, reach, draw }: Stamp,
 ): void {
   const ratio = devicePixelRatio;
-  const pictures = kept.get(colours) ?? new Map<string, OffscreenCanvas>();
-  kept.set(colours, pictures);
+  const pictures = cache.get(colours) ?? new Map<string, OffscreenCanvas>();
+  cache.set(colours, pictures);
   const name = `${ratio} ${key}`;
   let picture = pictures.get(name);
   if (picture === undefined) {
-    if (pictures.size >= MOST) pictures.clear();
+    if (pictures.size >= MAX_CACHED_IMAGES) pictures.clear();
     picture = pictureOf(reach(pen), ratio, draw);
     pictures.set(name, picture);
   }
   const { width, height } = picture;
-  // On whole pixels it stays sharp.
+  // Align to whole pixels to keep the image sharp.
   const [left, top] = [x * ratio - width / 2, y * ratio - height / 2]
-    .map((it) => Math.round(it) / ratio);
+    .map((position) => Math.round(position) / ratio);
   pen.drawImage(picture, left, top, width / ratio, height / ratio);
 }
 
@@ -52,14 +51,14 @@ function pictureOf(
   ratio: number,
   draw: (pen: Pen) => void,
 ): OffscreenCanvas {
-  const [width, height] = [x, y].map((it) => 2 * Math.ceil(it * ratio));
+  const [width, height] = [x, y].map((extent) => 2 * Math.ceil(extent * ratio));
   return painted(width, height, (pen) => {
     pen.setTransform(ratio, 0, 0, ratio, width / 2, height / 2);
     draw(pen);
   });
 }
 
-/** A picture that nobody sees yet, of a size in device pixels. */
+/** Creates an offscreen image with a size in device pixels. */
 export function painted(
   width: number,
   height: number,

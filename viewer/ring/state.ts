@@ -1,5 +1,6 @@
 /**
- * What holds of a cluster at a moment: who runs, and who hears whom.
+ * Computes which nodes are running and which links are partitioned at a given
+ * time.
  *
  * @module
  */
@@ -8,42 +9,47 @@ import { lowerBound } from "../diagram/operations/spans.ts";
 
 export interface NodeState {
   readonly is: "up" | "down" | "paused";
-  /** From 1: how often it has been started. */
+  /** The node's incarnation, counted from 1. */
   readonly life: number;
-  /** Whether a hand did it that it is down or paused. */
+  /** Whether the node was killed or paused manually. */
   readonly byHand: boolean;
 }
 
-/** A link between two nodes of which one does not hear the other. */
+/** A link that is partitioned in at least one direction. */
 export interface Cut {
-  /** Which of its ends do not hear the other. */
+  /** The endpoints that cannot receive from the other endpoint. */
   readonly deaf: readonly string[];
-  /** Whether a hand cut it: only a hand heals that. */
+  /**
+   * Whether the partition is manual, in which case it must be healed manually.
+   */
   readonly byHand: boolean;
 }
 
 export interface ClusterState {
   readonly nodes: ReadonlyMap<string, NodeState>;
-  /** By their {@linkcode linkKey}. */
+  /** The partitioned links, by {@linkcode linkKey}. */
   readonly cuts: ReadonlyMap<string, Cut>;
 }
 
-/** The same for both directions. */
+/** Returns a link's key, which is the same for both directions. */
 export const linkKey = (a: string, b: string): string =>
   a < b ? `${a} ${b}` : `${b} ${a}`;
 
 const UP: NodeState = { is: "up", life: 1, byHand: false };
 
-/** The states of a cluster, each from one begin or end of a fault to the next. */
+/**
+ * The states of a cluster over time. The state changes whenever a fault begins
+ * or ends.
+ */
 export class States {
-  static readonly #known = new WeakMap<RunDocument, States>();
+  static readonly #cache = new WeakMap<RunDocument, States>();
 
-  /** Of the same run always the same. */
+  /** Returns the cached instance for this run. */
   static of(run: RunDocument): States {
-    return States.#known.getOrInsertComputed(run, () => new States(run));
+    return States.#cache.getOrInsertComputed(run, () => new States(run));
   }
 
-  /** When something begins or ends. */
+  /** The times at which a fault begins or ends. */
   readonly #edges: Float64Array;
   readonly #states = new Map<number, ClusterState>();
 
@@ -56,7 +62,7 @@ export class States {
   }
 
   at(time: number): ClusterState {
-    // Up to the first edge it is all well.
+    // Before the first fault, the index is -1 and the cluster is healthy.
     const edge = lowerBound(this.#edges, time, true) - 1;
     return this.#states.getOrInsertComputed(
       edge,
@@ -68,14 +74,14 @@ export class States {
 function stateAt({ nodes: ids, faults }: RunDocument, time: number) {
   const nodes = new Map(ids.map((id) => [id, UP]));
   const cuts = new Map<string, Cut>();
-  const change = (id: string, some: Partial<NodeState>) => {
+  const change = (id: string, changes: Partial<NodeState>) => {
     const before = nodes.get(id);
-    if (before !== undefined) nodes.set(id, { ...before, ...some });
+    if (before !== undefined) nodes.set(id, { ...before, ...changes });
   };
   for (const fault of faults) {
     if (fault.start > time) continue;
     const { kind, byHand = false, unheard = {} } = fault;
-    if (!isInForce(fault, time)) {
+    if (!isActive(fault, time)) {
       if (kind !== "kill") continue;
       for (const id of fault.nodes) {
         change(id, { life: (nodes.get(id) ?? UP).life + 1 });
@@ -91,7 +97,8 @@ function stateAt({ nodes: ids, faults }: RunDocument, time: number) {
     for (const [to, sources] of Object.entries(unheard)) {
       for (const from of sources) {
         const key = linkKey(to, from);
-        // A hand's has to be healed by a hand, whatever else is in force.
+        // A manual partition takes precedence over other faults on the same
+        // link.
         const before = cuts.get(key);
         const isByHand = byHand || (before?.byHand ?? false);
         const deaf = [...new Set([...before?.deaf ?? [], to])];
@@ -102,5 +109,5 @@ function stateAt({ nodes: ids, faults }: RunDocument, time: number) {
   return { nodes, cuts };
 }
 
-const isInForce = ({ start, end = Infinity }: Fault, time: number) =>
+const isActive = ({ start, end = Infinity }: Fault, time: number) =>
   start <= time && time < end;

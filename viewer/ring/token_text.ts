@@ -1,11 +1,14 @@
 /**
- * What stands on a token: what a message brings, as short as that can be said.
+ * Extracts a short text from a message's payload, for display on its token.
  *
  * @module
  */
 
-/** Where messages of the workloads, and of services, have what they bring. */
-const PLACES: readonly string[] = [
+/**
+ * The fields in which the messages of workloads and services carry their
+ * payloads.
+ */
+const PAYLOAD_FIELDS: readonly string[] = [
   "message",
   "element",
   "delta",
@@ -16,13 +19,16 @@ const PLACES: readonly string[] = [
   "echo",
 ];
 
-/** Longer words are known by their ends. */
+/**
+ * The maximum length of a word, and the length of the suffix shown for longer
+ * words.
+ */
 const [LONGEST, END] = [8, 4];
 
 /**
- * The last word of a value: that tells it from others.
+ * Returns the last word of a value, which is usually the distinguishing part.
  *
- * @returns undefined if it is neither text nor number
+ * @returns undefined if the value is neither a string nor a number
  */
 export function shortOf(value: unknown): string | undefined {
   if (typeof value !== "string" && typeof value !== "number") return undefined;
@@ -30,47 +36,53 @@ export function shortOf(value: unknown): string | undefined {
   return word.length <= LONGEST ? word : `…${word.slice(-END)}`;
 }
 
-/** What the end of a long value is, once some of these are long. */
+/**
+ * Returns an example that explains the abbreviation, if any value is
+ * abbreviated.
+ */
 export function longWords(values: readonly unknown[]): string | undefined {
-  const long = values.find((it) => shortOf(it)?.startsWith("…"));
+  const long = values.find((value) => shortOf(value)?.startsWith("…"));
   return long === undefined ? undefined : `${shortOf(long)} stands for ${long}`;
 }
 
 /**
- * What a message brings, if it is a text or a number.
+ * Returns a message's payload if it is a string or a number.
  *
- * @param body JSON, maybe cut off
+ * @param body The JSON body, which may be truncated.
  */
 export function broughtBy(body: string): string | number | undefined {
-  let said: unknown;
+  let parsed: unknown;
   try {
-    said = JSON.parse(body);
+    parsed = JSON.parse(body);
   } catch {
-    return undefined; // too long to be kept whole, so no token either
+    return undefined; // A truncated body has no token.
   }
-  return broughtIn(said);
+  return payloadIn(parsed);
 }
 
-function broughtIn(said: unknown): string | number | undefined {
-  if (typeof said !== "object" || said === null) return undefined;
-  const entries = new Map<string, unknown>(Object.entries(said));
-  for (const place of PLACES) {
-    const value = entries.get(place);
-    if (place === "delta" && typeof value === "number" && value > 0) {
+function payloadIn(parsed: unknown): string | number | undefined {
+  if (typeof parsed !== "object" || parsed === null) return undefined;
+  const entries = new Map<string, unknown>(Object.entries(parsed));
+  for (const field of PAYLOAD_FIELDS) {
+    const value = entries.get(field);
+    if (field === "delta" && typeof value === "number" && value > 0) {
       return `+${value}`;
     }
     if (typeof value === "string" || typeof value === "number") return value;
   }
   return lastWritten(entries.get("txn") ?? entries.get("writes")) ??
-    // A request that is passed on.
-    broughtIn(entries.get("command"));
+    // The message may be a forwarded request.
+    payloadIn(entries.get("command"));
 }
 
-/** Of `[["w", key, value], ["r", key, null]]` or `[[key, value]]`: the value. */
+/**
+ * Returns the last value written in `[["w", key, value], ["r", key, null]]` or
+ * `[[key, value]]`.
+ */
 export function lastWritten(parts: unknown): string | number | undefined {
   if (!Array.isArray(parts)) return undefined;
-  const value: unknown = parts.findLast((it) =>
-    Array.isArray(it) && it.length > 1 && it[0] !== "r"
+  const value: unknown = parts.findLast((part) =>
+    Array.isArray(part) && part.length > 1 && part[0] !== "r"
   )?.at(-1);
   return typeof value === "string" || typeof value === "number"
     ? value

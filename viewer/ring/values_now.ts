@@ -1,6 +1,6 @@
 /**
- * Who knows which values at a moment: what the rims show, and what messages
- * bring.
+ * Determines which values each node has at a given time and which new values
+ * each message carries.
  *
  * @module
  */
@@ -12,17 +12,20 @@ import { flightOf, LOST_AT } from "./flights.ts";
 import { type Stretch } from "../playback/step_function.ts";
 import { MOST_SLOTS, MOST_WHOLE, type Rim, type Slot } from "./moment.ts";
 
-/** Workloads, and models, whose clients write values that all nodes get. */
+/** The workloads and models in which every value must reach all nodes. */
 const SETS: ReadonlySet<string> = new Set(
   ["broadcast", "g-set", "set", "set-full"],
 );
 
 export class ValuesNow {
-  static readonly #known = new WeakMap<RunDocument, ValuesNow | undefined>();
+  static readonly #cache = new WeakMap<RunDocument, ValuesNow | undefined>();
 
-  /** Of the same run always the same; undefined if no values go round. */
+  /**
+   * Returns the cached instance for this run, or undefined if the run spreads
+   * no values.
+   */
   static of(run: RunDocument): ValuesNow | undefined {
-    return ValuesNow.#known.getOrInsertComputed(run, () => {
+    return ValuesNow.#cache.getOrInsertComputed(run, () => {
       if (!SETS.has(run.workload)) return undefined;
       const spread = spreadOfValues(run);
       return spread.values.length === 0
@@ -32,11 +35,14 @@ export class ValuesNow {
   }
 
   readonly #starts: Float64Array;
-  /** For each node when it got values, and when it forgot some, in order. */
+  /** The sorted times at which each node gained and lost values. */
   readonly #got: readonly Float64Array[];
   readonly #forgot: readonly Float64Array[];
   readonly forgotten: Forgotten;
-  /** By value and node when it was told in vain, or never will be. */
+  /**
+   * The time at which each node first missed each value, or Infinity if it
+   * never did.
+   */
   readonly #missed: Float64Array;
   readonly #nodeOf: ReadonlyMap<string, number>;
   readonly #rowOf: ReadonlyMap<string, number>;
@@ -48,15 +54,15 @@ export class ValuesNow {
     const { values } = spread;
     this.#starts = Float64Array.from(values, ({ start }) => start).sort();
     this.forgotten = forgottenBy(run, spread);
-    const gaps = this.forgotten.map((all) => [...all.values()].flat());
+    const gaps = this.forgotten.map((byValue) => [...byValue.values()].flat());
     this.#got = run.nodes.map((_, node) =>
       Float64Array.from([
         ...values.map(({ had }) => had[node]).filter((at) => at >= 0),
         ...gaps[node].map(({ end }) => end),
       ]).sort()
     );
-    this.#forgot = gaps.map((all) =>
-      Float64Array.from(all, ({ start }) => start).sort()
+    this.#forgot = gaps.map((nodeGaps) =>
+      Float64Array.from(nodeGaps, ({ start }) => start).sort()
     );
     this.#nodeOf = new Map(run.nodes.map((name, i) => [name, i]));
     this.#rowOf = new Map(values.map(({ value }, i) => [`${value}`, i]));
@@ -89,7 +95,7 @@ export class ValuesNow {
     return missed;
   }
 
-  /** Whether a node knows a value at a time. */
+  /** Returns whether a node has a value at a time. */
   has(row: number, node: number, time: number): boolean {
     return this.spread.values[row].had[node] <= time &&
       !this.forgotten[node].get(row)?.some(({ start, end }) =>
@@ -97,7 +103,9 @@ export class ValuesNow {
       );
   }
 
-  /** When a node knows a value: until it is killed, and from when told again. */
+  /**
+   * Returns the periods in which a node has a value. A kill can end a period.
+   */
   known(row: number, node: number): Stretch[] {
     const first = this.spread.values[row].had[node];
     if (Number.isNaN(first)) return [];
@@ -105,8 +113,9 @@ export class ValuesNow {
     const known: Stretch[] = [];
     let start = first;
     for (const gap of this.forgotten[node].get(row) ?? []) {
-      const kill = this.run.faults.find((it) =>
-        it.kind === "kill" && it.nodes.includes(name) && it.end === gap.start
+      const kill = this.run.faults.find((fault) =>
+        fault.kind === "kill" && fault.nodes.includes(name) &&
+        fault.end === gap.start
       );
       known.push({ start, end: kill?.start ?? gap.start });
       start = gap.end;
@@ -114,12 +123,15 @@ export class ValuesNow {
     return start === Infinity ? known : [...known, { start, end: Infinity }];
   }
 
-  /** Its position among all values; -1 if nobody wrote it. */
+  /** Returns the index of a value, or -1 if no client wrote it. */
   rowOf(value: unknown): number {
     return this.#rowOf.get(`${value}`) ?? -1;
   }
 
-  /** What a message brings that its receiver has not had before it was sent. */
+  /**
+   * Returns the values in a message that its receiver did not have when it was
+   * sent.
+   */
   newsOf(message: number): number[] {
     const { messages } = this.run;
     const words = this.spread.words?.[message];
@@ -132,16 +144,18 @@ export class ValuesNow {
     );
   }
 
-  /** Whether a message says a value. */
+  /** Returns whether a message contains a value. */
   says(message: number, row: number): boolean {
     return this.spread.words?.[message]?.includes(row) ?? false;
   }
 
   /**
-   * What each node knows, in the order of nodes.
+   * Returns the rim of each node, in node order.
    *
-   * @param follow position of the only value of interest
-   * @param isDown by node: it need not know anything
+   * @param isDown Whether each node is down. Such nodes are not expected to
+   * have values.
+   * @param follow The index of the only value to show, or -1 to show all
+   * values.
    */
   rims(
     time: number,
@@ -151,10 +165,10 @@ export class ValuesNow {
     const { values } = this.spread;
     const { nodes } = this.run;
     if (follow < 0 && !this.hasSlots) {
-      const all = lowerBound(this.#starts, time, true);
+      const total = lowerBound(this.#starts, time, true);
       return this.#got.map((times, node) =>
-        all === 0 ? 0 : (lowerBound(times, time, true) -
-          lowerBound(this.#forgot[node], time, true)) / all
+        total === 0 ? 0 : (lowerBound(times, time, true) -
+          lowerBound(this.#forgot[node], time, true)) / total
       );
     }
     const rows = follow < 0 ? values.keys().toArray() : [follow];
@@ -163,9 +177,9 @@ export class ValuesNow {
       const { start, had } = values[row];
       const isAll = follow < 0 &&
         had.every((_, node) => isDown[node] || this.has(row, node, time));
-      for (const [node, own] of slots.entries()) {
+      for (const [node, nodeSlots] of slots.entries()) {
         const missed = this.#missed[row * nodes.length + node];
-        own.push(
+        nodeSlots.push(
           start > time
             ? "none"
             : this.has(row, node, time)
@@ -179,7 +193,7 @@ export class ValuesNow {
     return slots;
   }
 
-  /** Whether each value has a slot of its own. */
+  /** Whether the run is small enough for each value to have its own slot. */
   get hasSlots(): boolean {
     return this.run.nodes.length <= MOST_WHOLE &&
       this.spread.values.length <= MOST_SLOTS;

@@ -1,24 +1,24 @@
 /**
- * Columns of whole numbers as bytes: small ones take one each.
+ * Encodes columns of integers as variable-length bytes (varints).
  *
  * @module
  */
 
-/** Most of what is written is far smaller than this; there is no limit. */
-const FULL = 128;
+/** The base of the encoding. Values below it take one byte. */
+const BASE = 128;
 
 /** Writes columns one after the other. */
 export class ColumnWriter {
   #bytes = new Uint8Array(1 << 16);
   #length = 0;
 
-  /** @param column not below 0 */
+  /** Appends a column of nonnegative integers. */
   write(column: Iterable<number>): void {
     for (let value of column) {
       if (this.#length + 8 > this.#bytes.length) this.#grow();
-      while (value >= FULL) {
-        this.#bytes[this.#length++] = value % FULL + FULL;
-        value = Math.floor(value / FULL);
+      while (value >= BASE) {
+        this.#bytes[this.#length++] = value % BASE + BASE;
+        value = Math.floor(value / BASE);
       }
       this.#bytes[this.#length++] = value;
     }
@@ -41,7 +41,7 @@ export class ColumnReader {
 
   constructor(readonly bytes: Uint8Array) {}
 
-  /** Fills a column of known length; beyond the end there are zeros. */
+  /** Fills a column of known length. Reading past the end yields zeros. */
   read<Column extends Uint8Array | Uint16Array | Float64Array>(
     column: Column,
   ): Column {
@@ -49,10 +49,10 @@ export class ColumnReader {
     let at = this.#at;
     for (let i = 0; i < column.length; i++) {
       let byte = bytes[at++];
-      let value = byte & (FULL - 1);
-      for (let scale = FULL; byte >= FULL; scale *= FULL) {
+      let value = byte & (BASE - 1);
+      for (let scale = BASE; byte >= BASE; scale *= BASE) {
         byte = bytes[at++];
-        value += (byte & (FULL - 1)) * scale;
+        value += (byte & (BASE - 1)) * scale;
       }
       column[i] = value;
     }
@@ -61,7 +61,7 @@ export class ColumnReader {
   }
 }
 
-/** Those below 0 become odd. */
+/** Zigzag-encodes an integer, mapping negative numbers to odd numbers. */
 export const fold = (value: number) => value < 0 ? -2 * value - 1 : 2 * value;
 export const unfold = (value: number) =>
   value % 2 === 1 ? -(value + 1) / 2 : value / 2;

@@ -1,5 +1,5 @@
 /**
- * Makes what a report shows from what a run left behind.
+ * Builds a report's document from the results of a run.
  *
  * @module
  */
@@ -30,7 +30,7 @@ import { diagnose } from "../causes/diagnose.ts";
 import { isClient, shortened } from "./recording.ts";
 import { deafnessOf, sidesOf, type Unheard } from "./sides.ts";
 
-/** What a run left behind. */
+/** The results and recordings of a run. */
 export interface RunRemains {
   readonly workload: string;
   readonly valid: Validity;
@@ -39,38 +39,40 @@ export interface RunRemains {
   readonly findings: readonly Finding[];
   /** The problems in the nodes' logs. */
   readonly logged?: readonly LoggedProblem[];
-  /** Operations by their indices in the history. */
+  /** The checker's evidence, which refers to operations by history index. */
   readonly evidence?: readonly Evidence[];
   readonly notes: readonly string[];
   readonly figures: readonly Figure[];
   readonly settings: readonly Setting[];
   readonly command?: string;
   readonly date?: string;
-  /** Empty: those that the history and the messages name. */
+  /** The node IDs. If the list is empty, they are taken from the history. */
   readonly nodes: readonly string[];
-  /** Number of client threads. @default each process is a thread */
+  /**
+   * The number of client threads. By default, each process is its own thread.
+   */
   readonly concurrency?: number;
   readonly history: History;
   readonly messages?: Messages;
   readonly files?: readonly string[];
-  /** ms; when the last message was sent or arrived. */
+  /** The time of the last message event, in ms. */
   readonly end: number;
 }
 
 /** Builds the document of a run, with the diagnosis of its findings. */
-export function compose(remains: RunRemains): RunDocument {
-  const run = composeUndiagnosed(remains);
-  const { findings, notes } = diagnose(run, remains.logged);
+export function compose(results: RunRemains): RunDocument {
+  const run = composeUndiagnosed(results);
+  const { findings, notes } = diagnose(run, results.logged);
   return { ...run, findings, notes: [...new Set([...notes, ...run.notes])] };
 }
 
 /** Builds the document of a run, with the findings of its verdict. */
-export function composeUndiagnosed(remains: RunRemains): RunDocument {
-  const { history, messages, findings } = remains;
+export function composeUndiagnosed(results: RunRemains): RunDocument {
+  const { history, messages, findings } = results;
   const operations = operationsOf(history);
-  const omitted = omitAnswers(operations);
-  const nodes = remains.nodes.length > 0
-    ? remains.nodes
+  const omitted = omitResults(operations);
+  const nodes = results.nodes.length > 0
+    ? results.nodes
     : [...new Set(history.flatMap(({ node }) => node ?? []))];
   const names = messages?.names ?? [];
   const services = names.filter((name) =>
@@ -79,7 +81,7 @@ export function composeUndiagnosed(remains: RunRemains): RunDocument {
   const clients = clientsOf(
     operations,
     messages,
-    remains.concurrency ?? Infinity,
+    results.concurrency ?? Infinity,
   );
   const clientOf = new Map(
     clients.flatMap(({ processes }, at) =>
@@ -89,26 +91,26 @@ export function composeUndiagnosed(remains: RunRemains): RunDocument {
   const last = history.at(-1)?.time ?? 0;
   return {
     format: 1,
-    workload: remains.workload,
-    valid: remains.valid,
-    ...remains.forgiven && { forgiven: remains.forgiven },
+    workload: results.workload,
+    valid: results.valid,
+    ...results.forgiven && { forgiven: results.forgiven },
     findings: findings.map((finding) => forDocument(finding, operations)),
     notes: [
-      ...remains.notes,
+      ...results.notes,
       ...messages === undefined
         ? []
         : [tellEarlyRetries(messages, operations.length)]
-          .filter((it) => it !== undefined),
+          .filter((note) => note !== undefined),
       ...omitted === 0 ? [] : [
         `The answers are too long to be kept all: this page leaves out ` +
         `${omitted} of ${operations.length}.`,
       ],
     ],
-    command: remains.command,
-    date: remains.date,
-    settings: remains.settings,
-    figures: remains.figures,
-    duration: Math.max(remains.end, last / 1e6),
+    command: results.command,
+    date: results.date,
+    settings: results.settings,
+    figures: results.figures,
+    duration: Math.max(results.end, last / 1e6),
     nodes,
     services,
     clients,
@@ -118,8 +120,10 @@ export function composeUndiagnosed(remains: RunRemains): RunDocument {
     })),
     faults: faultsOf(history),
     messages,
-    files: remains.files,
-    evidence: (remains.evidence ?? []).map((it) => positioned(it, operations)),
+    files: results.files,
+    evidence: (results.evidence ?? []).map((item) =>
+      positioned(item, operations)
+    ),
   };
 }
 
@@ -138,7 +142,7 @@ function operationsOf(history: History): Mutable<Unassigned>[] {
         process,
         node,
         f,
-        value: brief(value),
+        value: truncateStrings(value),
         final,
         type: "open",
         start: time / 1e6,
@@ -153,35 +157,37 @@ function operationsOf(history: History): Mutable<Unassigned>[] {
     begun.type = type === "ok" || type === "fail" ? type : "info";
     begun.completed = op.index;
     begun.end = time / 1e6;
-    begun.result = brief(op.value);
-    begun.error = brief(op.error);
+    begun.result = truncateStrings(op.value);
+    begun.error = truncateStrings(op.error);
     if (op.committed !== undefined) begun.committed = op.committed;
   }
   return operations;
 }
 
-/** A value whose long texts are shortened. */
-function brief(value: unknown): unknown {
+/** Returns a copy of a value with its long strings truncated. */
+function truncateStrings(value: unknown): unknown {
   if (typeof value === "string") return shortened(value);
   if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map(brief);
+  if (Array.isArray(value)) return value.map(truncateStrings);
   return Object.fromEntries(
-    Object.entries(value).map(([key, it]) => [shortened(key), brief(it)]),
+    Object.entries(value).map((
+      [key, item],
+    ) => [shortened(key), truncateStrings(item)]),
   );
 }
 
-/** Elements of the answers of all operations together. */
+/** The approximate limit on the total number of elements in all results. */
 const MAX_ELEMENTS = 1_000_000;
-/** Shorter answers are always kept. */
+/** Results with at most this many elements are always kept. */
 const SHORT = 100;
 
 /**
- * Leaves out answers where they are too long together: at equal distances, and
- * none of the final reads'.
+ * Omits long results if their total size is too large. It keeps an evenly
+ * spaced sample and all final reads.
  *
- * @returns how many
+ * @returns the number of omitted results
  */
-function omitAnswers(operations: readonly Mutable<Unassigned>[]): number {
+function omitResults(operations: readonly Mutable<Unassigned>[]): number {
   const long = operations.filter(({ result, final }) =>
     !final && sizeOf(result) > SHORT
   );
@@ -227,29 +233,37 @@ function forDocument(
   };
 }
 
-/** Evidence whose operations are positions, instead of indices. */
+/**
+ * Converts the history indexes in evidence to positions in the list of
+ * operations.
+ */
 function positioned(
   evidence: Evidence,
   operations: readonly Unassigned[],
 ): Evidence {
-  const of = (indices: readonly number[]) =>
+  const toPositions = (indices: readonly number[]) =>
     indices.flatMap((index) => operationPosition({ operations }, index) ?? []);
   if (evidence.kind === "linearization") {
     const { order, stuck } = evidence;
-    return { ...evidence, order: of(order), stuck: of(stuck) };
+    return {
+      ...evidence,
+      order: toPositions(order),
+      stuck: toPositions(stuck),
+    };
   }
   if (evidence.kind === "operations") {
-    return { ...evidence, operations: of(evidence.operations) };
+    return { ...evidence, operations: toPositions(evidence.operations) };
   }
   const steps = evidence.steps.flatMap((step) =>
-    of([step.operation]).map((operation) => ({ ...step, operation }))
+    toPositions([step.operation]).map((operation) => ({ ...step, operation }))
   );
   return { ...evidence, steps };
 }
 
 /**
- * The clients in the network of each process. A history does not name them, but
- * each sends its first request when its process begins its first operation.
+ * Groups processes into client threads and finds their network IDs. The history
+ * does not record these IDs, but a client sends its first request when its
+ * process starts its first operation.
  */
 function clientsOf(
   operations: readonly Unassigned[],
@@ -291,7 +305,7 @@ function laneName(processes: ReadonlySet<number>): string {
 /** The types of the requests that precede all operations. */
 const SETUP_TYPES: ReadonlySet<string> = new Set(["init", "topology"]);
 
-/** The client in the network that each process is. */
+/** Maps each process to its client's network ID. */
 function matchIds(
   firsts: ReadonlyMap<number, Unassigned>,
   messages: Messages | undefined,
@@ -299,7 +313,7 @@ function matchIds(
   const found = new Map<number, string>();
   if (messages === undefined) return found;
   const { names, from, to, sent } = messages;
-  /** By node, in the order of sending. */
+  /** The first request of each client, grouped by node, in send order. */
   const requests = new Map<string, { id: string; at: number }[]>();
   const seen = new Set<number>();
   for (let i = 0; i < messages.count; i++) {
@@ -310,10 +324,10 @@ function matchIds(
     requests.getOrInsertComputed(names[to[i]], () => [])
       .push({ id: names[from[i]], at: sent[i] });
   }
-  // Processes come in the order in which they began: what one has passed over
-  // is too early for all others, too.
+  // Processes are in order of their start times, so a request that is too early
+  // for one process is also too early for the rest.
   const queues = new Map(
-    [...requests].map(([node, all]) => [node, all.values()]),
+    [...requests].map(([node, nodeRequests]) => [node, nodeRequests.values()]),
   );
   for (const [process, { node = "", start }] of firsts) {
     const queue = queues.get(node);
@@ -332,19 +346,19 @@ const kinds: ReadonlyMap<string, Fault["kind"]> = new Map([
   ["pause", "pause"],
 ]);
 
-const handKinds: typeof kinds = new Map([...kinds, ["cut", "partition"]]);
+const manualKinds: typeof kinds = new Map([...kinds, ["cut", "partition"]]);
 
 const faultsOf = (history: History): Fault[] =>
   faultPeriods(history).map((period) => {
     const { f, begin, end } = period;
     const byHand = begin.byHand === true;
-    const kind = (byHand ? handKinds : kinds).get(f) ?? "other";
+    const kind = (byHand ? manualKinds : kinds).get(f) ?? "other";
     const victims = victimsOf(period);
     const why = stopOf(begin);
     const unheard = kind !== "partition"
       ? undefined
       : byHand
-      ? eachOther(victims)
+      ? mutualPartition(victims)
       : grudgeOf(begin.value);
     const nodes = unheard
       ? Object.keys(unheard)
@@ -367,12 +381,12 @@ const faultsOf = (history: History): Fault[] =>
             (why === undefined ? "" : `: ${why}`)
           : f === "start-one-way"
           ? deafnessOf(unheard)
-          : sides(unheard)),
+          : describePartition(unheard)),
     };
   });
 
-/** Two who do not hear each other. */
-const eachOther = ([a, b]: readonly string[]): Unheard => ({
+/** Returns a symmetric partition between two nodes. */
+const mutualPartition = ([a, b]: readonly string[]): Unheard => ({
   [a]: [b],
   [b]: [a],
 });
@@ -386,8 +400,11 @@ function grudgeOf(value: unknown): Record<string, string[]> {
   );
 }
 
-/** `n1 | n0, n2`, or, of a ring, how many each hears. */
-function sides(unheard: Unheard): string {
+/**
+ * Describes a partition by its sides (`n1 | n0, n2`) or, for a ring of
+ * majorities, by how many nodes each can reach.
+ */
+function describePartition(unheard: Unheard): string {
   const ids = Object.keys(unheard);
   return sidesOf(unheard)?.map((side) => side.join(", ")).join(" | ") ??
     `each hears only ${ids.length - unheard[ids[0]].length} of ${ids.length}`;

@@ -1,6 +1,6 @@
 /**
- * A run as the page shows it: all that a report holds, and nothing that needs
- * Deno or a browser.
+ * The data model of a report. This module does not depend on Deno or browser
+ * APIs.
  *
  * Times are in ms since the run began, unless a name says otherwise.
  *
@@ -10,39 +10,41 @@
 import { type Finding } from "../../checkers/findings/finding.ts";
 import { type Evidence, type Validity } from "../../checkers/result.ts";
 
-/** A run, ready to be shown. */
+/** All the data that a report shows about a run. */
 export interface RunDocument {
-  /** Whose shape this is; another number is another program's. */
+  /** The format version. */
   readonly format: 1;
   readonly workload: string;
   readonly valid: Validity;
   readonly forgiven?: Forgiven;
   /** The problems, with their causes. `references.ts` resolves their indices. */
   readonly findings: readonly Finding[];
-  /** What is odd but allowed, and what the report itself leaves out. */
+  /**
+   * Remarks on unusual but allowed behavior, and on data that the report omits.
+   */
   readonly notes: readonly string[];
   /** The command that repeats the run; undefined if it can't be repeated. */
   readonly command?: string;
-  /** When it was run, as an ISO 8601 date. */
+  /** The start of the run, as an ISO 8601 date. */
   readonly date?: string;
   readonly settings: readonly Setting[];
   readonly figures: readonly Figure[];
-  /** When the run ended. */
+  /** The length of the run. */
   readonly duration: number;
   readonly nodes: readonly string[];
-  /** Who else sent or received messages, but for clients. */
+  /** The message senders and receivers that are neither nodes nor clients. */
   readonly services: readonly string[];
-  /** The clients of operations, in the order of their threads. */
+  /** The clients that performed operations, in thread order. */
   readonly clients: readonly Client[];
   readonly operations: readonly Operation[];
   readonly faults: readonly Fault[];
-  /** Absent if no journal was there to be read. */
+  /** The messages. Absent if the run has no journal. */
   readonly messages?: Messages;
-  /** What else lies in the folder of the run, relative to it. */
+  /** The other files in the run's folder, as relative paths. */
   readonly files?: readonly string[];
   /**
-   * What the workload's own picture needs besides the operations; these are by
-   * their positions here, not by their indices in the history.
+   * Additional data for the workload's visualization. It refers to operations
+   * by their position in `operations`, not by history index.
    */
   readonly evidence: readonly Evidence[];
 }
@@ -66,64 +68,76 @@ export interface Figure {
   /** The name for display. */
   readonly name: string;
   readonly value: number;
-  /** `ms`, `msgs/op`, or empty. */
+  /** The unit: `ms`, `msgs/op` or an empty string. */
   readonly unit: string;
   readonly beside: readonly Standard[];
 }
 
-/** What a figure of one of fly.io's challenges is held against. */
+/** The reference values for a figure in one of fly.io's challenges. */
 export interface Standard {
-  /** `3d` */
+  /** The challenge's name, such as `3d`. */
   readonly challenge: string;
-  /** What fly.io asks for: less than this. */
+  /** The target. fly.io requires a value below it. */
   readonly asked?: number;
-  /** What the best published solution came to. */
+  /** The result of the best published solution. */
   readonly best?: number;
 }
 
-/** A thread of clients: whoever takes over after one has crashed is the same. */
+/**
+ * A client thread. A client that replaces a crashed client belongs to the same
+ * thread.
+ */
 export interface Client {
   /** The label of the lane: `client 3`, or `client 3, 13…` if 3 was replaced. */
   readonly name: string;
-  /** The node that it talks to. */
+  /** The node that the thread sends its requests to. */
   readonly node: string;
-  /** Names in the network: one for each life. */
+  /** The network IDs of the thread's successive clients. */
   readonly ids: readonly string[];
 }
 
 export interface Operation {
-  /** Of its invocation in the history. */
+  /** The history index of the invocation. */
   readonly index: number;
-  /** Of its completion; absent if it has not ended. */
+  /**
+   * The history index of the completion. Absent if the operation did not
+   * complete.
+   */
   readonly completed?: number;
   readonly process: number;
   /** Position in {@linkcode RunDocument.clients}. */
   readonly client: number;
   readonly node?: string;
   readonly f: string;
-  /** What was asked for. */
+  /** The value of the request. */
   readonly value?: unknown;
-  /** What came of it; absent if it has not ended. */
+  /** The result. Absent if the operation did not complete. */
   readonly result?: unknown;
-  /** How many elements the result has that is left out here. */
+  /** The number of elements in the result, if the report omits it. */
   readonly omitted?: number;
   readonly error?: unknown;
-  /** Of kafka: the offsets that a node said are committed, by key. */
+  /**
+   * For the kafka workload, the committed offsets that the node reported, by
+   * key.
+   */
   readonly committed?: unknown;
-  /** `open`: the run ended before. */
+  /**
+   * The outcome. `open` means that the run ended before the operation
+   * completed.
+   */
   readonly type: "ok" | "fail" | "info" | "open";
   readonly start: number;
-  /** Absent if it has not ended. */
+  /** The completion time. Absent if the operation did not complete. */
   readonly end?: number;
   readonly final?: boolean;
 }
 
-/** A fault, as a band over the lanes that it hits. */
+/** A fault, which the diagram draws as a band over the affected lanes. */
 export interface Fault {
   readonly kind: "partition" | "pause" | "kill" | "other";
   /**
-   * As the history has it: `start-partition`, `start-one-way`, or the step of a
-   * hand: `cut`.
+   * The name in the history, such as `start-partition`, `start-one-way` or, for
+   * a manual partition, `cut`.
    */
   readonly f: string;
   /** The indices in the history of the events that begin and end the fault. */
@@ -131,46 +145,55 @@ export interface Fault {
   readonly endIndex?: number;
   /** The `f` of the event that ends the fault, such as `stop-partition`. */
   readonly endF?: string;
-  /** Whether a script of faults did it, and not the nemesis. */
+  /**
+   * Whether the fault was injected manually or by a fault script, not by the
+   * nemesis.
+   */
   readonly byHand?: true;
-  /** Why a node ended itself, which nobody killed. */
+  /** The reason, if the node exited by itself instead of being killed. */
   readonly why?: string;
   readonly start: number;
-  /** The same as the start, if it has no length; absent if it lasted to the end. */
+  /**
+   * The end time. It equals `start` for an instantaneous fault and is absent if
+   * the fault never ended.
+   */
   readonly end?: number;
-  /** The nodes that it hits. */
+  /** The affected nodes. */
   readonly nodes: readonly string[];
-  /** For a partition: whom each node does not hear. */
+  /** For a partition, the senders from which each node cannot receive. */
   readonly unheard?: Readonly<Record<string, readonly string[]>>;
-  /** In words: `n1, n2 | n0, n3, n4`. */
+  /** A description for display, such as `n1, n2 | n0, n3, n4`. */
   readonly label: string;
 }
 
-/** The history and the journal round their times differently, in ms. */
+/**
+ * The tolerance in ms for the history and the journal rounding their times
+ * differently.
+ */
 export const ROUNDING = 0.01;
 
-/** What became of a message. */
+/** The possible outcomes of a message. Journals store these names. */
 export const fates = [
   "arrived",
-  /** By chance, in the network. */
+  /** Dropped at random by the network. */
   "lost",
-  /** By a partition. */
+  /** Blocked by a partition. */
   "cut off",
-  /** The receiver was down, or there was none any more. */
+  /** The receiver was down or no longer existed. */
   "undelivered",
-  /** Under way when the run ended, or nothing is known of it. */
+  /** Still in flight when the run ended, or the outcome is unknown. */
   "under way",
-  /** By a step of a script of faults. */
+  /** Dropped by a step of a fault script. */
   "dropped by hand",
 ] as const;
 
 export type Fate = typeof fates[number];
 
-/** For people; journals keep the name that they have. */
+/** Returns the display name of a message's outcome. */
 export const tellFate = (fate: Fate): string =>
   fate === "dropped by hand" ? "lost by hand" : fate;
 
-/** Their positions, as the column of messages has them. */
+/** The indexes of the outcomes, as stored in {@linkcode Messages.fate}. */
 export const [
   ARRIVED,
   LOST,
@@ -183,9 +206,9 @@ export const [
 /** All messages, as columns of equal length, in the order of sending. */
 export interface Messages {
   readonly count: number;
-  /** Names of those who send and receive, which the columns refer to. */
+  /** The names of senders and receivers, indexed by `from` and `to`. */
   readonly names: readonly string[];
-  /** Types of messages, which the columns refer to. */
+  /** The message types, indexed by `type`. */
   readonly types: readonly string[];
   /** The IDs in the journal. If absent, they equal the positions. */
   readonly ids?: Uint32Array;
@@ -193,25 +216,31 @@ export interface Messages {
   readonly to: Uint16Array;
   readonly type: Uint16Array;
   readonly sent: Float64Array;
-  /** When it arrived, or when it was lost; NaN if not known. */
+  /**
+   * The time at which each message arrived or was lost, or NaN if it is
+   * unknown.
+   */
   readonly ended: Float64Array;
   /** Positions in {@linkcode fates}. */
   readonly fate: Uint8Array;
   /** Bodies as JSON. */
   readonly bodies: readonly string[];
-  /** Further arrivals of the same message. */
+  /** Additional deliveries of duplicated messages. */
   readonly duplicates: readonly {
     readonly message: number;
     readonly at: number;
   }[];
-  /** 1: all are here; n: of those between servers, one in n is. */
+  /**
+   * The sampling interval. A value of n means that one in n messages between
+   * servers was kept.
+   */
   readonly sampling: number;
 }
 
-/** Values that got lost, and by `--allow-loss-on-kill` don't count against a run. */
+/** The lost values that `--allow-loss-on-kill` excuses. */
 export interface Forgiven {
-  /** Above 0. */
+  /** The number of excused values, which is always positive. */
   readonly count: number;
-  /** So many values there were. */
+  /** The total number of values. */
   readonly of: number;
 }

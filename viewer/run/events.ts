@@ -1,19 +1,19 @@
 /**
- * The history of a run: its operations' begins and ends.
+ * Lists the invocations and completions of a run's operations.
  *
  * @module
  */
 import { type Operation, type RunDocument } from "./document.ts";
 
-/** An operation begins or ends. */
+/** The invocation or completion of an operation. */
 export interface OperationEvent {
   readonly operation: Operation;
-  /** Its position in the run. */
+  /** The operation's position in the run. */
   readonly at: number;
   readonly isEnd: boolean;
 }
 
-/** In the order in which they happened. */
+/** Returns the events in history order. */
 export function eventsOf(
   { operations }: Pick<RunDocument, "operations">,
 ): OperationEvent[] {

@@ -1,5 +1,5 @@
 /**
- * Runs in a list: what the lab's server tells its page.
+ * The list of stored runs that the lab's server sends to the browser.
  *
  * @module
  */
@@ -7,31 +7,45 @@ import { type Sentence } from "../../checkers/findings/sentence.ts";
 import { type Validity } from "../../checkers/result.ts";
 import { type Forgiven } from "./document.ts";
 
-/** A run as a line of the list. */
+/** The summary of one run in the list. */
 export interface ListedRun {
-  /** Its folder below the store: `echo/2026-11-25T030000.000Z-17`. */
+  /**
+   * The run's folder relative to the store, such as
+   * `echo/2026-11-25T030000.000Z-17`.
+   */
   readonly id: string;
   readonly workload: string;
-  /** When it began, as an ISO 8601 date, if its folder says so. */
+  /**
+   * The start of the run as an ISO 8601 date, if the folder name contains it.
+   */
   readonly date?: string;
-  /** Absent: there is no verdict, and {@linkcode told} says why. */
+  /** The verdict. If it is absent, {@linkcode told} explains why. */
   readonly valid?: Validity;
   readonly forgiven?: Forgiven;
-  /** `under way`; `damaged`; `unread`: there was no time yet. */
+  /**
+   * `under way` means that the run is in progress, and `unread` that the server
+   * has not read it yet.
+   */
   readonly state: "judged" | "under way" | "damaged" | "unread";
-  /** Who wrote it. */
+  /** The tool that wrote the run. */
   readonly author: "workbench" | "jepsen";
-  /** How many; absent if that is not known. */
+  /** The number of nodes, if known. */
   readonly nodes?: number;
   readonly seed?: string;
   /** The kinds of fault that were injected, separated by commas. */
   readonly nemesis?: string;
   /** The same kinds as a list. */
   readonly faults?: readonly string[];
-  /** Other trouble: `5 messages in 100 get lost`. */
+  /**
+   * Descriptions of the faults that lasted for the whole run, such as `5%
+   * message loss`.
+   */
   readonly mishaps?: readonly string[];
   readonly msgsPerOp?: number;
-  /** Of operations in ms; for broadcast, until a value was on all nodes. */
+  /**
+   * The median latency in ms. For broadcast, it is the time until a value was
+   * on all nodes.
+   */
   readonly median?: number;
   readonly max?: number;
   /** The first problem, as plain text. */
@@ -42,16 +56,16 @@ export interface ListedRun {
   readonly program?: string;
 }
 
-/** How much somebody lacked over time, for a small picture of a run. */
+/** The data for a thumbnail of a run's shape (see `playback/shape.ts`). */
 export interface Signature {
   readonly mood?: "good" | "bad";
-  /** From 0 to 1, at even distances in time. */
+  /** The curve's heights, from 0 to 1, at evenly spaced times. */
   readonly heights: readonly number[];
 }
 
-/** All runs, newest first. */
+/** The stored runs, newest first. */
 export interface Listing {
-  /** Where they are, for people. */
+  /** The location of the store, for display. */
   readonly store: string;
   readonly runs: readonly ListedRun[];
 }

@@ -1,7 +1,8 @@
 /**
- * A run as text that fits into a page: JSON, columns of messages as bytes, and
- * their bodies, packed by gzip, whose checksum tells what was changed on its way,
- * in base64.
+ * Serializes a run as text that can be embedded in a page. The format has three
+ * parts: JSON, the message columns as bytes, and the message bodies. They are
+ * compressed with gzip, whose checksum detects corruption, and encoded in
+ * base64.
  *
  * @module
  */
@@ -9,12 +10,15 @@ import { through } from "./streams.ts";
 import { ColumnReader, ColumnWriter, fold, unfold } from "./columns.ts";
 import { type Messages, type Operation, type RunDocument } from "./document.ts";
 
-/** What of messages is no column. */
+/** The message data that is not stored in columns. */
 interface PackedMessages {
   readonly count: number;
   readonly names: readonly string[];
   readonly types: readonly string[];
-  /** Position, and time since it was sent in whole microseconds. */
+  /**
+   * Pairs of a message's position and the duplicate's delay in whole
+   * microseconds.
+   */
   readonly duplicates: readonly (readonly [number, number])[];
   readonly sampling: number;
   /** The differences between consecutive IDs, unless IDs equal positions. */
@@ -23,27 +27,33 @@ interface PackedMessages {
 
 type Packed = Omit<RunDocument, "messages" | "operations"> & {
   readonly messages?: PackedMessages;
-  /** Without their results. */
+  /** The operations without their results. */
   readonly operations: readonly Operation[];
-  /** As JSON; empty if there is none. */
-  readonly results: Shared;
+  /** Each operation's result as JSON, or an empty string if it has none. */
+  readonly results: PrefixCompressed;
 };
 
 /**
- * Texts that begin like the one before of the same kind: what is read, and said,
- * again and again, and grows.
+ * Prefix-compressed strings. Successive reads and messages of one kind often
+ * repeat a growing list, so they share long prefixes.
  */
-interface Shared {
-  /** How many characters are those of the one before. */
+interface PrefixCompressed {
+  /**
+   * The length of the prefix that each string shares with the previous string
+   * of its kind.
+   */
   readonly same: readonly number[] | Float64Array;
   readonly rest: readonly string[];
 }
 
-/** @param kindOf texts of one kind are compared with each other */
-function share(
+/**
+ * Compresses each string against the previous string for which `kindOf` returns
+ * the same kind.
+ */
+function compressPrefixes(
   texts: readonly string[],
   kindOf: (i: number) => string | number,
-): Shared {
+): PrefixCompressed {
   const before = new Map<string | number, string>();
   const same = texts.map((text, i) => {
     const last = before.get(kindOf(i)) ?? "";
@@ -53,8 +63,8 @@ function share(
   return { same, rest: texts.map((text, i) => text.slice(same[i])) };
 }
 
-function unshare(
-  { same, rest }: Shared,
+function expandPrefixes(
+  { same, rest }: PrefixCompressed,
   kindOf: (i: number) => string | number,
 ): string[] {
   const before = new Map<string | number, string>();
@@ -67,19 +77,22 @@ function unshare(
 }
 
 function commonPrefix(a: string, b: string): number {
-  const most = Math.min(a.length, b.length);
+  const maxLength = Math.min(a.length, b.length);
   let length = 0;
-  while (length < most && a.charCodeAt(length) === b.charCodeAt(length)) {
+  while (length < maxLength && a.charCodeAt(length) === b.charCodeAt(length)) {
     length++;
   }
-  // Half a character would not survive as UTF-8.
+  // Do not split a surrogate pair, because half of one cannot be encoded as
+  // UTF-8.
   const last = a.charCodeAt(length - 1);
   return last >= 0xd800 && last < 0xdc00 ? length - 1 : length;
 }
 
 const kindOfOperation = ({ f, node }: Operation) => `${f} ${node}`;
 
-/** As text, which has no character that HTML has a meaning for. */
+/**
+ * Serializes a run. The result contains no characters that are special in HTML.
+ */
 export async function pack(run: RunDocument): Promise<string> {
   const { operations, messages } = run;
   const results = operations.map(({ result }) =>
@@ -88,7 +101,7 @@ export async function pack(run: RunDocument): Promise<string> {
   const packed: Packed = {
     ...run,
     operations: operations.map(({ result: _, ...rest }) => rest),
-    results: share(results, (i) => kindOfOperation(operations[i])),
+    results: compressPrefixes(results, (i) => kindOfOperation(operations[i])),
     messages: messages && headOf(messages),
   };
   const text = new TextEncoder().encode(JSON.stringify(packed));
@@ -102,7 +115,12 @@ export async function pack(run: RunDocument): Promise<string> {
   return (await through(new CompressionStream("gzip"), bytes)).toBase64();
 }
 
-/** @throws {TypeError} what {@linkcode pack} has not made, or in part */
+/**
+ * Deserializes a run.
+ *
+ * @throws {TypeError} if the text is not the complete output of {@linkcode
+ * pack}
+ */
 export async function unpack(text: string): Promise<RunDocument> {
   if (text === "") throw new TypeError("there is no run in it");
   const bytes = await through(
@@ -115,7 +133,7 @@ export async function unpack(text: string): Promise<RunDocument> {
     throw new TypeError(`this run has format ${packed.format}, not 1`);
   }
   const { messages, operations, results: shared, ...rest } = packed;
-  const results = unshare(shared, (i) => kindOfOperation(operations[i]));
+  const results = expandPrefixes(shared, (i) => kindOfOperation(operations[i]));
   return {
     ...rest,
     operations: operations.map((operation, i) =>
@@ -128,7 +146,7 @@ export async function unpack(text: string): Promise<RunDocument> {
   };
 }
 
-/** Parts one after the other, each behind its length. */
+/** Concatenates byte arrays, prefixing each with its length. */
 function join(parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
   const size = parts.reduce((sum, { length }) => sum + 4 + length, 0);
   const bytes = new Uint8Array(size);
@@ -153,14 +171,16 @@ function split(bytes: Uint8Array): Uint8Array[] {
   });
 }
 
-/** What somebody says of one type is like what it said before. */
+/**
+ * Groups messages by sender and type, because their bodies tend to be similar.
+ */
 const kindOfMessage =
   ({ from, type, types }: Pick<Messages, "from" | "type" | "types">) =>
   (i: number) => from[i] * types.length + type[i];
 
 /**
- * A time in whole µs, as a page has those of messages: so those that were the
- * same are the same again.
+ * Rounds a time to whole microseconds, the precision of packed message times,
+ * so that equal times still compare equal after unpacking.
  */
 export const micros = (ms: number): number => Math.round(ms * 1000);
 
@@ -179,20 +199,26 @@ const headOf = (
   ),
 });
 
-/** @returns what bodies do not share, as one text */
+/**
+ * Writes the message columns and returns the concatenated suffixes of the
+ * bodies.
+ */
 function writeMessages(columns: ColumnWriter, messages: Messages): string {
   const { from, to, type, sent, ended, fate } = messages;
   for (const column of [from, to, type, fate]) columns.write(column);
   columns.write(
     sent.map((at, i) => fold(micros(at) - micros(sent[i - 1] ?? 0))),
   );
-  // 0: not known.
+  // Zero means that the end time is unknown.
   columns.write(
     ended.map((at, i) =>
       Number.isNaN(at) ? 0 : 1 + fold(micros(at) - micros(sent[i]))
     ),
   );
-  const { same, rest } = share(messages.bodies, kindOfMessage(messages));
+  const { same, rest } = compressPrefixes(
+    messages.bodies,
+    kindOfMessage(messages),
+  );
   columns.write(same);
   columns.write(rest.map(({ length }) => length));
   return rest.join("");
@@ -233,14 +259,18 @@ function readMessages(
       message,
       at: sent[message] + took / 1000,
     })),
-    // The first picture needs none, and they are the most of it.
+    // Decode the bodies lazily, because they are large and the first paint does
+    // not need them.
     get bodies() {
       if (bodies !== undefined) return bodies;
-      const all = new TextDecoder().decode(text);
+      const suffixes = new TextDecoder().decode(text);
       let at = 0;
-      const rest = Array.from(lengths, (size) => all.slice(at, at += size));
+      const rest = Array.from(
+        lengths,
+        (size) => suffixes.slice(at, at += size),
+      );
       const kindOf = kindOfMessage({ from, type, types });
-      return bodies = unshare({ same, rest }, kindOf);
+      return bodies = expandPrefixes({ same, rest }, kindOf);
     },
   };
 }

@@ -1,5 +1,5 @@
 /**
- * Collects messages as they happen, in little memory, for a report.
+ * Records a run's messages for the report, using bounded memory.
  *
  * @module
  */
@@ -13,23 +13,30 @@ import {
 } from "./document.ts";
 
 /**
- * Beyond so many messages, only a share of those between servers is kept. All
- * of clients' stay, which show what each operation was answered; and of those
- * between servers at least half as many as these.
+ * Above this number of messages, those between servers are sampled. Client
+ * messages are always kept because they show the reply to each operation.
+ * Sampling starts only when more than half of the kept messages are between
+ * servers.
  */
 const MAX_MESSAGES = 300_000;
-/** Characters of a text that are kept. */
+/** The maximum length of a stored text, in characters. */
 const MAX_TEXT = 10_000;
-/** Of all bodies together; of those that come later, much less is kept. */
+/**
+ * The limit on the total length of all bodies, and the maximum length of a body
+ * once that limit is reached.
+ */
 const [MAX_BODIES, MAX_LATE_BODY] = [100_000_000, 200];
 
 /** An event of the network. */
 export interface NetworkEvent {
-  /** ms since the run began. */
+  /** The time since the start of the run, in ms. */
   readonly time: number;
-  /** `drop`: it will not arrive, or not again. */
+  /**
+   * The kind of event. `drop` means that the message, or a duplicate of it,
+   * will not arrive.
+   */
   readonly type: "send" | "recv" | "drop";
-  /** Of a drop. */
+  /** The reason for a drop. */
   readonly fate?: Fate;
   readonly id: number;
   readonly src: string;
@@ -54,18 +61,18 @@ export class Recording {
   readonly #types = new Names();
   #rows = new Map<number, Row>();
   #duplicates: { id: number; at: number }[] = [];
-  /** How many rows are of messages between servers. */
+  /** The number of rows for messages between servers. */
   #inner = 0;
   #sampling = 1;
   #characters = 0;
   #last = 0;
 
-  /** Whether there were no messages. */
+  /** Whether no messages have been recorded. */
   get isEmpty(): boolean {
     return this.#rows.size === 0;
   }
 
-  /** When the last event was, in ms. */
+  /** The time of the last event, in ms. */
   get end(): number {
     return this.#last;
   }
@@ -75,9 +82,11 @@ export class Recording {
     this.#last = Math.max(this.#last, time);
     if (type === "send") {
       const isInner = !isClient(src) && !isClient(dest);
-      if (isInner && !this.#isInShare(id)) return;
-      const most = this.#characters < MAX_BODIES ? MAX_TEXT : MAX_LATE_BODY;
-      const body = truncateWithLength(text, most);
+      if (isInner && !this.#isSampled(id)) return;
+      const maxLength = this.#characters < MAX_BODIES
+        ? MAX_TEXT
+        : MAX_LATE_BODY;
+      const body = truncateWithLength(text, maxLength);
       this.#characters += body.length;
       this.#rows.set(id, {
         from: this.#names.index(src),
@@ -105,26 +114,26 @@ export class Recording {
     }
   }
 
-  #isInShare(id: number): boolean {
+  #isSampled(id: number): boolean {
     return hash(id) % this.#sampling === 0;
   }
 
   /**
-   * Keeps half of the messages between servers. Since these are most of all, a
-   * pass leaves out about a quarter of the rows, and the next one comes only
-   * when as many are there again.
+   * Discards half of the messages between servers. They are the majority, so
+   * each pass removes at least about a quarter of the rows, and passes are
+   * rare.
    */
   #thinOut(): void {
     this.#sampling *= 2;
     this.#inner = 0;
     for (const [id, { isInner }] of this.#rows) {
       if (!isInner) continue;
-      if (this.#isInShare(id)) this.#inner++;
+      if (this.#isSampled(id)) this.#inner++;
       else this.#rows.delete(id);
     }
   }
 
-  /** What was collected so far. */
+  /** Returns the messages recorded so far. */
   messages(): Messages {
     const rows = [...this.#rows.values()];
     const positions = new Map([...this.#rows.keys()].map((id, i) => [id, i]));
@@ -149,7 +158,7 @@ export class Recording {
   }
 }
 
-/** Numbers names in the order in which they come. */
+/** Assigns indexes to names in order of first appearance. */
 class Names {
   readonly all: string[] = [];
   readonly #indices = new Map<string, number>();
@@ -162,17 +171,17 @@ class Names {
   }
 }
 
-/** Whether somebody is a client, by the name. */
+/** Returns whether a network ID belongs to a client. */
 export const isClient = (id: string) => /^c\d+$/.test(id);
 
-/** Spreads consecutive numbers (Knuth's multiplicative hashing). */
+/** Scatters consecutive IDs, using Knuth's multiplicative hash. */
 const hash = (id: number) => Math.imul(id, 2654435761) >>> 16;
 
 /** Truncates a text that is stored in a report. */
 export const shortened = (text: string): string =>
   truncateWithLength(text, MAX_TEXT);
 
-/** A body's type, without parsing all of it if that can be helped. */
+/** Returns a body's type, avoiding a full parse where possible. */
 function typeOf(text: string): string {
   const match = /^\{"type":"([^"\\]*)"/.exec(text);
   if (match) return match[1];
@@ -182,6 +191,6 @@ function typeOf(text: string): string {
       ? String(body.type)
       : "";
   } catch {
-    return ""; // a journal may be damaged; the body is shown as it is
+    return ""; // The journal may be damaged. The body is still shown as it is.
   }
 }

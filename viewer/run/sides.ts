@@ -1,37 +1,42 @@
-/** Who can hear whom in a partition. @module */
+/** Describes partitions and finds their sides. @module */
 
-/** For each node whom it does not hear. */
+/** For each node, the senders from which it cannot receive. */
 export type Unheard = Readonly<Record<string, readonly string[]>>;
 
-/** More names than this are a number. */
-const MOST_NAMES = 8;
-/** More groups than this are not told one by one. */
-const MOST_GROUPS = 3;
+/** A list of more nodes than this is replaced by a count. */
+const MAX_NAMES = 8;
+/** The maximum number of groups that are described individually. */
+const MAX_GROUPS = 3;
 
 export const namesOf = (ids: readonly string[], separator = " "): string =>
-  ids.length > MOST_NAMES ? `${ids.length} nodes` : ids.join(separator);
+  ids.length > MAX_NAMES ? `${ids.length} nodes` : ids.join(separator);
 
-/** `n0, n2 do not hear n1`: for partitions in one direction. */
+/** Describes a one-way partition: `n0, n2 cannot receive from n1`. */
 export function deafnessOf(unheard: Unheard): string {
-  const groups = new Map<string, [who: string[], whom: readonly string[]]>();
-  for (const [id, whom] of Object.entries(unheard)) {
-    groups.getOrInsert(whom.toSorted().join(" "), [[], whom])[0].push(id);
+  const groups = new Map<
+    string,
+    [receivers: string[], senders: readonly string[]]
+  >();
+  for (const [id, senders] of Object.entries(unheard)) {
+    groups.getOrInsert(senders.toSorted().join(" "), [[], senders])[0].push(id);
   }
-  if (groups.size > MOST_GROUPS) {
+  if (groups.size > MAX_GROUPS) {
     const ids = Object.keys(unheard);
     return `${namesOf(ids, ", ")} do not hear some who hear them`;
   }
-  return [...groups.values()].map(([who, whom]) => {
-    const verb = who.length > 1 ? "do" : "does";
-    return `${namesOf(who, ", ")} ${verb} not hear ${namesOf(whom, ", ")}`;
+  return [...groups.values()].map(([receivers, senders]) => {
+    const verb = receivers.length > 1 ? "do" : "does";
+    return `${namesOf(receivers, ", ")} ${verb} not hear ${
+      namesOf(senders, ", ")
+    }`;
   }).join("; ");
 }
 
 /**
- * The groups that a partition has split the nodes into, the smallest first.
+ * Returns the groups into which a partition splits the nodes, smallest first.
  *
- * @returns undefined if there are none, as in a ring of majorities, or where
- * one hears another that does not hear it
+ * @returns undefined if there are no disjoint groups, as in a ring of
+ * majorities or a one-way partition
  */
 export function sidesOf(unheard: Unheard): string[][] | undefined {
   const ids = Object.keys(unheard);
@@ -42,8 +47,8 @@ export function sidesOf(unheard: Unheard): string[][] | undefined {
   const groups = new Map<string, string[]>();
   for (const id of ids) {
     const heard = ids.filter((other) => !unheard[id].includes(other));
-    const all = [...new Set([...heard, id])].toSorted();
-    groups.getOrInsert(all.join(" "), []).push(id);
+    const reachable = [...new Set([...heard, id])].toSorted();
+    groups.getOrInsert(reachable.join(" "), []).push(id);
   }
   const isSplit = [...groups].every(([heard, members]) =>
     heard === members.toSorted().join(" ")

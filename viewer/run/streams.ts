@@ -1,13 +1,18 @@
-/** Bytes through a stream that packs or unpacks them. @module */
+/** Pipes bytes through a compression or decompression stream. @module */
 
-/** @throws {TypeError} they are not what the stream takes */
+/**
+ * Returns the stream's output for the given bytes.
+ *
+ * @throws {TypeError} if the stream rejects the input
+ */
 export async function through(
   stream: GenericTransform,
   bytes: Uint8Array<ArrayBuffer>,
 ): Promise<Uint8Array> {
   const reader = new Blob([bytes]).stream().pipeThrough(stream).getReader();
   const chunks: Uint8Array<ArrayBuffer>[] = [];
-  // A Response would do the same, but for its word on what went wrong.
+  // Reading through a Response would be shorter, but it would hide the stream's
+  // error message.
   for (;;) {
     const { done, value } = await reader.read();
     if (done) break;

@@ -1,5 +1,5 @@
 /**
- * The messages that are sent in the stretch of time in sight, as a table.
+ * A table of the messages sent in the visible time range.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import { type TabProps } from "../report/actions.ts";
 import { duration } from "../ui/number_format.ts";
 import { Paged } from "./paged.tsx";
 
-const MOST_CHARACTERS = 160;
+const MAX_BODY_LENGTH = 160;
 
 export function MessageTable(
   { run: { messages }, view: { start, end }, actions }: TabProps,
@@ -55,7 +55,7 @@ export function MessageTable(
                     {!Number.isNaN(took) && `, after ${duration(took)}`}
                   </td>
                   <td>
-                    <code>{truncate(bodies[at], MOST_CHARACTERS)}</code>
+                    <code>{truncate(bodies[at], MAX_BODY_LENGTH)}</code>
                   </td>
                 </tr>
               );

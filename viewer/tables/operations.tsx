@@ -1,5 +1,5 @@
 /**
- * The operations as a table.
+ * A table of the operations that can be filtered and sorted.
  *
  * @module
  */
@@ -18,7 +18,7 @@ import { duration } from "../ui/number_format.ts";
 import { OneOf } from "../ui/choice.tsx";
 import { Paged } from "./paged.tsx";
 
-const MOST_CHARACTERS = 160;
+const MAX_TEXT_LENGTH = 160;
 
 export function Operations({ run, view, actions }: TabProps) {
   const [filter, setFilter] = useState<OperationFilter>("all");
@@ -76,29 +76,33 @@ export function Operations({ run, view, actions }: TabProps) {
             </thead>
             <tbody>
               {rows.slice(first, last).map((at) => {
-                const it = run.operations[at];
+                const operation = run.operations[at];
                 return (
                   <tr key={at} class={named.has(at) ? "wrong" : undefined}>
-                    <td class="number">{(it.start / 1000).toFixed(3)} s</td>
                     <td class="number">
-                      {it.end === undefined ? "" : duration(latencyOf(it))}
+                      {(operation.start / 1000).toFixed(3)} s
                     </td>
-                    <td>{it.node}</td>
+                    <td class="number">
+                      {operation.end === undefined
+                        ? ""
+                        : duration(latencyOf(operation))}
+                    </td>
+                    <td>{operation.node}</td>
                     <td>
                       <button
                         type="button"
                         class="link"
                         onClick={() => actions.show({ kind: "operation", at })}
                       >
-                        {it.f}
+                        {operation.f}
                       </button>
                       {named.has(at) && (
                         <span class="unseen">, named above</span>
                       )}
                     </td>
-                    <td>{endings[it.type]}</td>
+                    <td>{outcomeLabels[operation.type]}</td>
                     <td>
-                      <code>{asked(it)}</code>
+                      <code>{formatValues(operation)}</code>
                     </td>
                   </tr>
                 );
@@ -111,20 +115,23 @@ export function Operations({ run, view, actions }: TabProps) {
   );
 }
 
-const endings = {
+const outcomeLabels = {
   ok: "ok",
   fail: "failed",
   info: "unknown",
   open: "not at all",
 };
 
-/** What was asked, and what came of it if that is something else. */
-function asked(
+/**
+ * Formats an operation's request, followed by its result or error if that
+ * differs.
+ */
+function formatValues(
   { value, result, error, type }: TabProps["run"]["operations"][number],
 ): string {
   const parts = [value, type === "ok" ? result : error]
-    .filter((it) => it !== undefined && it !== null)
-    .map((it) => JSON.stringify(it));
+    .filter((part) => part !== undefined && part !== null)
+    .map((part) => JSON.stringify(part));
   const text = [...new Set(parts)].join(" → ");
-  return truncate(text, MOST_CHARACTERS);
+  return truncate(text, MAX_TEXT_LENGTH);
 }

@@ -1,5 +1,5 @@
 /**
- * Long tables, a page at a time.
+ * Pagination for long tables.
  *
  * @module
  */
@@ -9,15 +9,15 @@ import { count } from "../ui/number_format.ts";
 
 const ROWS = 100;
 
-/** The rows of one page, and how to come to the others. */
+/** Renders one page of rows with buttons for the previous and next page. */
 export function Paged({ total, what, children }: {
   readonly total: number;
-  /** What the rows are: `operations`. */
+  /** A plural noun for the rows, such as `operations`. */
   readonly what: string;
-  /** @param last not included */
+  /** Renders the rows from `first` (inclusive) to `last` (exclusive). */
   readonly children: (first: number, last: number) => ComponentChildren;
 }) {
-  const [page, turn] = useState(0);
+  const [page, setPage] = useState(0);
   const pages = Math.max(1, Math.ceil(total / ROWS));
   const at = Math.min(page, pages - 1);
   const [first, last] = [at * ROWS, Math.min(total, (at + 1) * ROWS)];
@@ -37,7 +37,7 @@ export function Paged({ total, what, children }: {
               type="button"
               aria-label="Previous page"
               disabled={at === 0}
-              onClick={() => turn(at - 1)}
+              onClick={() => setPage(at - 1)}
             >
               ‹
             </button>
@@ -45,7 +45,7 @@ export function Paged({ total, what, children }: {
               type="button"
               aria-label="Next page"
               disabled={at === pages - 1}
-              onClick={() => turn(at + 1)}
+              onClick={() => setPage(at + 1)}
             >
               ›
             </button>

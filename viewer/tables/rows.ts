@@ -1,5 +1,5 @@
 /**
- * Which operations a table shows, and in which order.
+ * Filters and sorts the rows of the operations table.
  *
  * @module
  */
@@ -17,21 +17,25 @@ export const operationColumns = [
 ] as const;
 export type OperationColumn = typeof operationColumns[number];
 
-/** `not ok`: failed, unknown, or never ended; `named`: in a finding. */
+/**
+ * `not ok` selects failed, indeterminate and incomplete operations. `named`
+ * selects those in findings.
+ */
 export type OperationFilter = "all" | "in sight" | "not ok" | "named";
 
 const keys: Readonly<
   Record<OperationColumn, (operation: Operation) => number | string>
 > = {
   at: ({ start }) => start,
-  // What never ended took longest.
-  took: (it) => it.end === undefined ? Infinity : latencyOf(it),
+  // Incomplete operations sort as the slowest.
+  took: (operation) =>
+    operation.end === undefined ? Infinity : latencyOf(operation),
   node: ({ node = "" }) => node,
   kind: ({ f }) => f,
   ended: ({ type }) => type,
 };
 
-/** Positions of the operations that findings name. */
+/** Returns the positions of the operations that findings refer to. */
 export const namedIn = (run: RunDocument): Set<number> =>
   new Set(
     operationPositions(
@@ -40,7 +44,7 @@ export const namedIn = (run: RunDocument): Set<number> =>
     ),
   );
 
-/** @returns positions in the run's operations */
+/** Returns the positions of the matching operations, sorted by a column. */
 export function rowsOf(
   run: RunDocument,
   filter: OperationFilter,
@@ -55,7 +59,9 @@ export function rowsOf(
     if (filter === "not ok") return type !== "ok";
     return filter === "all" || named.has(at);
   };
-  const rows = operations.flatMap((it, at) => isShown(it, at) ? [at] : []);
+  const rows = operations.flatMap((operation, at) =>
+    isShown(operation, at) ? [at] : []
+  );
   const key = keys[column];
   const sign = isDescending ? -1 : 1;
   return rows.toSorted((a, b) => {

@@ -1,5 +1,6 @@
 /**
- * What the run was made with, and how to repeat it.
+ * The Settings tab, which shows a run's settings and the command that repeats
+ * it.
  *
  * @module
  */
@@ -44,7 +45,10 @@ export function Settings({ run }: TabProps) {
   );
 }
 
-/** What lies beside the page, as long as the page is in its folder. */
+/**
+ * Links to the run's other files. The links work only while the report is in
+ * the run's folder.
+ */
 function Files({ names }: { readonly names: readonly string[] }) {
   if (names.length === 0) return null;
   const address = (name: string) =>
@@ -63,16 +67,16 @@ function Files({ names }: { readonly names: readonly string[] }) {
   );
 }
 
-/** The command, and a button that copies it. */
+/** Shows a command with a button that copies it. */
 function Command({ text }: { readonly text: string }) {
-  const [said, say] = useState("");
+  const [status, setStatus] = useState("");
   const copy = async () => {
     try {
       await navigator.clipboard.writeText(text);
-      say("Copied.");
+      setStatus("Copied.");
     } catch {
-      // Not every browser lets a file do this.
-      say("The browser refuses to: mark the command, and copy it.");
+      // Some browsers deny clipboard access to local files.
+      setStatus("The browser refuses to: mark the command, and copy it.");
     }
   };
   return (
@@ -80,7 +84,7 @@ function Command({ text }: { readonly text: string }) {
       <figcaption>
         The command that repeats the run{" "}
         <button type="button" class="link" onClick={copy}>Copy</button>{" "}
-        <span role="status">{said}</span>
+        <span role="status">{status}</span>
       </figcaption>
       <pre>{text}</pre>
     </figure>

@@ -1,14 +1,16 @@
-/** What all who draw on a canvas need. @module */
+/** Helpers for components that draw on a canvas. @module */
 import { type RefObject } from "preact";
 import { useEffect, useState } from "preact/hooks";
 
 /**
- * Left of the small map of the run, and of the plots below it, in CSS pixels: so
- * that they stand below each other.
+ * The left margin of the minimap and the plots, in CSS pixels. They share it so
+ * that their time axes line up.
  */
 export const MARGIN = 84;
 
-/** How large an element is, in CSS pixels; nothing before it is laid out. */
+/**
+ * Returns an element's size in CSS pixels, which is zero until it is laid out.
+ */
 export function useSize(ref: RefObject<Element>) {
   const [size, setSize] = useState({ width: 0, height: 0 });
   useEffect(() => {
@@ -24,9 +26,10 @@ export function useSize(ref: RefObject<Element>) {
 }
 
 /**
- * An empty canvas of a size in CSS pixels, in which places are in CSS pixels.
+ * Clears and resizes a canvas and returns a context that is scaled to CSS
+ * pixels.
  *
- * @returns undefined if there is none, or it is not laid out yet
+ * @returns undefined if the canvas does not exist or has not been laid out
  */
 export function blank(
   canvas: HTMLCanvasElement | null,
@@ -36,7 +39,7 @@ export function blank(
   const context = canvas?.getContext("2d");
   if (!canvas || !context || width === 0) return undefined;
   const ratio = devicePixelRatio;
-  const [wide, high] = [width, height].map((it) => Math.round(it * ratio));
+  const [wide, high] = [width, height].map((size) => Math.round(size * ratio));
   if (canvas.width !== wide || canvas.height !== high) {
     [canvas.width, canvas.height] = [wide, high];
   }

@@ -1,14 +1,13 @@
-/** What a server has, as long as it changes. @module */
+/** Polls a JSON resource for changes, using ETags. @module */
 
 /**
- * Asks for JSON again and again.
- *
- * @returns asks once: what is there, or undefined if it is the same as before
+ * Returns a function that fetches the resource. That function returns undefined
+ * if the resource is unchanged or the server replies with an error.
  */
-export function changesOf<T>(address: string): () => Promise<T | undefined> {
+export function changesOf<T>(url: string): () => Promise<T | undefined> {
   let tag = "";
   return async () => {
-    const response = await fetch(address, {
+    const response = await fetch(url, {
       headers: { "If-None-Match": tag },
     });
     if (response.status !== 200) return undefined;

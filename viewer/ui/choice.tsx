@@ -1,25 +1,25 @@
-/** One of several, as buttons side by side. @module */
+/** A row of buttons for choosing one of several options. @module */
 import { type ComponentChildren } from "preact";
 
 export function OneOf<T extends string | undefined>(
   { label, all, now, choose }: {
-    /** What is chosen, for who can't see the buttons. */
+    /** The name of the group, for screen readers. */
     readonly label: string;
-    readonly all: readonly (readonly [it: T, words: ComponentChildren])[];
+    readonly all: readonly (readonly [value: T, text: ComponentChildren])[];
     readonly now: T;
-    readonly choose: (it: NoInfer<T>) => void;
+    readonly choose: (value: NoInfer<T>) => void;
   },
 ) {
   return (
     <span class="choice" role="group" aria-label={label}>
-      {all.map(([it, words]) => (
+      {all.map(([value, text]) => (
         <button
-          key={it ?? ""}
+          key={value ?? ""}
           type="button"
-          aria-pressed={it === now}
-          onClick={() => choose(it)}
+          aria-pressed={value === now}
+          onClick={() => choose(value)}
         >
-          {words}
+          {text}
         </button>
       ))}
     </span>

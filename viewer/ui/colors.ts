@@ -1,10 +1,13 @@
-/** The page's colours, for those who draw. @module */
+/**
+ * Reads the page's colors from the style sheet, for drawing on a canvas.
+ * @module
+ */
 import { type RefObject } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { type Fault } from "../run/document.ts";
 import { onThemeChange } from "./theme.ts";
 
-/** As the style sheet names them. */
+/** The names of the CSS variables. */
 const NAMES = [
   "page",
   "stage",
@@ -27,7 +30,10 @@ const NAMES = [
 
 export type Colours = Readonly<Record<typeof NAMES[number], string>>;
 
-/** A fault's colour, and that of its wash: a hand's is told from chance. */
+/**
+ * Returns a fault's line color and background color, which differ for manual
+ * and random faults.
+ */
 export const coloursOfFault = (
   { byHand }: Pick<Fault, "byHand">,
   colours: Colours,
@@ -37,10 +43,11 @@ export const coloursOfFault = (
     : [colours.luck, colours["luck-wash"]];
 
 /**
- * As they are for now, and again when it gets dark or light.
+ * Returns the current colors and updates them when the theme changes.
  *
- * @param ref where they are drawn: the stage's colours are its own
- * @param mood whatever else changes them
+ * @param ref The element to read them from, because the stage overrides some
+ * colors.
+ * @param mood The color scheme. The colors are read again when it changes.
  */
 export function useColours(
   ref?: RefObject<HTMLElement>,
@@ -55,11 +62,11 @@ export function useColours(
   return colours;
 }
 
-/** As the style sheet has them for now: light or dark. Forces a layout. */
+/** Returns an element's current colors. This forces a layout. */
 export const coloursOf = (element: Element): Colours =>
   variablesOf(element, NAMES);
 
-/** What variables of the style sheet are worth for now, as colours. */
+/** Resolves CSS variables to their current colors. */
 function variablesOf<N extends string>(
   element: Element,
   names: readonly N[],

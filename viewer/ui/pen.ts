@@ -1,8 +1,8 @@
-/** Words and patterns on a canvas. @module */
+/** Draws text and patterns on a canvas. @module */
 import { type Point } from "../ring/layout.ts";
 import { type Pen } from "../ring/stamp.ts";
 
-/** As the page has it. */
+/** The font family, which matches the style sheet. */
 export const FONT =
   'system-ui, "Segoe UI", Roboto, "Helvetica Neue", sans-serif';
 
@@ -11,11 +11,11 @@ export interface Type {
   readonly colour: string;
   readonly weight?: number;
   readonly align?: CanvasTextAlign;
-  /** What covers lines behind the words. */
+  /** The color of an outline that hides lines behind the text. */
   readonly behind?: string;
 }
 
-/** Writes words around, or beside, a place. */
+/** Draws text at a point, centered by default. */
 export function write(
   pen: Pen,
   text: string,
@@ -35,10 +35,10 @@ export function write(
   pen.fillText(text, x, y + 0.5);
 }
 
-/** One for each colour: it is asked for with each frame. */
+/** Caches one tile per color, because the pattern is needed in every frame. */
 const tiles = new Map<string, OffscreenCanvas>();
 
-/** How trouble looks that came by luck. */
+/** Returns the hatch pattern that marks random faults. */
 export function hatch(
   pen: Pen,
   colour: string,

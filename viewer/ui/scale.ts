@@ -4,7 +4,7 @@
  * @module
  */
 
-/** Such as `0.4 ms`, `12 ms`, `1.25 s`. */
+/** Formats a duration, such as `0.4 ms`, `12 ms` or `1.25 s`. */
 export function duration(ms: number): string {
   const size = Math.abs(ms);
   if (size === 0) return "0 ms";
@@ -13,21 +13,21 @@ export function duration(ms: number): string {
   return `${Number((ms / 1000).toFixed(size < 10_000 ? 2 : 1))} s`;
 }
 
-/** A moment of the run, such as `3.210 s`. */
+/** Formats a time in the run, such as `3.210 s`. */
 export const moment = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
 
-/** Ages from moments to minutes, each order of ten as wide as the next. */
+/** A logarithmic scale for ages from milliseconds to minutes. */
 export interface AgeScale {
-  /** From 0 to 1. */
+  /** Returns the position of an age, from 0 to 1. */
   at(age: number): number;
   readonly ticks: readonly number[];
 }
 
-/** @param longest ms that is to be shown */
+/** Returns a scale that extends to `longest` ms. */
 export function ageScale(longest: number): AgeScale {
   const end = Math.max(10, longest);
   const at = (age: number) =>
     Math.min(1, Math.log10(1 + Math.max(0, age)) / Math.log10(1 + end));
   const rounds = [0, 1, 10, 100, 1000, 10_000, 100_000, 1_000_000];
-  return { at, ticks: rounds.filter((it) => it <= end) };
+  return { at, ticks: rounds.filter((tick) => tick <= end) };
 }

@@ -1,13 +1,14 @@
 /**
- * When the page changes under those who draw: dark, light, or paper.
+ * Notifies components when the page switches between the light, dark and print
+ * themes.
  *
  * @module
  */
 import { options } from "preact";
 import { useEffect, useState } from "preact/hooks";
 
-// Whoever draws on a canvas asks for its colours before the page is laid out
-// for paper, which is light.
+// Switch to the light theme early, because canvases read their colors before
+// the page is laid out for printing.
 addEventListener("beforeprint", () => {
   document.documentElement.style.colorScheme = "light";
 });
@@ -15,7 +16,10 @@ addEventListener("afterprint", () => {
   document.documentElement.style.colorScheme = "";
 });
 
-/** Called at once when the page turns dark, light, or goes to print. */
+/**
+ * Calls `repaint` synchronously when the theme changes. Returns a function that
+ * unsubscribes.
+ */
 export function onThemeChange(repaint: () => void): () => void {
   const queries = ["(prefers-color-scheme: dark)", "print"]
     .map((query) => matchMedia(query));
@@ -29,13 +33,14 @@ export function onThemeChange(repaint: () => void): () => void {
   };
 }
 
-/** Whether the page is on its way to paper. */
+/** Returns whether the page is being printed. */
 export function usePrinting(): boolean {
   const [isPrinting, set] = useState(false);
   useEffect(() => {
     const query = matchMedia("print");
     const show = (isOnPaper: boolean) => {
-      // A browser prints as soon as this has returned.
+      // Render synchronously, because the browser prints as soon as the handler
+      // returns.
       const { debounceRendering } = options;
       options.debounceRendering = (render) => render();
       set(isOnPaper);

@@ -1,5 +1,6 @@
 /**
- * What each read of a counter may have shown: `g-counter` and `pn-counter`.
+ * Computes the range of sums that each read of a `g-counter` or `pn-counter`
+ * could have returned.
  *
  * @module
  */
@@ -7,41 +8,45 @@ import { acceptableSums } from "../../checkers/counters/counter.ts";
 import { type Operation, type RunDocument } from "../run/document.ts";
 import { eventsOf } from "../run/events.ts";
 
-/** A read beside the sums that were possible when it was performed. */
+/** A read and the range of sums that were possible when it was performed. */
 export interface SumRead {
-  /** Position of the operation. */
+  /** The position of the operation. */
   readonly operation: number;
   readonly node: string;
   readonly start: number;
   readonly end: number;
-  /** `undefined`: no integer. */
+  /** The sum that was read, or undefined if it is not an integer. */
   readonly sum: number | undefined;
   /**
-   * With all adds that were acknowledged before it began, and those that were
-   * asked for before it ended as far as they make it lower, or higher.
+   * The bounds of the possible sums. They include every add that was
+   * acknowledged before the read began and may include any add that was invoked
+   * before it ended.
    */
   readonly lowest: number;
   readonly highest: number;
   readonly isFinal: boolean;
   /**
-   * `behind`: it lacks adds, as it may before the end. `wrong`: no order and no
-   * delay of adds explains it; or it is final, and not what all adds sum up to.
+   * `behind` means that the read is stale, which is allowed until the final
+   * read. `wrong` means that no order or delay of adds explains it, or that it
+   * is a final read with an incorrect total.
    */
   readonly verdict: "possible" | "behind" | "wrong";
-  /** How far it is from the sums that were possible; 0: it is one of them. */
+  /**
+   * The signed distance from the possible range, or 0 if the sum is within it.
+   */
   readonly off: number;
 }
 
-/** Sums of the adds that have positive, and of those that have negative deltas. */
+/** The totals of the positive and the negative deltas. */
 interface Sums {
   up: number;
   down: number;
 }
 
-/** In the order in which they ended. */
+/** Returns the successful reads in order of completion. */
 export function readsOfSums(run: RunDocument): SumRead[] {
   const acknowledged: Sums = { up: 0, down: 0 };
-  const asked: Sums = { up: 0, down: 0 };
+  const invoked: Sums = { up: 0, down: 0 };
   const atStart = new Map<Operation, Sums>();
   const reads: SumRead[] = [];
   const isAcceptable = acceptableBy(run);
@@ -49,23 +54,23 @@ export function readsOfSums(run: RunDocument): SumRead[] {
     const { f, type, result, value, start, end = start, node = "" } = operation;
     if (f === "add") {
       const delta = integer(value) ?? 0;
-      // What was refused has not happened: it counts for nothing.
-      if (!isEnd && type !== "fail") count(asked, delta);
-      if (isEnd && type === "ok") count(acknowledged, delta);
+      // A failed add had no effect.
+      if (!isEnd && type !== "fail") addDelta(invoked, delta);
+      if (isEnd && type === "ok") addDelta(acknowledged, delta);
     } else if (f === "read" && !isEnd) {
       atStart.set(operation, { ...acknowledged });
     } else if (f === "read" && type === "ok") {
       const sure = atStart.get(operation) ?? acknowledged;
-      const lowest = sure.up + asked.down;
-      const highest = asked.up + sure.down;
+      const lowest = sure.up + invoked.down;
+      const highest = invoked.up + sure.down;
       const sum = integer(result);
       const off = sum === undefined
         ? 0
         : sum < lowest
         ? sum - lowest
         : Math.max(0, sum - highest);
-      const isExplained = sum !== undefined && asked.down <= sum &&
-        sum <= asked.up;
+      const isExplained = sum !== undefined && invoked.down <= sum &&
+        sum <= invoked.up;
       const isFinal = operation.final === true;
       reads.push({
         operation: at,
@@ -88,7 +93,10 @@ export function readsOfSums(run: RunDocument): SumRead[] {
   return reads;
 }
 
-/** Whether a final read may show a sum: as the checker judges. */
+/**
+ * Returns a predicate that tests whether the checker accepts a sum for a final
+ * read.
+ */
 function acceptableBy({ operations }: RunDocument): (sum: number) => boolean {
   let definite = 0n;
   const maybe: bigint[] = [];
@@ -102,12 +110,15 @@ function acceptableBy({ operations }: RunDocument): (sum: number) => boolean {
   return (sum) => sums.some(([a, b]) => a <= sum && sum <= b);
 }
 
-function count(sums: Sums, delta: number): void {
+function addDelta(sums: Sums, delta: number): void {
   if (delta > 0) sums.up += delta;
   else sums.down += delta;
 }
 
-/** Long ones are texts in a document. */
+/**
+ * Returns a value as an integer, if it is one. Documents store very large
+ * integers as strings.
+ */
 function integer(value: unknown): number | undefined {
   const number = typeof value === "string" && /^-?\d{16,}$/.test(value)
     ? Number(value)
@@ -117,20 +128,20 @@ function integer(value: unknown): number | undefined {
     : undefined;
 }
 
-/** What a read's place among the sums means. */
+/** Describes how a read compares with the possible sums. */
 export function inWords(read: SumRead): string {
   const { sum, lowest, highest, verdict, off, isFinal } = read;
   if (sum === undefined) return "no integer";
   const possible = lowest === highest ? `${lowest}` : `${lowest} to ${highest}`;
   if (verdict === "possible") return `one of ${possible}`;
   const by = Math.abs(off);
-  const far = off === 0
+  const distance = off === 0
     ? "no sum of adds"
     : off < 0
     ? `${by} below ${possible}`
     : `${by} above ${possible}`;
-  if (verdict === "behind") return `${far}: adds were on their way still`;
+  if (verdict === "behind") return `${distance}: adds were on their way still`;
   return isFinal
-    ? `${far}, and it is final`
-    : `${far}, and no delay explains it`;
+    ? `${distance}, and it is final`
+    : `${distance}, and no delay explains it`;
 }

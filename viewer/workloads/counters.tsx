@@ -1,5 +1,6 @@
 /**
- * `g-counter` and `pn-counter`: each read beside the sums that were possible.
+ * Visualizes the `g-counter` and `pn-counter` workloads by plotting each read
+ * against the possible sums.
  *
  * @module
  */
@@ -12,11 +13,11 @@ import { Go } from "./parts/operation_link.tsx";
 import { dot, type Field, Plot } from "./parts/plot.tsx";
 import { useSpan } from "./parts/span.tsx";
 
-/** More wrong reads are told by marks alone. */
-const MAX_TOLD = 6;
+/** The maximum number of wrong reads that are described in text. */
+const MAX_DESCRIBED = 6;
 
-/** Clicks choose what is not further away, in pixels. */
-const REACH = 12;
+/** The maximum distance at which a click selects a read, in pixels. */
+const HIT_RADIUS = 12;
 
 export function Counters({ run, view, actions }: TabProps) {
   const reads = useMemo(() => readsOfSums(run), [run]);
@@ -25,37 +26,37 @@ export function Counters({ run, view, actions }: TabProps) {
     () => reads.filter(({ verdict }) => verdict === "wrong"),
     [reads],
   );
-  const seen = useMemo(
+  const visible = useMemo(
     () => reads.filter(({ end }) => span.start <= end && end <= span.end),
     [reads, span],
   );
   const behind = reads.filter(({ verdict }) => verdict === "behind");
   const finals = reads.filter(({ isFinal }) => isFinal);
-  const ofSums = rangeOf(seen.flatMap(({ sum, lowest, highest }) => [
+  const sumRange = rangeOf(visible.flatMap(({ sum, lowest, highest }) => [
     ...sum === undefined ? [] : [sum],
     lowest,
     highest,
   ]));
-  const ofOffs = rangeOf([0, ...seen.map(({ off }) => off)]);
+  const errorRange = rangeOf([0, ...visible.map(({ off }) => off)]);
 
   const paintSums = useCallback((field: Field) => {
     const { context, colours, x, y } = field;
     context.strokeStyle = colours.soft;
     context.globalAlpha = 0.35;
     context.lineWidth = 3;
-    for (const { end, lowest, highest } of seen) {
+    for (const { end, lowest, highest } of visible) {
       context.beginPath();
       context.moveTo(x(end), y(lowest) + 1.5);
       context.lineTo(x(end), y(highest) - 1.5);
       context.stroke();
     }
     context.globalAlpha = 1;
-    marks(field, seen, ({ sum }) => sum ?? 0);
-    tell(field, seen);
-  }, [seen]);
-  const paintOffs = useCallback((field: Field) => {
+    drawMarks(field, visible, ({ sum }) => sum ?? 0);
+    labelWrongReads(field, visible);
+  }, [visible]);
+  const paintErrors = useCallback((field: Field) => {
     const { context, colours, x, y } = field;
-    for (const read of seen) {
+    for (const read of visible) {
       const isWrong = read.verdict === "wrong";
       context.strokeStyle = isWrong ? colours.bad : colours.soft;
       context.lineWidth = isWrong ? 2 : 1;
@@ -64,15 +65,17 @@ export function Counters({ run, view, actions }: TabProps) {
       context.lineTo(x(read.end), y(read.off));
       context.stroke();
     }
-    marks(field, seen, ({ off }) => off);
-  }, [seen]);
+    drawMarks(field, visible, ({ off }) => off);
+  }, [visible]);
   const pick =
-    (of: (read: SumRead) => number) =>
+    (valueOf: (read: SumRead) => number) =>
     (px: number, py: number, { x, y }: Pick<Field, "x" | "y">) => {
-      const far = (read: SumRead) =>
-        Math.hypot(x(read.end) - px, y(of(read)) - py);
-      const nearest = seen.toSorted((a, b) => far(a) - far(b)).at(0);
-      if (nearest === undefined || far(nearest) > REACH) return;
+      const distance = (read: SumRead) =>
+        Math.hypot(x(read.end) - px, y(valueOf(read)) - py);
+      const nearest = visible.toSorted((a, b) => distance(a) - distance(b)).at(
+        0,
+      );
+      if (nearest === undefined || distance(nearest) > HIT_RADIUS) return;
       actions.show({ kind: "operation", at: nearest.operation });
     };
 
@@ -86,7 +89,7 @@ export function Counters({ run, view, actions }: TabProps) {
       <Plot
         height={190}
         view={span}
-        {...ofSums}
+        {...sumRange}
         label="Sums that were read over time, beside those that were possible."
         paint={paintSums}
         pick={pick(({ sum }) => sum ?? 0)}
@@ -109,7 +112,7 @@ export function Counters({ run, view, actions }: TabProps) {
       </p>
       {wrong.length > 0 && (
         <ul class="sentences">
-          {wrong.slice(0, MAX_TOLD).map((read) => (
+          {wrong.slice(0, MAX_DESCRIBED).map((read) => (
             <li key={read.operation}>
               <Go to={read.operation} actions={actions}>
                 {read.isFinal ? "Final read" : "Read"} of {read.node} at{" "}
@@ -118,9 +121,9 @@ export function Counters({ run, view, actions }: TabProps) {
               : <span class="token">{String(read.sum)}</span>, {inWords(read)}
             </li>
           ))}
-          {wrong.length > MAX_TOLD && (
+          {wrong.length > MAX_DESCRIBED && (
             <li class="grey">
-              … and {wrong.length - MAX_TOLD} more
+              … and {wrong.length - MAX_DESCRIBED} more
             </li>
           )}
         </ul>
@@ -129,9 +132,9 @@ export function Counters({ run, view, actions }: TabProps) {
       <Plot
         height={130}
         view={span}
-        {...ofOffs}
+        {...errorRange}
         label="How far each read was from the sums that were possible."
-        paint={paintOffs}
+        paint={paintErrors}
         pick={pick(({ off }) => off)}
       />
       <p class="small grey legend">
@@ -166,11 +169,11 @@ export function Counters({ run, view, actions }: TabProps) {
   );
 }
 
-/** Possible ones below, then those behind, and wrong ones above all. */
-function marks(
+/** Draws a mark for each read, with the wrong reads on top. */
+function drawMarks(
   field: Field,
   reads: readonly SumRead[],
-  of: (read: SumRead) => number,
+  valueOf: (read: SumRead) => number,
 ): void {
   const { context, colours, x, y } = field;
   context.lineWidth = 1;
@@ -180,7 +183,7 @@ function marks(
     context.fillStyle = context.strokeStyle = isPossible
       ? colours.ink
       : colours.soft;
-    const [px, py] = [x(read.end), y(of(read))];
+    const [px, py] = [x(read.end), y(valueOf(read))];
     if (read.isFinal) diamond(context, px, py);
     else dot(field, px, py, 2, isPossible);
   }
@@ -188,7 +191,7 @@ function marks(
   context.lineWidth = 2;
   for (const read of reads) {
     if (read.verdict !== "wrong") continue;
-    const [px, py] = [x(read.end), y(of(read))];
+    const [px, py] = [x(read.end), y(valueOf(read))];
     for (const side of [-1, 1]) {
       context.beginPath();
       context.moveTo(px - 4, py - 4 * side);
@@ -211,15 +214,15 @@ function diamond(
   context.fill();
 }
 
-/** What the wrong ones are, in words, where they don't hide each other. */
-function tell(
+/** Labels the wrong reads, omitting labels that would overlap. */
+function labelWrongReads(
   { context, colours, x, y, left }: Field,
   reads: readonly SumRead[],
 ): void {
   context.fillStyle = colours.bad;
   context.textAlign = "right";
   context.textBaseline = "middle";
-  // Equal ones are told as one.
+  // Reads of the same sum share a label.
   const groups = new Map<string, SumRead[]>();
   for (const read of reads) {
     if (read.verdict !== "wrong") continue;
@@ -230,8 +233,8 @@ function tell(
     const [{ sum, isFinal }] = group;
     const at = Math.min(...group.map(({ end }) => x(end)));
     const py = y(sum ?? 0);
-    if (taken.length >= MAX_TOLD || at < left + 140) continue;
-    if (taken.some((it) => Math.abs(it - py) < 14)) continue;
+    if (taken.length >= MAX_DESCRIBED || at < left + 140) continue;
+    if (taken.some((takenY) => Math.abs(takenY - py) < 14)) continue;
     taken.push(py);
     const nodes = [...new Set(group.map(({ node }) => node))].sort();
     context.fillText(
@@ -243,7 +246,7 @@ function tell(
   }
 }
 
-/** With some room on both sides. */
+/** Returns the range of the values, with a margin on both sides. */
 function rangeOf(values: readonly number[]): { low: number; high: number } {
   const low = values.reduce((a, b) => Math.min(a, b), Infinity);
   const high = values.reduce((a, b) => Math.max(a, b), -Infinity);

@@ -1,5 +1,5 @@
 /**
- * Requests beside their replies: `echo`.
+ * Pairs the requests of the `echo` workload with their replies.
  *
  * @module
  */
@@ -7,23 +7,23 @@ import { sameJson } from "../../checkers/util/json.ts";
 import { type Operation, type RunDocument } from "../run/document.ts";
 
 export interface Echo {
-  /** Position of the operation. */
+  /** The position of the operation. */
   readonly operation: number;
   readonly node: string;
   readonly start: number;
-  /** ms; undefined if nothing came. */
+  /** The latency in ms, or undefined if there was no successful reply. */
   readonly took?: number;
   readonly sent: unknown;
-  /** What came back as `echo`; the whole answer if there is no such field. */
+  /** The reply's `echo` field, or the whole reply if it has no such field. */
   readonly received?: unknown;
   /**
-   * `excused`: without an answer, while the node was killed or paused.
-   * `open`: the run ended before.
+   * `excused` means that there was no reply while the node was killed or
+   * paused. `open` means that the run ended first.
    */
   readonly verdict: "right" | "wrong" | "silent" | "excused" | "open";
 }
 
-/** In the order in which they were sent. */
+/** Returns the echo operations in the order in which they were sent. */
 export function echoesOf(run: RunDocument): Echo[] {
   return run.operations.flatMap((operation, at): Echo[] => {
     const { f, node = "", start, end, value, result, type } = operation;

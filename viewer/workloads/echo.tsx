@@ -1,5 +1,6 @@
 /**
- * `echo`: each request beside its reply, wrong ones first.
+ * Visualizes the `echo` workload as a table of requests and replies, with wrong
+ * replies first.
  *
  * @module
  */
@@ -13,10 +14,12 @@ import { Go, Pages } from "./parts/operation_link.tsx";
 
 const MAX_PAYLOAD_LENGTH = 80;
 
-const SIZE = 40;
+const PAGE_SIZE = 40;
 
-/** Shorter times are not compared by bars, in ms. */
-const SHOWN_FROM = 1;
+/**
+ * Latency bars are shown only if the longest latency is at least this many ms.
+ */
+const MIN_LATENCY_FOR_BARS = 1;
 
 export function Echoes({ run, actions }: TabProps) {
   const echoes = useMemo(() => wrongFirst(echoesOf(run)), [run]);
@@ -25,9 +28,9 @@ export function Echoes({ run, actions }: TabProps) {
     return <p class="grey">No client has asked for an echo.</p>;
   }
   const longest = Math.max(...echoes.map(({ took = 0 }) => took));
-  const number = (verdict: Echo["verdict"]) =>
-    echoes.filter((it) => it.verdict === verdict).length;
-  const [wrong, silent] = [number("wrong"), number("silent")];
+  const countOf = (verdict: Echo["verdict"]) =>
+    echoes.filter((echo) => echo.verdict === verdict).length;
+  const [wrong, silent] = [countOf("wrong"), countOf("silent")];
   return (
     <>
       <p class="lead">
@@ -42,12 +45,12 @@ export function Echoes({ run, actions }: TabProps) {
             ].join(", ")}
           </span>
         )}
-        {number("excused") > 0 &&
-          `, ${number("excused")} without one while their node was down`}
-        {number("open") > 0 && `, ${number("open")} open at the end`}.{" "}
+        {countOf("excused") > 0 &&
+          `, ${countOf("excused")} without one while their node was down`}
+        {countOf("open") > 0 && `, ${countOf("open")} open at the end`}.{" "}
         <Pages
           first={first}
-          size={SIZE}
+          size={PAGE_SIZE}
           count={echoes.length}
           go={go}
           what="requests"
@@ -64,25 +67,27 @@ export function Echoes({ run, actions }: TabProps) {
           </tr>
         </thead>
         <tbody>
-          {echoes.slice(first, first + SIZE).map((it) => (
-            <tr key={it.operation}>
+          {echoes.slice(first, first + PAGE_SIZE).map((echo) => (
+            <tr key={echo.operation}>
               <td>
-                <Go to={it.operation} actions={actions}>{moment(it.start)}</Go>
+                <Go to={echo.operation} actions={actions}>
+                  {moment(echo.start)}
+                </Go>
               </td>
-              <td>{it.node}</td>
+              <td>{echo.node}</td>
               <td>
-                <code>{formatPayload(it.sent)}</code>
+                <code>{formatPayload(echo.sent)}</code>
               </td>
-              <td class={isBad(it) ? "wrong" : ""}>{reply(it)}</td>
+              <td class={isBad(echo) ? "wrong" : ""}>{reply(echo)}</td>
               <td>
-                {it.took !== undefined && (
+                {echo.took !== undefined && (
                   <>
-                    {longest >= SHOWN_FROM && (
+                    {longest >= MIN_LATENCY_FOR_BARS && (
                       <span
                         class="measure"
-                        style={{ width: `${it.took / longest * 90}px` }}
+                        style={{ width: `${echo.took / longest * 90}px` }}
                       />
-                    )} {duration(it.took)}
+                    )} {duration(echo.took)}
                   </>
                 )}
               </td>

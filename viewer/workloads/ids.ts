@@ -1,5 +1,5 @@
 /**
- * Which node gave out which id, and which were given out more than once.
+ * Collects the IDs that each node issued and finds the duplicates.
  *
  * @module
  */
@@ -7,23 +7,26 @@ import { canonicalJson } from "../../checkers/util/json.ts";
 import { type RunDocument } from "../run/document.ts";
 
 export interface GivenIds {
-  /** Of each that was answered: when, the node's position, and the operation's. */
+  /**
+   * Parallel arrays with the time, node position and operation position of each
+   * issued ID.
+   */
   readonly times: Float64Array;
   readonly nodes: Int16Array;
   readonly operations: Uint32Array;
-  /** In the order of their first repetition. */
+  /** The duplicate IDs, in order of their first repetition. */
   readonly duplicates: readonly DuplicateId[];
   readonly asked: number;
-  /** Ids a second, from the first request to the last answer. */
+  /** IDs per second, from the first request to the last reply. */
   readonly rate: number;
-  /** The first one of each node, as examples. */
+  /** The first ID that each node issued. */
   readonly examples: readonly { readonly node: string; readonly id: string }[];
 }
 
 export interface DuplicateId {
-  /** As JSON. */
+  /** The ID as JSON. */
   readonly id: string;
-  /** Positions of the operations that were answered with it. */
+  /** The positions of the operations that returned the ID. */
   readonly operations: readonly number[];
   readonly nodes: readonly string[];
 }

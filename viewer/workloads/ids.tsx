@@ -1,5 +1,6 @@
 /**
- * `unique-ids`: who gave out how many when, and which ids were given out twice.
+ * Visualizes the `unique-ids` workload: the rate at which each node issued IDs,
+ * and any duplicates.
  *
  * @module
  */
@@ -15,17 +16,22 @@ import { dot, type Field, Plot } from "./parts/plot.tsx";
 
 const MAX_ID_LENGTH = 48;
 
-/** More duplicates are not joined by lines, which would hide each other. */
+/**
+ * The maximum number of duplicates joined by lines. More lines would hide each
+ * other.
+ */
 const MAX_JOINED = 40;
-const SIZE = 20;
+const PAGE_SIZE = 20;
 
-/** How far a node's columns reach up, as a share of the way to the next one. */
-const TALL = 0.7;
+/** The maximum height of a bar, as a fraction of the distance between rows. */
+const MAX_BAR_HEIGHT = 0.7;
 
-/** How far lines between equal ids of one node hang down, in pixels. */
+/**
+ * How far a line between duplicates on the same node curves down, in pixels.
+ */
 const BEND = 26;
 
-/** Columns are so wide, in pixels. */
+/** The width of a bar, in pixels. */
 const COLUMN = 3;
 
 export function Ids({ run, actions }: TabProps) {
@@ -40,14 +46,14 @@ export function Ids({ run, actions }: TabProps) {
   const paint = useCallback((field: Field) => {
     const { context, colours, x, y, left, right } = field;
     const columns = columnsOf(ids, run.nodes.length, field);
-    const most = Math.max(1, ...columns.flatMap((own) => [...own]));
-    const tall = Math.abs(y(1) - y(0)) * TALL;
+    const maxCount = Math.max(1, ...columns.flatMap((counts) => [...counts]));
+    const tall = Math.abs(y(1) - y(0)) * MAX_BAR_HEIGHT;
     context.fillStyle = colours.soft;
-    columns.forEach((own, node) =>
-      own.forEach((count, i) => {
+    columns.forEach((counts, node) =>
+      counts.forEach((count, i) => {
         const at = left + i * COLUMN;
         if (count === 0 || at > right) return;
-        const up = Math.max(1, count / most * tall);
+        const up = Math.max(1, count / maxCount * tall);
         context.fillRect(at, y(rowOf(node)) - up, COLUMN - 1, up);
       })
     );
@@ -61,7 +67,7 @@ export function Ids({ run, actions }: TabProps) {
       context.beginPath();
       places.forEach(([px, py], i) => {
         const [fromX, fromY] = places[Math.max(0, i - 1)];
-        // Of the same node, a line would hide behind the node's own.
+        // A straight line within one row would be hidden by the row's baseline.
         const bend = fromY === py ? Math.min(BEND, Math.abs(px - fromX)) : 0;
         if (i === 0) context.moveTo(px, py);
         else {
@@ -120,15 +126,15 @@ export function Ids({ run, actions }: TabProps) {
       {ids.duplicates.length > 0 && (
         <>
           <ul class="sentences">
-            {ids.duplicates.slice(first, first + SIZE).map((it) => (
-              <li key={it.id}>
-                <Sentence it={it} run={run} actions={actions} />
+            {ids.duplicates.slice(first, first + PAGE_SIZE).map((duplicate) => (
+              <li key={duplicate.id}>
+                <Sentence duplicate={duplicate} run={run} actions={actions} />
               </li>
             ))}
           </ul>
           <Pages
             first={first}
-            size={SIZE}
+            size={PAGE_SIZE}
             count={ids.duplicates.length}
             go={go}
             what="duplicates"
@@ -153,31 +159,32 @@ export function Ids({ run, actions }: TabProps) {
   );
 }
 
-function Sentence({ it, run, actions }: {
-  readonly it: DuplicateId;
+function Sentence({ duplicate, run, actions }: {
+  readonly duplicate: DuplicateId;
   readonly run: TabProps["run"];
   readonly actions: TabProps["actions"];
 }) {
-  const shown = it.operations.slice(0, 4);
+  const shown = duplicate.operations.slice(0, 4);
   return (
     <>
-      <code class="wrong">{formatId(it.id)}</code> {it.operations.length} times:
-      {" "}
-      {shown.map((at, i) => (
+      <code class="wrong">{formatId(duplicate.id)}</code>{" "}
+      {duplicate.operations.length} times: {shown.map((at, i) => (
         <span key={at}>
           {i > 0 && ", "}
-          {it.nodes[i]} at{" "}
+          {duplicate.nodes[i]} at{" "}
           <Go to={at} actions={actions}>
             {moment(run.operations[at].end ?? 0)}
           </Go>
         </span>
       ))}
-      {it.operations.length > shown.length && " …"}
+      {duplicate.operations.length > shown.length && " …"}
     </>
   );
 }
 
-/** By node how many ids it gave out in the time of each column. */
+/**
+ * Counts, for each node, the IDs that it issued in the time range of each bar.
+ */
 function columnsOf(
   { times, nodes }: GivenIds,
   count: number,
@@ -188,9 +195,9 @@ function columnsOf(
     () => new Uint32Array(Math.ceil(Math.max(0, right - left) / COLUMN)),
   );
   times.forEach((time, i) => {
-    const own = columns[nodes[i]];
+    const counts = columns[nodes[i]];
     const at = Math.floor((x(time) - left) / COLUMN);
-    if (own !== undefined && at >= 0 && at < own.length) own[at]++;
+    if (counts !== undefined && at >= 0 && at < counts.length) counts[at]++;
   });
   return columns;
 }
