@@ -102,7 +102,7 @@ export function composeUndiagnosed(results: RunRemains): RunDocument {
         : [tellEarlyRetries(messages, operations.length)]
           .filter((note) => note !== undefined),
       ...omitted === 0 ? [] : [
-        `The answers are too long to be kept all: this page leaves out ` +
+        `The results are too large to include in full, so this report omits ` +
         `${omitted} of ${operations.length}.`,
       ],
     ],
@@ -377,7 +377,7 @@ const faultsOf = (history: History): Fault[] =>
       unheard,
       label: pointOf(begin)?.text ??
         (unheard === undefined
-          ? nodes.join(", ") + (period.isUnsure ? ", perhaps" : "") +
+          ? nodes.join(", ") + (period.isUnsure ? " (uncertain)" : "") +
             (why === undefined ? "" : `: ${why}`)
           : f === "start-one-way"
           ? deafnessOf(unheard)
@@ -407,5 +407,7 @@ function grudgeOf(value: unknown): Record<string, string[]> {
 function describePartition(unheard: Unheard): string {
   const ids = Object.keys(unheard);
   return sidesOf(unheard)?.map((side) => side.join(", ")).join(" | ") ??
-    `each hears only ${ids.length - unheard[ids[0]].length} of ${ids.length}`;
+    `each node reaches only ${
+      ids.length - unheard[ids[0]].length
+    } of ${ids.length}`;
 }

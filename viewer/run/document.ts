@@ -189,9 +189,14 @@ export const fates = [
 
 export type Fate = typeof fates[number];
 
+const FATE_LABELS: Partial<Record<Fate, string>> = {
+  "cut off": "blocked by a partition",
+  "under way": "in flight",
+  "dropped by hand": "dropped manually",
+};
+
 /** Returns the display name of a message's outcome. */
-export const tellFate = (fate: Fate): string =>
-  fate === "dropped by hand" ? "lost by hand" : fate;
+export const tellFate = (fate: Fate): string => FATE_LABELS[fate] ?? fate;
 
 /** The indexes of the outcomes, as stored in {@linkcode Messages.fate}. */
 export const [

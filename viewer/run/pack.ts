@@ -122,7 +122,7 @@ export async function pack(run: RunDocument): Promise<string> {
  * pack}
  */
 export async function unpack(text: string): Promise<RunDocument> {
-  if (text === "") throw new TypeError("there is no run in it");
+  if (text === "") throw new TypeError("the page contains no run data");
   const bytes = await through(
     new DecompressionStream("gzip"),
     Uint8Array.fromBase64(text),
@@ -164,7 +164,7 @@ function split(bytes: Uint8Array): Uint8Array[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let at = 0;
   return [1, 2, 3].map(() => {
-    if (at + 4 > bytes.length) throw new TypeError("a part of it is missing");
+    if (at + 4 > bytes.length) throw new TypeError("the run data is truncated");
     const start = at + 4;
     at = start + view.getUint32(at);
     return bytes.subarray(start, at);

@@ -22,11 +22,12 @@ export function deafnessOf(unheard: Unheard): string {
   }
   if (groups.size > MAX_GROUPS) {
     const ids = Object.keys(unheard);
-    return `${namesOf(ids, ", ")} do not hear some who hear them`;
+    return `${
+      namesOf(ids, ", ")
+    } can send to some nodes but cannot receive from them`;
   }
   return [...groups.values()].map(([receivers, senders]) => {
-    const verb = receivers.length > 1 ? "do" : "does";
-    return `${namesOf(receivers, ", ")} ${verb} not hear ${
+    return `${namesOf(receivers, ", ")} cannot receive from ${
       namesOf(senders, ", ")
     }`;
   }).join("; ");

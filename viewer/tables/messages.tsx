@@ -16,19 +16,19 @@ export function MessageTable(
   { run: { messages }, view: { start, end }, actions }: TabProps,
 ) {
   if (messages === undefined) {
-    return <p class="grey">The run has no journal of its messages.</p>;
+    return <p class="grey">Messages were not recorded in this run.</p>;
   }
   const { sent, ended, from, to, type, fate, names, types, bodies } = messages;
   const before = lowerBound(sent, start);
   const total = lowerBound(sent, end, true) - before;
   return (
-    <Paged total={total} what="messages sent in the window above">
+    <Paged total={total} what="messages sent in the visible time range">
       {(first, last) => (
         <table>
           <caption class="unseen">Messages</caption>
           <thead>
             <tr>
-              {["sent", "from", "to", "type", "what became of it", "body"]
+              {["sent", "from", "to", "type", "outcome", "body"]
                 .map((name) => <th key={name} scope="col">{name}</th>)}
             </tr>
           </thead>

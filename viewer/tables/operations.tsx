@@ -24,7 +24,7 @@ export function Operations({ run, view, actions }: TabProps) {
   const [filter, setFilter] = useState<OperationFilter>("all");
   const [order, setOrder] = useState<
     { column: OperationColumn; isDescending: boolean }
-  >({ column: "at", isDescending: false });
+  >({ column: "start", isDescending: false });
   const inSight = filter === "in sight" ? view : undefined;
   const { column, isDescending } = order;
   const rows = useMemo(
@@ -37,14 +37,14 @@ export function Operations({ run, view, actions }: TabProps) {
   return (
     <>
       <OneOf<OperationFilter>
-        label="Which operations"
+        label="Filter operations"
         now={filter}
         choose={setFilter}
         all={[
           ["all", "All"],
-          ["in sight", "In sight"],
-          ["not ok", "Not ok"],
-          ...named.size > 0 ? [["named", "Named above"] as const] : [],
+          ["in sight", "Visible"],
+          ["not ok", "Unsuccessful"],
+          ...named.size > 0 ? [["named", "In findings"] as const] : [],
         ]}
       />
       <Paged total={rows.length} what="operations">
@@ -71,7 +71,7 @@ export function Operations({ run, view, actions }: TabProps) {
                     </button>
                   </th>
                 ))}
-                <th scope="col">asked, answered</th>
+                <th scope="col">request → result</th>
               </tr>
             </thead>
             <tbody>
@@ -97,7 +97,7 @@ export function Operations({ run, view, actions }: TabProps) {
                         {operation.f}
                       </button>
                       {named.has(at) && (
-                        <span class="unseen">, named above</span>
+                        <span class="unseen">, part of a finding</span>
                       )}
                     </td>
                     <td>{outcomeLabels[operation.type]}</td>
@@ -118,8 +118,8 @@ export function Operations({ run, view, actions }: TabProps) {
 const outcomeLabels = {
   ok: "ok",
   fail: "failed",
-  info: "unknown",
-  open: "not at all",
+  info: "indeterminate",
+  open: "incomplete",
 };
 
 /**

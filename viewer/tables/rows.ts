@@ -9,11 +9,11 @@ import { type View } from "../diagram/view.ts";
 import { latencyOf } from "../plots/latency.ts";
 
 export const operationColumns = [
-  "at",
-  "took",
+  "start",
+  "latency",
   "node",
   "kind",
-  "ended",
+  "outcome",
 ] as const;
 export type OperationColumn = typeof operationColumns[number];
 
@@ -26,13 +26,13 @@ export type OperationFilter = "all" | "in sight" | "not ok" | "named";
 const keys: Readonly<
   Record<OperationColumn, (operation: Operation) => number | string>
 > = {
-  at: ({ start }) => start,
+  start: ({ start }) => start,
   // Incomplete operations sort as the slowest.
-  took: (operation) =>
+  latency: (operation) =>
     operation.end === undefined ? Infinity : latencyOf(operation),
   node: ({ node = "" }) => node,
   kind: ({ f }) => f,
-  ended: ({ type }) => type,
+  outcome: ({ type }) => type,
 };
 
 /** Returns the positions of the operations that findings refer to. */

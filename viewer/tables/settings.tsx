@@ -14,7 +14,7 @@ export function Settings({ run }: TabProps) {
       {command === undefined
         ? (
           <p class="grey said">
-            No command is known that repeats the run.
+            The command for repeating this run is not available.
           </p>
         )
         : <Command text={command} />}
@@ -55,7 +55,7 @@ function Files({ names }: { readonly names: readonly string[] }) {
     name.split("/").map(encodeURIComponent).join("/");
   return (
     <>
-      <h3>In the folder of the run</h3>
+      <h3>Files of this run</h3>
       <ul>
         {names.map((name) => (
           <li key={name}>
@@ -76,13 +76,15 @@ function Command({ text }: { readonly text: string }) {
       setStatus("Copied.");
     } catch {
       // Some browsers deny clipboard access to local files.
-      setStatus("The browser refuses to: mark the command, and copy it.");
+      setStatus(
+        "The browser denied clipboard access. Select the command and copy it.",
+      );
     }
   };
   return (
     <figure class="command">
       <figcaption>
-        The command that repeats the run{" "}
+        Command to repeat this run{" "}
         <button type="button" class="link" onClick={copy}>Copy</button>{" "}
         <span role="status">{status}</span>
       </figcaption>

@@ -131,17 +131,19 @@ function integer(value: unknown): number | undefined {
 /** Describes how a read compares with the possible sums. */
 export function inWords(read: SumRead): string {
   const { sum, lowest, highest, verdict, off, isFinal } = read;
-  if (sum === undefined) return "no integer";
+  if (sum === undefined) return "not an integer";
   const possible = lowest === highest ? `${lowest}` : `${lowest} to ${highest}`;
-  if (verdict === "possible") return `one of ${possible}`;
+  if (verdict === "possible") return `within the possible range (${possible})`;
   const by = Math.abs(off);
   const distance = off === 0
-    ? "no sum of adds"
+    ? "not a possible sum of the adds"
     : off < 0
     ? `${by} below ${possible}`
     : `${by} above ${possible}`;
-  if (verdict === "behind") return `${distance}: adds were on their way still`;
+  if (verdict === "behind") {
+    return `${distance}, because some adds had not arrived yet`;
+  }
   return isFinal
-    ? `${distance}, and it is final`
-    : `${distance}, and no delay explains it`;
+    ? `${distance}, which is not allowed in a final read`
+    : `${distance}, which no delay can explain`;
 }

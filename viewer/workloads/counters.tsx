@@ -80,17 +80,19 @@ export function Counters({ run, view, actions }: TabProps) {
     };
 
   if (reads.length === 0) {
-    return <p class="grey">No read has ended: there is no sum to be shown.</p>;
+    return (
+      <p class="grey">No reads completed, so there are no sums to show.</p>
+    );
   }
   const furthest = Math.max(0, ...behind.map(({ off }) => Math.abs(off)));
   return (
     <>
-      <h2>The sum that was read, and the sums that were possible</h2>
+      <h2>Reads and possible sums</h2>
       <Plot
         height={190}
         view={span}
         {...sumRange}
-        label="Sums that were read over time, beside those that were possible."
+        label="The sums that were read over time, with the range of possible sums."
         paint={paintSums}
         pick={pick(({ sum }) => sum ?? 0)}
       />
@@ -103,19 +105,19 @@ export function Counters({ run, view, actions }: TabProps) {
         )}
         {behind.length === 0
           ? `All${
-            wrong.length > 0 ? " others" : ""
-          } show what was possible then.`
+            wrong.length > 0 ? " other" : ""
+          } reads returned a possible sum.`
           : `${behind.length.toLocaleString("en")} ${
-            behind.length === 1 ? "lacks" : "lack"
-          } adds that had been acknowledged, and may before the end; they are ` +
-            `off by up to ${furthest}.`} {Span}
+            behind.length === 1 ? "read was" : "reads were"
+          } stale, which is allowed until the final read. ` +
+            `The largest difference was ${furthest}.`} {Span}
       </p>
       {wrong.length > 0 && (
         <ul class="sentences">
           {wrong.slice(0, MAX_DESCRIBED).map((read) => (
             <li key={read.operation}>
               <Go to={read.operation} actions={actions}>
-                {read.isFinal ? "Final read" : "Read"} of {read.node} at{" "}
+                {read.isFinal ? "Final read" : "Read"} on {read.node} at{" "}
                 {moment(read.end)}
               </Go>
               : <span class="token">{String(read.sum)}</span>, {inWords(read)}
@@ -128,25 +130,25 @@ export function Counters({ run, view, actions }: TabProps) {
           )}
         </ul>
       )}
-      <h2>How far it was from them</h2>
+      <h2>Distance from the possible range</h2>
       <Plot
         height={130}
         view={span}
         {...errorRange}
-        label="How far each read was from the sums that were possible."
+        label="The distance of each read from the range of possible sums."
         paint={paintErrors}
         pick={pick(({ off }) => off)}
       />
       <p class="small grey legend">
-        <span class="key possible" /> possible then <span class="key ring" />
+        <span class="key possible" /> possible <span class="key ring" /> stale
         {" "}
-        behind <span class="key interval" />{" "}
-        sums from those of all adds acknowledged before the read to those asked
-        for by its end <span class="key diamond" /> final{" "}
+        <span class="key interval" />{" "}
+        possible range (from the adds acknowledged before the read to the adds
+        invoked by its end) <span class="key diamond" /> final{" "}
         <span class="wrong">✗ wrong</span>
       </p>
       <Behind
-        columns={["ended", "took", "node", "sum", "possible", "so it is"]}
+        columns={["end", "latency", "node", "sum", "possible", "assessment"]}
         count={reads.length}
         row={(i) => {
           const read = reads[i];

@@ -25,7 +25,7 @@ export function Echoes({ run, actions }: TabProps) {
   const echoes = useMemo(() => wrongFirst(echoesOf(run)), [run]);
   const [first, go] = useState(0);
   if (echoes.length === 0) {
-    return <p class="grey">No client has asked for an echo.</p>;
+    return <p class="grey">No echo requests were sent.</p>;
   }
   const longest = Math.max(...echoes.map(({ took = 0 }) => took));
   const countOf = (verdict: Echo["verdict"]) =>
@@ -34,20 +34,22 @@ export function Echoes({ run, actions }: TabProps) {
   return (
     <>
       <p class="lead">
-        {counted(echoes.length, "request")}:{" "}
-        {wrong + silent === 0 ? "each reply is its echo" : (
-          <span class="wrong">
-            {[
-              ...wrong > 0
-                ? [`${wrong} wrong ${wrong === 1 ? "reply" : "replies"}`]
-                : [],
-              ...silent > 0 ? [`${silent} without a successful reply`] : [],
-            ].join(", ")}
-          </span>
-        )}
+        {counted(echoes.length, "request")}: {wrong + silent === 0
+          ? "every reply matches its request"
+          : (
+            <span class="wrong">
+              {[
+                ...wrong > 0
+                  ? [`${wrong} wrong ${wrong === 1 ? "reply" : "replies"}`]
+                  : [],
+                ...silent > 0 ? [`${silent} without a successful reply`] : [],
+              ].join(", ")}
+            </span>
+          )}
         {countOf("excused") > 0 &&
-          `, ${countOf("excused")} without one while their node was down`}
-        {countOf("open") > 0 && `, ${countOf("open")} open at the end`}.{" "}
+          `, ${countOf("excused")} unanswered while their node was down`}
+        {countOf("open") > 0 &&
+          `, ${countOf("open")} still in progress at the end`}.{" "}
         <Pages
           first={first}
           size={PAGE_SIZE}
@@ -59,11 +61,11 @@ export function Echoes({ run, actions }: TabProps) {
       <table class="echoes">
         <thead>
           <tr>
-            <th scope="col">at</th>
-            <th scope="col">to</th>
+            <th scope="col">time</th>
+            <th scope="col">node</th>
             <th scope="col">request</th>
             <th scope="col">reply</th>
-            <th scope="col">after</th>
+            <th scope="col">latency</th>
           </tr>
         </thead>
         <tbody>
@@ -105,7 +107,7 @@ const isBad = ({ verdict }: Echo) =>
 function reply({ verdict, received }: Echo) {
   switch (verdict) {
     case "right":
-      return <span class="grey">the same</span>;
+      return <span class="grey">matches</span>;
     case "wrong":
       return (
         <>
@@ -115,7 +117,7 @@ function reply({ verdict, received }: Echo) {
     case "silent":
       return "✗ none";
     case "excused":
-      return <span class="grey">none: its node was down</span>;
+      return <span class="grey">none (the node was down)</span>;
     case "open":
       return <span class="grey">none before the run ended</span>;
   }

@@ -86,21 +86,21 @@ export function Ids({ run, actions }: TabProps) {
   }, [ids, run]);
 
   if (ids.asked === 0) {
-    return <p class="grey">No client has asked for an id.</p>;
+    return <p class="grey">No IDs were requested.</p>;
   }
   return (
     <>
       <p class="lead">
-        {ids.times.length.toLocaleString("en")} ids,{" "}
-        {Math.round(ids.rate).toLocaleString("en")} a second
+        {ids.times.length.toLocaleString("en")} IDs,{" "}
+        {Math.round(ids.rate).toLocaleString("en")} per second
         {ids.asked > ids.times.length &&
-          `; ${ids.asked - ids.times.length} requests got none`}.{" "}
+          `; ${ids.asked - ids.times.length} requests received no ID`}.{" "}
         {ids.duplicates.length === 0
-          ? "Each was given out once."
+          ? "Every ID is unique."
           : (
             <span class="wrong">
               {ids.duplicates.length.toLocaleString("en")}{" "}
-              were given out more than once
+              were issued more than once
               {ids.duplicates.length > MAX_JOINED &&
                 `; the first ${MAX_JOINED} are joined by a line`}.
             </span>
@@ -112,11 +112,11 @@ export function Ids({ run, actions }: TabProps) {
         low={-0.35}
         high={Math.max(0, run.nodes.length - 1) + 0.9}
         labels={labels}
-        label="How many ids each node gave out over time; equal ones are joined by a red line."
+        label="The number of IDs that each node issued over time. Red lines join duplicates."
         paint={paint}
       />
       <p class="small grey">
-        Columns: ids that each node gave out in that time.{" "}
+        The bars show how many IDs each node issued.{" "}
         {ids.examples.map(({ node, id }) => (
           <span key={node}>
             {node} began with <code>{formatId(id)}</code>.{" "}
@@ -142,7 +142,7 @@ export function Ids({ run, actions }: TabProps) {
         </>
       )}
       <Behind
-        columns={["at", "node", "id"]}
+        columns={["time", "node", "ID"]}
         count={ids.operations.length}
         row={(i) => {
           const at = ids.operations[i];

@@ -23,10 +23,13 @@ Deno.test("bands: a partition is named by its sides, the smallest first", () => 
 Deno.test("bands: where everybody hears some there are no sides", () => {
   const ring = { n0: ["n1"], n1: ["n2"], n2: ["n0"] };
   assert.equal(sidesOf(ring), undefined);
-  const fault = faultOf({ unheard: ring, label: "each hears only 2 of 3" });
+  const fault = faultOf({
+    unheard: ring,
+    label: "each node reaches only 2 of 3",
+  });
   assert.equal(
     bandsOf(runOf({ faults: [fault] }))[0].label,
-    "each hears only 2 of 3",
+    "each node reaches only 2 of 3",
   );
 });
 

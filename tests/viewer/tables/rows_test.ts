@@ -33,15 +33,15 @@ const run = compose({
 const all = { start: 0, end: 100 };
 
 Deno.test("rows: all, those in sight, those not ok, those that a finding names", () => {
-  assert.deepEqual(rowsOf(run, "all", all, "at", false), [0, 1, 2, 3]);
+  assert.deepEqual(rowsOf(run, "all", all, "start", false), [0, 1, 2, 3]);
   const view = { start: 30, end: 55 };
-  assert.deepEqual(rowsOf(run, "in sight", view, "at", false), [2]);
-  assert.deepEqual(rowsOf(run, "not ok", all, "at", false), [1, 2, 3]);
-  assert.deepEqual(rowsOf(run, "named", all, "at", false), [1]);
+  assert.deepEqual(rowsOf(run, "in sight", view, "start", false), [2]);
+  assert.deepEqual(rowsOf(run, "not ok", all, "start", false), [1, 2, 3]);
+  assert.deepEqual(rowsOf(run, "named", all, "start", false), [1]);
 });
 
 Deno.test("rows: what never ended took longest", () => {
-  assert.deepEqual(rowsOf(run, "all", all, "took", true), [3, 2, 0, 1]);
+  assert.deepEqual(rowsOf(run, "all", all, "latency", true), [3, 2, 0, 1]);
 });
 
 Deno.test("rows: nodes are sorted as people count, equal ones by time", () => {
