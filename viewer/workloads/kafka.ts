@@ -1,6 +1,6 @@
 /**
- * What clients saw of kafka's logs: at each offset who sent what stands there,
- * who polled it, who committed it, and what is wrong with it.
+ * Reconstructs the logs of the `kafka` workload from the history. For each
+ * offset, it records the send, the polls, the commits and any problems.
  *
  * @module
  */
@@ -8,40 +8,46 @@ import { type Evidence } from "../../checkers/result.ts";
 import { isObject } from "../../lib/shapes.ts";
 import { type RunDocument } from "../run/document.ts";
 
-/** An offset; long ones are texts. */
+/** An offset. Very large offsets are stored as strings. */
 export type Offset = number | string;
 
 /** One message at one offset. */
 export interface LogRow {
   readonly offset: Offset;
   readonly message: unknown;
-  /** Position of the operation that sent it; absent if nobody did. */
+  /** The position of the operation that sent the message, if there is one. */
   readonly sent?: number;
-  /** Positions of the operations that polled it here, in order of time. */
+  /**
+   * The positions of the operations that polled it at this offset, in order of
+   * time.
+   */
   readonly polls: readonly number[];
-  /** Of those that committed up to here: each poll commits its highest. */
+  /**
+   * The operations that committed this offset. Each poll commits its highest
+   * offset.
+   */
   readonly commits: readonly number[];
-  /** Of those that were told that it is committed up to here. */
+  /** The operations to which a node reported this offset as committed. */
   readonly told: readonly number[];
-  /** What is wrong, each in a few words. */
+  /** Short descriptions of the row's problems. */
   readonly wrong: readonly string[];
-  /** How many offsets between the row before and this one hold nothing. */
+  /** The number of unused offsets between the previous row and this row. */
   readonly gap: number;
 }
 
-/** A key's log, by offset. */
+/** The log of one key, ordered by offset. */
 export interface KeyLog {
   readonly key: string;
   readonly rows: readonly LogRow[];
-  /** How many rows have something wrong. */
+  /** The number of rows that have problems. */
   readonly wrong: number;
 }
 
-/** All logs, those with most that is wrong first. */
+/** Returns all logs, those with the most problems first. */
 export function logsOf(run: RunDocument): KeyLog[] {
-  const drafts = new Map<string, Draft>();
+  const drafts = new Map<string, LogBuilder>();
   const draftOf = (key: string) =>
-    drafts.getOrInsertComputed(key, () => new Draft(key));
+    drafts.getOrInsertComputed(key, () => new LogBuilder(key));
   run.operations.forEach((operation, at) => {
     const { committed, type } = operation;
     for (const { f, key, pairs } of parts(operation)) {
@@ -57,8 +63,10 @@ export function logsOf(run: RunDocument): KeyLog[] {
       if (isOffset(offset)) drafts.get(key)?.told.push([offset, at]);
     }
   });
-  for (const it of run.evidence) {
-    if (it.kind === "operations") drafts.get(`${it.key}`)?.evidence.push(it);
+  for (const evidence of run.evidence) {
+    if (evidence.kind === "operations") {
+      drafts.get(`${evidence.key}`)?.evidence.push(evidence);
+    }
   }
   return [...drafts.values()].map((draft) => draft.finish(run))
     .filter(({ rows }) => rows.length > 0)
@@ -68,14 +76,16 @@ export function logsOf(run: RunDocument): KeyLog[] {
 const byName = (a: string, b: string) =>
   a.localeCompare(b, "en", { numeric: true });
 
-const isOffset = (it: unknown): it is Offset =>
-  typeof it === "number" || typeof it === "string";
+const isOffset = (value: unknown): value is Offset =>
+  typeof value === "number" || typeof value === "string";
 
-/** What one micro-operation did to a key. */
+/** The effect of one micro-operation on a key. */
 interface Part {
   readonly f: "send" | "poll";
   readonly key: string;
-  /** The offset is undefined if it is not known. */
+  /**
+   * Pairs of an offset and a message. The offset is undefined if it is unknown.
+   */
   readonly pairs: readonly (readonly [Offset | undefined, unknown])[];
 }
 
@@ -89,7 +99,7 @@ function parts(
     if (!Array.isArray(micro)) return [];
     const [name, key, what] = micro;
     if (name === "send") {
-      // Unless it is known to have happened, there is a message only.
+      // Only a successful send has an offset.
       const pair = type === "ok" ? pairOf(what) : undefined;
       return [{ f: "send", key: `${key}`, pairs: [pair ?? [, what]] }];
     }
@@ -98,8 +108,8 @@ function parts(
       f: "poll",
       key,
       pairs: Array.isArray(pairs)
-        ? pairs.flatMap((it) => {
-          const pair = pairOf(it);
+        ? pairs.flatMap((item) => {
+          const pair = pairOf(item);
           return pair === undefined ? [] : [pair];
         })
         : [],
@@ -107,12 +117,12 @@ function parts(
   });
 }
 
-const pairOf = (it: unknown): [Offset, unknown] | undefined =>
-  Array.isArray(it) && it.length === 2 && isOffset(it[0])
-    ? [it[0], it[1]]
+const pairOf = (item: unknown): [Offset, unknown] | undefined =>
+  Array.isArray(item) && item.length === 2 && isOffset(item[0])
+    ? [item[0], item[1]]
     : undefined;
 
-/** What is known of a message, wherever it stands. */
+/** The facts about a message that are independent of its offset. */
 interface Sent {
   readonly message: unknown;
   at?: number;
@@ -122,8 +132,8 @@ interface Sent {
 
 type Marked = Extract<Evidence, { kind: "operations" }>;
 
-/** What is wrong by a checker's word, for the row that it speaks of. */
-const words: Readonly<Record<string, string>> = {
+/** The description of each anomaly that the checker reports for a row. */
+const anomalyDescriptions: Readonly<Record<string, string>> = {
   "poll-skip": "a client's polls went past it",
   "int-poll-skip": "a poll left it out",
   "start-skip": "a client's first poll went past it",
@@ -138,7 +148,7 @@ const words: Readonly<Record<string, string>> = {
   "G1c": "part of a circle of sends and polls",
 };
 
-class Draft {
+class LogBuilder {
   readonly #messages = new Map<string, Sent>();
   /** By offset, then by message. */
   readonly #rows = new Map<string, Map<string, MutableRow>>();
@@ -192,8 +202,10 @@ class Draft {
     this.#markReordered(operations);
     this.#markOffsets(offsets, operations);
     this.#markEvidence(offsets.flat());
-    const at = (all: readonly [Offset, number][], offset: Offset) =>
-      all.filter(([it]) => it === offset).map(([, at]) => at);
+    const at = (entries: readonly [Offset, number][], offset: Offset) =>
+      entries.filter(([entryOffset]) => entryOffset === offset).map(([, at]) =>
+        at
+      );
     let before = -1;
     const rows = offsets.flatMap((drafts) => {
       const [{ offset }] = drafts;
@@ -214,7 +226,10 @@ class Draft {
     return { key: this.key, rows, wrong };
   }
 
-  /** What one process sent after the other stands in that order. */
+  /**
+   * Marks the messages whose offsets contradict the order in which a client
+   * sent them.
+   */
   #markReordered(operations: RunDocument["operations"]): void {
     const last = new Map<number, Offset>();
     for (const { at, message: { message }, offset } of this.#sends) {
@@ -244,7 +259,7 @@ class Draft {
           );
         }
         const elsewhere = [...known.offsets.values()]
-          .filter((it) => it !== offset);
+          .filter((other) => other !== offset);
         if (elsewhere.length > 0) {
           wrong.add(`stands at ${elsewhere.slice(0, 4).join(", ")}, too`);
         }
@@ -266,9 +281,9 @@ class Draft {
 
   #markEvidence(rows: readonly MutableRow[]): void {
     for (const { anomaly, values = [], offset } of this.evidence) {
-      const text = words[anomaly];
+      const text = anomalyDescriptions[anomaly];
       if (text === undefined) continue;
-      const marked = new Set(values.map((it) => JSON.stringify(it)));
+      const marked = new Set(values.map((value) => JSON.stringify(value)));
       for (const row of rows) {
         const isMarked = marked.size > 0
           ? marked.has(JSON.stringify(row.known.message))

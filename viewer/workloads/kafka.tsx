@@ -1,6 +1,6 @@
 /**
- * Kafka's logs: what stands at each offset, from its send to the polls that
- * returned it.
+ * Visualizes the logs of the `kafka` workload, showing each message's send and
+ * the polls that returned it.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import { Chooser, Pager } from "./parts/chooser.tsx";
 
 export function KafkaPicture({ run, actions }: TabProps) {
   const logs = useMemo(() => logsOf(run), [run]);
-  const [at, choose] = useState(() => firstOf(run, logs));
+  const [at, choose] = useState(() => initialLog(run, logs));
   const log = logs[at];
   if (log === undefined) {
     return <p class="grey">No message was sent to a log, and none polled.</p>;
@@ -37,15 +37,18 @@ export function KafkaPicture({ run, actions }: TabProps) {
   );
 }
 
-/** The key that the first finding is about. */
-function firstOf({ evidence }: RunDocument, logs: readonly KeyLog[]): number {
-  const [first] = evidence.flatMap((it) =>
-    it.kind === "operations" ? [`${it.key}`] : []
+/** Returns the index of the log that the first finding is about. */
+function initialLog(
+  { evidence }: RunDocument,
+  logs: readonly KeyLog[],
+): number {
+  const [first] = evidence.flatMap((item) =>
+    item.kind === "operations" ? [`${item.key}`] : []
   );
   return Math.max(0, logs.findIndex(({ key }) => key === first));
 }
 
-/** So many rows are shown at once. */
+/** The number of rows per page. */
 const ROWS = 40;
 
 function Log({ log, run, actions }: {
@@ -55,8 +58,8 @@ function Log({ log, run, actions }: {
 }) {
   const { key, rows, wrong } = log;
   const first = rows.findIndex(({ wrong }) => wrong.length > 0);
-  const most = Math.max(0, rows.length - ROWS);
-  const [from, go] = useState(Math.min(most, Math.max(0, first - 5)));
+  const lastStart = Math.max(0, rows.length - ROWS);
+  const [from, go] = useState(Math.min(lastStart, Math.max(0, first - 5)));
   const shown = rows.slice(from, from + ROWS);
   const span = spanOf(shown, run);
   return (
@@ -126,13 +129,16 @@ function Legend() {
   );
 }
 
-/** From ms to ms. */
+/** A time range, in ms. */
 interface Span {
   readonly start: number;
   readonly end: number;
 }
 
-/** From the first send to the last one's first poll, and a little more. */
+/**
+ * Returns a range that covers the rows' sends and first polls, with a margin at
+ * the end.
+ */
 function spanOf(
   rows: readonly LogRow[],
   { operations, duration }: RunDocument,
@@ -140,8 +146,8 @@ function spanOf(
   const times = rows.flatMap(({ sent, polls }) => {
     const first = polls[0] === undefined ? undefined : operations[polls[0]];
     const send = sent === undefined ? undefined : operations[sent];
-    return [send?.start, send?.end, first?.end].filter((it) =>
-      it !== undefined
+    return [send?.start, send?.end, first?.end].filter((time) =>
+      time !== undefined
     );
   });
   if (times.length === 0) return { start: 0, end: duration };
@@ -169,7 +175,7 @@ function Axis({ span: { start, end } }: { readonly span: Span }) {
 
 function Row({ row, span, run, actions, hasWrong }: {
   readonly row: LogRow;
-  /** Whether anything is wrong with the log. */
+  /** Whether the log has any problems, and therefore a column for them. */
   readonly hasWrong: boolean;
   readonly span: Span;
   readonly run: RunDocument;
@@ -287,7 +293,7 @@ function Strip({ row, span, run, actions }: {
   );
 }
 
-/** What a client did, as a sign; `end` is a send's. */
+/** Draws the symbol for a send, poll or commit. Only sends use `end`. */
 function Mark({ kind, x, end }: {
   readonly kind: string;
   readonly x: string;

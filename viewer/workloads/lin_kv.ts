@@ -1,6 +1,6 @@
 /**
- * A register's operations over time, and the longest order of them that works:
- * `lin-kv`, and objects of other kinds that must be linearizable.
+ * Lays out a register's operations and their longest valid linearization, for
+ * `lin-kv` and other linearizable objects.
  *
  * @module
  */
@@ -10,32 +10,43 @@ import { type RunDocument } from "../run/document.ts";
 
 type Linearization = Extract<Evidence, { kind: "linearization" }>;
 
-/** A key, and what was done to it. */
+/** A key and its operations. */
 export interface Register {
-  /** Undefined if there is but one object, and values have no keys. */
+  /** The key, or undefined if the history has a single object without keys. */
   readonly key: string | undefined;
-  /** Positions, in the order of their beginning. */
+  /** The positions of the operations, ordered by start time. */
   readonly operations: readonly number[];
-  /** Present if there is no order of all of them. */
+  /**
+   * The longest valid order. Present only if the operations are not
+   * linearizable.
+   */
   readonly failure?: Linearization;
-  /** What it holds after the order, if it is a register. */
+  /**
+   * The value after the longest valid order, or an empty string if the object
+   * is not a register.
+   */
   readonly left: string;
 }
 
-/** All keys, those without an order first, as they were found. */
+/**
+ * Returns all keys. Those that are not linearizable come first, in the
+ * checker's order.
+ */
 export function registersOf(run: RunDocument): Register[] {
   const byKey = new Map<string | undefined, number[]>();
   const hasKeys = looksKeyed(
-    run.operations.map((it) => ({ ...it, type: "invoke" })),
+    run.operations.map((operation) => ({ ...operation, type: "invoke" })),
   );
   run.operations.forEach(({ value }, at) => {
-    const key = hasKeys && Array.isArray(value) ? say(value[0]) : undefined;
+    const key = hasKeys && Array.isArray(value)
+      ? formatValue(value[0])
+      : undefined;
     byKey.getOrInsertComputed(key, () => []).push(at);
   });
   const failures = new Map<string | undefined, Linearization>();
-  for (const it of run.evidence) {
-    if (it.kind !== "linearization") continue;
-    failures.set(hasKeys ? say(it.key) : undefined, it);
+  for (const evidence of run.evidence) {
+    if (evidence.kind !== "linearization") continue;
+    failures.set(hasKeys ? formatValue(evidence.key) : undefined, evidence);
   }
   const found = [...failures.keys()];
   const rank = (key: string | undefined) =>
@@ -50,12 +61,15 @@ export function registersOf(run: RunDocument): Register[] {
   );
 }
 
-const say = (value: unknown): string =>
+const formatValue = (value: unknown): string =>
   value === undefined || value === null ? "nothing" : JSON.stringify(value);
 
 type Operation = RunDocument["operations"][number];
 
-/** The value without its key, as it was answered if it was. */
+/**
+ * Returns an operation's value without its key, preferring the result if the
+ * operation succeeded.
+ */
 function valueOf(
   { f, value, result, type }: Operation,
   hasKeys: boolean,
@@ -66,22 +80,27 @@ function valueOf(
     : shown;
 }
 
-/** Such as `read 3`, `write 3`, `cas 1 → 2`, `acquire`. */
-function tell(operation: Operation, hasKeys: boolean): string {
+/**
+ * Describes an operation, as in `read 3`, `write 3`, `cas 1 → 2` or `acquire`.
+ */
+function describeOperation(operation: Operation, hasKeys: boolean): string {
   const { f, type } = operation;
   const value = valueOf(operation, hasKeys);
   if (f === "cas") {
     const [from, to] = Array.isArray(value) ? value : [];
-    return `cas ${say(from)} → ${say(to)}`;
+    return `cas ${formatValue(from)} → ${formatValue(to)}`;
   }
   if (f === "read" && type !== "ok") {
     return type === "fail" ? "read nothing" : "read ?";
   }
   const isSilent = f !== "read" && (value ?? null) === null;
-  return isSilent ? f : `${f} ${say(value)}`;
+  return isSilent ? f : `${f} ${formatValue(value)}`;
 }
 
-/** What a register holds after an operation; undefined if that is unchanged. */
+/**
+ * Returns the value that an operation writes, or undefined if it writes
+ * nothing.
+ */
 function written(operation: Operation, hasKeys: boolean): unknown {
   const value = valueOf(operation, hasKeys);
   if (operation.f === "write") return value;
@@ -99,44 +118,51 @@ function valueAfter(
   if (!isRegister) return "";
   const after = (at: number) => written(operations[at], hasKeys);
   const last = order.findLast((at) => after(at) !== undefined);
-  return last === undefined ? "nothing" : say(after(last));
+  return last === undefined ? "nothing" : formatValue(after(last));
 }
 
-/** One operation as a bar; places along it are steps from event to event. */
+/** The bar of one operation. Horizontal positions count events, not time. */
 export interface Bar {
-  /** Position of the operation. */
+  /** The position of the operation. */
   readonly operation: number;
   /** Position in {@linkcode RegisterPicture.clients}. */
   readonly row: number;
   readonly from: number;
   readonly to: number;
-  /** Whether its end is not known. */
+  /** Whether the completion time is unknown. */
   readonly isOpen: boolean;
   readonly text: string;
-  /** `stuck`: could not come next. `failed`: it did not happen. */
+  /**
+   * `stuck` means that the operation cannot come next in the order, and
+   * `failed` that it had no effect.
+   */
   readonly kind: "placed" | "stuck" | "failed" | "other";
-  /** Its number in the order, from 1, and where on the bar it took effect. */
+  /**
+   * The operation's number in the order, counted from 1, and its linearization
+   * point.
+   */
   readonly place?: { readonly number: number; readonly at: number };
 }
 
-/** Some of a register's operations, drawn. */
+/** The layout of some of a register's operations. */
 export interface RegisterPicture {
-  /** Positions of clients that did something here. */
+  /** The positions of the clients that performed these operations. */
   readonly clients: readonly number[];
   readonly bars: readonly Bar[];
-  /** How many events there are: each is a step to the right. */
+  /** The number of events. Each event is one step to the right. */
   readonly steps: number;
-  /** ms of each event. */
+  /** The time of each event, in ms. */
   readonly times: readonly number[];
-  /** Bars with a number, in their order. */
+  /** The bars of the linearized operations, in order. */
   readonly path: readonly Bar[];
-  /** The one of those that are stuck that ended first: it fits nowhere. */
+  /**
+   * The stuck operation that completed first, which cannot be linearized at any
+   * point.
+   */
   readonly misfit?: Bar;
 }
 
-/**
- * @param shown positions of those of its operations that are to be drawn
- */
+/** Lays out the operations whose positions are in `shown`. */
 export function registerPicture(
   { operations }: RunDocument,
   { key, failure }: Register,
@@ -177,7 +203,7 @@ export function registerPicture(
       from: from.get(at) ?? 0,
       to: to.get(at) ?? steps,
       isOpen: !to.has(at),
-      text: tell(operation, key !== undefined),
+      text: describeOperation(operation, key !== undefined),
     };
   });
   return {
@@ -189,16 +215,16 @@ export function registerPicture(
       .sort((a, b) => (a.place?.number ?? 0) - (b.place?.number ?? 0)),
     misfit: bars.filter(({ kind }) => kind === "stuck")
       .reduce<Bar | undefined>(
-        (first, it) => first && first.to <= it.to ? first : it,
+        (first, bar) => first && first.to <= bar.to ? first : bar,
         undefined,
       ),
   };
 }
 
 /**
- * Moments in the order of the operations, each within its operation: as far
- * from what bounds it as can be. What comes later in the order is no bound that
- * lies earlier, for the order keeps to time.
+ * Chooses a linearization point within each ordered operation, as far from its
+ * bounds as possible. The bounds never cross, because the order respects real
+ * time.
  */
 function placesOf(
   failure: Linearization | undefined,
@@ -219,7 +245,7 @@ function placesOf(
   }, steps);
   const found = new Map<number, { number: number; at: number }>();
   for (let i = 0, end = 0; i < numbered.length; i = end) {
-    // Those between the same bounds share the room.
+    // Spread the points that have the same bounds evenly.
     while (earliest[end] === earliest[i] && latest[end] === latest[i]) end++;
     for (let j = i; j < end; j++) {
       const share = (j - i + 1) / (end - i + 1);
@@ -230,12 +256,15 @@ function placesOf(
   return found;
 }
 
-/** Where to begin, if so many operations are shown: the order's end is seen. */
+/**
+ * Returns the start of a page of `size` operations that shows the end of the
+ * valid order.
+ */
 export function firstShown(
   { operations, failure }: Register,
   size: number,
 ): number {
   const at = failure ? operations.indexOf(failure.stuck[0]) : 0;
-  const most = Math.max(0, operations.length - size);
-  return Math.min(most, Math.max(0, at - Math.floor(size * 0.7)));
+  const lastStart = Math.max(0, operations.length - size);
+  return Math.min(lastStart, Math.max(0, at - Math.floor(size * 0.7)));
 }

@@ -1,7 +1,7 @@
 /**
- * A register's operations as bars, the longest order of them that works as a
- * path through them, and the one that fits nowhere. After the visualiser of
- * Porcupine.
+ * Draws a register's operations as bars, with a path through the longest valid
+ * order and a mark on the operation that cannot be linearized. The design
+ * follows Porcupine's visualizer.
  *
  * @module
  */
@@ -38,7 +38,7 @@ export function LinKvPicture({ run, actions }: TabProps) {
         at={at}
         choose={choose}
       />
-      <One
+      <RegisterView
         key={register.key}
         register={register}
         run={run}
@@ -48,13 +48,13 @@ export function LinKvPicture({ run, actions }: TabProps) {
   );
 }
 
-/** So many operations are shown at once. */
+/** The number of operations per page. */
 const SHOWN = 48;
 
-/** In pixels. */
+/** The width of a step and the height of a row, in pixels. */
 const STEP = 44;
 const ROW = 52;
-/** No letter is wider. */
+/** The maximum width of a character, in pixels. */
 const LETTER = 9;
 const TOP = 22;
 const MIN_NAMES_WIDTH = 84;
@@ -63,7 +63,7 @@ const NAME_LETTER = 7.5;
 
 const MISFIT = "✗ fits nowhere";
 
-function One({ register, run, actions }: {
+function RegisterView({ register, run, actions }: {
   readonly register: Register;
   readonly run: RunDocument;
   readonly actions: Actions;
@@ -143,7 +143,7 @@ function Bars({ picture, run, actions }: {
     NAME_LETTER * Math.max(...nameLengths),
   );
   const frame = useRef<HTMLDivElement>(null);
-  // The fault is the first thing seen.
+  // Scroll to the operation that cannot be linearized.
   useEffect(() => {
     const { current } = frame;
     if (current === null) return;
@@ -200,7 +200,7 @@ function Bars({ picture, run, actions }: {
         )}
         {points.slice(1).map((to, i) => {
           const from = points[i];
-          // Between others that are not shown there is no line.
+          // Draw no line if operations between these two are on another page.
           if (to.number !== from.number + 1) return null;
           return (
             <line
@@ -214,7 +214,7 @@ function Bars({ picture, run, actions }: {
           );
         })}
         {bars.map((bar) => (
-          <BarOf
+          <OperationBar
             key={bar.operation}
             bar={bar}
             x={x}
@@ -234,15 +234,15 @@ function Bars({ picture, run, actions }: {
   );
 }
 
-/** What became of an operation, in words. */
-const kinds: Readonly<Record<Bar["kind"], string>> = {
+/** The label of each kind of bar. */
+const kindLabels: Readonly<Record<Bar["kind"], string>> = {
   placed: "in the order",
   stuck: "can't come next",
   failed: "did not happen",
   other: "",
 };
 
-function BarOf({ bar, x, y, actions, misfit }: {
+function OperationBar({ bar, x, y, actions, misfit }: {
   readonly bar: Bar;
   x(step: number): number;
   y(row: number): number;
@@ -256,7 +256,7 @@ function BarOf({ bar, x, y, actions, misfit }: {
       class={`bar-of ${kind} ${isOpen ? "open" : ""}`}
       role="button"
       tabindex={0}
-      aria-label={`${text}, ${kinds[kind]}`}
+      aria-label={`${text}, ${kindLabels[kind]}`}
       onClick={show}
       onKeyDown={(event) => {
         if (event.key !== "Enter") return;
@@ -331,7 +331,7 @@ function Rows({ picture: { bars }, run, actions }: {
               </td>
               <td class={bar.kind === "stuck" ? "wrong" : ""}>
                 {bar.kind === "stuck" && "✗ "}
-                {kinds[bar.kind]}
+                {kindLabels[bar.kind]}
               </td>
             </tr>
           );

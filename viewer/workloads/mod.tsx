@@ -1,5 +1,5 @@
 /**
- * Each workload's own picture.
+ * Maps each workload to its visualization.
  *
  * @module
  */
@@ -22,7 +22,7 @@ const registers = { title: "Registers", Picture: LinKvPicture };
 const objects = { title: "Order", Picture: LinKvPicture };
 const cycles = { title: "Cycles", Picture: TransactionsPicture };
 
-/** By the names of workloads, and of models that histories are checked by. */
+/** The visualizations, keyed by the name of a workload or a checker model. */
 export const pictures: Readonly<Record<string, WorkloadPicture>> = {
   "echo": { title: "Echoes", Picture: Echoes },
   "unique-ids": { title: "Ids", Picture: Ids },

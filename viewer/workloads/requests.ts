@@ -1,5 +1,5 @@
 /**
- * The few requests that a finding is about: what each did, and in which order.
+ * Describes the requests that a finding refers to and arranges them in order.
  *
  * @module
  */
@@ -13,15 +13,18 @@ import { type Operation, type RunDocument } from "../run/document.ts";
 export const clientName = ({ process }: Pick<Operation, "process">): string =>
   who({ process });
 
-/** A part of a transaction: `["r", key, value]`. */
+/** A micro-operation of a transaction, such as `["r", key, value]`. */
 type Micro = readonly [f: string, key: unknown, value: unknown];
 
 const VERBS = new Map([["r", "read"], ["w", "write"], ["append", "append"]]);
 
-const isMicro = (it: unknown): it is Micro =>
-  Array.isArray(it) && it.length === 3 && VERBS.has(it[0]);
+const isMicro = (value: unknown): value is Micro =>
+  Array.isArray(value) && value.length === 3 && VERBS.has(value[0]);
 
-/** What a request did, in parts: its answer, if it has one, not its question. */
+/**
+ * Describes an operation with one phrase per part, using its result if it has
+ * one.
+ */
 export function deedsOf({ f, type, value, result }: Operation): Sentence[] {
   const shown = type === "ok" ? result ?? value : value;
   if (shown === undefined || shown === null) return [[f]];
@@ -49,31 +52,35 @@ export function requestsOf(run: RunDocument, finding: number): number[] {
   return operationPositions(run, [...inTimeline, ...operations]);
 }
 
-/** A request among others. */
+/** A request's place in the grid. */
 export interface Placed {
-  /** Its position in the run. */
+  /** The operation's position in the run. */
   readonly operation: number;
-  /** Its first column and its last, from 0. */
+  /** The first and last column, counted from 0. */
   readonly from: number;
   readonly to: number;
 }
 
-/** In as few columns as can be: requests share one if they were under way at once. */
+/**
+ * Arranges requests in as few columns as possible. Requests share a column only
+ * if they were concurrent.
+ */
 export function inColumns(
   { operations }: RunDocument,
-  some: readonly number[],
+  positions: readonly number[],
 ): Placed[] {
-  const spans = some.map((operation) => {
+  const spans = positions.map((operation) => {
     const { index, completed = Infinity } = operations[operation];
     return { operation, start: index, end: completed };
   }).toSorted((a, b) => a.start - b.start);
-  // A column for each start after which something ends before the next starts.
-  const columns = spans.map(({ start }) => start).filter((start, i, all) =>
-    spans.some(({ end }) => start <= end && end <= (all[i + 1] ?? Infinity))
+  // Add a column for each start that is followed by an end before the next
+  // start.
+  const columns = spans.map(({ start }) => start).filter((start, i, starts) =>
+    spans.some(({ end }) => start <= end && end <= (starts[i + 1] ?? Infinity))
   );
   return spans.map(({ operation, start, end }) => ({
     operation,
-    from: columns.findIndex((it) => it >= start),
-    to: columns.findLastIndex((it) => it <= end),
+    from: columns.findIndex((column) => column >= start),
+    to: columns.findLastIndex((column) => column <= end),
   }));
 }

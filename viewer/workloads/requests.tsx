@@ -1,6 +1,6 @@
 /**
- * The requests of a finding as bars, a lane for each client: the picture of
- * models that have none of their own.
+ * Draws a finding's requests as bars, with one lane per client. Models without
+ * their own visualization use this component.
  *
  * @module
  */
@@ -10,8 +10,11 @@ import { type Operation, type RunDocument } from "../run/document.ts";
 import { type Actions } from "../report/actions.ts";
 import { Said } from "../report/sentence.tsx";
 
-/** More than these are counted, not shown. */
-const [MOST_REQUESTS, MOST_PARTS] = [8, 12];
+/**
+ * The maximum numbers of requests and of parts per request. The rest are only
+ * counted.
+ */
+const [MAX_REQUESTS, MAX_PARTS] = [8, 12];
 
 const outcomes: Readonly<Record<Operation["type"], string>> = {
   ok: "",
@@ -22,14 +25,14 @@ const outcomes: Readonly<Record<Operation["type"], string>> = {
 
 export function Requests({ run, requests, show }: {
   readonly run: RunDocument;
-  /** Their positions, the most telling first. */
+  /** The positions of the requests, most relevant first. */
   readonly requests: readonly number[];
   readonly show: Actions["show"];
 }) {
-  const placed = inColumns(run, requests.slice(0, MOST_REQUESTS));
+  const placed = inColumns(run, requests.slice(0, MAX_REQUESTS));
   const lanes = Map.groupBy(
     placed,
-    (it) => clientName(run.operations[it.operation]),
+    (request) => clientName(run.operations[request.operation]),
   );
   const columns = Math.max(...placed.map(({ to }) => to + 1));
   return (
@@ -39,10 +42,10 @@ export function Requests({ run, requests, show }: {
         {run.operations.length}, in the order of time. Lengths are not times.
       </p>
       <ul class="requests" style={{ "--columns": columns }}>
-        {[...lanes].map(([client, own]) => (
+        {[...lanes].map(([client, clientRequests]) => (
           <li key={client}>
             <b>{client}</b>
-            {own.map(({ operation: at, from, to }) => (
+            {clientRequests.map(({ operation: at, from, to }) => (
               <button
                 key={at}
                 type="button"
@@ -50,7 +53,7 @@ export function Requests({ run, requests, show }: {
                 style={{ gridColumn: `${from + 2} / ${to + 3}` }}
                 onClick={() => show({ kind: "operation", at })}
               >
-                <Words operation={run.operations[at]} />
+                <RequestText operation={run.operations[at]} />
               </button>
             ))}
           </li>
@@ -60,18 +63,18 @@ export function Requests({ run, requests, show }: {
   );
 }
 
-function Words({ operation }: { readonly operation: Operation }) {
+function RequestText({ operation }: { readonly operation: Operation }) {
   const { start, end = start, index, completed = index, type } = operation;
   const parts = deedsOf(operation);
   return (
     <>
-      {parts.slice(0, MOST_PARTS).map((part, i) => (
+      {parts.slice(0, MAX_PARTS).map((part, i) => (
         <span key={i}>
           <Said text={part} />
         </span>
       ))}
-      {parts.length > MOST_PARTS && (
-        <span>and {parts.length - MOST_PARTS} more</span>
+      {parts.length > MAX_PARTS && (
+        <span>and {parts.length - MAX_PARTS} more</span>
       )}
       <small class="small grey">
         <Said

@@ -1,8 +1,8 @@
-/** Work that waits until the page has been painted. @module */
+/** Defers slow computations until the page has been painted. @module */
 import { useEffect, useState } from "preact/hooks";
 import { type RunDocument } from "../../run/document.ts";
 
-/** What is made of a run, once. */
+/** A computation whose result is cached for each run. */
 export interface Later<T> {
   make(run: RunDocument): T;
   readonly made: WeakMap<RunDocument, { readonly value: T }>;
@@ -13,14 +13,20 @@ export const later = <T>(make: (run: RunDocument) => T): Later<T> => ({
   made: new WeakMap(),
 });
 
-/** @returns undefined until it is made: the page is painted before */
-export function useLater<T>(it: Later<T>, run: RunDocument): T | undefined {
+/**
+ * Returns the result of a computation, or undefined until it has run after the
+ * first paint.
+ */
+export function useLater<T>(
+  computation: Later<T>,
+  run: RunDocument,
+): T | undefined {
   const [, repaint] = useState(0);
-  const made = it.made.get(run);
+  const made = computation.made.get(run);
   useEffect(() => {
     if (made !== undefined) return;
     const timer = setTimeout(() => {
-      it.made.set(run, { value: it.make(run) });
+      computation.made.set(run, { value: computation.make(run) });
       repaint((count) => count + 1);
     });
     return () => clearTimeout(timer);

@@ -1,12 +1,12 @@
 /**
- * A list beside a picture, of which one is shown.
+ * Controls that select which item or page a visualization shows.
  *
  * @module
  */
 
 export interface Choice {
   readonly name: string;
-  /** What is wrong with it, in a word or two. */
+  /** A short description of the item's problem, if any. */
   readonly wrong?: string;
 }
 
@@ -37,12 +37,12 @@ export function Chooser({ label, choices, at, choose }: {
   );
 }
 
-/** Leads through what is too long to be shown at once. */
+/** Renders buttons that move through a long list by half a page. */
 export function Pager({ from, shown, all, what, go }: {
   readonly from: number;
   readonly shown: number;
   readonly all: number;
-  /** Such as `operations`. */
+  /** A plural noun for the items, such as `operations`. */
   readonly what: string;
   go(from: number): void;
 }) {

@@ -1,19 +1,18 @@
 /**
- * The table behind a picture: the same in words, for who can't see the picture
- * or wants to copy from it.
+ * A collapsible table with a chart's data, for screen readers and for copying.
  *
  * @module
  */
 import { type ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 
-/** More rows are not put into the page at once. */
+/** The maximum number of rows that are rendered. */
 const MAX_ROWS = 500;
 
 export function Behind({ columns, count, row }: {
   readonly columns: readonly string[];
   readonly count: number;
-  /** The cells of a row, one for each column. */
+  /** Returns the cells of a row, one for each column. */
   readonly row: (at: number) => readonly ComponentChildren[];
 }) {
   const [isOpen, open] = useState(false);

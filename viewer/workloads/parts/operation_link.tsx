@@ -1,9 +1,12 @@
-/** A link to an operation in the diagram. @module */
+/**
+ * Links that lead to an operation in the diagram or to another page of rows.
+ * @module
+ */
 import { type ComponentChildren } from "preact";
 import { type Actions } from "../../report/actions.ts";
 
 export function Go({ to, actions, children }: {
-  /** Position of the operation. */
+  /** The position of the operation. */
   readonly to: number;
   readonly actions: Actions;
   readonly children: ComponentChildren;
@@ -19,13 +22,13 @@ export function Go({ to, actions, children }: {
   );
 }
 
-/** The next and the previous ones of many rows. */
+/** Renders links to the previous and next page of rows. */
 export function Pages({ first, size, count, go, what }: {
   readonly first: number;
   readonly size: number;
   readonly count: number;
   go(first: number): void;
-  /** Their name: `values`. */
+  /** A plural noun for the rows, such as `values`. */
   readonly what: string;
 }) {
   if (count <= size) return null;

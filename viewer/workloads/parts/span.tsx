@@ -1,19 +1,22 @@
-/** Which stretch of time a picture shows. @module */
+/** Lets the user choose the time range of a chart. @module */
 import { type ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { type RunDocument } from "../../run/document.ts";
 import { OneOf } from "../../ui/choice.tsx";
 import { type View, whole } from "../../diagram/view.ts";
 
-/** The whole run, or what the diagram above shows, and how to choose. */
+/**
+ * Returns the chosen range (the whole run or the diagram's view) and the
+ * control that switches it.
+ */
 export function useSpan(
   run: RunDocument,
   view: View,
 ): [View, ComponentChildren] {
   const [span, choose] = useState<"run" | "diagram">("run");
-  const all = useMemo(() => whole(run.duration), [run]);
+  const fullView = useMemo(() => whole(run.duration), [run]);
   return [
-    span === "run" ? all : view,
+    span === "run" ? fullView : view,
     <OneOf
       key="span"
       label="Which time is shown"

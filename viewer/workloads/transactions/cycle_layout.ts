@@ -1,6 +1,6 @@
 /**
- * A cycle as a ring of boxes: from left to right above, and back below, so that
- * what is read stands in lines.
+ * Lays out a cycle as a clockwise ring of boxes. The boxes are aligned in rows
+ * so that their text is easy to read.
  *
  * @module
  */
@@ -12,13 +12,16 @@ export interface Box {
   readonly height: number;
 }
 
-/** An arrow from one box to the next, and where its words stand. */
+/** An arrow from one box to the next, with the position of its label. */
 export interface Arrow {
   readonly x1: number;
   readonly y1: number;
   readonly x2: number;
   readonly y2: number;
-  /** Middle of the words, or of their lower or upper edge. */
+  /**
+   * The label's anchor point, and the side of the point on which the label
+   * appears.
+   */
   readonly label: {
     readonly x: number;
     readonly y: number;
@@ -30,20 +33,20 @@ export interface Ring {
   readonly width: number;
   readonly height: number;
   readonly boxes: readonly Box[];
-  /** The one at `i` leads from box `i` to the next. */
+  /** The arrow at index `i` leads from box `i` to the next box. */
   readonly arrows: readonly Arrow[];
 }
 
-/** All in pixels. */
+/** The dimensions of a ring, in pixels. */
 export interface RingSizes {
   readonly boxWidth: number;
-  /** Between boxes beside each other: words fit in. */
+  /** The horizontal gap between boxes, which must fit a label. */
   readonly gapX: number;
-  /** Between boxes above each other. */
+  /** The vertical gap between boxes. */
   readonly gapY: number;
 }
 
-/** @param heights of the boxes, of which there is at least one */
+/** Lays out boxes of the given heights. There must be at least one box. */
 export function ringOf(heights: readonly number[], sizes: RingSizes): Ring {
   const { boxWidth, gapX, gapY } = sizes;
   const places = placesOf(heights.length);
@@ -55,7 +58,8 @@ export function ringOf(heights: readonly number[], sizes: RingSizes): Ring {
       Math.max(...heights.filter((_, i) => places[i].row === row), 40),
   );
   const tops = rowHeights.map((_, row) =>
-    MARGIN + rowHeights.slice(0, row).reduce((sum, it) => sum + it + gapY, 0)
+    MARGIN +
+    rowHeights.slice(0, row).reduce((sum, height) => sum + height + gapY, 0)
   );
   const boxes = places.map(({ row, column }, i): Box => ({
     x: column * (boxWidth + gapX),
@@ -76,9 +80,9 @@ export function ringOf(heights: readonly number[], sizes: RingSizes): Ring {
   };
 }
 
-/** Room for words above the first row and below the last. */
+/** The space for labels above the first row and below the last. */
 const MARGIN = 30;
-/** Columns of a long ring: a page is so wide. */
+/** The maximum number of columns that fit on a page. */
 const COLUMNS = 3;
 
 interface Place {
@@ -86,11 +90,11 @@ interface Place {
   readonly column: number;
 }
 
-/** How many boxes of a cycle stand beside each other. */
+/** Returns the number of columns for a cycle of `count` boxes. */
 export const columnsOf = (count: number): number =>
   count <= 2 ? count : count <= 4 ? 2 : COLUMNS;
 
-/** Clockwise around a rectangle. */
+/** Returns the grid cells of the boxes, clockwise around a rectangle. */
 function placesOf(count: number): Place[] {
   if (count <= 2) {
     return Array.from({ length: count }, (_, column) => ({ row: 0, column }));
@@ -99,26 +103,29 @@ function placesOf(count: number): Place[] {
   const rows = 2 + Math.max(0, Math.ceil((count - 2 * columns) / 2));
   const across = Array.from({ length: columns }, (_, column) => column);
   const down = Array.from({ length: rows - 2 }, (_, row) => row + 1);
-  const all = [
+  const cells = [
     ...across.map((column) => ({ row: 0, column })),
     ...down.map((row) => ({ row, column: columns - 1 })),
     ...across.toReversed().map((column) => ({ row: rows - 1, column })),
     ...down.toReversed().map((row) => ({ row, column: 0 })),
   ];
-  // Of three, the last stands in the middle.
-  if (count === 3) return [all[0], all[1], { row: 1, column: 0.5 }];
-  return all.slice(0, count);
+  // With three boxes, center the last one.
+  if (count === 3) return [cells[0], cells[1], { row: 1, column: 0.5 }];
+  return cells.slice(0, count);
 }
 
-/** Two boxes have an arrow there above, and one back below. */
-function sideBySide(from: Box, to: Box, isThere: boolean): Arrow {
+/**
+ * Returns an arrow between two boxes. The forward arrow is above the return
+ * arrow.
+ */
+function sideBySide(from: Box, to: Box, isForward: boolean): Arrow {
   const middle = Math.max(from.y, to.y) +
     Math.min(from.height, to.height) / 2;
-  const y = middle + (isThere ? -10 : 10);
-  const [x1, x2] = isThere
+  const y = middle + (isForward ? -10 : 10);
+  const [x1, x2] = isForward
     ? [from.x + from.width, to.x]
     : [from.x, to.x + to.width];
-  const side = isThere ? "above" : "below";
+  const side = isForward ? "above" : "below";
   return { x1, x2, y1: y, y2: y, label: { x: (x1 + x2) / 2, y, side } };
 }
 
@@ -146,7 +153,10 @@ const middleOf = ({ x, y, width, height }: Box): Point => ({
   y: y + height / 2,
 });
 
-/** Where the line from a box's middle to a point leaves the box. */
+/**
+ * Returns the point at which the line from a box's center to `to` leaves the
+ * box.
+ */
 function edgeOf(box: Box, to: Point): Point {
   const { x, y } = middleOf(box);
   const [dx, dy] = [to.x - x, to.y - y];

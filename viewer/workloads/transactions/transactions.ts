@@ -1,6 +1,7 @@
 /**
- * What shows that transactions were not isolated: a cycle of them, or some in
- * the order of time, with the micro-operations that are at issue.
+ * Converts the evidence of isolation anomalies for display. An anomaly is
+ * either a dependency cycle or a list of transactions in order of time, with
+ * the relevant micro-operations marked.
  *
  * @module
  */
@@ -16,46 +17,54 @@ export interface MicroOperation {
   readonly label: string;
   /** The value, if it is a single integer. */
   readonly token?: string;
-  /** Whether the anomaly is about this one. */
+  /** Whether this micro-operation is part of the anomaly. */
   readonly isAtIssue: boolean;
 }
 
 export interface Transaction {
-  /** Its position. */
+  /** The position of the operation. */
   readonly operation: number;
-  /** `T1` */
+  /** The display name, such as `T1`. */
   readonly name: string;
   readonly micros: readonly MicroOperation[];
 }
 
-/** Why one transaction comes before another, both by their places. */
+/**
+ * A dependency between two transactions, given by their indexes in the story.
+ */
 export interface Edge {
   readonly from: number;
   readonly to: number;
-  /** `ww`, `wr`, `rw`, `process` or `realtime`. */
+  /** The kind of dependency: `ww`, `wr`, `rw`, `process` or `realtime`. */
   readonly kind: string;
   readonly why: string;
 }
 
-/** One time that an anomaly was found. */
+/** One occurrence of an anomaly. */
 export interface Story {
   readonly anomaly: string;
-  /** In words; absent for a cycle, whose edges say it. */
+  /**
+   * The explanation. Absent for a cycle, whose edges have their own
+   * explanations.
+   */
   readonly why?: string;
   readonly transactions: readonly Transaction[];
-  /** Those of a cycle: each leads to the next, and the last to the first. */
+  /**
+   * The edges of a cycle. Each transaction leads to the next, and the last
+   * leads to the first.
+   */
   readonly edges: readonly Edge[];
 }
 
-/** All that there is evidence of, most telling first. */
+/** Returns the anomalies that have evidence, in the checker's order. */
 export function storiesOf({ evidence, operations }: RunDocument): Story[] {
-  return evidence.flatMap((it): Story[] => {
-    if (it.kind === "cycle") return [cycle(it, operations)];
-    return it.kind === "operations" ? [inTime(it, operations)] : [];
+  return evidence.flatMap((item): Story[] => {
+    if (item.kind === "cycle") return [cycle(item, operations)];
+    return item.kind === "operations" ? [inTime(item, operations)] : [];
   });
 }
 
-/** What each kind of edge says. */
+/** The meaning of each kind of edge. */
 export const kinds: Readonly<Record<string, string>> = {
   ww: "wrote what the other replaced",
   wr: "wrote what the other read",
@@ -66,8 +75,8 @@ export const kinds: Readonly<Record<string, string>> = {
 
 type Operations = RunDocument["operations"];
 
-/** Whether a micro-operation is at issue. */
-type Asks = (micro: Micro) => boolean;
+/** Tests whether a micro-operation is part of the anomaly. */
+type MicroPredicate = (micro: Micro) => boolean;
 
 interface Micro {
   readonly isRead: boolean;
@@ -81,13 +90,16 @@ function cycle(
 ): Story {
   const transactions = steps.map(({ operation }, i) => {
     const before = steps.at(i - 1);
-    const asked = [first(steps[i]), ...before ? [second(before)] : []];
+    const predicates = [
+      matchesSource(steps[i]),
+      ...before ? [matchesTarget(before)] : [],
+    ];
     return {
       operation,
       name: `T${i + 1}`,
       micros: microsOf(
         operations[operation],
-        (micro) => asked.some((asks) => asks(micro)),
+        (micro) => predicates.some((matches) => matches(micro)),
         [steps[i].value, before?.value],
       ),
     };
@@ -103,24 +115,28 @@ function cycle(
 
 type Step = Extract<Evidence, { kind: "cycle" }>["steps"][number];
 
-/** What the first of two transactions did. */
-const first = ({ kind, key, value }: Step): Asks => (micro) =>
+/** Matches the micro-operation at which an edge starts. */
+const matchesSource = ({ kind, key, value }: Step): MicroPredicate => (micro) =>
   key !== undefined && same(micro.key, key) &&
   (kind === "rw"
     ? micro.isRead && shows(micro, value)
     : !micro.isRead && same(micro.value, value));
 
-/** What the second one did. */
-const second = ({ kind, key, value, next }: Step): Asks => (micro) =>
-  key !== undefined && same(micro.key, key) &&
-  (kind === "wr"
-    ? micro.isRead && shows(micro, value)
-    : !micro.isRead && same(micro.value, next));
+/** Matches the micro-operation at which an edge ends. */
+const matchesTarget =
+  ({ kind, key, value, next }: Step): MicroPredicate => (micro) =>
+    key !== undefined && same(micro.key, key) &&
+    (kind === "wr"
+      ? micro.isRead && shows(micro, value)
+      : !micro.isRead && same(micro.value, next));
 
 const same = (a: unknown, b: unknown) =>
   a === b || JSON.stringify(a) === JSON.stringify(b);
 
-/** Whether a value, or the last element of a list, is this version. */
+/**
+ * Returns whether a micro-operation's value, or the last element of its list,
+ * equals a version.
+ */
 function shows({ value }: Micro, version: unknown): boolean {
   if (!Array.isArray(value)) return same(value ?? null, version ?? null);
   return same(value, version) || same(value.at(-1) ?? null, version ?? null);
@@ -133,20 +149,23 @@ function inTime(
   >,
   operations: Operations,
 ): Story {
-  const ofKey: Asks = (micro) => same(micro.key, key);
-  const ofValue: Asks = (micro) =>
-    ofKey(micro) && values.some((it) =>
-      same(micro.value, it) ||
-      Array.isArray(micro.value) && micro.value.some((el) => same(el, it))
+  const ofKey: MicroPredicate = (micro) => same(micro.key, key);
+  const ofValue: MicroPredicate = (micro) =>
+    ofKey(micro) && values.some((value) =>
+      same(micro.value, value) ||
+      Array.isArray(micro.value) && micro.value.some((el) => same(el, value))
     );
   const transactions = at.toSorted((a, b) =>
     operations[a].start - operations[b].start
   ).map((operation, i): Transaction => {
-    const all = microsOf(operations[operation], ofValue, values);
-    // Where the value is missing, that is what is at issue.
-    const isTold = anomaly !== "lost-update" &&
-      all.some(({ isAtIssue }) => isAtIssue);
-    const micros = isTold ? all : microsOf(operations[operation], ofKey, []);
+    const byValue = microsOf(operations[operation], ofValue, values);
+    // If no micro-operation has the value, its absence is the anomaly, so mark
+    // all those on the key.
+    const hasMatch = anomaly !== "lost-update" &&
+      byValue.some(({ isAtIssue }) => isAtIssue);
+    const micros = hasMatch
+      ? byValue
+      : microsOf(operations[operation], ofKey, []);
     return { operation, name: `T${i + 1}`, micros };
   });
   return { anomaly, why, transactions, edges: [] };
@@ -154,14 +173,14 @@ function inTime(
 
 function microsOf(
   { value, result, type }: Operations[number],
-  asks: Asks,
+  isAtIssue: MicroPredicate,
   kept: readonly unknown[],
 ): MicroOperation[] {
-  const all: unknown = type === "ok" ? result ?? value : value;
-  if (!Array.isArray(all)) return [];
-  return all.flatMap((it: unknown) => {
-    if (!Array.isArray(it)) return [];
-    const [f, key, value] = it;
+  const items: unknown = type === "ok" ? result ?? value : value;
+  if (!Array.isArray(items)) return [];
+  return items.flatMap((item: unknown) => {
+    if (!Array.isArray(item)) return [];
+    const [f, key, value] = item;
     const micro = { isRead: f === "r", key, value };
     const name = f === "r" ? "read" : f === "w" ? "write" : f;
     const shown = Array.isArray(value)
@@ -172,21 +191,24 @@ function microsOf(
     const label = `${name} ${JSON.stringify(key)}: `;
     const token = Number.isInteger(value) ? shown : undefined;
     return [{
-      source: it,
+      source: item,
       text: label + shown,
       label,
       token,
-      isAtIssue: asks(micro),
+      isAtIssue: isAtIssue(micro),
     }];
   });
 }
 
-/** Of a long list its ends, and those elements that must be seen. */
+/**
+ * Formats a list. A long list is shortened to its ends and the elements in
+ * `kept`.
+ */
 export function list(
   values: readonly unknown[],
   kept: readonly unknown[],
 ): string {
-  const wanted = new Set(kept.map((it) => JSON.stringify(it)));
+  const wanted = new Set(kept.map((value) => JSON.stringify(value)));
   const parts: string[] = [];
   values.forEach((value, i) => {
     const text = JSON.stringify(value);
@@ -198,12 +220,15 @@ export function list(
   return `[${parts.join(" ")}]`;
 }
 
-/** At most so many micro-operations, those at issue among them. */
+/**
+ * Shortens a list of micro-operations to `limit`, always keeping those that are
+ * part of the anomaly.
+ */
 export function shortened<T extends Pick<MicroOperation, "isAtIssue">>(
   micros: readonly T[],
-  most: number,
+  limit: number,
 ): { readonly shown: readonly T[]; readonly omitted: number } {
-  const others = most - micros.filter(({ isAtIssue }) => isAtIssue).length;
+  const others = limit - micros.filter(({ isAtIssue }) => isAtIssue).length;
   let left = others;
   const shown = micros.filter(({ isAtIssue }) => isAtIssue || left-- > 0);
   return { shown, omitted: micros.length - shown.length };

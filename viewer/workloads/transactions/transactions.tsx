@@ -1,6 +1,6 @@
 /**
- * Transactions that were not isolated: a cycle as a ring, with a reason on each
- * edge; other anomalies in the order of time.
+ * Visualizes isolation anomalies. A cycle appears as a ring with a reason on
+ * each edge, and other anomalies appear as transactions in order of time.
  *
  * @module
  */
@@ -26,7 +26,7 @@ export function TransactionsPicture({ run, actions }: TabProps) {
   const stories = useMemo(() => storiesOf(run), [run]);
   const [at, choose] = useState(0);
   const story = stories[at];
-  if (story === undefined) return <Nothing run={run} />;
+  if (story === undefined) return <NoAnomalies run={run} />;
   return (
     <div class="with-chooser">
       <Chooser
@@ -44,7 +44,7 @@ export function TransactionsPicture({ run, actions }: TabProps) {
   );
 }
 
-function Nothing({ run }: { readonly run: RunDocument }) {
+function NoAnomalies({ run }: { readonly run: RunDocument }) {
   const { operations, valid } = run;
   const ended = operations.filter(({ type }) => type === "ok").length;
   return (
@@ -60,7 +60,10 @@ function Nothing({ run }: { readonly run: RunDocument }) {
   );
 }
 
-/** `G1a`, or `G1a, 2nd` where there are several. */
+/**
+ * Returns a name for each anomaly. Repeated anomalies are numbered, as in `G1a
+ * (2)`.
+ */
 function namesOf(stories: readonly Story[]): string[] {
   const counts = new Map<string, number>();
   return stories.map(({ anomaly, transactions, edges }) => {
@@ -79,21 +82,21 @@ interface StoryProps {
   readonly actions: Actions;
 }
 
-/** In pixels. */
+/** The width of a transaction's box, in pixels. */
 const BOX = 250;
-/** Between boxes, so that a reason fits in: at least, and at most. */
-const [LEAST_GAP, GAP] = [150, 240];
+/** The minimum and maximum gap between boxes, which must fit a reason. */
+const [MIN_GAP, GAP] = [150, 240];
 const HEAD = 26;
 const LINE = 18;
-/** So many micro-operations are shown of a transaction in a ring. */
+/** The number of micro-operations shown per transaction in a ring. */
 const LINES = 6;
 
 function Cycle({ story, run, actions }: StoryProps) {
   const { anomaly, transactions, edges } = story;
-  const room = useRef<HTMLDivElement>(null);
-  const { width } = useSize(room);
+  const container = useRef<HTMLDivElement>(null);
+  const { width } = useSize(container);
   const columns = columnsOf(transactions.length);
-  // Before it is laid out nobody knows.
+  // The width is zero until the element is laid out.
   const gapX = width === 0 || columns < 2
     ? GAP
     : Math.min(GAP, Math.floor((width - columns * BOX) / (columns - 1)));
@@ -119,8 +122,8 @@ function Cycle({ story, run, actions }: StoryProps) {
           ).join("; ")}. What the cycle is about stands in bold.
         </p>
       </div>
-      <div class="ring" ref={room}>
-        {gapX < LEAST_GAP
+      <div class="ring" ref={container}>
+        {gapX < MIN_GAP
           ? <Chain story={story} run={run} actions={actions} />
           : (
             <div style={{ width: ring.width, height: ring.height }}>
@@ -191,9 +194,12 @@ function Cycle({ story, run, actions }: StoryProps) {
             {edges.map(({ from, to, kind, why }, i) => (
               <tr key={i}>
                 <td>
-                  {transactions[from].name}, {whatOf(transactions[from])}
+                  {transactions[from].name},{" "}
+                  {describeMicros(transactions[from])}
                 </td>
-                <td>{transactions[to].name}, {whatOf(transactions[to])}</td>
+                <td>
+                  {transactions[to].name}, {describeMicros(transactions[to])}
+                </td>
                 <td>{kind}</td>
                 <td>{why}</td>
               </tr>
@@ -205,7 +211,7 @@ function Cycle({ story, run, actions }: StoryProps) {
   );
 }
 
-/** The cycle where there is no room for a ring: one below the other. */
+/** Shows a cycle as a vertical list when there is no room for a ring. */
 function Chain({ story, run, actions }: StoryProps) {
   const { transactions, edges } = story;
   return (
@@ -228,10 +234,13 @@ function Chain({ story, run, actions }: StoryProps) {
   );
 }
 
-const whatOf = ({ micros }: Transaction) =>
+const describeMicros = ({ micros }: Transaction) =>
   micros.map(({ text }) => text).join(", ");
 
-/** They are a list, so they are their own table. */
+/**
+ * Lists an anomaly's transactions in order of time. The list needs no separate
+ * data table.
+ */
 function InTime({ story, run, actions }: StoryProps) {
   const { anomaly, why = "", transactions } = story;
   return (

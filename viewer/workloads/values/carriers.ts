@@ -1,11 +1,12 @@
 /**
- * When each node first had each value, as far as messages show it.
+ * Infers from the messages when each node first had each value.
  *
- * A program may say a value in any way, and its numbers may mean anything. Two
- * things tell values from other numbers. Nobody passes on what has not reached
- * him. And where a node's reads do not show what it was told, until it is told
- * the same elsewhere in a message, the first place holds something else. (A node
- * may well keep to itself for a while what it was told.)
+ * A node program can encode values in any way, so a number in a message is not
+ * necessarily a value. Two rules filter out false matches. First, a node cannot
+ * send a value that it has not received. Second, a path in a message holds
+ * something else if the receiver's reads do not show the value until it arrives
+ * at a different path. A delay alone is not enough evidence, because a node may
+ * hold back a value that it has received.
  *
  * @module
  */
@@ -19,37 +20,52 @@ import { isClient } from "../../run/recording.ts";
 import { micros } from "../../run/pack.ts";
 import { Places } from "./json_numbers.ts";
 
-/** Bodies of more characters than this in all are not searched. */
+/**
+ * If the bodies together have more characters than this, they are not searched.
+ */
 const MAX_TEXT = 20_000_000;
 
-/** More places that mislead are not looked for one after the other. */
+/** The maximum number of passes that look for misleading paths. */
 const MAX_PASSES = 4;
 
-/** What the operations show. */
+/** The facts about values that the operations provide. */
 export interface Shown {
   /** The row of each value. */
   readonly rows: ReadonlyMap<number, number>;
-  /** When each was sent to a node first. */
+  /** The time at which a client first sent each value. */
   readonly begun: Float64Array;
-  /** By node and row: when a read that showed it first began, and ended. */
+  /**
+   * The start and end time of the first read that returned each value, by node
+   * and row.
+   */
   readonly seenFrom: ReadonlyMap<string, Float64Array>;
   readonly seenAt: ReadonlyMap<string, Float64Array>;
-  /** When the reads of each node began, in order. */
+  /** The start times of each node's reads, in ascending order. */
   readonly reads: ReadonlyMap<string, readonly number[]>;
 }
 
-/** By node and row when a message with it came; `Infinity`: none did. */
+/**
+ * The time at which each value first arrived, by node and row, or `Infinity` if
+ * it never did.
+ */
 export type Arrivals = ReadonlyMap<string, Float64Array>;
 
-/** Positions of all messages with a value, also of lost ones, by its row. */
+/**
+ * The positions of the messages that carry each value, including lost messages,
+ * by row.
+ */
 export type Carriers = ReadonlyMap<number, readonly number[]>;
 
-/** For each message the rows of the values that it says; none: undefined. */
+/**
+ * The rows of the values in each message, or undefined if the message has none.
+ */
 export type Words = readonly (Int32Array | undefined)[];
 
 /**
- * @param followed rows whose messages are wanted, too
- * @returns undefined if there are no messages, or too long ones
+ * Searches the messages for values.
+ *
+ * @param followed The rows for which the carrying messages are also collected.
+ * @returns undefined if there are no messages or their bodies are too long
  */
 export function arrivalsOf(
   { messages }: Pick<RunDocument, "messages">,
@@ -66,14 +82,14 @@ export function arrivalsOf(
     if (isSearched(messages, i)) length += body.length;
   });
   if (length > MAX_TEXT) return undefined;
-  const said = saidBy(messages, shown.rows);
+  const candidates = findCandidates(messages, shown.rows);
   const misleading = new Set<number>();
   for (let pass = 1;; pass++) {
     const carriers = new Map(followed.map((row) => [row, []]));
     const { arrivals, words, confirmed, denied } = walk(
       messages,
       shown,
-      said,
+      candidates,
       misleading,
       carriers,
     );
@@ -89,19 +105,25 @@ export function arrivalsOf(
   }
 }
 
-/** What a node answers to a client, the operations tell already. */
+/**
+ * Excludes replies to clients, because the operations already contain their
+ * values.
+ */
 const isSearched = ({ names, to }: Messages, i: number) =>
   !isClient(names[to[i]]);
 
-/** For each message the rows of what may be values, each before its place. */
-function saidBy(
+/**
+ * Returns the candidate values of each message as a flat list of (row, path ID)
+ * pairs.
+ */
+function findCandidates(
   messages: Messages,
   rows: ReadonlyMap<number, number>,
 ): Int32Array[] {
   const { types, type, bodies } = messages;
   const places = new Places();
   const none = new Int32Array();
-  // What is sent to many is read once.
+  // Parse identical bodies only once.
   const known = new Map<string, Int32Array>();
   return bodies.map((body, i) => {
     if (!isSearched(messages, i)) return none;
@@ -116,14 +138,17 @@ function saidBy(
   });
 }
 
-/** A value in a message: its row, and the place where it stands. */
+/** A value in a message, given by its row and the ID of its path. */
 type Carried = readonly [row: number, place: number];
 
-/** Goes through the messages in time. */
+/**
+ * Replays the messages in order of time, recording arrivals and the evidence
+ * for and against each path.
+ */
 function walk(
   messages: Messages,
   shown: Shown,
-  said: readonly Int32Array[],
+  candidates: readonly Int32Array[],
   misleading: ReadonlySet<number>,
   carriers: ReadonlyMap<number, number[]>,
 ) {
@@ -135,47 +160,51 @@ function walk(
   ]));
   const confirmed = new Map<number, number>();
   const denied = new Map<number, number>();
-  // Where only some messages are kept, those that brought it may be missing.
+  // If messages were sampled, the message that brought a value to the sender
+  // may be missing.
   const isWhole = messages.sampling === 1;
 
   const carriedBy = (i: number): Carried[] => {
     const sender = names[from[i]];
-    const isAsked = isClient(sender);
-    const own = arrivals.get(sender);
+    const isFromClient = isClient(sender);
+    const nodeArrivals = arrivals.get(sender);
     const seen = seenAt.get(sender);
     const carried: Carried[] = [];
     const time = micros(sent[i]);
-    for (let j = 0; j < said[i].length; j += 2) {
-      const [row, place] = [said[i][j], said[i][j + 1]];
+    for (let j = 0; j < candidates[i].length; j += 2) {
+      const [row, place] = [candidates[i][j], candidates[i][j + 1]];
       if (misleading.has(place) || micros(begun[row]) > time) continue;
-      const hasIt = isAsked || !isWhole ||
-        micros(own?.[row] ?? Infinity) <= time ||
+      const hasIt = isFromClient || !isWhole ||
+        micros(nodeArrivals?.[row] ?? Infinity) <= time ||
         micros(seen?.[row] ?? Infinity) <= time;
       if (hasIt) carried.push([row, place]);
     }
     return carried;
   };
 
-  /** By node and row where it stood first, while no read has shown it. */
+  /**
+   * The path at which a value first arrived, by node and row, until a read
+   * confirms it.
+   */
   const doubted = new Map<string, Map<number, number>>();
   const add = (counts: Map<number, number>, place: number) =>
     counts.set(place, (counts.get(place) ?? 0) + 1);
 
   const arrive = (i: number, carried: readonly Carried[]) => {
     const receiver = names[to[i]];
-    const own = arrivals.get(receiver);
+    const nodeArrivals = arrivals.get(receiver);
     const [seen, times] = [seenFrom.get(receiver), reads.get(receiver)];
-    if (own === undefined) return;
+    if (nodeArrivals === undefined) return;
     const doubts = doubted.getOrInsertComputed(receiver, () => new Map());
     for (const [row, place] of carried) {
-      if (own[row] <= ended[i]) {
+      if (nodeArrivals[row] <= ended[i]) {
         const first = doubts.get(row);
         if (first === undefined || first === place) continue;
         doubts.delete(row);
         if (ended[i] <= (seen?.[row] ?? Infinity)) add(denied, first);
         continue;
       }
-      own[row] = ended[i];
+      nodeArrivals[row] = ended[i];
       const next = times && firstFrom(times, ended[i]);
       const shownFrom = seen?.[row] ?? Infinity;
       if (next === undefined || shownFrom < ended[i]) continue;
@@ -187,30 +216,31 @@ function walk(
   const inOrder = Array.from({ length: count }, (_, i) => i)
     .filter((i) => messages.fate[i] === ARRIVED)
     .sort((a, b) => micros(ended[a]) - micros(ended[b]) || a - b);
-  const underWay = new Map<number, Carried[]>();
+  const inFlight = new Map<number, Carried[]>();
   const words = new Array<Int32Array | undefined>(count);
   let next = 0;
   for (let i = 0; i < count; i++) {
-    // What arrives in the same moment as this is sent may be what it says.
+    // Process simultaneous arrivals first, because this message may forward
+    // their values.
     const now = micros(sent[i]);
     while (next < inOrder.length && micros(ended[inOrder[next]]) <= now) {
-      // But not what is sent later in that moment, and takes no time.
+      // Exclude zero-latency messages that were sent later in the same instant.
       const at = inOrder[next];
       if (at >= i) break;
-      arrive(at, underWay.get(at) ?? []);
-      underWay.delete(at);
+      arrive(at, inFlight.get(at) ?? []);
+      inFlight.delete(at);
       next++;
     }
     const hasArrived = messages.fate[i] === ARRIVED;
-    if (said[i].length > 0) {
+    if (candidates[i].length > 0) {
       const carried = carriedBy(i);
       words[i] = Int32Array.from(carried, ([row]) => row);
       for (const [row] of carried) carriers.get(row)?.push(i);
-      if (hasArrived && carried.length > 0) underWay.set(i, carried);
+      if (hasArrived && carried.length > 0) inFlight.set(i, carried);
     }
   }
   for (; next < inOrder.length; next++) {
-    arrive(inOrder[next], underWay.get(inOrder[next]) ?? []);
+    arrive(inOrder[next], inFlight.get(inOrder[next]) ?? []);
   }
   for (const [name, doubts] of doubted) {
     const seen = seenFrom.get(name);
@@ -221,7 +251,7 @@ function walk(
   return { arrivals, words, confirmed, denied };
 }
 
-/** The first time from another one on. */
+/** Returns the first of the sorted times that is at or after `time`. */
 function firstFrom(times: readonly number[], time: number): number | undefined {
   return times[countLeading(times.length, (i) => times[i] < time)];
 }

@@ -1,27 +1,30 @@
 /**
- * Finds the numbers of JSON texts, each with the place where it stands, so that
- * what stands at the same place of other messages can be told to mean the same.
+ * Finds the numbers in JSON text, each with an ID for its path. Numbers at the
+ * same path in different messages are assumed to have the same meaning.
  *
  * @module
  */
 
-/** A string, maybe a key; a number; or what holds others. */
+/** Matches a string or key, a number, or a bracket. */
 const TOKEN =
   /"(?:[^"\\]|\\.)*"(\s*:)?|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|[[\]{}]/g;
 
-/** What every message has, and what says nothing about its content. */
+/** The protocol fields, which are not part of a message's content. */
 const ENVELOPE = new Set(["type", "msg_id", "in_reply_to"]);
 
 /**
- * Numbers of a list beyond this are all at one place, as are all lists and
- * objects in a list.
+ * Numbers at this array index or later share one path. All arrays and objects
+ * within an array share another path.
  */
 const POSITIONS = 4;
 
-/** Ends the texts of bodies that were too long to be kept whole. */
-const CUT = "…";
+/** The marker at the end of a truncated body. */
+const TRUNCATION_MARK = "…";
 
-/** Numbers places: `spread`, its key `runs`, therein the third item of a list. */
+/**
+ * Assigns IDs to paths, such as the third item of the `runs` field in a
+ * `spread` message.
+ */
 export class Places {
   readonly #children: Map<string | number, number>[] = [new Map()];
 
@@ -33,51 +36,54 @@ export class Places {
   }
 
   /**
-   * @param type the message's, below which its places are
-   * @param text JSON; one that was cut off is read as far as it goes
-   * @param visit is told of each number but for those of the envelope
+   * Visits the numbers in a message body.
+   *
+   * @param type The message type, which is the root of the paths.
+   * @param text The JSON body. A truncated body is read as far as possible.
+   * @param visit Called for each number outside the protocol fields.
    */
   scan(
     type: string,
     text: string,
     visit: (value: number, place: number) => void,
   ): void {
-    const holders: Holder[] = [{ place: this.#child(0, type), at: "" }];
+    const containers: Container[] = [{ place: this.#child(0, type), at: "" }];
     for (const match of text.matchAll(TOKEN)) {
       const [token, colon] = match;
-      const holder = holders[holders.length - 1];
+      const container = containers[containers.length - 1];
       if (colon !== undefined) {
         const key = token.slice(1, token.lastIndexOf('"'));
-        // Names with figures are those of nodes, versions, keys.
-        holder.at = /\d/.test(key) ? "*" : key;
+        // Keys with digits usually name nodes, versions or data keys, so they
+        // share a path.
+        container.at = /\d/.test(key) ? "*" : key;
       } else if (token === "}" || token === "]") {
-        if (holders.length > 1) holders.pop();
+        if (containers.length > 1) containers.pop();
       } else {
-        const step = holder.at;
-        if (typeof holder.at === "number") holder.at++;
+        const step = container.at;
+        if (typeof container.at === "number") container.at++;
         if (token[0] === '"') continue;
         const isInner = token === "{" || token === "[";
-        if (holders.length <= 2 && ENVELOPE.has(`${step}`) && !isInner) {
+        if (containers.length <= 2 && ENVELOPE.has(`${step}`) && !isInner) {
           continue;
         }
         const place = this.#child(
-          holder.place,
+          container.place,
           typeof step === "string"
             ? step
             : isInner
             ? POSITIONS + 1
             : Math.min(step, POSITIONS),
         );
-        if (isInner) holders.push({ place, at: token === "[" ? 0 : "" });
-        else if (text[match.index + token.length] === CUT) return;
+        if (isInner) containers.push({ place, at: token === "[" ? 0 : "" });
+        else if (text[match.index + token.length] === TRUNCATION_MARK) return;
         else visit(Number(token), place);
       }
     }
   }
 }
 
-/** A list or an object, and the item or key that is next in it. */
-interface Holder {
+/** An open array or object, with the index or key of its next item. */
+interface Container {
   readonly place: number;
   at: string | number;
 }

@@ -1,6 +1,6 @@
 /**
- * The way of one value through the cluster: who told whom, who has it in the end.
- * Time in which nothing happens to it is folded.
+ * Computes the route of one value through the cluster: the messages that
+ * carried it and the nodes that have it at the end. Idle periods are collapsed.
  *
  * @module
  */
@@ -12,43 +12,57 @@ import { Recorded } from "../../ring/recorded.ts";
 import { ValuesNow } from "../../ring/values_now.ts";
 
 export interface Lane {
-  /** More than one if they fare alike, and the cluster is large. */
+  /**
+   * The lane's nodes. In a large cluster, nodes with the same outcome share a
+   * lane.
+   */
   readonly nodes: readonly string[];
-  /** When they have it, in order; who is killed forgets it. */
+  /**
+   * The periods in which the nodes have the value, in order. A kill can end a
+   * period.
+   */
   readonly known: readonly Stretch[];
-  /** Whether it lacks it in the end. */
+  /** Whether the nodes lack the value at the end. */
   readonly lacks: boolean;
 }
 
-/** A message with the value. */
+/** A message that carries the value. */
 export interface Telling {
-  /** Position among the run's messages. */
+  /** The position in the run's messages. */
   readonly message: number;
   readonly from: string;
   readonly to: string;
   readonly sent: number;
-  /** When it arrived, or got lost. */
+  /** The time at which the message arrived or was lost. */
   readonly ended: number;
   readonly isLost: boolean;
 }
 
 export interface Way {
   readonly value: string | number;
-  /** Who lacks it first, then who was given it, then the others by time. */
+  /**
+   * The lanes: first the nodes that lack the value, then the source, then the
+   * rest by arrival time.
+   */
   readonly lanes: readonly Lane[];
   readonly source: string;
   readonly start: number;
   readonly tellings: readonly Telling[];
-  /** When those who lack it could not hear some of those who have it. */
+  /**
+   * The partitions that separated nodes without the value from nodes with it.
+   */
   readonly walls: readonly Stretch[];
-  /** What is shown of time; between these it is folded. */
+  /** The visible time ranges. The time between them is collapsed. */
   readonly pieces: readonly Stretch[];
 }
 
-/** More messages with a value than this are no picture. */
-const MOST_TELLINGS = 60;
+/** The maximum number of messages in a route. */
+const MAX_HOPS = 60;
 
-/** @returns undefined if nobody wrote it, or it is not known who had it */
+/**
+ * Returns a value's route, or undefined if no client wrote it or the nodes are
+ * unknown.
+ */
 export function wayOf(run: RunDocument, subject: unknown): Way | undefined {
   const values = ValuesNow.of(run);
   const row = values?.rowOf(subject) ?? -1;
@@ -59,8 +73,8 @@ export function wayOf(run: RunDocument, subject: unknown): Way | undefined {
   const { flight } = Recorded.of(run);
   const { value, had, lackedBy, operation, start } = values.spread.values[row];
   const source = operations[operation].node ?? "";
-  const tellings = tellingsOf(run, values, row, flight);
-  const lanes = together(
+  const tellings = findHops(run, values, row, flight);
+  const lanes = mergeLanes(
     nodes.map((node, i): Lane => ({
       nodes: [node],
       known: values.known(row, i),
@@ -77,8 +91,8 @@ export function wayOf(run: RunDocument, subject: unknown): Way | undefined {
   );
   const walls = run.faults.flatMap((fault): Stretch[] => {
     const { unheard = {}, start, end = duration } = fault;
-    const isBetween = Object.entries(unheard).some(([node, whom]) =>
-      lacking.has(node) && whom.some((it) => !lacking.has(it))
+    const isBetween = Object.entries(unheard).some(([node, senders]) =>
+      lacking.has(node) && senders.some((sender) => !lacking.has(sender))
     );
     const isThen = tellings.some(({ sent, isLost }) =>
       isLost && start <= sent && sent <= end
@@ -109,24 +123,27 @@ export function wayOf(run: RunDocument, subject: unknown): Way | undefined {
 
 const sinceOf = ({ known: [first] }: Lane): number => first?.start ?? 0;
 
-/** More lanes than this are hard to read. */
-const MOST_LANES = 9;
-/** Whoever got it within so many ms got it together. */
-const TOGETHER = 1;
+/** With more lanes than this, similar lanes are merged. */
+const MAX_LANES = 9;
+/** Arrivals within this many ms count as simultaneous. */
+const SIMULTANEOUS_MS = 1;
 
-/** Joins neighbours who fared alike and told nobody, if there are many. */
-function together(
+/**
+ * Merges adjacent lanes of a large cluster whose nodes have the same outcome
+ * and did not send the value.
+ */
+function mergeLanes(
   lanes: readonly Lane[],
-  tellers: ReadonlySet<string>,
+  senders: ReadonlySet<string>,
 ): readonly Lane[] {
-  if (lanes.length <= MOST_LANES) return lanes;
+  if (lanes.length <= MAX_LANES) return lanes;
   const joined: Lane[] = [];
   for (const lane of lanes) {
     const last = joined.at(-1);
     const isAlike = last?.lacks === lane.lacks &&
-      !last.nodes.some((it) => tellers.has(it)) &&
-      !tellers.has(lane.nodes[0]) &&
-      Math.abs(sinceOf(last) - sinceOf(lane)) <= TOGETHER;
+      !last.nodes.some((node) => senders.has(node)) &&
+      !senders.has(lane.nodes[0]) &&
+      Math.abs(sinceOf(last) - sinceOf(lane)) <= SIMULTANEOUS_MS;
     if (!isAlike) joined.push(lane);
     else {joined.splice(-1, 1, {
         ...last,
@@ -136,8 +153,11 @@ function together(
   return joined;
 }
 
-/** What told somebody the value who had not got it, in order. */
-function tellingsOf(
+/**
+ * Returns the messages that carried the value to nodes that did not have it
+ * yet, in send order.
+ */
+function findHops(
   run: RunDocument,
   values: ValuesNow,
   row: number,
@@ -146,12 +166,12 @@ function tellingsOf(
   const { messages } = run;
   if (messages === undefined) return [];
   const { names, from, to, sent, ended, fate } = messages;
-  const { words = [], values: all } = values.spread;
-  const { had } = all[row];
+  const { words = [], values: allValues } = values.spread;
+  const { had } = allValues[row];
   const found: Telling[] = [];
-  for (const [message, said] of words.entries()) {
-    if (found.length === MOST_TELLINGS) break;
-    if (!said?.includes(row)) continue;
+  for (const [message, rows] of words.entries()) {
+    if (found.length === MAX_HOPS) break;
+    if (!rows?.includes(row)) continue;
     const [sender, receiver] = [names[from[message]], names[to[message]]];
     const node = run.nodes.indexOf(receiver);
     if (node < 0 || isClient(sender) || had[node] < sent[message]) continue;
@@ -169,12 +189,14 @@ function tellingsOf(
   return found;
 }
 
-/** Around each time a little is shown, in the times that a message takes. */
+/** The margin shown around each event, in message latencies. */
 const AROUND = 0.3;
-/** What is nearer together than so many messages is one piece. */
+/** Events fewer than this many message latencies apart share a range. */
 const NEAR = 6;
 
-/** Stretches around times; what is close is together. */
+/**
+ * Returns ranges around the given times, merging those that are close together.
+ */
 export function piecesOf(times: readonly number[], flight: number): Stretch[] {
   const pieces: { start: number; end: number }[] = [];
   for (const at of times.toSorted((a, b) => a - b)) {
@@ -188,16 +210,22 @@ export function piecesOf(times: readonly number[], flight: number): Stretch[] {
   }));
 }
 
-/** How much of the width a fold takes, and what is a moment only. */
+/**
+ * The fractions of the width used by a collapsed period and by the shortest
+ * range.
+ */
 const [FOLD, MOMENT] = [0.03, 0.13];
 
-/** Where times are, from 0 to 1, and where the folds are. */
+/**
+ * Returns a scale that maps times to positions from 0 to 1, and the positions
+ * of the collapsed periods.
+ */
 export function foldedScale(pieces: readonly Stretch[]) {
   const long = pieces.map(({ start, end }) => end - start);
-  // What is only a moment needs no room for what happens in it.
+  // Give extra width only to ranges that are longer than the shortest.
   const shortest = Math.min(...long);
-  const busy = long.map((it) => it - shortest * 0.999);
-  const whole = busy.reduce((sum, it) => sum + it, 0) || 1;
+  const busy = long.map((length) => length - shortest * 0.999);
+  const whole = busy.reduce((sum, length) => sum + length, 0) || 1;
   const room = 1 - FOLD * (pieces.length - 1);
   const least = Math.min(MOMENT, room / pieces.length);
   const extra = room - least * pieces.length;
@@ -214,7 +242,7 @@ export function foldedScale(pieces: readonly Stretch[]) {
       const piece = placed.find(({ end }) => time <= end);
       if (piece === undefined) return 1;
       const { start, end, left, width } = piece;
-      // What is in a fold is in its middle.
+      // Map a collapsed time to the middle of its gap.
       return time < start
         ? Math.max(0, left - FOLD / 2)
         : left + (time - start) / (end - start || 1) * width;
@@ -222,16 +250,18 @@ export function foldedScale(pieces: readonly Stretch[]) {
   };
 }
 
-/** A text whose middle is at `x`, in pixels. */
+/** A text centered at `x`, in pixels. */
 export interface Label {
   readonly x: number;
   readonly text: string;
 }
 
-/** So wide is a letter of a label at most, in pixels. */
+/** The maximum width of a character in a label, in pixels. */
 const LETTER = 8;
 
-/** Those that have room, of labels of which the first matter most. */
+/**
+ * Returns the labels that fit without overlap. Earlier labels have priority.
+ */
 export function legible(labels: readonly Label[]): Label[] {
   const kept: Label[] = [];
   for (const label of labels) {

@@ -1,6 +1,6 @@
 /**
- * The way of one value: who told whom, and who has it in the end. Who can't hear
- * the sender is beyond a wall.
+ * Draws the route of one value through the cluster. A hatched wall marks a
+ * partition between the nodes that have the value and those that lack it.
  *
  * @module
  */
@@ -12,22 +12,24 @@ import { foldedScale, legible, type Way } from "./route.ts";
 import { useSize } from "../../ui/canvas.ts";
 import { type Player } from "../../playback/player.ts";
 
-/** Room above and below the lanes, in pixels. */
+/** The margins above and below the lanes, in pixels. */
 const [TOP, BOTTOM] = [38, 30];
-/** Where it is narrower, there are fewer words. */
+/** At this width or less, fewer labels are shown. */
 const NARROW = 500;
-/** Lanes are no closer, and no further apart. */
+/** The minimum and maximum distance between lanes. */
 const [CLOSEST, FURTHEST] = [19, 34];
 
-/** From one cross to the next. */
-const BESIDE = 22;
+/** The distance between the crosses of lost messages. */
+const CROSS_SPACING = 22;
 
 export function WayOfValue({ way, player, height, choose }: {
   readonly way: Way;
   readonly player: Player;
-  /** In pixels, if the lanes fit; they stand closer if they must. */
+  /**
+   * The preferred height in pixels. The diagram grows if the lanes do not fit.
+   */
   readonly height: number;
-  /** Told which message was clicked. */
+  /** Called with the position of the message that was clicked. */
   readonly choose: (message: number) => void;
 }) {
   const ref = useRef<HTMLDivElement>(null);
@@ -38,8 +40,8 @@ export function WayOfValue({ way, player, height, choose }: {
   const isWide = width > NARROW;
   const [left, right] = isWide ? [66, width - 94] : [44, width - 74];
   const x = (time: number) => left + scale.at(time) * (right - left);
-  const out = lanes.filter(({ lacks }) => lacks);
-  const hasWall = out.length > 0 && out.length < lanes.length;
+  const lacking = lanes.filter(({ lacks }) => lacks);
+  const hasWall = lacking.length > 0 && lacking.length < lanes.length;
   const gap = Math.min(
     FURTHEST,
     Math.max(
@@ -48,11 +50,11 @@ export function WayOfValue({ way, player, height, choose }: {
     ),
   );
   const yAt = (i: number) =>
-    TOP + i * gap + (hasWall && i >= out.length ? 0.9 * gap : 0);
+    TOP + i * gap + (hasWall && i >= lacking.length ? 0.9 * gap : 0);
   const y = (node: string) =>
     yAt(Math.max(0, lanes.findIndex(({ nodes }) => nodes.includes(node))));
   const bottom = yAt(lanes.length - 1);
-  const wall = TOP + (out.length - 0.05) * gap;
+  const wall = TOP + (lacking.length - 0.05) * gap;
 
   useEffect(() => {
     const place = () => {
@@ -69,12 +71,13 @@ export function WayOfValue({ way, player, height, choose }: {
     const { from, to, sent, ended, isLost } = telling;
     const [x1, y1, x2, y2] = [x(sent), y(from), x(ended), y(to)];
     if (!isLost) return { telling, x1, y1, x2, y2 };
-    // Several are lost in one place: their crosses stand side by side.
+    // Place the crosses side by side, because several messages can be lost at
+    // one point.
     return {
       telling,
       x1,
       y1,
-      x2: Math.max(x2, x1 + 24) + BESIDE * beside++,
+      x2: Math.max(x2, x1 + 24) + CROSS_SPACING * beside++,
       y2: hasWall ? wall + 8 : (y1 + y2) / 2,
     };
   });
@@ -215,7 +218,7 @@ export function WayOfValue({ way, player, height, choose }: {
             >
               {isWide
                 ? `${
-                  named(out.flatMap(({ nodes }) => nodes))
+                  named(lacking.flatMap(({ nodes }) => nodes))
                 } can't hear ${source}`
                 : "cut off"}
             </text>
@@ -232,11 +235,13 @@ export function WayOfValue({ way, player, height, choose }: {
   );
 }
 
-/** The same in words. */
+/** Describes the route for screen readers. */
 function summaryOf({ value, lanes, source, start }: Way): string {
   const names = (lacks: boolean) =>
     named(
-      lanes.filter((it) => it.lacks === lacks).flatMap(({ nodes }) => nodes),
+      lanes.filter((lane) => lane.lacks === lacks).flatMap(({ nodes }) =>
+        nodes
+      ),
     );
   return `The way of ${value}: given to ${source} at ${moment(start)}. ` +
     `In the end it is known to ${names(false) || "nobody"}` +

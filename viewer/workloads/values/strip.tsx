@@ -1,7 +1,7 @@
 /**
- * All values at once: a line of pixels for each, stronger the more nodes have it,
- * from the moment when it was sent to the right; red where nodes lack it in the
- * end.
+ * An overview with one line of pixels per value. Time since the value was sent
+ * runs to the right, and the line gets stronger as more nodes have the value.
+ * Lost values are red.
  *
  * @module
  */
@@ -11,15 +11,15 @@ import { mostTelling, type SpreadValue } from "./values.ts";
 import { blank, useSize } from "../../ui/canvas.ts";
 import { useColours } from "../../ui/colors.ts";
 
-/** Pixels of height for each value, if they have room, and at most in all. */
+/** The preferred height per value and the maximum total height, in pixels. */
 const [ROW, HIGHEST] = [2, 160];
 
 export function Strip({ values, nodes, ages, first, size, go }: {
   readonly values: readonly SpreadValue[];
-  /** How many there are. */
+  /** The number of nodes. */
   readonly nodes: number;
   readonly ages: AgeScale;
-  /** Which values are shown one by one. */
+  /** The start and size of the page of values that is shown in detail. */
   readonly first: number;
   readonly size: number;
   go(first: number): void;
@@ -37,8 +37,8 @@ export function Strip({ values, nodes, ages, first, size, go }: {
       const steps = had.filter((time) => !Number.isNaN(time))
         .map((time) => ages.at(time - start) * width)
         .sort((a, b) => a - b);
-      const [top, end] = [line, line + 1].map((it) =>
-        Math.round(it * height / Math.min(height, values.length))
+      const [top, end] = [line, line + 1].map((edge) =>
+        Math.round(edge * height / Math.min(height, values.length))
       );
       steps.forEach((from, i) => {
         const to = steps[i + 1] ?? width;
@@ -86,15 +86,18 @@ export function Strip({ values, nodes, ages, first, size, go }: {
 const isWrong = (fate: SpreadValue["fate"]) =>
   fate === "lost" || fate === "missing";
 
-/** Where many values share a line of pixels, the worst of them stands for all. */
+/**
+ * Returns one value per line of pixels. If several values share a line, the
+ * worst represents them.
+ */
 function linesOf(
   values: readonly SpreadValue[],
   height: number,
 ): readonly SpreadValue[] {
   if (values.length <= height) return values;
   return Array.from({ length: height }, (_, line) => {
-    const [from, to] = [line, line + 1].map((it) =>
-      Math.floor(it * values.length / height)
+    const [from, to] = [line, line + 1].map((edge) =>
+      Math.floor(edge * values.length / height)
     );
     return mostTelling(values.slice(from, to))[0];
   });

@@ -1,6 +1,6 @@
 /**
- * How values spread over the nodes, and what became of each: `broadcast` and
- * `g-set`.
+ * Computes how the values of `broadcast` and `g-set` spread across the nodes,
+ * and the outcome of each value.
  *
  * @module
  */
@@ -9,18 +9,19 @@ import { micros } from "../../run/pack.ts";
 import { arrivalsOf, type Shown, type Words } from "./carriers.ts";
 import { eventsOf } from "../../run/events.ts";
 
-/** A value on its way. */
+/** The spread of one value. */
 export interface SpreadValue {
   readonly value: string | number;
-  /** Position of the operation that sent it to a node first. */
+  /** The position of the first operation that sent the value to a node. */
   readonly operation: number;
-  /** When that began. */
+  /** The start time of that operation. */
   readonly start: number;
-  /** When it was accepted, or was first seen in a read. */
+  /** The time at which the value was acknowledged or first read. */
   readonly known?: number;
   /**
-   * `refused`: and never seen. `unread`: no read could have shown it.
-   * `missing`: a node's last read misses it, though others have it.
+   * The outcome. `refused` means that the write failed and the value was never
+   * read. `unread` means that no read could have returned it. `missing` means
+   * that a node's final read lacks it although other nodes have it.
    */
   readonly fate:
     | "stable"
@@ -29,61 +30,79 @@ export interface SpreadValue {
     | "missing"
     | "unread"
     | "refused";
-  /** From when it was known until the last read that missed it, in whole ms. */
+  /**
+   * The time from `known` to the last read that missed the value, in whole ms.
+   */
   readonly staleFor: number;
-  /** The last read that missed it, if it was known by then. */
+  /** The position of the last read that missed the value after it was known. */
   readonly missedBy?: number;
-  /** When each node first had it, in the order of nodes; NaN: not known. */
+  /**
+   * The time at which each node first had the value, in node order, or NaN if
+   * it is unknown.
+   */
   readonly had: readonly number[];
-  /** Nodes of which only a read tells, maybe much later, that they had it. */
+  /**
+   * The nodes for which the time comes from a read and may therefore be too
+   * late.
+   */
   readonly onlyRead: ReadonlySet<number>;
-  /** Nodes whose last read misses it, though it was known by then. */
+  /** The nodes whose last read missed the value after it was known. */
   readonly lackedBy: readonly number[];
-  /** Positions of all messages with it, if it is lost or missing. */
+  /**
+   * The positions of the messages that carried the value, if it is lost or
+   * missing.
+   */
   readonly sentIn?: readonly number[];
 }
 
 export interface Spread {
-  /** In the order in which they were sent. */
+  /** The values in the order in which they were sent. */
   readonly values: readonly SpreadValue[];
   /** Whether messages could be searched for values. */
   readonly hasArrivals: boolean;
-  /** Which values each message says; absent if that is not known. */
+  /**
+   * The values in each message. Absent if the messages could not be searched.
+   */
   readonly words?: Words;
 }
 
-/** What the operations tell of a value. */
+/** The facts about a value that the operations provide. */
 interface Draft {
   readonly value: string | number;
   readonly operation: number;
   readonly start: number;
   readonly node: number;
-  /** When it was acknowledged. */
+  /** The time of the acknowledgment. */
   accepted?: number;
   isRefused: boolean;
   known?: number;
-  /** Whether nothing but a final read tells of it. */
+  /** Whether the value was first seen in a final read. */
   isKnownLate?: boolean;
-  /** The latest reads that showed it, and that missed it. */
+  /**
+   * The latest read that returned the value and the latest read that missed it.
+   */
   lastPresent?: Operation;
   lastAbsent?: Operation;
-  /** The last read that looked at it, to tell repetitions. */
+  /**
+   * The last read that was processed and returned the value. It detects
+   * duplicates within a read.
+   */
   lookedAt?: Operation;
   isMissing: boolean;
   readonly seenFrom: Float64Array;
   readonly seenAt: Float64Array;
-  /** By node whether its latest read since it was known misses it. */
+  /** 1 for each node whose latest read missed the value after it was known. */
   readonly lacked: Uint8Array;
 }
 
-/** Of more lost values the messages are not collected. */
-const MOST_FOLLOWED = 100;
+/** The maximum number of lost values whose messages are collected. */
+const MAX_FOLLOWED = 100;
 
-const known = new WeakMap<RunDocument, Spread>();
+const cache = new WeakMap<RunDocument, Spread>();
 
-/** Of the same run always the same. */
+/** Returns the spread of a run's values. The result is cached. */
 export const spreadOfValues = (run: RunDocument): Spread =>
-  known.getOrInsertComputed(run, () => spread(run));
+  cache.getOrInsertComputed(run, () => spread(run));
 
 function spread(run: RunDocument): Spread {
   const drafts = observe(run);
@@ -93,8 +112,8 @@ function spread(run: RunDocument): Spread {
   );
   const found = arrivalsOf(
     run,
-    shown(run, drafts),
-    gone.slice(0, MOST_FOLLOWED),
+    indexByRow(run, drafts),
+    gone.slice(0, MAX_FOLLOWED),
   );
   const arrivals = found?.arrivals;
   const values = drafts.map((draft, row): SpreadValue => {
@@ -102,13 +121,13 @@ function spread(run: RunDocument): Spread {
     const onlyRead = new Set<number>();
     nodes.forEach((node, i) => {
       const accepted = i === draft.node ? draft.accepted ?? Infinity : Infinity;
-      const told = Math.min(
+      const received = Math.min(
         arrivals?.get(node)?.[row] ?? Infinity,
         accepted,
       );
       const seen = draft.seenAt[i];
-      if (micros(seen) < micros(told)) onlyRead.add(i);
-      const first = Math.min(told, seen);
+      if (micros(seen) < micros(received)) onlyRead.add(i);
+      const first = Math.min(received, seen);
       had.push(Number.isFinite(first) ? first : NaN);
     });
     const { value, operation, start, known, lastAbsent } = draft;
@@ -139,7 +158,7 @@ function spread(run: RunDocument): Spread {
   };
 }
 
-/** As `set-full` judges: see checkers/sets/set_full.ts. */
+/** Classifies a value in the same way as checkers/sets/set_full.ts. */
 function fateOf(draft: Draft, staleFor: number): SpreadValue["fate"] {
   const { lastPresent, lastAbsent, known, isRefused, isMissing } = draft;
   const isPresent = lastPresent !== undefined &&
@@ -179,13 +198,13 @@ function observe(run: RunDocument): Draft[] {
       draft.known ??= end;
     } else if (f === "read" && isEnd && type === "ok") {
       const values: unknown = operation.result ?? [];
-      if (Array.isArray(values)) look(drafts, values, operation, nodes);
+      if (Array.isArray(values)) recordRead(drafts, values, operation, nodes);
     }
   }
   return [...drafts.values()];
 }
 
-function look(
+function recordRead(
   drafts: ReadonlyMap<unknown, Draft>,
   values: readonly unknown[],
   read: Operation,
@@ -217,8 +236,11 @@ function look(
   }
 }
 
-/** The same, by row, as the search through messages needs it. */
-function shown(
+/**
+ * Converts the observations to the row-indexed form that the message search
+ * needs.
+ */
+function indexByRow(
   { operations, nodes }: RunDocument,
   drafts: readonly Draft[],
 ): Shown {
@@ -244,13 +266,16 @@ function shown(
   };
 }
 
-/** The last time at which a node got it, since it was sent; NaN: nobody did. */
+/**
+ * Returns the time that a value took to reach its last node, or NaN if it
+ * reached none.
+ */
 export function slowest({ had, start }: SpreadValue): number {
   const known = had.filter((time) => !Number.isNaN(time));
   return known.length === 0 ? NaN : Math.max(...known) - start;
 }
 
-/** How bad each fate is. */
+/** The sort order of the outcomes, worst first. */
 const ranks: Readonly<Record<SpreadValue["fate"], number>> = {
   lost: 0,
   missing: 1,
@@ -260,7 +285,9 @@ const ranks: Readonly<Record<SpreadValue["fate"], number>> = {
   refused: 4,
 };
 
-/** Lost ones first, then missing ones, then those that took longest. */
+/**
+ * Sorts values by severity: lost values, then missing values, then the slowest.
+ */
 export function mostTelling(values: readonly SpreadValue[]): SpreadValue[] {
   return values.toSorted((a, b) =>
     ranks[a.fate] - ranks[b.fate] || b.staleFor - a.staleFor ||

@@ -1,5 +1,5 @@
 /**
- * `broadcast` and `g-set`: how each value spread over the nodes.
+ * Visualizes how each value of `broadcast` and `g-set` spread across the nodes.
  *
  * @module
  */
@@ -21,14 +21,17 @@ import { later, useLater } from "../parts/after_paint.ts";
 import { OneOf } from "../../ui/choice.tsx";
 import { Strip } from "./strip.tsx";
 
-const SIZE = 25;
+const PAGE_SIZE = 25;
 
-/** Fewer values need no overview. */
+/** The minimum number of values for which the overview is shown. */
 const OVERVIEW_FROM = 60;
 
 const spread = later(spreadOfValues);
 
-/** Where a time is, as a share of the width, and the marks of an axis. */
+/**
+ * A horizontal axis, which maps times to fractions of the width and has tick
+ * marks.
+ */
 interface Axis {
   at(value: SpreadValue, time: number): number;
   readonly marks: readonly { readonly at: number; readonly text: string }[];
@@ -53,7 +56,7 @@ export function Values({ run, view, actions }: TabProps) {
     return <p class="grey">No client has sent a value.</p>;
   }
   const hasNodes = run.nodes.length > 0;
-  const shown = ordered.slice(first, first + SIZE);
+  const shown = ordered.slice(first, first + PAGE_SIZE);
   const axis: Axis = along === "age"
     ? {
       at: ({ start }, time) => ages.at(time - start),
@@ -88,8 +91,8 @@ export function Values({ run, view, actions }: TabProps) {
             "time",
             "In order of time",
           ]]}
-          choose={(way) => {
-            setOrder(way);
+          choose={(newOrder) => {
+            setOrder(newOrder);
             go(0);
           }}
         />
@@ -101,7 +104,7 @@ export function Values({ run, view, actions }: TabProps) {
         />
         <Pages
           first={first}
-          size={SIZE}
+          size={PAGE_SIZE}
           count={ordered.length}
           go={go}
           what="values"
@@ -113,7 +116,7 @@ export function Values({ run, view, actions }: TabProps) {
           nodes={run.nodes.length}
           ages={ages}
           first={first}
-          size={SIZE}
+          size={PAGE_SIZE}
           go={go}
         />
       )}
@@ -173,7 +176,7 @@ export function Values({ run, view, actions }: TabProps) {
             `${value.value}`,
             <Go key="at" to={operation} actions={actions}>{moment(start)}</Go>,
             ...hasNodes ? [run.operations[operation].node] : [],
-            words(value, run),
+            describeOutcome(value, run),
             ...value.had.map((time) =>
               Number.isNaN(time) ? "–" : duration(time - start)
             ),
@@ -184,13 +187,15 @@ export function Values({ run, view, actions }: TabProps) {
   );
 }
 
-/** How many were lost, and how long it took, beside what was asked. */
+/**
+ * Summarizes the lost values and the latencies, with the challenge's targets.
+ */
 function Lead({ run, values }: {
   readonly run: RunDocument;
   readonly values: readonly SpreadValue[];
 }) {
-  const number = (fate: SpreadValue["fate"]) =>
-    values.filter((it) => it.fate === fate).length;
+  const countOf = (fate: SpreadValue["fate"]) =>
+    values.filter((value) => value.fate === fate).length;
   const stable = quantiles(
     values.filter(({ fate }) =>
       fate === "stable" || fate === "stale" || fate === "missing"
@@ -205,9 +210,9 @@ function Lead({ run, values }: {
     return asked.length === 0 ? "" : ` (fly.io asks: ${asked.join(", ")})`;
   };
   const isForgiven = run.valid === true;
-  // As the verdict counts: whoever lacks it, it did not reach everyone.
-  const lost = number("lost") + number("missing");
-  const [unread, refused] = [number("unread"), number("refused")];
+  // Like the verdict, count a value as lost if any node lacks it.
+  const lost = countOf("lost") + countOf("missing");
+  const [unread, refused] = [countOf("unread"), countOf("refused")];
   return (
     <p class="lead">
       {values.length.toLocaleString("en")}{" "}
@@ -314,30 +319,43 @@ function Row({ value, run, axis, isTraced, trace }: {
           <text class="cross" x={x(missed)} y="14" text-anchor="end">✗</text>
         )}
       </svg>
-      <span class={isBad ? "wrong" : "grey"}>{words(value, run)}</span>
+      <span class={isBad ? "wrong" : "grey"}>
+        {describeOutcome(value, run)}
+      </span>
     </button>
   );
 }
 
-/** Where a row's picture stands, and how high it is if all nodes have it. */
+/**
+ * The baseline of a row's chart, and its height when all nodes have the value.
+ */
 const [BASE, HIGH] = [16.5, 14];
 
-/** Which node got it when, one after the other, and when the next one did. */
+/**
+ * Returns the nodes in order of arrival, each with its own arrival time and the
+ * next one.
+ */
 function stepsOf(had: readonly number[]) {
   const order = had.map((time, node) => ({ time, node }))
     .filter(({ time }) => !Number.isNaN(time))
     .toSorted((a, b) => a.time - b.time);
-  return order.map((it, i) => ({ ...it, next: order[i + 1]?.time }));
+  return order.map((arrival, i) => ({ ...arrival, next: order[i + 1]?.time }));
 }
 
-/** What was lost may be forgiven, with those who knew it. */
+/**
+ * Returns whether a value's outcome is an error. A loss in a valid run was
+ * excused.
+ */
 const isWrong = (
   { fate }: SpreadValue,
   { valid }: Pick<RunDocument, "valid">,
 ) => (fate === "lost" && valid !== true) || fate === "missing";
 
-/** What became of it. */
-function words(value: SpreadValue, { nodes, valid }: RunDocument): string {
+/** Describes a value's outcome. */
+function describeOutcome(
+  value: SpreadValue,
+  { nodes, valid }: RunDocument,
+): string {
   const { fate, lackedBy, had, staleFor, onlyRead } = value;
   const lacking = lackedBy.map((i) => nodes[i]);
   const list = lacking.length === nodes.length && nodes.length > 1
@@ -352,7 +370,7 @@ function words(value: SpreadValue, { nodes, valid }: RunDocument): string {
     return lacking.length > 0 ? `${how}: ${list}` : how;
   }
   if (fate === "refused") return "refused by its node, and never seen";
-  if (nodes.length === 0) { // nobody knows where it was
+  if (nodes.length === 0) { // The history does not name the nodes.
     if (fate === "unread") return "in no read";
     return staleFor > 0
       ? `reads missed it for ${duration(staleFor)}`
@@ -362,26 +380,29 @@ function words(value: SpreadValue, { nodes, valid }: RunDocument): string {
   if (fate === "unread") {
     return `in no read; ${count} of ${nodes.length} nodes had it`;
   }
-  const all = count === nodes.length
+  const summary = count === nodes.length
     ? `all ${onlyRead.size > 0 ? "had it by" : "after"} ${
       duration(slowest(value))
     }`
     : `${count} of ${nodes.length} nodes after ${duration(slowest(value))}`;
   return staleFor > 0
-    ? `${all}; reads missed it for ${duration(staleFor)}`
-    : all;
+    ? `${summary}; reads missed it for ${duration(staleFor)}`
+    : summary;
 }
 
-/** Far enough for nearly all of them, and for what the slowest did. */
+/**
+ * Returns a scale that covers the slowest value, and at least 1 s if any value
+ * was lost.
+ */
 function scaleOf(values: readonly SpreadValue[]) {
   return ageScale(values.reduce(
-    (most, value) =>
-      Math.max(most, slowest(value) || 0, value.fate === "lost" ? 1000 : 0),
+    (max, value) =>
+      Math.max(max, slowest(value) || 0, value.fate === "lost" ? 1000 : 0),
     10,
   ));
 }
 
-/** When it went where. */
+/** Returns the times at which a value was sent and reached each node. */
 const timesOf = ({ start, had }: SpreadValue): number[] => [
   start,
   ...had.filter((time) => !Number.isNaN(time)),
