@@ -134,18 +134,20 @@ type Marked = Extract<Evidence, { kind: "operations" }>;
 
 /** The description of each anomaly that the checker reports for a row. */
 const anomalyDescriptions: Readonly<Record<string, string>> = {
-  "poll-skip": "a client's polls went past it",
-  "int-poll-skip": "a poll left it out",
-  "start-skip": "a client's first poll went past it",
-  "nonmonotonic-poll": "a client's polls went back here",
-  "int-nonmonotonic-poll": "a poll had it out of order, or twice",
-  "int-nonmonotonic-send": "sent in another order",
-  "precommitted-read": "polled before its transaction had ended",
-  "commit-skip": "told as committed, though nobody had committed so much",
-  "lost-commit": "a commit was forgotten: told as committed only up to here",
-  "nonmonotonic-commit": "told as committed only up to here, after more",
-  "unseen-at-node": "a node did not give it in the end",
-  "G1c": "part of a circle of sends and polls",
+  "poll-skip": "skipped between a client's polls",
+  "int-poll-skip": "skipped within a poll",
+  "start-skip": "skipped by a client's first poll",
+  "nonmonotonic-poll": "a client's polls moved back to this offset",
+  "int-nonmonotonic-poll": "returned out of order or twice within a poll",
+  "int-nonmonotonic-send": "stored in a different order than it was sent",
+  "precommitted-read": "polled before its transaction completed",
+  "commit-skip": "reported as committed, but no client committed this offset",
+  "lost-commit":
+    "reported as the committed offset, although a higher one was committed",
+  "nonmonotonic-commit":
+    "reported as the committed offset after a higher one was reported",
+  "unseen-at-node": "missing from a node's final poll",
+  "G1c": "part of a cycle of sends and polls",
 };
 
 class LogBuilder {
@@ -254,23 +256,25 @@ class LogBuilder {
         if (others > 0) {
           wrong.add(
             others === 1
-              ? "another message stands here, too"
-              : `${others} other messages stand here, too`,
+              ? "another message has this offset"
+              : `${others} other messages have this offset`,
           );
         }
         const elsewhere = [...known.offsets.values()]
           .filter((other) => other !== offset);
         if (elsewhere.length > 0) {
-          wrong.add(`stands at ${elsewhere.slice(0, 4).join(", ")}, too`);
+          wrong.add(
+            `also stored at offset ${elsewhere.slice(0, 4).join(", ")}`,
+          );
         }
         const sent = known.at === undefined ? undefined : operations[known.at];
-        if (sent === undefined) wrong.add("nobody sent it");
+        if (sent === undefined) wrong.add("never sent by any client");
         else if (sent.type === "fail" && polls.length > 0) {
-          wrong.add("its send had failed");
+          wrong.add("polled although its send failed");
         } else if (sent.type === "ok" && !known.isPolled) {
           wrong.add(
             isLaterPolled
-              ? "lost: never polled, though later ones were"
+              ? "lost: never polled, although later messages were"
               : "never polled",
           );
         }

@@ -19,7 +19,7 @@ export function KafkaPicture({ run, actions }: TabProps) {
   const [at, choose] = useState(() => initialLog(run, logs));
   const log = logs[at];
   if (log === undefined) {
-    return <p class="grey">No message was sent to a log, and none polled.</p>;
+    return <p class="grey">No messages were sent or polled.</p>;
   }
   return (
     <div class="with-chooser">
@@ -27,7 +27,7 @@ export function KafkaPicture({ run, actions }: TabProps) {
         label="Keys"
         choices={logs.map(({ key, wrong }) => ({
           name: key,
-          wrong: wrong > 0 ? `${wrong} wrong` : undefined,
+          wrong: wrong > 0 ? `${wrong} with problems` : undefined,
         }))}
         at={at}
         choose={choose}
@@ -67,8 +67,8 @@ function Log({ log, run, actions }: {
       <div class="caption">
         <h2>
           Key {key}: {counted(rows.length, "message")}, {wrong > 0
-            ? <span class="wrong">{wrong} of them wrong</span>
-            : "none of them wrong"}
+            ? <span class="wrong">{wrong} with problems</span>
+            : "no problems"}
         </h2>
         <Pager
           from={from}
@@ -84,7 +84,7 @@ function Log({ log, run, actions }: {
           <tr>
             <th>offset</th>
             <th>message</th>
-            {wrong > 0 && <th>wrong</th>}
+            {wrong > 0 && <th>problems</th>}
             <th>sent</th>
             <th>first polled</th>
             <th>committed</th>
@@ -121,10 +121,10 @@ function Legend() {
   );
   return (
     <span class="signs small grey">
-      {mark("send", "sent, until acknowledged")}
+      {mark("send", "send, until its acknowledgment")}
       {mark("poll", "polled")}
       {mark("commit", "committed by a poll")}
-      {mark("told", "told as committed")}
+      {mark("told", "reported as committed")}
     </span>
   );
 }
@@ -201,7 +201,7 @@ function Row({ row, span, run, actions, hasWrong }: {
       {gap > 0 && (
         <tr class="gap">
           <td colspan={hasWrong ? 7 : 6}>
-            {gap === 1 ? "one offset holds" : `${gap} offsets hold`} nothing
+            {counted(gap, "unused offset")}
           </td>
         </tr>
       )}
@@ -216,7 +216,7 @@ function Row({ row, span, run, actions, hasWrong }: {
           </td>
         )}
         <td>
-          {sent === undefined || send === undefined ? "by nobody" : (
+          {sent === undefined || send === undefined ? "never" : (
             <>
               {link(sent, moment(send.start))} {who(sent)}
               {send.type === "ok"
@@ -283,7 +283,9 @@ function Strip({ row, span, run, actions }: {
             onClick={() => actions.show({ kind: "operation", at })}
           >
             <title>
-              {`${kind}, ${clientName(operation)}, ${moment(time)}`}
+              {`${kind === "told" ? "reported commit" : kind}, ${
+                clientName(operation)
+              }, ${moment(time)}`}
             </title>
             <Mark kind={kind} x={x(time)} end={x(Math.min(ended, end))} />
           </g>

@@ -33,7 +33,7 @@ export function LinKvPicture({ run, actions }: TabProps) {
         label="Keys"
         choices={registers.map(({ key, failure, operations }) => ({
           name: `${key ?? "all"} (${operations.length} operations)`,
-          wrong: failure && "no order",
+          wrong: failure && "not linearizable",
         }))}
         at={at}
         choose={choose}
@@ -61,7 +61,7 @@ const MIN_NAMES_WIDTH = 84;
 /** The average width of a character in a client's name, with some margin. */
 const NAME_LETTER = 7.5;
 
-const MISFIT = "✗ fits nowhere";
+const MISFIT = "✗ no valid position";
 
 function RegisterView({ register, run, actions }: {
   readonly register: Register;
@@ -82,7 +82,7 @@ function RegisterView({ register, run, actions }: {
     <section
       class="register"
       aria-label={`The operations on ${
-        key === undefined ? "it" : `key ${key}`
+        key === undefined ? "the object" : `key ${key}`
       }`}
     >
       <div class="caption">
@@ -94,8 +94,8 @@ function RegisterView({ register, run, actions }: {
               </span>
             )
             : isChecked
-            ? "its operations can be put into an order"
-            : "nothing is known to be wrong"}
+            ? "its operations are linearizable"
+            : "no violation was found"}
         </h2>
         <Pager
           from={from}
@@ -106,17 +106,16 @@ function RegisterView({ register, run, actions }: {
         />
         <p class="small grey">
           {failure &&
-            `The longest order that works, of ${placed} operations, goes ` +
-              "along the numbers" +
-              (left === "" ? "" : `; after it, the value is ${left}`) +
-              ". Hatched: it fits nowhere. Dashed: it failed. "}
-          Each begin and each end of an operation is a step to the right, so
-          lengths are not times.
+            `The numbers show the longest valid order (${placed} operations)` +
+              (left === "" ? "" : `, after which the value is ${left}`) +
+              ". Hatched operations cannot come next, and dashed ones failed. "}
+          Each invocation or completion is one step to the right, so the length
+          of a bar does not show its duration.
         </p>
       </div>
       <Bars picture={picture} run={run} actions={actions} />
       <details>
-        <summary>The same as a table</summary>
+        <summary>Show as a table</summary>
         <Rows picture={picture} run={run} actions={actions} />
       </details>
     </section>
@@ -236,9 +235,9 @@ function Bars({ picture, run, actions }: {
 
 /** The label of each kind of bar. */
 const kindLabels: Readonly<Record<Bar["kind"], string>> = {
-  placed: "in the order",
+  placed: "linearized",
   stuck: "can't come next",
-  failed: "did not happen",
+  failed: "failed",
   other: "",
 };
 
@@ -298,9 +297,9 @@ function Rows({ picture: { bars }, run, actions }: {
           <th>number</th>
           <th>operation</th>
           <th>client</th>
-          <th>began</th>
-          <th>ended</th>
-          <th>in the order</th>
+          <th>start</th>
+          <th>end</th>
+          <th>status</th>
         </tr>
       </thead>
       <tbody>
@@ -325,9 +324,7 @@ function Rows({ picture: { bars }, run, actions }: {
               <td>{clientName(run.operations[bar.operation])}</td>
               <td>{moment(start)}</td>
               <td>
-                {end === undefined || type === "info"
-                  ? "not known"
-                  : moment(end)}
+                {end === undefined || type === "info" ? "unknown" : moment(end)}
               </td>
               <td class={bar.kind === "stuck" ? "wrong" : ""}>
                 {bar.kind === "stuck" && "✗ "}

@@ -25,7 +25,7 @@ const cycles = { title: "Cycles", Picture: TransactionsPicture };
 /** The visualizations, keyed by the name of a workload or a checker model. */
 export const pictures: Readonly<Record<string, WorkloadPicture>> = {
   "echo": { title: "Echoes", Picture: Echoes },
-  "unique-ids": { title: "Ids", Picture: Ids },
+  "unique-ids": { title: "IDs", Picture: Ids },
   "broadcast": { title: "Values", Picture: Values },
   "g-set": { title: "Values", Picture: Values },
   "g-counter": { title: "Sums", Picture: Counters },

@@ -38,8 +38,9 @@ export function Requests({ run, requests, show }: {
   return (
     <>
       <p class="small grey">
-        {placed.length} of{" "}
-        {run.operations.length}, in the order of time. Lengths are not times.
+        {placed.length} of {run.operations.length}{" "}
+        requests, in order of time. The length of a bar does not show its
+        duration.
       </p>
       <ul class="requests" style={{ "--columns": columns }}>
         {[...lanes].map(([client, clientRequests]) => (

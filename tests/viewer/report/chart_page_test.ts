@@ -16,7 +16,7 @@ testPage(
     await using shown = await show(await run.report());
     const { page, complaints } = shown;
     await seeReport(page, "g-counter");
-    const chart = page.getByRole("img", { name: /^Sums that were read/ })
+    const chart = page.getByRole("img", { name: /^The sums that were read/ })
       .first();
     await chart.locator("canvas").waitFor();
 

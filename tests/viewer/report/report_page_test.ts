@@ -121,7 +121,7 @@ for (const colorScheme of triedOf(["light", "dark"] as const)) {
     await pressAndSee(page, "c");
     await lit(/causes and effects/i).waitFor();
     await pressAndSee(page, "v");
-    await lit(new RegExp(`the way of ${value}\\b`, "i")).waitFor();
+    await lit(new RegExp(`route of ${value}\\b`, "i")).waitFor();
     assert.deepEqual(await paleWords(page), []);
     assert.deepEqual(complaints, []);
   });
@@ -189,7 +189,7 @@ test("on a phone the cluster comes first, then the story, and nothing is wider t
   const tops = await Promise.all([
     headline(page),
     page.getByRole("img", { name: /^5 nodes/ }),
-    page.getByRole("img", { name: /^The way of/ }),
+    page.getByRole("img", { name: /^Route of/ }),
     time(page),
     page.getByRole("listitem").first(),
   ].map(async (it) => (await it.boundingBox())?.y ?? NaN));

@@ -24,7 +24,7 @@ testPage(
     await using shown = await show(`${desk.path}/${path}`);
     const { page, complaints } = shown;
     const values = page.getByRole("region", { name: "The cluster" })
-      .getByRole("group", { name: "Values and their way" });
+      .getByRole("group", { name: "Spread of each value" });
 
     const text = await values.innerText();
     wording.assert(t, text);

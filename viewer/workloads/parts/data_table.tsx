@@ -22,7 +22,7 @@ export function Behind({ columns, count, row }: {
       class="behind"
       onToggle={(event) => open(event.currentTarget.open)}
     >
-      <summary>The same as a table</summary>
+      <summary>Show as a table</summary>
       <table>
         <thead>
           <tr>
@@ -42,7 +42,7 @@ export function Behind({ columns, count, row }: {
       </table>
       {count > MAX_ROWS && (
         <p class="small grey">
-          The first {MAX_ROWS} of {count}.
+          Showing the first {MAX_ROWS} of {count} rows.
         </p>
       )}
     </details>

@@ -41,7 +41,7 @@ export function Pages({ first, size, count, go, what }: {
         disabled={first === 0}
         onClick={() => go(Math.max(0, first - size))}
       >
-        ‹ before
+        ‹ Previous
       </button>{" "}
       {first + 1} to {last} of {count} {what}{" "}
       <button
@@ -50,7 +50,7 @@ export function Pages({ first, size, count, go, what }: {
         disabled={last === count}
         onClick={() => go(Math.min(count - 1, first + size))}
       >
-        after ›
+        Next ›
       </button>
     </span>
   );

@@ -69,7 +69,7 @@ export function Plot(props: PlotProps) {
       class={pick === undefined ? "plot" : "plot picked"}
       style={{ height: `${height}px` }}
       role="img"
-      aria-label={`${label} The same is in the table below.`}
+      aria-label={`${label} The table below lists the same data.`}
       onClick={onClick}
     />
   );

@@ -19,9 +19,9 @@ export function useSpan(
     span === "run" ? fullView : view,
     <OneOf
       key="span"
-      label="Which time is shown"
+      label="Time range"
       now={span}
-      all={[["run", "Whole run"], ["diagram", "As the diagram"]]}
+      all={[["run", "Whole run"], ["diagram", "Same as diagram"]]}
       choose={choose}
     />,
   ];

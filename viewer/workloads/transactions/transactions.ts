@@ -66,11 +66,11 @@ export function storiesOf({ evidence, operations }: RunDocument): Story[] {
 
 /** The meaning of each kind of edge. */
 export const kinds: Readonly<Record<string, string>> = {
-  ww: "wrote what the other replaced",
-  wr: "wrote what the other read",
-  rw: "read what the other replaced",
-  process: "came before it on the same client",
-  realtime: "had ended before the other began",
+  ww: "wrote a value that the next transaction overwrote",
+  wr: "wrote a value that the next transaction read",
+  rw: "read a value that the next transaction overwrote",
+  process: "ran before the next transaction on the same client",
+  realtime: "completed before the next transaction began",
 };
 
 type Operations = RunDocument["operations"];

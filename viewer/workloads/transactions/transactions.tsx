@@ -50,12 +50,12 @@ function NoAnomalies({ run }: { readonly run: RunDocument }) {
   return (
     <p class="grey">
       {operations.length === 0
-        ? "No transaction was tried."
+        ? "No transactions were attempted."
         : valid === true
-        ? `No cycle among ${ended} transactions, and nothing else that their ` +
-          "isolation rules out: there is nothing to be drawn."
-        : `${ended} transactions. What was found stands above in words; there ` +
-          "is no picture of it."}
+        ? `The ${ended} successful transactions have no cycles or other ` +
+          "anomalies that their isolation level forbids."
+        : `${ended} transactions succeeded. The findings are described above ` +
+          "and have no diagram."}
     </p>
   );
 }
@@ -113,13 +113,14 @@ function Cycle({ story, run, actions }: StoryProps) {
         <h2>
           {anomaly}:{" "}
           <span class="wrong">
-            each comes before the next, and the last before the first
+            each transaction must precede the next, and the last must precede
+            the first
           </span>
         </h2>
         <p class="small grey">
           {[...new Set(edges.map(({ kind }) => kind))].map((kind) =>
             `${kind}: ${kinds[kind] ?? ""}`
-          ).join("; ")}. What the cycle is about stands in bold.
+          ).join("; ")}. The operations that form the cycle are bold.
         </p>
       </div>
       <div class="ring" ref={container}>
@@ -180,7 +181,7 @@ function Cycle({ story, run, actions }: StoryProps) {
           )}
       </div>
       <details>
-        <summary>The same as a table</summary>
+        <summary>Show as a table</summary>
         <table>
           <thead>
             <tr>
@@ -284,7 +285,7 @@ function Box({ transaction, most, run, actions }: {
         <b>{name}</b> {moment(end)}, {clientName(run.operations[operation])}
         {node && `, ${node}`}
         {type === "fail" && <span class="wrong">, failed</span>}
-        {(type === "info" || type === "open") && ", end not known"}
+        {(type === "info" || type === "open") && ", outcome unknown"}
       </span>
       {shown.map((micro, i) => (
         <code key={i}>

@@ -87,7 +87,7 @@ export function WayOfValue({ way, player, height, choose }: {
   );
   const line = ({ telling, x1, y1, x2, y2 }: typeof lines[number]) => {
     const { message, from, to, isLost } = telling;
-    const label = `${from} tells ${to}${isLost ? ", in vain" : ""}`;
+    const label = `${from} sends it to ${to}${isLost ? " (lost)" : ""}`;
     return (
       <g
         key={message}
@@ -140,11 +140,11 @@ export function WayOfValue({ way, player, height, choose }: {
             </pattern>
           </defs>
           <text class="title" x={isWide ? 24 : 12} y="18">
-            The way of {text}
+            Route of {text}
           </text>
           {width > 640 && pieces.length > 1 && (
             <text class="soft" x={width - 18} y="18" text-anchor="end">
-              Time is folded where nothing happens to it
+              Idle periods are collapsed
             </text>
           )}
           {hasWall && walls.map(({ start, end }, i) => (
@@ -219,8 +219,8 @@ export function WayOfValue({ way, player, height, choose }: {
               {isWide
                 ? `${
                   named(lacking.flatMap(({ nodes }) => nodes))
-                } can't hear ${source}`
-                : "cut off"}
+                } cannot receive from ${source}`
+                : "partitioned"}
             </text>
           )}
           <g class="times">
@@ -243,7 +243,7 @@ function summaryOf({ value, lanes, source, start }: Way): string {
         nodes
       ),
     );
-  return `The way of ${value}: given to ${source} at ${moment(start)}. ` +
-    `In the end it is known to ${names(false) || "nobody"}` +
-    (names(true) ? `, and not to ${names(true)}.` : ".");
+  return `Route of ${value}: sent to ${source} at ${moment(start)}. ` +
+    `At the end, it is on ${names(false) || "no node"}` +
+    (names(true) ? ` but not on ${names(true)}.` : ".");
 }

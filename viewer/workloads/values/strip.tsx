@@ -61,7 +61,7 @@ export function Strip({ values, nodes, ages, first, size, go }: {
         <canvas
           ref={ref}
           role="img"
-          aria-label="All values from top to bottom: the stronger the tone, the more nodes have it. The same is in the table below."
+          aria-label="An overview with one line per value. A stronger color means that more nodes have the value. The table below lists the same data."
           onPointerDown={choose}
           onPointerMove={choose}
         />
@@ -76,8 +76,8 @@ export function Strip({ values, nodes, ages, first, size, go }: {
         />
       </div>
       <p class="small grey">
-        All values from top to bottom: the stronger the tone, the more nodes
-        have it. The frame is what is shown below; click to move it.
+        Each line is one value. A stronger color means that more nodes have it.
+        The frame marks the values listed below; click to move it.
       </p>
     </div>
   );

@@ -50,10 +50,10 @@ export function Values({ run, view, actions }: TabProps) {
   );
   const ages = useMemo(() => scaleOf(found?.values ?? []), [found]);
   if (found === undefined || ordered === undefined) {
-    return <p class="grey">Looking for the values in the messages …</p>;
+    return <p class="grey">Searching the messages for values…</p>;
   }
   if (found.values.length === 0) {
-    return <p class="grey">No client has sent a value.</p>;
+    return <p class="grey">No values were sent.</p>;
   }
   const hasNodes = run.nodes.length > 0;
   const shown = ordered.slice(first, first + PAGE_SIZE);
@@ -72,24 +72,24 @@ export function Values({ run, view, actions }: TabProps) {
         at: (time - view.start) / (view.end - view.start),
         text: `${Number((time / 1000).toFixed(6))} s`,
       })),
-      title: "time of the run, as in the diagram",
+      title: "time in the run, as in the diagram",
     };
   return (
     <>
       <Lead run={run} values={found.values} />
       {!found.hasArrivals && run.messages !== undefined && (
         <p class="small grey">
-          The messages are too long to be searched for values: marks come from
-          reads and acknowledgements.
+          The messages are too large to search for values, so the marks are
+          based only on reads and acknowledgments.
         </p>
       )}
       <div class="choices">
         <OneOf
           label="Order of values"
           now={order}
-          all={[["telling", "Most telling first"], [
+          all={[["telling", "Worst first"], [
             "time",
-            "In order of time",
+            "By time",
           ]]}
           choose={(newOrder) => {
             setOrder(newOrder);
@@ -97,9 +97,9 @@ export function Values({ run, view, actions }: TabProps) {
           }}
         />
         <OneOf
-          label="What goes to the right"
+          label="Horizontal axis"
           now={along}
-          all={[["age", "Since it was sent"], ["diagram", "As the diagram"]]}
+          all={[["age", "Time since sent"], ["diagram", "Same as diagram"]]}
           choose={setAlong}
         />
         <Pages
@@ -120,7 +120,7 @@ export function Values({ run, view, actions }: TabProps) {
           go={go}
         />
       )}
-      <div class="spread" role="group" aria-label="Values and their way">
+      <div class="spread" role="group" aria-label="Spread of each value">
         <div class="spread-row axis">
           <span class="grey">value</span>
           <svg class="track" height="18" aria-hidden="true">
@@ -153,11 +153,12 @@ export function Values({ run, view, actions }: TabProps) {
         ))}
       </div>
       <p class="small grey legend">
-        <span class="key tick" /> one more node has it: the higher, the more
-        {" "}
+        <span class="key tick" />{" "}
+        reached a node (the height shows how many have it){" "}
         <span class="key tick read" />{" "}
-        had it by then, as a read shows: maybe long before{" "}
-        <span class="key stale" /> accepted, but reads missed it still{" "}
+        first read on a node (it may have arrived earlier){" "}
+        <span class="key stale" /> acknowledged but still missing from reads
+        {" "}
         <span class="wrong">✗ the last read that missed it</span>
       </p>
       <Behind
@@ -165,7 +166,7 @@ export function Values({ run, view, actions }: TabProps) {
           "value",
           "sent",
           ...hasNodes ? ["to"] : [],
-          "what became of it",
+          "outcome",
           ...run.nodes,
         ]}
         count={ordered.length}
@@ -205,9 +206,9 @@ function Lead({ run, values }: {
     const { beside = [] } = run.figures.find((figure) => figure.id === id) ??
       {};
     const asked = beside.flatMap(({ challenge, asked }) =>
-      asked === undefined ? [] : [`${challenge} below ${asked} ms`]
+      asked === undefined ? [] : [`under ${asked} ms for ${challenge}`]
     );
-    return asked.length === 0 ? "" : ` (fly.io asks: ${asked.join(", ")})`;
+    return asked.length === 0 ? "" : ` (fly.io requires ${asked.join(", ")})`;
   };
   const isForgiven = run.valid === true;
   // Like the verdict, count a value as lost if any node lacks it.
@@ -220,19 +221,19 @@ function Lead({ run, values }: {
       {lost > 0 && (
         <>
           , <span class={isForgiven ? "" : "wrong"}>{lost} lost</span>
-          {isForgiven && " with nodes that were killed, which is forgiven"}
+          {isForgiven && " when nodes were killed (excused)"}
         </>
       )}
-      {unread > 0 && `, ${unread} in no read`}
-      {refused > 0 && `, ${refused} refused`}. {stable && (
+      {unread > 0 && `, ${unread} never read`}
+      {refused > 0 && `, ${refused} rejected`}. {stable && (
         <>
-          From “got it” until no read missed them:{" "}
-          <b>{duration(stable["0.5"])}</b> in the median
-          {limit("median-stable-latency")}, {duration(stable["0.95"])} for 95 %,
+          Time from acknowledgment until reads stopped missing a value: median
           {" "}
-          {duration(stable["0.99"])} for 99 %, <b>{duration(stable["1"])}</b>
+          <b>{duration(stable["0.5"])}</b>
+          {limit("median-stable-latency")}, p95 {duration(stable["0.95"])}, p99
           {" "}
-          for the slowest{limit("max-stable-latency")}.
+          {duration(stable["0.99"])}, maximum <b>{duration(stable["1"])}</b>
+          {limit("max-stable-latency")}.
         </>
       )}
     </p>
@@ -263,7 +264,7 @@ function Row({ value, run, axis, isTraced, trace }: {
       type="button"
       class={isBad ? "spread-row bad" : "spread-row"}
       aria-pressed={isTraced}
-      title="Show its way in the diagram"
+      title="Show this value's route in the diagram"
       onClick={trace}
     >
       <span>
@@ -359,32 +360,32 @@ function describeOutcome(
   const { fate, lackedBy, had, staleFor, onlyRead } = value;
   const lacking = lackedBy.map((i) => nodes[i]);
   const list = lacking.length === nodes.length && nodes.length > 1
-    ? "all nodes lack it in the end"
+    ? "all nodes lack it at the end"
     : lacking.length > 3
-    ? `${lacking.length} of ${nodes.length} nodes lack it in the end`
+    ? `${lacking.length} of ${nodes.length} nodes lack it at the end`
     : `${lacking.join(", ")} ${
       lacking.length === 1 ? "lacks" : "lack"
-    } it in the end`;
+    } it at the end`;
   if (fate === "lost" || fate === "missing") {
-    const how = isWrong(value, { valid }) ? "lost" : "lost, forgiven";
+    const how = isWrong(value, { valid }) ? "lost" : "lost (excused)";
     return lacking.length > 0 ? `${how}: ${list}` : how;
   }
-  if (fate === "refused") return "refused by its node, and never seen";
+  if (fate === "refused") return "rejected by its node and never read";
   if (nodes.length === 0) { // The history does not name the nodes.
-    if (fate === "unread") return "in no read";
+    if (fate === "unread") return "never read";
     return staleFor > 0
       ? `reads missed it for ${duration(staleFor)}`
-      : "in all reads since";
+      : "returned by all later reads";
   }
   const count = had.filter((time) => !Number.isNaN(time)).length;
   if (fate === "unread") {
-    return `in no read; ${count} of ${nodes.length} nodes had it`;
+    return `never read; ${count} of ${nodes.length} nodes had it`;
   }
   const summary = count === nodes.length
-    ? `all ${onlyRead.size > 0 ? "had it by" : "after"} ${
+    ? `on all nodes ${onlyRead.size > 0 ? "within" : "after"} ${
       duration(slowest(value))
     }`
-    : `${count} of ${nodes.length} nodes after ${duration(slowest(value))}`;
+    : `on ${count} of ${nodes.length} nodes after ${duration(slowest(value))}`;
   return staleFor > 0
     ? `${summary}; reads missed it for ${duration(staleFor)}`
     : summary;
