@@ -1,12 +1,13 @@
-/** A run in which one of two nodes never hears of a value. */
+/** A fixture in which one of three nodes never receives a value. */
 import { type RunDocument } from "../../viewer/run/document.ts";
 import { faultOf, operationOf, runOf } from "./diagram/runs.ts";
 
 const value = { type: "value", message: 7 };
 
 /**
- * n0 is given 7 at 100 ms and tells both others, which takes 20 ms. What it says
- * to n2 is cut off; the link is mended at 500 ms.
+ * Returns a run in which n0 receives the value 7 at 100 ms and forwards it to
+ * both peers, with a latency of 20 ms. A partition, which heals at 500 ms,
+ * blocks the message to n2.
  */
 export const told = (rest: Partial<RunDocument> = {}): RunDocument =>
   runOf({

@@ -1,4 +1,4 @@
-/** A run under virtual time, as the page gets it. */
+/** Simulates a run and returns its report document. */
 import { type Program } from "../../lib/maelstrom.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
@@ -7,7 +7,10 @@ import { LiveDocument } from "../../workbench/store/live_document.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import { type TestResult } from "../../workbench/store/test_result.ts";
 
-/** @param flags of `test`, but for `--bin` */
+/**
+ * Runs a program in the simulator. `flags` are those of the `test` command,
+ * without `--bin`.
+ */
 export async function simulated(
   program: Program,
   flags: string,

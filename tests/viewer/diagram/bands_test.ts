@@ -13,14 +13,14 @@ const wording = await loadWording(import.meta.url);
 
 const unheard = { n0: ["n1"], n1: ["n0", "n2"], n2: ["n1"] };
 
-Deno.test("bands: a partition is named by its sides, the smallest first", () => {
+Deno.test("bands: a partition's label lists its sides, smallest first", () => {
   assert.deepEqual(sidesOf(unheard), [["n1"], ["n0", "n2"]]);
   const fault = faultOf({ unheard, end: 10 });
   assert.equal(bandsOf(runOf({ faults: [fault] }))[0].label, "n1 | n0 n2");
   assert.deepEqual([...sideOf(fault)], [["n1", 0], ["n0", 1], ["n2", 1]]);
 });
 
-Deno.test("bands: where everybody hears some there are no sides", () => {
+Deno.test("bands: a ring partition has no sides", () => {
   const ring = { n0: ["n1"], n1: ["n2"], n2: ["n0"] };
   assert.equal(sidesOf(ring), undefined);
   const fault = faultOf({
@@ -33,11 +33,11 @@ Deno.test("bands: where everybody hears some there are no sides", () => {
   );
 });
 
-Deno.test("bands: who does not hear whom that hears it has no sides, and is told", (t) => {
-  const mute = { n0: ["n1"], n2: ["n1"] };
-  assert.equal(sidesOf(mute), undefined);
+Deno.test("bands: a one-way partition has no sides and is described by direction", (t) => {
+  const oneWay = { n0: ["n1"], n2: ["n1"] };
+  assert.equal(sidesOf(oneWay), undefined);
   assert.equal(sidesOf({ n1: ["n0", "n2"] }), undefined);
-  wording.assert(t, deafnessOf(mute));
+  wording.assert(t, deafnessOf(oneWay));
   wording.assert(t, deafnessOf({ n0: ["n1"], n1: ["n2", "n3"] }));
   const ids = Array.from({ length: 12 }, (_, i) => `n${i}`);
   wording.assert(
@@ -50,7 +50,7 @@ Deno.test("bands: who does not hear whom that hears it has no sides, and is told
   );
 });
 
-Deno.test("bands: faults at the same time are in different rows, of which there are few", () => {
+Deno.test("bands: overlapping faults use different rows, up to three", () => {
   const faults = [[0, 10], [5, 15], [10, 20], [11, 30], [12, 13], [40, 50]]
     .map(([start, end]) => faultOf({ kind: "kill", start, end }));
   const bands = bandsOf(runOf({ faults }));
@@ -59,7 +59,7 @@ Deno.test("bands: faults at the same time are in different rows, of which there 
   assert.equal(rowsOf([]), 0);
 });
 
-Deno.test("bands: a node lives from each start to its next kill", () => {
+Deno.test("bands: an incarnation lasts from a start to the next kill", () => {
   const kill = (start: number, end?: number) =>
     faultOf({ kind: "kill", start, end, nodes: ["n0"] });
   const run = runOf({ faults: [kill(100, 200), kill(500, 600)] });
@@ -74,7 +74,7 @@ Deno.test("bands: a node lives from each start to its next kill", () => {
   ]);
 });
 
-Deno.test("bands: what a hand did says so", (t) => {
+Deno.test("bands: manual faults are labeled as manual", (t) => {
   const byHand = { byHand: true, end: 20 } as const;
   const bands = bandsOf(runOf({
     faults: [

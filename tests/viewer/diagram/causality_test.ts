@@ -9,12 +9,15 @@ import {
 import { type Events } from "../../../viewer/diagram/messages/traffic.ts";
 import { spreadOf } from "../../../viewer/diagram/messages/spread.ts";
 
-/** Lanes 0, 1, 2; messages of `[from, to, sent, arrived or NaN, body]`. */
-function events(
+/**
+ * Builds events on three lanes from `[from, to, sent, arrival or NaN, body]`
+ * rows.
+ */
+function eventsOf(
   messages: readonly [number, number, number, number, string?][],
   deaths: readonly number[][] = [[], [], []],
 ): Events {
-  const column = (i: 0 | 1 | 2 | 3) => messages.map((it) => it[i]);
+  const column = (i: 0 | 1 | 2 | 3) => messages.map((row) => row[i]);
   const all: Messages = {
     count: messages.length,
     names: ["n0", "n1", "n2"],
@@ -43,12 +46,12 @@ function events(
 
 const lit = (flags: Uint8Array) => [...flags.keys()].filter((i) => flags[i]);
 
-Deno.test("causality: the future is what a moment can have reached, the past what can have reached it", () => {
-  const it = events([
+Deno.test("causality: the future and the past of a point follow message chains", () => {
+  const it = eventsOf([
     [0, 1, 0, 10],
-    [1, 2, 5, 15], // before n1 had heard
+    [1, 2, 5, 15], // Sent before the first message reaches n1.
     [1, 2, 11, 21],
-    [2, 0, 20, 30], // before n2 had heard
+    [2, 0, 20, 30], // Sent before the chain reaches n2.
     [2, 0, 22, 32],
   ]);
   const after = future(it, { lane: 0, time: 0 });
@@ -59,19 +62,19 @@ Deno.test("causality: the future is what a moment can have reached, the past wha
   assert.deepEqual(before.lanes[1], [{ start: 0, end: 5 }]);
 });
 
-Deno.test("causality: what is lost leads to nothing", () => {
-  const it = events([[0, 1, 0, NaN], [1, 2, 5, 15]]);
+Deno.test("causality: a lost message has no effects", () => {
+  const it = eventsOf([[0, 1, 0, NaN], [1, 2, 5, 15]]);
   assert.deepEqual(lit(future(it, { lane: 0, time: 0 }).messages), [0]);
 });
 
-Deno.test("causality: a node that was killed has forgotten", () => {
-  const it = events([[0, 1, 0, 10], [1, 2, 60, 70]], [[], [50], []]);
+Deno.test("causality: a kill breaks the causal chain", () => {
+  const it = eventsOf([[0, 1, 0, 10], [1, 2, 60, 70]], [[], [50], []]);
   assert.deepEqual(lit(future(it, { lane: 0, time: 0 }).messages), [0]);
   assert.deepEqual(lit(past(it, { lane: 2, time: 80 }).messages), [1]);
 });
 
-Deno.test("causality: what is slow does not hide an earlier arrival", () => {
-  const it = events([
+Deno.test("causality: a slow message does not hide an earlier arrival", () => {
+  const it = eventsOf([
     [0, 1, 0, 40],
     [0, 1, 1, 10],
     [1, 2, 12, 20],
@@ -81,8 +84,8 @@ Deno.test("causality: what is slow does not hide an earlier arrival", () => {
   assert.deepEqual(lanes[1], [{ start: 10, end: 100 }]);
 });
 
-Deno.test("causality: a message's cause is the last that its sender had received, its effects the reverse", () => {
-  const it = events([
+Deno.test("causality: a message is an effect of the last message that its sender received", () => {
+  const it = eventsOf([
     [0, 1, 0, 10],
     [2, 1, 0, 20],
     [1, 0, 10, 30],
@@ -95,8 +98,8 @@ Deno.test("causality: a message's cause is the last that its sender had received
   assert.deepEqual(effectsOf(it, 1), [4]);
 });
 
-Deno.test("spread: messages that carry a value are told from those that count with its digits", () => {
-  const it = events([
+Deno.test("spread: message IDs and longer numbers do not match a value", () => {
+  const it = eventsOf([
     [0, 1, 0, 10, '{"type":"up","values":[87]}'],
     [0, 2, 0, 10, '{"type":"up","values":[187,870,8.7,"87x"]}'],
     [1, 2, 20, 30, '{"type":"read_ok","msg_id":87,"in_reply_to":87}'],

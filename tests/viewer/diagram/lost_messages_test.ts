@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { lostMessages } from "../../../viewer/diagram/messages/lost_messages.ts";
 import { faultOf, runOf } from "./runs.ts";
 
-Deno.test("toll: a fault's messages are those that it ate, in its time", () => {
+Deno.test("lost messages: a fault counts only the messages that it blocked while it was active", () => {
   const run = runOf({
     rows: [
       { from: "n0", to: "n1", sent: 5, ended: 6, fate: "cut off" },

@@ -1,4 +1,4 @@
-/** Small runs to draw. */
+/** Builders of small run documents for the viewer's tests. */
 import { type Finding } from "../../../checkers/mod.ts";
 import {
   type Fate,
@@ -19,7 +19,7 @@ export interface MessageRow {
   readonly body?: unknown;
 }
 
-/** Rows must be in the order of sending. */
+/** Builds message columns from rows, which must be in send order. */
 export function messagesOf(rows: readonly MessageRow[]): Messages {
   const names = [...new Set(rows.flatMap(({ from, to }) => [from, to]))];
   return {
@@ -41,7 +41,7 @@ export function messagesOf(rows: readonly MessageRow[]): Messages {
   };
 }
 
-/** By default two nodes, each with a client: c0 at n0, c1 at n1. */
+/** Builds a run. By default, it has nodes n0 and n1 with clients c0 and c1. */
 export function runOf({ rows, nodes = ["n0", "n1"], ...rest }:
   & Partial<RunDocument>
   & { readonly rows?: readonly MessageRow[] }): RunDocument {

@@ -16,7 +16,10 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** A pixel a ms; lanes of 0.7, 1, (a gap of 0.25) 0.7 and 1 times 40 pixels. */
+/**
+ * A frame with one pixel per ms and 40 pixels per unit. The lanes and their gap
+ * total 3.65 units.
+ */
 const frame: Frame = {
   width: 1100,
   height: 24 + 10 + 8 + 3.65 * 40,
@@ -47,21 +50,21 @@ const line = (i: number) => {
   return found && [found.x1, found.y1, found.x2, found.y2].map(Math.round);
 };
 
-Deno.test("lines: what arrives ends on its receiver's lane, what is lost at half way", () => {
+Deno.test("lines: a delivered message ends on its receiver's lane, and a lost message ends halfway", () => {
   assert.deepEqual(line(0), [200, N0, 300, N1].map(Math.round));
   assert.deepEqual(line(1), [400, N0, 450, (N0 + N1) / 2].map(Math.round));
 });
 
-Deno.test("lines: what is cut off ends at the edge of its receiver's band", () => {
+Deno.test("lines: a message blocked by a partition ends at the edge of its receiver's lane", () => {
   assert.deepEqual(line(2), [500, N0, 550, N1 - 19].map(Math.round));
 });
 
-Deno.test("lines: what is under way is begun, and what goes nowhere is no line", () => {
+Deno.test("lines: a message in flight is a stub, and a message to an unknown node has no line", () => {
   assert.deepEqual(line(3), [600, N0, 606, N0 + 14].map(Math.round));
   assert.equal(line(4), undefined);
 });
 
-Deno.test("hits: an operation, a message, a fault, or nothing is below the pointer", () => {
+Deno.test("hits: hit testing finds the operation, message or fault under the pointer", () => {
   const at = (x: number, y: number) => hit(scene, frame, x, y);
   assert.deepEqual(at(130, C0), { kind: "operation", at: 0 });
   assert.deepEqual(at(250, (N0 + N1) / 2), { kind: "message", at: 0 });
@@ -76,7 +79,7 @@ Deno.test("hits: a message that a filter hides is not hit", () => {
   assert.equal(hit(scene, frame, 250, (N0 + N1) / 2, { shown }), undefined);
 });
 
-Deno.test("words: what is below the pointer is named", () => {
+Deno.test("tooltips: messages, operations and faults have one-line descriptions", () => {
   assert.equal(
     nameOf(scene, { kind: "message", at: 0 }),
     "t, n0 → n1, 100.0 ms",
@@ -86,7 +89,7 @@ Deno.test("words: what is below the pointer is named", () => {
   assert.equal(nameOf(scene, { kind: "fault", at: 0 }), "killed: n1");
 });
 
-Deno.test("lanes: clients say whom they talk to; of many nodes they are on their lanes, which scroll", () => {
+Deno.test("lanes: a client's lane names its node, and in a large cluster clients share their nodes' lanes", () => {
   assert.deepEqual(scene.lanes.all.map(({ name }) => name), [
     "client 0 → n0",
     "n0",
@@ -113,7 +116,7 @@ Deno.test("lanes: clients say whom they talk to; of many nodes they are on their
   assert.ok(gutterOf(many.lanes, 390) < 120);
 });
 
-Deno.test("operations: those that are over or have not begun are not visited", () => {
+Deno.test("operations: only operations that overlap the range are visited", () => {
   const operations = [[0, 10], [20, 30], [40, 50]].map(([start, end]) =>
     operationOf({ start, end })
   );
@@ -123,7 +126,7 @@ Deno.test("operations: those that are over or have not begun are not visited", (
   assert.deepEqual(seen, [1]);
 });
 
-Deno.test("late: what is far slower than others, or reaches a client that has given up", () => {
+Deno.test("late: a message is late if it is unusually slow or its client has timed out", () => {
   const { late } = sceneOf(runOf({
     rows: [
       { from: "n0", to: "n1", sent: 0, ended: 10 },
@@ -137,7 +140,7 @@ Deno.test("late: what is far slower than others, or reaches a client that has gi
   assert.deepEqual([...late()], [0, 0, 1, 0, 1]);
 });
 
-Deno.test("late: where delays are random, the slowest hundredth alone", () => {
+Deno.test("late: with random delays, only the slowest 1% of messages are late", () => {
   const { late } = sceneOf(runOf({
     rows: Array.from({ length: 1000 }, (_, i) => ({
       from: "n0",
@@ -146,7 +149,7 @@ Deno.test("late: where delays are random, the slowest hundredth alone", () => {
       ended: i - 20 * Math.log(1 - (i * 619 % 1000) / 1000),
     })),
   }));
-  assert.equal(late().reduce((sum, it) => sum + it), 10);
+  assert.equal(late().reduce((sum, flag) => sum + flag), 10);
 });
 
 Deno.test("lanes: a node's line is nearest to those of its own clients", () => {
@@ -157,7 +160,7 @@ Deno.test("lanes: a node's line is nearest to those of its own clients", () => {
   assert.ok(n0 - c0 < c1 - n0 && n1 - c1 < c1 - n0);
 });
 
-Deno.test("hints: over a node in a partition they say whom it does not hear", (t) => {
+Deno.test("tooltips: hovering over a partitioned node lists its blocked senders", (t) => {
   const ring = { n0: ["n1"], n1: ["n2", "n3"] };
   const scene = sceneOf(runOf({ faults: [faultOf({ unheard: ring })] }));
   const hint = (node?: string) => nameOf(scene, { kind: "fault", at: 0, node });
@@ -165,7 +168,7 @@ Deno.test("hints: over a node in a partition they say whom it does not hear", (t
   assert.equal(hint(), "n0 | n1");
 });
 
-Deno.test("index: of a crowd a share is drawn, the same wherever one looks, and all are counted", () => {
+Deno.test("index: a crowded view draws a stable sample but counts every message", () => {
   const count = 20_000;
   const messages = messagesOf(Array.from({ length: count }, (_, i) => ({
     from: "n0",
@@ -190,7 +193,7 @@ Deno.test("index: of a crowd a share is drawn, the same wherever one looks, and 
   assert.equal(n0, count);
 });
 
-Deno.test("index: what was sent long before, and arrives in sight, is found", () => {
+Deno.test("index: a message sent long before the view is found if it arrives within the view", () => {
   const { index } = sceneOf(runOf({
     rows: Array.from({ length: 2000 }, (_, i) => ({
       from: "n0",
@@ -204,7 +207,7 @@ Deno.test("index: what was sent long before, and arrives in sight, is found", ()
   assert.ok(lit?.includes(3));
 });
 
-Deno.test("labels: none covers another; the first free place is taken", () => {
+Deno.test("labels: each label takes the first position that overlaps no other label", () => {
   const labels = new Labels();
   const box = (x: number, y: number) => ({ x, y, width: 50, height: 16 });
   assert.deepEqual(labels.place([box(0, 0)]), box(0, 0));
@@ -213,14 +216,14 @@ Deno.test("labels: none covers another; the first free place is taken", () => {
   assert.deepEqual(labels.place([box(0, 16)]), box(0, 16));
 });
 
-Deno.test("labels: a text is cut to its room, or left out", () => {
+Deno.test("labels: text is truncated to fit or omitted", () => {
   const widthOf = (text: string) => text.length * 10;
   assert.equal(fitted("abcdef", 60, widthOf), "abcdef");
   assert.equal(fitted("abcdef", 45, widthOf), "abc…");
   assert.equal(fitted("abcdef", 12, widthOf), undefined);
 });
 
-Deno.test("view: two fingers keep below them what they hold", () => {
+Deno.test("view: a pinch keeps the touched times under the fingers", () => {
   const view = pinch({ start: 0, end: 1000 }, [400, 600], [0.2, 0.8], 1000);
   assert.ok(Math.abs(view.start + 0.2 * (view.end - view.start) - 400) < 1);
   assert.ok(Math.abs(view.start + 0.8 * (view.end - view.start) - 600) < 1);

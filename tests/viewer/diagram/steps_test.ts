@@ -26,27 +26,27 @@ const scene = sceneOf(runOf({
 const message = (at: number) => ({ kind: "message", at }) as const;
 const operation = (at: number) => ({ kind: "operation", at }) as const;
 
-Deno.test("steps: brackets go to a message's cause and to its first effect", () => {
+Deno.test("steps: stepping along the chain selects a message's cause or first effect", () => {
   assert.deepEqual(alongChain(scene, message(1), 1), message(4));
   assert.deepEqual(alongChain(scene, message(4), -1), message(1));
   assert.equal(alongChain(scene, message(0), -1), undefined);
 });
 
-Deno.test("steps: comma and full stop go along the sender's lane", () => {
+Deno.test("steps: stepping along a lane selects the sender's previous or next message", () => {
   assert.deepEqual(alongLane(scene, message(1), 1), message(2));
   assert.deepEqual(alongLane(scene, message(5), -1), message(4));
   assert.equal(alongLane(scene, message(5), 1), undefined);
   assert.equal(alongLane(scene, operation(0), 1), undefined);
 });
 
-Deno.test("steps: from an operation brackets go to its request and its reply, a late one too", () => {
+Deno.test("steps: stepping from an operation selects its request or its reply, even a late reply", () => {
   assert.deepEqual(exchangeOf(scene, 0), [0, 2]);
   assert.deepEqual(exchangeOf(scene, 1), [3, 6]);
   assert.deepEqual(alongChain(scene, operation(1), -1), message(3));
   assert.deepEqual(alongChain(scene, operation(1), 1), message(6));
 });
 
-Deno.test("traffic: what a sender had received is told by arrival, latest first, and forgotten when it is killed", () => {
+Deno.test("traffic: received messages are listed latest first and only for the current incarnation", () => {
   const rows = [
     { from: "n1", to: "n0", sent: 0, ended: 30 },
     { from: "n1", to: "n0", sent: 1, ended: 10 },

@@ -10,7 +10,7 @@ const run = runOf({
   findings: [findingOf({}), findingOf({ operations: [1] })],
 });
 
-Deno.test("place: an address brings back what was seen, chosen and lit", () => {
+Deno.test("URL fragment: the view, selection and highlight survive a round trip", () => {
   for (
     const place of [
       {
@@ -41,7 +41,7 @@ Deno.test("place: an address brings back what was seen, chosen and lit", () => {
   }
 });
 
-Deno.test("place: an address is as short as its stretch of time allows", () => {
+Deno.test("URL fragment: times have only as many digits as the view needs", () => {
   assert.equal(
     addressOf({
       view: { start: 3210.0004, end: 3610 },
@@ -53,7 +53,7 @@ Deno.test("place: an address is as short as its stretch of time allows", () => {
   );
 });
 
-Deno.test("place: an address that names nothing of this run is not one", () => {
+Deno.test("URL fragment: invalid ranges are rejected and invalid fields are ignored", () => {
   for (const address of ["", "#", "#t=5", "#t=4-3", "#t=a-b", "#m=0"]) {
     assert.equal(placeOf(address, run), undefined, address);
   }

@@ -16,12 +16,12 @@ const run = runOf({
   faults: [faultOf({ start: 30, end: 90 })],
 });
 
-Deno.test("moments: all that happens is a moment, once", () => {
+Deno.test("moments: each event time is listed once", () => {
   assert.deepEqual([...momentsOf(run)], [10, 20, 30, 40, 60, 90, 110]);
   assert.deepEqual([...momentsOf(runOf({}))], []);
 });
 
-Deno.test("moments: what differs only by rounding is one moment, at which all of it has happened", () => {
+Deno.test("moments: times that differ only by rounding merge into the latest of them", () => {
   const rounded = runOf({
     rows: [{ ...message, sent: 10.0000004, ended: 20 }],
     operations: [operationOf({ start: 10, end: 20.0009 })],
@@ -29,10 +29,10 @@ Deno.test("moments: what differs only by rounding is one moment, at which all of
   assert.deepEqual([...momentsOf(rounded)], [10.0000004, 20.0009]);
 });
 
-Deno.test("moments: steps lead to the next moment and to the one before, and end at the run's ends", () => {
+Deno.test("moments: stepping moves to the next or previous event and stops at both ends", () => {
   const moments = momentsOf(run);
-  const on = (time: number) => step(moments, time, 1);
+  const forward = (time: number) => step(moments, time, 1);
   const back = (time: number) => step(moments, time, -1);
-  assert.deepEqual([0, 10, 15, 110, 500].map(on), [10, 20, 20, 110, 500]);
+  assert.deepEqual([0, 10, 15, 110, 500].map(forward), [10, 20, 20, 110, 500]);
   assert.deepEqual([500, 110, 15, 10, 0].map(back), [110, 90, 10, 0, 0]);
 });

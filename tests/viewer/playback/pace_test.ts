@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { Pace } from "../../../viewer/playback/pace.ts";
 import { told } from "../lost_value_run.ts";
 
-Deno.test("pace: a message takes about a second, quiet time runs at half speed, and what is folded is passed over", () => {
+Deno.test("pace: a message takes about a second, idle time plays at half speed, and collapsed time is skipped", () => {
   const pace = new Pace(told(), { start: 600, end: 4900 });
   const watched = (from: number, to: number) => {
     let [time, ms] = [from, 0];
     while (time < to) {
       const next = pace.after(time, 16);
-      assert.ok(next > time, `it stands still at ${time}`);
+      assert.ok(next > time, `playback is stuck at ${time}`);
       [time, ms] = [next, ms + 16];
     }
     return ms;

@@ -10,7 +10,7 @@ import { told } from "../lost_value_run.ts";
 const at = ({ steps }: Shape, time: number) =>
   steps.findLast(([start]) => start <= time)?.[1];
 
-Deno.test("shape: a value that somebody lacks for good stays in sight to the end", () => {
+Deno.test("shape: a lost value counts as missing until the end", () => {
   const shape = shapeOf(told());
   assert.deepEqual([0, 110, 200, 5000].map((time) => at(shape, time)), [
     0,
@@ -21,11 +21,11 @@ Deno.test("shape: a value that somebody lacks for good stays in sight to the end
   assert.equal(shape.mood, "bad");
 });
 
-Deno.test("shape: what only travels is no lack", () => {
+Deno.test("shape: a value in flight does not count as missing", () => {
   const run = told();
-  const operations = run.operations.map((it) => ({
-    ...it,
-    result: it.f === "read" ? [7] : undefined,
+  const operations = run.operations.map((operation) => ({
+    ...operation,
+    result: operation.f === "read" ? [7] : undefined,
   }));
   const rows = [
     { from: "c0", to: "n0", sent: 100, ended: 100, body: { message: 7 } },
@@ -37,7 +37,7 @@ Deno.test("shape: what only travels is no lack", () => {
   assert.ok(steps.every(([, count]) => count === 0), JSON.stringify(steps));
 });
 
-Deno.test("shape: of ids it counts those that were given twice, of counters what a sum lacks", () => {
+Deno.test("shape: the curve counts duplicates for unique IDs and the read error for counters", () => {
   const given = [1, 2, 1].map((result, i) =>
     operationOf({
       f: "generate",
@@ -51,7 +51,7 @@ Deno.test("shape: of ids it counts those that were given twice, of counters what
   );
   const ids = shapeOf(runOf({ workload: "unique-ids", operations: given }));
   assert.deepEqual([150, 250].map((time) => at(ids, time)), [0, 1]);
-  const sums = [["add", 5], ["read", 2], ["read", 5]].map(([f, it], i) =>
+  const sums = [["add", 5], ["read", 2], ["read", 5]].map(([f, amount], i) =>
     operationOf({
       f: `${f}`,
       node: "n0",
@@ -59,14 +59,14 @@ Deno.test("shape: of ids it counts those that were given twice, of counters what
       completed: 2 * i + 1,
       start: 100 * i,
       end: 100 * i + 10,
-      ...f === "add" ? { value: it } : { result: it },
+      ...f === "add" ? { value: amount } : { result: amount },
     })
   );
   const counter = shapeOf(runOf({ workload: "g-counter", operations: sums }));
   assert.deepEqual([50, 150, 250].map((time) => at(counter, time)), [0, 3, 0]);
 });
 
-Deno.test("shape: long quiet is folded, and each place on the strip is a time", () => {
+Deno.test("shape: a long idle period is collapsed, and the scale remains invertible", () => {
   const shape = shapeOf(told());
   const { fold } = shape;
   assert.ok(fold && fold.start > 100 && fold.end < 4990);

@@ -5,8 +5,8 @@ import {
 } from "../../../viewer/playback/unseen.ts";
 import { operationOf, runOf } from "../diagram/runs.ts";
 
-/** Transactions one after the other, each 10 ms long. */
-const after = (...results: unknown[]) =>
+/** Builds a run of sequential transactions that each take 10 ms. */
+const sequentialRun = (...results: unknown[]) =>
   runOf({
     operations: results.map((result, i) =>
       operationOf({
@@ -22,9 +22,9 @@ const after = (...results: unknown[]) =>
     ),
   });
 
-Deno.test("unseen: a list lacks what had been appended to it before it was read", () => {
+Deno.test("unseen: appends acknowledged before a read count as missed if the read lacks them", () => {
   assert.deepEqual(
-    missedWrites(after(
+    missedWrites(sequentialRun(
       [["append", 1, 5]],
       [["append", 1, 6], ["append", 2, 7]],
       [["r", 1, [5]]],
@@ -34,9 +34,9 @@ Deno.test("unseen: a list lacks what had been appended to it before it was read"
   );
 });
 
-Deno.test("unseen: a register is too old if it was replaced before it was read", () => {
+Deno.test("unseen: a register read is stale if its value was overwritten before the read began", () => {
   assert.deepEqual(
-    missedWrites(after(
+    missedWrites(sequentialRun(
       [["r", 1, null]],
       [["w", 1, 5]],
       [["w", 1, 6]],
@@ -47,8 +47,8 @@ Deno.test("unseen: a register is too old if it was replaced before it was read",
   );
 });
 
-Deno.test("unseen: a message is unread until somebody polls it", () => {
-  const { operations, ...run } = after(
+Deno.test("unseen: a message is unread until a client polls it", () => {
+  const { operations, ...run } = sequentialRun(
     [["send", "k", [0, 3]]],
     [["send", "k", [1, 4]]],
     [["poll", { k: [[0, 3]] }]],
@@ -57,7 +57,7 @@ Deno.test("unseen: a message is unread until somebody polls it", () => {
   const logs = {
     ...run,
     workload: "kafka",
-    operations: operations.map((it, i) => ({ ...it, f: fs[i] })),
+    operations: operations.map((operation, i) => ({ ...operation, f: fs[i] })),
   };
   assert.deepEqual(unreadMessages(logs), [
     { start: 10, end: 210 },

@@ -6,7 +6,7 @@ import {
   ratesOf,
 } from "../../../viewer/plots/buckets.ts";
 
-Deno.test("buckets: lengths are round, and there are about as many as wanted", () => {
+Deno.test("buckets: widths are round numbers, and the count is close to the requested count", () => {
   for (const duration of [1, 7, 59.9, 1000, 12_345, 60_000, 3.6e6]) {
     const { width, count } = bucketsOf(duration, 60);
     assert.match(width.toExponential(), /^[125]e/);
@@ -14,21 +14,24 @@ Deno.test("buckets: lengths are round, and there are about as many as wanted", (
   }
 });
 
-Deno.test("buckets: a run of no length has one", () => {
+Deno.test("buckets: a run of zero duration has at least one bucket", () => {
   assert.ok(bucketsOf(0).count >= 1);
   assert.deepEqual(ratesOf({ width: 1, count: 1, end: 1 }, []), [0]);
 });
 
-Deno.test("buckets: what is before and after belongs to the outer ones", () => {
+Deno.test("buckets: times outside the run fall into the first or last bucket", () => {
   const buckets = { width: 10, count: 3, end: 35 };
-  assert.deepEqual([-5, 0, 10, 29, 34, 99].map((it) => bucketAt(buckets, it)), [
-    0,
-    0,
-    1,
-    2,
-    2,
-    2,
-  ]);
+  assert.deepEqual(
+    [-5, 0, 10, 29, 34, 99].map((time) => bucketAt(buckets, time)),
+    [
+      0,
+      0,
+      1,
+      2,
+      2,
+      2,
+    ],
+  );
   assert.deepEqual(middlesOf(buckets), [5, 15, 27.5]);
 });
 

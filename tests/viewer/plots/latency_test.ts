@@ -21,7 +21,7 @@ const operation = (
   ...end === undefined ? {} : { end },
 });
 
-Deno.test("latency: operations are grouped by kind and outcome, those under way left out", () => {
+Deno.test("latency: completed operations are grouped by kind and outcome", () => {
   const operations = [
     operation("read", "fail", 5, 6),
     operation("add", "ok", 1, 2),
@@ -36,7 +36,7 @@ Deno.test("latency: operations are grouped by kind and outcome, those under way 
   ]);
 });
 
-Deno.test("latency: quantiles are Jepsen's, and where nothing began there are none", () => {
+Deno.test("latency: quantiles match Jepsen's, and empty buckets have no quantiles", () => {
   const operations = Array.from(
     { length: 100 },
     (_, i) => operation("read", "ok", i / 10, i / 10 + i + 1),
@@ -55,7 +55,7 @@ Deno.test("latency: quantiles are Jepsen's, and where nothing began there are no
   assert.deepEqual(columns.map(([, second]) => second), Array(4).fill(null));
 });
 
-Deno.test("rate: an operation counts when it ends", () => {
+Deno.test("rate: an operation is counted at its completion time", () => {
   const operations = [operation("read", "ok", 0, 15)];
   const [group] = groupsOf(operations);
   assert.deepEqual(

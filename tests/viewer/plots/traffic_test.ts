@@ -3,10 +3,13 @@ import { loadsOf, streamsOf } from "../../../viewer/plots/traffic.ts";
 import { compose } from "../../../viewer/run/compose.ts";
 import { Recording } from "../../../viewer/run/recording.ts";
 
-/** Messages `[from, to, type, how often it arrives]`, one a ms. */
-function recorded(...all: [string, string, string, number?][]) {
+/**
+ * Records one message per ms from `[from, to, type, number of deliveries]`
+ * rows.
+ */
+function recorded(...rows: [string, string, string, number?][]) {
   const recording = new Recording();
-  all.forEach(([src, dest, type, arrivals = 1], id) => {
+  rows.forEach(([src, dest, type, arrivals = 1], id) => {
     const event = { id, src, dest, text: JSON.stringify({ type }), time: id };
     recording.add({ ...event, type: "send" });
     for (let i = 0; i < arrivals; i++) {
@@ -18,7 +21,7 @@ function recorded(...all: [string, string, string, number?][]) {
 
 const buckets = { width: 1000, count: 1, end: 1000 };
 
-Deno.test("traffic: messages between servers by type, clients' left out, the rarest together", () => {
+Deno.test("traffic: messages between servers are grouped by type, with the rarest types merged", () => {
   const messages = recorded(
     ["c1", "n1", "read"],
     ["n1", "n2", "a"],
@@ -33,14 +36,14 @@ Deno.test("traffic: messages between servers by type, clients' left out, the rar
   ]);
 });
 
-Deno.test("traffic: of a sampled run each message stands for several", () => {
+Deno.test("traffic: counts are scaled up in a sampled run", () => {
   const messages = { ...recorded(["n1", "n2", "a"]), sampling: 8 };
   assert.deepEqual(streamsOf(messages, buckets), [
     { type: "a", count: 8, rates: [8] },
   ]);
 });
 
-Deno.test("load: what is lost is sent and not received, what arrives twice is received twice", () => {
+Deno.test("load: a lost message counts only as sent, and a duplicate counts as received twice", () => {
   const messages = recorded(
     ["n1", "n2", "a", 0],
     ["n1", "n2", "a", 2],

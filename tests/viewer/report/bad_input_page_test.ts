@@ -1,4 +1,4 @@
-/** Reports of what is damaged, hostile or huge: words, never a blank page. */
+/** Tests that damaged, hostile or huge input never produces a blank report. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import echo from "../../../echo.ts";
@@ -15,7 +15,7 @@ const HOSTILE = "</script><script>hacked = true</script><img src=x " +
 
 const small = "-w broadcast --node-count 3 --time-limit 4";
 
-/** Whether something of the run was executed. */
+/** An expression that is true if a script from the run's data was executed. */
 const HACKED = "typeof hacked !== 'undefined'";
 
 /** Changes a file's text. */
@@ -24,15 +24,15 @@ function edit(path: string, change: (text: string) => string): void {
 }
 
 testPage(
-  "bad input: names, types and bodies that are HTML are text",
+  "bad input: HTML in names, types and bodies is shown as text",
   async () => {
-    const tell = message(HOSTILE, { [HOSTILE]: json });
+    const hostileMessage = message(HOSTILE, { [HOSTILE]: json });
     using run = await keep((node: Node) => {
-      node.on(tell, (): void => {});
+      node.on(hostileMessage, (): void => {});
       node.serve("echo", {
         echo({ echo }) {
           for (const peer of node.peers) {
-            node.send(peer, tell({ [HOSTILE]: HOSTILE }));
+            node.send(peer, hostileMessage({ [HOSTILE]: HOSTILE }));
           }
           if (`${echo}`.endsWith("1")) throw new RpcError(1000, HOSTILE);
           return { type: "echo_ok", echo: HOSTILE };
@@ -62,7 +62,7 @@ testPage(
 );
 
 testPage(
-  "bad input: a workload called as what every object has is drawn",
+  "bad input: a workload named after a property of Object.prototype is rendered",
   async () => {
     using run = await keep(echo, "-w echo --time-limit 2 --node-count 1");
     edit(
@@ -80,7 +80,7 @@ testPage(
 );
 
 testPage(
-  "bad input: a body of 5 MB is shown in part, and how long it is",
+  "bad input: a 5 MB body is truncated and its length is shown",
   async () => {
     const long = "x".repeat(5_000_000);
     using run = await keep(
@@ -89,7 +89,7 @@ testPage(
       "-w echo --time-limit 1 --node-count 1 --rate 2",
     );
     const path = await run.report();
-    assert.ok(Deno.statSync(path).size < 1_000_000, "the report is as long");
+    assert.ok(Deno.statSync(path).size < 1_000_000, "the report is too large");
     await using shown = await show(path);
     const { page, complaints } = shown;
     assert.equal(await seeReport(page, "echo"), false);
@@ -98,7 +98,7 @@ testPage(
   },
 );
 
-testPage("bad input: a run of 200 nodes has a lane for each", async () => {
+testPage("bad input: a run with 200 nodes is rendered", async () => {
   using run = await keep(
     forgetful,
     "-w broadcast --node-count 200 --time-limit 2 --rate 5",
@@ -114,12 +114,12 @@ testPage("bad input: a run of 200 nodes has a lane for each", async () => {
 for (
   const [what, change, hasNote] of [
     [
-      "cut off in the middle",
+      "that is truncated",
       (text: string) => text.slice(0, text.length / 2),
       true,
     ],
     [
-      "of other things",
+      "with invalid lines",
       () =>
         'hello\n{"time":1}\n{"time":2,"type":"send",' +
         '"message":{"id":1,"src":"\\q","dest":"n0","body":{}}}\n',
@@ -129,7 +129,7 @@ for (
   ] as const
 ) {
   testPage(
-    `bad input: a journal ${what} is shown as far as it goes`,
+    `bad input: the report renders a journal ${what}`,
     async (t) => {
       using run = await keep(forgetful, small);
       edit(join(run.folder, "journal.jsonl"), change);
@@ -152,7 +152,7 @@ for (
   );
 }
 
-testPage("bad input: a run without any operation has a page", async () => {
+testPage("bad input: a run without operations is rendered", async () => {
   using run = await keep(echo, "-w echo --time-limit 1 --node-count 1");
   for (const name of ["journal.jsonl", "history.jsonl"]) {
     edit(join(run.folder, name), () => "");
@@ -166,7 +166,7 @@ testPage("bad input: a run without any operation has a page", async () => {
 });
 
 testPage(
-  "bad input: a report that was cut off anywhere, or edited, says so",
+  "bad input: a truncated or edited report shows an error",
   async () => {
     using run = await keep(forgetful, small);
     const whole = Deno.readTextFileSync(await run.report());
@@ -198,7 +198,7 @@ testPage(
 );
 
 testPage(
-  "bad input: a run of another shape is refused, not a blank page",
+  "bad input: run data in an unknown format shows an error instead of a blank page",
   async () => {
     using run = await keep(forgetful, small);
     const whole = Deno.readTextFileSync(await run.report());
@@ -229,7 +229,7 @@ testPage(
 );
 
 testPage(
-  "report: a browser without the newest methods shows it, too",
+  "report: a browser without the newest built-in methods can show the report",
   async () => {
     using run = await keep(forgetful, small);
     await using shown = await show(await run.report(), {

@@ -1,4 +1,4 @@
-/** The charts that a workload paints itself, opened in headless Chromium. */
+/** Tests the workloads' own charts in headless Chromium. */
 import assert from "node:assert/strict";
 import counter from "../../../counter.ts";
 import { seeReport, show, testPage } from "../../support/browser/pages.ts";
@@ -7,7 +7,7 @@ import { keep } from "../../support/browser/reports.ts";
 const NARROW = { width: 1000, height: 900 };
 
 testPage(
-  "chart: it shrinks with the window, and a click selects a read",
+  "chart: a chart shrinks with the window, and a click selects a read",
   async () => {
     using run = await keep(
       counter,

@@ -1,4 +1,7 @@
-/** Reports of histories that were only checked: the picture tells the story. */
+/**
+ * Tests the visualizations in reports of histories that were checked without a
+ * run.
+ */
 import assert from "node:assert/strict";
 import { Desk } from "../../support/check_command.ts";
 import { history, op } from "../../support/history.ts";
@@ -35,10 +38,13 @@ const cases = [{
 
 for (const { model, events, seen } of cases) {
   testPage(
-    `history, ${model}: what the story tells is drawn whole, above the fold`,
+    `history, ${model}: the finding's operations are fully visible without scrolling`,
     async () => {
       using desk = new Desk();
-      desk.write("history.jsonl", ...events.map((it) => JSON.stringify(it)));
+      desk.write(
+        "history.jsonl",
+        ...events.map((event) => JSON.stringify(event)),
+      );
       const { out } = await desk.check("history.jsonl", "--model", model);
       const [path] = /\S+\.html\b/.exec(out) ?? [];
       assert.ok(path, out);
@@ -52,9 +58,9 @@ for (const { model, events, seen } of cases) {
       assert.ok(parts.length >= 2, `${parts.length} parts`);
       for (const part of parts) {
         const isWhole = await part.evaluate(
-          (it, fold) => {
-            const { right, bottom } = it.getBoundingClientRect();
-            const frame = it.closest(".requests, .ring, svg")
+          (element, fold) => {
+            const { right, bottom } = element.getBoundingClientRect();
+            const frame = element.closest(".requests, .ring, svg")
               .getBoundingClientRect();
             return right <= frame.right &&
               bottom <= Math.min(frame.bottom, fold);

@@ -1,4 +1,4 @@
-/** Reports as a person sees them: opened in headless Chromium. */
+/** End-to-end tests of reports in headless Chromium. */
 import assert from "node:assert/strict";
 import { type Locator, type Page } from "playwright-core";
 import broadcast from "../../../broadcast.ts";
@@ -27,32 +27,32 @@ const test = (name: string, perform: () => Promise<void>) =>
 const partitions = "-w broadcast --node-count 5 --rate 10 --time-limit 8" +
   " --nemesis partition --nemesis-interval 2";
 
-const chosen = (page: Page) =>
+const selectionPanel = (page: Page) =>
   page.getByRole("complementary", { name: "Selection" });
 const diagram = (page: Page) =>
   page.getByRole("img", { name: /space-time diagram/i });
 const headline = (page: Page) => page.getByRole("heading", { level: 1 });
 const time = (page: Page) => page.getByRole("slider", { name: "Time" });
 
-/** The moment that the cluster is shown at, in ms. */
+/** Returns the playhead's time, in ms. */
 const timeOf = async (page: Page) =>
   Number(await time(page).getAttribute("aria-valuenow"));
 
-/** What stands on the diagram, to be told from what stood there before. */
+/** Returns a screenshot of the diagram, for detecting changes. */
 const pixels = async (page: Page) =>
   (await diagram(page).screenshot()).toString("base64");
 
-/** Waits until something is as it should be. */
+/** Waits until a condition is true. */
 async function until(
   page: Page,
   what: string,
-  isSo: () => Promise<boolean>,
+  condition: () => Promise<boolean>,
 ): Promise<void> {
   for (let i = 0; i < 100; i++) {
-    if (await isSo()) return;
+    if (await condition()) return;
     await page.waitForTimeout(20);
   }
-  throw new Error(`${what} does not happen`);
+  throw new Error(`timed out waiting for ${what}`);
 }
 
 /** Asserts that the panel shows the message or operation that a step refers to. */
@@ -60,25 +60,26 @@ async function assertSelected(page: Page, step: Locator): Promise<void> {
   const message = await step.getAttribute("data-message");
   const operation = await step.getAttribute("data-operation");
   if (message !== null) {
-    await chosen(page).locator(`[data-message="${message}"]`).waitFor();
+    await selectionPanel(page).locator(`[data-message="${message}"]`).waitFor();
   } else if (operation !== null) {
-    await chosen(page).locator(`[data-events~="${operation}"]`).waitFor();
+    await selectionPanel(page).locator(`[data-events~="${operation}"]`)
+      .waitFor();
   }
 }
 
-/** Presses a key, and waits until the diagram looks different. */
+/** Presses a key and waits until the diagram changes. */
 async function pressAndSee(page: Page, key: string): Promise<void> {
   const before = await pixels(page);
   await page.keyboard.press(key);
   await until(
     page,
-    `${key} changing the diagram`,
+    `${key} to change the diagram`,
     async () => await pixels(page) !== before,
   );
 }
 
 for (const colorScheme of triedOf(["light", "dark"] as const)) {
-  test(`a lost value is a story whose steps move the cluster, and whose words can be read, ${colorScheme}`, async () => {
+  test(`a lost value has a legible timeline whose steps move the playhead (${colorScheme})`, async () => {
     using run = await keep(forgetful, partitions);
     assert.equal(run.result.valid, false);
     await using shown = await show(await run.report(), { colorScheme });
@@ -113,28 +114,28 @@ for (const colorScheme of triedOf(["light", "dark"] as const)) {
     assert.equal(await headline(page).innerText(), text);
     await page.locator(".exactly summary").click();
     await page.getByRole("button", { name: /^op \d+$/ }).first().click();
-    await chosen(page).locator("[data-f=broadcast]").waitFor();
+    await selectionPanel(page).locator("[data-f=broadcast]").waitFor();
 
-    const lit = (name: RegExp) =>
+    const pressedButton = (name: RegExp) =>
       page.getByRole("button", { name, pressed: true });
     await page.keyboard.press("Escape");
     await pressAndSee(page, "c");
-    await lit(/causes and effects/i).waitFor();
+    await pressedButton(/causes and effects/i).waitFor();
     await pressAndSee(page, "v");
-    await lit(new RegExp(`route of ${value}\\b`, "i")).waitFor();
+    await pressedButton(new RegExp(`route of ${value}\\b`, "i")).waitFor();
     assert.deepEqual(await paleWords(page), []);
     assert.deepEqual(complaints, []);
   });
 }
 
-test("by keyboard alone one plays a run, comes to a node's messages and to what an operation sent, and back", async () => {
+test("playback, a node's messages and an operation's messages are accessible by keyboard", async () => {
   using run = await keep(forgetful, partitions);
   await using shown = await show(await run.report());
   const { page, complaints } = shown;
   await seeReport(page, "broadcast");
   const start = await timeOf(page);
   await page.keyboard.press("Space");
-  await until(page, "playing", async () => await timeOf(page) > start);
+  await until(page, "playback", async () => await timeOf(page) > start);
   await page.keyboard.press("Space");
   const paused = await timeOf(page);
   await page.keyboard.press(",");
@@ -163,13 +164,13 @@ test("by keyboard alone one plays a run, comes to a node's messages and to what 
   await page.keyboard.press("Enter");
   await tabTo(/^op \d+$/);
   await page.keyboard.press("Enter");
-  await chosen(page).locator("[data-f]").waitFor();
+  await selectionPanel(page).locator("[data-f]").waitFor();
   await page.keyboard.press("[");
-  await chosen(page).getByRole("heading", {
+  await selectionPanel(page).getByRole("heading", {
     name: /^broadcast, c\d+ → n\d+$/,
   }).waitFor();
   await page.keyboard.press("]");
-  await chosen(page).getByRole("heading", {
+  await selectionPanel(page).getByRole("heading", {
     name: /^(value|broadcast_ok), n\d+ → /,
   }).waitFor();
   await page.keyboard.press("Escape");
@@ -180,7 +181,7 @@ test("by keyboard alone one plays a run, comes to a node's messages and to what 
   assert.deepEqual(complaints, []);
 });
 
-test("on a phone the cluster comes first, then the story, and nothing is wider than the page", async () => {
+test("on a phone, the cluster precedes the timeline and nothing overflows the page", async () => {
   using run = await keep(forgetful, partitions);
   const viewport = { width: 390, height: 844 };
   await using shown = await show(await run.report(), { viewport });
@@ -192,9 +193,9 @@ test("on a phone the cluster comes first, then the story, and nothing is wider t
     page.getByRole("img", { name: /^Route of/ }),
     time(page),
     page.getByRole("listitem").first(),
-  ].map(async (it) => (await it.boundingBox())?.y ?? NaN));
+  ].map(async (locator) => (await locator.boundingBox())?.y ?? NaN));
   assert.deepEqual(tops, tops.toSorted((a, b) => a - b));
-  assert.ok(tops[3] < viewport.height, "the time is below the fold");
+  assert.ok(tops[3] < viewport.height, "the scrubber is below the fold");
   assert.equal(
     await page.evaluate("document.documentElement.scrollWidth"),
     viewport.width,
@@ -202,7 +203,7 @@ test("on a phone the cluster comes first, then the story, and nothing is wider t
   assert.deepEqual(complaints, []);
 });
 
-test("ten thousand operations are shown, and one of them is found", async () => {
+test("an operation can be selected in a run of ten thousand operations", async () => {
   using run = await keep(
     echo,
     "-w echo --node-count 3 --rate 1000 --time-limit 11",
@@ -215,7 +216,7 @@ test("ten thousand operations are shown, and one of them is found", async () => 
   await page.getByRole("tab", { name: "Operations" }).click();
   await page.getByRole("tabpanel").getByRole("button", { name: "echo" })
     .first().click();
-  await chosen(page).locator("[data-f=echo]").waitFor();
+  await selectionPanel(page).locator("[data-f=echo]").waitFor();
   assert.deepEqual(complaints, []);
 });
 
@@ -223,36 +224,37 @@ test("ten thousand operations are shown, and one of them is found", async () => 
 
 const value = message("value", { value: json });
 
-/** A set that tells once. */
-function tellingSet(node: Node): void {
-  const all = new Set<unknown>();
+/** A g-set that sends each element to its peers only once. */
+function sendOnceSet(node: Node): void {
+  const elements = new Set<unknown>();
   node.on(value, ({ value }): void => {
-    all.add(value);
+    elements.add(value);
   });
   node.serve("g-set", {
     add({ element }) {
-      all.add(element);
+      elements.add(element);
       for (const peer of node.peers) node.send(peer, value({ value: element }));
       return { type: "add_ok" };
     },
-    read: () => ({ type: "read_ok", value: [...all] }),
+    read: () => ({ type: "read_ok", value: [...elements] }),
   });
 }
 
-/** A sum of each node's own. */
-const ownSum = (workload: "g-counter" | "pn-counter"): Program => (node) => {
-  let sum = 0;
-  node.serve(workload, {
-    add({ delta }) {
-      sum += delta;
-      return { type: "add_ok" };
-    },
-    read: () => ({ type: "read_ok", value: sum }),
-  });
-};
+/** A counter whose nodes never share their sums. */
+const localCounter =
+  (workload: "g-counter" | "pn-counter"): Program => (node) => {
+    let sum = 0;
+    node.serve(workload, {
+      add({ delta }) {
+        sum += delta;
+        return { type: "add_ok" };
+      },
+      read: () => ({ type: "read_ok", value: sum }),
+    });
+  };
 
-/** Logs of each node's own. */
-function ownLogs(node: Node): void {
+/** A log service whose nodes never share their logs. */
+function localLogs(node: Node): void {
   const logs = new Map<string, unknown[]>();
   const log = (key: string) => logs.getOrInsertComputed(key, () => []);
   node.serve("kafka", {
@@ -266,9 +268,9 @@ function ownLogs(node: Node): void {
         Object.entries(offsets).map(([key, from]) => [
           key,
           log(key).slice(from).map((
-            it,
+            entry,
             i,
-          ): [number, unknown] => [from + i, it]),
+          ): [number, unknown] => [from + i, entry]),
         ]),
       ),
     }),
@@ -280,7 +282,7 @@ function ownLogs(node: Node): void {
   });
 }
 
-/** A register whose writes may be overtaken by reads. */
+/** A key-value store whose reads can be stale. */
 const staleKv = proxy((node) => node.seqKv);
 
 interface Pair {
@@ -314,16 +316,24 @@ const workloads: Readonly<Record<string, Pair>> = {
   "broadcast": { flags: sets, right: broadcast, broken: forgetful },
   "g-set": {
     flags: "",
-    right: tellingSet,
+    right: sendOnceSet,
     broken: (node) =>
       node.serve("g-set", {
         add: () => ({ type: "add_ok" }),
         read: () => ({ type: "read_ok", value: [] }),
       }),
   },
-  "g-counter": { flags: sets, right: counter, broken: ownSum("g-counter") },
-  "pn-counter": { flags: "", right: counter, broken: ownSum("pn-counter") },
-  "kafka": { flags: "--rate 20", right: kafka, broken: ownLogs },
+  "g-counter": {
+    flags: sets,
+    right: counter,
+    broken: localCounter("g-counter"),
+  },
+  "pn-counter": {
+    flags: "",
+    right: counter,
+    broken: localCounter("pn-counter"),
+  },
+  "kafka": { flags: "--rate 20", right: kafka, broken: localLogs },
   "lin-kv": {
     flags: "--rate 20 --concurrency 2n",
     right: proxy((node) => node.linKv),
@@ -339,7 +349,7 @@ const workloads: Readonly<Record<string, Pair>> = {
 for (const [workload, { flags, right, broken }] of Object.entries(workloads)) {
   for (
     const [program, word] of triedOf(
-      [[broken, "fails"], [right, "holds"]] as const,
+      [[broken, "fails"], [right, "passes"]] as const,
     )
   ) {
     test(`${workload}, a run that ${word}: every part of the page is shown`, async () => {

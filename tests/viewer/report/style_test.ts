@@ -6,16 +6,16 @@ const read = (path: string) =>
 const css = ["style.css", "stage.css"]
   .map((name) => read(`viewer/report/${name}`)).join("");
 
-/** The style sheet's colours, in light and in dark. */
-const colours = new Map(
+/** The style sheet's colors in the light and dark themes. */
+const colors = new Map(
   [...css.matchAll(/--([\w-]+): light-dark\((#\w{6}), (#\w{6})\)/g)]
     .map(([, name, ...both]) => [name, both] as const),
 );
 
-/** Relative luminance, as WCAG 2 has it. */
-function luminance(colour: string): number {
+/** Returns the relative luminance as WCAG 2 defines it. */
+function luminance(color: string): number {
   const [r, g, b] = [1, 3, 5].map((at) => {
-    const share = parseInt(colour.slice(at, at + 2), 16) / 255;
+    const share = parseInt(color.slice(at, at + 2), 16) / 255;
     return share <= 0.04045 ? share / 12.92 : ((share + 0.055) / 1.055) ** 2.4;
   });
   return 0.2126 * r + 0.7152 * g + 0.0722 * b;
@@ -26,52 +26,54 @@ function contrast(a: string, b: string): number {
   return (high + 0.05) / (low + 0.05);
 }
 
-/** Colours of words, and what they stand on. */
-const words = ["ink", "soft", "link", "good", "bad", "hand", "amber"];
-const grounds = ["page", "stage", "good-stage", "bad-stage"];
+/** The text colors and the background colors. */
+const textColors = ["ink", "soft", "link", "good", "bad", "hand", "amber"];
+const backgrounds = ["page", "stage", "good-stage", "bad-stage"];
 
 for (const [scheme, name] of ["light", "dark"].entries()) {
-  const of = (colour: string) => {
-    const found = colours.get(colour)?.[scheme];
-    assert.ok(found, `no --${colour} with a light and a dark side`);
+  const resolve = (color: string) => {
+    const found = colors.get(color)?.[scheme];
+    assert.ok(found, `--${color} needs a light and a dark value`);
     return found;
   };
-  Deno.test(`style, ${name}: words can be read on whatever they stand`, () => {
+  Deno.test(`style, ${name}: text has enough contrast on every background`, () => {
     const pairs = [
-      ...words.flatMap((word) => grounds.map((it) => [word, it] as const)),
-      // A value, and what a click does.
+      ...textColors.flatMap((word) =>
+        backgrounds.map((background) => [word, background] as const)
+      ),
+      // Tokens and click hints.
       ["on-news", "news"] as const,
       ["page", "hand"] as const,
-      // What is pressed.
+      // Pressed buttons.
       ["page", "link"] as const,
     ];
     const low = pairs.map(([word, ground]) => ({
       pair: `${word} on ${ground}`,
-      ratio: contrast(of(word), of(ground)),
+      ratio: contrast(resolve(word), resolve(ground)),
     })).filter(({ ratio }) => ratio < 4.5);
     assert.deepEqual(low, []);
   });
 }
 
-Deno.test("style: colours stand in one place, and there are no others", () => {
+Deno.test("style: color literals appear only in the first rule", () => {
   const end = css.indexOf("}");
   const others = css.slice(end).match(/#[0-9a-f]{3,8}\b(?=[^{}]*;)/gi) ?? [];
   assert.deepEqual(others, []);
 });
 
-Deno.test("style: sizes of type stand in one place, too", () => {
+Deno.test("style: font sizes come only from variables", () => {
   const sizes = [...css.matchAll(/font(?:-size)?:\s*([^;]+);/g)]
     .map(([, value]) => value)
-    .filter((it) => /\d(px|rem|pt|%)/.test(it));
+    .filter((value) => /\d(px|rem|pt|%)/.test(value));
   assert.deepEqual(sizes, []);
 });
 
-Deno.test("style: what the lab's sheet says of a class everywhere is of no class of the report's", () => {
+Deno.test("style: the lab's global classes do not collide with the report's classes", () => {
   const classes = read("lab/page/lab.css").matchAll(
     /^\.([\w-]+)(?: \{|,)/gm,
   )
     .map(([, name]) => name);
-  // Lesser words: both mean the same.
+  // Both style sheets use `soft` for secondary text.
   const shared = new Set(classes).difference(new Set(["soft"])).values()
     .filter((name) => new RegExp(`\\.${name}(?![\\w-])`).test(css));
   assert.deepEqual([...shared], []);

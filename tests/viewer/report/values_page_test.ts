@@ -1,4 +1,4 @@
-/** The picture of values, of a history that was only checked: no node is known. */
+/** Tests the values view for a history that names no nodes. */
 import assert from "node:assert/strict";
 import { Desk } from "../../support/check_command.ts";
 import { history, op } from "../../support/history.ts";
@@ -8,7 +8,7 @@ import { loadWording } from "../../support/wording.ts";
 const wording = await loadWording(import.meta.url);
 
 testPage(
-  "values: without nodes it says what became of each value, and nothing of where it was",
+  "values: without nodes, the view shows each value's outcome but no locations",
   async (t) => {
     using desk = new Desk();
     const events = history(
@@ -17,7 +17,10 @@ testPage(
       ...op(2, "read", null, [1, 2]),
       ...op(2, "read", null, [1]),
     );
-    desk.write("history.jsonl", ...events.map((it) => JSON.stringify(it)));
+    desk.write(
+      "history.jsonl",
+      ...events.map((event) => JSON.stringify(event)),
+    );
     const { out } = await desk.check("history.jsonl", "--model", "set-full");
     const [path] = /\S+\.html\b/.exec(out) ?? [];
     assert.ok(path, out);

@@ -5,29 +5,29 @@ import { type MessageRow, messagesOf } from "../diagram/runs.ts";
 
 const between = { from: "n0", to: "n1" };
 
-const of = (...rows: Partial<MessageRow>[]) =>
+const messagesFrom = (...rows: Partial<MessageRow>[]) =>
   messagesOf(rows.map((row) => ({ ...between, sent: 0, ...row })));
 
-/** What is seen of each: how far it is, in per cent, or that it is lost. */
+/** Describes each visible message by its progress in percent, or as lost. */
 const seen = (messages: Messages, time: number, linger = 0) =>
   Flights.of(messages).at(time, linger).map(({ message, share, isLost }) =>
     `${message} ${isLost ? "lost" : Math.round(100 * share)}`
   );
 
-Deno.test("flights: a message is under way from when it is sent until it arrives", () => {
-  const messages = of({ sent: 100, ended: 200 });
+Deno.test("flights: a message is in flight from when it is sent until it arrives", () => {
+  const messages = messagesFrom({ sent: 100, ended: 200 });
   assert.deepEqual(
     [99, 100, 125, 199, 200].map((time) => seen(messages, time)),
     [[], ["0 0"], ["0 25"], ["0 99"], []],
   );
 });
 
-Deno.test("flights: all that are under way are found among many, whatever their order of arrival", () => {
+Deno.test("flights: all messages in flight are found, regardless of their arrival order", () => {
   const rows = Array.from({ length: 5000 }, (_, i) => ({
     sent: i,
     ended: i + 10 + (i * 7919) % 500,
   }));
-  const flights = Flights.of(of(...rows));
+  const flights = Flights.of(messagesFrom(...rows));
   for (const time of [0, 17, 255, 256, 2500.5, 4999, 5200, 9000]) {
     const expected = rows.flatMap(({ sent, ended }, i) =>
       sent <= time && time < ended ? [i] : []
@@ -39,15 +39,15 @@ Deno.test("flights: all that are under way are found among many, whatever their 
   }
 });
 
-Deno.test("flights: without latency a message is seen for a while", () => {
-  const messages = of({ sent: 100, ended: 100 });
+Deno.test("flights: a message with zero latency stays visible briefly", () => {
+  const messages = messagesFrom({ sent: 100, ended: 100 });
   assert.deepEqual(seen(messages, 105), []);
   assert.deepEqual(seen(messages, 105, 10), ["0 50"]);
   assert.deepEqual(seen(messages, 110, 10), []);
 });
 
-Deno.test("flights: what does not arrive ends in a cross for a while, where it had come to", () => {
-  const messages = of(
+Deno.test("flights: a lost message stays visible briefly at the point where it was lost", () => {
+  const messages = messagesFrom(
     { sent: 0, ended: 0, fate: "lost" },
     { sent: 0, ended: 100, fate: "cut off" },
     { sent: 0, ended: 50, fate: "dropped by hand" },
@@ -61,8 +61,8 @@ Deno.test("flights: what does not arrive ends in a cross for a while, where it h
   assert.equal(dropped.share, 0.5);
 });
 
-Deno.test("flights: what takes far longer than others waits before its receiver", () => {
-  const messages = of(
+Deno.test("flights: an unusually slow message waits in front of its receiver", () => {
+  const messages = messagesFrom(
     { sent: 0, fate: "under way" },
     { sent: 0, ended: 900 },
     { sent: 0, ended: 900, fate: "undelivered" },
@@ -75,17 +75,17 @@ Deno.test("flights: what takes far longer than others waits before its receiver"
   assert.deepEqual(seen(messages, 5000), ["0 92"]);
 });
 
-Deno.test("flights: a copy is under way on its own", () => {
+Deno.test("flights: a duplicate has its own flight", () => {
   const messages = {
-    ...of({ sent: 0, ended: 10 }, { sent: 5, ended: 20 }),
+    ...messagesFrom({ sent: 0, ended: 10 }, { sent: 5, ended: 20 }),
     duplicates: [{ message: 0, at: 40 }],
   };
   assert.deepEqual(seen(messages, 8), ["0 80", "1 20", "0 20"]);
   assert.deepEqual(seen(messages, 30), ["0 75"]);
 });
 
-Deno.test("flights: how long messages take is told by those between servers", () => {
-  const messages = of(
+Deno.test("flights: the typical latency is the median of messages delivered between servers", () => {
+  const messages = messagesFrom(
     { sent: 0, ended: 10 },
     { sent: 0, ended: 30 },
     { sent: 0, ended: 20 },

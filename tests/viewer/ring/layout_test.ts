@@ -14,7 +14,7 @@ const momentOf = (count: number): Moment => ({
 
 const sizes = [[1020, 520], [909, 390], [390, 250]] as const;
 
-Deno.test("layout: nodes are in sight and apart, however many there are", () => {
+Deno.test("layout: nodes are visible and do not overlap at any cluster size", () => {
   for (const count of [1, 2, 3, 5, 9, 10, 25]) {
     for (const [width, height] of sizes) {
       const { spots, rim } = layoutOf(momentOf(count), width, height);
@@ -32,7 +32,7 @@ Deno.test("layout: nodes are in sight and apart, however many there are", () => 
   }
 });
 
-Deno.test("layout: what clients say is whole in sight, and outside the node's rim", () => {
+Deno.test("layout: client messages are fully visible and outside the node's rim", () => {
   for (const count of [1, 2, 3, 5, 9]) {
     for (const [width, height] of sizes) {
       const moment = momentOf(count);
@@ -53,7 +53,7 @@ Deno.test("layout: what clients say is whole in sight, and outside the node's ri
   }
 });
 
-Deno.test("layout: what is clicked is what is nearest: a node, a message, a link", () => {
+Deno.test("layout: a click selects the nearest node, message or link", () => {
   const moment = momentOf(5);
   const layout = layoutOf(moment, 1020, 520);
   const at = (name: string) => layout.spots.get(name) ?? { x: NaN, y: NaN };

@@ -3,7 +3,10 @@ import { Recorded } from "../../../viewer/ring/recorded.ts";
 import { faultOf, operationOf, runOf } from "../diagram/runs.ts";
 import { told } from "../lost_value_run.ts";
 
-/** What is seen on the wires: who tells whom what, and whether it is lost. */
+/**
+ * Describes each visible message by its sender, receiver, token and whether it
+ * is lost.
+ */
 const seen = (time: number, subject?: unknown) =>
   Recorded.of(told()).at(time, subject).messages.map((
     { from, to, token = "a dot", lost },
@@ -12,7 +15,7 @@ const seen = (time: number, subject?: unknown) =>
 const rims = (time: number, subject?: unknown) =>
   Recorded.of(told()).at(time, subject).nodes.map(({ rim }) => rim);
 
-Deno.test("recorded: a value comes from its client, and travels until it arrives or is lost", () => {
+Deno.test("recorded: a value travels from its client until it arrives or is lost", () => {
   assert.deepEqual(seen(90), []);
   assert.deepEqual(seen(96), ["c0 n0 7"]);
   assert.deepEqual(seen(105), ["n0 n1 7", "n0 n2 7"]);
@@ -20,20 +23,20 @@ Deno.test("recorded: a value comes from its client, and travels until it arrives
   assert.deepEqual(seen(200), []);
 });
 
-Deno.test("recorded: a rim has what a node knows, and what it missed", () => {
+Deno.test("recorded: a rim shows the values that a node has and those that it missed", () => {
   assert.deepEqual(rims(90), [["none"], ["none"], ["none"]]);
   assert.deepEqual(rims(105), [["has"], ["none"], ["none"]]);
   assert.deepEqual(rims(130), [["has"], ["has"], ["lacks"]]);
 });
 
-Deno.test("recorded: a link is cut as long as the fault lasts", () => {
+Deno.test("recorded: a link is partitioned for as long as the fault lasts", () => {
   const cuts = (time: number) =>
     Recorded.of(told()).at(time, 7).links.filter(({ cut }) => cut)
       .map(({ between, isAside }) => [...between, isAside]);
   assert.deepEqual([0, 100, 500].map(cuts), [[], [["n0", "n2", false]], []]);
 });
 
-Deno.test("recorded: whoever follows another value sees dots", () => {
+Deno.test("recorded: messages have no token when a different value is followed", () => {
   const run = told();
   const [first, ...rest] = run.operations;
   const other = { ...first, index: 20, completed: 21, value: 8 };
@@ -42,7 +45,7 @@ Deno.test("recorded: whoever follows another value sees dots", () => {
   assert.deepEqual(messages.map(({ token }) => token), [undefined, undefined]);
 });
 
-Deno.test("recorded: among many nodes only links are drawn that carry something", () => {
+Deno.test("recorded: in a large cluster, only links with messages in flight are drawn", () => {
   const nodes = Array.from({ length: 12 }, (_, i) => `n${i}`);
   const run = runOf({
     nodes,
@@ -54,7 +57,7 @@ Deno.test("recorded: among many nodes only links are drawn that carry something"
   assert.deepEqual([5, 50].map(links), [[["n1", "n2"]], []]);
 });
 
-Deno.test("recorded: who was killed has forgotten all until somebody tells it again", () => {
+Deno.test("recorded: a restarted node lacks a value until it receives the value again", () => {
   const run = told();
   const body = { message: 7 };
   const { messages } = runOf({
@@ -72,11 +75,11 @@ Deno.test("recorded: who was killed has forgotten all until somebody tells it ag
   };
   assert.deepEqual([200, 700, 950].map(n1), ["up has", "up lacks", "up has"]);
   assert.match(n1(400), /^down/);
-  const [telling] = Recorded.of(again).at(910).messages;
-  assert.equal(telling.token, "7");
+  const [resent] = Recorded.of(again).at(910).messages;
+  assert.equal(resent.token, "7");
 });
 
-Deno.test("recorded: around a single node a request is seen on its way from the clients, then its answer", () => {
+Deno.test("recorded: with a single node, a request is shown before its reply", () => {
   const alone = Recorded.of(runOf({
     nodes: ["n0"],
     rows: [
@@ -92,9 +95,9 @@ Deno.test("recorded: around a single node a request is seen on its way from the 
   assert.deepEqual(seen(alone.flight * 1.5), ["n0 clients hi"]);
 });
 
-Deno.test("recorded: where there are no rims, a node wears its last value", () => {
+Deno.test("recorded: in workloads without rims, a badge shows each node's last value", () => {
   for (
-    const [workload, did] of Object.entries({
+    const [workload, fields] of Object.entries({
       "echo": { value: "Please echo 7" },
       "unique-ids": { result: 7 },
       "g-counter": { result: 7 },
@@ -104,12 +107,12 @@ Deno.test("recorded: where there are no rims, a node wears its last value", () =
     })
   ) {
     const operations = [
-      operationOf({ node: "n1", start: 10, end: 20, ...did }),
+      operationOf({ node: "n1", start: 10, end: 20, ...fields }),
     ];
     const recorded = Recorded.of(runOf({ workload, operations }));
-    const worn = (time: number) =>
+    const badges = (time: number) =>
       recorded.at(time).nodes.map(({ badge }) => badge?.token ?? "");
-    assert.deepEqual([5, 20].map(worn), [["", ""], ["", "7"]], workload);
+    assert.deepEqual([5, 20].map(badges), [["", ""], ["", "7"]], workload);
   }
 });
 

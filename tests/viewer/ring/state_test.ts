@@ -14,7 +14,7 @@ const n1 = (faults: Partial<Fault>[], time: number) => {
 const kill: Partial<Fault> = { kind: "kill", nodes: ["n1"] };
 const pause: Partial<Fault> = { kind: "pause", nodes: ["n1"] };
 
-Deno.test("state: a node that is killed is down, and then lives anew", () => {
+Deno.test("state: a killed node is down until it restarts as a new incarnation", () => {
   const faults = [{ ...kill, start: 10, end: 20 }, { ...kill, start: 30 }];
   assert.deepEqual([9, 10, 20, 30].map((time) => n1(faults, time)), [
     "up 1",
@@ -24,7 +24,7 @@ Deno.test("state: a node that is killed is down, and then lives anew", () => {
   ]);
 });
 
-Deno.test("state: a node is paused unless it is down, and one knows who did it", () => {
+Deno.test("state: a kill takes precedence over a pause, and manual faults are marked", () => {
   const faults: Partial<Fault>[] = [
     { ...pause, start: 10, end: 50, byHand: true },
     { ...kill, start: 20, end: 30 },
@@ -37,7 +37,7 @@ Deno.test("state: a node is paused unless it is down, and one knows who did it",
   ]);
 });
 
-Deno.test("state: a link is cut if one end does not hear the other; a hand's is known", () => {
+Deno.test("state: a link is partitioned if either direction is blocked, and manual partitions are marked", () => {
   const partition = { start: 0, end: 50, unheard: { n0: ["n1"] } };
   const byHand = {
     start: 10,
@@ -51,7 +51,7 @@ Deno.test("state: a link is cut if one end does not hear the other; a hand's is 
   assert.deepEqual([0, 10, 50, 60].map(cut), [false, true, true, undefined]);
 });
 
-Deno.test("state: a link that is cut in one direction has one end that hears", () => {
+Deno.test("state: a one-way partition blocks only one endpoint of a link", () => {
   const oneWay = {
     end: 50,
     f: "start-one-way",

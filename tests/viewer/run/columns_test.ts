@@ -6,7 +6,7 @@ import {
   unfold,
 } from "../../../viewer/run/columns.ts";
 
-Deno.test("columns: whole numbers of any size come back, column by column", () => {
+Deno.test("columns: integers of any size survive a round trip", () => {
   const columns = [
     [0, 1, 127, 128, 255, 65_535],
     [],
@@ -22,7 +22,7 @@ Deno.test("columns: whole numbers of any size come back, column by column", () =
   }
 });
 
-Deno.test("columns: small numbers take a byte, and beyond the end are zeros", () => {
+Deno.test("columns: small numbers take one byte, and reading past the end yields zeros", () => {
   const writer = new ColumnWriter();
   writer.write([1, 2, 127]);
   assert.deepEqual([...writer.bytes()], [1, 2, 127]);
@@ -30,7 +30,7 @@ Deno.test("columns: small numbers take a byte, and beyond the end are zeros", ()
   assert.deepEqual([...reader.read(new Uint16Array(4))], [5, 72, 0, 0]);
 });
 
-Deno.test("columns: numbers below 0 are folded in between the others", () => {
+Deno.test("columns: zigzag encoding interleaves negative and positive numbers", () => {
   assert.deepEqual([0, -1, 1, -2, 2].map(fold), [0, 1, 2, 3, 4]);
   for (const value of [0, 1, -1, 1e12, -1e12]) {
     assert.equal(unfold(fold(value)), value);

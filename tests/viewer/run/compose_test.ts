@@ -14,7 +14,7 @@ const wording = await loadWording(import.meta.url);
 
 const ms = 1e6;
 
-/** A history of `[ms, process, type, f, value]`. */
+/** Builds a history from `[ms, process, type, f, value]` rows. */
 function history(
   ...events: (readonly [number, number | "nemesis", OpType, string, unknown?])[]
 ): Op[] {
@@ -29,7 +29,7 @@ function history(
   }));
 }
 
-const made = (some: Partial<RunRemains>) =>
+const composeRun = (overrides: Partial<RunRemains>) =>
   compose({
     workload: "broadcast",
     valid: false,
@@ -40,11 +40,11 @@ const made = (some: Partial<RunRemains>) =>
     history: [],
     end: 0,
     nodes: ["n0", "n1"],
-    ...some,
+    ...overrides,
   });
 
 Deno.test("compose: a finding without a timeline gets the value that its operations wrote", () => {
-  const run = made({
+  const run = composeRun({
     history: history(
       [0, 0, "invoke", "broadcast", 7],
       [1, 0, "ok", "broadcast", 7],
@@ -57,8 +57,8 @@ Deno.test("compose: a finding without a timeline gets the value that its operati
   assert.deepEqual(operationPositions(run, run.findings[0].operations), [0, 1]);
 });
 
-Deno.test("compose: evidence has operations by their positions", () => {
-  const { evidence } = made({
+Deno.test("compose: evidence refers to operations by position", () => {
+  const { evidence } = composeRun({
     history: history(
       [0, 0, "invoke", "read"],
       [1, 1, "invoke", "read"],
@@ -76,18 +76,21 @@ Deno.test("compose: evidence has operations by their positions", () => {
       },
     ],
   });
-  assert.deepEqual(evidence.map((it) => "order" in it && it.order), [
+  assert.deepEqual(evidence.map((item) => "order" in item && item.order), [
     [1],
     false,
   ]);
-  assert.deepEqual(evidence.map((it) => "operations" in it && it.operations), [
-    false,
-    [1, 0],
-  ]);
+  assert.deepEqual(
+    evidence.map((item) => "operations" in item && item.operations),
+    [
+      false,
+      [1, 0],
+    ],
+  );
 });
 
-Deno.test("compose: operations that have not ended stay open, and who crashed is followed by the same client", (t) => {
-  const { operations, clients } = made({
+Deno.test("compose: incomplete operations stay open, and a crashed client's replacement shares its thread", (t) => {
+  const { operations, clients } = composeRun({
     concurrency: 2,
     history: history(
       [0, 0, "invoke", "read"],
@@ -103,15 +106,15 @@ Deno.test("compose: operations that have not ended stay open, and who crashed is
   wording.assert(t, clients[0].name);
 });
 
-Deno.test("compose: each client's names in the network are found by its first request", () => {
+Deno.test("compose: each client's network ID is found from its first request", () => {
   const recording = new Recording();
   const send = (time: number, id: number, src: string, dest: string) =>
     recording.add({ type: "send", time, id, src, dest, text: "{}" });
-  send(0, 0, "c0", "n0"); // an init, long before
+  send(0, 0, "c0", "n0"); // An init request, sent before any operation.
   send(10, 1, "c2", "n0");
   send(20, 2, "c3", "n1");
   send(30, 3, "c4", "n0");
-  const { clients, services } = made({
+  const { clients, services } = composeRun({
     concurrency: 2,
     messages: recording.messages(),
     history: history(
@@ -128,15 +131,15 @@ Deno.test("compose: each client's names in the network are found by its first re
   assert.deepEqual(services, []);
 });
 
-Deno.test("compose: clients are found as fast where each operation has one of its own", () => {
+Deno.test("compose: matching clients stays fast when every operation has its own client", () => {
   const recording = new Recording();
   const numbers = [...Array(20_000).keys()];
   for (const id of numbers) {
-    const way = { src: `c${id}`, dest: `n${id % 2}`, text: "{}" };
-    recording.add({ type: "send", time: id, id, ...way });
+    const fields = { src: `c${id}`, dest: `n${id % 2}`, text: "{}" };
+    recording.add({ type: "send", time: id, id, ...fields });
   }
   const begun = performance.now();
-  const { clients } = made({
+  const { clients } = composeRun({
     messages: recording.messages(),
     history: history(...numbers.map((i) => [i, i, "invoke", "read"] as const)),
   });
@@ -148,9 +151,9 @@ Deno.test("compose: clients are found as fast where each operation has one of it
   assert.ok(took < 10_000, `${took} ms`);
 });
 
-Deno.test("compose: faults are bands with an end, and a partition tells its sides", (t) => {
+Deno.test("compose: faults have start and end times, and a partition's label lists its sides", (t) => {
   const sides = { n0: ["n1", "n2"], n1: ["n0"], n2: ["n0"] };
-  const { faults } = made({
+  const { faults } = composeRun({
     nodes: ["n0", "n1", "n2"],
     history: history(
       [1, "nemesis", "info", "start-partition", sides],
@@ -174,9 +177,9 @@ Deno.test("compose: faults are bands with an end, and a partition tells its side
   wording.assert(t, faults.map(({ label }) => label).join("\n"));
 });
 
-Deno.test("compose: who is no member is a band over its lane", (t) => {
+Deno.test("compose: a node's removal from the cluster is a band on its lane", (t) => {
   const request = (node: string) => ({ node, asked: "n0" });
-  const run = made({
+  const run = composeRun({
     history: history(
       [0, "nemesis", "info", "remove-members", ["n1"]],
       [0, "nemesis", "info", "remove-member", request("n1")],
@@ -198,18 +201,18 @@ Deno.test("compose: who is no member is a band over its lane", (t) => {
   wording.assert(t, bandsOf(run).map(({ label }) => label).join("\n"));
 });
 
-Deno.test("compose: a run without anything is a run", () => {
-  const { operations, duration, messages } = made({ nodes: [] });
+Deno.test("compose: an empty run produces an empty document", () => {
+  const { operations, duration, messages } = composeRun({ nodes: [] });
   assert.deepEqual([operations, duration, messages], [[], 0, undefined]);
 });
 
-Deno.test("compose: where answers are too long together some are left out, never a final one", (t) => {
+Deno.test("compose: oversized results are sampled, but final reads are always kept", (t) => {
   const long = Array.from({ length: 10_000 }, (_, i) => i);
   const reads = Array.from({ length: 300 }, (_, i): Op[] => [
     ...history([i, 0, "invoke", "read"], [i, 0, "ok", "read", long]),
   ]).flat().map((op, index): Op => ({ ...op, index }));
   const last = reads.slice(-2).map((op): Op => ({ ...op, final: true }));
-  const { operations, notes } = made({
+  const { operations, notes } = composeRun({
     history: [...reads.slice(0, -2), ...last],
   });
   const kept = operations.filter(({ result }) => result !== undefined);
@@ -219,7 +222,7 @@ Deno.test("compose: where answers are too long together some are left out, never
   wording.assert(t, notes[0]);
 });
 
-Deno.test("compose: what a hand did is marked, each with its own end, and a point has no length", (t) => {
+Deno.test("compose: manual faults are marked and end independently, and instantaneous faults have no length", (t) => {
   const step = (at: number, f: string, value: unknown) => ({
     time: at * ms,
     process: "nemesis" as const,
@@ -228,7 +231,7 @@ Deno.test("compose: what a hand did is marked, each with its own end, and a poin
     value,
     byHand: true,
   });
-  const { faults } = made({
+  const { faults } = composeRun({
     end: 90,
     history: [
       step(1, "kill", ["n0"]),

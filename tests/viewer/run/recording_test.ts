@@ -8,19 +8,19 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** A network that one event after the other is told of. */
+/** Returns a recording of the given network events. */
 function record(
   ...events: [
     time: number,
     type: "send" | "recv" | Exclude<Fate, "arrived" | "under way">,
     id: number,
-    way: string,
+    route: string,
     text?: string,
   ][]
 ): Recording {
   const recording = new Recording();
-  for (const [time, what, id, way, text = "{}"] of events) {
-    const [src, dest] = way.split(" ");
+  for (const [time, what, id, route, text = "{}"] of events) {
+    const [src, dest] = route.split(" ");
     const isDrop = what !== "send" && what !== "recv";
     recording.add({
       time,
@@ -37,7 +37,7 @@ function record(
 const fatesOf = (recording: Recording) =>
   Array.from(recording.messages().fate, (fate) => fates[fate]);
 
-Deno.test("recording: what became of each message is told apart", () => {
+Deno.test("recording: each message's outcome is recorded", () => {
   const recording = record(
     [0, "send", 0, "n0 n1"],
     [1, "recv", 0, "n0 n1"],
@@ -60,7 +60,7 @@ Deno.test("recording: what became of each message is told apart", () => {
   assert.deepEqual([...ended], [1, 2, 9, 5, NaN]);
 });
 
-Deno.test("recording: a message of which one copy is lost arrives once; of which both arrive, twice", () => {
+Deno.test("recording: a duplicate is recorded only if both copies arrive", () => {
   const { duplicates, fate } = record(
     [0, "send", 0, "n0 n1"],
     [0, "lost", 0, "n0 n1"],
@@ -69,21 +69,29 @@ Deno.test("recording: a message of which one copy is lost arrives once; of which
     [8, "recv", 1, "n0 n1"],
     [9, "recv", 1, "n0 n1"],
   ).messages();
-  assert.deepEqual([...fate].map((it) => fates[it]), ["arrived", "arrived"]);
+  assert.deepEqual([...fate].map((index) => fates[index]), [
+    "arrived",
+    "arrived",
+  ]);
   assert.deepEqual(duplicates, [{ message: 1, at: 9 }]);
 });
 
-Deno.test("recording: types come from bodies, whatever their form", () => {
+Deno.test("recording: types are extracted from bodies of any form", () => {
   const { types, type } = record(
     [0, "send", 0, "n0 n1", '{"type":"up","values":[1]}'],
     [0, "send", 1, "n0 n1", '{"values":[1],"type":"d\\u006fwn"}'],
     [0, "send", 2, "n0 n1", '{"type":"up"}'],
     [0, "send", 3, "n0 n1", "garbage"],
   ).messages();
-  assert.deepEqual([...type].map((it) => types[it]), ["up", "down", "up", ""]);
+  assert.deepEqual([...type].map((index) => types[index]), [
+    "up",
+    "down",
+    "up",
+    "",
+  ]);
 });
 
-Deno.test("recording: of a long run a share of the servers' messages is kept, and all of clients'", () => {
+Deno.test("recording: a long run samples server messages and keeps all client messages", () => {
   const recording = new Recording();
   for (let id = 0; id < 700_000; id++) {
     const src = id % 1000 === 0 ? "c1" : "n0";
@@ -94,10 +102,13 @@ Deno.test("recording: of a long run a share of the servers' messages is kept, an
   assert.ok(count <= 300_000, `${count} messages`);
   assert.ok(count > 100_000, `${count} messages`);
   assert.equal(sampling, 4);
-  assert.equal(from.filter((it) => names[it] === "c1").length, 700);
+  assert.equal(from.filter((index) => names[index] === "c1").length, 700);
 });
 
-/** @param clients how many of ten messages are theirs */
+/**
+ * Records `count` messages, of which `clients` out of every ten come from a
+ * client.
+ */
 function recordMany(count: number, clients: number): Recording {
   const recording = new Recording();
   for (let id = 0; id < count; id++) {
@@ -107,27 +118,30 @@ function recordMany(count: number, clients: number): Recording {
   return recording;
 }
 
-Deno.test("recording: clients' messages alone are kept, and cost the same each, however many", () => {
+Deno.test("recording: a run with only client messages is never sampled", () => {
   const { count, sampling } = recordMany(500_000, 10).messages();
   assert.deepEqual({ count, sampling }, { count: 500_000, sampling: 1 });
 });
 
-Deno.test("recording: however many messages are clients', enough of the servers' are kept", () => {
+Deno.test("recording: many client messages do not crowd out the server messages", () => {
   const { count, sampling, from, names } = recordMany(500_000, 4).messages();
-  const clients = from.filter((it) => names[it] === "c1").length;
+  const clients = from.filter((index) => names[index] === "c1").length;
   assert.equal(clients, 200_000);
   assert.equal(sampling, 2);
-  assert.ok(count - clients > clients / 2, `${count - clients} of servers`);
+  assert.ok(
+    count - clients > clients / 2,
+    `${count - clients} server messages`,
+  );
 });
 
-Deno.test("recording: a huge body is cut, and says so", (t) => {
+Deno.test("recording: a huge body is truncated and marked with its length", (t) => {
   const [body] = record([0, "send", 0, "n0 n1", `"${"x".repeat(5e6)}"`])
     .messages().bodies;
   assert.ok(body.length < 20_000);
   wording.assert(t, body.replace(/^"x+/, ""));
 });
 
-Deno.test("pack: what is unpacked is what was packed, to the microsecond", async () => {
+Deno.test("pack: a run survives a round trip with microsecond precision", async () => {
   const messages = record(
     [0, "send", 0, "n0 n1", '{"type":"</script><script>alert(1)</script>"}'],
     [1.2345, "recv", 0, "n0 n1"],
@@ -153,12 +167,12 @@ Deno.test("pack: what is unpacked is what was packed, to the microsecond", async
   assert.deepEqual([...found?.ended ?? []], [1.235, NaN]);
   assert.deepEqual(found?.bodies, messages.bodies);
   assert.deepEqual(found?.duplicates, [{ message: 0, at: 2.5 }]);
-  const meta = (it: typeof run) =>
-    JSON.parse(JSON.stringify({ ...it, messages: undefined }));
+  const meta = (document: typeof run) =>
+    JSON.parse(JSON.stringify({ ...document, messages: undefined }));
   assert.deepEqual(meta(again), meta(run));
 });
 
-Deno.test("unpack: what is cut off is an error", async () => {
+Deno.test("unpack: truncated or invalid input is rejected", async () => {
   const run = compose({
     workload: "echo",
     valid: true,
@@ -175,7 +189,7 @@ Deno.test("unpack: what is cut off is an error", async () => {
   await assert.rejects(unpack("no base64 !"));
 });
 
-Deno.test("pack: answers and bodies that grow take little, and come back whole", async () => {
+Deno.test("pack: growing results and bodies compress well and survive a round trip", async () => {
   const recording = new Recording();
   const history: Op[] = [];
   const values: unknown[] = ["\ud83d\ude00", "\ud83d\ude01"];

@@ -6,7 +6,10 @@ import { type OpType } from "../../../checkers/history.ts";
 
 const ms = 1e6;
 
-/** Four operations: ok, failed, unknown, and one that never ended. */
+/**
+ * A run with one successful, one failed, one indeterminate and one incomplete
+ * operation.
+ */
 const run = compose({
   workload: "broadcast",
   valid: false,
@@ -30,21 +33,21 @@ const run = compose({
   ) => ({ index, time: time * ms, process, type, f, node, value: null })),
 });
 
-const all = { start: 0, end: 100 };
+const fullView = { start: 0, end: 100 };
 
-Deno.test("rows: all, those in sight, those not ok, those that a finding names", () => {
-  assert.deepEqual(rowsOf(run, "all", all, "start", false), [0, 1, 2, 3]);
+Deno.test("rows: filters select all, visible or unsuccessful operations, or those in findings", () => {
+  assert.deepEqual(rowsOf(run, "all", fullView, "start", false), [0, 1, 2, 3]);
   const view = { start: 30, end: 55 };
   assert.deepEqual(rowsOf(run, "in sight", view, "start", false), [2]);
-  assert.deepEqual(rowsOf(run, "not ok", all, "start", false), [1, 2, 3]);
-  assert.deepEqual(rowsOf(run, "named", all, "start", false), [1]);
+  assert.deepEqual(rowsOf(run, "not ok", fullView, "start", false), [1, 2, 3]);
+  assert.deepEqual(rowsOf(run, "named", fullView, "start", false), [1]);
 });
 
-Deno.test("rows: what never ended took longest", () => {
-  assert.deepEqual(rowsOf(run, "all", all, "latency", true), [3, 2, 0, 1]);
+Deno.test("rows: an incomplete operation sorts as the slowest", () => {
+  assert.deepEqual(rowsOf(run, "all", fullView, "latency", true), [3, 2, 0, 1]);
 });
 
-Deno.test("rows: nodes are sorted as people count, equal ones by time", () => {
-  assert.deepEqual(rowsOf(run, "all", all, "node", false), [1, 2, 0, 3]);
-  assert.deepEqual(rowsOf(run, "all", all, "node", true), [0, 3, 1, 2]);
+Deno.test("rows: node names sort numerically, and ties sort by start time", () => {
+  assert.deepEqual(rowsOf(run, "all", fullView, "node", false), [1, 2, 0, 3]);
+  assert.deepEqual(rowsOf(run, "all", fullView, "node", true), [0, 3, 1, 2]);
 });

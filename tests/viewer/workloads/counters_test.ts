@@ -15,7 +15,7 @@ const load = "--node-count 3 --rate 50 --time-limit 6 --seed 1 " +
   "--nemesis partition --nemesis-interval 2";
 
 for (const workload of ["g-counter", "pn-counter"]) {
-  Deno.test(`sums: no read of a right ${workload} is wrong, though it may be behind`, async () => {
+  Deno.test(`sums: a correct ${workload} has no wrong reads`, async () => {
     const { run, result } = await simulated(counter, `-w ${workload} ${load}`);
     assert.equal(result.valid, true);
     const reads = readsOfSums(run);
@@ -24,9 +24,9 @@ for (const workload of ["g-counter", "pn-counter"]) {
     assert.equal(reads.filter(({ isFinal }) => isFinal).length, 3);
   });
 
-  Deno.test(`sums: the final reads that the checker finds wrong are wrong, of a ${workload} that tells once`, async (t) => {
+  Deno.test(`sums: the wrong final reads of a ${workload} without retries match the checker's`, async (t) => {
     const { run, result } = await simulated(
-      tellingOnce(workload),
+      withoutRetries(workload),
       `-w ${workload} ${load}`,
     );
     assert.equal(result.valid, false);
@@ -45,7 +45,7 @@ for (const workload of ["g-counter", "pn-counter"]) {
 
 const delta = message("delta", { delta: integer });
 
-const tellingOnce = (workload: string) => (node: Node): void => {
+const withoutRetries = (workload: string) => (node: Node): void => {
   let sum = 0;
   node.on(delta, (body): void => {
     sum += body.delta;
@@ -62,8 +62,8 @@ const tellingOnce = (workload: string) => (node: Node): void => {
   });
 };
 
-/** Operations one after the other or overlapping: `[f, value, from, to, type]`. */
-function made(
+/** Builds a run from `[f, value, start, end, type]` rows. */
+function counterRun(
   ...operations: [
     string,
     unknown,
@@ -110,8 +110,8 @@ const judged = (run: RunDocument) =>
     verdict,
   ]);
 
-Deno.test("sums: adds that overlap a read may be in it, and both signs widen what is possible", () => {
-  const run = made(
+Deno.test("sums: concurrent adds of either sign widen the possible range", () => {
+  const run = counterRun(
     ["add", 5, 0, 1],
     ["add", 3, 2, 9],
     ["add", -4, 3, 8],
@@ -124,8 +124,8 @@ Deno.test("sums: adds that overlap a read may be in it, and both signs widen wha
   ]);
 });
 
-Deno.test("sums: a read that lacks what was acknowledged is behind, unless it is final", (t) => {
-  const run = made(
+Deno.test("sums: a read that misses an acknowledged add is stale, or wrong if it is final", (t) => {
+  const run = counterRun(
     ["add", 5, 0, 1],
     ["read", 0, 2, 3],
     ["read", 0, 4, 5, "final"],
@@ -137,8 +137,8 @@ Deno.test("sums: a read that lacks what was acknowledged is behind, unless it is
   wording.assert(t, readsOfSums(run).map(inWords).join("\n"));
 });
 
-Deno.test("sums: what was refused is in no sum, what is unknown may be", () => {
-  const run = made(
+Deno.test("sums: failed adds never count, and indeterminate adds may count", () => {
+  const run = counterRun(
     ["add", 5, 0, 1, "fail"],
     ["add", 3, 2, 3, "info"],
     ["read", 3, 4, 5, "final"],
@@ -152,6 +152,6 @@ Deno.test("sums: what was refused is in no sum, what is unknown may be", () => {
   ]);
 });
 
-Deno.test("sums: a run without reads has none", () => {
-  assert.deepEqual(readsOfSums(made(["add", 5, 0, 1])), []);
+Deno.test("sums: a run without reads yields an empty list", () => {
+  assert.deepEqual(readsOfSums(counterRun(["add", 5, 0, 1])), []);
 });

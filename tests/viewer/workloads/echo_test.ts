@@ -6,7 +6,7 @@ import { simulated } from "../simulated.ts";
 
 const load = "-w echo --node-count 2 --rate 20 --time-limit 6 --seed 1";
 
-Deno.test("echoes: replies of a right node are right, and took their time", async () => {
+Deno.test("echoes: a correct node's replies match and have latencies", async () => {
   const { run } = await simulated(echo, load);
   const echoes = echoesOf(run);
   assert(echoes.length > 50);
@@ -15,7 +15,7 @@ Deno.test("echoes: replies of a right node are right, and took their time", asyn
   );
 });
 
-Deno.test("echoes: one without an answer is excused if its node was killed meanwhile", async () => {
+Deno.test("echoes: a missing reply is excused if its node was paused", async () => {
   const { run, result } = await simulated(
     echo,
     `${load} --rate 200 --latency 500 --nemesis pause --nemesis-interval 1`,
@@ -25,7 +25,7 @@ Deno.test("echoes: one without an answer is excused if its node was killed meanw
   assert(!verdicts.has("wrong") && !verdicts.has("silent"));
 });
 
-/** Shortens every other one. */
+/** Truncates every other reply. */
 function shortening(node: Node): void {
   let count = 0;
   node.serve("echo", {
@@ -36,7 +36,7 @@ function shortening(node: Node): void {
   });
 }
 
-Deno.test("echoes: wrong ones come first, as many as the checker found", async () => {
+Deno.test("echoes: wrong replies come first, and their count matches the checker's", async () => {
   const { run, result } = await simulated(shortening, load);
   const echoes = wrongFirst(echoesOf(run));
   const [{ count }] = result.workload.anomalies ?? [];

@@ -6,7 +6,7 @@ import { simulated } from "../simulated.ts";
 
 const load = "-w unique-ids --node-count 3 --rate 500 --time-limit 4 --seed 1";
 
-Deno.test("ids: those of a right node are told apart, and counted", async () => {
+Deno.test("ids: a correct solution has no duplicates, and the counts match the checker's", async () => {
   const { run, result } = await simulated(uniqueIds, load);
   const ids = idsOf(run);
   assert.deepEqual(ids.duplicates, []);
@@ -16,7 +16,7 @@ Deno.test("ids: those of a right node are told apart, and counted", async () => 
   assert.deepEqual(ids.examples.map(({ node }) => node).toSorted(), run.nodes);
 });
 
-/** Nodes that count by themselves give out the same numbers. */
+/** Issues IDs from a local counter, so different nodes issue the same IDs. */
 function counting(node: Node): void {
   let count = 0;
   node.serve("unique-ids", {
@@ -24,7 +24,7 @@ function counting(node: Node): void {
   });
 }
 
-Deno.test("ids: each that was given out twice is found, with who gave it", async () => {
+Deno.test("ids: each duplicate is found together with the nodes that issued it", async () => {
   const { run, result } = await simulated(counting, load);
   const { duplicates } = idsOf(run);
   assert.equal(duplicates.length, result.workload.details?.duplicatedCount);
@@ -33,7 +33,7 @@ Deno.test("ids: each that was given out twice is found, with who gave it", async
   for (const at of operations) assert.equal(`${run.operations[at].result}`, id);
 });
 
-Deno.test("ids: a run without answers has none, at no rate", async () => {
+Deno.test("ids: a run without replies has no IDs and a rate of zero", async () => {
   const { run } = await simulated(uniqueIds, load);
   const { times, rate } = idsOf({ ...run, operations: [] });
   assert.deepEqual([times.length, rate], [0, 0]);

@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { Places } from "../../../viewer/workloads/values/json_numbers.ts";
 
-/** Values, and the same letter where the place is the same. */
+/**
+ * Lists the numbers in each body, each prefixed with a letter that identifies
+ * its path.
+ */
 function scanned(...bodies: string[]): string[] {
   const places = new Places();
   const letters = new Map<number, string>();
@@ -18,7 +21,7 @@ function scanned(...bodies: string[]): string[] {
   });
 }
 
-Deno.test("places: numbers at the same place of messages are told from others", () => {
+Deno.test("paths: numbers at the same path in different messages share an ID", () => {
   assert.deepEqual(
     scanned(
       '{"type":"news","msg_id":7,"value":1,"of":[["n0",3,[4,5]],["n1",6,[8]]]}',
@@ -28,14 +31,14 @@ Deno.test("places: numbers at the same place of messages are told from others", 
   );
 });
 
-Deno.test("places: what is keyed by nodes' names is one place", () => {
+Deno.test("paths: keys that are node names share one path", () => {
   assert.deepEqual(
     scanned('{"have":{"n0":1,"n1":2},"a\\"1":{"b":"5"},"x":-1.5e2}'),
     ["a1 a2 b-150"],
   );
 });
 
-Deno.test("places: what was cut off is read until there, and no JSON does no harm", () => {
+Deno.test("paths: truncated JSON is read as far as possible, and invalid JSON does not throw", () => {
   assert.deepEqual(
     scanned('{"all":[1,2,33… (90 characters)', "]]}{[[1", "", "[2"),
     ["a1 b2", "c1", "", "d2"],

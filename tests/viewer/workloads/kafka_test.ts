@@ -13,9 +13,9 @@ const wording = await loadWording(import.meta.url);
 const flags = "-w kafka --node-count 2 --concurrency 2n --rate 100 " +
   "--time-limit 8 --latency 2 --seed broken";
 
-const made = (...events: readonly Event[]) => {
-  const all = history(...events);
-  const { findings = [], evidence } = checkKafka(all);
+const logsFrom = (...events: readonly Event[]) => {
+  const operations = history(...events);
+  const { findings = [], evidence } = checkKafka(operations);
   return logsOf(compose({
     workload: "kafka",
     valid: false,
@@ -24,7 +24,7 @@ const made = (...events: readonly Event[]) => {
     notes: [],
     figures: [],
     settings: [],
-    history: all,
+    history: operations,
     end: 0,
     nodes: ["n0"],
   }));
@@ -36,23 +36,25 @@ const send = (process: number, offset: number, message: number) =>
   ]);
 const poll = (process: number, ...pairs: readonly [number, number][]) =>
   op(process, "poll", [["poll"]], [["poll", { k: pairs }]]);
-const all = [[0, 10], [1, 11], [2, 12]] as const;
-const sends = all.flatMap(([offset, message]) => send(0, offset, message));
+const pairs = [[0, 10], [1, 11], [2, 12]] as const;
+const sends = pairs.flatMap(([offset, message]) => send(0, offset, message));
 
-const wrong = (...events: readonly Event[]) =>
+const problemsOf = (...events: readonly Event[]) =>
   Object.fromEntries(
-    made(...events)[0].rows.filter(({ wrong }) => wrong.length > 0)
+    logsFrom(...events)[0].rows.filter(({ wrong }) => wrong.length > 0)
       .map(({ offset, wrong }) => [offset, wrong.join("; ")]),
   );
 
-Deno.test("logs: a node that forgets messages: each lost one is told, and the key with most of them comes first", async () => {
+Deno.test("logs: every lost message is marked, and the key with the most problems comes first", async () => {
   const { run, result } = await simulated(forgetsMessages, flags);
   assert.equal(result.workload.valid, false);
   const logs = logsOf(run);
   const counts = logs.map(({ wrong }) => wrong);
   assert.deepEqual(counts, counts.toSorted((a, b) => b - a));
   const lost = logs.flatMap(({ rows }) =>
-    rows.filter(({ wrong }) => wrong.some((it) => it.startsWith("lost")))
+    rows.filter(({ wrong }) =>
+      wrong.some((problem) => problem.startsWith("lost"))
+    )
   );
   const found = result.workload.anomalies?.find(({ type }) =>
     type === "lost-write"
@@ -61,7 +63,7 @@ Deno.test("logs: a node that forgets messages: each lost one is told, and the ke
   assert.ok(lost.every(({ polls, sent }) => !polls[0] && sent !== undefined));
 });
 
-Deno.test("logs: nothing is wrong in a right run, however many offsets hold nothing", async () => {
+Deno.test("logs: a correct run has no problems, even with sparse offsets", async () => {
   const sparse = node((logs) => ({
     append: async (key, message) => 10 * await logs.append(key, message),
     async read(key, from) {
@@ -87,8 +89,8 @@ Deno.test("logs: nothing is wrong in a right run, however many offsets hold noth
   }
 });
 
-Deno.test("logs: rows stand by offset, with who sent them, who polled them, and gaps", () => {
-  const [{ rows }] = made(
+Deno.test("logs: rows are ordered by offset and record sends, polls and gaps", () => {
+  const [{ rows }] = logsFrom(
     ...send(0, 7, 11),
     ...send(1, 2, 10),
     ...poll(1, [2, 10], [7, 11]),
@@ -109,7 +111,10 @@ Deno.test("logs: rows stand by offset, with who sent them, who polled them, and 
   );
 });
 
-/** Asserts which offsets are marked as wrong, and compares their captions. */
+/**
+ * Asserts which offsets are marked as wrong and compares their captions with
+ * the snapshot.
+ */
 function assertWrong(
   t: Deno.TestContext,
   captions: Readonly<Record<number, string>>,
@@ -119,20 +124,20 @@ function assertWrong(
   wording.assert(t, Object.values(captions).join("\n"));
 }
 
-Deno.test("logs: lost and passed over", (t) => {
-  assertWrong(t, wrong(...sends, ...poll(1, [0, 10], [2, 12])), [1]);
+Deno.test("logs: a message that a poll skipped is marked as lost", (t) => {
+  assertWrong(t, problemsOf(...sends, ...poll(1, [0, 10], [2, 12])), [1]);
 });
 
-Deno.test("logs: acknowledged and never polled at the end of a log", (t) => {
-  assertWrong(t, wrong(...sends, ...poll(1, [0, 10], [1, 11])), [2]);
+Deno.test("logs: an acknowledged last message that was never polled is marked", (t) => {
+  assertWrong(t, problemsOf(...sends, ...poll(1, [0, 10], [1, 11])), [2]);
 });
 
-Deno.test("logs: two messages at one offset, and one at two", (t) => {
+Deno.test("logs: two messages at one offset and one message at two offsets are marked", (t) => {
   const ends = poll(1, [0, 10], [1, 13], [2, 12], [3, 11]);
-  assertWrong(t, wrong(...sends, ...send(2, 1, 13), ...ends), [1, 3]);
+  assertWrong(t, problemsOf(...sends, ...send(2, 1, 13), ...ends), [1, 3]);
 });
 
-Deno.test("logs: what nobody sent, and what failed", (t) => {
+Deno.test("logs: polled messages that were never sent or whose send failed are marked", (t) => {
   const failed = op(
     2,
     "send",
@@ -142,10 +147,10 @@ Deno.test("logs: what nobody sent, and what failed", (t) => {
   );
   assertWrong(
     t,
-    wrong(
+    problemsOf(
       ...sends,
       ...failed,
-      ...poll(1, ...all.map(([o, m]): [number, number] => [o, m]), [3, 13], [
+      ...poll(1, ...pairs.map(([o, m]): [number, number] => [o, m]), [3, 13], [
         4,
         99,
       ]),
@@ -154,16 +159,20 @@ Deno.test("logs: what nobody sent, and what failed", (t) => {
   );
 });
 
-Deno.test("logs: what a process sent later stands before what it had sent", (t) => {
+Deno.test("logs: a message stored before its client's earlier message is marked", (t) => {
   assertWrong(
     t,
-    wrong(...send(0, 5, 10), ...send(0, 2, 11), ...poll(1, [2, 11], [5, 10])),
+    problemsOf(
+      ...send(0, 5, 10),
+      ...send(0, 2, 11),
+      ...poll(1, [2, 11], [5, 10]),
+    ),
     [2],
   );
 });
 
-Deno.test("logs: a client's polls that go back", (t) => {
-  const text = wrong(
+Deno.test("logs: a poll that moves backward is marked", (t) => {
+  const text = problemsOf(
     ...sends,
     ...poll(1, [0, 10], [1, 11], [2, 12]),
     ...poll(1, [1, 11]),
@@ -171,6 +180,6 @@ Deno.test("logs: a client's polls that go back", (t) => {
   wording.assert(t, text[1]);
 });
 
-Deno.test("logs: a run without messages has none", () => {
-  assert.deepEqual(made(), []);
+Deno.test("logs: a run without messages has no logs", () => {
+  assert.deepEqual(logsFrom(), []);
 });

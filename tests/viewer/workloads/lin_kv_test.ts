@@ -13,42 +13,48 @@ const flags = "-w lin-kv --node-count 3 --concurrency 4n --rate 100 " +
   "--time-limit 5 --latency 10 --latency-dist exponential --seed a " +
   "--nemesis partition --nemesis-interval 2";
 
-Deno.test("registers: the order is a path through its operations, and what fits nowhere comes after it", async () => {
+Deno.test("registers: the path follows the longest valid order, and the stuck operation is marked", async () => {
   const { run, result } = await simulated(proxy((node) => node.seqKv), flags);
   assert.equal(result.workload.valid, false);
   const registers = registersOf(run);
   const wrong = registers.filter(({ failure }) => failure !== undefined);
   assert.ok(wrong.length > 0);
-  assert.deepEqual(registers.slice(0, wrong.length), wrong, "the wrong first");
+  assert.deepEqual(
+    registers.slice(0, wrong.length),
+    wrong,
+    "failing keys come first",
+  );
   for (const register of wrong) {
     const { operations, failure } = register;
-    const all = registerPicture(run, register, operations);
+    const fullPicture = registerPicture(run, register, operations);
     assert.deepEqual(
-      all.path.map(({ operation }) => operation),
+      fullPicture.path.map(({ operation }) => operation),
       failure?.order,
     );
-    all.path.forEach(({ place, from, to }, i) => {
+    fullPicture.path.forEach(({ place, from, to }, i) => {
       assert.ok(place);
       assert.equal(place.number, i + 1);
       assert.ok(from <= place.at && place.at <= to, "within the operation");
-      const before = all.path[i - 1]?.place?.at ?? 0;
-      assert.ok(before <= place.at, "after the one before");
+      const before = fullPicture.path[i - 1]?.place?.at ?? 0;
+      assert.ok(before <= place.at, "after the previous point");
     });
-    assert.ok(all.misfit && all.misfit.kind === "stuck");
-    assert.match(all.misfit.text, /^(read|write|cas) /);
+    assert.ok(fullPicture.misfit && fullPicture.misfit.kind === "stuck");
+    assert.match(fullPicture.misfit.text, /^(read|write|cas) /);
 
     const from = firstShown(register, 20);
-    const some = registerPicture(
+    const firstPage = registerPicture(
       run,
       register,
       operations.slice(from, from + 20),
     );
-    assert.ok(some.misfit, "the first to be seen is the one that is wrong");
-    assert.ok(some.steps <= 40 && some.times.length === some.steps);
+    assert.ok(firstPage.misfit, "the first page shows the stuck operation");
+    assert.ok(
+      firstPage.steps <= 40 && firstPage.times.length === firstPage.steps,
+    );
   }
 });
 
-Deno.test("registers: where all is right there are bars, and neither a path nor a misfit", async () => {
+Deno.test("registers: a valid run has bars but no path or stuck operation", async () => {
   const { run, result } = await simulated(proxy((node) => node.linKv), flags);
   assert.equal(result.workload.valid, true);
   const registers = registersOf(run);
@@ -69,7 +75,7 @@ Deno.test("registers: where all is right there are bars, and neither a path nor 
   }
 });
 
-Deno.test("registers: what is written by an operation of unknown fate has no end", async () => {
+Deno.test("registers: an indeterminate write has an open-ended bar", async () => {
   const { run } = await simulated(
     proxy((node) => node.linKv),
     `${flags} --p-loss 0.2`,
@@ -87,7 +93,7 @@ Deno.test("registers: what is written by an operation of unknown fate has no end
   assert.deepEqual([bar?.isOpen, bar?.to], [true, steps]);
 });
 
-Deno.test("registers: values without keys are one object, a pair among them or not", () => {
+Deno.test("registers: operations without keys form one object, even if a value is a pair", () => {
   const drawn = (...events: Event[][]) => {
     const run = compose({
       workload: "mutex",

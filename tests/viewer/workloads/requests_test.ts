@@ -6,7 +6,7 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-Deno.test("requests: a bar says what was read; without an answer, what was asked", (t) => {
+Deno.test("requests: a bar shows the result, or the request if there is no result", (t) => {
   const read = operationOf({
     value: [["r", 0, null], ["r", "y", null]],
     result: [["r", 0, 1], ["r", "y", null]],
@@ -17,7 +17,7 @@ Deno.test("requests: a bar says what was read; without an answer, what was asked
   wording.assert(t, titleOf(operationOf({ result: [] })));
 });
 
-Deno.test("requests: only those that were under way at once share a column", () => {
+Deno.test("requests: only concurrent requests share a column", () => {
   const operations = [[0, 5], [1, 2], [3, 4], [6], [7, 8]].map((
     [index, completed],
   ) => operationOf({ index, completed }));

@@ -8,26 +8,26 @@ import {
 import { faultOf } from "../diagram/runs.ts";
 import { told } from "../lost_value_run.ts";
 
-Deno.test("way: who lacks a value is beyond a wall, and what was lost is known", () => {
-  const way = wayOf(told(), 7);
+Deno.test("route: a route shows the nodes that lack the value, the partition and the lost message", () => {
+  const route = wayOf(told(), 7);
   assert.deepEqual(
-    way?.lanes.map(({ nodes, lacks }) => [...nodes, lacks]),
+    route?.lanes.map(({ nodes, lacks }) => [...nodes, lacks]),
     [["n2", true], ["n0", false], ["n1", false]],
   );
   assert.deepEqual(
-    way?.tellings.map(({ from, to, isLost }) => [from, to, isLost]),
+    route?.tellings.map(({ from, to, isLost }) => [from, to, isLost]),
     [["n0", "n1", false], ["n0", "n2", true]],
   );
-  assert.deepEqual(way?.walls, [{ start: 50, end: 500 }]);
-  assert.equal(way?.pieces.length, 3);
+  assert.deepEqual(route?.walls, [{ start: 50, end: 500 }]);
+  assert.equal(route?.pieces.length, 3);
 });
 
-Deno.test("way: a value that nobody wrote has none", () => {
+Deno.test("route: a value that no client wrote has no route", () => {
   assert.equal(wayOf(told(), 8), undefined);
   assert.equal(wayOf(told({ workload: "kafka" }), 7), undefined);
 });
 
-Deno.test("way: time goes on from piece to piece, and is folded between them", () => {
+Deno.test("route: the scale is monotonic and collapses idle periods", () => {
   const pieces = piecesOf([100, 120, 5000], 20);
   assert.deepEqual(pieces, [
     { start: 94, end: 126 },
@@ -41,17 +41,19 @@ Deno.test("way: time goes on from piece to piece, and is folded between them", (
   assert.ok(Math.abs(folds[0] - places[3]) < 1e-9);
 });
 
-Deno.test("way: who is killed twice has forgotten a value since the first time", () => {
+Deno.test("route: a node that is killed twice lacks the value from the first kill", () => {
   const kill = (start: number, end: number) =>
     faultOf({ kind: "kill", start, end, nodes: ["n1"] });
   const { operations, ...run } = told({
     faults: [kill(300, 600), kill(900, 1200)],
   });
-  const forgot = operations.map((it) =>
-    it.f === "read" && it.node === "n1" ? { ...it, result: [] } : it
+  const forgot = operations.map((operation) =>
+    operation.f === "read" && operation.node === "n1"
+      ? { ...operation, result: [] }
+      : operation
   );
-  const way = wayOf({ ...run, operations: forgot }, 7);
-  const n1 = way?.lanes.find(({ nodes: [name] }) => name === "n1");
+  const route = wayOf({ ...run, operations: forgot }, 7);
+  const n1 = route?.lanes.find(({ nodes: [name] }) => name === "n1");
   assert.deepEqual(n1, {
     nodes: ["n1"],
     lacks: true,
@@ -59,7 +61,7 @@ Deno.test("way: who is killed twice has forgotten a value since the first time",
   });
 });
 
-Deno.test("way: of labels that would overlap, the first one stays", () => {
+Deno.test("route: when labels overlap, the first is kept", () => {
   const [a, b, c] = [100, 104, 200].map((x) => ({ x, text: "19.3 s" }));
   assert.deepEqual(legible([a, b, c]), [a, c]);
 });

@@ -12,8 +12,11 @@ import * as nodes from "../../broken/txn_nodes.ts";
 import { transactionHistory } from "../../support/history.ts";
 import { simulated } from "../simulated.ts";
 
-/** Names of an anomaly's transactions, and what is at issue in each. */
-function told(
+/**
+ * Checks a history and returns each anomaly with its edges and its marked
+ * micro-operations.
+ */
+function anomaliesOf(
   check: typeof checkListAppend,
   workload: string,
   text: string,
@@ -44,11 +47,11 @@ function told(
 }
 
 const lists = (text: string, model: string) =>
-  told(checkListAppend, "txn-list-append", text, model);
+  anomaliesOf(checkListAppend, "txn-list-append", text, model);
 const registers = (text: string, model: string) =>
-  told(checkRwRegister, "txn-rw-register", text, model);
+  anomaliesOf(checkRwRegister, "txn-rw-register", text, model);
 
-Deno.test("transactions: in a cycle the micro-operations of its edges are at issue, and no others", () => {
+Deno.test("transactions: a cycle marks only the micro-operations of its edges", () => {
   const [story] = lists(
     "append x 1, r z _, r y _\nappend z 7, append y 1, r x _",
     "serializable",
@@ -62,7 +65,7 @@ Deno.test("transactions: in a cycle the micro-operations of its edges are at iss
   );
 });
 
-Deno.test("transactions: a cycle of writes", () => {
+Deno.test("transactions: a write cycle marks the conflicting writes", () => {
   const [story] = lists(
     "append x 1, append y 1\nappend x 2, append y 2\n\nr x [1 2], r y [2 1]",
     "read-uncommitted",
@@ -77,7 +80,7 @@ Deno.test("transactions: a cycle of writes", () => {
   });
 });
 
-Deno.test("transactions: what an aborted one wrote and who read it, in the order of time", () => {
+Deno.test("transactions: an aborted read marks the write and the read, in order of time", () => {
   assert.deepEqual(registers("fail: w x 1\nr y _, r x 1", "read-committed"), [{
     anomaly: "G1a",
     edges: [],
@@ -85,7 +88,7 @@ Deno.test("transactions: what an aborted one wrote and who read it, in the order
   }]);
 });
 
-Deno.test("transactions: a lost update is about its reads and its writes", () => {
+Deno.test("transactions: a lost update marks its reads and its writes", () => {
   const [story] = registers(
     "r x _, w x 1, r y _\nr x _, w x 2\n\nr x 2",
     "snapshot-isolation",
@@ -97,7 +100,7 @@ Deno.test("transactions: a lost update is about its reads and its writes", () =>
   ]);
 });
 
-Deno.test("transactions: where a value is missed, the read that misses it is at issue", () => {
+Deno.test("transactions: a fractured read marks the read that missed a value", () => {
   const [story] = lists(
     "append x 1, append y 1\n\nr x [1], r y _",
     "read-atomic",
@@ -112,7 +115,7 @@ Deno.test("transactions: where a value is missed, the read that misses it is at 
 const flags = "--node-count 3 --concurrency 4n --seed a --time-limit 8";
 
 for (const workload of ["txn-list-append", "txn-rw-register"]) {
-  Deno.test(`transactions: ${workload}: each cycle of a broken node names its reasons and what they are about`, async () => {
+  Deno.test(`transactions: ${workload}: each anomaly of a broken node has reasons and marked micro-operations`, async () => {
     const { run, result } = await simulated(
       nodes.torn(),
       `-w ${workload} ${flags} --rate 100`,
@@ -129,15 +132,15 @@ for (const workload of ["txn-list-append", "txn-rw-register"]) {
           why.includes(transactions[to].name)
         ),
       );
-      const silent = transactions.filter(({ micros }) =>
+      const unmarked = transactions.filter(({ micros }) =>
         !micros.some(({ isAtIssue }) => isAtIssue)
       );
-      // Real time alone may lead through one.
-      if (!/realtime|process/.test(anomaly)) assert.deepEqual(silent, []);
+      // A transaction with only real-time or process edges has nothing to mark.
+      if (!/realtime|process/.test(anomaly)) assert.deepEqual(unmarked, []);
     }
   });
 
-  Deno.test(`transactions: ${workload}: there is nothing to be drawn of a right node`, async () => {
+  Deno.test(`transactions: ${workload}: a correct node has no anomalies to draw`, async () => {
     const { run, result } = await simulated(
       nodes.oneRegister(),
       `-w ${workload} ${flags} --rate 10`,
@@ -147,13 +150,13 @@ for (const workload of ["txn-list-append", "txn-rw-register"]) {
   });
 }
 
-Deno.test("transactions: of a long list the ends are shown, and what is at issue", () => {
+Deno.test("transactions: a long list is shortened to its ends and the relevant elements", () => {
   const long = Array.from({ length: 30 }, (_, i) => i);
   assert.equal(list(long, [12]), "[0 … 12 … 26 27 28 29]");
   assert.equal(list([1, 2], []), "[1 2]");
 });
 
-Deno.test("transactions: what is at issue is never left out", () => {
+Deno.test("transactions: shortening never omits a marked micro-operation", () => {
   const micros = Array.from({ length: 9 }, (_, i) => ({
     text: `${i}`,
     isAtIssue: i === 8,
@@ -163,7 +166,7 @@ Deno.test("transactions: what is at issue is never left out", () => {
   assert.equal(omitted, 6);
 });
 
-Deno.test("ring: boxes of cycles of any length never lie on each other, and arrows touch both", () => {
+Deno.test("ring: boxes never overlap, and each arrow touches both of its boxes", () => {
   const sizes = { boxWidth: 250, gapX: 240, gapY: 96 };
   for (let count = 1; count <= 24; count++) {
     const heights = Array.from({ length: count }, (_, i) => 50 + i % 4 * 30);

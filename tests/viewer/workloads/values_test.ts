@@ -25,15 +25,15 @@ const ofFate = (values: readonly SpreadValue[], ...fates: string[]) =>
     .map(({ value }) => value).toSorted();
 
 const faults: readonly [string, Program, string][] = [
-  ["a right node in a partition", broadcast, "--nemesis partition"],
-  ["a right node", broadcast, "--latency 50"],
-  ["a node that tells once, with loss", forgetful, "--p-loss 0.2"],
-  ["a node that tells once, killed", forgetful, "--nemesis kill"],
-  ["values that nobody is told", keepToOneself, ""],
+  ["a correct node under partitions", broadcast, "--nemesis partition"],
+  ["a correct node", broadcast, "--latency 50"],
+  ["a node without retries under message loss", forgetful, "--p-loss 0.2"],
+  ["a node without retries under kills", forgetful, "--nemesis kill"],
+  ["a node that never forwards values", neverForwards, ""],
 ];
 
 for (const [name, program, flags] of faults) {
-  Deno.test(`values: fates are those that the checker found, of ${name}`, async () => {
+  Deno.test(`values: outcomes match the checker's for ${name}`, async () => {
     const { run, result } = await simulated(
       program,
       `${load} --nemesis-interval 2 ${flags}`.trim(),
@@ -59,7 +59,7 @@ for (const [name, program, flags] of faults) {
   });
 }
 
-Deno.test("values: of a right run each node has each value, and messages tell when", async () => {
+Deno.test("values: in a correct run, the messages show when each node received each value", async () => {
   const { run } = await simulated(broadcast, `${load} --latency 50`);
   const { values, hasArrivals } = spreadOfValues(run);
   assert(hasArrivals);
@@ -71,7 +71,7 @@ Deno.test("values: of a right run each node has each value, and messages tell wh
   }
 });
 
-Deno.test("values: a packed report, whose times are rounded, tells the same", async () => {
+Deno.test("values: rounding times in a packed report does not change the spread", async () => {
   const { run } = await simulated(
     broadcast,
     `${load} --node-count 9 --rate 100 --latency 100`,
@@ -85,7 +85,7 @@ Deno.test("values: a packed report, whose times are rounded, tells the same", as
   });
 });
 
-Deno.test("values: what a lost value's nodes never had is told", async () => {
+Deno.test("values: a lost value lists the nodes that never had it", async () => {
   const { run } = await simulated(forgetful, `${load} --p-loss 0.2`);
   const { values } = spreadOfValues(run);
   const [first] = mostTelling(values);
@@ -96,7 +96,9 @@ Deno.test("values: what a lost value's nodes never had is told", async () => {
   assert.equal(run.operations[missedBy].f, "read");
 });
 
-/** Its messages have numbers that are no values: a count of all that it sent. */
+/**
+ * A node whose messages contain a counter that could be mistaken for a value.
+ */
 function counting(node: Node): void {
   const messages: number[] = [];
   let count = 0;
@@ -109,7 +111,7 @@ function counting(node: Node): void {
     broadcast({ message }) {
       messages.push(Number(message));
       for (const peer of node.peers) {
-        // n1 tells nobody, so what it counts is not what it sends.
+        // n1 forwards no values, so its messages contain only the counter.
         const values = node.id === "n1" ? [] : [Number(message)];
         node.send(peer, news({ values, count: count++, "of": [[count, 0]] }));
       }
@@ -124,7 +126,7 @@ const news = message("news", {
   of: array(array(integer)),
 });
 
-function keepToOneself(node: Node): void {
+function neverForwards(node: Node): void {
   const messages: unknown[] = [];
   node.serve("broadcast", {
     topology: () => ({ type: "topology_ok" }),
@@ -136,7 +138,7 @@ function keepToOneself(node: Node): void {
   });
 }
 
-Deno.test("values: numbers that mean something else are no values", async () => {
+Deno.test("values: other numbers in messages are not mistaken for values", async () => {
   const { run } = await simulated(counting, load);
   const { values } = spreadOfValues(run);
   const silent = values.filter(({ operation }) =>
@@ -152,7 +154,7 @@ Deno.test("values: numbers that mean something else are no values", async () => 
   }
 });
 
-Deno.test("values: without messages reads and acknowledgements tell", async () => {
+Deno.test("values: without messages, arrival times come from reads and acknowledgments", async () => {
   const { run } = await simulated(broadcast, load);
   const { values, hasArrivals } = spreadOfValues(
     { ...run, messages: undefined } satisfies RunDocument,
@@ -162,7 +164,7 @@ Deno.test("values: without messages reads and acknowledgements tell", async () =
   assert(values.some(({ onlyRead }) => onlyRead.size === 2));
 });
 
-Deno.test("values: a run without operations has none", async () => {
+Deno.test("values: a run without operations has no values", async () => {
   const { run } = await simulated(broadcast, load);
   const { values } = spreadOfValues({ ...run, operations: [] });
   assert.deepEqual(values, []);
