@@ -44,7 +44,7 @@ export function Load({ run }: TabProps) {
             <tr key={load.name}>
               <th scope="row">
                 {load.name}
-                {load.isService && <span class="grey">{" (service)"}</span>}
+                {load.isService && <span class="grey">&nbsp;(service)</span>}
               </th>
               <td class="number">{count(load.sent)}</td>
               <td class="number">{count(load.received)}</td>
