@@ -42,7 +42,7 @@ export function Diagram(
      */
     readonly scroll: number;
     readonly setScroll: (scroll: number) => void;
-    readonly looks: Omit<Looks, "colours">;
+    readonly looks: Omit<Looks, "colors">;
     readonly actions: Actions;
     readonly playhead?: Playhead;
   },
@@ -51,7 +51,7 @@ export function Diagram(
   const bar = useRef<HTMLDivElement>(null);
   const size = useSize(ref);
   const [hint, setHint] = useState<Hint>();
-  const colours = useColours();
+  const colors = useColours();
   const { lanes, bands, run } = scene;
   const unscrolled: Frame = {
     ...size,
@@ -66,8 +66,8 @@ export function Diagram(
     if (size.width > 0 && scroll > room) setScroll(room);
   }, [scroll, room, size.width]);
   /** The latest state, read by the next repaint and by the pointer handlers. */
-  const latest = useRef({ scene, frame, room, looks, colours });
-  latest.current = { scene, frame, room, looks, colours };
+  const latest = useRef({ scene, frame, room, looks, colors });
+  latest.current = { scene, frame, room, looks, colors };
 
   // Repaint at most once per animation frame.
   const pendingFrame = useRef(0);
@@ -176,16 +176,16 @@ interface Hint {
 
 function paint(
   canvas: HTMLCanvasElement,
-  { scene, frame, looks, colours }: {
+  { scene, frame, looks, colors }: {
     readonly scene: Scene;
     readonly frame: Frame;
-    readonly looks: Omit<Looks, "colours">;
-    readonly colours: Looks["colours"];
+    readonly looks: Omit<Looks, "colors">;
+    readonly colors: Looks["colors"];
   },
 ): void {
   const context = blank(canvas, frame.width, frame.height);
   if (context === undefined) return;
-  draw(context, scene, frame, { ...looks, colours });
+  draw(context, scene, frame, { ...looks, colors });
 }
 
 /** Callbacks and settings for pointer and wheel input. */

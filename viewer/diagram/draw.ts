@@ -28,7 +28,7 @@ export function draw(
     frame,
     looks,
     words,
-    colours: looks.colours,
+    colors: looks.colors,
     place: projection(scene.lanes, frame),
   };
   canvas.font = FONT;
@@ -54,10 +54,10 @@ export function draw(
   }
 }
 
-function drawTimes({ canvas, frame, colours }: Picture): void {
+function drawTimes({ canvas, frame, colors }: Picture): void {
   const { width, height, left, top, view } = frame;
   const { times, step } = timeTicks(view, width - left);
-  canvas.fillStyle = colours.soft;
+  canvas.fillStyle = colors.soft;
   canvas.textAlign = "center";
   for (const time of times) {
     const x = xOf(frame, time);
@@ -65,7 +65,7 @@ function drawTimes({ canvas, frame, colours }: Picture): void {
     const maxX = width - canvas.measureText(text).width / 2 - 4;
     if (x > left + 20) canvas.fillText(text, Math.min(x, maxX), 12);
   }
-  canvas.fillStyle = colours.line;
+  canvas.fillStyle = colors.line;
   canvas.globalAlpha = 0.5;
   for (const time of times) {
     const x = Math.round(xOf(frame, time));
@@ -78,7 +78,7 @@ function drawTimes({ canvas, frame, colours }: Picture): void {
 const MAX_LABELS = 250;
 
 /** Draws the labels in order of priority, omitting those that do not fit. */
-function drawLabels({ canvas, frame, words, colours }: Picture): void {
+function drawLabels({ canvas, frame, words, colors }: Picture): void {
   const labels = new Labels();
   const { left, width } = frame;
   canvas.textAlign = "left";
@@ -99,10 +99,10 @@ function drawLabels({ canvas, frame, words, colours }: Picture): void {
     );
     if (box === undefined) continue;
     canvas.globalAlpha = 0.8;
-    canvas.fillStyle = colours.page;
+    canvas.fillStyle = colors.page;
     canvas.fillRect(box.x, box.y + 1, box.width, box.height - 2);
     canvas.globalAlpha = 1;
-    canvas.fillStyle = label.colour;
+    canvas.fillStyle = label.color;
     canvas.fillText(text, box.x + 2, box.y + 8);
   }
 }

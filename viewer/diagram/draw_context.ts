@@ -13,7 +13,7 @@ export interface Words {
   readonly text: string;
   /** The priority. Labels with higher weights are placed first. */
   readonly weight: number;
-  readonly colour: string;
+  readonly color: string;
   /** The maximum width, in pixels. */
   readonly width: number;
   /** Candidate positions for the middle of the label's left edge. */
@@ -22,7 +22,7 @@ export interface Words {
 
 /** Display state that is not part of the scene, such as the selection. */
 export interface Looks {
-  readonly colours: Colours;
+  readonly colors: Colours;
   readonly selection?: Selection;
   readonly light?: Lit;
   /**
@@ -40,7 +40,7 @@ export interface Picture {
   readonly frame: Frame;
   readonly place: Projection;
   readonly looks: Looks;
-  readonly colours: Colours;
+  readonly colors: Colours;
   /**
    * Labels collected while the shapes are drawn, to be drawn on top of them.
    */

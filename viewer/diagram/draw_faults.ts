@@ -11,7 +11,7 @@ import { isInSight, type Picture } from "./draw_context.ts";
 import { hatch } from "../ui/pen.ts";
 
 /** Draws the labeled band of each fault. */
-export function drawBands({ canvas, scene, frame, colours, looks }: Picture) {
+export function drawBands({ canvas, scene, frame, colors, looks }: Picture) {
   canvas.textAlign = "left";
   const { selection } = looks;
   for (const { fault, row, start, end, label } of scene.bands) {
@@ -21,10 +21,10 @@ export function drawBands({ canvas, scene, frame, colours, looks }: Picture) {
     const y = BANDS_TOP + row * BAND_ROW;
     const isSelected = selection?.kind === "fault" && selection.at === fault;
     const width = Math.max(2, x2 - x1 - 1);
-    const [colour, wash] = coloursOfFault(scene.run.faults[fault], colours);
-    canvas.fillStyle = isSelected ? colour : wash;
+    const [color, wash] = coloursOfFault(scene.run.faults[fault], colors);
+    canvas.fillStyle = isSelected ? color : wash;
     canvas.fillRect(x1, y, width, BAND_ROW - 2);
-    canvas.fillStyle = colour;
+    canvas.fillStyle = color;
     canvas.fillRect(x1, y, 2, BAND_ROW - 2);
     if (scene.run.faults[fault].byHand) {
       drawDashedEdge(canvas, x1, x1 + width, y + BAND_ROW - 4);
@@ -35,7 +35,7 @@ export function drawBands({ canvas, scene, frame, colours, looks }: Picture) {
       (candidate) => canvas.measureText(candidate).width,
     );
     if (text === undefined) continue;
-    canvas.fillStyle = isSelected ? colours.page : colours.ink;
+    canvas.fillStyle = isSelected ? colors.page : colors.ink;
     canvas.fillText(text, x1 + 6, y + BAND_ROW / 2 - 0.5);
   }
 }
@@ -57,7 +57,7 @@ function drawDashedEdge(
  * kind of fault.
  */
 export function drawFaults(picture: Picture): void {
-  const { canvas, scene, frame, place, looks, colours, words } = picture;
+  const { canvas, scene, frame, place, looks, colors, words } = picture;
   const { run, lanes } = scene;
   const { scale, ys } = place;
   run.faults.forEach((fault, i) => {
@@ -70,7 +70,7 @@ export function drawFaults(picture: Picture): void {
     const { selection } = looks;
     const isSelected = selection?.kind === "fault" && selection.at === i;
     const sides = sideOf(fault);
-    const [colour, wash] = coloursOfFault(fault, colours);
+    const [color, wash] = coloursOfFault(fault, colors);
     for (const node of fault.nodes) {
       const lane = lanes.byId.get(node);
       if (lane === undefined || !isInSight(picture, ys[lane], scale)) continue;
@@ -80,10 +80,10 @@ export function drawFaults(picture: Picture): void {
       canvas.fillRect(x1, y, x2 - x1, tall);
       canvas.globalAlpha = 1;
       if (!fault.byHand && fault.kind !== "pause") {
-        canvas.fillStyle = hatch(canvas, colours.hatch);
+        canvas.fillStyle = hatch(canvas, colors.hatch);
         canvas.fillRect(x1, y, x2 - x1, tall);
       }
-      canvas.fillStyle = colour;
+      canvas.fillStyle = color;
       if (fault.start === fault.end) {
         diamond(canvas, from, ys[lane], Math.min(5, tall / 2));
         canvas.fillRect(from - 0.5, y, 1, tall);
@@ -97,7 +97,7 @@ export function drawFaults(picture: Picture): void {
         canvas.fillRect(from, y, 2, tall);
         canvas.fillRect(to - 2, y, 2, tall);
       } else if (fault.kind === "pause") {
-        stripes(picture, colour, x1, x2, y, tall);
+        stripes(picture, color, x1, x2, y, tall);
       } else if (fault.kind === "partition") {
         const text = cutOffAt(fault, node);
         // The band's label lists the sides. A ring of majorities has no sides,
@@ -106,7 +106,7 @@ export function drawFaults(picture: Picture): void {
           words.push({
             text,
             weight: isSelected ? 7 : 1,
-            colour,
+            color,
             width: x2 - x1 - 8,
             places: [10, -10].map((dy) => ({ x: x1 + 4, y: ys[lane] + dy })),
           });
@@ -140,7 +140,7 @@ function diamond(
 
 function stripes(
   { canvas }: Picture,
-  colour: string,
+  color: string,
   x1: number,
   x2: number,
   y: number,
@@ -150,7 +150,7 @@ function stripes(
   canvas.beginPath();
   canvas.rect(x1, y, x2 - x1, tall);
   canvas.clip();
-  canvas.strokeStyle = colour;
+  canvas.strokeStyle = color;
   canvas.globalAlpha = 0.5;
   canvas.beginPath();
   for (let x = x1 - tall; x < x2; x += 8) {

@@ -8,7 +8,7 @@ import { fitted } from "./labels.ts";
 import { isInSight, type Picture } from "./draw_context.ts";
 
 export function drawLanes(picture: Picture): void {
-  const { canvas, scene, frame, place, looks, colours, words } = picture;
+  const { canvas, scene, frame, place, looks, colors, words } = picture;
   const { run, lanes, events } = scene;
   const { left, width } = frame;
   const clamp = (time: number) =>
@@ -16,7 +16,7 @@ export function drawLanes(picture: Picture): void {
   lanes.all.forEach(({ kind, name }, i) => {
     const y = Math.round(place.ys[i]);
     if (!isInSight(picture, y, 40)) return;
-    canvas.fillStyle = kind === "node" ? colours.soft : colours.line;
+    canvas.fillStyle = kind === "node" ? colors.soft : colors.line;
     canvas.globalAlpha = looks.light ? 0.5 : 0.9;
     const lives = kind === "node"
       ? livesOf(run, name)
@@ -29,7 +29,7 @@ export function drawLanes(picture: Picture): void {
       words.push({
         text: `incarnation ${life + 1}`,
         weight: 5,
-        colour: colours.soft,
+        color: colors.soft,
         width: 110,
         places: [10, -10].map((dy) => ({
           x: xOf(frame, start) + 3,
@@ -39,7 +39,7 @@ export function drawLanes(picture: Picture): void {
     });
     canvas.globalAlpha = 1;
     if (looks.light === undefined || events === undefined) return;
-    canvas.fillStyle = colours.link;
+    canvas.fillStyle = colors.link;
     for (const { start, end } of looks.light.lanes[i]) {
       canvas.fillRect(clamp(start), y - 0.5, clamp(end) - clamp(start), 2);
     }
@@ -50,7 +50,7 @@ export function drawLanes(picture: Picture): void {
 const NAME_HEIGHT = 13;
 
 export function drawNames(picture: Picture): void {
-  const { canvas, scene: { lanes }, frame, place, colours } = picture;
+  const { canvas, scene: { lanes }, frame, place, colors } = picture;
   canvas.textAlign = "right";
   const names = lanes.all.map(({ kind, name }, i) => ({
     kind,
@@ -68,7 +68,7 @@ export function drawNames(picture: Picture): void {
     ) {
       continue;
     }
-    canvas.fillStyle = kind === "node" ? colours.ink : colours.soft;
+    canvas.fillStyle = kind === "node" ? colors.ink : colors.soft;
     const text = fitted(
       name,
       frame.left - 14,

@@ -18,7 +18,7 @@ export function Minimap({ scene, view, look, wrong }: {
 }) {
   const ref = useRef<HTMLCanvasElement>(null);
   const { width } = useSize(ref);
-  const colours = useColours();
+  const colors = useColours();
   const { run } = scene;
   const fullView = whole(run.duration);
   const xOf = (time: number) =>
@@ -33,14 +33,14 @@ export function Minimap({ scene, view, look, wrong }: {
     const height = 45;
     const context = blank(ref.current, width, height);
     if (context === undefined) return;
-    const { ink, bad, soft } = colours;
+    const { ink, bad, soft } = colors;
     context.font = "12px system-ui, sans-serif";
     context.fillStyle = soft;
     context.textAlign = "right";
     context.fillText("whole run", MARGIN - 10, height / 2 + 4);
     for (const fault of run.faults) {
       const { start, end = run.duration } = fault;
-      [, context.fillStyle] = coloursOfFault(fault, colours);
+      [, context.fillStyle] = coloursOfFault(fault, colors);
       context.fillRect(
         xOf(start),
         0,
@@ -63,7 +63,7 @@ export function Minimap({ scene, view, look, wrong }: {
     for (const at of wrong) {
       context.fillRect(xOf(run.operations[at].start) - 1, 0, 2, 8);
     }
-  }, [scene, width, wrong, colours]);
+  }, [scene, width, wrong, colors]);
 
   const centerOnPointer = (event: PointerEvent) => {
     if (event.buttons !== 1) return;

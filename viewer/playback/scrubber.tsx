@@ -30,11 +30,11 @@ export function Strip({ shape, player }: {
   const ref = useRef<HTMLDivElement>(null);
   const canvas = useRef<HTMLCanvasElement>(null);
   const { width, height } = useSize(ref);
-  const colours = useColours(ref, shape.mood);
+  const colors = useColours(ref, shape.mood);
   const scale = useMemo(() => scaleOf(shape), [shape]);
   const time = usePlayhead(player, timeOf);
   useEffect(() => {
-    const strip = { shape, colours, width, height };
+    const strip = { shape, colors, width, height };
     /**
      * Caches everything except the playhead, once for each side that the
      * caption can be on.
@@ -57,7 +57,7 @@ export function Strip({ shape, player }: {
     };
     paint();
     return player.watch(paint);
-  }, [shape, scale, player, colours, width, height]);
+  }, [shape, scale, player, colors, width, height]);
 
   const seekToPointer = ({ buttons, clientX, currentTarget }: PointerEvent) => {
     if (buttons !== 1 || !(currentTarget instanceof Element)) return;
@@ -103,7 +103,7 @@ const countAt = ({ steps }: Shape, time: number): number =>
 
 interface StripPicture {
   readonly shape: Shape;
-  readonly colours: Colours;
+  readonly colors: Colours;
   readonly width: number;
   readonly height: number;
 }
@@ -113,7 +113,7 @@ type CaptionSide = "left" | "right";
 const isWide = ({ width }: StripPicture): boolean => width > NARROW;
 
 function draw(pen: Pen, picture: StripPicture, side: CaptionSide): void {
-  const { shape, colours, width, height } = picture;
+  const { shape, colors, width, height } = picture;
   const { steps, mood, trouble, fold, caption, brief, start, end } = shape;
   const scale = scaleOf(shape);
   const x = (time: number) => scale.at(time) * width;
@@ -122,12 +122,12 @@ function draw(pen: Pen, picture: StripPicture, side: CaptionSide): void {
   const y = (count: number) => bottom - count / max * (bottom - TOP - 2);
   for (const { start, end, byHand } of trouble) {
     const [left, right] = [x(start), x(end)];
-    pen.fillStyle = byHand ? colours.hand : hatch(pen, colours.hatch);
+    pen.fillStyle = byHand ? colors.hand : hatch(pen, colors.hatch);
     pen.globalAlpha = byHand ? 0.18 : 1;
     pen.fillRect(left, TOP, Math.max(2, right - left), bottom - TOP);
     pen.globalAlpha = 1;
   }
-  const colour = mood === undefined ? colours.soft : colours[mood];
+  const color = mood === undefined ? colors.soft : colors[mood];
   pen.beginPath();
   pen.moveTo(0, bottom);
   let last = 0;
@@ -137,7 +137,7 @@ function draw(pen: Pen, picture: StripPicture, side: CaptionSide): void {
     last = count;
   }
   pen.lineTo(width, y(last));
-  pen.strokeStyle = pen.fillStyle = colour;
+  pen.strokeStyle = pen.fillStyle = color;
   pen.lineWidth = 1.75;
   pen.lineJoin = "round";
   pen.stroke();
@@ -147,7 +147,7 @@ function draw(pen: Pen, picture: StripPicture, side: CaptionSide): void {
   pen.fill();
   pen.globalAlpha = 1;
   if (fold) drawFold(pen, picture, x(fold.start), x(fold.end));
-  const small = { size: 12, colour: colours.soft };
+  const small = { size: 12, color: colors.soft };
   write(pen, isWide(picture) ? caption : brief, {
     x: side === "right" ? width : 0,
     y: CAPTION_Y,
@@ -171,14 +171,14 @@ function draw(pen: Pen, picture: StripPicture, side: CaptionSide): void {
 
 function drawFold(
   pen: Pen,
-  { colours, height }: StripPicture,
+  { colors, height }: StripPicture,
   left: number,
   right: number,
 ): void {
   const bottom = height - BOTTOM;
-  pen.fillStyle = colours.stage;
+  pen.fillStyle = colors.stage;
   pen.fillRect(left + 2, TOP - 4, right - left - 4, bottom - TOP + 8);
-  pen.strokeStyle = colours.soft;
+  pen.strokeStyle = colors.soft;
   pen.lineWidth = 1;
   for (const x of [left + 2, right - 2]) {
     pen.beginPath();
@@ -191,11 +191,11 @@ function drawFold(
 /** Draws the playhead and its time label. */
 function drawPlayhead(
   pen: Pen,
-  { colours, width, height }: StripPicture,
+  { colors, width, height }: StripPicture,
   x: number,
   time: number,
 ): void {
-  pen.fillStyle = colours.link;
+  pen.fillStyle = colors.link;
   pen.fillRect(x - 1, TOP - 5, 2, height - BOTTOM - TOP + 10);
   const label = moment(time);
   pen.font = `650 12px ${FONT}`;
@@ -207,6 +207,6 @@ function drawPlayhead(
   write(pen, label, { x: left + wide / 2, y: CAPTION_Y }, {
     size: 12,
     weight: 650,
-    colour: colours.page,
+    color: colors.page,
   });
 }

@@ -29,7 +29,7 @@ export interface Chart {
  */
 export function useChart(
   ref: RefObject<HTMLElement>,
-  describe: (colours: Colours) => Chart,
+  describe: (colors: Colours) => Chart,
   inputs: Inputs,
 ): uPlot | undefined {
   const [plot, setPlot] = useState<uPlot>();
@@ -65,11 +65,11 @@ export function useChart(
 }
 
 /** Returns the vertical axis, with grid lines. */
-export function valueAxis(colours: Colours): uPlot.Axis {
+export function valueAxis(colors: Colours): uPlot.Axis {
   return {
     font: FONT,
-    stroke: colours.soft,
-    grid: { stroke: colours.line, width: 1 },
+    stroke: colors.soft,
+    grid: { stroke: colors.line, width: 1 },
     ticks: { show: false },
     gap: 8,
     size: MARGIN,
@@ -77,10 +77,10 @@ export function valueAxis(colours: Colours): uPlot.Axis {
 }
 
 /** Returns the horizontal axis, labeled in seconds. */
-export function timeAxis(view: View, colours: Colours): uPlot.Axis {
+export function timeAxis(view: View, colors: Colours): uPlot.Axis {
   const ticksOf = (plot: uPlot) => timeTicks(view, plot.width - MARGIN);
   return {
-    ...valueAxis(colours),
+    ...valueAxis(colors),
     grid: { show: false },
     size: 26,
     splits: (plot) => ticksOf(plot).times,

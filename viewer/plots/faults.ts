@@ -18,7 +18,7 @@ export const stripsHeight = (faults: readonly Fault[]): number =>
 export function drawFaults(
   plot: uPlot,
   { faults, duration }: RunDocument,
-  colours: Colours,
+  colors: Colours,
 ): void {
   const { ctx: canvas, bbox } = plot;
   const ratio = devicePixelRatio;
@@ -28,7 +28,7 @@ export function drawFaults(
     const x = plot.valToPos(start, "x", true);
     return {
       kind: stripOf(fault),
-      colours: coloursOfFault(fault, colours),
+      colors: coloursOfFault(fault, colors),
       x,
       width: Math.max(ratio, plot.valToPos(end, "x", true) - x),
     };
@@ -36,7 +36,7 @@ export function drawFaults(
   canvas.save();
   // Fill one path per color, so that overlapping faults do not look darker.
   const washes = new Map<string, Path2D>();
-  for (const { x, width, colours: [, wash] } of stretches) {
+  for (const { x, width, colors: [, wash] } of stretches) {
     washes.getOrInsertComputed(wash, () => new Path2D())
       .rect(x, bbox.top, width, bbox.height);
   }
@@ -47,8 +47,8 @@ export function drawFaults(
   }
   canvas.globalAlpha = 1;
   canvas.lineWidth = ratio;
-  for (const { kind, x, width, colours: [colour] } of stretches) {
-    canvas.fillStyle = canvas.strokeStyle = colour;
+  for (const { kind, x, width, colors: [color] } of stretches) {
+    canvas.fillStyle = canvas.strokeStyle = color;
     const row = kinds.length - kinds.indexOf(kind);
     const y = bbox.top - row * STRIP * ratio - 2 * ratio;
     strip(canvas, kind, x, y, width, (STRIP - 2) * ratio);

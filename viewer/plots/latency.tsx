@@ -221,7 +221,7 @@ function rawOf(
   const named: Column = {
     values: rows.map(({ at }, i) => wrong.has(at) ? latencies[i] : null),
     style: {
-      colour: "bad",
+      color: "bad",
       mark(_, outline, x, y) {
         trace(outline, shapeOf(0), x, y, 6 * devicePixelRatio);
         trace(outline, shapeOf(0), x, y, 7 * devicePixelRatio);

@@ -6,18 +6,13 @@
 import { type ComponentChildren } from "preact";
 import { type Outcome } from "./latency.ts";
 import { type Fault, type RunDocument } from "../run/document.ts";
-import {
-  filledPart,
-  type LineStyle,
-  outcomeColours,
-  shapeOf,
-} from "./marks.ts";
+import { filledPart, type LineStyle, outcomeColors, shapeOf } from "./marks.ts";
 
 export function Legend({ children }: { readonly children: ComponentChildren }) {
   return <ul class="marks">{children}</ul>;
 }
 
-export function LineSwatch({ colour, width, dash }: LineStyle) {
+export function LineSwatch({ color, width, dash }: LineStyle) {
   return (
     <svg width="28" height="12" aria-hidden="true">
       <line
@@ -25,7 +20,7 @@ export function LineSwatch({ colour, width, dash }: LineStyle) {
         y1={6}
         x2={28}
         y2={6}
-        stroke={`var(--${colour})`}
+        stroke={`var(--${color})`}
         stroke-width={width}
         stroke-dasharray={dash.join(" ")}
       />
@@ -38,13 +33,13 @@ export function ShapeSwatch({ kind, outcome }: {
   readonly outcome: Outcome;
 }) {
   const shape = shapeOf(kind);
-  const colour = `var(--${outcomeColours[outcome]})`;
+  const color = `var(--${outcomeColors[outcome]})`;
   const points = (corners: typeof shape) =>
     corners.map(([x, y]) => `${6 + x * 4.2},${6 + y * 4.2}`).join(" ");
   return (
     <svg width="12" height="12" aria-hidden="true">
-      <polygon points={points(filledPart(shape, outcome))} fill={colour} />
-      <polygon points={points(shape)} fill="none" stroke={colour} />
+      <polygon points={points(filledPart(shape, outcome))} fill={color} />
+      <polygon points={points(shape)} fill="none" stroke={color} />
     </svg>
   );
 }
@@ -73,11 +68,11 @@ export const stripOf = ({ byHand, kind }: Fault): Strip =>
   byHand ? "manual" : kind;
 
 function FaultSwatch({ kind }: { readonly kind: Strip }) {
-  const colour = kind === "manual" ? "hand" : "luck";
+  const color = kind === "manual" ? "hand" : "luck";
   return (
     <svg width="28" height="12" aria-hidden="true">
-      <rect width="28" height="12" fill={`var(--${colour}-wash)`} />
-      <g stroke={`var(--${colour})`} fill="none">
+      <rect width="28" height="12" fill={`var(--${color}-wash)`} />
+      <g stroke={`var(--${color})`} fill="none">
         {kind === "partition" && <path d="M0 3H28" stroke-width="3" />}
         {kind === "kill" && <path d="M1 0V12M27 0V12M0 3H28" />}
         {kind === "pause" && (

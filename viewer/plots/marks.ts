@@ -31,7 +31,7 @@ export const shapeOf = (kind: number): readonly Point[] =>
   shapes[kind % shapes.length];
 
 /** The color of each outcome. */
-export const outcomeColours: Readonly<Record<Outcome, keyof Colours>> = {
+export const outcomeColors: Readonly<Record<Outcome, keyof Colours>> = {
   ok: "ink",
   info: "amber",
   fail: "soft",
@@ -58,7 +58,7 @@ export function filledPart(
 
 /** The style of a line. */
 export interface LineStyle {
-  readonly colour: keyof Colours;
+  readonly color: keyof Colours;
   readonly width: number;
   /** The lengths of dashes and gaps, in pixels. */
   readonly dash: readonly number[];
@@ -66,12 +66,12 @@ export interface LineStyle {
 
 /** The available styles, most prominent first. */
 const lineStyles: readonly LineStyle[] = [
-  { colour: "ink", width: 1.75, dash: [] },
-  { colour: "ink", width: 1.25, dash: [5, 3] },
-  { colour: "soft", width: 1.25, dash: [] },
-  { colour: "ink", width: 1.25, dash: [1.5, 2.5] },
-  { colour: "soft", width: 1.25, dash: [8, 3, 2, 3] },
-  { colour: "soft", width: 2.5, dash: [2, 4] },
+  { color: "ink", width: 1.75, dash: [] },
+  { color: "ink", width: 1.25, dash: [5, 3] },
+  { color: "soft", width: 1.25, dash: [] },
+  { color: "ink", width: 1.25, dash: [1.5, 2.5] },
+  { color: "soft", width: 1.25, dash: [8, 3, 2, 3] },
+  { color: "soft", width: 2.5, dash: [2, 4] },
 ];
 
 export const lineStyle = (n: number): LineStyle =>
@@ -79,7 +79,7 @@ export const lineStyle = (n: number): LineStyle =>
 
 /** The style of the points in a scatter plot. */
 export interface PointStyle {
-  readonly colour: keyof Colours;
+  readonly color: keyof Colours;
   /** From 0 to 1. @default 1 */
   readonly opacity?: number;
   /** Adds a point at (x, y), in device pixels, to the paths. */
@@ -95,7 +95,7 @@ export function pointStyle(
   const shape = shapeOf(kind);
   const filled = filledPart(shape, outcome);
   return {
-    colour: outcomeColours[outcome],
+    color: outcomeColors[outcome],
     opacity,
     mark(fill, outline, x, y) {
       trace(fill, filled, x, y, radius * devicePixelRatio);

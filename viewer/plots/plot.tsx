@@ -47,8 +47,8 @@ export function Plot(props: PlotProps) {
   const ref = useRef<HTMLDivElement>(null);
   const latest = useRef(props);
   latest.current = props;
-  const plot = useChart(ref, (colours) => ({
-    options: optionsOf(latest, colours),
+  const plot = useChart(ref, (colors) => ({
+    options: optionsOf(latest, colors),
     data: [[...times], ...columns.map(({ values }) => [...values])],
   }), [run, times, columns, height]);
 
@@ -77,7 +77,7 @@ export function Plot(props: PlotProps) {
 
 type Latest = { readonly current: PlotProps };
 
-function optionsOf(latest: Latest, colours: Colours): Chart["options"] {
+function optionsOf(latest: Latest, colors: Colours): Chart["options"] {
   const { run, columns, height, isLog, text } = latest.current;
   const { start, end } = whole(run.duration);
   return {
@@ -95,8 +95,8 @@ function optionsOf(latest: Latest, colours: Colours): Chart["options"] {
         ? { distr: 3, range: (_, low, high) => decades(low, high) }
         : { range: (_, __, high) => [0, Math.max(1, (high ?? 0) * 1.08)] },
     },
-    axes: [timeAxis({ start, end }, colours), {
-      ...valueAxis(colours),
+    axes: [timeAxis({ start, end }, colors), {
+      ...valueAxis(colors),
       ...isLog
         ? {
           splits: (_: uPlot, __: number, low: number, high: number) =>
@@ -106,9 +106,9 @@ function optionsOf(latest: Latest, colours: Colours): Chart["options"] {
         : {},
       values: (_, values) => values.map(text),
     }],
-    series: [{}, ...columns.map((column) => seriesOf(column, colours))],
+    series: [{}, ...columns.map((column) => seriesOf(column, colors))],
     hooks: {
-      drawClear: [(plot) => drawFaults(plot, run, colours)],
+      drawClear: [(plot) => drawFaults(plot, run, colors)],
       setCursor: [
         ({ cursor: { idx, left = -1 } }) =>
           latest.current.hover?.(left < 0 ? undefined : idx ?? undefined),
@@ -123,8 +123,8 @@ function optionsOf(latest: Latest, colours: Colours): Chart["options"] {
  */
 const PART = 100;
 
-function seriesOf({ style }: Column, colours: Colours): uPlot.Series {
-  const stroke = colours[style.colour];
+function seriesOf({ style }: Column, colors: Colours): uPlot.Series {
+  const stroke = colors[style.color];
   if ("dash" in style) {
     return {
       stroke,

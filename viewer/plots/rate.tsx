@@ -14,7 +14,7 @@ import { FaultLegend, Legend, LineSwatch, ShapeSwatch } from "./legend.tsx";
 import {
   type LineStyle,
   lineStyle,
-  outcomeColours,
+  outcomeColors,
   outcomeWords,
   pointStyle,
 } from "./marks.ts";
@@ -40,7 +40,7 @@ export function Rate(props: TabProps) {
         name: `${f} ${outcomeWords[type]}`,
         count: operations.length,
         values: ratesOfGroup(run.operations, groups[i], buckets),
-        style: { ...lineStyle(kind), colour: outcomeColours[type] },
+        style: { ...lineStyle(kind), color: outcomeColors[type] },
         marks: { kind, outcome: type },
       };
     });

@@ -28,7 +28,7 @@ import { type Pen, stamp } from "./stamp.ts";
 export interface RingPicture {
   readonly moment: Moment;
   readonly layout: Layout;
-  readonly colours: Colours;
+  readonly colors: Colours;
   /** The target under the pointer, with a description of what a click does. */
   readonly over?: { readonly target: Target; readonly says: string };
   /** A node that the user is prompted to click, with the prompt's text. */
@@ -76,13 +76,13 @@ function trace(pen: Pen, [a, b]: readonly [Point, Point]): void {
 function line(
   pen: Pen,
   ends: readonly [Point, Point],
-  colour: string,
+  color: string,
   width: number,
   dash: readonly number[] = [],
 ): void {
   pen.beginPath();
   trace(pen, ends);
-  pen.strokeStyle = colour;
+  pen.strokeStyle = color;
   pen.lineWidth = width;
   pen.setLineDash([...dash]);
   pen.stroke();
@@ -93,13 +93,13 @@ function circle(
   pen: Pen,
   { x, y }: Point,
   radius: number,
-  colour: string,
+  color: string,
   width: number,
   dash: readonly number[] = [],
 ): void {
   pen.beginPath();
   pen.arc(x, y, radius, 0, 2 * Math.PI);
-  pen.strokeStyle = colour;
+  pen.strokeStyle = color;
   pen.lineWidth = width;
   pen.setLineDash([...dash]);
   pen.stroke();
@@ -110,7 +110,7 @@ function circle(
  * Draws all links. Ordinary links share one path, so they take a single stroke.
  */
 function drawWires(pen: Pen, picture: RingPicture): void {
-  const { moment: { links }, layout, colours, over } = picture;
+  const { moment: { links }, layout, colors, over } = picture;
   const marked: [LinkNow, boolean][] = [];
   pen.beginPath();
   for (const link of links) {
@@ -121,7 +121,7 @@ function drawWires(pen: Pen, picture: RingPicture): void {
     if (isOver || link.cut !== undefined) marked.push([link, isOver]);
     else trace(pen, ends);
   }
-  pen.strokeStyle = colours.wire;
+  pen.strokeStyle = colors.wire;
   pen.lineWidth = 1;
   pen.stroke();
   for (const entry of marked) drawMarked(pen, picture, ...entry);
@@ -130,7 +130,7 @@ function drawWires(pen: Pen, picture: RingPicture): void {
 /** Draws a link that is partitioned or under the pointer. */
 function drawMarked(
   pen: Pen,
-  { layout, colours }: RingPicture,
+  { layout, colors }: RingPicture,
   link: LinkNow,
   isOver: boolean,
 ): void {
@@ -138,8 +138,8 @@ function drawMarked(
   const ends = endsOfLink(layout, link);
   if (ends === undefined) return;
   const [a, b] = ends;
-  if (cut === undefined) return line(pen, ends, colours.ink, 3);
-  const colour = cut === "hand" ? colours.hand : colours.soft;
+  if (cut === undefined) return line(pen, ends, colors.ink, 3);
+  const color = cut === "hand" ? colors.hand : colors.soft;
   const middle = { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
   const long = Math.hypot(b.x - a.x, b.y - a.y) || 1;
   const [ux, uy] = [(b.x - a.x) / long, (b.y - a.y) / long];
@@ -149,8 +149,8 @@ function drawMarked(
   });
   pen.globalAlpha = isAside ? 0.45 : 1;
   for (const [side, edge] of [[-1, a], [1, b]] as const) {
-    line(pen, [edge, along(side * 9)], colour, isOver ? 2.5 : 1.25, [2, 5]);
-    line(pen, [along(side * 4, -9), along(side * 4, 9)], colour, 2.5);
+    line(pen, [edge, along(side * 9)], color, isOver ? 2.5 : 1.25, [2, 5]);
+    line(pen, [along(side * 4, -9), along(side * 4, 9)], color, 2.5);
   }
   pen.globalAlpha = 1;
 }
@@ -167,7 +167,7 @@ interface Placed {
  */
 function drawTrails(
   pen: Pen,
-  { layout, colours }: RingPicture,
+  { layout, colors }: RingPicture,
   placed: readonly Placed[],
 ): void {
   const trails = placed.flatMap(({ message, at }) => {
@@ -188,19 +188,19 @@ function drawTrails(
       pen.lineTo(at.x - dy, at.y + dx);
       pen.lineTo(at.x + dy, at.y - dx);
     }
-    pen.fillStyle = asked ? colours.wire : colours.news;
+    pen.fillStyle = asked ? colors.wire : colors.news;
     pen.fill();
   }
   pen.beginPath();
   for (const { tail, at } of trails) trace(pen, [tail, at]);
-  pen.strokeStyle = colours.ink;
+  pen.strokeStyle = colors.ink;
   pen.lineWidth = 1.5;
   pen.stroke();
 }
 
 function drawService(
   pen: Pen,
-  { layout, colours }: RingPicture,
+  { layout, colors }: RingPicture,
   name: string,
 ): void {
   const spot = layout.spots.get(name);
@@ -211,17 +211,17 @@ function drawService(
   const [wide, high] = [pen.measureText(name).width + size * 1.6, size * 2.2];
   pen.beginPath();
   pen.roundRect(x - wide / 2, y - high / 2, wide, high, 5);
-  pen.fillStyle = colours.stage;
+  pen.fillStyle = colors.stage;
   pen.fill();
-  pen.strokeStyle = colours.ink;
+  pen.strokeStyle = colors.ink;
   pen.lineWidth = 1.5;
   pen.stroke();
-  write(pen, name, spot, { size, weight: 600, colour: colours.ink });
+  write(pen, name, spot, { size, weight: 600, color: colors.ink });
 }
 
 function drawNode(
   pen: Pen,
-  { layout, colours, over }: RingPicture,
+  { layout, colors, over }: RingPicture,
   { name, is, byHand, rim }: NodeNow,
 ): void {
   const spot = layout.spots.get(name);
@@ -229,28 +229,28 @@ function drawNode(
   const { radius, rim: outside, thick } = layout;
   const isOver = over?.target.kind === "node" && over.target.node === name;
   const y = outside + thick + 4;
-  stamp(pen, colours, spot, {
+  stamp(pen, colors, spot, {
     key: JSON.stringify(["node", name, is, byHand, isOver, y, radius]),
     // A long name extends beyond its circle.
     reach: () => ({ x: Math.max(y, name.length * radius), y }),
     draw: (pen) =>
-      drawCircle(pen, layout, colours, { name, is, byHand }, isOver),
+      drawCircle(pen, layout, colors, { name, is, byHand }, isOver),
   });
   if (is !== "up" || rim === undefined) return;
   const shown = typeof rim === "number"
     ? Math.ceil(rim * RIM_STEPS) / RIM_STEPS
     : rim;
-  stamp(pen, colours, spot, {
+  stamp(pen, colors, spot, {
     key: JSON.stringify(["rim", shown, outside, thick]),
     reach: () => ({ x: y, y }),
-    draw: (pen) => drawRim(pen, layout, colours, shown),
+    draw: (pen) => drawRim(pen, layout, colors, shown),
   });
 }
 
 /** Draws a badge at the outer edge of its node, clear of the messages. */
 function drawBadge(
   pen: Pen,
-  { layout, colours }: RingPicture,
+  { layout, colors }: RingPicture,
   { name, is, badge }: NodeNow,
 ): void {
   const { spots, radius, size } = layout;
@@ -258,12 +258,12 @@ function drawBadge(
   if (spot === undefined || badge === undefined || is !== "up") return;
   const side = Math.sin(spot.angle) < -0.1 ? -1 : 1;
   const [x, y] = [spot.x, spot.y + side * radius];
-  drawToken(pen, colours, badge.token, { x, y }, size, "news");
+  drawToken(pen, colors, badge.token, { x, y }, size, "news");
   write(pen, badge.says, { x, y: y + side * (size + 7) }, {
     size: Math.min(13, size),
     weight: 400,
-    colour: colours.soft,
-    behind: colours.stage,
+    color: colors.soft,
+    behind: colors.stage,
   });
 }
 
@@ -280,7 +280,7 @@ const MIDDLE: Point = { x: 0, y: 0 };
 function drawCircle(
   pen: Pen,
   layout: Layout,
-  colours: Colours,
+  colors: Colours,
   { name, is, byHand }: Omit<NodeNow, "rim">,
   isOver: boolean,
 ): void {
@@ -291,18 +291,18 @@ function drawCircle(
   pen.beginPath();
   pen.arc(0, 0, radius, 0, 2 * Math.PI);
   if (is !== "up") {
-    const colour = byHand ? colours.hand : colours.soft;
-    pen.fillStyle = colours.stage;
+    const color = byHand ? colors.hand : colors.soft;
+    pen.fillStyle = colors.stage;
     pen.fill();
     circle(
       pen,
       MIDDLE,
       radius,
-      colour,
+      color,
       isOver ? 3 : 2,
       is === "down" ? [3, 4] : [],
     );
-    write(pen, label, MIDDLE, { ...words, colour });
+    write(pen, label, MIDDLE, { ...words, color });
     // Mark a paused node with the pause symbol.
     if (is === "paused") {
       for (const side of [-1, 1]) {
@@ -311,17 +311,17 @@ function drawCircle(
         line(
           pen,
           [{ x, y }, { x, y: y + radius * 0.26 }],
-          colour,
+          color,
           Math.max(2, radius * 0.1),
         );
       }
     }
     return;
   }
-  pen.fillStyle = colours.ink;
+  pen.fillStyle = colors.ink;
   pen.fill();
-  write(pen, label, MIDDLE, { ...words, colour: colours.stage });
-  if (isOver) circle(pen, MIDDLE, layout.rim + thick + 2, colours.ink, 2);
+  write(pen, label, MIDDLE, { ...words, color: colors.stage });
+  if (isOver) circle(pen, MIDDLE, layout.rim + thick + 2, colors.ink, 2);
 }
 
 /**
@@ -340,13 +340,13 @@ const TOP = -Math.PI / 2;
 function drawRim(
   pen: Pen,
   { rim: radius, thick }: Layout,
-  colours: Colours,
+  colors: Colours,
   rim: Rim,
 ): void {
-  const arc = (from: number, to: number, colour: string, width: number) => {
+  const arc = (from: number, to: number, color: string, width: number) => {
     pen.beginPath();
     pen.arc(0, 0, radius, from, to);
-    pen.strokeStyle = colour;
+    pen.strokeStyle = color;
     pen.lineWidth = width;
     pen.stroke();
   };
@@ -355,14 +355,14 @@ function drawRim(
    * background.
    */
   const edged = (from: number, to: number) => {
-    arc(from, to, colours["on-news"], thick + 2);
-    arc(from, to, colours.news, thick);
+    arc(from, to, colors["on-news"], thick + 2);
+    arc(from, to, colors.news, thick);
   };
   if (typeof rim === "number") {
-    circle(pen, MIDDLE, radius, colours.wire, 1);
+    circle(pen, MIDDLE, radius, colors.wire, 1);
     if (rim <= 0) return;
     const end = TOP + 2 * Math.PI * rim;
-    if (rim > NEARLY_ALL) arc(TOP, end, colours.good, thick);
+    if (rim > NEARLY_ALL) arc(TOP, end, colors.good, thick);
     else edged(TOP, end);
     return;
   }
@@ -370,8 +370,8 @@ function drawRim(
     const [slot] = rim;
     if (slot === "has" || slot === "all") edged(0, 2 * Math.PI);
     else if (slot === "lacks") {
-      circle(pen, MIDDLE, radius, colours.bad, 2, [3, 4]);
-    } else circle(pen, MIDDLE, radius, colours.wire, 1.5);
+      circle(pen, MIDDLE, radius, colors.bad, 2, [3, 4]);
+    } else circle(pen, MIDDLE, radius, colors.wire, 1.5);
     return;
   }
   const turn = 2 * Math.PI / rim.length;
@@ -380,14 +380,14 @@ function drawRim(
     const from = TOP + i * turn + gap / 2;
     const to = from + turn - gap;
     if (slot === "has") edged(from, to);
-    else if (slot === "all") arc(from, to, colours.good, thick);
-    else if (slot === "lacks") arc(from, to, colours.bad, 3);
+    else if (slot === "all") arc(from, to, colors.good, thick);
+    else if (slot === "lacks") arc(from, to, colors.bad, 3);
   }
 }
 
 function drawMessage(
   pen: Pen,
-  { layout: { size }, colours }: RingPicture,
+  { layout: { size }, colors }: RingPicture,
   { token, isQuestion, lost }: MessageNow,
   at: Point,
 ): void {
@@ -396,7 +396,7 @@ function drawMessage(
     const style = isQuestion ? "question" : "news";
     drawToken(
       pen,
-      colours,
+      colors,
       token,
       at,
       size,
@@ -405,7 +405,7 @@ function drawMessage(
   } else if (lost === undefined) {
     pen.beginPath();
     pen.arc(at.x, at.y, 3, 0, 2 * Math.PI);
-    pen.fillStyle = colours.soft;
+    pen.fillStyle = colors.soft;
     pen.fill();
   } else {
     for (const side of [-1, 1]) {
@@ -415,7 +415,7 @@ function drawMessage(
           { x: at.x - 4, y: at.y - 4 * side },
           { x: at.x + 4, y: at.y + 4 * side },
         ],
-        colours.bad,
+        colors.bad,
         2,
       );
     }
@@ -431,7 +431,7 @@ type TokenStyle = "news" | "question" | "lost";
 /** Draws a value as a token. A lost value is red and struck through. */
 function drawToken(
   pen: Pen,
-  colours: Colours,
+  colors: Colours,
   text: string,
   at: Point,
   size: number,
@@ -442,7 +442,7 @@ function drawToken(
     const wide = pen.measureText(text).width + size * 0.9;
     return { wide: Math.max(size * 1.95, wide), high: size * 1.5 };
   };
-  stamp(pen, colours, at, {
+  stamp(pen, colors, at, {
     key: JSON.stringify(["value", text, size, style]),
     reach(pen) {
       const { wide, high } = sizeOf(pen);
@@ -452,9 +452,9 @@ function drawToken(
       const { wide, high } = sizeOf(pen);
       const [left, top] = [-wide / 2, -high / 2];
       const [fill, ink] = {
-        news: [colours.news, colours["on-news"]],
-        question: [colours.page, colours.ink],
-        lost: [colours.stage, colours.bad],
+        news: [colors.news, colors["on-news"]],
+        question: [colors.page, colors.ink],
+        lost: [colors.stage, colors.bad],
       }[style];
       pen.beginPath();
       pen.roundRect(left, top, wide, high, high / 2);
@@ -463,7 +463,7 @@ function drawToken(
       pen.strokeStyle = ink;
       pen.lineWidth = style === "lost" ? 2 : 1.25;
       pen.stroke();
-      write(pen, text, MIDDLE, { size, weight: 700, colour: ink });
+      write(pen, text, MIDDLE, { size, weight: 700, color: ink });
       if (style !== "lost") return;
       line(
         pen,
@@ -477,22 +477,22 @@ function drawToken(
 
 function drawInvitation(
   pen: Pen,
-  { layout, colours, over, invite }: RingPicture,
+  { layout, colors, over, invite }: RingPicture,
 ): void {
   const spot = invite && layout.spots.get(invite.node);
   if (invite === undefined || spot === undefined || over) return;
-  circle(pen, spot, layout.rim + layout.thick + 7, colours.hand, 2);
+  circle(pen, spot, layout.rim + layout.thick + 7, colors.hand, 2);
   const y = Math.max(11, spot.y - layout.rim - 32);
   write(pen, invite.says, { x: spot.x, y }, {
     size: 15,
     weight: 650,
-    colour: colours.hand,
-    behind: colours.stage,
+    color: colors.hand,
+    behind: colors.stage,
   });
 }
 
 /** Draws a tooltip that describes what a click does. */
-function drawHint(pen: Pen, { moment, layout, colours, over }: RingPicture) {
+function drawHint(pen: Pen, { moment, layout, colors, over }: RingPicture) {
   if (over === undefined || over.says === "") return;
   const at = placeOf(over.target, moment, layout);
   if (at === undefined) return;
@@ -502,12 +502,12 @@ function drawHint(pen: Pen, { moment, layout, colours, over }: RingPicture) {
   const y = within(at.y, 13, layout.height - 13);
   pen.beginPath();
   pen.roundRect(x - wide / 2, y - 13, wide, 26, 5);
-  pen.fillStyle = colours.hand;
+  pen.fillStyle = colors.hand;
   pen.fill();
   write(pen, over.says, { x, y }, {
     size: 13,
     weight: 600,
-    colour: colours.page,
+    color: colors.page,
   });
 }
 

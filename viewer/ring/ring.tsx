@@ -45,7 +45,7 @@ export function Ring(props: RingProps) {
   const container = useRef<HTMLDivElement>(null);
   const canvas = useRef<HTMLCanvasElement>(null);
   const { width, height } = useSize(container);
-  const colours = useColours(container, mood);
+  const colors = useColours(container, mood);
   const { nodes, services, links } = now();
   const names = [...nodes.map(({ name }) => name), "", ...services ?? []];
   const layout = useMemo(() => layoutOf({ nodes, services }, width, height), [
@@ -64,11 +64,11 @@ export function Ring(props: RingProps) {
       const target = pointed.current;
       const says = target && deed?.(target);
       const over = target && says !== undefined ? { target, says } : undefined;
-      drawRing(pen, { moment: now(), layout, colours, over, invite });
+      drawRing(pen, { moment: now(), layout, colors, over, invite });
     };
     paint.current();
     return watch(() => paint.current());
-  }, [now, watch, layout, colours, deed, invite, width, height]);
+  }, [now, watch, layout, colors, deed, invite, width, height]);
 
   const point = (target: Target | undefined) => {
     pointed.current = target;

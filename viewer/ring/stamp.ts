@@ -25,13 +25,13 @@ export interface Stamp {
 /** Draws a cached image centered on a point. */
 export function stamp(
   pen: Pen,
-  colours: Colours,
+  colors: Colours,
   { x, y }: Point,
   { key, reach, draw }: Stamp,
 ): void {
   const ratio = devicePixelRatio;
-  const pictures = cache.get(colours) ?? new Map<string, OffscreenCanvas>();
-  cache.set(colours, pictures);
+  const pictures = cache.get(colors) ?? new Map<string, OffscreenCanvas>();
+  cache.set(colors, pictures);
   const name = `${ratio} ${key}`;
   let picture = pictures.get(name);
   if (picture === undefined) {

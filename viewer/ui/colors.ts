@@ -36,11 +36,11 @@ export type Colours = Readonly<Record<typeof NAMES[number], string>>;
  */
 export const coloursOfFault = (
   { byHand }: Pick<Fault, "byHand">,
-  colours: Colours,
-): readonly [colour: string, wash: string] =>
+  colors: Colours,
+): readonly [color: string, wash: string] =>
   byHand
-    ? [colours.hand, colours["hand-wash"]]
-    : [colours.luck, colours["luck-wash"]];
+    ? [colors.hand, colors["hand-wash"]]
+    : [colors.luck, colors["luck-wash"]];
 
 /**
  * Returns the current colors and updates them when the theme changes.
@@ -53,13 +53,13 @@ export function useColours(
   ref?: RefObject<HTMLElement>,
   mood?: string,
 ): Colours {
-  const [colours, set] = useState(() => coloursOf(document.body));
+  const [colors, set] = useState(() => coloursOf(document.body));
   useEffect(() => {
     const read = () => set(coloursOf(ref?.current ?? document.body));
     if (ref !== undefined) read();
     return onThemeChange(read);
   }, [ref, mood]);
-  return colours;
+  return colors;
 }
 
 /** Returns an element's current colors. This forces a layout. */

@@ -8,7 +8,7 @@ export const FONT =
 
 export interface Type {
   readonly size: number;
-  readonly colour: string;
+  readonly color: string;
   readonly weight?: number;
   readonly align?: CanvasTextAlign;
   /** The color of an outline that hides lines behind the text. */
@@ -20,7 +20,7 @@ export function write(
   pen: Pen,
   text: string,
   { x, y }: Point,
-  { size, colour, weight = 400, align = "center", behind }: Type,
+  { size, color, weight = 400, align = "center", behind }: Type,
 ): void {
   pen.font = `${weight} ${size}px ${FONT}`;
   pen.textAlign = align;
@@ -31,7 +31,7 @@ export function write(
     pen.strokeStyle = behind;
     pen.strokeText(text, x, y + 0.5);
   }
-  pen.fillStyle = colour;
+  pen.fillStyle = color;
   pen.fillText(text, x, y + 0.5);
 }
 
@@ -41,19 +41,19 @@ const tiles = new Map<string, OffscreenCanvas>();
 /** Returns the hatch pattern that marks random faults. */
 export function hatch(
   pen: Pen,
-  colour: string,
+  color: string,
 ): CanvasPattern | string {
-  const tile = tiles.getOrInsertComputed(colour, () => hatched(colour));
+  const tile = tiles.getOrInsertComputed(color, () => hatched(color));
   const pattern = pen.createPattern(tile, "repeat");
   pattern?.setTransform(new DOMMatrix().scale(0.5));
-  return pattern ?? colour;
+  return pattern ?? color;
 }
 
-function hatched(colour: string): OffscreenCanvas {
+function hatched(color: string): OffscreenCanvas {
   const tile = new OffscreenCanvas(12, 12);
   const pen = tile.getContext("2d");
   if (pen === null) return tile;
-  pen.strokeStyle = colour;
+  pen.strokeStyle = color;
   pen.lineWidth = 2.4;
   for (const x of [-12, 0, 12]) {
     pen.beginPath();

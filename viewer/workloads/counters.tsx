@@ -40,8 +40,8 @@ export function Counters({ run, view, actions }: TabProps) {
   const errorRange = rangeOf([0, ...visible.map(({ off }) => off)]);
 
   const paintSums = useCallback((field: Field) => {
-    const { context, colours, x, y } = field;
-    context.strokeStyle = colours.soft;
+    const { context, colors, x, y } = field;
+    context.strokeStyle = colors.soft;
     context.globalAlpha = 0.35;
     context.lineWidth = 3;
     for (const { end, lowest, highest } of visible) {
@@ -55,10 +55,10 @@ export function Counters({ run, view, actions }: TabProps) {
     labelWrongReads(field, visible);
   }, [visible]);
   const paintErrors = useCallback((field: Field) => {
-    const { context, colours, x, y } = field;
+    const { context, colors, x, y } = field;
     for (const read of visible) {
       const isWrong = read.verdict === "wrong";
-      context.strokeStyle = isWrong ? colours.bad : colours.soft;
+      context.strokeStyle = isWrong ? colors.bad : colors.soft;
       context.lineWidth = isWrong ? 2 : 1;
       context.beginPath();
       context.moveTo(x(read.end), y(0));
@@ -177,19 +177,19 @@ function drawMarks(
   reads: readonly SumRead[],
   valueOf: (read: SumRead) => number,
 ): void {
-  const { context, colours, x, y } = field;
+  const { context, colors, x, y } = field;
   context.lineWidth = 1;
   for (const read of reads) {
     if (read.verdict === "wrong") continue;
     const isPossible = read.verdict === "possible";
     context.fillStyle = context.strokeStyle = isPossible
-      ? colours.ink
-      : colours.soft;
+      ? colors.ink
+      : colors.soft;
     const [px, py] = [x(read.end), y(valueOf(read))];
     if (read.isFinal) diamond(context, px, py);
     else dot(field, px, py, 2, isPossible);
   }
-  context.fillStyle = context.strokeStyle = colours.bad;
+  context.fillStyle = context.strokeStyle = colors.bad;
   context.lineWidth = 2;
   for (const read of reads) {
     if (read.verdict !== "wrong") continue;
@@ -218,10 +218,10 @@ function diamond(
 
 /** Labels the wrong reads, omitting labels that would overlap. */
 function labelWrongReads(
-  { context, colours, x, y, left }: Field,
+  { context, colors, x, y, left }: Field,
   reads: readonly SumRead[],
 ): void {
-  context.fillStyle = colours.bad;
+  context.fillStyle = colors.bad;
   context.textAlign = "right";
   context.textBaseline = "middle";
   // Reads of the same sum share a label.

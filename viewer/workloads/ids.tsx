@@ -44,11 +44,11 @@ export function Ids({ run, actions }: TabProps) {
   const joined = ids.duplicates.slice(0, MAX_JOINED);
 
   const paint = useCallback((field: Field) => {
-    const { context, colours, x, y, left, right } = field;
+    const { context, colors, x, y, left, right } = field;
     const columns = columnsOf(ids, run.nodes.length, field);
     const maxCount = Math.max(1, ...columns.flatMap((counts) => [...counts]));
     const tall = Math.abs(y(1) - y(0)) * MAX_BAR_HEIGHT;
-    context.fillStyle = colours.soft;
+    context.fillStyle = colors.soft;
     columns.forEach((counts, node) =>
       counts.forEach((count, i) => {
         const at = left + i * COLUMN;
@@ -57,7 +57,7 @@ export function Ids({ run, actions }: TabProps) {
         context.fillRect(at, y(rowOf(node)) - up, COLUMN - 1, up);
       })
     );
-    context.strokeStyle = context.fillStyle = colours.bad;
+    context.strokeStyle = context.fillStyle = colors.bad;
     for (const { operations } of joined) {
       const places = operations.map((at) => {
         const { end = 0, node = "" } = run.operations[at];

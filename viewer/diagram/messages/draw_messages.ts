@@ -26,7 +26,7 @@ const MAX_ARRIVAL_DOTS = 700;
 const [MAX_TYPE_LABELS, MAX_BODY_LABELS] = [90, 16];
 
 export function drawMessages(picture: Picture): void {
-  const { canvas, scene, frame, looks, colours } = picture;
+  const { canvas, scene, frame, looks, colors } = picture;
   const { index } = scene;
   if (index === undefined) return;
   const { light, shown, selection } = looks;
@@ -41,12 +41,12 @@ export function drawMessages(picture: Picture): void {
   const { fate, duplicates } = index.messages;
   const inTime = lit.filter((i) => fate[i] === ARRIVED && isLate?.[i] !== 1);
   const late = lit.filter((i) => fate[i] === ARRIVED && isLate?.[i] === 1);
-  const colour = light ? colours.link : colours.ink;
+  const color = light ? colors.link : colors.ink;
   const opacity = isCrowded ? 0.16 : light ? 0.9 : 0.65;
-  strokes(picture, dimmed, colours.soft, 0.16);
-  strokes(picture, inTime, colour, opacity, true);
+  strokes(picture, dimmed, colors.soft, 0.16);
+  strokes(picture, inTime, color, opacity, true);
   canvas.setLineDash(LATE);
-  strokes(picture, late, colour, opacity, true);
+  strokes(picture, late, color, opacity, true);
   canvas.setLineDash([]);
   for (const i of lit) {
     if (fate[i] !== ARRIVED && !(isCrowded && fate[i] === UNDER_WAY)) {
@@ -62,7 +62,7 @@ export function drawMessages(picture: Picture): void {
       const { frame: { left, view }, perMs } = picture.place;
       const x2 = left + (at - view.start) * perMs;
       const y2 = picture.place.ys[index.to[message]];
-      stroke(picture, { ...line, x2, y2 }, colour, 0.55);
+      stroke(picture, { ...line, x2, y2 }, color, 0.55);
     }
     canvas.setLineDash([]);
     labelMessages(picture, lit);
@@ -70,7 +70,7 @@ export function drawMessages(picture: Picture): void {
   if (selection?.kind === "message") {
     const line = lineOf(index, picture.place, selection.at);
     canvas.lineWidth = 3;
-    if (line) stroke(picture, line, colours.link, 1);
+    if (line) stroke(picture, line, colors.link, 1);
     canvas.lineWidth = 1;
   }
 }
@@ -78,10 +78,10 @@ export function drawMessages(picture: Picture): void {
 function stroke(
   { canvas }: Picture,
   { x1, y1, x2, y2 }: Line,
-  colour: string,
+  color: string,
   opacity: number,
 ): void {
-  canvas.strokeStyle = colour;
+  canvas.strokeStyle = color;
   canvas.globalAlpha = opacity;
   canvas.beginPath();
   canvas.moveTo(x1, y1);
@@ -94,13 +94,13 @@ function stroke(
 function strokes(
   picture: Picture,
   messages: readonly number[],
-  colour: string,
+  color: string,
   opacity: number,
   hasPoints = false,
 ): void {
   const { canvas, scene: { index }, place, frame } = picture;
   if (index === undefined || messages.length === 0) return;
-  canvas.strokeStyle = canvas.fillStyle = colour;
+  canvas.strokeStyle = canvas.fillStyle = color;
   canvas.globalAlpha = opacity;
   const ends: number[] = [];
   for (const i of messages) {
@@ -135,20 +135,20 @@ const isBetween = ({ y1, y2 }: Line, top: number, bottom: number) =>
  * it, and in a cross if it was lost.
  */
 function drawFailed(picture: Picture, i: number): void {
-  const { canvas, scene: { index }, place, colours } = picture;
+  const { canvas, scene: { index }, place, colors } = picture;
   const line = index && lineOf(index, place, i);
   if (index === undefined || line === undefined) return;
   const { x2, y2 } = line;
   const fate = index.messages.fate[i];
   if (fate === UNDER_WAY) {
     canvas.setLineDash(UNKNOWN);
-    stroke(picture, line, colours.soft, 1);
+    stroke(picture, line, colors.soft, 1);
     canvas.setLineDash([]);
     return;
   }
-  const colour = fate === DROPPED_BY_HAND ? colours.hand : colours.bad;
-  stroke(picture, line, colour, 0.9);
-  canvas.strokeStyle = colour;
+  const color = fate === DROPPED_BY_HAND ? colors.hand : colors.bad;
+  stroke(picture, line, color, 0.9);
+  canvas.strokeStyle = color;
   canvas.lineWidth = 1.75;
   canvas.beginPath();
   if (fate === CUT_OFF) {
@@ -167,7 +167,7 @@ function drawFailed(picture: Picture, i: number): void {
 
 /** Labels messages with their types or bodies if there is room. */
 function labelMessages(picture: Picture, messages: readonly number[]): void {
-  const { scene: { index }, place, words, colours, looks } = picture;
+  const { scene: { index }, place, words, colors, looks } = picture;
   if (index === undefined || messages.length > MAX_TYPE_LABELS) return;
   const { types, type, bodies } = index.messages;
   const hasBodies = messages.length <= MAX_BODY_LABELS;
@@ -180,7 +180,7 @@ function labelMessages(picture: Picture, messages: readonly number[]): void {
     words.push({
       text: hasBodies ? truncate(bodies[i], MAX_LABEL_LENGTH) : types[type[i]],
       weight: isSelected ? 9 : 3,
-      colour: looks.light ? colours.link : colours.ink,
+      color: looks.light ? colors.link : colors.ink,
       width: hasBodies ? 360 : 160,
       places: [0.4, 0.6, 0.25].map((share) => ({
         x: x1 + (x2 - x1) * share + 4,
@@ -200,7 +200,7 @@ let pixels: OffscreenCanvas | undefined;
  * lines.
  */
 function drawDensity(picture: Picture): void {
-  const { canvas, scene: { index, lanes }, frame, place, looks, colours } =
+  const { canvas, scene: { index, lanes }, frame, place, looks, colors } =
     picture;
   if (index === undefined) return;
   const { left, width, top, height, view } = frame;
@@ -235,7 +235,7 @@ function drawDensity(picture: Picture): void {
   if (context === null) return;
   context.putImageData(image, 0, 0);
   context.globalCompositeOperation = "source-in";
-  context.fillStyle = colours.ink;
+  context.fillStyle = colors.ink;
   context.fillRect(0, 0, columns, rows);
   canvas.globalAlpha = looks.light ? 0.12 : 0.4;
   canvas.imageSmoothingEnabled = false;

@@ -10,7 +10,7 @@ const MIN_HEIGHT_FOR_LABELS = 26;
 const MAX_LABELS = 400;
 
 export function drawOperations(picture: Picture): void {
-  const { canvas, scene, frame, place, looks, colours, words } = picture;
+  const { canvas, scene, frame, place, looks, colors, words } = picture;
   const { run, operations } = scene;
   const { selection, light, wrong } = looks;
   const { scale, ys } = place;
@@ -32,7 +32,7 @@ export function drawOperations(picture: Picture): void {
     bar(picture, operation, x1, y, width, tall, isWrong);
     canvas.globalAlpha = 1;
     if (isSelected) {
-      canvas.strokeStyle = colours.link;
+      canvas.strokeStyle = colors.link;
       canvas.lineWidth = 2;
       canvas.strokeRect(x1 - 3, y - tall / 2 - 3, width + 6, tall + 6);
       canvas.lineWidth = 1;
@@ -43,11 +43,11 @@ export function drawOperations(picture: Picture): void {
     words.push({
       text: titleOf(operation),
       weight: isSelected ? 9 : isWrong ? 8 : light ? 2 : 4,
-      colour: isWrong
-        ? colours.bad
+      color: isWrong
+        ? colors.bad
         : light && !isSelected
-        ? colours.soft
-        : colours.ink,
+        ? colors.soft
+        : colors.ink,
       width: isSelected || isWrong ? 320 : Math.max(90, Math.min(320, width)),
       places: [{ x: x1 - 2, y: y - tall / 2 - 9 }],
     });
@@ -67,7 +67,7 @@ export function drawOperations(picture: Picture): void {
  * open-ended if it is indeterminate.
  */
 function bar(
-  { canvas, colours }: Picture,
+  { canvas, colors }: Picture,
   { type }: Operation,
   x: number,
   y: number,
@@ -75,14 +75,14 @@ function bar(
   tall: number,
   isWrong: boolean,
 ): void {
-  const colour = isWrong
-    ? colours.bad
+  const color = isWrong
+    ? colors.bad
     : type === "ok"
-    ? colours.ink
+    ? colors.ink
     : type === "fail"
-    ? colours.soft
-    : colours.amber;
-  canvas.fillStyle = canvas.strokeStyle = colour;
+    ? colors.soft
+    : colors.amber;
+  canvas.fillStyle = canvas.strokeStyle = color;
   if (type === "ok") canvas.fillRect(x, y - tall / 2, width, tall);
   else if (type === "fail") {
     canvas.strokeRect(x + 0.5, y - tall / 2 + 0.5, width - 1, tall - 1);

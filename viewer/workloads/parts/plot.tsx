@@ -28,7 +28,7 @@ const GRID_SPACING = 36;
 /** The canvas and its coordinates, in CSS pixels. */
 export interface Field {
   readonly context: CanvasRenderingContext2D;
-  readonly colours: Colours;
+  readonly colors: Colours;
   readonly left: number;
   readonly right: number;
   x(time: number): number;
@@ -55,7 +55,7 @@ export function Plot(props: PlotProps) {
   const ref = useRef<HTMLDivElement>(null);
   const plot = useChart(
     ref,
-    (colours) => chartOf(props, colours),
+    (colors) => chartOf(props, colors),
     [height, view.start, view.end, low, high, labels, paint],
   );
   const onClick = ({ clientX, clientY }: MouseEvent) => {
@@ -75,7 +75,7 @@ export function Plot(props: PlotProps) {
   );
 }
 
-function chartOf(props: PlotProps, colours: Colours): Chart {
+function chartOf(props: PlotProps, colors: Colours): Chart {
   const { height, view, low, high, labels, paint } = props;
   const gridValues = (plot: uPlot): number[] => {
     const pixels = plot.bbox.height / devicePixelRatio;
@@ -94,14 +94,14 @@ function chartOf(props: PlotProps, colours: Colours): Chart {
         x: { time: false, range: () => [view.start, view.end] },
         y: { range: () => [low, high] },
       },
-      axes: [timeAxis(view, colours), {
-        ...valueAxis(colours),
+      axes: [timeAxis(view, colors), {
+        ...valueAxis(colors),
         splits: gridValues,
         values: (_, values) =>
           values.map((value) => labels?.[value] ?? value.toLocaleString("en")),
       }],
       series: [{}, { paths: () => null, points: { show: false } }],
-      hooks: { draw: [(plot) => paintMarks(plot, colours, paint)] },
+      hooks: { draw: [(plot) => paintMarks(plot, colors, paint)] },
     },
   };
 }
@@ -116,7 +116,7 @@ function coordinatesOf(plot: uPlot): Pick<Field, "x" | "y"> {
 /** Calls `paint` with a context that is clipped and scaled to CSS pixels. */
 function paintMarks(
   plot: uPlot,
-  colours: Colours,
+  colors: Colours,
   paint: PlotProps["paint"],
 ): void {
   const { ctx: context, bbox } = plot;
@@ -132,11 +132,11 @@ function paintMarks(
   context.lineWidth = 1;
   context.textAlign = "center";
   context.textBaseline = "alphabetic";
-  context.fillStyle = colours.soft;
-  context.strokeStyle = colours.line;
+  context.fillStyle = colors.soft;
+  context.strokeStyle = colors.line;
   paint({
     context,
-    colours,
+    colors,
     left,
     right: left + width,
     ...coordinatesOf(plot),
