@@ -1,4 +1,6 @@
-/** What the pages say is true: their tables, and their code. */
+/**
+ * Checks the tables, code, commands and links in the docs against the product.
+ */
 import assert from "node:assert/strict";
 import { formatFindings } from "../checkers/findings/text.ts";
 import { ownFlags } from "../workbench/cli/commands/check/options.ts";
@@ -12,6 +14,7 @@ import {
   string,
   workloads,
 } from "../lib/maelstrom.ts";
+import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { pagesWithParts } from "../workbench/cli/commands/doc.ts";
 import {
@@ -45,14 +48,14 @@ import { mutants } from "../tools/mutants/list.ts";
 const root = new URL("../", import.meta.url);
 const read = (page: string) => Deno.readTextFileSync(new URL(page, root));
 
-/** The code blocks of a page in one language. */
+/** Returns a page's code blocks in one language. */
 function blocks(page: string, language: string): string[] {
   const found = read(page).matchAll(/^```(\w+)\n(.*?)^```$/gms);
   return [...found].filter(([, name]) => name === language)
     .map(([, , code]) => code);
 }
 
-/** The rows of a page's tables whose first cell looks like this. */
+/** Returns the table rows on a page whose first cell matches a pattern. */
 function rows(page: string, first: RegExp): string[][] {
   return read(page).split("\n").filter((line) => line.startsWith("|"))
     .map((line) =>
@@ -61,8 +64,8 @@ function rows(page: string, first: RegExp): string[][] {
     .filter(([cell]) => first.test(cell));
 }
 
-Deno.test("docs: the protocol's errors are those of the library, by code, name and kind", () => {
-  const told = rows("docs/protocol.md", /^\d+$/)
+Deno.test("docs: the protocol's error table matches the library", () => {
+  const documented = rows("docs/protocol.md", /^\d+$/)
     .map(([code, name, definite]) => [
       Number(code),
       name.replaceAll("`", ""),
@@ -73,29 +76,30 @@ Deno.test("docs: the protocol's errors are those of the library, by code, name a
     errorName(code),
     new RpcError(code, "").definite,
   ]);
-  assert.deepEqual(told, known);
-  // https://github.com/jepsen-io/maelstrom/blob/main/resources/errors.edn, and 40
-  // of https://github.com/jepsen-io/maelstrom/pull/101
+  assert.deepEqual(documented, known);
+  // The codes are from
+  // https://github.com/jepsen-io/maelstrom/blob/main/resources/errors.edn,
+  // except 40, which is from https://github.com/jepsen-io/maelstrom/pull/101.
   const definite = [1, 10, 11, 12, 14, 20, 21, 22, 30, 40];
   assert.deepEqual(
-    told.flatMap(([code, , yes]) => yes ? [code] : []),
+    documented.flatMap(([code, , yes]) => yes ? [code] : []),
     definite,
   );
   assert.equal(new RpcError(1234, "").definite, false);
 });
 
-Deno.test("docs: the protocol's requests and replies are those of the library", () => {
+Deno.test("docs: the protocol's requests and replies match the library", () => {
   const known = Object.values(workloads).flatMap((rpcs) =>
     Object.entries(rpcs).map(([type, { request, reply }]) =>
       `\`${type} ${request.expected}\` → \`${reply.expected}\``
     )
   );
-  const told = rows("docs/protocol.md", /^(`[\w-]+`)?$/)
+  const documented = rows("docs/protocol.md", /^(`[\w-]+`)?$/)
     .flatMap(([, request]) => request.includes("→") ? [request] : []);
-  assert.deepEqual(told.sort(), known.sort());
+  assert.deepEqual(documented.sort(), known.sort());
 });
 
-Deno.test("docs: the services answer as the protocol's page says", () => {
+Deno.test("docs: the services behave as the protocol page describes", () => {
   const services = createServices(new Random(""));
   const ask = (name: string, type: string, fields = {}) => {
     const reply = services.get(name)?.handle({ type, ...fields }, "n0");
@@ -127,21 +131,21 @@ Deno.test("docs: the services answer as the protocol's page says", () => {
   );
 });
 
-Deno.test("docs: flags and workloads stand in the pages as in their tables and files", async () => {
+Deno.test("docs: the generated lists of flags and workloads are up to date", async () => {
   const found = await pagesWithParts(fileURLToPath(root));
   assert.deepEqual(
     found.map(({ path }) => path.split("/").at(-1)),
     ["checkers.md", "models.md", "findings.md", "flags.md", "protocol.md"],
   );
   const stale = found.filter(({ isStale }) => isStale).map(({ path }) => path);
-  assert.deepEqual(stale, [], "deno task workbench doc --update mends that");
-  // Each flag of test and simulate has its line.
-  const told = found.map(({ text }) => text).join("");
+  assert.deepEqual(stale, [], "Run deno task workbench doc --update.");
+  // Every flag of `test` and `simulate` must be listed.
+  const documented = found.map(({ text }) => text).join("");
   for (const { flags } of [testCommand.syntax, simulateSyntax]) {
     for (const [key, { alias }] of Object.entries(flags)) {
       const name = alias ?? key;
       assert.match(
-        told,
+        documented,
         new RegExp(`^- \`(-\\w, )?--${name}( [^\`]+)?\`: `, "m"),
       );
     }
@@ -154,7 +158,7 @@ const hasPython = await new Deno.Command("python3", {
   stderr: "null",
 }).output().then(({ success }) => success, () => false);
 if (!hasPython) {
-  console.log("no python3 here: docs/protocol.md's node is not run");
+  console.log("skipped: the node in docs/protocol.md requires python3");
 }
 
 Deno.test({
@@ -163,7 +167,7 @@ Deno.test({
 }, async () => {
   const [code, ...others] = blocks("docs/protocol.md", "python");
   assert.deepEqual(others, []);
-  assert.ok(code.trim().split("\n").length <= 35, "thirty lines, about");
+  assert.equal(code, read("examples/broadcast.py"));
   const bin = await Deno.makeTempFile({ suffix: ".py" });
   await Deno.writeTextFile(bin, code);
   await Deno.chmod(bin, 0o755);
@@ -177,7 +181,7 @@ Deno.test({
   await Deno.remove(bin);
 });
 
-/** Imports a page's program, as if its file stood in mine/. */
+/** Imports a program from a page as if it were saved in mine/. */
 async function load(code: string): Promise<Program> {
   const file = await Deno.makeTempFile({ suffix: ".ts" });
   try {
@@ -191,7 +195,7 @@ async function load(code: string): Promise<Program> {
   }
 }
 
-/** How many of ten seeds of a program are valid. */
+/** Simulates ten seeds of a program and returns the number of valid runs. */
 async function tenSeeds(code: string, flags: string): Promise<number> {
   const program = await load(code);
   let valid = 0;
@@ -205,7 +209,7 @@ async function tenSeeds(code: string, flags: string): Promise<number> {
   return valid;
 }
 
-Deno.test("docs: the library's store is right, and wrong on seq-kv", async () => {
+Deno.test("docs: the library page's store is valid on lin-kv and invalid on seq-kv", async () => {
   const flags = "-w lin-kv --node-count 3 --rate 20 --time-limit 10 " +
     "--nemesis-interval 2 --nemesis partition,kill";
   const code = codeOf("docs/library.md", "my_store.ts");
@@ -214,7 +218,7 @@ Deno.test("docs: the library's store is right, and wrong on seq-kv", async () =>
   assert.ok(await tenSeeds(stale, flags) < 5);
 });
 
-Deno.test("docs: figures beside other solutions are those that were measured", () => {
+Deno.test("docs: the comparison with other solutions quotes the measured results", () => {
   const measured = read("docs/data/results.md");
   const ours = rows("docs/results.md", /^\d\w?( with .*)?$/)
     .map(([, , here]) => here);
@@ -232,7 +236,7 @@ Deno.test("docs: figures beside other solutions are those that were measured", (
   }
 });
 
-Deno.test("docs: README's table is what runs of challenges print", () => {
+Deno.test("docs: the README's table has the real columns and challenge names", () => {
   const [head, , ...runs] = blocks("README.md", "text")[0].trimEnd().split(
     "\n",
   );
@@ -245,8 +249,10 @@ Deno.test("docs: README's table is what runs of challenges print", () => {
   }
 });
 
-Deno.test("docs: README's doctors are found, and snapshot isolation allows them", async () => {
-  const file = new Blob(blocks("README.md", "jsonl"));
+Deno.test("docs: the README's write skew is reported, and snapshot isolation allows it", async () => {
+  const text = read("examples/doctors.jsonl");
+  assert.deepEqual(blocks("README.md", "jsonl"), [text]);
+  const file = new Blob([text]);
   const history = await readHistory(file.stream());
   const judged = (...consistencyModels: string[]) =>
     check(history, "rw-register", { consistencyModels });
@@ -256,16 +262,30 @@ Deno.test("docs: README's doctors are found, and snapshot isolation allows them"
   assertShown(shown, formatFindings(findings).join("\n"));
 });
 
-Deno.test("docs: simulation's broadcast is right until messages are lost", async () => {
+Deno.test("docs: the README creates each file in mine/ before it uses the file", () => {
+  const created = new Set<string>();
+  for (const [program, ...args] of commandsOn("README.md")) {
+    if (program === "cp") {
+      created.add(`${args[1]}${basename(args[0])}`);
+    } else if (program !== "mkdir") {
+      for (const path of args.filter((arg) => arg.startsWith("mine/"))) {
+        assert.ok(created.has(path), `${path} has not been created yet`);
+      }
+    }
+  }
+  assert.ok(created.size > 0);
+});
+
+Deno.test("docs: the simulation tutorial's node is valid until messages are dropped", async () => {
   const [code] = blocks("docs/simulation.md", "ts");
   const flags = "-w broadcast --node-count 3 --rate 20 --time-limit 5";
   assert.equal(await tenSeeds(code, flags), 10);
   assert.ok(await tenSeeds(code, `${flags} --p-loss 0.1`) < 10);
 });
 
-Deno.test("docs: README's faults are borne by the lesson's node that it links to", async () => {
+Deno.test("docs: the lesson that the README recommends tolerates the README's faults", async () => {
   const [flags, ...others] = runsOn("README.md")
-    .filter((flags) => flags.includes("mine/my_node"));
+    .filter((flags) => flags.includes("mine/broadcast.py"));
   assert.deepEqual(others, []);
   const { default: compareNotes }: { default: Program } = await import(
     `${root}lessons/broadcast/3_compare_notes.ts`
@@ -281,8 +301,8 @@ Deno.test("docs: README's faults are borne by the lesson's node that it links to
 });
 
 /**
- * A page shows what was printed, from its first word on, and `...` for what it
- * leaves out.
+ * Asserts that a console block quotes the start of the real output. `...` marks
+ * an omission.
  */
 function assertShown(block: string, text: string): void {
   const flat = (part: string) => part.replaceAll(/\s+/g, " ").trim();
@@ -301,7 +321,7 @@ function assertShown(block: string, text: string): void {
   assert.ok(parts.length > 1 || rest === "", `without ...: ${rest}`);
 }
 
-Deno.test("docs: runs that simulation's page repeats have its hashes and stories", async () => {
+Deno.test("docs: the simulation tutorial quotes the real hashes and findings", async () => {
   const page = "docs/simulation.md";
   const program = await Deno.makeTempFile({ suffix: ".ts" });
   await Deno.writeTextFile(program, codeOf(page, "my_node.ts"));
@@ -322,19 +342,19 @@ Deno.test("docs: runs that simulation's page repeats have its hashes and stories
   }
   const [, search] = shown;
   const [story] = /(?<=^invalid: .*\n)(?: .*\n)*/m.exec(search) ?? [];
-  assertShown(`\n${story}...`, await storyOf(repeated[0]));
+  assertShown(`\n${story}...`, await findingsOf(repeated[0]));
   const byHand = commandsOn(page).find((words) =>
     words.includes("--fault-script")
   );
   assertShown(
     shown[3],
-    await storyOf(withProgram(byHand?.slice(3) ?? [])),
+    await findingsOf(withProgram(byHand?.slice(3) ?? [])),
   );
   await Deno.remove(program);
 });
 
-/** What a run of one seed prints of what went wrong. */
-async function storyOf(flags: readonly string[]): Promise<string> {
+/** Runs one seed and returns its formatted findings. */
+async function findingsOf(flags: readonly string[]): Promise<string> {
   const options = parseSimulateOptions(flags);
   const { default: program }: { default: Program } = await import(
     new URL(`${options.program}`, root).href
@@ -351,15 +371,15 @@ async function storyOf(flags: readonly string[]): Promise<string> {
 }
 
 for (const page of ["docs/ladder.md", "docs/findings.md"]) {
-  Deno.test(`docs: the command in ${page} prints the story below it`, async () => {
+  Deno.test(`docs: the command in ${page} prints the output below it`, async () => {
     const [command, ...others] = commandsOn(page);
     assert.deepEqual(others, []);
     const [block] = blocks(page, "console");
-    assertShown(block, await storyOf(command.slice(3)));
+    assertShown(block, await findingsOf(command.slice(3)));
   });
 }
 
-Deno.test("docs: lin_kv's command is valid on seeds that are not with --wipe", async () => {
+Deno.test("docs: the lin_kv command is valid, and fails with --wipe", async () => {
   const runs = commandsOn("docs/lin_kv.md")
     .filter((words) => words.includes("simulate"))
     .map((words) => parseSimulateOptions(words.slice(3)));
@@ -382,7 +402,10 @@ Deno.test("docs: lin_kv's command is valid on seeds that are not with --wipe", a
   assert.ok(await wiped < 4);
 });
 
-/** Flags in which the script of faults is one that the page has. */
+/**
+ * Replaces the fault script in a command with a file made from the page's
+ * example.
+ */
 function withScripts(page: string, flags: readonly string[]): string[] {
   return flags.map((flag, i) => {
     if (flags[i - 1] !== "--fault-script") return flag;
@@ -392,7 +415,7 @@ function withScripts(page: string, flags: readonly string[]): string[] {
   });
 }
 
-/** All pages, as paths from the root. */
+/** The paths of all pages, relative to the project. */
 const pages = [
   "README.md",
   "CONTRIBUTING.md",
@@ -405,17 +428,17 @@ const pages = [
   ),
 ];
 
-/** A page without its blocks of code. */
+/** Returns the text of a page without its code blocks. */
 const prose = (page: string) => read(page).replaceAll(/^```.*?^```$/gms, "");
 
-Deno.test("docs: code in a sentence stands on one line, and no mark is taken for emphasis", () => {
+Deno.test("docs: inline code is not split across lines, and there is no accidental emphasis", () => {
   for (const page of pages) {
     for (const paragraph of prose(page).split(/\n\n+/)) {
       const [broken] = paragraph.replaceAll(/`[^`\n]+`/g, "").match(/.*`.*/) ??
         [];
       assert.equal(broken, undefined, `${page}: ${broken}`);
       const text = paragraph.replaceAll(/`[^`]*`|\]\([^)]*\)/g, "`");
-      // Our pages emphasise with **, and footnotes with \u2020.
+      // The pages use ** for emphasis and \u2020 for footnotes.
       const [odd] = /.*((^|\s)_\S|\S_(\s|$)|`_|_`|[^*\s]\*(\s|$)).*/m
         .exec(text) ?? [];
       assert.equal(odd, undefined, `${page}: ${odd}`);
@@ -423,16 +446,16 @@ Deno.test("docs: code in a sentence stands on one line, and no mark is taken for
   }
 });
 
-/** The commands in a page's blocks, as words without comments. */
+/** Returns the commands in a page's code blocks as lists of words. */
 function commandsOn(page: string): string[][] {
   const shell = (text: string) => text.replaceAll(/ *\\\n */g, " ").split("\n");
   const lines = [
     ...blocks(page, "sh").flatMap(shell),
     ...blocks(page, "console").flatMap(shell)
-      .filter((line) => line.startsWith("$ ")) // the rest is what they print
+      .filter((line) => line.startsWith("$ ")) // Other lines are output.
       .map((line) => line.slice(2))
       .filter((line) => !line.includes(" ... ")),
-    // In YAML a text goes on in lines that stand further in.
+    // In YAML, a command continues on indented lines.
     ...blocks(page, "yaml").flatMap((block) =>
       [...block.matchAll(/\.\/run\.sh .*(?:\n +--.*)*/g)].map(([text]) =>
         text.replaceAll(/\$\{\{.*?\}\}|\$\(\(.*?\)\)/g, "1")
@@ -441,14 +464,14 @@ function commandsOn(page: string): string[][] {
     ),
   ];
   return lines.map((line) => line.replace(/(^|\s+)# .*/, "").trim())
-    // The package's are tried in tests/package/glomers_test.ts.
+    // tests/package/glomers_test.ts runs the npm commands.
     .filter((line) => line !== "" && !/^np[mx] /.test(line))
     .map((line) => line.replace(/^deno task/, "./run.sh").split(/\s+/));
 }
 
-/** Runs of one test that a page shows: their flags, as `test` takes them. */
+/** Returns the flags of each `test` command on a page. */
 function runsOn(page: string): string[][] {
-  // Flags alone stand where pages say what a challenge is.
+  // Descriptions of challenges list the flags without a command.
   const bare = blocks(page, "text").flatMap((block) =>
     block.replaceAll(/ *\\\n */g, " ").split("\n")
       .flatMap((line) => /^(?:\w+ +)?(-w .*)/.exec(line)?.[1] ?? [])
@@ -465,11 +488,12 @@ function runsOn(page: string): string[][] {
   ];
 }
 
-/** @throws {Error} it is none, or has other flags */
+/** Throws if a command does not exist or does not accept its flags. */
 function checkCommand(page: string, line: readonly string[]): void {
   const [program, command, ...args] = withScripts(page, line);
   const { tasks } = JSON.parse(read("deno.json"));
-  if (program === "chmod") return;
+  if (program === "chmod" || program === "mkdir") return;
+  if (program === "cp") return void Deno.statSync(new URL(command, root));
   if (program === "go") return void assert.equal(command, "build");
   if (program === "maelstrom") return void assert.equal(command, "test");
   if (program === "deno" || command === "deno") {
@@ -480,9 +504,9 @@ function checkCommand(page: string, line: readonly string[]): void {
     const file = args.at(-1) ?? "";
     const verb = program === "deno" ? command : args[0];
     if (verb === "compile") return void Deno.statSync(new URL(file, root));
-    if (verb === "test" && (file === "" || file === "-A")) return; // all files
+    if (verb === "test" && (file === "" || file === "-A")) return;
     assert.ok(verb === "test" || verb === "check", verb);
-    if (file.startsWith("mine/")) return; // the reader's own
+    if (file.startsWith("mine/")) return; // The reader creates this file.
     assert.equal(verb, "test");
     const words = /--filter "(.*)"/.exec(args.join(" "))?.[1] ?? "";
     assert.ok(/^Deno\.test\(.*/m.test(read(file)), `no test in ${file}`);
@@ -492,7 +516,7 @@ function checkCommand(page: string, line: readonly string[]): void {
   assert.equal(program, "./run.sh");
   if (command === "workbench") {
     const [verb, ...flags] = args;
-    if (verb === "test") return; // as a run
+    if (verb === "test") return; // `runsOn` covers these commands.
     if (verb === "simulate") return void parseSimulateOptions(flags);
     const syntax = allSyntaxes.find(({ name }) =>
       name === verb || name === `workbench ${verb}`
@@ -518,14 +542,14 @@ function checkCommand(page: string, line: readonly string[]): void {
   if (command === "compile" || Object.hasOwn(tasks, command)) {
     return assert.deepEqual(args, []);
   }
-  // A node of the reader's own is not here.
+  // The reader's node does not exist here, so substitute one.
   const words = [command, ...args].filter((it) => it !== undefined);
   const at = words.indexOf("--bin");
   if (at >= 0) words[at + 1] = "echo.ts";
   parseChallenges(words);
 }
 
-Deno.test("docs: every command on a page is one, and has these flags", () => {
+Deno.test("docs: every command exists and accepts its flags", () => {
   let count = 0;
   for (const page of pages) {
     for (const command of commandsOn(page)) {
@@ -546,7 +570,7 @@ Deno.test("docs: every command on a page is one, and has these flags", () => {
   assert.ok(count > 40, `only ${count} commands were found`);
 });
 
-Deno.test("docs: what pages show to be run on our scripts is valid, for two seconds", async () => {
+Deno.test("docs: the documented runs of the solutions are valid for two seconds", async () => {
   const scripts = new Map([
     ["echo", "echo.ts"],
     ["unique-ids", "unique_ids.ts"],
@@ -561,11 +585,11 @@ Deno.test("docs: what pages show to be run on our scripts is valid, for two seco
   ]);
   let count = 0;
   for (const page of pages) {
-    // These show where they fail.
+    // These pages demonstrate failures.
     const failing = ["data/limits", "data/scenarios", "ladder", "data/ladder"];
     if (failing.some((it) => page === `docs/${it}.md`)) continue;
     const simulated = commandsOn(page).flatMap(([, command, verb, ...flags]) =>
-      // A nemesis of the page's own is not here; its test has it.
+      // Commands with a custom nemesis have their own test.
       command === "workbench" && verb === "simulate" &&
         flags.filter((it) => it.endsWith(".ts")).length === 1
         ? [parseSimulateOptions(withScripts(page, flags))]
@@ -577,7 +601,7 @@ Deno.test("docs: what pages show to be run on our scripts is valid, for two seco
       const own = "program" in options ? `${options.program}` : options.bin;
       const isOurs = own === "-" || own.endsWith(`/${script}`);
       if (script === undefined || !isOurs) continue;
-      if ("wipe" in options && options.wipe) continue; // shows where it fails
+      if ("wipe" in options && options.wipe) continue; // It is meant to fail.
       count++;
       const { default: program }: { default: Program } = await import(
         `${root}${script}`
@@ -593,7 +617,7 @@ Deno.test("docs: what pages show to be run on our scripts is valid, for two seco
   assert.ok(count > 8, `only ${count} runs were found`);
 });
 
-Deno.test("docs: who has no Deno is told what to write, with the same words on each page", () => {
+Deno.test("docs: pages that call deno explain how to do so without installing it", () => {
   const words = "Without Deno on your PATH, write `./run.sh deno` instead of " +
     "`deno`.";
   for (const page of pages) {
@@ -602,12 +626,12 @@ Deno.test("docs: who has no Deno is told what to write, with the same words on e
     if (!calls) continue;
     assert.ok(read(page).replaceAll(/\s+/g, " ").includes(words), page);
   }
-  // Tasks have a form that needs no Deno on PATH.
+  // User pages must run tasks through run.sh, which needs no Deno on PATH.
   for (const page of pages) {
     if (page === "CONTRIBUTING.md" || page.startsWith("docs/data/")) continue;
     assert.doesNotMatch(read(page), /(?<!\.\/run\.sh )\bdeno task\b/, page);
   }
-  // What tasks write is for everybody, whoever runs them.
+  // The same applies to generated pages, however they were generated.
   for (const page of ["data/ladder", "data/limits", "data/scenarios"]) {
     const lines = blocks(`docs/${page}.md`, "sh")
       .flatMap((block) => block.trim().split("\n"))
@@ -617,7 +641,7 @@ Deno.test("docs: who has no Deno is told what to write, with the same words on e
   }
 });
 
-Deno.test("docs: own files have one home, mine/, in all code and commands", () => {
+Deno.test("docs: examples keep the reader's files in mine/", () => {
   for (const page of pages) {
     for (const code of blocks(page, "ts")) {
       assert.doesNotMatch(code, /from "\.\/(lib|workbench)\//, page);
@@ -634,7 +658,7 @@ Deno.test("docs: own files have one home, mine/, in all code and commands", () =
   }
 });
 
-Deno.test("docs: every flag that a page names is one", () => {
+Deno.test("docs: every flag that a page mentions exists", () => {
   const files = ["", "beyond/"].flatMap((folder) =>
     [...Deno.readDirSync(new URL(folder, root))]
       .map(({ name }) => `${folder}${name}`)
@@ -650,18 +674,18 @@ Deno.test("docs: every flag that a page names is one", () => {
     ]),
     "help",
     ...workloadFlags.flatMap(({ name, flag }) => [name, flag.alias]),
-    ...Object.keys(ownFlags), // of models
+    ...Object.keys(ownFlags), // models
     "data-dir",
     "allow-read",
-    "allow-write", // of disks
-    // Scripts' own, and those of workloads on pages.
+    "allow-write", // disks
+    // Options of the solutions, and of custom workloads in the docs.
     ...[...code.matchAll(/\b(?:option|flag|choice)\("([a-z-]+)"/g)].map((
       [, it],
     ) => it),
     ...[...code.matchAll(/^ *"([a-z-]+)": number\(/gm)].map(([, it]) => it),
     "full",
-    "maelstrom", // of run_challenges.ts
-    "text", // of tests/evidence/show.ts
+    "maelstrom", // run_challenges.ts
+    "text", // tests/evidence/show.ts
     "filter",
     "dry-run",
     "set-version",
@@ -669,14 +693,14 @@ Deno.test("docs: every flag that a page names is one", () => {
     "global",
     "allow-all",
     "name",
-    "config", // of deno
+    "config", // deno
     "no-save",
     "array",
     "parsable",
     "wrap",
-    "dependency", // of npm and Slurm
+    "dependency", // npm and Slurm
     "no-config",
-    "output", // of deno compile
+    "output", // deno compile
   ]);
   for (const page of pages) {
     for (const [, name] of read(page).matchAll(/(?<![\w-])--([a-z][a-z-]+)/g)) {
@@ -685,7 +709,7 @@ Deno.test("docs: every flag that a page names is one", () => {
   }
 });
 
-Deno.test("docs: messages that pages show are messages", () => {
+Deno.test("docs: every JSON example is a message body", () => {
   for (const page of pages) {
     for (const block of blocks(page, "json")) {
       const body: unknown = JSON.parse(block);
@@ -694,7 +718,7 @@ Deno.test("docs: messages that pages show are messages", () => {
   }
 });
 
-Deno.test("docs: the files and folders that these pages name are there", () => {
+Deno.test("docs: the files and folders that the overview pages mention exist", () => {
   for (const page of ["README.md", "CONTRIBUTING.md", "docs/architecture.md"]) {
     for (
       const [, path] of prose(page).matchAll(
@@ -706,7 +730,7 @@ Deno.test("docs: the files and folders that these pages name are there", () => {
   }
 });
 
-Deno.test("docs: what architecture names in a folder is in that folder", () => {
+Deno.test("docs: the architecture page lists files in the right folders", () => {
   const items = prose("docs/architecture.md").split(/\n(?=- |\n)/)
     .map((item) => /^- `([\w/]+\/)`: (.*)$/s.exec(item))
     .filter((it) => it !== null);
@@ -726,15 +750,15 @@ Deno.test("docs: what architecture names in a folder is in that folder", () => {
   }
 });
 
-Deno.test("docs: no list is torn by an empty line", () => {
+Deno.test("docs: no list is split by an empty line", () => {
   for (const page of pages) {
-    // A list whose items all stand apart is another matter; ours never do.
+    // The docs never use loose lists, so an empty line is always a mistake.
     const torn = /^(- .*\n(?: {2}.*\n)*)\n(?=- )/m.exec(prose(page))?.[0];
     assert.equal(torn, undefined, `${page}: ${torn}`);
   }
 });
 
-Deno.test("docs: every link to a page of ours leads to one, and to a heading", () => {
+Deno.test("docs: every internal link leads to an existing page and heading", () => {
   for (const page of pages) {
     for (const [, link] of read(page).matchAll(/\]\(([^)\s]+)\)/g)) {
       if (/^https?:/.test(link)) continue;
