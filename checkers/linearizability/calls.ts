@@ -93,7 +93,9 @@ function keyOf<State, Operation>(
   const within = part === undefined ? undefined : canonicalJson(part);
   if (!isKeyed) return within;
   if (!Array.isArray(value) || value.length !== 2 && !isFlatCas(f, value)) {
-    throw new TypeError(`no key and value: ${stringifyJson(value)}`);
+    throw new TypeError(
+      `expected a [key, value] pair, but got ${stringifyJson(value)}`,
+    );
   }
   const key = canonicalJson(value[0]);
   return within === undefined ? key : `[${key},${within}]`;

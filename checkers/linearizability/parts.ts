@@ -193,14 +193,13 @@ function explain<State, Operation>(
   const now = describeState(model, state);
   const isUnknown = linearizable === "unknown";
   const verdict = isUnknown
-    ? `linearizability: unknown whether the operations${on(key)} have an ` +
-      "order that explains what they returned: after " +
-      `${configurations.toLocaleString("en")} configurations the search was ` +
-      "stopped."
+    ? `linearizability: it is unknown whether the operations${on(key)} have ` +
+      "an order that explains what they returned. The search stopped after " +
+      `${configurations.toLocaleString("en")} configurations.`
     : `${noOrder(key)}.`;
   const next = isUnknown
-    ? "and these had to happen next, some of them perhaps after operations " +
-      "of unknown outcome:"
+    ? "and these operations had to happen next, possibly after " +
+      "indeterminate ones:"
     : `and none of those that must have happened by op ${firstEnd} can come ` +
       "next:";
   return [

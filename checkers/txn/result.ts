@@ -132,7 +132,7 @@ export function verdict(
   const unknown = undecided.length > 0 ? [...unsure, "undecided"] : unsure;
   if (violations.length + unknown.length === 0) {
     if (!doubts.isEmpty) return { valid: true };
-    const ignores = ["reads of what was aborted, where there are no others"];
+    const ignores = ["aborted reads in a history without dependencies"];
     return { valid: true, asMaelstrom: { valid: "unknown", ignores } };
   }
   const excluded = ruledOut(
@@ -145,9 +145,9 @@ export function verdict(
     type in beyondElle || !prohibitedInElle.has(type)
   );
   const ignores = [
-    ...stricter.map((type) => beyondElle[type] ?? "what sessions must see"),
+    ...stricter.map((type) => beyondElle[type] ?? "session guarantees"),
     ...(unknown.length > unsure.length && violations.length === 0
-      ? ["whether a model holds against which it found nothing"]
+      ? ["whether the absence of anomalies proves the model"]
       : []),
   ];
   return {

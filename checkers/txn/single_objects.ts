@@ -44,8 +44,8 @@ const interpretations: Readonly<Record<string, Interpretation>> = {
  * ignores.
  */
 export const disorders: Readonly<Record<string, string>> = {
-  "realtime-order-violation": "single keys in real time",
-  "program-order-violation": "single reads and writes in their order",
+  "realtime-order-violation": "the real-time order of each key",
+  "program-order-violation": "the program order of individual reads and writes",
 };
 
 /**

@@ -26,12 +26,11 @@ import { NIL, type Transactions } from "./transactions.ts";
 
 /** The visibility anomalies, each with the property that Maelstrom ignores. */
 export const invisible: Readonly<Record<string, string>> = {
-  "fractured-read": "transactions of which only a part is seen",
-  "observed-transaction-vanishes":
-    "transactions that are seen only for a while",
+  "fractured-read": "partially observed transactions",
+  "observed-transaction-vanishes": "observed transactions that vanish",
   "causality-violation": "effects that are seen without their causes",
-  "missing-your-writes": "what a session wrote itself",
-  "non-monotonic-reads": "what a session saw before",
+  "missing-your-writes": "whether a session sees its own writes",
+  "non-monotonic-reads": "whether a session's reads are monotonic",
 };
 
 /**

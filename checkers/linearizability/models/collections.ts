@@ -49,7 +49,9 @@ export const set: HistoryModel<Elements, SetOperation> = {
     if (f === "add") {
       return type === "fail" ? undefined : { f, element: canonicalJson(input) };
     }
-    if (f !== "read") throw new TypeError(`no operation of a set: ${f}`);
+    if (f !== "read") {
+      throw new TypeError(`a set supports add and read, but not ${f}`);
+    }
     if (type !== "ok" || !Array.isArray(output)) return undefined;
     return { f, elements: [...new Set(output.map(canonicalJson))].sort() };
   },
@@ -73,7 +75,7 @@ function elementOperation(
   const kind = Object.hasOwn(names, f) ? names[f] : undefined;
   if (kind === undefined) {
     const known = Object.keys(names).join(" and ");
-    throw new TypeError(`${f} is none of ${known}`);
+    throw new TypeError(`the model supports ${known}, but not ${f}`);
   }
   if (type === "fail") return undefined;
   if (kind === "put") return { f: kind, element: canonicalJson(input) };

@@ -37,7 +37,9 @@ export const keyValue: HistoryModel<string, KeyValueOperation> = {
   },
   operation({ f, input, output, type }) {
     if (f !== "get" && f !== "put" && f !== "append") {
-      throw new TypeError(`no operation of a key-value store: ${f}`);
+      throw new TypeError(
+        `a key-value store supports get, put and append, but not ${f}`,
+      );
     }
     if (type === "fail" || f === "get" && type !== "ok") return undefined;
     return { f, value: textOf(f === "get" ? output : input) };

@@ -71,7 +71,7 @@ export function multiRegister(
       ),
     operation({ f, input, output, type }) {
       if (f !== "txn") {
-        throw new TypeError(`no operation of a multi-register: ${f}`);
+        throw new TypeError(`a multi-register supports txn, but not ${f}`);
       }
       if (type === "fail") return undefined;
       const micros = (asList(output) ?? asList(input) ?? []).flatMap(
@@ -79,7 +79,9 @@ export function multiRegister(
           const [name, key, value = null] = asList(micro) ?? [];
           const f = names.get(name);
           if (f === undefined) {
-            throw new TypeError(`no read or write: ${canonicalJson(micro)}`);
+            throw new TypeError(
+              `expected a read or write, but got ${canonicalJson(micro)}`,
+            );
           }
           return f === "read" && type !== "ok"
             ? []

@@ -174,8 +174,8 @@ export function semaphore(
     describe,
     describeState: (holders) =>
       holders.length === 0
-        ? "all permits are there"
-        : `permits are with ${holders.join(", ")}`,
+        ? "all permits are available"
+        : `permits are held by ${holders.join(", ")}`,
   };
 }
 
@@ -187,7 +187,7 @@ export function semaphore(
 function mutexOperation(call: Call): MutexOperation | undefined {
   const { f, input, output, type, process } = call;
   if (f !== "acquire" && f !== "release") {
-    throw new TypeError(`no operation of a mutex: ${f}`);
+    throw new TypeError(`a mutex supports acquire and release, but not ${f}`);
   }
   if (type === "fail") return undefined;
   const { client = process } = fields(input);

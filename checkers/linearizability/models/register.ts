@@ -118,7 +118,7 @@ function registerOperation(call: Call): RegisterOperation | undefined {
         : undefined;
     }
   }
-  throw new TypeError(`no operation of a register: ${f}`);
+  throw new TypeError(`a register supports read, write and cas, but not ${f}`);
 }
 
 const json = (value: unknown) => canonicalJson(value ?? null);

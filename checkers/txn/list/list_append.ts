@@ -53,7 +53,7 @@ import { asks, findInvisible, invisible } from "../visibility.ts";
 const beyondElle = {
   ...invisible,
   ...disorders,
-  "missed-own-write": "what a transaction appended itself",
+  "missed-own-write": "whether a transaction sees its own appends",
   "reordered-appends": "whether a transaction's own appends are in order",
 };
 

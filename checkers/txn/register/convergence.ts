@@ -70,7 +70,7 @@ export function checkConvergence(history: History): CheckResult {
   );
   const asMaelstrom = {
     valid: true,
-    ignores: ["whether nodes agree in the end"],
+    ignores: ["whether the nodes converge"],
   };
   const isTooFew = first.answered < 2 ||
     second.asked > 0 && second.answered < 2;

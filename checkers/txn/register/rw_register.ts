@@ -65,7 +65,7 @@ import { inferredAnomalies } from "./weak_models.ts";
  * The description of what Elle ignores when writes are replaced without being
  * read.
  */
-const unordered = "orders of writes that follow from what else was seen";
+const unordered = "version orders that are inferred from other reads";
 const asInferredOrders = (types: readonly string[]) =>
   Object.fromEntries(types.map((type) => [type, unordered]));
 
@@ -74,9 +74,9 @@ const beyondElle = {
   ...asInferredOrders(inferredAnomalies),
   ...invisible,
   ...disorders,
-  "missed-own-write": "what a transaction wrote itself",
-  "future-read": "registers that show a write before it was made",
-  "garbage-read": "values that nobody wrote",
+  "missed-own-write": "whether a transaction sees its own writes",
+  "future-read": "reads of a transaction's own later writes",
+  "garbage-read": "reads of values that were never written",
 };
 
 /**
@@ -255,7 +255,7 @@ class RwRegister {
     const types = ["G0", "G0-process", "G0-key-realtime", "G0-realtime"];
     return Object.fromEntries(
       types.filter((type) => !known.has(type))
-        .map((type) => [type, "cycles of writes that were then overwritten"]),
+        .map((type) => [type, "write cycles through intermediate writes"]),
     );
   }
 
@@ -372,9 +372,9 @@ class RwRegister {
           values: [...cycle].map((v) => values[v]),
           txns: writers.map(brief),
           explanation:
-            `Each of these read a value of key ${
+            `Each of these transactions read a value of key ${
               stringifyJson(keys[k])
-            } that another one of them wrote, and replaced it: ` +
+            } from another of them and then overwrote it: ` +
             writers.map((op) => `op ${op.index} ${show(op.value)}`)
               .join(", ") +
             ".",

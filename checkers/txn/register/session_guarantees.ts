@@ -262,7 +262,7 @@ function describeViolation(
     if (isReplaced) {
       const op = writerOf(to);
       return `op ${op.index} of ${who(op)} ${show(op.value)} read ${old} and ` +
-        `wrote ${seen} in its place: ${old} comes before ${seen}.`;
+        `replaced it with ${seen}, so ${old} comes before ${seen}.`;
     }
     const first = earlier < 0 ? writerOf(from) : readerOf(earlier);
     const then = later < 0 ? writerOf(to) : readerOf(later);
@@ -275,13 +275,13 @@ function describeViolation(
       show(then.value);
     return to === INITIAL
       ? `${actions}.`
-      : `${actions}: ${old} comes before ${seen}.`;
+      : `${actions}, so ${old} comes before ${seen}.`;
   });
   return {
     ops: [...new Map(involved.map((op) => [op.index, brief(op)])).values()],
     key: keys[key],
     values: [...new Set(steps.map(({ from }) => valueOf(from)))],
-    explanation: `Of key ${stringifyJson(keys[key])}:\n${
+    explanation: `For key ${stringifyJson(keys[key])}:\n${
       lines.map((line) => `  - ${line}`).join("\n")
     }`,
   };

@@ -108,7 +108,7 @@ export function decideOrder(
     if (decision.valid === "unknown") {
       undecided.push(`${model} (${decision.why})`);
     } else if (decision.valid === false) {
-      const tell = (anomalies: Anomalies) => {
+      const addViolation = (anomalies: Anomalies) => {
         const { txns: numbers, problem: core } = minimalCore(
           problem,
           level,
@@ -126,7 +126,7 @@ export function decideOrder(
         anomalies.add(type, () => formatter.instance(type, proof));
         return [type];
       };
-      return { holding, undecided, tell };
+      return { holding, undecided, tell: addViolation };
     } else holding.push(model);
   }
   return { holding, undecided, tell: () => [] };

@@ -205,7 +205,7 @@ class ViolationFormatter {
     for (let r = readStart[t]; r < end; r++) {
       if (readFrom[r] !== other) continue;
       const value = this.#written(other, readKey[r]);
-      return `${level === "monotonic" ? "before that had " : ""}read ` +
+      return `${level === "monotonic" ? "had already " : ""}read ` +
         `${stringifyJson(value)} of key ` +
         `${stringifyJson(this.txns.keys[readKey[r]])} from ${a}`;
     }
@@ -218,7 +218,7 @@ class ViolationFormatter {
     );
     const between = (this.#paths.shortest(other, t) ?? []).slice(1)
       .map(({ from }) => this.#name(from, names));
-    return `depends on ${a} by way of ${elided(between)}`;
+    return `depends on ${a} through ${elided(between)}`;
   }
 
   #op(t: number) {

@@ -103,8 +103,8 @@ export function decide(
         valid: "unknown",
         why: `${tries} order${tries > 1 ? "s" : ""} of the ` +
           `${problem.registers.count} transactions ` +
-          `${tries > 1 ? "were" : "was"} tried, which contradict what was ` +
-          `read; the best in ${fewest} place${fewest > 1 ? "s" : ""}`,
+          `${tries > 1 ? "were" : "was"} tried without success; the best ` +
+          `violated ${fewest} constraint${fewest > 1 ? "s" : ""}`,
       };
     }
   }
