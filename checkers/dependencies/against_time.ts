@@ -15,7 +15,8 @@ const TIME_LABELS = Rel.process | Rel.realtime;
 /**
  * Returns one two-transaction cycle of each anomaly type.
  *
- * @param edges the dependencies, including session or real-time edges if the model requires that order
+ * @param edges the dependencies, including session or real-time edges if the
+ * model requires that order
  */
 export function findAgainstTime(
   { ops, invocations }: {

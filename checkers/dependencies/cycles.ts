@@ -76,8 +76,11 @@ export interface Search {
  * Finds a short cycle of each type in each strongly connected component. A type
  * is skipped if a cycle that was already found implies it.
  *
- * @param asksCausality whether to report a cycle of wr edges and one rw edge as a `causality-violation`. Causal consistency prohibits these cycles but allows other G-single cycles. If set, `isIncomplete` refers only to this search.
- * @param isTimeOfKeys whether real-time edges link only transactions that share a key
+ * @param asksCausality whether to report a cycle of wr edges and one rw edge as
+ * a `causality-violation`. Causal consistency prohibits these cycles but allows
+ * other G-single cycles. If set, `isIncomplete` refers only to this search.
+ * @param isTimeOfKeys whether real-time edges link only transactions that share
+ * a key
  */
 export function findCycles(
   graph: Graph,

@@ -57,7 +57,9 @@ export class EdgeList {
   /**
    * Appends the edges of another list.
    *
-   * @param numberOf maps their vertices to the vertices of this list. An edge is dropped if either end maps to a negative number. By default, vertices keep their numbers.
+   * @param numberOf maps their vertices to the vertices of this list. An edge
+   * is dropped if either end maps to a negative number. By default, vertices
+   * keep their numbers.
    */
   pushAll(edges: EdgeList, numberOf?: Int32Array): void {
     edges.forEach((from, to, mask) => {

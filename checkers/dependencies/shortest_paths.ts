@@ -61,7 +61,8 @@ export class Ways {
   /**
    * Returns a shortest path that has at least one edge.
    *
-   * @param isAllowed decides whether an edge may be used, given its target and its label
+   * @param isAllowed decides whether an edge may be used, given its target and
+   * its label
    */
   shortest(
     from: number,

@@ -75,8 +75,8 @@ export interface Model<State, Operation = Call> {
   /**
    * A sentinel state that stands for all states that no remaining operation can
    * distinguish, such as the register values that are never read again.
-   * Providing it enables pruning with {@linkcode result} and {@linkcode
-   * mayLeadTo}.
+   * Providing it enables pruning with {@linkcode result} and
+   * {@linkcode mayLeadTo}.
    *
    * The sentinel must differ from `init` and from every state that `step`
    * reaches from other states. An update that is possible in this state must be

@@ -97,7 +97,8 @@ export class Outlook {
     for (const [operation, ids] of idsByOperation) {
       const isPossibleIfLost =
         transitions.step(this.#lost, operation) !== IMPOSSIBLE;
-      if (isPossibleIfLost && !isRead[ids[0]]) continue; // It is possible in every state.
+      // Such an update is possible in every state.
+      if (isPossibleIfLost && !isRead[ids[0]]) continue;
       const lastEnd = ends[ids[ids.length - 1]];
       const finished = ids.filter((id) => ends[id] < Infinity);
       const kind = { operation, isPossibleIfLost, ended: finished, lastEnd };
