@@ -1,7 +1,7 @@
 /**
  * Prunes the search by looking ahead at the remaining operations. It discards
- * states from which a required operation can no longer happen ({@linkcode
- * Model.mayLeadTo}), and merges states that no remaining operation can
+ * states from which a required operation can no longer happen
+ * ({@linkcode Model.mayLeadTo}), and merges states that no remaining operation can
  * distinguish ({@linkcode Model.lost}).
  *
  * @module

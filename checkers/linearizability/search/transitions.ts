@@ -30,8 +30,8 @@ export interface Transitions {
    */
   result(operation: number): number;
   /**
-   * Returns the only state in which an operation is possible, or {@linkcode
-   * IMPOSSIBLE} if there is no single such state.
+   * Returns the only state in which an operation is possible, or
+   * {@linkcode IMPOSSIBLE} if there is no single such state.
    */
   onlyIn(operation: number): number;
   /** The approximate memory used by the states, in bytes. */
