@@ -144,9 +144,9 @@ export function canonicalJson(value: unknown): string {
 }
 
 /**
- * Returns the exact sum of integers of any size. As in {@linkcode
- * parseMessage}, the result is a bigint only if it is outside the safe range of
- * a number.
+ * Returns the exact sum of integers of any size. As in
+ * {@linkcode parseMessage}, the result is a bigint only if it is outside the
+ * safe range of a number.
  *
  * @example
  * ```ts

@@ -530,9 +530,9 @@ export class Node implements RpcClient {
   /**
    * Holds client requests until a promise resolves, while messages from peers
    * are still handled. A request that has waited for 4 s is dropped. At most
-   * 10,000 requests can wait, and further requests are rejected with {@linkcode
-   * ErrorCode.temporarilyUnavailable}. If the promise rejects, the requests are
-   * held forever.
+   * 10,000 requests can wait, and further requests are rejected with
+   * {@linkcode ErrorCode.temporarilyUnavailable}. If the promise rejects, the
+   * requests are held forever.
    *
    * @example
    * ```ts

@@ -47,8 +47,8 @@ export interface Found<T> {
   /**
    * Whether completely written, and possibly synced, records were lost from the
    * end of the log. A partially written record does not count, because nothing
-   * can have relied on it. Later starts also report the loss until {@linkcode
-   * DiskLog.repair} is called.
+   * can have relied on it. Later starts also report the loss until
+   * {@linkcode DiskLog.repair} is called.
    */
   readonly isDamaged: boolean;
 }

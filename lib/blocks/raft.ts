@@ -798,9 +798,10 @@ export class Raft<C, R> {
    * otherwise.
    *
    * @returns a promise that resolves when the change is committed
-   * @throws {RpcError} the errors of {@linkcode propose}, {@linkcode
-   * ErrorCode.temporarilyUnavailable} if another change is not committed yet,
-   * or {@linkcode ErrorCode.preconditionFailed} if no member would remain
+   * @throws {RpcError} the errors of {@linkcode propose},
+   * {@linkcode ErrorCode.temporarilyUnavailable} if another change is not
+   * committed yet, or {@linkcode ErrorCode.preconditionFailed} if no member
+   * would remain
    *
    * @example
    * ```ts

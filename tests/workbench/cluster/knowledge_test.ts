@@ -31,7 +31,7 @@ class Scenario {
   }
 
   init(id: string) {
-    this.tell("c9", id, { type: "init" });
+    this.deliver("c9", id, { type: "init" });
   }
 
   send(src: string, dest: string, body: Record<string, unknown>) {
@@ -47,7 +47,7 @@ class Scenario {
     return packet;
   }
 
-  tell(src: string, dest: string, body: Record<string, unknown>) {
+  deliver(src: string, dest: string, body: Record<string, unknown>) {
     this.knowledge.delivered(dest, this.send(src, dest, body));
   }
 
@@ -62,15 +62,15 @@ function testScenario(
   expected: {
     readonly forgives: boolean;
     /** The data that the description of the value must contain. */
-    readonly tells?: readonly string[];
+    readonly mentions?: readonly string[];
   },
 ) {
   Deno.test(`knowledge: ${name}`, (t) => {
     const scenario = new Scenario();
     steps(scenario);
     assert.equal(scenario.knowledge.diedWithVictims(X), expected.forgives);
-    if (expected.tells) {
-      assertMentions(scenario.knowledge.story(X), ...expected.tells);
+    if (expected.mentions) {
+      assertMentions(scenario.knowledge.story(X), ...expected.mentions);
       wording.assert(t, scenario.knowledge.story(X));
     }
   });
@@ -79,35 +79,35 @@ function testScenario(
 testScenario(
   "an element that only the accepting node knew is excused when that node is killed",
   (scenario) => {
-    scenario.tell("c0", "n1", { message: X });
-    scenario.tell("c0", "n1", { message: Y });
+    scenario.deliver("c0", "n1", { message: X });
+    scenario.deliver("c0", "n1", { message: Y });
     scenario.send("n1", "n0", { values: [X] }); // This is never delivered.
-    scenario.tell("n1", "n2", { values: [Y], count: 1 });
+    scenario.deliver("n1", "n2", { values: [Y], count: 1 });
     scenario.kill("n1");
   },
   {
     forgives: true,
-    tells: ["n1", "c0", "0.040", "0.070"],
+    mentions: ["n1", "c0", "0.040", "0.070"],
   },
 );
 
 testScenario(
   "an element that a surviving node received is not excused",
   (scenario) => {
-    scenario.tell("c0", "n1", { message: X });
-    scenario.tell("n1", "n2", { values: [X] });
+    scenario.deliver("c0", "n1", { message: X });
+    scenario.deliver("n1", "n2", { values: [X] });
     scenario.kill("n1");
   },
   {
     forgives: false,
-    tells: ["n1", "c0", "n2"],
+    mentions: ["n1", "c0", "n2"],
   },
 );
 
 testScenario(
   "an element in flight when its sender is killed can still be received",
   (scenario) => {
-    scenario.tell("c0", "n1", { message: X });
+    scenario.deliver("c0", "n1", { message: X });
     const late = scenario.send("n1", "n2", { values: [X] });
     scenario.kill("n1");
     scenario.knowledge.delivered("n2", late);
@@ -118,8 +118,8 @@ testScenario(
 testScenario(
   "an element is excused if every node that received it was killed",
   (scenario) => {
-    scenario.tell("c0", "n1", { message: X });
-    scenario.tell("n1", "n2", { values: [X] });
+    scenario.deliver("c0", "n1", { message: X });
+    scenario.deliver("n1", "n2", { values: [X] });
     scenario.kill("n2");
     scenario.kill("n1");
     scenario.init("n1");
@@ -129,16 +129,16 @@ testScenario(
 );
 
 testScenario("a node learns nothing before its init", (scenario) => {
-  scenario.tell("c0", "n1", { message: X });
+  scenario.deliver("c0", "n1", { message: X });
   scenario.kill("n2");
-  scenario.tell("n1", "n2", { values: [X] }); // n2 is not initialized.
+  scenario.deliver("n1", "n2", { values: [X] }); // n2 is not initialized.
   scenario.init("n2");
   scenario.kill("n1");
 }, { forgives: true });
 
 testScenario("an element that no node received is not excused", () => {}, {
   forgives: false,
-  tells: [],
+  mentions: [],
 });
 
 for (
@@ -149,8 +149,8 @@ for (
   })
 ) {
   testScenario(`an element is found as ${form}`, (scenario) => {
-    scenario.tell("c0", "n1", { message: X });
-    scenario.tell("n1", "n2", { values });
+    scenario.deliver("c0", "n1", { message: X });
+    scenario.deliver("n1", "n2", { values });
     scenario.kill("n1");
   }, { forgives: false });
 }
@@ -158,8 +158,8 @@ for (
 testScenario(
   "a longer number that contains an element does not count",
   (scenario) => {
-    scenario.tell("c0", "n1", { message: X });
-    scenario.tell("n1", "n2", { values: [`${X}0`, X * 10, X / 10] });
+    scenario.deliver("c0", "n1", { message: X });
+    scenario.deliver("n1", "n2", { values: [`${X}0`, X * 10, X / 10] });
     scenario.kill("n1");
   },
   { forgives: true },
@@ -170,18 +170,18 @@ for (const service of ["lin-kv", "seq-kv"]) {
   testScenario(
     `${service} knows the elements of an acknowledged write`,
     (scenario) => {
-      scenario.tell("c0", "n1", { message: X });
+      scenario.deliver("c0", "n1", { message: X });
       scenario.send("n1", service, request);
       scenario.send(service, "n1", { type: "cas_ok", in_reply_to: 7 });
       scenario.kill("n1");
     },
-    { forgives: false, tells: ["-kv", "n1"] },
+    { forgives: false, mentions: ["-kv", "n1"] },
   );
 
   testScenario(
     `${service} does not know the elements of a rejected write`,
     (scenario) => {
-      scenario.tell("c0", "n1", { message: X });
+      scenario.deliver("c0", "n1", { message: X });
       scenario.send("n1", service, request);
       scenario.send(service, "n1", { type: "error", code: 22, in_reply_to: 7 });
       scenario.kill("n1");
@@ -192,11 +192,11 @@ for (const service of ["lin-kv", "seq-kv"]) {
 
 Deno.test("knowledge: nothing is excused once a node sends an element that it never received", () => {
   const scenario = new Scenario();
-  scenario.tell("c0", "n1", { message: X });
+  scenario.deliver("c0", "n1", { message: X });
   scenario.kill("n1");
   scenario.init("n1");
   assert.equal(scenario.knowledge.diedWithVictims(X), true);
-  scenario.tell("n1", "c1", { messages: [X] }); // n1 must have a disk.
+  scenario.deliver("n1", "c1", { messages: [X] }); // n1 must have a disk.
   assert.equal(scenario.knowledge.diedWithVictims(X), false);
   scenario.kill("n1");
   assert.equal(scenario.knowledge.diedWithVictims(X), false);

@@ -109,7 +109,7 @@ Deno.test("user faults: a one-way cut drops messages in only that direction", ()
         return {
           begin: () => ({ f: "cut", value: ["n0", "n1"],
             apply: () => { heal(); heal = cluster.disturb(cut); } }),
-          end: () => ({ f: "mend", value: null, apply: () => heal() }),
+          end: () => ({ f: "restore", value: null, apply: () => heal() }),
         };
       };`,
     );

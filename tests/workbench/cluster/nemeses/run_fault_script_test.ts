@@ -90,7 +90,7 @@ function network(options: Partial<NetworkOptions> = {}) {
     scheduler,
     arrived,
     drops,
-    told: outcomes,
+    outcomes,
     send,
     touch,
     runUntil,
@@ -101,7 +101,7 @@ for (const delivery of ["maelstrom", "independent"] as const) {
   const prefix = `fault script, ${delivery} delivery`;
 
   Deno.test(`${prefix}: a dropped message does not arrive or block the next message`, async () => {
-    const { arrived, drops, told: outcomes, send, touch, runUntil } = network({
+    const { arrived, drops, outcomes, send, touch, runUntil } = network({
       delivery,
     });
     send(0, "n1", "n0", "first");
@@ -204,7 +204,7 @@ for (const delivery of ["maelstrom", "independent"] as const) {
 }
 
 Deno.test("fault script: a future message is dropped when it is sent, even a client's", async () => {
-  const { arrived, told: outcomes, send, touch, runUntil } = network();
+  const { arrived, outcomes, send, touch, runUntil } = network();
   touch(0, 1, "drop");
   send(10, "n1", "n0", "other");
   send(20, "c0", "n0", "read");
@@ -214,7 +214,7 @@ Deno.test("fault script: a future message is dropped when it is sent, even a cli
 });
 
 Deno.test("fault script: a step is reported if its message has arrived, was lost or is never sent", async (t) => {
-  const { net, scheduler, told: outcomes, send, touch, runUntil } = network({
+  const { net, scheduler, outcomes, send, touch, runUntil } = network({
     pLoss: 1,
   });
   send(0, "c0", "n0", "arrives at once");
@@ -233,7 +233,7 @@ Deno.test("fault script: a step is reported if its message has arrived, was lost
 });
 
 Deno.test("fault script: client messages are never duplicated, and init is never affected", async (t) => {
-  const { net, arrived, told: outcomes, send, touch, runUntil } = network();
+  const { net, arrived, outcomes, send, touch, runUntil } = network();
   touch(0, 0, "duplicate");
   touch(0, 1, "drop");
   send(10, "c0", "n0", "read");

@@ -53,7 +53,7 @@ async function startNode(
   start: (file: string, args: readonly string[]) => Deno.ChildProcess,
   name: string,
 ): Promise<{ workbench: Deno.ChildProcess; pids: number[] }> {
-  const pidFile = `${folder}/told`;
+  const pidFile = `${folder}/pids`;
   const flags = `test -w echo --node-count 1 --bin ${node(name)} -- ${pidFile}`;
   const workbench = start("glomers.ts", flags.split(" "));
   const pids = (await lineIn(pidFile)).split(" ").map(Number);
