@@ -1,6 +1,6 @@
 /**
- * How every command of the project begins and ends: help, wrong command lines,
- * signals, exit codes.
+ * The wrapper around every command, which handles `--help`, usage errors,
+ * signals and exit codes.
  *
  * @module
  */
@@ -23,14 +23,14 @@ import { warn } from "../cluster/terminal.ts";
  * @param name the command's name: `soak` for `deno task soak`
  * @param help returns the text of `--help`
  * @param perform does the work, and should end when the signal is aborted
- * @param leavesNothing whether the command needs no cleanup, so that a signal
- * can end it immediately, even during a long computation
+ * @param needsNoCleanup whether a signal may end the command immediately, even
+ * during a long computation
  */
 export async function runCommand(
   name: string,
   help: () => string | Promise<string>,
   perform: (signal: AbortSignal) => Promise<number> | number,
-  leavesNothing = false,
+  needsNoCleanup = false,
 ): Promise<never> {
   guardOutput();
   if (wantsHelp(Deno.args)) {
@@ -41,7 +41,7 @@ export async function runCommand(
       Deno.exit(reportError(name, error));
     }
   }
-  const { signal, exitCode } = leavesNothing
+  const { signal, exitCode } = needsNoCleanup
     ? uninterrupted
     : listenForInterruption();
   try {

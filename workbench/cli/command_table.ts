@@ -15,7 +15,9 @@ export interface CommandEntry {
 
 /** A command that follows `./run.sh workbench` or `glomers`. */
 export interface WorkbenchCommand extends CommandEntry {
-  /** Absent for the lab, which is above the workbench: `glomers.ts` loads it. */
+  /**
+   * Absent for the lab, which depends on the workbench. `glomers.ts` loads it.
+   */
   readonly load?: CommandLoader;
   /** Whether it starts nothing, so that a signal can end it immediately. */
   readonly needsNoCleanup?: boolean;

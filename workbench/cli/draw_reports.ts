@@ -1,6 +1,6 @@
 /**
- * Draws runs when all has been said of them: no verdict waits for a page, which
- * takes long after a long run.
+ * Writes HTML reports after the verdicts have been printed, because rendering a
+ * long run is slow.
  *
  * @module
  */
@@ -11,42 +11,47 @@ import { warn } from "../cluster/terminal.ts";
 import { endingAtOnce } from "./terminal/interruption.ts";
 import { StatusLine } from "./terminal/status_line.ts";
 
-/** A run that is to be drawn. */
-interface Wanted {
+/** A report that has yet to be written. */
+interface PendingReport {
   readonly folder: string;
   readonly page: string;
-  /** How the run is repeated. */
+  /** The command that repeats the run. */
   readonly command?: string;
 }
 
+/** A queue of reports to write. */
 export class Pages {
-  #wanted: Wanted[] = [];
+  #pending: PendingReport[] = [];
 
-  /** @returns the path of the page that will be there, as one types it */
+  /**
+   * Queues the report of a run, and returns its future path, relative to the
+   * working directory.
+   */
   want(folder: string, command?: string): string {
     const page = relative("", `${folder}/${REPORT}`);
-    this.#wanted.push({ folder, page, command });
+    this.#pending.push({ folder, page, command });
     return page;
   }
 
   /**
-   * Draws what is wanted so far. A signal ends the process meanwhile: the verdict
-   * was told, and `workbench report` makes up for the page.
+   * Writes the queued reports. A signal ends the process immediately during
+   * rendering, because the verdict has been printed and `workbench report` can
+   * write the report later.
    */
   async draw(): Promise<void> {
     const status = new StatusLine();
-    for (const { folder, page, command } of this.#wanted.splice(0)) {
+    for (const { folder, page, command } of this.#pending.splice(0)) {
       status.draw(`drawing ${page}; Ctrl-C leaves it out`);
       try {
-        const keep = await endingAtOnce(async () => {
-          // Loaded when it is needed: most commands draw nothing.
+        const save = await endingAtOnce(async () => {
+          // Imported on demand, because most commands write no report.
           const { drawn, keepReport } = await import(
             "../store/write_report.ts"
           );
           const text = await drawn(folder, { command });
           return () => keepReport(folder, text);
         });
-        keep(); // whole, once it is begun
+        save(); // signals are deferred again, so the file is complete
         status.erase();
       } catch (error) {
         status.erase();

@@ -1,5 +1,5 @@
 /**
- * Files that a command line names.
+ * Validates the paths in a command line.
  *
  * @module
  */
@@ -8,19 +8,19 @@ import { join, resolve } from "node:path";
 import { howToBuild } from "../cluster/nodes/executable.ts";
 import { UsageError } from "../../checkers/util/flags.ts";
 
-/** Whether there is a file that can be looked at. */
+/** Checks whether a path is an accessible file. */
 export function isFile(path: string): boolean {
   try {
     return statSync(path).isFile();
   } catch {
-    return false; // what can't be looked at can't be run
+    return false; // missing or inaccessible
   }
 }
 
 /**
- * Its absolute path.
+ * Returns the absolute path of a file.
  *
- * @throws {UsageError} there is none
+ * @throws {UsageError} if the file does not exist
  */
 export function givenFile(path: string): string {
   if (!isFile(path)) throw new UsageError(`there is no file ${path}`);
@@ -28,9 +28,9 @@ export function givenFile(path: string): string {
 }
 
 /**
- * The absolute path of a program that can be started as a node.
+ * Returns the absolute path of a program that can be started as a node.
  *
- * @throws {UsageError} there is none, or it has to be built first
+ * @throws {UsageError} if the program does not exist or must be compiled first
  */
 export function givenProgram(path: string): string {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) {

@@ -1,5 +1,5 @@
 /**
- * A command line whose workload is a file of its user's.
+ * Loads a custom workload before the command line is parsed.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { workloadIn } from "../run/run_flags.ts";
  * Loads the workload that a command line names, if it is a file. This must happen
  * before parsing, because a workload defines flags of its own.
  *
- * @throws {RunError} saying what is wrong with the file
+ * @throws {RunError} if the file cannot be loaded
  */
 export async function loadOwnWorkload(args: readonly string[]): Promise<void> {
   const name = workloadIn(args);

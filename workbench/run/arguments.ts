@@ -87,16 +87,16 @@ export class Arguments {
     const flags = { ...command.flags, ...command.hidden, ...helpFlag };
     const names = acceptedNames(flags);
     refusePasted(args);
-    const own = [...ownArguments(args)];
-    const isCut = own.length < args.length;
-    if (isCut && !takesNodeArguments) {
+    const commandArguments = [...ownArguments(args)];
+    const hasNodeArguments = commandArguments.length < args.length;
+    if (hasNodeArguments && !takesNodeArguments) {
       throw new UsageError(
         `there is no node to pass arguments after "--" to`,
       );
     }
-    this.nodeArguments = args.slice(own.length + 1);
+    this.nodeArguments = args.slice(commandArguments.length + 1);
     const { tokens } = parseArgs({
-      args: own,
+      args: commandArguments,
       options: Object.fromEntries(
         Array.from(names, ([name, key]) => {
           const { short, value } = flags[key];
@@ -136,11 +136,11 @@ export class Arguments {
         const isFlag = !inlineValue && /^-\D/.test(value ?? "");
         if (value === undefined || isFlag) {
           flag.read("", name, flag.default); // may throw a more specific error
-          const but = isFlag
+          const advice = isFlag
             ? `, but ${value} follows. If that is the value, write ` +
               quoted([`--${name}=${value}`])
             : "";
-          throw new UsageError(`${rawName} wants ${flag.value}${but}`);
+          throw new UsageError(`${rawName} wants ${flag.value}${advice}`);
         }
       }
       const texts = this.#given.get(key) ?? [];
@@ -172,9 +172,9 @@ export class Arguments {
 
 /** Lists the flags of a command that has no positional arguments. */
 function onlyFlags({ name, flags }: Command): string {
-  const own = Object.entries(flags);
-  const shown = own.map(([name, flag]) => spelled(name, flag));
-  const count = own.length === 1 ? "one flag" : "flags";
+  const entries = Object.entries(flags);
+  const shown = entries.map(([name, flag]) => formatFlag(name, flag));
+  const count = entries.length === 1 ? "one flag" : "flags";
   return `${name} has ${count}, ${shown.join(", ")}, and nothing else`;
 }
 
@@ -204,8 +204,8 @@ export function ownArguments(args: readonly string[]): readonly string[] {
 
 /** Whether a command line asks for help, even if it is otherwise invalid. */
 export function wantsHelp(args: readonly string[]): boolean {
-  const own = ownArguments(args);
-  return own.includes("--help") || own.includes("-h");
+  const commandArguments = ownArguments(args);
+  return commandArguments.includes("--help") || commandArguments.includes("-h");
 }
 
 /**
@@ -216,26 +216,27 @@ export function wantsHelp(args: readonly string[]): boolean {
  * @throws {UsageError}
  */
 export function refusePasted(args: readonly string[]): void {
-  const own = ownArguments(args).length;
+  const commandArgumentCount = ownArguments(args).length;
   for (const [i, arg] of args.entries()) {
     const [dashes = ""] = LEADING_DASHES.exec(arg) ?? [];
     // A node's argument may be any text that does not look like a pasted flag.
-    const mayBeText = i >= own && !/^\w/.test(arg.slice(dashes.length));
-    const odd = (mayBeText ? undefined : /[^-]/.exec(dashes)?.[0]) ??
-      (i >= own ? undefined : OPENING_QUOTE.exec(arg)?.[0]);
-    if (odd === undefined) continue;
-    const code = odd.charCodeAt(0).toString(16).toUpperCase();
-    const typed = dashes === odd && arg.length === 2 ? "-" : "--";
-    const meant = arg.replace(LEADING_DASHES, dashes && typed)
+    const mayBeText = i >= commandArgumentCount &&
+      !/^\w/.test(arg.slice(dashes.length));
+    const character = (mayBeText ? undefined : /[^-]/.exec(dashes)?.[0]) ??
+      (i >= commandArgumentCount ? undefined : OPENING_QUOTE.exec(arg)?.[0]);
+    if (character === undefined) continue;
+    const code = character.charCodeAt(0).toString(16).toUpperCase();
+    const typed = dashes === character && arg.length === 2 ? "-" : "--";
+    const corrected = arg.replace(LEADING_DASHES, dashes && typed)
       .replaceAll(/[\u2018-\u201b]/g, "'").replaceAll(/[\u201c-\u201f]/g, '"');
     throw new UsageError(
-      `"${arg}" has a "${odd}" (U+${code}), as pasted from a page: type ${meant}`,
+      `"${arg}" has a "${character}" (U+${code}), as pasted from a page: type ${corrected}`,
     );
   }
 }
 
 /** Formats a flag with its short form and its value: `-w, --workload NAME`. */
-const spelled = (name: string, { alias, short, value }: Flag<unknown>) =>
+const formatFlag = (name: string, { alias, short, value }: Flag<unknown>) =>
   `${short === undefined ? "" : `-${short}, `}--${alias ?? name}` +
   (value === undefined ? "" : ` ${value}`);
 
@@ -273,7 +274,7 @@ export function rowsOf(
     const words = plain(helpOf(name, flag));
     const value = plain(defaultOf(flag));
     return rowOf(
-      `${flag.short === undefined ? "      " : "  "}${spelled(name, flag)}`,
+      `${flag.short === undefined ? "      " : "  "}${formatFlag(name, flag)}`,
       value === "" ? words : `${words} (default: ${value})`,
     );
   });
@@ -311,7 +312,7 @@ export function listOf(flags: Flags): string {
     const byDefault = text === ""
       ? ""
       : `. Default: ${isWords ? text : `\`${text}\``}`;
-    return `- \`${spelled(name, flag)}\`: ${
+    return `- \`${formatFlag(name, flag)}\`: ${
       helpOf(name, flag)
     }${see}${byDefault}`;
   }).join("\n");

@@ -9,15 +9,15 @@ import { quoted } from "../../checkers/util/flags.ts";
 /** The environment variable in which run.sh passes its own path, `$0`. */
 const VARIABLE = "RUN_SH";
 
-/** The words that run all commands, where one program has them all. */
+/** The command prefix, if a single executable provides all commands. */
 let program: string | undefined;
 
-/** @param words such as `npx glomers` */
+/** Sets the prefix of printed commands, such as `npx glomers`. */
 export function callAs(words: string): void {
   program = words;
 }
 
-/** Whether one program has all commands. */
+/** Returns whether a single executable provides all commands. */
 export const isOneProgram = (): boolean => program !== undefined;
 
 /**

@@ -1,9 +1,9 @@
 /**
- * Lets clients perform operations, and writes the history.
+ * Runs the clients' operations and records the history.
  *
- * Each client thread belongs to a node and does one operation at a time. After
- * an operation of unknown fate its process is over: the thread goes on as a new
- * one, as in Jepsen.
+ * Each client thread is bound to a node and performs one operation at a time.
+ * After an indeterminate operation, the thread continues with a new process
+ * number, as in Jepsen.
  *
  * @module
  */
@@ -25,13 +25,13 @@ interface Thread {
   client: WorkloadClient & { readonly node: string; close(): void };
 }
 
-/** How operations follow one another. */
+/** The timing of the operations in a phase. */
 export interface Pace {
-  /** Mean ms until the next operation of any thread; 0: without pause. */
+  /** Returns the mean delay between operations across all threads, in ms. */
   readonly gap: () => number;
   /** No operation begins after this many ms. */
   readonly timeLimit: number;
-  /** Whether the n-th operation is performed, from 0. @default all are */
+  /** Whether to perform operation `n`, counting from 0. @default always */
   readonly performs?: (n: number) => boolean;
 }
 
@@ -39,9 +39,10 @@ export interface Pace {
 const MAX_CATCH_UP = 10;
 
 /**
- * An operation's beginning, or its end. A long run has millions, so that they
- * take as little memory as they can: all begin with the same fields, and what
- * an end repeats of its beginning is not kept twice.
+ * Builds the history event for an invocation or a completion. A long run has
+ * millions of events, so they are kept small. All events begin with the same
+ * fields, and a completion shares the unchanged parts of its value with the
+ * invocation.
  */
 function event(
   { index, time, process, node }: Pick<Op, "index" | "time" | "process"> & {
@@ -50,18 +51,21 @@ function event(
   invocation: Invocation,
   completion?: Completion,
 ): Op {
-  const { f, value: asked, ...asBefore } = invocation;
-  const { type = "invoke", value: told, ...more } = completion ?? {};
+  const { f, value: invokedValue, ...invocationFields } = invocation;
+  const { type = "invoke", value: completedValue, ...completionFields } =
+    completion ?? {};
   const value = completion && "value" in completion
-    ? share(asked, told)
-    : asked;
-  const extra = { ...asBefore, ...more };
+    ? share(invokedValue, completedValue)
+    : invokedValue;
+  const extra = { ...invocationFields, ...completionFields };
   return { index, time, type, process, node, f, value, ...extra };
 }
 
-/** The second value, with as much of the first one as is the same. */
+/**
+ * Returns `second`, reusing the parts of `first` that are equal to save memory.
+ */
 function share(first: unknown, second: unknown): unknown {
-  if (Object.is(first, second)) return first; // also of equal strings
+  if (Object.is(first, second)) return first; // also deduplicates strings
   if (!Array.isArray(first) || !Array.isArray(second)) return second;
   const parts = second.map((part, i) => share(first[i], part));
   const isSame = first.length === parts.length &&
@@ -69,6 +73,7 @@ function share(first: unknown, second: unknown): unknown {
   return isSame ? first : parts;
 }
 
+/** Schedules operations on client threads and records their outcomes. */
 export class Interpreter {
   readonly #history: Op[] = [];
   readonly #threads: Thread[];
@@ -91,7 +96,7 @@ export class Interpreter {
     return this.#history;
   }
 
-  /** The place of the next event in the history. */
+  /** Returns the index and time of the next event in the history. */
   #stamp(): Pick<Op, "index" | "time"> {
     const index = this.#history.length;
     return { index, time: Math.round(this.scheduler.now() * 1e6) };
@@ -103,11 +108,12 @@ export class Interpreter {
   }
 
   /**
-   * Adds something that the nemesis did.
+   * Records an action of the nemesis.
    *
-   * @param marks `fault`: the number of the fault that this is about;
-   * `byHand`: a step of a script of faults did it; `why`: for what reason; how a
-   * request ended
+   * @param marks additional fields of the event: the number of the fault
+   * (`fault`), whether a fault script injected it (`byHand`), its cause
+   * (`why`), the kind of kill (`kind`), and the outcome of a request by the
+   * nemesis
    */
   recordFault(
     f: string,
@@ -132,9 +138,9 @@ export class Interpreter {
   }
 
   /**
-   * Runs operations until all threads are through.
+   * Runs operations until the time limit or until the generator is exhausted.
    *
-   * @returns how many operations there were, those not performed included
+   * @returns the number of operations, including skipped ones
    */
   phase(generator: Generator, pace: Pace): Promise<number> {
     return new Promise((resolve) => {
@@ -143,7 +149,7 @@ export class Interpreter {
       let due = start;
       let timer: Timer | undefined;
       let wakeAt = NaN;
-      /** Threads that wait for an operation, and have more to do. */
+      /** Idle threads for which the generator may have more operations. */
       const free = [...this.#threads];
       let busy = 0;
       let count = 0;
@@ -153,7 +159,7 @@ export class Interpreter {
           const now = this.scheduler.now();
           const over = now >= end || free.length + busy === 0;
           if (over && busy === 0) return finish();
-          if (over || free.length === 0) return; // an end of one calls again
+          if (over || free.length === 0) return; // a completion calls step()
           if (due > now) return arm(Math.min(due, end));
           const i = this.random.integer(free.length);
           const thread = free[i];
@@ -222,7 +228,7 @@ export class Interpreter {
           thread.client = this.open(thread.index);
         }
       }
-      // Clients that end without waiting must not nest.
+      // Defer a synchronous completion to avoid unbounded recursion.
       if (isInvoked) ended();
       else this.scheduler.after(0, ended);
     });

@@ -1,5 +1,6 @@
 /**
- * From the first node's start to the last one's end, whatever runs the nodes.
+ * Drives a run from the start of the nodes to their shutdown, for both real
+ * processes and simulated nodes.
  *
  * @module
  */
@@ -43,56 +44,58 @@ import { print } from "../cluster/terminal.ts";
 /** Seconds between the end of the faults and the final operations. */
 const RECOVERY = 10;
 
-/** The world in which a run happens. */
+/** The environment of a run: its clock, its nodes and its observers. */
 export interface World {
   readonly scheduler: Scheduler;
-  /** Whether the messages are of interest, or only how many there were. */
+  /** Whether the journal stores messages instead of only counting them. */
   readonly keepJournal: boolean;
-  /** Who is told of the messages. */
+  /** Callbacks that receive every journal event. */
   readonly journalSinks: readonly JournalSink[];
-  /** Given the history when the load begins, to be watched as it grows. */
+  /** Called when the load begins, with the history that the run appends to. */
   readonly watch?: (history: History) => void;
   /** How long the clients wait before they begin, in ms. @default 0 */
   readonly idle?: number;
   host(id: string, events: NodeEvents): NodeHost;
 }
 
-/** How much load and how many faults a run had. */
+/** The number of operations and faults in a run. */
 export interface Extent {
-  /** Operations before the final ones. */
+  /** The number of operations, excluding the final ones. */
   readonly mainOperations: number;
   readonly faults: number;
 }
 
+/** Everything that was recorded during a run, before it is checked. */
 export interface Outcome extends Extent {
   readonly history: History;
   readonly journal: Journal;
   readonly spec: WorkloadSpec;
   readonly knowledge: Knowledge | undefined;
-  /** Set if the run could not go on. */
+  /** The error that ended the run early, if any. */
   readonly error: RunError | undefined;
-  /** What no client was waiting for, and what nodes printed but did not end. */
+  /** Replies that no client was waiting for. */
   readonly unexpected: UnexpectedReplies;
+  /** Descriptions of node output that did not end with a newline. */
   readonly unheard: readonly string[];
-  /** The exceptions and refused messages in the nodes' logs. */
+  /** The exceptions and rejected messages in the nodes' logs. */
   readonly logged: readonly LoggedProblem[];
-  /** What a script of faults and the nemeses did not do, and why. */
+  /** Notes on the faults that could not be injected, with the reasons. */
   readonly inVain: readonly string[];
-  /** Which nodes have stopped by themselves. */
+  /** The times at which nodes stopped without being killed. */
   readonly stops: readonly Stop[];
-  /** What did not hold of the state that nodes revealed. @default nobody looked */
+  /** The invariants that the nodes' state violated, if it was inspected. */
   readonly broken?: readonly Broken[];
 }
 
-/** A node has stopped by itself. */
+/** A record of a node that stopped without being killed. */
 export interface Stop {
-  /** In ms. */
+  /** The time of the stop, in ms. */
   readonly at: number;
-  /** What it said, with its name. */
+  /** The reason that the node reported, including the node's name. */
   readonly why: string;
 }
 
-/** Somebody wanted no more of the run: no fault of the nodes. */
+/** The user interrupted the run, which is not a failure of the nodes. */
 export class Interrupted extends RunError {
   constructor() {
     super(
@@ -102,7 +105,7 @@ export class Interrupted extends RunError {
   }
 }
 
-/** From the first node's start to the last one's end. */
+/** Starts the nodes, applies the load and the faults, and stops the nodes. */
 export async function conduct(
   workload: Workload,
   options: RunOptions,
@@ -154,7 +157,7 @@ export async function conduct(
       try {
         network.send(src, dest, body, text);
       } catch (error) {
-        // No fault of the node that sent it.
+        // End the run instead of throwing, because the sender is not at fault.
         if (error instanceof UnusableError) fail(error);
         else throw error;
       }
@@ -265,14 +268,17 @@ export async function conduct(
   };
 }
 
-/** What a workload's client sees of the network. */
+/** Builds the context through which a workload's client calls its node. */
 const contextOf = (node: string, rpc: RpcClient): ClientContext => ({
   node,
   call: (message, fields, done, timeout) =>
     rpc.call(node, message, fields, done, timeout),
 });
 
-/** Operations under faults, recovery, final operations. */
+/**
+ * Runs the main operations under faults, waits for recovery, and runs the final
+ * operations.
+ */
 async function load(
   options: RunOptions,
   { scheduler, idle = 0 }: World,
@@ -295,8 +301,8 @@ async function load(
   };
   const keptFaults = options.keepFaults && new Set(options.keepFaults);
   let faults = 0;
-  /** The numbers of those that were injected and have not ended. */
-  const inForce = new Map<FaultCycle, number>();
+  /** The number of the active fault in each cycle. */
+  const activeFaults = new Map<FaultCycle, number>();
   for (const cycle of cycles) {
     let active = false;
     let isKept = true;
@@ -310,10 +316,10 @@ async function load(
         if (active) {
           const n = faults++;
           isKept = keptFaults?.has(n) ?? true;
-          if (isKept) inForce.set(cycle, n);
+          if (isKept) activeFaults.set(cycle, n);
         }
-        if (isKept && operation) perform(operation, inForce.get(cycle));
-        if (!active) inForce.delete(cycle);
+        if (isKept && operation) perform(operation, activeFaults.get(cycle));
+        if (!active) activeFaults.delete(cycle);
         next();
       });
     };
@@ -329,7 +335,7 @@ async function load(
     over = true;
     for (const cycle of cycles) {
       const operation = cycle.end();
-      if (operation) perform(operation, inForce.get(cycle));
+      if (operation) perform(operation, activeFaults.get(cycle));
     }
     hand.end();
   };
@@ -340,7 +346,7 @@ async function load(
   const { recoversWithin, scriptOfFaults } = options;
   if (recoversWithin !== undefined && (cycles.length > 0 || scriptOfFaults)) {
     scheduler.after(timeLimit, endFaults);
-    // Who asked during a fault may wait for so long before asking again.
+    // A client may need a full timeout before it sends its next request.
     timeLimit += recoversWithin * 1000 + CLIENT_TIMEOUT;
   }
   const keptOps = options.keepOps && new Set(options.keepOps);

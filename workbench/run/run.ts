@@ -1,6 +1,7 @@
 /**
- * A run: cluster, load and faults, then the verdict; with what the machine has:
- * processes, files, a clock.
+ * Runs a test on real processes or in the simulator, checks it, and stores the
+ * results. This module needs the file system; see `simulation.ts` for the
+ * portable part.
  *
  * @module
  */
@@ -36,10 +37,11 @@ import { loadWorkload } from "../workloads/load.ts";
 export { type Simulation, type SimulationSettings } from "./simulation.ts";
 
 /**
- * Runs processes against a workload, on the machine's clock.
+ * Runs a workload against node processes, in real time.
  *
- * @param signal ends the run, and the nodes with it
- * @param watch given the history when the load begins, to see it grow
+ * @param signal aborts the run and stops the nodes
+ * @param watch called when the load begins, with the history that the run
+ * appends to
  */
 export async function runTest(
   options: RunOptions & { readonly bin: string },
@@ -81,13 +83,17 @@ export async function runTest(
 
 type LiveDocument = import("../store/live_document.ts").LiveDocument;
 
-/** Loaded when a run begins: what only prints help does without. */
+/** Imports the report builder on demand, so that `--help` starts quickly. */
 async function newDocument(): Promise<LiveDocument> {
   const { LiveDocument } = await import("../store/live_document.ts");
   return new LiveDocument();
 }
 
-/** Makes the folder for the nodes' disks. @throws {UnusableError} it can't */
+/**
+ * Creates the folder for the nodes' disks.
+ *
+ * @throws {UnusableError} if the folder cannot be created
+ */
 function dataFolder(store: Store): string {
   if (store.path === "") {
     throw new UnusableError(
@@ -117,7 +123,8 @@ export async function simulate(
 }
 
 /**
- * Like {@linkcode simulate}, and writes what a run of processes would.
+ * Simulates a run like {@linkcode simulate}, and stores the same files as a run
+ * of processes.
  *
  * @param storePath an empty folder
  */
@@ -153,10 +160,10 @@ export async function replay(
 }
 
 /**
- * Loads what a run has that is its user's own.
+ * Loads the custom workload, faults and latency distribution of a run.
  *
- * @returns its workload
- * @throws {RunError} saying what is wrong with a file
+ * @returns the run's workload
+ * @throws {RunError} if a file cannot be loaded
  */
 export async function loadOwn(options: RunOptions): Promise<Workload> {
   await loadChoice(latencies, options.latencyDist);

@@ -89,10 +89,10 @@ export function textIn(
 }
 
 /**
- * The workload that a command line asks for; undefined if it is a file that was
- * not loaded.
+ * Returns the workload that a command line selects, or undefined if it is a
+ * file that has not been loaded.
  *
- * @throws {UsageError} there is none of that name
+ * @throws {UsageError} if the workload does not exist
  */
 export function workloadOf(args: readonly string[]): Workload | undefined {
   const { read, default: byDefault } = workload.workload;
@@ -110,7 +110,7 @@ interface WorkloadFlag {
   readonly workloads: readonly string[];
 }
 
-/** Flags that some of Maelstrom's workloads have, and others don't. */
+/** The flags that only some of Maelstrom's workloads have. */
 export const workloadFlags: readonly WorkloadFlag[] = (() => {
   const found = new Map<Flag<unknown>, WorkloadFlag>();
   for (const { name: workload, flags = {} } of Object.values(workloadSpecs)) {
@@ -130,17 +130,17 @@ export const workloadFlagNamed = (name: string): WorkloadFlag | undefined =>
 
 /** Maps the name of each workload flag to the workloads that have it. */
 export function flagsOfWorkloads(): Map<string, readonly string[]> {
-  const all = new Map<string, readonly string[]>();
+  const owners = new Map<string, readonly string[]>();
   for (const { name, workloads } of workloadFlags) {
-    all.set(name, [...all.get(name) ?? [], ...workloads]);
+    owners.set(name, [...owners.get(name) ?? [], ...workloads]);
   }
-  return all;
+  return owners;
 }
 
 /** Lists the workloads that have a flag: `broadcast and g-set`. */
 export function ownersOf(name: string): string {
-  const all = flagsOfWorkloads().get(name) ?? [];
-  return all.length > 2 ? all.join(", ") : all.join(" and ");
+  const owners = flagsOfWorkloads().get(name) ?? [];
+  return owners.length > 2 ? owners.join(", ") : owners.join(" and ");
 }
 
 /** Returns the flags that a workload ignores but accepts, as Maelstrom does. */
@@ -158,16 +158,18 @@ export function withWorkload(
 ): Command {
   const workload = workloadOf(args);
   if (workload === undefined) return command;
-  const { flags: own = {}, name } = workload;
-  const twice = Object.keys(own).find((it) => Object.hasOwn(command.flags, it));
-  if (twice !== undefined) {
+  const { flags: specificFlags = {}, name } = workload;
+  const duplicate = Object.keys(specificFlags).find((flag) =>
+    Object.hasOwn(command.flags, flag)
+  );
+  if (duplicate !== undefined) {
     throw new UsageError(
-      `${name} has a flag --${twice}, but ${command.name} has one of that name`,
+      `${name} has a flag --${duplicate}, but ${command.name} has one of that name`,
     );
   }
   return {
     ...command,
-    flags: { ...command.flags, ...own },
+    flags: { ...command.flags, ...specificFlags },
     hidden: { ...command.hidden, ...ignoredBy(workload) },
     instead(flag, words) {
       const foreign = workloadFlagNamed(flag);
@@ -244,14 +246,17 @@ const kinds = someOf(faults, {
   defaultText: "none",
 });
 
-/** A name, or the path of a file as one would type it here. */
+/**
+ * Returns a built-in name unchanged, or a file's path relative to the working
+ * directory if the file is inside it.
+ */
 export function shortest(name: string): string {
   const path = relative("", name);
   if (!isOwnFile(name) || path.startsWith("..")) return name;
   return path.includes("/") ? pathArgument(path) : `./${path}`;
 }
 
-/** Maelstrom's flags, and their defaults. */
+/** Maelstrom's flags, with Maelstrom's defaults. */
 export const maelstroms = {
   "time-limit": number("positive", {
     value: "S",
@@ -278,8 +283,8 @@ export const maelstroms = {
   "nemesis": {
     ...kinds,
     read: (text, name) =>
-      list(text).flatMap((it) =>
-        isOwnFile(it) ? [resolve(it)] : kinds.read(it, name, [])
+      list(text).flatMap((fault) =>
+        isOwnFile(fault) ? [resolve(fault)] : kinds.read(fault, name, [])
       ),
     write: (names) => names.map(shortest).join(),
   } satisfies Flag<readonly string[]>,
@@ -434,7 +439,11 @@ export const program = {
   }),
 };
 
-/** A run under virtual time, from its flags. @throws {UsageError} */
+/**
+ * Builds the options of a simulated run from its flags.
+ *
+ * @throws {UsageError}
+ */
 export function simulatedRun(given: Arguments): SimulatedRun {
   const { program: path } = given.values(program);
   if (path === undefined) {
@@ -443,7 +452,7 @@ export function simulatedRun(given: Arguments): SimulatedRun {
   return { ...runOptions(given), program: resolve(path) };
 }
 
-/** A run, from its flags. @throws {UsageError} */
+/** Builds the options of a run from its flags. @throws {UsageError} */
 export function runOptions(given: Arguments): RunOptions {
   const settings = given.values({
     ...workload,
@@ -467,7 +476,7 @@ export function runOptions(given: Arguments): RunOptions {
   const { scriptOfFaults } = settings;
   if (scriptOfFaults !== undefined) {
     const { file, steps } = scriptOfFaults;
-    refuseScript(shortest(file), () => checkNodes(steps, nodeIds));
+    withScriptName(shortest(file), () => checkNodes(steps, nodeIds));
   }
   const known = knownWorkload(settings.workload);
   // Ignored flags must still have valid values.
@@ -485,7 +494,7 @@ export function runOptions(given: Arguments): RunOptions {
 
 const DEFAULT_NODES: readonly string[] = ["n1", "n2", "n3", "n4", "n5"];
 
-/** `n0`, `n1`, ... */
+/** Returns the node names `n0`, `n1`, and so on. */
 export const numbered = (count: number) =>
   Array.from({ length: count }, (_, i) => `n${i}`);
 
@@ -522,7 +531,7 @@ export function simulateCommandFor(
 export const commandOnPage = (run: SimulatedRun): string =>
   commandFor(run, "./run.sh");
 
-/** All flags of a run under virtual time, and no others. */
+/** The flags that define a simulated run. */
 const flags = {
   ...workload,
   ...program,
@@ -532,7 +541,7 @@ const flags = {
   ...simulated,
 };
 
-/** A run under virtual time, from its words. @throws {UsageError} */
+/** Parses the arguments of a simulated run. @throws {UsageError} */
 export function parseRun(words: readonly string[]): SimulatedRun {
   const command = {
     name: "workbench simulate",
@@ -558,24 +567,24 @@ function programArgument(absolute: string): string {
 function wordsWith(run: RunOptions, programFlags: readonly string[]): string[] {
   const { nodeIds, concurrency, args } = run;
   const isNumbered = nodeIds.join() === numbered(nodeIds.length).join();
-  const isUsual = nodeIds.join() === DEFAULT_NODES.join();
+  const isDefault = nodeIds.join() === DEFAULT_NODES.join();
   // Some names cannot be written in a comma-separated list.
-  const isOdd = list(nodeIds.join()).length !== nodeIds.length ||
+  const needsNodeFlags = list(nodeIds.join()).length !== nodeIds.length ||
     nodeIds.some((id) => id !== id.trim());
-  const each = concurrency / nodeIds.length;
+  const clientsPerNode = concurrency / nodeIds.length;
   return [
     ...argumentsFor(workload, run),
     ...programFlags,
     ...argumentsFor(nodeFlags, {
       nodeCount: isNumbered ? nodeIds.length : undefined,
       node: [],
-      nodes: isNumbered || isUsual || isOdd ? undefined : nodeIds,
+      nodes: isNumbered || isDefault || needsNodeFlags ? undefined : nodeIds,
       nodesFile: undefined,
-      concurrency: Number.isInteger(each)
-        ? { clients: each, each: true }
+      concurrency: Number.isInteger(clientsPerNode)
+        ? { clients: clientsPerNode, each: true }
         : { clients: concurrency, each: false },
     }),
-    ...(isOdd ? nodeIds.map((id) => `--node=${id}`) : []),
+    ...(needsNodeFlags ? nodeIds.map((id) => `--node=${id}`) : []),
     ...argumentsFor({ ...maelstroms, ...ours, ...simulated }, run),
     ...argumentsFor(knownWorkload(run.workload)?.flags ?? {}, run.own),
     ...(args.length > 0 ? ["--", ...args] : []),
@@ -583,12 +592,12 @@ function wordsWith(run: RunOptions, programFlags: readonly string[]): string[] {
 }
 
 function readScript(file: string): FaultStep[] {
-  const text = textOf("fault-script", file, "inject the faults manually");
-  return refuseScript(file, () => parseFaultScript(text));
+  const text = readFlagFile("fault-script", file, "inject the faults manually");
+  return withScriptName(file, () => parseFaultScript(text));
 }
 
-/** Names the file of a script in which something is wrong. */
-function refuseScript<T>(file: string, read: () => T): T {
+/** Calls `read`, and adds the file's name to any error in the fault script. */
+function withScriptName<T>(file: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
@@ -598,17 +607,18 @@ function refuseScript<T>(file: string, read: () => T): T {
 }
 
 function readNames(file: string): string[] {
-  const text = textOf("nodes-file", file, "use --nodes A,B");
+  const text = readFlagFile("nodes-file", file, "use --nodes A,B");
   return list(text.replaceAll("\n", ","));
 }
 
 /**
- * What is in the file that a flag names.
+ * Reads the file that a flag names.
  *
- * @param instead what to do in a page, which has no files
- * @throws {UsageError} it can't be read
+ * @param instead the alternative to suggest in a browser, which cannot read
+ * files
+ * @throws {UsageError} if the file cannot be read
  */
-function textOf(flag: string, file: string, instead: string): string {
+function readFlagFile(flag: string, file: string, instead: string): string {
   if (globalThis.Deno === undefined) {
     throw new UsageError(`--${flag}: a page has no files; ${instead}`);
   }
@@ -619,24 +629,27 @@ function textOf(flag: string, file: string, instead: string): string {
   }
 }
 
-/** A node's log is a file of its name: `NAME.log`, in 255 bytes at most. */
-const MAX_NAME = 200;
+/**
+ * The maximum length of a node's name, in bytes. `NAME.log` must fit in a
+ * 255-byte file name.
+ */
+const MAX_NAME_BYTES = 200;
 
 function checkNames(ids: readonly string[]): void {
   if (ids.length === 0) throw new UsageError("there are no nodes");
   for (const id of ids) {
-    const why = id === ""
+    const reason = id === ""
       ? "a name needs at least one letter"
-      // deno-lint-ignore no-control-regex -- what no name has
+      // deno-lint-ignore no-control-regex -- rejects control characters
       : /[/\\\x00-\x1f\x7f]/.test(id) || /^\.+$/.test(id)
       ? "its log is a file of that name, so it has no slash, no backslash and " +
         "no control character, and is more than dots"
-      : new TextEncoder().encode(id).length > MAX_NAME
-      ? `its log is a file of that name, so it has ${MAX_NAME} bytes at most`
+      : new TextEncoder().encode(id).length > MAX_NAME_BYTES
+      ? `its log is a file of that name, so it has ${MAX_NAME_BYTES} bytes at most`
       : undefined;
-    if (why === undefined) continue;
+    if (reason === undefined) continue;
     const shown = JSON.stringify(truncate(id, MAX_QUOTED_ID));
-    throw new UsageError(`a node can't be called ${shown}: ${why}`);
+    throw new UsageError(`a node can't be called ${shown}: ${reason}`);
   }
   const services = createServices(new Random(""));
   const wrong = ids.find((id, i) =>

@@ -1,6 +1,6 @@
 /**
- * A run under virtual time, in any JavaScript engine: nothing here is Deno's
- * alone, and no file is read.
+ * Runs a test under virtual time. This module reads no files and uses no Deno
+ * APIs, so it works in any JavaScript engine.
  *
  * @module
  */
@@ -27,47 +27,49 @@ import { limitedLog, LogBudget } from "../cluster/nodes/log_limit.ts";
 import { LogScanner } from "../cluster/nodes/log_scanner.ts";
 import { MemoryBudget } from "../cluster/wasi/memory_limit.ts";
 
-/** What a run under virtual time came to, and all that happened in it. */
+/** The result of a simulated run, with its journal and history. */
 export interface Simulation
   extends TestResult, Extent, Pick<Outcome, "inVain"> {
   readonly journal: Journal;
   readonly history: History;
 }
 
+/** Optional settings and callbacks of a simulated run. */
 export interface SimulationSettings {
   /**
-   * Whether the journal has the messages, or counts only, which is faster.
+   * Whether the journal stores messages. Only counting them is faster.
    * @default false
    */
   readonly keepJournal?: boolean;
-  /** Told of each message. */
+  /** Called for each journal event. */
   readonly onMessage?: JournalSink;
-  /** Told what the nodes log. */
+  /** Called with each text that a node logs. */
   readonly log?: (id: string, text: string) => void;
-  /** Told the time, in ms, after each thing that happens. */
+  /** Called after each simulated event, with the virtual time in ms. */
   readonly onEvent?: (time: number) => void;
-  /** Told when the run is over, and only the verdict is to come. */
+  /** Called when the run has ended, before it is checked. */
   readonly onEnd?: () => void;
   /** Returns the stack traces of the run's unhandled rejections, after its verdict. */
   readonly uncaught?: (result: TestResult) => Promise<readonly string[]>;
   /** Rewrites the paths in a stack trace to those that the user knows. */
   readonly mapPaths?: (trace: string) => string;
-  /** Where the results will be. */
+  /** The folder in which the results will be stored. */
   readonly storePath?: string;
 }
 
 /**
- * Modules run for up to so long before the load begins, in ms. Else, in every
- * seed, their tickers would fire just when it ends and all faults are healed.
+ * The maximum random delay before the load begins on WebAssembly nodes, in ms.
+ * Without it, their periodic timers would fire exactly when the faults are
+ * healed, in every seed.
  */
 const MAX_IDLE = 1000;
 
 /**
  * Runs a program as every node, in this thread, under virtual time.
  *
- * @param workload the one that the options name
- * @throws {UnusableError} the options name what was not loaded, or the program
- * can't be run as they ask
+ * @param workload the workload that `options` names, already loaded
+ * @throws {UnusableError} if the options name a file that was not loaded, or
+ * the program cannot run with these options
  */
 export async function simulateLoaded(
   workload: Workload,
@@ -96,7 +98,7 @@ export async function simulateLoaded(
     host: (id, runEvents) => {
       const logged = (text: string) => runEvents.logged?.(mapPaths(text));
       const events = { ...runEvents, logged };
-      const own = {
+      const nodeOptions = {
         args: nodeArguments(options),
         random: random.fork(id),
         clockSkew: options.clockSkew,
@@ -111,18 +113,18 @@ export async function simulateLoaded(
       const disk = { ...options, diskSize: boundOf(options.diskSize) };
       return program instanceof WebAssembly.Module
         ? new ModuleNode(id, scheduler, {
-          ...own,
+          ...nodeOptions,
           module: program,
           logBudget,
           memoryBudget,
-          // Logs go to files, too: a node has some in any case.
+          // A node needs a disk for its log files, even without --disk.
           disk: options.disk ? disk : { ...disk, wipe: true },
         }, events)
         : new SimulatedNode(scheduler, {
-          ...own,
+          ...nodeOptions,
           program,
-          log: limitedLog(id, logBudget, own.log, events.failed),
-          warn: own.log,
+          log: limitedLog(id, logBudget, nodeOptions.log, events.failed),
+          warn: nodeOptions.log,
           disk,
           observer: invariants.observe(id),
         }, events);

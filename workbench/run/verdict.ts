@@ -43,21 +43,21 @@ export function judge(
     spec.check(history, knowledge),
   );
   const checks = checkRun(options, history, checked, spec.neverOk);
-  const all = overall(checks);
+  const combined = overall(checks);
   const verdict = (valid: Validity): Validity => {
     if (error === undefined) return valid;
     return error instanceof Interrupted ? "unknown" : false;
   };
-  const valid = verdict(all.valid);
-  const maelstroms = asMaelstrom([all]);
+  const valid = verdict(combined.valid);
+  const maelstroms = asMaelstrom([combined]);
   const faultCounts = countFaults(history);
-  // The checkers would report what such a run had no chance to read.
+  // An unfinished run has no final reads, so its findings would be misleading.
   const isUnfinished = error instanceof Interrupted ||
     error !== undefined && history.length === 0;
   const fatal = fatalProblem(error, outcome.logged);
   const logged = outcome.logged.filter((problem) => problem !== fatal);
   const aborted = error === undefined ? [] : [abortDraft(error, fatal)];
-  const replies = classifyReplies(outcome, valid, all);
+  const replies = classifyReplies(outcome, valid, combined);
   return {
     valid,
     ...(options.asMaelstrom && {
@@ -75,7 +75,7 @@ export function judge(
     ...reported([
       ...aborted,
       ...replies.leading,
-      ...isUnfinished ? [] : findingsOf(all),
+      ...isUnfinished ? [] : findingsOf(combined),
       ...replies.trailing,
     ]),
     failures: summarizeFailures(history, spec.neverOk),
@@ -105,7 +105,7 @@ export function judgeAgain(
   neverOk?: readonly string[],
 ): TestResult {
   const checks = checkRun(options, history, checked, neverOk);
-  const all = overall(checks);
+  const combined = overall(checks);
   // Stored parts have Maelstrom's fields, so they cannot be passed to `combine`.
   const stored = [result.workload, result.availability, result.stats];
   const before = {
@@ -115,13 +115,13 @@ export function judgeAgain(
   const isCheckersVerdict = result.valid === before.valid;
   return {
     ...result,
-    valid: isCheckersVerdict ? all.valid : result.valid,
+    valid: isCheckersVerdict ? combined.valid : result.valid,
     ...(result.asMaelstrom && isCheckersVerdict && {
-      asMaelstrom: asMaelstrom([all]),
+      asMaelstrom: asMaelstrom([combined]),
     }),
     ...checks,
     stories: undefined,
-    ...reported(replaceFindings(result, before, findingsOf(all))),
+    ...reported(replaceFindings(result, before, findingsOf(combined))),
   };
 }
 
@@ -147,11 +147,14 @@ interface ReplyFindings {
   readonly notes: readonly Draft[];
 }
 
-/** Unusable replies lead only if the run failed for lack of replies. */
+/**
+ * Sorts the unusable replies. They come first only if they explain why the run
+ * failed.
+ */
 function classifyReplies(
   { history, unexpected, unheard, error }: Outcome,
   valid: Validity,
-  all: CheckResult,
+  combined: CheckResult,
 ): ReplyFindings {
   const malformed = malformedDrafts(history, unexpected.malformed);
   const unmatched = unexpected.unmatched("unaddressed", "misshapen", "unasked")
@@ -170,14 +173,14 @@ function classifyReplies(
     ? unexpected.unmatched("late").map(unmatchedDraft)
     : [];
   const notes = hasTimeouts ? twice : [...unmatched, ...twice];
-  return problems.length > 0 && hasWrongResults(all, history)
+  return problems.length > 0 && hasWrongResults(combined, history)
     ? { leading: [], trailing: [...problems, ...late], notes }
     : { leading: problems, trailing: late, notes };
 }
 
 /** Checks whether an anomaly involves an operation that succeeded. */
-function hasWrongResults(all: CheckResult, history: History): boolean {
-  return findingsOf(all).some(({ operations }) =>
+function hasWrongResults(combined: CheckResult, history: History): boolean {
+  return findingsOf(combined).some(({ operations }) =>
     operations.some((index) => history[index]?.type === "ok")
   );
 }

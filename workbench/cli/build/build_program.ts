@@ -1,6 +1,5 @@
 /**
- * Makes a WebAssembly module of a program's source, by the toolchain that its
- * author has.
+ * Compiles a node program to WebAssembly with the user's installed toolchain.
  *
  * @module
  */
@@ -27,17 +26,20 @@ import { goSourceArguments } from "./go_overlay.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Where a compiler runs: the folder, too, may choose its version. */
-interface Place {
+/**
+ * The working directory and environment of a compiler. Both can select its
+ * version.
+ */
+interface BuildContext {
   readonly cwd: string;
   readonly env: Environment;
 }
 
 /** How a language's compiler is called. */
 interface Toolchain {
-  /** Names of single files that it builds. */
+  /** Matches the single files that this toolchain builds. */
   readonly file?: RegExp;
-  /** Names of files that make the folder around them a program. */
+  /** Matches the files that mark a folder as a project of this toolchain. */
   readonly inFolder?: RegExp;
   /**
    * Returns the command that builds a program.
@@ -45,17 +47,23 @@ interface Toolchain {
    * @param source a file name, or "." for the working directory
    * @param output the module to write, in a temporary folder
    */
-  command(source: string, output: string, place: Place): readonly string[];
+  command(
+    source: string,
+    output: string,
+    context: BuildContext,
+  ): readonly string[];
   readonly variables?: Readonly<Record<string, string>>;
-  /** What to install if it is missing, or too old. */
+  /** The software to install if the toolchain is missing or too old. */
   readonly needed: string;
-  /** What it says then, unlike of a mistake in the program. */
+  /** Matches errors that are caused by the toolchain, not by the program. */
   readonly lacking: RegExp;
-  /** What to do, where its own advice would mislead. */
+  /**
+   * Returns advice for errors where the compiler's own advice is misleading.
+   */
   advice?(stderr: string, folder: string): string | undefined;
-  /** The modules it has made, by what it printed, if it chooses their place. */
+  /** Extracts the paths of the built modules, if the compiler chooses them. */
   modules?(stdout: string): readonly string[];
-  /** Folders with a program, in this one or below it. */
+  /** Lists the folders at or below `folder` that contain a program. */
   programs?(folder: string, env: Environment): readonly string[];
 }
 
@@ -66,15 +74,15 @@ const rust = {
     /target may not be installed|target specification|linker .* not found|rustup default/,
 };
 
-/** Older compilers know the same target by another name. */
-function rustTarget(place: Place): string {
+/** Returns the name of the WASI target, which differs in older compilers. */
+function rustTarget(context: BuildContext): string {
   const { stdout } = spawnSync("rustc", ["--print", "target-list"], {
-    ...place,
+    ...context,
     encoding: "utf8",
   });
   const known = stdout?.split("\n") ?? [];
   const names = ["wasm32-wasip1", "wasm32-wasi"];
-  return names.find((it) => known.includes(it)) ?? names[0];
+  return names.find((name) => known.includes(name)) ?? names[0];
 }
 
 /** Names the crate if rustc cannot derive a valid name from the file name. */
@@ -106,7 +114,7 @@ const toolchains: readonly Toolchain[] = [
     variables: { GOOS: "wasip1", GOARCH: "wasm" },
     needed: "Go 1.21 or later (https://go.dev/dl), and packages that know " +
       "WASI: newer versions do, or older ones with GOFLAGS=-tags=appengine",
-    // The last: a mistake in a package that was fetched, by its version.
+    // The last alternative matches an error in a downloaded dependency.
     lacking:
       /unsupported GOOS|requires go|build constraints exclude|undefined: (syscall|unix)\.|@v\d\S*\.go:\d/,
     advice: (stderr, folder) =>
@@ -123,15 +131,15 @@ const toolchains: readonly Toolchain[] = [
   },
   {
     inFolder: /^Cargo\.toml$/,
-    command: (_source, output, place) => [
+    command: (_source, output, context) => [
       "cargo",
       "build",
       "--release",
       "--target",
-      rustTarget(place),
+      rustTarget(context),
       "--message-format",
       "json-render-diagnostics",
-      ...targetFolderArguments(place.cwd, output),
+      ...targetFolderArguments(context.cwd, output),
     ],
     ...rust,
     modules: (stdout) =>
@@ -144,12 +152,12 @@ const toolchains: readonly Toolchain[] = [
   },
   {
     file: /\.rs$/,
-    command: (source, output, place) => [
+    command: (source, output, context) => [
       "rustc",
       "--edition",
       "2021",
       "--target",
-      rustTarget(place),
+      rustTarget(context),
       ...crateNameArguments(source),
       "-O",
       "-o",
@@ -175,36 +183,38 @@ const toolchains: readonly Toolchain[] = [
   },
 ];
 
-const WANTED =
+const ACCEPTED_PROGRAMS =
   "--program wants a program in TypeScript, a folder with one in " +
   "Go or Rust, a .go, .rs or .c file, or a .wasm module";
 
-/** @throws {RunError} it is a file that runs as a process only */
+/** @throws {RunError} if the file can run only as a process */
 function refuseProcess(path: string): void {
   if (/\.(wasm|[cm]?[jt]sx?)$/.test(path)) return;
-  const what = isCompiled(path)
+  const reason = isCompiled(path)
     ? "is compiled for a machine"
     : extname(path) === ""
     ? undefined
     : "is in another language";
-  if (what === undefined) return;
+  if (reason === undefined) return;
   throw new RunError(
-    `${path} ${what}, and can't be simulated: ${WANTED}. ` +
+    `${path} ${reason}, and can't be simulated: ${ACCEPTED_PROGRAMS}. ` +
       `To run it as a process, use ${calledAs("workbench test")} --bin.`,
   );
 }
 
-/** A module that was built, until the command has ended. */
+/**
+ * A program that is ready to simulate. Disposing it deletes temporary files.
+ */
 export interface BuiltProgram extends Disposable {
   readonly path: string;
 }
 
 /**
- * Builds a program, if it is source that has to be; the command is shown.
+ * Compiles a program if necessary, and prints the build command.
  *
- * @param path absolute: a file, or a folder of Go's or Cargo's
- * @param env the compilers' variables, with the PATH that they are found on
- * @throws {RunError} it isn't there, or can't be built, and what to do
+ * @param path the absolute path of a file, or of a Go or Cargo project
+ * @param env the compiler's environment, including the PATH to search
+ * @throws {RunError} if the program does not exist or cannot be built
  */
 export function buildProgram(
   path: string,
@@ -220,12 +230,12 @@ export function buildProgram(
   const isFolder = found.isDirectory();
   const files = isFolder ? readdirSync(path) : [];
   const toolchain = toolchains.find(({ file, inFolder }) =>
-    isFolder ? files.some((it) => inFolder?.test(it)) : file?.test(path)
+    isFolder ? files.some((name) => inFolder?.test(name)) : file?.test(path)
   );
   if (toolchain === undefined) {
     if (isFolder) {
       throw new RunError(
-        `${path} is a folder without Go files or a Cargo.toml: ${WANTED}`,
+        `${path} is a folder without Go files or a Cargo.toml: ${ACCEPTED_PROGRAMS}`,
       );
     }
     refuseProcess(path);
@@ -244,7 +254,7 @@ export function buildProgram(
   }
 }
 
-/** @returns where the module is */
+/** Runs the compiler and returns the path of the module. */
 function build(
   toolchain: Toolchain,
   path: string,
@@ -291,6 +301,9 @@ function build(
   );
 }
 
-/** Whether there is one: of a Go package without a main comes an archive. */
+/**
+ * Checks for a WebAssembly file. Go writes an archive instead if the package is
+ * not `main`.
+ */
 const isModule = (path: string): boolean =>
   existsSync(path) && readFileSync(path).subarray(0, 4).toString() === "\0asm";

@@ -49,39 +49,41 @@ interface Run {
   readonly name: string;
 }
 
-/** What else the workbench puts into a store. */
-const OURS: ReadonlySet<string> = new Set(["latest", ".gitignore"]);
+/** The entries that the workbench creates in a store, apart from runs. */
+const STORE_METADATA: ReadonlySet<string> = new Set(["latest", ".gitignore"]);
 
-/** Whether this is a run of a workload of somebody's own, by what is in it. */
-const isOwnRun = (path: string, name: string) =>
+/** Recognizes a run of a custom workload by its name and its `test.json`. */
+const isCustomRun = (path: string, name: string) =>
   RUN.test(name) && isFolder(path) &&
   lstatSync(`${path}/test.json`, { throwIfNoEntry: false })?.isFile() === true;
 
 /**
- * Removes all runs but the newest, and those that are under way. What is no
- * run's folder is left alone, and named.
+ * Deletes all runs except the newest `keep` and those in progress. Entries that
+ * are not run folders are listed but not deleted.
  *
- * @returns what was done, in lines
+ * @returns a summary for the user
  */
 export function clean(keep: number, store: string = resolve("store")): string {
   const runs: Run[] = [];
   const others: string[] = [];
-  for (const workload of folders(store)) {
+  for (const workload of entriesOf(store)) {
     const folder = `${store}/${workload}`;
-    const isWorkloads = isFolder(folder) &&
+    const isWorkloadFolder = isFolder(folder) &&
       (Object.hasOwn(workloadSpecs, workload) ||
-        folders(folder).some((name) => isOwnRun(`${folder}/${name}`, name)));
-    if (!isWorkloads) {
-      if (!OURS.has(workload)) others.push(folder);
+        entriesOf(folder).some((name) =>
+          isCustomRun(`${folder}/${name}`, name)
+        ));
+    if (!isWorkloadFolder) {
+      if (!STORE_METADATA.has(workload)) others.push(folder);
       continue;
     }
-    for (const name of folders(folder)) {
+    for (const name of entriesOf(folder)) {
       const path = `${folder}/${name}`;
       if (RUN.test(name) && isFolder(path)) runs.push({ path, name });
       else others.push(path);
     }
   }
-  // Names sort as times do.
+  // Run names are timestamps, so this sorts the newest first.
   runs.sort((a, b) => a.name < b.name ? 1 : -1);
   const [kept, old] = [runs.slice(0, keep), runs.slice(keep)];
   const removed = old.filter(({ path }) => !isUnderWay(path));
@@ -102,26 +104,26 @@ export function clean(keep: number, store: string = resolve("store")): string {
 }
 
 /**
- * Removes a run, and its workload's folder if that is empty then.
+ * Deletes a run, and its workload's folder if that becomes empty.
  *
- * @param newest what `store/latest` points to, if it pointed to this run
+ * @param newest the new target of `store/latest`, if it pointed to this run
  */
 export function removeRun(path: string, store: string, newest?: string): void {
   rmSync(path, { recursive: true });
   const folder = dirname(path);
-  if (folders(folder).length === 0) rmdirSync(folder);
+  if (entriesOf(folder).length === 0) rmdirSync(folder);
   const latest = `${store}/latest`;
   if (target(latest) !== path) return;
   if (newest !== undefined) pointTo(newest, latest);
   else rmSync(latest);
 }
 
-/** What is in a folder, if there is one. */
-function folders(path: string): string[] {
+/** Lists the entries of a folder, or returns [] if the path is not a folder. */
+function entriesOf(path: string): string[] {
   return isFolder(path) ? readdirSync(path).sort() : [];
 }
 
-/** Whether there is a folder of its own, not a link to one elsewhere. */
+/** Checks for a folder, without following symbolic links. */
 function isFolder(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
 }

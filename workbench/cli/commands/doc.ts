@@ -53,14 +53,15 @@ export const command: CommandModule = {
 };
 
 /**
- * Describes some workloads, by name or file; without any, Maelstrom's.
+ * Describes the workloads with the given names or files, or all of Maelstrom's
+ * workloads if `names` is empty.
  *
- * @throws {UsageError} there is none of that name
- * @throws {RunError} a file has none
+ * @throws {UsageError} if a workload does not exist
+ * @throws {RunError} if a file does not export a workload
  */
 export async function doc(names: readonly string[]): Promise<string> {
-  const all = names.length > 0 ? names : Object.keys(workloadSpecs);
-  const workloads = await Promise.all(all.map((name) => {
+  const selected = names.length > 0 ? names : Object.keys(workloadSpecs);
+  const workloads = await Promise.all(selected.map((name) => {
     if (isOwnFile(name)) return loadWorkload(resolve(name));
     if (Object.hasOwn(workloadSpecs, name)) return workloadSpecs[name];
     throw new UsageError(
@@ -85,12 +86,12 @@ function describe({ name, clients, checked, rpcs, flags }: Workload): string {
   ].join("\n\n");
 }
 
-/** A table in Markdown, as its pages have it: `deno fmt` puts it in columns. */
+/** Formats a Markdown table. `deno fmt` aligns the columns later. */
 const table = (...rows: readonly (readonly string[])[]) =>
   [rows[0], rows[0].map(() => "---"), ...rows.slice(1)]
     .map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 
-/** What clients of each workload do, and what is looked for. */
+/** Tabulates the operations and checks of each workload. */
 const workloadTable = () =>
   table(
     ["workload", "clients", "checked"],
@@ -101,7 +102,7 @@ const workloadTable = () =>
     ]),
   );
 
-/** All requests of Maelstrom's workloads. */
+/** Tabulates the requests of Maelstrom's workloads. */
 const requestTable = () =>
   table(
     ["workload", "request → reply", "meaning"],
@@ -114,18 +115,18 @@ const requestTable = () =>
     ),
   );
 
-/** The flags that only some workloads have, each with the names of those. */
+/** Lists the workload-specific flags, each with the workloads that have it. */
 const flagsByWorkload = () =>
   workloadFlags.toSorted((a, b) => a.name < b.name ? -1 : 1).map((
     { name, flag, workloads },
   ) => `${listOf({ [name]: flag })} (${workloads.join(", ")})`).join("\n");
 
-/** Each model that histories are checked by. */
+/** Tabulates the models. */
 const modelTable = () =>
   table(
     ["model", "what must hold", "operations"],
     ...models.map(({ name, aliases, about, functions }) => [
-      [name, ...aliases].map((it) => `\`${it}\``).join(", "),
+      [name, ...aliases].map((modelName) => `\`${modelName}\``).join(", "),
       about,
       Object.entries(functions).map(([f, value]) =>
         value === "null" ? `\`${f}\`` : `\`${f} ${value}\``
@@ -134,24 +135,26 @@ const modelTable = () =>
   );
 
 /**
- * All names of consistency models, the weakest first: those that are judged as
- * one in a row, and the strongest of the models that they include.
+ * Tabulates the consistency models, weakest first. Each row has the names of
+ * equivalent models and the strongest models that they imply.
  */
 function consistencyModelTable(): string {
   const models = Map.groupBy(consistencyModelNames, canonical);
   const rows = [...models].map(([model, names]) => {
     const weaker = new Set([...weakerThan([model])].map(canonical));
     weaker.delete(model);
-    const next = [...weaker].filter((it) =>
-      ![...weaker].some((other) => other !== it && weakerThan([other]).has(it))
+    const next = [...weaker].filter((candidate) =>
+      ![...weaker].some((other) =>
+        other !== candidate && weakerThan([other]).has(candidate)
+      )
     );
     const first = friendly(model);
     return {
       strength: weaker.size,
       cells: [
-        [first, ...names.filter((it) => it !== first)],
+        [first, ...names.filter((name) => name !== first)],
         next.map(friendly).sort(),
-      ].map((some) => some.map((it) => `\`${it}\``).join(", ")),
+      ].map((column) => column.map((name) => `\`${name}\``).join(", ")),
     };
   });
   return table(
@@ -160,16 +163,18 @@ function consistencyModelTable(): string {
   );
 }
 
-/** The flags that only some models have, each with the names of those. */
+/** Lists the model-specific flags, each with the models that have it. */
 const flagsByModel = () =>
   Object.entries(ownFlags).map(([name, flag]) => {
     const owners = judges.filter(({ flags = {} }) => name in flags);
     return `${listOf({ [name]: flag })} (${
-      owners.map((it) => it.name).join(", ")
+      owners.map((owner) => owner.name).join(", ")
     })`;
   }).join("\n");
 
-/** What checkers find, by its name in results. */
+/**
+ * The table cells of each anomaly, with the consistency models that forbid it.
+ */
 const findings = Object.entries(anomalyNames)
   .map(([type, { name, meaning }]) => ({
     cells: [`\`${type}\``, name, meaning],
@@ -183,7 +188,9 @@ const findingTable = () =>
       .map(({ cells }) => cells),
   );
 
-/** What consistency models forbid, with the weakest of these. */
+/**
+ * Tabulates transaction anomalies, each with the weakest models that forbid it.
+ */
 const anomalyTable = () =>
   table(
     ["in results", "in words", "what it means", "forbidden by"],
@@ -191,7 +198,7 @@ const anomalyTable = () =>
       .map(({ cells, models }) => [...cells, models.join(", ")]),
   );
 
-/** What stands in the pages between marks, by the marks' names. */
+/** The generator of each section, keyed by the name in the section's marker. */
 const parts: Readonly<Record<string, () => string | Promise<string>>> = {
   "workloads": workloadTable,
   "requests": requestTable,
@@ -209,7 +216,7 @@ const parts: Readonly<Record<string, () => string | Promise<string>>> = {
 
 const PART = /^<!-- workbench doc: (.*?) -->$.*?^<!-- until here -->$/gms;
 
-/** A page of the project with all of its parts as they ought to be. */
+/** A documentation page with its generated sections up to date. */
 export interface Page {
   readonly path: string;
   readonly isStale: boolean;
@@ -217,10 +224,10 @@ export interface Page {
 }
 
 /**
- * The pages that have parts which are made by this command.
+ * Regenerates, in memory, the pages that have generated sections.
  *
  * @param root the project's folder
- * @throws {RangeError} a part has an unknown name
+ * @throws {RangeError} if a marker names an unknown section
  */
 export async function pagesWithParts(root: string): Promise<Page[]> {
   const pages: Page[] = [];
@@ -251,7 +258,7 @@ export async function pagesWithParts(root: string): Promise<Page[]> {
   return pages;
 }
 
-/** Markdown as `deno fmt` leaves it. */
+/** Formats Markdown with `deno fmt`. */
 async function formatted(root: string, text: string): Promise<string> {
   const process = new Deno.Command(Deno.execPath(), {
     args: ["fmt", "--quiet", "--ext", "md", "-"],
@@ -268,7 +275,7 @@ async function formatted(root: string, text: string): Promise<string> {
   return new TextDecoder().decode(stdout);
 }
 
-/** Brings the pages up to date. @returns what was done, in a sentence */
+/** Rewrites the outdated pages, and returns a summary for the user. */
 export async function updatePages(root: string): Promise<string> {
   const stale = (await pagesWithParts(root)).filter(({ isStale }) => isStale);
   for (const { path, text } of stale) writeFileSync(path, text);

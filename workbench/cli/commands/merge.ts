@@ -44,7 +44,7 @@ export function merge(paths: readonly string[]): number {
         .map((name) => join(path, name))
       : [path]
   ).map((path): [string, TallyFile] => [path, read(path)]);
-  checkShares(files);
+  checkShards(files);
   const tally = Tally.merge(files.map(([, file]) => withLocalReplays(file)));
   const { base, seeds } = tally.search;
   say(
@@ -82,13 +82,16 @@ function read(path: string): TallyFile {
   throw new UsageError(`${path} was not written by --results`);
 }
 
-/** Whether it looks like a file of ours; nobody else writes such files. */
+/**
+ * Checks a few distinctive fields, which suffices because only `--results`
+ * writes such files.
+ */
 const isTally = (value: unknown): value is TallyFile =>
   typeof value === "object" && value !== null && "search" in value &&
   "shard" in value && "cells" in value && Array.isArray(value.cells);
 
 /** @throws {UsageError} if a shard is missing, repeated or from another search */
-function checkShares(files: readonly (readonly [string, TallyFile])[]): void {
+function checkShards(files: readonly (readonly [string, TallyFile])[]): void {
   if (files.length === 0) {
     throw new UsageError("there is nothing to merge: give files or folders");
   }

@@ -1,5 +1,5 @@
 /**
- * Signals and closed pipes, which ask a command to end.
+ * Handles the signals and closed pipes that interrupt a command.
  *
  * @module
  */
@@ -7,20 +7,26 @@ import { onOutputFailure } from "./standard_streams.ts";
 
 const numbers = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15 } as const;
 
+/** The interruption state of a command. */
 export interface Interruption {
-  /** Aborted by the first such signal. */
+  /** Aborted by the first signal or failed write. */
   readonly signal: AbortSignal;
-  /** What a command that was interrupted exits with, as shells have it. */
+  /**
+   * Returns the exit code after an interruption, following shell conventions.
+   */
   exitCode(): number;
 }
 
-/** Where nobody listens: the system ends the process at once. */
+/**
+ * The state of a command without signal handlers, which a signal ends
+ * immediately.
+ */
 export const uninterrupted: Interruption = {
   signal: new AbortController().signal,
   exitCode: () => 0,
 };
 
-/** Who listens to which signal now. */
+/** The installed signal handlers. */
 const listeners = new Map<Deno.Signal, () => void>();
 
 /**
@@ -45,14 +51,14 @@ export function listenForInterruption(): Interruption {
 }
 
 /**
- * Does what may end at any moment, and leaves nothing then: meanwhile such a
- * signal ends the process, also while it computes and could not listen.
+ * Runs `work` without signal handlers, so that a signal ends the process even
+ * during a long synchronous computation. The work must need no cleanup.
  */
 export async function endingAtOnce<T>(work: () => Promise<T>): Promise<T> {
-  for (const it of listeners) Deno.removeSignalListener(...it);
+  for (const entry of listeners) Deno.removeSignalListener(...entry);
   try {
     return await work();
   } finally {
-    for (const it of listeners) Deno.addSignalListener(...it);
+    for (const entry of listeners) Deno.addSignalListener(...entry);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Shows how far many runs have come: a line that changes on a terminal, now and
- * then a new one elsewhere.
+ * Shows the progress of a search, as a status line on a terminal and as
+ * periodic log lines elsewhere.
  *
  * @module
  */
@@ -8,13 +8,14 @@ import { counted } from "../../../checkers/findings/words.ts";
 import { StatusLine } from "./status_line.ts";
 import { say } from "../../cluster/terminal.ts";
 
-/** Time between two lines that stay, in ms. */
+/** The interval between log lines, in ms. */
 const LINE_INTERVAL = 10_000;
-/** Time between two drawings of the line that changes, in ms. */
+/** The interval between updates of the status line, in ms. */
 const DRAW_INTERVAL = 100;
-/** Length of the bar. */
+/** The width of the progress bar, in characters. */
 const WIDTH = 24;
 
+/** A progress display that counts finished and failed seeds. */
 export class Progress {
   readonly #start = performance.now();
   #shownAt = this.#start;
@@ -28,7 +29,7 @@ export class Progress {
     this.#draw();
   }
 
-  /** One more run has ended. */
+  /** Counts a finished run. */
   ended(failed: boolean): void {
     this.#count++;
     if (failed) this.#failed++;
@@ -59,20 +60,20 @@ export class Progress {
       `${this.#rate}/s`;
   }
 
-  /** Says something that stays. */
+  /** Prints a permanent message above the status line. */
   say(text: string): void {
     this.line.erase();
     say(text);
     this.#draw();
   }
 
-  /** Ends it with a line that stays. */
+  /** Replaces the status line with the final counts. */
   stop(): void {
     this.line.erase();
     say(this.#text);
   }
 
-  /** Takes the line away, if that is not done. */
+  /** Erases the status line if it is still shown. */
   [Symbol.dispose](): void {
     this.line.erase();
   }

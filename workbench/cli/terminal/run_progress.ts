@@ -1,5 +1,5 @@
 /**
- * How far a run has come, as a line on the terminal that goes away at its end.
+ * Shows the progress of a single run in a temporary status line.
  *
  * @module
  */
@@ -11,26 +11,26 @@ import {
 import { type History, NEMESIS, type Op } from "../../../checkers/history.ts";
 import { StatusLine } from "./status_line.ts";
 
-/** Time between two looks, in ms. */
+/** The interval between updates, in ms. */
 const INTERVAL = 250;
-/** Over so long a time the rate is taken, in ms. */
+/** The window over which the operation rate is measured, in ms. */
 const RATE_SPAN = 2000;
 
-/** Counts what a history that grows has got so far. */
+/** Summarizes a history incrementally as it grows. */
 export class RunProgress {
   #seen = 0;
   #operations = 0;
   #notOk = 0;
-  /** What the nemesis did. */
+  /** The events of the nemesis. */
   readonly #faults: Op[] = [];
-  /** When there were how many operations. */
-  #marks: { readonly time: number; readonly operations: number }[] = [];
+  /** Recent samples of the operation count, for computing the rate. */
+  #samples: { readonly time: number; readonly operations: number }[] = [];
 
-  /** @param timeLimit seconds of load */
+  /** @param timeLimit the duration of the load, in seconds */
   constructor(private readonly timeLimit: number) {}
 
   /**
-   * The line.
+   * Returns the text of the status line.
    *
    * @param time ms since the load began
    */
@@ -43,11 +43,11 @@ export class RunProgress {
       else if (type === "invoke") this.#operations++;
       else if (type !== "ok") this.#notOk++;
     }
-    this.#marks.push({ time, operations: this.#operations });
-    while (this.#marks[1]?.time <= time - RATE_SPAN) this.#marks.shift();
+    this.#samples.push({ time, operations: this.#operations });
+    while (this.#samples[1]?.time <= time - RATE_SPAN) this.#samples.shift();
     const seconds = Math.floor(time / 1000);
     const faults = faultPeriods(this.#faults)
-      .filter(({ end }) => end === undefined).map(called).join(", ");
+      .filter(({ end }) => end === undefined).map(describeFault).join(", ");
     return [
       seconds < this.timeLimit
         ? `${seconds} of ${this.timeLimit} s`
@@ -59,15 +59,18 @@ export class RunProgress {
   }
 
   #rate(time: number): string {
-    const [first] = this.#marks;
+    const [first] = this.#samples;
     const span = time - first.time;
     const count = this.#operations - first.operations;
     return span <= 0 ? "0" : (1000 * count / span).toFixed();
   }
 }
 
-/** A fault in a few words; who is cut from whom would be too many. */
-function called(period: FaultPeriod): string {
+/**
+ * Describes a fault briefly. The sides of a partition would not fit in the
+ * line.
+ */
+function describeFault(period: FaultPeriod): string {
   return period.f === "start-partition"
     ? "partition"
     : period.f === "start-one-way"
@@ -76,9 +79,9 @@ function called(period: FaultPeriod): string {
 }
 
 /**
- * Shows the line on stderr, if that is a terminal.
+ * Shows the status line on stderr, if that is a terminal.
  *
- * @returns ends that
+ * @returns a function that stops the updates and erases the line
  */
 export function showProgress(
   timeLimit: number,

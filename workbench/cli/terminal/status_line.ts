@@ -1,10 +1,10 @@
 /**
- * One line at the bottom of a terminal that says how far something has come,
- * and makes way for whatever is to stay.
+ * A progress line at the bottom of a terminal, which is erased before other
+ * output is printed.
  *
- * Nothing of the terminal is changed for it: no saved cursor, no switched off
- * wrapping. So what is printed between two drawings is wrapped and scrolls as
- * ever, and a program that is killed leaves nothing to be mended.
+ * It does not save the cursor, disable wrapping or change any other terminal
+ * state. Other output therefore wraps and scrolls normally, and a killed
+ * program leaves the terminal usable.
  *
  * @module
  */
@@ -12,15 +12,18 @@ import process from "node:process";
 import { harmless } from "../../cluster/terminal.ts";
 import { writeTrusted } from "./standard_streams.ts";
 
-/** Where the line is drawn. */
+/** The terminal on which the line is drawn. */
 export interface Terminal {
   readonly isTTY: boolean;
-  /** How many characters fit into a line. */
+  /** The width of the terminal, in characters. */
   readonly columns: number;
   write(text: string): void;
 }
 
-/** Written at once, so that it never comes after what is printed later. */
+/**
+ * Stderr with synchronous writes, so that the line stays in order with other
+ * output.
+ */
 const stderr: Terminal = {
   isTTY: process.stderr.isTTY === true,
   get columns() {
@@ -31,18 +34,22 @@ const stderr: Terminal = {
   },
 };
 
+/** A single line of text that is redrawn in place. */
 export class StatusLine {
   #isShown = false;
 
-  /** @param terminal without one, nothing is drawn. @default stderr */
+  /** @param terminal defaults to stderr; nothing is drawn unless it is a TTY */
   constructor(private readonly terminal: Terminal = stderr) {}
 
-  /** Whether anybody sees it. */
+  /** Whether the output is a terminal. */
   get isVisible(): boolean {
     return this.terminal.isTTY;
   }
 
-  /** Replaces the line. What is too long is cut: two could not be taken back. */
+  /**
+   * Replaces the line. Long text is truncated, because a wrapped line could not
+   * be erased.
+   */
   draw(text: string): void {
     if (!this.isVisible) return;
     const { columns } = this.terminal;
@@ -50,7 +57,7 @@ export class StatusLine {
     this.#isShown = true;
   }
 
-  /** Takes it away: the cursor stands where the line began. */
+  /** Erases the line, and leaves the cursor at its start. */
   erase(): void {
     if (this.#isShown) this.terminal.write("\r\x1b[K");
     this.#isShown = false;

@@ -12,7 +12,7 @@ import {
 } from "../../../checkers/run/logged.ts";
 import { NodeExited, type RunError } from "../../cluster/nodes/node_host.ts";
 
-/** The longest time between a node's last words and its exit, in ms. */
+/** The maximum time between a fatal log message and the node's exit, in ms. */
 const EXIT_DELAY = 1500;
 
 /** Returns the last problem that a node logged, if it exited right afterwards. */

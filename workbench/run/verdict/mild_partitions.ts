@@ -25,12 +25,12 @@ export function mildPartitionNotes(
     return [];
   }
   const splits = faults.filter((fault) => isSplit(fault, nodeIds));
-  const isHard = splits.some(({ begin, end }) =>
+  const hasWriteDuringSplit = splits.some(({ begin, end }) =>
     history.slice(begin.index, end?.index).some(({ process, f }) =>
       process !== NEMESIS && f !== "read"
     )
   );
-  if (isHard) return [];
+  if (hasWriteDuringSplit) return [];
   const why = splits.length === 0
     ? "all nodes could still reach each other through others"
     : "no client wrote while the cluster was split";
@@ -43,10 +43,12 @@ export function mildPartitionNotes(
 /** Checks whether some node has no path from the first node. */
 function isSplit(partition: FaultPeriod, nodes: readonly string[]): boolean {
   const reached = new Set(nodes.slice(0, 1));
-  const unheard = nodes.map((node) => new Set(unheardBy(node, partition)));
+  const blockedSenders = nodes.map((node) =>
+    new Set(unheardBy(node, partition))
+  );
   for (const sender of reached) {
     for (const [i, node] of nodes.entries()) {
-      if (!unheard[i].has(sender)) reached.add(node);
+      if (!blockedSenders[i].has(sender)) reached.add(node);
     }
   }
   return reached.size < nodes.length;

@@ -20,7 +20,10 @@ const MAX_EXAMPLE_LENGTH = 400;
 
 const COPY_THE_ID = "Copy the request's `msg_id` into `in_reply_to`";
 
-/** The description of each oddity, with its remedy or consequence. */
+/**
+ * The description of each kind of unexpected reply, with its remedy or
+ * consequence.
+ */
 const descriptions: Readonly<
   Record<Oddity, { readonly problem: string; readonly advice: string }>
 > = {

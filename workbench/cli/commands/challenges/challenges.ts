@@ -70,11 +70,11 @@ function listChallenges(): string {
 }
 
 /**
- * Returns how many challenges run at a time. Two finish sooner with the same
- * verdicts, but disturb each other's latencies. Maelstrom writes its results to
- * one place, so it runs one at a time.
+ * Returns how many challenges run concurrently. Running two is faster and gives
+ * the same verdicts, but distorts the latencies. Maelstrom writes all results
+ * to one place, so it runs one challenge at a time.
  */
-const lanes = ({ pace, maelstrom }: Request) =>
+const concurrencyOf = ({ pace, maelstrom }: Request) =>
   pace === "full" || maelstrom ? 1 : 2;
 
 /** Runs one challenge, on the workbench or on Maelstrom. */
@@ -96,14 +96,14 @@ async function run(
     asMaelstrom,
   }, signal);
   const { valid, operations, net, latencies, workload } = result;
-  const at = workload.stableLatencies ?? latencies;
+  const quantiles = workload.stableLatencies ?? latencies;
   return {
     valid,
     asMaelstrom: result.asMaelstrom,
     operations,
     msgsPerOp: net.servers.msgsPerOp,
-    median: at["0.5"],
-    max: at["1"],
+    median: quantiles["0.5"],
+    max: quantiles["1"],
     faultCounts: result.faultCounts,
     explanation: valid === true
       ? result.explanation
@@ -117,8 +117,8 @@ async function run(
       quoted([
         "--seed",
         result.seed,
-        ...args.map((it) =>
-          it === path ? pathArgument(relative("", path)) : it
+        ...args.map((arg) =>
+          arg === path ? pathArgument(relative("", path)) : arg
         ),
       ])
     }`,
@@ -152,7 +152,7 @@ export function explain(
   return [heading, ...lines.map(indent)].join("\n");
 }
 
-/** Runs challenges, two at a time where that disturbs nothing. */
+/** Runs the challenges, concurrently where possible. */
 async function runAll(request: Request, signal: AbortSignal): Promise<Line[]> {
   const progress = new Progress(
     request.pace,
@@ -160,7 +160,7 @@ async function runAll(request: Request, signal: AbortSignal): Promise<Line[]> {
     request.output,
   );
   const lines = new Map<Challenge, Line>();
-  const lane = async (queue: Challenge[]) => {
+  const worker = async (queue: Challenge[]) => {
     for (
       let challenge = queue.shift();
       challenge !== undefined && !signal.aborted;
@@ -176,19 +176,19 @@ async function runAll(request: Request, signal: AbortSignal): Promise<Line[]> {
       progress.end(line);
     }
   };
-  const shared = request.challenges.filter((it) => !it.alone);
-  const length = lanes(request);
+  const shared = request.challenges.filter((challenge) => !challenge.alone);
+  const length = concurrencyOf(request);
   try {
-    await Promise.all(Array.from({ length }, () => lane(shared)));
-    await lane(request.challenges.filter((it) => it.alone));
+    await Promise.all(Array.from({ length }, () => worker(shared)));
+    await worker(request.challenges.filter((challenge) => challenge.alone));
   } finally {
     progress.stop();
   }
-  return request.challenges.flatMap((it) => lines.get(it) ?? []);
+  return request.challenges.flatMap((challenge) => lines.get(challenge) ?? []);
 }
 
 /** Suggests what to try after a challenge. */
-function whatNext(
+function suggestNextStep(
   { bin, pace, nodeArguments }: Request,
   { challenge, passed }: Line,
 ): string | undefined {
@@ -210,13 +210,17 @@ function whatNext(
 function announce(request: Request): string {
   const { pace, maelstrom, isBeyond, challenges: { length } } = request;
   const seconds = (challenges: readonly Challenge[]) =>
-    challenges.reduce((n, it) => n + timeLimit(it, pace) + it.extraTime, 0);
-  const alone = request.challenges.filter((it) => it.alone);
-  const shared = request.challenges.filter((it) => !it.alone);
+    challenges.reduce(
+      (n, challenge) => n + timeLimit(challenge, pace) + challenge.extraTime,
+      0,
+    );
+  const alone = request.challenges.filter((challenge) => challenge.alone);
+  const shared = request.challenges.filter((challenge) => !challenge.alone);
   const total = seconds(alone) +
-    seconds(shared) / Math.max(1, Math.min(lanes(request), shared.length));
-  const what = isBeyond ? "workload" : "challenge";
-  return `Running ${counted(length, what)} on ` +
+    seconds(shared) /
+      Math.max(1, Math.min(concurrencyOf(request), shared.length));
+  const noun = isBeyond ? "workload" : "challenge";
+  return `Running ${counted(length, noun)} on ` +
     `${maelstrom ? "Maelstrom" : "the workbench"}, about ${
       Math.ceil(total)
     } s` +
@@ -248,10 +252,10 @@ async function main(
   prepareOutput(output);
   say(announce(request));
   const lines = await runAll(request, signal);
-  const failed = lines.filter((it) => !it.passed);
+  const failed = lines.filter((line) => !line.passed);
   if (output.quiet && failed.length > 0) divert("stdout");
   if (lines.length > 0) {
-    // The table has colors, and contains no text from a node.
+    // The table keeps its color codes because it contains no text from a node.
     const shown = request.isBeyond
       ? table(lines, ["workload", ""])
       : table(lines);
@@ -298,7 +302,8 @@ async function main(
     text: `\n${lines.length - failed.length} passed, ${failed.length} failed`,
     findings: failed.at(0)?.findings,
   });
-  const next = lines.length > 0 && whatNext(request, failed[0] ?? lines[0]);
+  const next = lines.length > 0 &&
+    suggestNextStep(request, failed[0] ?? lines[0]);
   if (next) say(`\n${next}`);
   await pages.draw();
   return failed.length > 0 ? 1 : 0;

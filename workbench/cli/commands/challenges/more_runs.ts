@@ -1,5 +1,5 @@
 /**
- * The command to try after a program of one's own has run a challenge.
+ * Suggests the next command after the user's program has run a challenge.
  *
  * @module
  */
@@ -21,19 +21,21 @@ const isInGoModule = (folder: string): boolean =>
   isFile(join(folder, "go.mod")) ||
   (dirname(folder) !== folder && isInGoModule(dirname(folder)));
 
-/** What `simulate` can run of a program that was judged, if there is any. */
+/** Finds the source of an executable in a form that `simulate` accepts. */
 function sourceOf(bin: string): string | undefined {
   if (/\.[cm]?[jt]s$/.test(bin)) return bin;
   if (!isCompiled(bin)) return undefined;
   const folder = dirname(bin);
-  const beside = [".go", ".rs", ".c"].map((it) => bin + it).find(isFile);
+  const beside = [".go", ".rs", ".c"].map((extension) => bin + extension).find(
+    isFile,
+  );
   const mains = isInGoModule(folder) ? mainsIn(folder) : [];
-  // The files of a package belong together, unless each is a program.
+  // Build the whole Go package, unless it has several main functions.
   if (mains.length === 1 && (beside?.endsWith(".go") ?? true)) return folder;
   return beside ?? (isFile(join(folder, "go.mod")) ? folder : undefined);
 }
 
-/** The files in Go that have a function main. */
+/** Lists the Go files in a folder that define `main`. */
 const mainsIn = (folder: string): string[] =>
   readdirSync(folder).map((name) => join(folder, name)).filter((file) =>
     file.endsWith(".go") && isFile(file) &&
@@ -51,18 +53,18 @@ export function moreRuns(
   passed: boolean,
 ): string {
   const source = sourceOf(bin);
-  const same = runArguments(challenge, pace);
+  const challengeArguments = runArguments(challenge, pace);
   const words = source === undefined
     ? [
       "--bin",
       pathArgument(relative("", bin)),
-      ...same,
+      ...challengeArguments,
       ...passed ? ["--test-count", "10"] : [],
     ]
     : [
       "--program",
       pathArgument(relative("", source)),
-      ...passed ? searchArguments(challenge) : same,
+      ...passed ? searchArguments(challenge) : challengeArguments,
     ];
   if (nodeArguments.length > 0) words.push("--", ...nodeArguments);
   const command = source === undefined
@@ -71,6 +73,6 @@ export function moreRuns(
   const afterFailure = source === undefined
     ? "After fixing the node, run the test again:"
     : "Simulate it, to get a failure that can be replayed and shrunk:";
-  const why = passed ? "That was one run. Try many more:" : afterFailure;
-  return `${why}\n  ${calledAs(command)} ${quoted(words)}`;
+  const suggestion = passed ? "That was one run. Try many more:" : afterFailure;
+  return `${suggestion}\n  ${calledAs(command)} ${quoted(words)}`;
 }

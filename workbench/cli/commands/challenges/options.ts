@@ -107,7 +107,8 @@ function commandNames(): string[] {
 
 /** @throws {UsageError} */
 export function parseChallengeOptions(args: readonly string[]) {
-  // The value of --maelstrom is optional: the next word is one only if it is a path.
+  // The value of --maelstrom is optional, so accept the next word only if it is
+  // a path.
   const end = ownArguments(args).length;
   const given = new Arguments(
     args.map((arg, i) =>

@@ -84,11 +84,11 @@ async function checkOne(
   pages: Pages,
 ): Promise<Validity> {
   const checked = await check(name, options);
-  const kept = keep(checked, options, pages);
+  const stored = storeChecked(checked, options, pages);
   printResult(options, {
     title: titleOf(checked),
-    summary: summaryOf(checked, kept),
-    text: formatChecked(checked, options, kept),
+    summary: summaryOf(checked, stored),
+    text: formatChecked(checked, options, stored),
     findings: checked.verdict.findings,
   });
   return checked.verdict.valid;
@@ -99,7 +99,7 @@ const titleOf = ({ source, judge }: Checked) => `${source.name}: ${judge.name}`;
 /** Returns the object that `--json` prints for one history. */
 export function summaryOf(
   { source, judge, own, verdict }: Checked,
-  kept: Kept | undefined,
+  stored: StoredPaths | undefined,
 ): Summary {
   const { valid, checked, explanation, notes, operations } = verdict;
   return {
@@ -113,12 +113,15 @@ export function summaryOf(
     model: judge.name,
     options: own,
     operations,
-    results: kept?.folder,
-    report: kept?.page,
+    results: stored?.folder,
+    report: stored?.page,
   };
 }
 
-/** Many histories: a line each and a tally; those that are not valid are kept. */
+/**
+ * Checks several histories, prints a line for each and a total, and stores
+ * those that are not valid.
+ */
 async function checkAll(
   options: CheckOptions,
   pages: Pages,
@@ -134,9 +137,11 @@ async function checkAll(
       const { valid } = checked.verdict;
       counts[wordOf(valid)]++;
       verdicts.push(valid);
-      const path = valid === true ? undefined : keep(checked, options, pages);
+      const path = valid === true
+        ? undefined
+        : storeChecked(checked, options, pages);
       histories.push(summaryOf(checked, path));
-      say(line(checked, path));
+      say(formatLine(checked, path));
       if (options.verbose) {
         const { findings, notes } = checked.verdict;
         const paragraphs = formatFindings(findings, options);
@@ -154,8 +159,8 @@ async function checkAll(
     }
   }
   const valid = worst(verdicts);
-  const findings = histories.filter((it) => it.valid !== true)
-    .map((it) => `${it.history}: ${it.findings[0]}`);
+  const findings = histories.filter((history) => history.valid !== true)
+    .map((history) => `${history.history}: ${history.findings[0]}`);
   const summary = { valid, counts, findings, histories };
   printResult(options, {
     title: `${verdicts.length} histories`,
@@ -167,7 +172,7 @@ async function checkAll(
   return valid;
 }
 
-/** A history, by what it was judged, and what that came to. */
+/** A history with the model that checked it and the verdict. */
 interface Checked {
   readonly source: Source;
   readonly judge: Judge;
@@ -175,13 +180,18 @@ interface Checked {
   /** The normalized history. */
   readonly history: History;
   readonly verdict: Verdict;
-  /** A run of the workbench's, with what only the run could see. */
+  /**
+   * The updated result of a stored run, including findings that only the run
+   * could make.
+   */
   readonly again?: TestResult;
 }
 
 /**
- * @throws {RunError} it can't be read
- * @throws {RunError} it is not told which model it is of
+ * Reads and checks one history.
+ *
+ * @throws {RunError} if the history cannot be read or its model cannot be
+ * inferred
  */
 export async function check(
   name: string,
@@ -222,7 +232,9 @@ export async function check(
   };
 }
 
-/** What a model is asked for: by flags, or by what the run was asked for. */
+/**
+ * Returns the model's options. Flags override the options of the recorded run.
+ */
 function requestedOptions(
   source: Source,
   judge: Judge,
@@ -232,24 +244,24 @@ function requestedOptions(
   const { run, setup } = source;
   const [, models] = / --consistency-models[ =]'?([\w.,+-]+)/
     .exec(setup?.command ?? "") ?? [];
-  const isAsked = options.has(MODELS);
+  const isExplicit = options.has(MODELS);
   const known = run?.options.own ??
     (models === undefined ? {} : { consistencyModels: list(models) });
-  const own = options.valuesFor(judge, known);
-  if (models !== undefined && !isAsked) {
+  const modelOptions = options.valuesFor(judge, known);
+  if (models !== undefined && !isExplicit) {
     notes.push(`The run was asked for ${models}, and is held against that.`);
   }
-  return own;
+  return modelOptions;
 }
 
 const MODELS = "consistency-models";
 
-/** Writes results and history, and wants a report; the folder. */
-function keep(
+/** Stores the history and its results, and queues a report. */
+function storeChecked(
   { source, judge, own, history, verdict, again }: Checked,
   { noReport }: CheckOptions,
   pages: Pages,
-): Kept {
+): StoredPaths {
   const { run, setup } = source;
   const store = Store.make(judge.name);
   if (run !== undefined && again !== undefined) {
@@ -258,9 +270,9 @@ function keep(
     const { checked, asMaelstrom: _, ...rest } = verdict;
     const { anomalies, evidence } = checked;
     const { nodes: nodeIds = [], concurrency } = setup ?? {};
-    const told = { file: source.name, fileFormat: formatOf(source) };
+    const origin = { file: source.name, fileFormat: formatOf(source) };
     store.write(
-      { workload: judge.name, own, ...told, nodeIds, concurrency },
+      { workload: judge.name, own, ...origin, nodeIds, concurrency },
       { ...rest, workload: written(checked), anomalies, evidence },
       history,
     );
@@ -271,13 +283,13 @@ function keep(
   return { folder, page: pages.want(store.path) };
 }
 
-/** What is written of a history. */
-interface Kept {
+/** The paths of a checked history's results and report. */
+interface StoredPaths {
   readonly folder: string;
   readonly page?: string;
 }
 
-/** Whether times are more than the order of the file. */
+/** Returns whether the history has real timestamps, not just an order. */
 const isTimed = ({ recording }: Source) =>
   recording.hasRealTime && recording.timeline.hasTimes;
 
@@ -287,7 +299,7 @@ const formatOf = ({ recording }: Source) => recording.file.format?.name;
 function formatChecked(
   { source, judge, own, verdict }: Checked,
   { asMaelstrom, verbose }: CheckOptions,
-  { folder, page }: Kept,
+  { folder, page }: StoredPaths,
 ): string {
   const { valid, checked, findings, notes, operations, latencies } = verdict;
   const isDetailed = verbose || valid === true;
@@ -314,16 +326,16 @@ function formatChecked(
   ].join("\n\n");
 }
 
-/** A history among many. */
-function line(
+/** Formats the one-line result for a history that is one of several. */
+function formatLine(
   { source, judge, verdict }: Checked,
-  kept: Kept | undefined,
+  stored: StoredPaths | undefined,
 ): string {
   const { valid, checked, operations } = verdict;
   const kinds = valid === true ? [] : anomalyTypes(checked);
   return [
     `${wordOf(valid).padEnd(11)} ${source.name}`,
     `  ${[judge.name, `${operations} operations`, ...kinds].join(", ")}`,
-    ...kept === undefined ? [] : [`  ${kept.page ?? kept.folder}`],
+    ...stored === undefined ? [] : [`  ${stored.page ?? stored.folder}`],
   ].join("");
 }

@@ -18,13 +18,13 @@ import { workloadNamed } from "./options.ts";
 import { namingFile, type Source } from "./source.ts";
 import { judgeNamed } from "./workload_models.ts";
 
-/** The number of functions that a refusal lists. */
+/** The maximum number of functions that an error message lists. */
 const MAX_LISTED = 8;
 
 /**
  * Returns the model that a history's folder, format or functions imply.
  *
- * @param notes receives a sentence if only the functions imply it
+ * @param notes receives a note if the model was guessed from the functions
  * @throws {RunError} if no model fits, or several do
  */
 export async function chooseModel(
@@ -36,7 +36,7 @@ export async function chooseModel(
   throw new RunError(`${source.name}: ${whyNoModel(source)}`);
 }
 
-/** Does the same, but returns undefined if there is no single model. */
+/** Like {@linkcode chooseModel}, but returns undefined instead of throwing. */
 export async function findModel(
   { name, recording, run, setup }: Source,
   notes: string[],

@@ -101,7 +101,7 @@ export const checkSyntax: Command = {
 export interface CheckOptions extends ReportOptions {
   /** Files, folders, or `-`. */
   readonly names: readonly string[];
-  /** Undefined: as the history itself tells. */
+  /** The model to check against, or undefined to infer it from the history. */
   readonly judge: Judge | undefined;
   readonly format: string | undefined;
   /** The entries of `--map`. */
@@ -112,11 +112,11 @@ export interface CheckOptions extends ReportOptions {
   /** Whether one of the flags of a model was given. */
   has(flag: string): boolean;
   /**
-   * The values of a model's flags.
+   * Returns the values of a model's flags.
    *
-   * @param known what they are if they were not given, by their names in camel
-   * case. @default their defaults
-   * @throws {UsageError} one was given that it does not have
+   * @param known fallback values for omitted flags, keyed by camel-case name.
+   * Other omitted flags get their defaults.
+   * @throws {UsageError} if a flag of another model was given
    */
   valuesFor(judge: Judge, known?: ModelOptions): ModelOptions;
 }
@@ -127,15 +127,15 @@ export const ownFlags: Flags = Object.assign(
   ...judges.map(({ flags }) => flags ?? {}),
 );
 
-/** Which models have a flag. */
+/** Lists the models that have a flag. */
 export const ownersOf = (flag: string): string =>
   judges.filter(({ flags = {} }) => Object.hasOwn(flags, flag))
     .map(({ name }) => name).join(", ");
 
 /**
- * Loads the workload or the model that a command line names, if it is a file.
+ * Loads the workload or model that a command line names, if it is a file.
  *
- * @throws {RunError} saying what is wrong with the file
+ * @throws {RunError} if the file cannot be loaded
  */
 export async function loadOwnFile(args: readonly string[]): Promise<void> {
   await loadOwnWorkload(args);
@@ -206,9 +206,9 @@ function refuseForeignFlags(
 }
 
 /**
- * What runs of a workload are checked for.
+ * Returns the checks of a workload.
  *
- * @throws {UsageError} there is none of that name
+ * @throws {UsageError} if the workload does not exist
  */
 export function workloadNamed(name: string): Judge {
   const found = judgeOfWorkload(isOwnFile(name) ? resolve(name) : name);
@@ -221,7 +221,7 @@ export function workloadNamed(name: string): Judge {
   );
 }
 
-/** @throws {UsageError} there is no model of that name */
+/** @throws {UsageError} if the model does not exist */
 function modelNamed(name: string): Judge {
   const found = isOwnFile(name)
     ? ownModels.find(resolve(name))

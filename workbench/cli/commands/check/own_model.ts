@@ -1,7 +1,7 @@
 /**
- * Models of the user's own: a module whose default export is a
- * {@linkcode Model}, a sequential object that histories are to be linearizable
- * as.
+ * Loads custom models. A custom model is a module whose default export is a
+ * {@linkcode Model}, the sequential specification against which a history is
+ * checked for linearizability.
  *
  * @module
  */
@@ -32,7 +32,7 @@ export const ownModels = new Choices<Judge, Model<unknown>>({}, {
 
 /** Builds the check of a model that was loaded from a path. */
 function linearizabilityCheck(model: Model<unknown>, path: string): Judge {
-  const isWhole = model.partition !== undefined;
+  const hasPartition = model.partition !== undefined;
   return {
     name: model.name,
     about: "linearizable, as the model says",
@@ -40,11 +40,11 @@ function linearizabilityCheck(model: Model<unknown>, path: string): Judge {
     functions: model.functions,
     check(history) {
       try {
-        const isKeyed = !isWhole && looksKeyed(history);
+        const isKeyed = !hasPartition && looksKeyed(history);
         return checkLinearizability(history, model, { isKeyed });
       } catch (error) {
         throw new RunError(
-          `${path}: ${model.name} fails: ${whyAndWhere(error, path)}`,
+          `${path}: ${model.name} fails: ${formatModelError(error, path)}`,
         );
       }
     },
@@ -52,7 +52,7 @@ function linearizabilityCheck(model: Model<unknown>, path: string): Judge {
 }
 
 /** Formats an error from a model's file, with that file's stack frames. */
-function whyAndWhere(error: unknown, path: string): string {
+function formatModelError(error: unknown, path: string): string {
   if (!(error instanceof Error)) return `${error}`;
   const lines = error.stack?.split("\n") ?? [];
   const file = pathToFileURL(path).href;

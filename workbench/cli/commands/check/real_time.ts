@@ -1,5 +1,6 @@
 /**
- * Why transactions are valid that look wrong to whoever reads them by the clock.
+ * Explains why a history of transactions can be valid although it contradicts
+ * real-time order.
  *
  * @module
  */
@@ -10,25 +11,31 @@ import {
 } from "../../../../checkers/models/definition.ts";
 import { plain } from "../../../../checkers/findings/sentence.ts";
 
-/** A history of more events is not checked a second time for a note. */
-const MOST_EVENTS = 1000;
+/**
+ * The size of the largest history that is checked a second time for the note.
+ */
+const MAX_EVENTS = 1000;
 
 const STRICT = "strict-serializable";
 
-/** A note on a valid history, if its models let it go against real time. */
+/**
+ * Returns a note on a valid history if its consistency models ignore real time.
+ */
 export function tellRealTime(
   history: History,
   judge: Judge,
-  own: ModelOptions,
+  options: ModelOptions,
 ): string[] {
-  const { consistencyModels: models } = own;
-  if (!Array.isArray(models) || judge.needsRealTime?.(own) !== false) return [];
+  const { consistencyModels: models } = options;
+  if (!Array.isArray(models) || judge.needsRealTime?.(options) !== false) {
+    return [];
+  }
   const allowed = `Real time is no part of ${models.join(" and ")}: a ` +
     "transaction may count as earlier than one that had ended before it began.";
   const flag = `--consistency-models ${STRICT}`;
-  if (history.length > MOST_EVENTS) return [`${allowed} ${flag} forbids that.`];
+  if (history.length > MAX_EVENTS) return [`${allowed} ${flag} forbids that.`];
   const { stories = [] } = judge.check(history, {
-    ...own,
+    ...options,
     consistencyModels: [STRICT],
   });
   const story = stories.find(({ type }) => /-(realtime|process)$/.test(type));

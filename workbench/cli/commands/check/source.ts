@@ -1,6 +1,5 @@
 /**
- * What is named on the command line of `check`: a file, a run's folder, or
- * stdin.
+ * Reads the inputs of `check`: files, run folders and stdin.
  *
  * @module
  */
@@ -34,23 +33,23 @@ import {
 import { type RunOptions } from "../../../cluster/run_options.ts";
 import { type TestResult } from "../../../store/test_result.ts";
 
-/** A run of this workbench's. */
+/** A run that the workbench stored. */
 export interface OwnRun {
   readonly options: RunOptions;
   /**
-   * What was found when it was run; undefined if it has no verdict, or is no
-   * run but a history that was checked.
+   * The original result. Undefined if the run has no verdict, or if the folder
+   * was written by `check`.
    */
   readonly result: TestResult | undefined;
 }
 
-/** A history, and what is known of where it comes from. */
+/** A history and its origin. */
 export interface Source {
   readonly recording: Recording;
-  /** As it was named. */
+  /** The path as the user typed it, or `stdin`. */
   readonly name: string;
   readonly run?: OwnRun;
-  /** Of a run of Maelstrom's or Jepsen's. */
+  /** The parameters of the run, if Maelstrom or Jepsen recorded it. */
   readonly setup?: JepsenSetup;
 }
 
@@ -60,11 +59,13 @@ export interface SourceOptions extends Interpretation {
   readonly format: string | undefined;
 }
 
-/** The word that stands for stdin. */
+/** The argument that selects stdin. */
 const STDIN = "-";
 
 /**
- * @throws {RunError} saying which file can't be read, on which line, and why
+ * Reads a history from a file, a run folder or stdin.
+ *
+ * @throws {RunError} with the file, line and reason if it cannot be read
  */
 export async function readSource(
   name: string,
@@ -102,11 +103,11 @@ export async function readSource(
         storedResults<Partial<TestResult>>,
       )
       : {};
-    const cut = whyCut(
+    const truncation = whyCut(
       namingFile(name, () => eventsOf(recording)).history,
       result,
     );
-    if (cut !== undefined) throw new RunError(`${name}: ${cut}`);
+    if (truncation !== undefined) throw new RunError(`${name}: ${truncation}`);
     return {
       name,
       recording,
@@ -126,7 +127,9 @@ export async function readSource(
   return { name, recording: await readFile(file, reading), setup };
 }
 
-/** What a run left, without what its checkers found for pictures. */
+/**
+ * Extracts a run's result from `results.json`, without the data for diagrams.
+ */
 function runIn(
   { anomalies: _, evidence: __, ...result }: Partial<TestResult> & {
     readonly anomalies?: unknown;
@@ -136,8 +139,8 @@ function runIn(
   return isRun(result) ? result : undefined;
 }
 
-const isRun = (it: Partial<TestResult>): it is TestResult =>
-  it.stats !== undefined && it.net !== undefined;
+const isRun = (result: Partial<TestResult>): result is TestResult =>
+  result.stats !== undefined && result.net !== undefined;
 
 async function readFile(
   path: string,
@@ -155,9 +158,9 @@ async function readFrom(
     const file = await readRecords(chunks, format);
     return interpret(file, { map, strict, isVerbatim });
   } catch (error) {
-    const isFault = error instanceof HistoryError ||
+    const isInputError = error instanceof HistoryError ||
       error instanceof Error && "code" in error;
-    if (!isFault) throw error;
+    if (!isInputError) throw error;
     throw new RunError(`${name}: ${messageOf(error)}`);
   }
 }
@@ -170,7 +173,7 @@ function readJson<T>(path: string, read: (stored: Stored) => T): T {
   }
 }
 
-/** Runs an action, and adds the file's name to a refusal of its history. */
+/** Runs an action, and adds the file's name to any error in its history. */
 export function namingFile<T>(name: string, action: () => T): T {
   try {
     return action();

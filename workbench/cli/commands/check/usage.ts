@@ -1,5 +1,5 @@
 /**
- * What `check --help` says of models.
+ * The list of models in `check --help`.
  *
  * @module
  */
@@ -7,7 +7,7 @@ import { rowOf, rowsOf } from "../../../run/arguments.ts";
 import { judges } from "../../../../checkers/models/by_name.ts";
 import { ownersOf, ownFlags } from "./options.ts";
 
-/** The models of `check`, with their flags, for a terminal. */
+/** Formats the models and their flags for the help. */
 export function usageOfModels(): string {
   const flags = Object.entries(ownFlags).map(([name, flag]) =>
     [name, { ...flag, help: `${ownersOf(name)}: ${flag.help}` }] as const

@@ -1,5 +1,5 @@
 /**
- * A history judged: what it comes to, for a person and for the results.
+ * The verdict on a checked history, as it is printed and stored.
  *
  * @module
  */
@@ -24,16 +24,21 @@ export interface Verdict extends Reported {
   readonly valid: Validity;
   readonly asMaelstrom: MaelstromVerdict;
   readonly checked: CheckResult;
-  /** Of operations that ended ok, in ms, by quantile: 0, 0.5, 0.95, 0.99, 1. */
+  /**
+   * Latencies of successful operations in ms, by quantile: 0, 0.5, 0.95, 0.99,
+   * 1.
+   */
   readonly latencies: Quantiles;
-  /** How many operations clients began. */
+  /** The number of operations that clients invoked. */
   readonly operations: number;
   readonly notes: readonly string[];
 }
 
 /**
- * @param notes what was assumed to read it
- * @param isTimed whether its times mean anything
+ * Builds the verdict from a checker's result.
+ *
+ * @param notes the assumptions that were made in reading the history
+ * @param isTimed whether the history has real timestamps
  */
 export function verdictOn(
   history: History,

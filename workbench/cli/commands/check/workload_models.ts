@@ -1,5 +1,5 @@
 /**
- * What runs of Maelstrom's workloads, and of one's own, are checked for.
+ * Makes the checks of built-in and custom workloads available as models.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { judges, knownModel } from "../../../../checkers/models/by_name.ts";
 import * as schemas from "../../../../checkers/models/schemas.ts";
 import { type Schema } from "../../../../checkers/normalize/schema.ts";
 
-/** What is checked in runs of a workload, by its name or its file. */
+/** Returns the checks of a workload, given its name or file. */
 export function judgeOfWorkload(name: string): Judge | undefined {
   const found = knownWorkload(name);
   return found && judgeOf(found);
@@ -25,7 +25,10 @@ const schemaOf: Readonly<Record<string, Schema>> = {
   "txn-rw-register": schemas.rwRegister,
 };
 
-/** What a history that is no run of ours is held against, by any name. */
+/**
+ * Returns the checks for an external history, given the name of a model or
+ * workload.
+ */
 export function judgeNamed(name: string): Judge | undefined {
   const known = knownModel(name);
   if (known !== undefined) return known;
@@ -34,7 +37,7 @@ export function judgeNamed(name: string): Judge | undefined {
   return judge && schema ? { ...judge, schema } : judge;
 }
 
-/** All names of models, but for aliases. */
+/** Returns the names of all models and workloads, without aliases. */
 export const modelNames = (): string[] => [
   ...new Set([
     ...judges.map(({ name }) => name),
@@ -42,7 +45,7 @@ export const modelNames = (): string[] => [
   ]),
 ];
 
-/** What is checked in the runs of a workload. */
+/** Wraps a workload's checker as a model. */
 function judgeOf(workload: Workload): Judge {
   const { name, checked, flags = {} } = workload;
   const specFor = (own: Readonly<Record<string, unknown>>) =>
