@@ -32,7 +32,7 @@ export const workbenchCommands: readonly WorkbenchCommand[] = [
   },
   {
     name: "simulate",
-    summary: "Test it on many seeds under virtual time",
+    summary: "Test a node program on many seeds under virtual time",
     load: () => import("./commands/simulate/simulate.ts"),
   },
   {

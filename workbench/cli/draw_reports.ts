@@ -41,7 +41,7 @@ export class Pages {
   async draw(): Promise<void> {
     const status = new StatusLine();
     for (const { folder, page, command } of this.#pending.splice(0)) {
-      status.draw(`drawing ${page}; Ctrl-C leaves it out`);
+      status.draw(`writing ${page}; press Ctrl-C to skip it`);
       try {
         const save = await endingAtOnce(async () => {
           // Imported on demand, because most commands write no report.
@@ -55,7 +55,7 @@ export class Pages {
         status.erase();
       } catch (error) {
         status.erase();
-        warn(`There is no ${page}: ${messageOf(error)}`);
+        warn(`Cannot write ${page}: ${messageOf(error)}`);
       }
     }
   }

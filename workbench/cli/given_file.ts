@@ -35,8 +35,8 @@ export function givenFile(path: string): string {
 export function givenProgram(path: string): string {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) {
     throw new UsageError(
-      `${path} is a folder: --bin wants the program in it, a file that can be ` +
-        `started, such as ${join(path, "my_node")}`,
+      `${path} is a folder, but --bin requires an executable file, such as ` +
+        join(path, "my_node"),
     );
   }
   const file = givenFile(path);

@@ -53,7 +53,7 @@ export function runWorkbench(loadLab: CommandLoader): Promise<never> {
 function unknownCommand(name: string): UsageError {
   const names = workbenchCommands.map((entry) => entry.name);
   const hint = maelstromHints.get(name) ?? meant(name, names);
-  return new UsageError(`there is no command ${name}${hint}`);
+  return new UsageError(`unknown command ${name}${hint}`);
 }
 
 /** Names the commands that have an unknown flag, if there are any. */

@@ -13,12 +13,12 @@ import { loadOwnWorkload } from "./own_workload.ts";
  * empty reason means that no warning is needed.
  */
 export const jepsenFlagReasons: Readonly<Record<string, string>> = {
-  "username": "nodes are processes of this machine",
-  "password": "nodes are processes of this machine",
-  "ssh-private-key": "nodes are processes of this machine",
-  "strict-host-key-checking": "nodes are processes of this machine",
+  "username": "nodes run as local processes",
+  "password": "nodes run as local processes",
+  "ssh-private-key": "nodes run as local processes",
+  "strict-host-key-checking": "nodes run as local processes",
   "no-ssh": "",
-  "leave-db-running": "nodes end with the run",
+  "leave-db-running": "nodes are always stopped when the run ends",
   "logging-json": "messages are in the store's journal.jsonl, one per line",
 };
 

@@ -54,7 +54,7 @@ export class UnknownFlagError extends UsageError {
    */
   constructor(rawName: string, known: readonly string[]) {
     const flag = rawName.replace(/^-+/, "");
-    super(`there is no flag ${rawName}${meant(flag, known, "--")}`);
+    super(`unknown flag ${rawName}${meant(flag, known, "--")}`);
     this.flag = flag;
   }
 }
@@ -91,7 +91,7 @@ export class Arguments {
     const hasNodeArguments = commandArguments.length < args.length;
     if (hasNodeArguments && !takesNodeArguments) {
       throw new UsageError(
-        `there is no node to pass arguments after "--" to`,
+        `this command runs no node, so it takes no arguments after "--"`,
       );
     }
     this.nodeArguments = args.slice(commandArguments.length + 1);
@@ -115,9 +115,9 @@ export class Arguments {
         if (takesWords) continue;
         throw new UsageError(
           takesNodeArguments
-            ? `"${token.value}" belongs to no flag; arguments of the node ` +
-              "follow after a bare --"
-            : `"${token.value}" belongs to no flag: ${onlyFlags(command)}`,
+            ? `unexpected argument "${token.value}"; put the node's ` +
+              "arguments after a bare --"
+            : `unexpected argument "${token.value}": ${onlyFlags(command)}`,
         );
       }
       const { name, rawName, value, inlineValue } = token;
@@ -140,7 +140,7 @@ export class Arguments {
             ? `, but ${value} follows. If that is the value, write ` +
               quoted([`--${name}=${value}`])
             : "";
-          throw new UsageError(`${rawName} wants ${flag.value}${advice}`);
+          throw new UsageError(`${rawName} requires ${flag.value}${advice}`);
         }
       }
       const texts = this.#given.get(key) ?? [];
@@ -174,8 +174,8 @@ export class Arguments {
 function onlyFlags({ name, flags }: Command): string {
   const entries = Object.entries(flags);
   const shown = entries.map(([name, flag]) => formatFlag(name, flag));
-  const count = entries.length === 1 ? "one flag" : "flags";
-  return `${name} has ${count}, ${shown.join(", ")}, and nothing else`;
+  const noun = entries.length === 1 ? "flag" : "flags";
+  return `${name} accepts only the ${noun} ${shown.join(", ")}`;
 }
 
 /** Returns the shortest argument list that gives the flags these values. */
@@ -230,7 +230,7 @@ export function refusePasted(args: readonly string[]): void {
     const corrected = arg.replace(LEADING_DASHES, dashes && typed)
       .replaceAll(/[\u2018-\u201b]/g, "'").replaceAll(/[\u201c-\u201f]/g, '"');
     throw new UsageError(
-      `"${arg}" has a "${character}" (U+${code}), as pasted from a page: type ${corrected}`,
+      `"${arg}" contains "${character}" (U+${code}), probably pasted from a web page; type ${corrected} instead`,
     );
   }
 }

@@ -99,8 +99,8 @@ export interface Stop {
 export class Interrupted extends RunError {
   constructor() {
     super(
-      "The run was interrupted: what happened until then is in its results, " +
-        "and decides nothing.",
+      "The run was interrupted, so it has no verdict. Its results contain " +
+        "the events up to that point.",
     );
   }
 }

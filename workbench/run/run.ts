@@ -97,8 +97,8 @@ async function newDocument(): Promise<LiveDocument> {
 function dataFolder(store: Store): string {
   if (store.path === "") {
     throw new UnusableError(
-      "--disk: the nodes' data is kept among the results, and these can't be " +
-        "stored.",
+      "--disk keeps the nodes' data in the run's folder, which could not be " +
+        "created. Run the command in a writable directory.",
     );
   }
   const path = `${store.path}/${DATA_FOLDER}`;
@@ -107,7 +107,7 @@ function dataFolder(store: Store): string {
     return path;
   } catch (error) {
     throw new UnusableError(
-      `--disk: there is no place for the nodes' data: ${messageOf(error)}`,
+      `--disk: cannot create the nodes' data folder: ${messageOf(error)}`,
     );
   }
 }

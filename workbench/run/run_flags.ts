@@ -164,7 +164,7 @@ export function withWorkload(
   );
   if (duplicate !== undefined) {
     throw new UsageError(
-      `${name} has a flag --${duplicate}, but ${command.name} has one of that name`,
+      `${name} defines the flag --${duplicate}, which ${command.name} already has; rename the workload's flag`,
     );
   }
   return {
@@ -219,7 +219,7 @@ export const nodeFlags = {
       const [, n, unit] = /^([1-9]\d*)(n?)$/.exec(text) ?? [];
       if (n !== undefined) return { clients: Number(n), each: unit === "n" };
       throw new UsageError(
-        `--concurrency wants a number of clients, or a number for each node ` +
+        `--concurrency requires a number of clients, or a number per node ` +
           `such as 2n, got "${text}"`,
       );
     },
@@ -271,7 +271,7 @@ export const maelstroms = {
   }),
   "latency": number("notNegative", {
     value: "MS",
-    help: "mean latency between nodes, and between nodes and services",
+    help: "mean latency between nodes, and between nodes and services, in ms",
     default: 0,
   }),
   "latency-dist": {
@@ -447,7 +447,7 @@ export const program = {
 export function simulatedRun(given: Arguments): SimulatedRun {
   const { program: path } = given.values(program);
   if (path === undefined) {
-    throw new UsageError("--program is missing: the node's program");
+    throw new UsageError("--program is required: the path of the node program");
   }
   return { ...runOptions(given), program: resolve(path) };
 }
@@ -471,7 +471,7 @@ export function runOptions(given: Arguments): RunOptions {
     : named;
   checkNames(nodeIds);
   if (settings.wipe && !settings.disk) {
-    throw new UsageError("--wipe is for nodes that have a disk: add --disk");
+    throw new UsageError("--wipe requires --disk");
   }
   const { scriptOfFaults } = settings;
   if (scriptOfFaults !== undefined) {
@@ -620,12 +620,14 @@ function readNames(file: string): string[] {
  */
 function readFlagFile(flag: string, file: string, instead: string): string {
   if (globalThis.Deno === undefined) {
-    throw new UsageError(`--${flag}: a page has no files; ${instead}`);
+    throw new UsageError(
+      `--${flag} cannot read files in a browser; ${instead}`,
+    );
   }
   try {
     return globalThis.Deno.readTextFileSync(file);
   } catch (error) {
-    throw new UsageError(`--${flag} ${file} can't be read: ${error}`);
+    throw new UsageError(`--${flag}: cannot read ${file}: ${error}`);
   }
 }
 
@@ -636,20 +638,20 @@ function readFlagFile(flag: string, file: string, instead: string): string {
 const MAX_NAME_BYTES = 200;
 
 function checkNames(ids: readonly string[]): void {
-  if (ids.length === 0) throw new UsageError("there are no nodes");
+  if (ids.length === 0) throw new UsageError("at least one node is required");
   for (const id of ids) {
     const reason = id === ""
-      ? "a name needs at least one letter"
+      ? "it must not be empty"
       // deno-lint-ignore no-control-regex -- rejects control characters
       : /[/\\\x00-\x1f\x7f]/.test(id) || /^\.+$/.test(id)
-      ? "its log is a file of that name, so it has no slash, no backslash and " +
-        "no control character, and is more than dots"
+      ? "it names a log file, so it must not contain slashes, backslashes or " +
+        "control characters, or consist only of dots"
       : new TextEncoder().encode(id).length > MAX_NAME_BYTES
-      ? `its log is a file of that name, so it has ${MAX_NAME_BYTES} bytes at most`
+      ? `it names a log file, so it must be at most ${MAX_NAME_BYTES} bytes long`
       : undefined;
     if (reason === undefined) continue;
     const shown = JSON.stringify(truncate(id, MAX_QUOTED_ID));
-    throw new UsageError(`a node can't be called ${shown}: ${reason}`);
+    throw new UsageError(`invalid node name ${shown}: ${reason}`);
   }
   const services = createServices(new Random(""));
   const wrong = ids.find((id, i) =>
@@ -657,7 +659,7 @@ function checkNames(ids: readonly string[]): void {
   );
   if (wrong === undefined) return;
   throw new UsageError(
-    `a node can't be called "${wrong}": names must differ, also from those ` +
-      `of services, and c... are clients`,
+    `invalid node name "${wrong}": it must be unique, must not be the name ` +
+      `of a service, and must not begin with "c", which is reserved for clients`,
   );
 }

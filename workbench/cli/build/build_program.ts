@@ -68,7 +68,7 @@ interface Toolchain {
 }
 
 const rust = {
-  needed: "Rust with its target for WASI (rustup target add wasm32-wasip1; " +
+  needed: "Rust with the WASI target (rustup target add wasm32-wasip1; " +
     "Debian: apt install libstd-rust-dev-wasm32)",
   lacking:
     /target may not be installed|target specification|linker .* not found|rustup default/,
@@ -112,14 +112,14 @@ const toolchains: readonly Toolchain[] = [
       ...goSourceArguments(source, cwd, join(dirname(output), "overlay.json")),
     ],
     variables: { GOOS: "wasip1", GOARCH: "wasm" },
-    needed: "Go 1.21 or later (https://go.dev/dl), and packages that know " +
-      "WASI: newer versions do, or older ones with GOFLAGS=-tags=appengine",
+    needed: "Go 1.21 or later (https://go.dev/dl), and dependencies that " +
+      "support WASI (upgrade them, or set GOFLAGS=-tags=appengine)",
     // The last alternative matches an error in a downloaded dependency.
     lacking:
       /unsupported GOOS|requires go|build constraints exclude|undefined: (syscall|unix)\.|@v\d\S*\.go:\d/,
     advice: (stderr, folder) =>
       /go\.mod file not found|cannot find main module/.test(stderr)
-        ? "There is no go.mod in its folder or above. Make one: " +
+        ? "There is no go.mod in its folder or any parent folder. Create one: " +
           `${quoted(["cd", folder])} && go mod init node && go mod tidy`
         : undefined,
     programs: (folder, env) =>
@@ -184,20 +184,20 @@ const toolchains: readonly Toolchain[] = [
 ];
 
 const ACCEPTED_PROGRAMS =
-  "--program wants a program in TypeScript, a folder with one in " +
-  "Go or Rust, a .go, .rs or .c file, or a .wasm module";
+  "--program requires a TypeScript program, a Go or Rust project folder, " +
+  "a .go, .rs or .c file, or a .wasm module";
 
 /** @throws {RunError} if the file can run only as a process */
 function refuseProcess(path: string): void {
   if (/\.(wasm|[cm]?[jt]sx?)$/.test(path)) return;
   const reason = isCompiled(path)
-    ? "is compiled for a machine"
+    ? "is a native executable"
     : extname(path) === ""
     ? undefined
-    : "is in another language";
+    : "is in an unsupported language";
   if (reason === undefined) return;
   throw new RunError(
-    `${path} ${reason}, and can't be simulated: ${ACCEPTED_PROGRAMS}. ` +
+    `${path} ${reason} and cannot be simulated: ${ACCEPTED_PROGRAMS}. ` +
       `To run it as a process, use ${calledAs("workbench test")} --bin.`,
   );
 }
@@ -276,28 +276,28 @@ function build(
   });
   if (error !== undefined) {
     throw new RunError(
-      `To simulate ${path} takes ${needed}. ${program} can't be started.`,
+      `Cannot start ${program}. Simulating ${path} requires ${needed}.`,
     );
   }
   const built = modules?.(stdout) ?? [output].filter(isModule);
   if (status === 0 && built.length === 1) return built[0];
   const advice = toolchain.advice?.(stderr, cwd);
   if (advice !== undefined) {
-    throw new RunError(`${path} can't be built. ${advice}`);
+    throw new RunError(`Cannot build ${path}. ${advice}`);
   }
   const inside = isFolder ? programs?.(path, env) ?? [] : [];
   const others = [...built, ...inside];
   if (others.length > 0 && !others.includes(realpathSync(path))) {
     throw new RunError(
-      `${path} is not one program. Name one of these: ` +
+      `${path} is not a single program. Choose one of these: ` +
         others.map((other) => quoted([pathArgument(relative("", other))])).join(
           ", ",
         ),
     );
   }
   throw new RunError(
-    `${path} can't be built for WASI. ${program} says:\n${stderr.trim()}` +
-      (lacking.test(stderr) ? `\nIt takes ${needed}.` : ""),
+    `Cannot build ${path} for WASI. ${program} reported:\n${stderr.trim()}` +
+      (lacking.test(stderr) ? `\nThe build requires ${needed}.` : ""),
   );
 }
 

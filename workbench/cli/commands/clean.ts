@@ -19,7 +19,7 @@ const flags = {
     value: "N",
     help: "number of recent runs to keep",
     default: 10,
-  }, "a number of runs, from 0"),
+  }, "a number of runs, 0 or more"),
 };
 
 const syntax: Command = {

@@ -65,10 +65,10 @@ export async function doc(names: readonly string[]): Promise<string> {
     if (isOwnFile(name)) return loadWorkload(resolve(name));
     if (Object.hasOwn(workloadSpecs, name)) return workloadSpecs[name];
     throw new UsageError(
-      `there is no workload ${name}: there are ` +
+      `unknown workload ${name}; use one of ` +
         `${
           Object.keys(workloadSpecs).join(", ")
-        }, and files such as mine/workload.ts`,
+        }, or a file such as mine/workload.ts`,
     );
   }));
   return workloads.map(describe).join("\n\n");
@@ -124,7 +124,7 @@ const flagsByWorkload = () =>
 /** Tabulates the models. */
 const modelTable = () =>
   table(
-    ["model", "what must hold", "operations"],
+    ["model", "requirement", "operations"],
     ...models.map(({ name, aliases, about, functions }) => [
       [name, ...aliases].map((modelName) => `\`${modelName}\``).join(", "),
       about,
@@ -183,7 +183,7 @@ const findings = Object.entries(anomalyNames)
 
 const findingTable = () =>
   table(
-    ["in results", "in words", "what it means"],
+    ["identifier", "name", "meaning"],
     ...findings.filter(({ models }) => models.length === 0)
       .map(({ cells }) => cells),
   );
@@ -193,7 +193,7 @@ const findingTable = () =>
  */
 const anomalyTable = () =>
   table(
-    ["in results", "in words", "what it means", "forbidden by"],
+    ["identifier", "name", "meaning", "forbidden by"],
     ...findings.filter(({ models }) => models.length > 0)
       .map(({ cells, models }) => [...cells, models.join(", ")]),
   );
@@ -242,7 +242,7 @@ export async function pagesWithParts(root: string): Promise<Page[]> {
     const filled = new Map<string, string>();
     for (const [whole, name] of before.matchAll(PART)) {
       if (!Object.hasOwn(parts, name)) {
-        throw new RangeError(`${path}: there is no part "${name}"`);
+        throw new RangeError(`${path}: unknown generated section "${name}"`);
       }
       const [first] = whole.split("\n");
       const content = await parts[name]();
@@ -281,5 +281,5 @@ export async function updatePages(root: string): Promise<string> {
   for (const { path, text } of stale) writeFileSync(path, text);
   return stale.length === 0
     ? "All pages were up to date."
-    : `Written: ${stale.map(({ path }) => path).join(", ")}.`;
+    : `Updated ${stale.map(({ path }) => path).join(", ")}.`;
 }

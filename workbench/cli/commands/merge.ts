@@ -49,7 +49,7 @@ export function merge(paths: readonly string[]): number {
   const { base, seeds } = tally.search;
   say(
     `seed base ${base}: ${counted(seeds, "seed")} in ${
-      counted(files.length, "share")
+      counted(files.length, "shard")
     }`,
   );
   for (const text of tally.examples) say(text);
@@ -76,7 +76,7 @@ function read(path: string): TallyFile {
     value = JSON.parse(readFileSync(path, "utf8"));
   } catch (error) {
     const why = messageOf(error);
-    throw new UsageError(`${path} can't be read: ${why}`);
+    throw new UsageError(`cannot read ${path}: ${why}`);
   }
   if (isTally(value)) return value;
   throw new UsageError(`${path} was not written by --results`);
@@ -93,7 +93,9 @@ const isTally = (value: unknown): value is TallyFile =>
 /** @throws {UsageError} if a shard is missing, repeated or from another search */
 function checkShards(files: readonly (readonly [string, TallyFile])[]): void {
   if (files.length === 0) {
-    throw new UsageError("there is nothing to merge: give files or folders");
+    throw new UsageError(
+      "there is nothing to merge; pass result files or folders",
+    );
   }
   // A file with an origin allows the stricter comparison.
   const [referencePath, reference] =
@@ -111,7 +113,7 @@ function checkShards(files: readonly (readonly [string, TallyFile])[]): void {
   for (const [path, { shard: { index } }] of files) {
     const other = seen.get(index);
     if (other !== undefined) {
-      throw new UsageError(`${other} and ${path} are both share ${index}`);
+      throw new UsageError(`${other} and ${path} are both shard ${index}`);
     }
     seen.set(index, path);
   }
@@ -119,8 +121,8 @@ function checkShards(files: readonly (readonly [string, TallyFile])[]): void {
     .filter((index) => !seen.has(index));
   if (missing.length > 0) {
     throw new UsageError(
-      `of ${count} shares there is no ${missing.join(", ")}: a machine was ` +
-        "interrupted, or its file was not given",
+      `missing shards: ${missing.join(", ")} of ${count}. Either a machine ` +
+        "was interrupted, or its file was not passed to merge.",
     );
   }
 }

@@ -92,7 +92,9 @@ export function parseTestOptions(args: readonly string[]): TestOptions {
   const given = new Arguments(args, withWorkload(syntax, args));
   const { bin, testCount } = given.values(testFlags);
   if (bin === undefined) {
-    throw new UsageError("--bin is missing: the path of the node's executable");
+    throw new UsageError(
+      "--bin is required: the path of the node's executable",
+    );
   }
   return {
     ...runOptions(given),

@@ -60,7 +60,7 @@ function figureRows(result: TestResult): string[] {
   // Without a latency no operation succeeded, so the ratio means nothing.
   const messages = latency === undefined || msgsPerOp === undefined
     ? ""
-    : `, ${msgsPerOp.toFixed(2)} messages between servers each`;
+    : `, ${msgsPerOp.toFixed(2)} server messages per operation`;
   // A workload's figures leave out lost values, so they flatter a failed run.
   const workloadRows = valid !== true ? [] : [
     ...row("stable after", formatQuantiles(workload.stableLatencies)),

@@ -65,7 +65,9 @@ function listChallenges(): string {
       }`
     ),
     "",
-    `Workloads of beyond: ${beyond.map(({ id }) => id).join(", ")}.`,
+    `Workloads for the beyond command: ${
+      beyond.map(({ id }) => id).join(", ")
+    }.`,
   ].join("\n");
 }
 
@@ -197,7 +199,7 @@ function suggestNextStep(
   }
   if (!passed) return undefined;
   return [
-    "What next? Watch a cluster, break it, and take the lessons:",
+    "To watch a cluster, inject faults and follow the lessons, open the lab:",
     `  ${calledAs("lab")}`,
     "Or read the first lesson:",
     `  ${relative("", join(ROOT, "lessons/echo/1_no_answer.md"))}`,
@@ -227,7 +229,7 @@ function announce(request: Request): string {
     `${
       pace !== "short"
         ? ""
-        : ` (--full: ${isBeyond ? "20 s each" : "fly.io's times"})`
+        : ` (use --full for ${isBeyond ? "20 s each" : "fly.io's durations"})`
     }`;
 }
 

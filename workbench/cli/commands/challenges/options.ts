@@ -90,7 +90,7 @@ function explainUnknownFlag(
   }
   const known = [...acceptedNames(flags).keys(), "help"];
   if (closest(name, known) !== undefined) return undefined;
-  return `there is no flag ${flag}; flags of the node follow after a bare --, ` +
+  return `unknown flag ${flag}; put the node's flags after a bare --, ` +
     `as in ${calledAs("")} ${challenge} -- ${flag}`;
 }
 
@@ -167,22 +167,24 @@ export function parse(
     : given.maelstrom || variable || "maelstrom";
   if (bin !== undefined && names.length === 0) {
     throw new UsageError(
-      `--bin wants the names of ${
-        isBeyond ? "workloads too, e.g. g-set" : "challenges too, e.g. 1 3a"
+      `--bin requires the names of the ${
+        isBeyond
+          ? "workloads to run, such as g-set"
+          : "challenges to run, such as 1 3a"
       }`,
     );
   }
   if (isBeyond && given.maelstrom !== undefined) {
     throw new UsageError(
-      "beyond has faults and checks that Maelstrom has not: it runs on the " +
-        "workbench only",
+      "beyond cannot be used with --maelstrom, because Maelstrom lacks some " +
+        "of its faults and checks",
     );
   }
   const commands = commandNames();
   const command = names.find((name) => commands.includes(name));
   if (command !== undefined) {
     throw new UsageError(
-      `${command} is a command: put it first, and name no challenges`,
+      `${command} is a command, so it must come first and cannot be combined with challenges`,
     );
   }
   try {
@@ -214,7 +216,7 @@ function findMaelstrom(name: string): string {
     .map((folder) => join(folder, name)).find(isFile);
   if (found === undefined) {
     throw new UsageError(
-      `${name} is not on PATH: give its path after --maelstrom`,
+      `${name} is not on PATH; pass its path to --maelstrom`,
     );
   }
   return found;

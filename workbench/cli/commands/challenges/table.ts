@@ -71,9 +71,7 @@ export function judge(
 export function bounds(lines: readonly Line[]): string[] {
   return lines.filter(({ valid }) => valid === true).flatMap((line) =>
     line.comparisons.map(({ variant, missed, asked }) =>
-      `fly.io's ${variant}: ${asked}: ${
-        missed.length === 0 ? "kept" : "missed"
-      }`
+      `fly.io's ${variant}: ${asked}: ${missed.length === 0 ? "met" : "missed"}`
     )
   );
 }

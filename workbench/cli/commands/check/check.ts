@@ -249,7 +249,9 @@ function requestedOptions(
     (models === undefined ? {} : { consistencyModels: list(models) });
   const modelOptions = options.valuesFor(judge, known);
   if (models !== undefined && !isExplicit) {
-    notes.push(`The run was asked for ${models}, and is held against that.`);
+    notes.push(
+      `The run specified ${models}, so the history is checked against that.`,
+    );
   }
   return modelOptions;
 }

@@ -150,7 +150,7 @@ export function parseCheckOptions(args: readonly string[]): CheckOptions {
   const workload = workloadIn(args);
   const model = textIn(args, "model");
   if (workload !== undefined && model !== undefined) {
-    throw new UsageError("-w and --model both say what is checked: give one");
+    throw new UsageError("-w and --model cannot be used together; choose one");
   }
   const judge = workload !== undefined
     ? workloadNamed(workload)
@@ -164,7 +164,7 @@ export function parseCheckOptions(args: readonly string[]): CheckOptions {
   const { format, ...output } = given.values(checkFlags);
   if (given.words.length === 0) {
     throw new UsageError(
-      "check wants files with histories, or runs' folders; - is stdin",
+      "check requires history files or run folders, or - to read stdin",
     );
   }
   if (judge !== undefined) refuseForeignFlags(given, judge);
@@ -214,10 +214,12 @@ export function workloadNamed(name: string): Judge {
   const found = judgeOfWorkload(isOwnFile(name) ? resolve(name) : name);
   if (found !== undefined) return found;
   throw new UsageError(
-    `there is no workload ${name}: there are ` +
-      `${Object.keys(workloadSpecs).join(", ")}, and files such as ` +
+    `unknown workload ${name}; use one of ` +
+      `${Object.keys(workloadSpecs).join(", ")}, or a file such as ` +
       "mine/workload.ts" + meant(name, Object.keys(workloadSpecs)) +
-      (knownModel(name) === undefined ? "" : `; --model ${name} is a model`),
+      (knownModel(name) === undefined
+        ? ""
+        : `; ${name} is a model, so use --model ${name}`),
   );
 }
 
@@ -228,7 +230,7 @@ function modelNamed(name: string): Judge {
     : judgeNamed(name);
   if (found !== undefined) return found;
   throw new UsageError(
-    `there is no model ${name}: there are ${modelNames().join(", ")}, and ` +
-      `files such as mine/model.ts${meant(name, modelNames())}`,
+    `unknown model ${name}; use one of ${modelNames().join(", ")}, or ` +
+      `a file such as mine/model.ts${meant(name, modelNames())}`,
   );
 }

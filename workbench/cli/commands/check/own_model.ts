@@ -35,7 +35,7 @@ function linearizabilityCheck(model: Model<unknown>, path: string): Judge {
   const hasPartition = model.partition !== undefined;
   return {
     name: model.name,
-    about: "linearizable, as the model says",
+    about: "linearizable with respect to the model",
     schema: "own-model",
     functions: model.functions,
     check(history) {
@@ -44,7 +44,9 @@ function linearizabilityCheck(model: Model<unknown>, path: string): Judge {
         return checkLinearizability(history, model, { isKeyed });
       } catch (error) {
         throw new RunError(
-          `${path}: ${model.name} fails: ${formatModelError(error, path)}`,
+          `${path}: the model ${model.name} threw an error: ${
+            formatModelError(error, path)
+          }`,
         );
       }
     },

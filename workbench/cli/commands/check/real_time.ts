@@ -30,8 +30,9 @@ export function tellRealTime(
   if (!Array.isArray(models) || judge.needsRealTime?.(options) !== false) {
     return [];
   }
-  const allowed = `Real time is no part of ${models.join(" and ")}: a ` +
-    "transaction may count as earlier than one that had ended before it began.";
+  const allowed =
+    `Real-time order is not required by ${models.join(" and ")}, ` +
+    "so a transaction may be ordered before one that ended before it began.";
   const flag = `--consistency-models ${STRICT}`;
   if (history.length > MAX_EVENTS) return [`${allowed} ${flag} forbids that.`];
   const { stories = [] } = judge.check(history, {

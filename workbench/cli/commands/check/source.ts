@@ -88,8 +88,8 @@ export async function readSource(
   if (author === "workbench") {
     if (!existsSync(`${name}/test.json`)) {
       throw new RunError(
-        `${name} is no run's folder: it lacks test.json. Name the history's ` +
-          `file, ${join(name, "history.jsonl")}`,
+        `${name} is not a run folder, because it has no test.json. Pass the ` +
+          `history file instead: ${join(name, "history.jsonl")}`,
       );
     }
     const recording = await readFile(`${name}/history.jsonl`, {
@@ -118,9 +118,8 @@ export async function readSource(
     .map((file) => `${name}/${file}`).find((path) => existsSync(path));
   if (author === undefined || file === undefined) {
     throw new RunError(
-      `${name} is no run's folder with a history: it has neither ` +
-        "history.jsonl nor history.edn, jepsen.log or history.txt. Name the " +
-        "history's file",
+      `${name} is not a run folder, because it has no history.jsonl, ` +
+        "history.edn, jepsen.log or history.txt. Pass the history file instead",
     );
   }
   const setup = readJepsenSetup(name);

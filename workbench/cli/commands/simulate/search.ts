@@ -45,7 +45,7 @@ export async function search(
   const { seed: base } = run;
   const shardText = options.shard === undefined
     ? ""
-    : `, of which share ${shard.index} of ${shard.count} has ${size},`;
+    : `, ${size} of them in shard ${shard.index} of ${shard.count},`;
   say(
     `seed base ${base}: ${counted(seeds, "seed")}${shardText} on ${
       counted(pool.size, "core")

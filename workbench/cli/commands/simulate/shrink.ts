@@ -74,7 +74,7 @@ export async function shrink(
       text,
       ...newScript
         ? [
-          `Before that, save as ${newScript.file}:\n\n${newScript.text.trimEnd()}`,
+          `Before replaying, save this fault script as ${newScript.file}:\n\n${newScript.text.trimEnd()}`,
         ]
         : [],
       `\n${trace}\n`,
