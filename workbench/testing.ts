@@ -62,9 +62,11 @@ export interface TestClusterOptions extends Partial<NetworkOptions> {
   readonly seed?: string;
   /** The faults of disks. @default a kill loses only what is not synced */
   readonly disk?: Partial<DiskOptions>;
-  /** Gets what nodes log. @default a log line fails the test */
+  /** Receives the nodes' log lines. @default a log line fails the test */
   readonly log?: (text: string, id: string) => void;
-  /** @internal Told of each message; then the journal keeps none of them. */
+  /**
+   * @internal Receives each journal event instead of the journal storing it.
+   */
   readonly sink?: JournalSink;
 }
 
@@ -73,9 +75,9 @@ export interface Answer {
   /** All replies so far, errors included. */
   readonly replies: readonly Body[];
   /**
-   * Lets time pass until the first reply, which may be an error. It is
-   * undefined if no reply comes within 5 s of the request, when Maelstrom's
-   * clients give up.
+   * Advances time until the first reply, which may be an error. Returns
+   * undefined if no reply arrives within 5 s of the request, the timeout of
+   * Maelstrom's clients.
    */
   first(): Promise<Body | undefined>;
 }
@@ -84,8 +86,8 @@ export interface Answer {
 const CLIENT_TIMEOUT = 5000;
 
 /**
- * The most messages at one moment. More are an endless exchange, during which
- * time does not pass.
+ * The maximum number of messages at one instant. Exceeding it indicates an
+ * endless exchange, during which time cannot advance.
  */
 const MAX_AT_ONCE = 100_000;
 
@@ -117,13 +119,13 @@ export class TestCluster {
   readonly ids: readonly string[];
   /** All messages that were sent, and those that arrived. */
   readonly journal: Journal;
-  /** @internal Users' tests don't need it. */
+  /** @internal The simulated network. */
   readonly network: Network;
-  /** @internal For random choices of a test. */
+  /** @internal The source of a test's random choices. */
   readonly random: Random;
   /**
-   * Decides which further messages between servers are lost. The journal has
-   * none of them.
+   * Selects additional messages between servers to drop. They do not appear in
+   * the journal.
    */
   isLost?: (src: string, dest: string, body: Body) => boolean;
 
@@ -133,7 +135,7 @@ export class TestCluster {
   };
   readonly #nodes: ReadonlyMap<string, SimulatedNode>;
   readonly #clients = new Set<string>();
-  /** The callbacks for replies, by the request's sender and number. */
+  /** The reply callbacks, keyed by the request's sender and `msg_id`. */
   readonly #waiting = new Map<string, Map<unknown, (reply: Body) => void>>();
   /** The replies to each node's last `init`. */
   readonly #inits = new Map<string, Answer>();
@@ -143,13 +145,13 @@ export class TestCluster {
   #isRunning = false;
   #requests = 0;
   /**
-   * How many messages nodes and services have sent at the current time, in ms.
+   * The number of messages that nodes and services sent at the instant `since`.
    */
   readonly #sent = { since: 0, count: 0 };
 
   /**
-   * Creates a cluster. All nodes start at once, and get their names as soon as
-   * time passes.
+   * Creates a cluster. All nodes start immediately, and receive `init` as soon
+   * as time advances.
    */
   constructor(program: Program, options: TestClusterOptions = {}) {
     const { nodes = 1, args = [], seed = "test", log, disk, sink, ...network } =
@@ -204,8 +206,8 @@ export class TestCluster {
     for (const [name, service] of createServices(this.random.fork("kv"))) {
       this.#connect(name, ({ src, body }) => {
         const reply = service.handle(body, src);
-        const whole = { ...reply, in_reply_to: body.msg_id };
-        this.#send(name, src, stringifyJson(whole));
+        const replyBody = { ...reply, in_reply_to: body.msg_id };
+        this.#send(name, src, stringifyJson(replyBody));
       });
     }
     for (const id of this.ids) this.start(id);
@@ -227,9 +229,9 @@ export class TestCluster {
       Object.assign(this.#sent, { since: this.now(), count: 0 });
     }
     if (++this.#sent.count > MAX_AT_ONCE) {
-      const words = `messages go on without an end at ${this.now()} ms`;
+      const problem = `messages go on without an end at ${this.now()} ms`;
       const hint = "give the cluster a latency, or see who answers whom";
-      return this.#failed.reject(new Error(`${words}: ${hint}; ${text}`));
+      return this.#failed.reject(new Error(`${problem}: ${hint}; ${text}`));
     }
     const isLost = this.isLost && !involvesClient({ src, dest }) &&
       this.isLost(src, dest, parseNumbers(text) as Body);
@@ -239,7 +241,7 @@ export class TestCluster {
   // ---- time
 
   /**
-   * The virtual time since the beginning, in ms.
+   * Returns the virtual time since the cluster was created, in ms.
    *
    * @example
    * ```ts
@@ -298,9 +300,7 @@ export class TestCluster {
     await Promise.all([...this.#inits.values()].map((init) => init.first()));
   }
 
-  /**
-   * Lets time pass until the work is done, and all other work that is awaited.
-   */
+  /** Advances time until `work` and all other awaited promises have settled. */
   #until<T>(work: Promise<T>): Promise<T> {
     const result = Promise.race([work, this.#failed.promise]);
     const done = () => void this.#awaited.delete(result);
@@ -388,9 +388,10 @@ export class TestCluster {
    * const cluster = new TestCluster((node) =>
    *   node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) })
    * );
-   * const asked = [1, 2].map((n) => cluster.request("n0", echo({ echo: n })));
+   * const answers = [1, 2].map((n) => cluster.request("n0", echo({ echo: n
+   * })));
    * await cluster.pass(1);
-   * assert.deepEqual(asked.map((it) => it.replies[0].echo), [1, 2]);
+   * assert.deepEqual(answers.map(({ replies }) => replies[0].echo), [1, 2]);
    * ```
    */
   request(
@@ -411,8 +412,8 @@ export class TestCluster {
       this.#connect(src, () => {});
     }
     const text = textOf(message);
-    const whole = `${text.slice(0, -1)},"msg_id":${id}}`;
-    this.network.send(src, dest, undefined, whole);
+    const textWithId = `${text.slice(0, -1)},"msg_id":${id}}`;
+    this.network.send(src, dest, undefined, textWithId);
     const first = () => {
       this.#scheduler.at(giveUp, () => replied.resolve(undefined));
       return this.#until(replied.promise);
@@ -429,16 +430,16 @@ export class TestCluster {
    * import { message } from "glomers";
    * import { TestCluster } from "glomers/testing";
    *
-   * const news = message("news", {});
-   * const heard: string[] = [];
+   * const gossip = message("gossip", {});
+   * const senders: string[] = [];
    * const cluster = new TestCluster(
-   *   (node) => node.on(news, (_, { src }) => void heard.push(src)),
+   *   (node) => node.on(gossip, (_, { src }) => void senders.push(src)),
    *   { nodes: 2 },
    * );
    * await cluster.ready();
-   * cluster.send("n1", "n0", news());
+   * cluster.send("n1", "n0", gossip());
    * await cluster.pass(0);
-   * assert.deepEqual(heard, ["n1"]);
+   * assert.deepEqual(senders, ["n1"]);
    * ```
    */
   send(src: string, dest: string, message: Outgoing | Body | string): void {
@@ -532,7 +533,7 @@ export class TestCluster {
   }
 
   /**
-   * Pauses nodes. Messages to them wait.
+   * Pauses nodes. Messages to a paused node are queued.
    *
    * @example
    * ```ts
@@ -633,12 +634,14 @@ export class TestCluster {
     this.network.partition(new Map());
   }
 
-  /** Sets the share of messages between servers that are lost from now on. */
-  set pLoss(share: number) {
-    this.#options.pLoss = share;
+  /**
+   * Sets the probability that a message between servers is lost from now on.
+   */
+  set pLoss(probability: number) {
+    this.#options.pLoss = probability;
   }
 
-  /** The share of messages between servers that are lost. */
+  /** The probability that a message between servers is lost. */
   get pLoss(): number {
     return this.#options.pLoss;
   }
@@ -652,6 +655,6 @@ export class TestCluster {
 
 function textOf(message: Outgoing | Body | string): string {
   if (typeof message === "string") return message;
-  const isBody = (it: Outgoing | Body): it is Body => "type" in it;
+  const isBody = (value: Outgoing | Body): value is Body => "type" in value;
   return stringifyJson(isBody(message) ? message : message.body);
 }

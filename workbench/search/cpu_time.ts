@@ -1,50 +1,56 @@
 /**
- * Limits to what a process may use of a processor. On a machine that does much
- * else, a clock on the wall would end a run for what others do.
+ * Limits the CPU time of a process. A wall-clock limit would fail runs merely
+ * because the machine is busy.
  *
  * @module
  */
 import { existsSync, readFileSync } from "node:fs";
 
 /** `/proc` counts in hundredths of a second. */
-const TICKS = 100;
+const TICKS_PER_SECOND = 100;
 
-/** A process that uses nothing is ended after so many times its limit. */
-const PATIENCE = 10;
+/**
+ * The wall-clock limit as a multiple of the CPU limit. It catches idle
+ * processes.
+ */
+const WALL_CLOCK_FACTOR = 10;
 
-/** Only Linux tells. */
-const isTold = existsSync("/proc/self/stat");
+/** Whether the CPU time of other processes is available, as it is on Linux. */
+const hasProcStat = existsSync("/proc/self/stat");
 
-/** Seconds of a processor that a process has used; the clock's, if none tells. */
-function usedBy(pid: number): number {
-  if (!isTold) return performance.now() / 1000;
+/**
+ * Returns a process's CPU time in seconds, or the wall-clock time without
+ * `/proc`.
+ */
+function cpuSecondsOf(pid: number): number {
+  if (!hasProcStat) return performance.now() / 1000;
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    // The name before it may have spaces.
+    // Skip the command name, which may contain spaces.
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-    return (Number(fields[11]) + Number(fields[12])) / TICKS;
+    return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
   } catch {
-    return 0; // it has ended, and uses nothing more
+    return 0; // the process has exited
   }
 }
 
 /**
- * Calls back when a process has used so many seconds from now on.
+ * Calls `callback` when a process has used `limit` more seconds of CPU time.
  *
- * @returns calls it off
+ * @returns a function that cancels the limit
  */
 export function afterCpuTime(
   pid: number,
   limit: number,
   callback: () => void,
 ): () => void {
-  const last = usedBy(pid) + limit;
-  const end = performance.now() + PATIENCE * limit * 1000;
+  const cpuDeadline = cpuSecondsOf(pid) + limit;
+  const wallDeadline = performance.now() + WALL_CLOCK_FACTOR * limit * 1000;
   let timer: ReturnType<typeof setTimeout>;
   const wait = (seconds: number) => {
     timer = setTimeout(() => {
-      const left = last - usedBy(pid);
-      if (left <= 0 || performance.now() >= end) callback();
+      const left = cpuDeadline - cpuSecondsOf(pid);
+      if (left <= 0 || performance.now() >= wallDeadline) callback();
       else wait(Math.max(left, 0.05));
     }, seconds * 1000);
   };

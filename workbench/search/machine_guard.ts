@@ -1,11 +1,11 @@
 /**
- * Keeps programs under simulation from the machine's clocks, timers and
- * randomness: what they give can't be had again from a seed. Whoever asks for
- * them gets an error that says what to use instead, however it is reached:
- * as a global, by an import of a built-in module or by `require`, from the
- * program or from a package that it imports.
+ * Blocks simulated programs from using the host's clocks, timers and
+ * randomness, which a seed cannot reproduce. Any access throws an error that
+ * names the alternative. This covers globals, imports of built-in modules and
+ * `require`, both in the program and in its dependencies.
  *
- * What the workbench itself needs of these, it takes before they are guarded.
+ * The workbench captures the originals that it needs before the guard is
+ * installed.
  *
  * @module
  */
@@ -34,7 +34,7 @@ const ARGUMENTS = "node.option() or node.flag(), and call run() only " +
   "`if (import.meta.main)`";
 const LOG = "node.log() or console.error()";
 
-/** Guarded names, by a pattern of them, with what to use instead. */
+/** Patterns of guarded names, each with the alternative to suggest. */
 type Guarded = readonly (readonly [names: RegExp, instead: Instead])[];
 
 const timers: Guarded = [[/^set|^scheduler$/, TIMER]];
@@ -42,7 +42,7 @@ const timers: Guarded = [[/^set|^scheduler$/, TIMER]];
 const builtIns: Readonly<Record<string, Guarded>> = {
   "node:crypto": [
     [/^(random|generate|getRandom|pseudoRandom|p?rng$)/, CHANCE],
-    // Keys of their own, random padding, random nonces.
+    // These use random keys, padding or nonces.
     [/DiffieHellman|ECDH|^(publicEncrypt|sign|createSign|Sign)$/, CHANCE],
     [/^(checkPrime|hkdf|pbkdf2|scrypt)$/, "its twin that ends with Sync"],
   ],
@@ -64,12 +64,14 @@ const builtIns: Readonly<Record<string, Guarded>> = {
   "node:timers": [...timers, [/^promises$/, TIMER]],
   "node:timers/promises": timers,
   "node:v8": [[/[hH]eap|Profiler|Coverage|^setFlags|^queryObj/, undefined]],
-  // A context has a Date and a Math of its own.
+  // A new context has its own, unguarded Date and Math.
   "node:vm": [[/^(create|runIn|runInNew)Context$/, "runInThisContext()"]],
 };
 
-/** What needs a permission is Deno's to refuse. */
-const denos: Guarded = [
+/**
+ * The guarded parts of `Deno`. Deno itself blocks APIs that need a permission.
+ */
+const denoApis: Guarded = [
   [/^args$/, ARGUMENTS],
   [/^std(out|err)$/, LOG],
   [/^(stdin|p?pid|memoryUsage|cpuUsage|exit|exitCode|cron)$/, undefined],
@@ -79,7 +81,7 @@ const denos: Guarded = [
 
 const builtIn = (name: string): object => process.getBuiltinModule(name) ?? {};
 
-/** Refuses whatever is asked of it. */
+/** Returns a placeholder that throws on any property access or call. */
 function guardedValue(name: string, instead: Instead): object {
   return new Proxy(Function, {
     get: () => refuse(name, instead),
@@ -92,8 +94,8 @@ function guardedValue(name: string, instead: Instead): object {
 }
 
 /**
- * A copy of an object, in which some properties are guarded. The others are the
- * real one's, also when they change.
+ * Returns a copy of an object with some properties guarded. The other
+ * properties forward to the original, so they reflect later changes.
  */
 function guardedObject<T extends object>(
   real: T,
@@ -125,7 +127,10 @@ function guardedObject<T extends object>(
   return copy;
 }
 
-/** `timers.promises` for `node:timers/promises`. */
+/**
+ * Converts a module name for messages: `node:timers/promises` becomes
+ * `timers.promises`.
+ */
 const titleOf = (module: string) =>
   module.replace("node:", "").replace("/", ".");
 
@@ -135,11 +140,17 @@ const guardedModules = new Map(
   }),
 );
 
-/** A built-in module as programs see it, or undefined if it is harmless. */
+/**
+ * Returns the guarded version of a built-in module, or undefined if it needs no
+ * guard.
+ */
 export const guardedModule = (name: string): object | undefined =>
   guardedModules.get(name);
 
-/** What a built-in module exports under a name, without asking for it. */
+/**
+ * Returns the guarded version of a module's export, without triggering the
+ * guard.
+ */
 export function guardedExport(module: string, name: string): unknown {
   const found = builtIns[module].find(([names]) => names.test(name));
   const { value } = Object.getOwnPropertyDescriptor(builtIn(module), name) ??
@@ -149,40 +160,46 @@ export function guardedExport(module: string, name: string): unknown {
     : guardedValue(`${titleOf(module)}.${name}`, found[1]);
 }
 
-/** By what name the modules that are made here find this one. */
-const HERE = "glomers: machine guard";
+/**
+ * The key of the global symbol through which generated modules reach this
+ * module.
+ */
+const GLOBAL_KEY = "glomers: machine guard";
 
-/** A module that exports what is guarded in place of a built-in one. */
+/** Generates the source of a module that replaces a built-in module. */
 function sourceOf(name: string): string {
   const names = Object.getOwnPropertyNames(builtIn(name))
-    .filter((it) => it !== "default");
+    .filter((key) => key !== "default");
   const module = JSON.stringify(name);
   return [
-    `const { guardedExport, guardedModule } = globalThis[Symbol.for("${HERE}")];`,
+    `const { guardedExport, guardedModule } = globalThis[Symbol.for("${GLOBAL_KEY}")];`,
     `const module = guardedModule(${module});`,
     `export { module as default, module as "module.exports" };`,
-    ...names.map((it, i) =>
-      `const x${i} = guardedExport(${module}, "${it}");\n` +
-      `export { x${i} as "${it}" };`
+    ...names.map((key, i) =>
+      `const x${i} = guardedExport(${module}, "${key}");\n` +
+      `export { x${i} as "${key}" };`
     ),
   ].join("\n");
 }
 
-/** The node library, for programs that import it from the package. */
+/**
+ * Generates a module that exports the node library, for `import ... from
+ * "glomers"`.
+ */
 const sourceOfLibrary = (): string =>
   [
-    `const { library } = globalThis[Symbol.for("${HERE}")];`,
+    `const { library } = globalThis[Symbol.for("${GLOBAL_KEY}")];`,
     `export const { ${Object.keys(library).join(", ")} } = library;`,
   ].join("\n");
 
-/** Further functions and classes, by who has them. */
+/** Additional functions and classes to guard, grouped by owner. */
 const functions: Functions = [
   ...subtleCrypto(
     "createHash() and the like of node:crypto, which don't work behind the " +
       "clock's back",
   ),
   [
-    // Deno loads this module without asking hooks.
+    // Deno loads this module without calling the module hooks.
     builtIn("node:worker_threads"),
     "worker_threads.",
     "Worker MessageChannel BroadcastChannel",
@@ -196,11 +213,14 @@ const functions: Functions = [
   ],
 ];
 
-/** Guards the machine, as soon as {@linkcode start} is called; once. */
+/**
+ * Installs the guards, which take effect after {@linkcode start}. Call it only
+ * once.
+ */
 export function install(): void {
   const prefix = new URL("guarded/", import.meta.url).href;
   const shared = { guardedExport, guardedModule, library };
-  Reflect.set(globalThis, Symbol.for(HERE), shared);
+  Reflect.set(globalThis, Symbol.for(GLOBAL_KEY), shared);
   registerHooks({
     resolve(specifier, context, next) {
       const name = `node:${specifier.replace(/^node:/, "")}`;
@@ -221,9 +241,9 @@ export function install(): void {
   guardWeb();
   guardFunctions(functions);
   syncBuiltinESMExports();
-  replace(globalThis, "Deno", guardedObject(Deno, "Deno", denos));
+  replace(globalThis, "Deno", guardedObject(Deno, "Deno", denoApis));
   replace(globalThis, "process", guardedModule("node:process"));
-  // Node's own listener asks for the process's id.
+  // Node's default listener reads `process.pid`, which is guarded.
   process.removeAllListeners("warning");
   process.on("warning", (warning) => console.error(`${warning}`));
 }

@@ -1,5 +1,5 @@
 /**
- * How quick, how costly and how available one run was.
+ * The latency, message cost and availability of a run.
  *
  * @module
  */
@@ -7,20 +7,23 @@ import { ErrorCode } from "../../lib/maelstrom.ts";
 import { type Op, pairs } from "../../checkers/history.ts";
 import { type Simulation } from "../run/simulation.ts";
 
-/** Times in ms. */
+/** The performance figures of a run. Times are in ms. */
 export interface RunFigures {
-  /** The share of operations that ended ok: what `--availability` looks at. */
+  /**
+   * The fraction of operations that succeeded, which `--availability` checks.
+   */
   readonly ok: number;
   /**
-   * The share that was answered: ok, or with what the data does not allow. What
-   * asks no node, as a crash of a client, does not count.
+   * The fraction of operations that succeeded or got an error about the data,
+   * such as a missing key. Operations that send no request, such as client
+   * crashes, are excluded.
    */
   readonly answered: number;
-  /** Messages between servers, services included, for each operation. */
+  /** Messages between servers, including services, per operation. */
   readonly messages: number;
-  /** Of operations that ended ok; absent if none did. */
+  /** The latency of successful operations. Absent if none succeeded. */
   readonly latency?: Times;
-  /** Until all reads show a value, if the workload looks at that. */
+  /** The time until all reads contain a value, if the workload measures it. */
   readonly stable?: Times;
 }
 
@@ -30,8 +33,8 @@ export interface Times {
   readonly max: number;
 }
 
-/** What a node says of its data. */
-const answers: readonly unknown[] = [
+/** The error codes that describe the data instead of a failure. */
+const dataErrors: readonly unknown[] = [
   ErrorCode.keyDoesNotExist,
   ErrorCode.keyAlreadyExists,
   ErrorCode.preconditionFailed,
@@ -39,10 +42,13 @@ const answers: readonly unknown[] = [
 
 const isAnswer = (op: Op | undefined): boolean =>
   op?.type === "ok" ||
-  Array.isArray(op?.error) && answers.includes(op.error[0]);
+  Array.isArray(op?.error) && dataErrors.includes(op.error[0]);
 
-/** Of unknown fate, though nothing went wrong: nobody was asked. */
-const asksNobody = (op: Op | undefined): boolean =>
+/**
+ * Detects operations that send no request. They are indeterminate but have no
+ * error.
+ */
+const sendsNoRequest = (op: Op | undefined): boolean =>
   op?.type === "info" && op.error === undefined;
 
 function timesOf(
@@ -53,19 +59,25 @@ function timesOf(
   return { median, p99, max };
 }
 
-/** A run's figures. */
+/** Computes the figures of a run. */
 export function figuresOfRun(
   { history, net, latencies, workload }: Pick<
     Simulation,
     "history" | "net" | "latencies" | "workload"
   >,
 ): RunFigures {
-  const ends = pairs(history).map(({ complete }) => complete);
-  const asked = ends.filter((it) => !asksNobody(it));
-  const share = (part: number, of: number) => of === 0 ? 1 : part / of;
+  const completions = pairs(history).map(({ complete }) => complete);
+  const requests = completions.filter((completion) =>
+    !sendsNoRequest(completion)
+  );
+  const fraction = (part: number, total: number) =>
+    total === 0 ? 1 : part / total;
   return {
-    ok: share(ends.filter((it) => it?.type === "ok").length, ends.length),
-    answered: share(asked.filter(isAnswer).length, asked.length),
+    ok: fraction(
+      completions.filter((completion) => completion?.type === "ok").length,
+      completions.length,
+    ),
+    answered: fraction(requests.filter(isAnswer).length, requests.length),
     messages: net.servers.msgsPerOp ?? 0,
     latency: timesOf(latencies),
     stable: timesOf(workload.stableLatencies),

@@ -1,5 +1,5 @@
 /**
- * Processes that run seeds side by side.
+ * A pool of worker processes that run seeds in parallel.
  *
  * @module
  */
@@ -21,46 +21,49 @@ import { type SeedJob, type Unusable, type Verdict } from "./verdict.ts";
 import { WorkerLog } from "./worker_log.ts";
 
 export interface SeedPoolOptions {
-  /** How many processes. @default as many as there are cores */
+  /** The number of processes. @default the number of cores */
   readonly size?: number;
   /**
-   * The modules of the programs that run. They get no permissions; to read
-   * these modules, and what they import, is all that a process may do.
+   * The modules to run. A worker may read only these modules and their imports,
+   * and has no other permissions apart from `storePath`.
    */
   readonly programs: readonly string[];
-  /** What is run in place of a program that had to be built. @default itself */
+  /**
+   * The compiled module that replaces a source program, if it had to be built.
+   */
   readonly built?: { readonly source: string; readonly module: string };
   /** A folder that the processes may write to. @default none */
   readonly storePath?: string;
-  /** How long a run may take, in seconds of a processor. */
+  /** The CPU time limit of a run, in seconds. */
   readonly timeout: number;
-  /** The folder of the project whose workbench runs them. @default this one */
+  /** The checkout whose workbench runs the seeds. @default this one */
   readonly project?: string;
-  /** Whether what the runs log is shown. @default false */
+  /** Whether to print the runs' logs. @default false */
   readonly showLogs?: boolean;
   /** Closes the pool. */
   readonly signal?: AbortSignal;
 }
 
-/** No seed can be run. The message says why. */
+/** An error that prevents every seed from running. */
 export class UnusableProgram extends RunError {
   override readonly name: string = "UnusableProgram";
 }
 
-/** The most memory that a run may take, in MB. */
+/** The heap limit of a worker, in MB. */
 const MAX_HEAP = 2048;
 
-interface Waiting {
+interface QueuedJob {
   readonly job: SeedJob;
   readonly resolve: (verdict: Verdict) => void;
   readonly reject: (error: Error) => void;
 }
 
+/** Runs seeds in worker processes, which it starts on demand and reuses. */
 export class SeedPool implements SeedRunner {
   readonly size: number;
-  readonly #queue: Waiting[] = [];
+  readonly #queue: QueuedJob[] = [];
   readonly #idle: SeedProcess[] = [];
-  readonly #all = new Set<SeedProcess>();
+  readonly #processes = new Set<SeedProcess>();
   readonly #watchdog = new Watchdog();
   readonly #worker: string;
   readonly #files: Promise<readonly string[]>;
@@ -70,7 +73,7 @@ export class SeedPool implements SeedRunner {
     this.size = options.size ?? navigator.hardwareConcurrency;
     const { project } = options;
     this.#worker = project === undefined
-      ? besideThis("seed_worker")
+      ? siblingModule("seed_worker")
       : join(project, "workbench/search/seed_worker.ts");
     const config = join(
       project ?? fileURLToPath(new URL("../..", import.meta.url)),
@@ -84,11 +87,11 @@ export class SeedPool implements SeedRunner {
   }
 
   /**
-   * Runs one seed, when there is a process for it. A run that does not end in
-   * time, or ends its process, is a failure.
+   * Runs a seed as soon as a worker is free. A run that times out or crashes
+   * its worker is invalid.
    *
    * @throws {UnusableProgram}
-   * @throws {Error} the pool was closed
+   * @throws {Error} if the pool was closed
    */
   async run(job: SeedJob): Promise<Verdict> {
     const files = await this.#files;
@@ -99,26 +102,28 @@ export class SeedPool implements SeedRunner {
   }
 
   /**
-   * The same, in a process that has run nothing else before.
+   * Like {@linkcode run}, but uses a fresh process.
    *
    * @throws {UnusableProgram}
-   * @throws {Error} the pool was closed
+   * @throws {Error} if the pool was closed
    */
   async runAlone(job: SeedJob): Promise<Verdict> {
     const files = await this.#files;
     if (this.#closed) throw new Error("interrupted");
     const process = this.#start(files);
-    this.#all.add(process);
+    this.#processes.add(process);
     try {
       return await this.#verdict(process, job);
     } finally {
       await process.kill();
-      this.#all.delete(process);
+      this.#processes.delete(process);
       this.#next(files);
     }
   }
 
-  /** Runs seeds side by side, and yields the verdicts in the seeds' order. */
+  /**
+   * Runs seeds in parallel, and yields the verdicts in the order of the jobs.
+   */
   all<J extends SeedJob>(
     jobs: Iterable<J>,
   ): AsyncGenerator<[job: J, verdict: Verdict]> {
@@ -134,9 +139,9 @@ export class SeedPool implements SeedRunner {
     while (this.#queue.length > 0) {
       let process = this.#idle.pop();
       if (process === undefined) {
-        if (this.#all.size >= this.size) return;
+        if (this.#processes.size >= this.size) return;
         process = this.#start(files);
-        this.#all.add(process);
+        this.#processes.add(process);
       }
       const waiting = this.#queue.shift();
       if (waiting === undefined) return;
@@ -146,7 +151,8 @@ export class SeedPool implements SeedRunner {
 
   #start(files: readonly string[]): SeedProcess {
     const { storePath } = this.options;
-    // Deno takes no comma in a path: then the folder above must do.
+    // Deno's permission flags cannot contain a comma, so use the nearest parent
+    // folder without one.
     const list = (paths: readonly string[]) =>
       paths.map((path) => path.replace(/[^/]*,.*/s, "")).join();
     const permissions = [
@@ -163,11 +169,11 @@ export class SeedPool implements SeedRunner {
     );
   }
 
-  async #perform(process: SeedProcess, waiting: Waiting): Promise<void> {
+  async #perform(process: SeedProcess, waiting: QueuedJob): Promise<void> {
     const { job, resolve, reject } = waiting;
     await this.#verdict(process, job).then(resolve, reject);
     if (process.alive) this.#idle.push(process);
-    else this.#all.delete(process);
+    else this.#processes.delete(process);
   }
 
   async #verdict(process: SeedProcess, job: SeedJob): Promise<Verdict> {
@@ -178,17 +184,17 @@ export class SeedPool implements SeedRunner {
   }
 
   /**
-   * Ends all processes; what is under way is rejected.
+   * Kills all workers and rejects the pending jobs.
    *
-   * @returns when none of them is left: whoever ends sooner may leave some
-   * behind for a moment, or, where nobody buries orphans, for good
+   * @returns a promise that resolves when all workers have exited. Exiting
+   * earlier may leave them as zombies if the system does not reap orphans.
    */
   async close(): Promise<void> {
     this.#closed = true;
-    const ends = [...this.#all].map((process) => process.kill());
+    const ends = [...this.#processes].map((process) => process.kill());
     this.#next([]);
     await Promise.all(ends);
-    await this.#files.catch(() => {}); // they are found out by processes, too
+    await this.#files.catch(() => {}); // also waits for `deno info`
     await this.#watchdog[Symbol.asyncDispose]();
   }
 
@@ -197,13 +203,19 @@ export class SeedPool implements SeedRunner {
   }
 }
 
-/** A module in this folder, which is JavaScript in a package. */
-function besideThis(name: string): string {
+/**
+ * Returns the path of a module in this folder. In the npm package it is a `.js`
+ * file.
+ */
+function siblingModule(name: string): string {
   const source = fileURLToPath(new URL(`./${name}.ts`, import.meta.url));
   return existsSync(source) ? source : source.replace(/ts$/, "js");
 }
 
-/** The files that a module consists of, as far as Deno can tell beforehand. */
+/**
+ * Lists a module's file and the dependencies that `deno info` can find
+ * statically.
+ */
 async function filesOf(module: string, config: string): Promise<string[]> {
   const { stdout } = await new Deno.Command(Deno.execPath(), {
     args: [
@@ -216,7 +228,7 @@ async function filesOf(module: string, config: string): Promise<string[]> {
     ],
     stderr: "null",
   }).output();
-  // What is wrong with the module is told when it is imported.
+  // Errors in the module are reported later, when a worker imports it.
   const { modules = [] }: { modules?: readonly { local?: string }[] } = JSON
     .parse(new TextDecoder().decode(stdout) || "{}");
   return [module, ...modules.flatMap(({ local }) => local ?? [])];
@@ -231,7 +243,7 @@ function consoleLimitOf({ run }: SeedJob): number {
   return isShared ? Infinity : logLimitAt(run.timeLimit * 1000);
 }
 
-/** One process, which runs one seed at a time. */
+/** A worker process, which runs one seed at a time. */
 class SeedProcess {
   alive = true;
   #hasEnded = false;
@@ -250,18 +262,18 @@ class SeedProcess {
       args: [
         "run",
         "--no-prompt",
-        "--cached-only", // no seed waits for a network
+        "--cached-only", // never download during a run
         ...permissions,
         `--v8-flags=--max-old-space-size=${MAX_HEAP},` +
         `--wasm-max-mem-pages=${MAX_PAGES_PER_MODULE}`,
         module,
       ],
-      // A seed gives the same, wherever the machine stands.
+      // Results must not depend on the machine's time zone or locale.
       env: { TZ: "UTC", LC_ALL: "en_US.UTF-8" },
       stdin: "piped",
       stdout: "piped",
       stderr: "piped",
-      detached: true, // a terminal's signals are for us: we end it
+      detached: true, // the parent handles Ctrl-C and kills the worker
     }).spawn();
     const { pid } = this.#process;
     watchdog.watch(pid);
@@ -281,31 +293,34 @@ class SeedProcess {
       : job;
   }
 
-  /** The line that follows a run's reports, unless the process ends before. */
+  /**
+   * Reads progress reports until the verdict. `value` is undefined if the
+   * worker exits first.
+   */
   async #answer(): Promise<{ value?: string; reach?: Reach; silence: number }> {
     const began = performance.now();
-    let heard = began;
+    let reportedAt = began;
     let reach: Reach | undefined;
     for (;;) {
       const { value } = await this.#lines.next();
       const now = performance.now();
       if (!value?.startsWith('{"reach":')) {
-        return { value, reach, silence: (now - heard) / (now - began) };
+        return { value, reach, silence: (now - reportedAt) / (now - began) };
       }
       reach = JSON.parse(value).reach;
-      heard = now;
+      reportedAt = now;
     }
   }
 
   #ready: Promise<unknown> | undefined;
 
   async perform(job: SeedJob): Promise<Verdict | Unusable> {
-    // It is no run's fault how long a process takes to start.
+    // The worker's startup does not count toward the time limit.
     await (this.#ready ??= this.#lines.next());
     const { timeout } = this.options;
-    let late = false;
-    const callOff = afterCpuTime(this.#process.pid, timeout, () => {
-      late = true;
+    let hasTimedOut = false;
+    const cancelTimeout = afterCpuTime(this.#process.pid, timeout, () => {
+      hasTimedOut = true;
       this.kill();
     });
     let hasFlooded = false;
@@ -316,9 +331,9 @@ class SeedProcess {
     const send = new TextEncoder().encode(
       `${JSON.stringify(this.#withBuilt(job))}\n`,
     );
-    this.#writer.write(send).catch(() => {}); // it ended: so will its output
+    this.#writer.write(send).catch(() => {}); // an exit is detected below
     const { value, reach, silence } = await this.#answer();
-    callOff();
+    cancelTimeout();
     await this.#log.caughtUp();
     if (value !== undefined && !hasFlooded) {
       try {
@@ -343,12 +358,12 @@ class SeedProcess {
     if (hasFlooded) {
       cause =
         `The program's console output exceeded the log limit. ${LOG_LIMIT}`;
-    } else if (late) {
+    } else if (hasTimedOut) {
       cause = `The run did not end within ${timeout} s. ${
         whyLate(reach, silence)
       }`;
     }
-    const type = late ? "timeout" : "crash";
+    const type = hasTimedOut ? "timeout" : "crash";
     return {
       valid: false,
       kinds: [type],

@@ -1,6 +1,6 @@
 /**
- * How far a run has come. Its process says so now and then, since it can't be
- * asked any more when its time is up.
+ * Reports the progress of a simulated run. A worker sends reports periodically,
+ * because it may be unresponsive by the time it is killed for a timeout.
  *
  * @module
  */
@@ -9,31 +9,35 @@ import {
   type JournalSink,
 } from "../cluster/network/journal.ts";
 
+/** A progress report. */
 export interface Reach {
-  /** Virtual, in ms. */
+  /** The virtual time, in ms. */
   readonly time: number;
   readonly messages: number;
-  /** Those of them from and to clients. */
+  /** The number of messages from or to clients. */
   readonly ofClients: number;
-  /** Whether only the verdict is to come. */
+  /** Whether the run has ended and is being checked. */
   readonly isOver: boolean;
 }
 
-// The machine's, which programs under simulation can't have.
+// Captured now, because the real clock is guarded during a simulation.
 const now = performance.now.bind(performance);
 
-/** From one report to the next, in ms of the machine. */
+/** The interval between reports, in real ms. */
 const INTERVAL = 100;
-/** From one look at the machine's clock to the next. */
-const EVENTS = 32;
-/** More messages than this for each of the clients' are a storm. */
-const STORM = 200;
+/** The number of events between readings of the real clock. */
+const EVENTS_PER_CHECK = 32;
+/**
+ * The number of messages per client message above which a run is a message
+ * storm.
+ */
+const STORM_RATIO = 200;
 
-/** Follows one run. */
+/** Tracks the progress of one run and reports it periodically. */
 export class ReachReporter {
   readonly #reach = { time: 0, messages: 0, ofClients: 0, isOver: false };
   #events = 0;
-  #toldAt = now();
+  #reportedAt = now();
 
   constructor(private readonly tell: (reach: Reach) => void) {}
 
@@ -45,8 +49,11 @@ export class ReachReporter {
 
   readonly onEvent = (time: number): void => {
     this.#reach.time = time;
-    if (++this.#events % EVENTS > 0 || now() - this.#toldAt < INTERVAL) return;
-    this.#toldAt = now();
+    if (
+      ++this.#events % EVENTS_PER_CHECK > 0 ||
+      now() - this.#reportedAt < INTERVAL
+    ) return;
+    this.#reportedAt = now();
     this.tell(this.#reach);
   };
 
@@ -54,10 +61,11 @@ export class ReachReporter {
 }
 
 /**
- * What took a run's time, and what to do.
+ * Explains why a run timed out, and what to do.
  *
- * @param reach its last report, if there was any
- * @param silence the share of its time that passed after that, from 0 to 1
+ * @param reach the run's last progress report, if any
+ * @param silence the fraction of the run's real time that passed after that
+ * report
  */
 export function whyLate(reach: Reach | undefined, silence: number): string {
   const loops = "a node loops without ever waiting, or computes for longer " +
@@ -68,7 +76,7 @@ export function whyLate(reach: Reach | undefined, silence: number): string {
     ? "The nodes were done, but not the checkers: raise --seed-timeout."
     : silence > 0.5
     ? `Then time stood still: ${loops}`
-    : messages > STORM * ofClients
+    : messages > STORM_RATIO * ofClients
     ? "That is a storm of messages: do nodes answer each other's answers? " +
       "Replay it with --log-net-send."
     : "It was still going on: raise --seed-timeout, or lower --time-limit.";

@@ -1,7 +1,7 @@
 /**
- * A process that runs seeds: jobs come as lines of JSON on stdin, verdicts go
- * to stdout. It is a process of its own so that a program that never ends, or
- * takes all memory, can be killed and told from the others.
+ * The worker process that runs seeds. It reads jobs as JSON lines from stdin
+ * and writes verdicts to stdout. Using a separate process lets the pool kill a
+ * run that hangs or exhausts memory without affecting other runs.
  *
  * @module
  */
@@ -35,19 +35,19 @@ import {
   verdictOf,
 } from "./verdict.ts";
 
-// Programs can't have it, but this process needs it.
+// Captured now, because timers are guarded during a simulation.
 const { setImmediate } = globalThis;
 
-const wanted: Wanted<Program> = {
+const programExport: Wanted<Program> = {
   flag: "program",
   kind: "function",
   example: "`export default function (node: Node) { ... }`",
-  is: (it): it is Program => typeof it === "function",
+  is: (value): value is Program => typeof value === "function",
 };
 
 let lastCompiled: { path: string; module: WebAssembly.Module } | undefined;
 
-/** A program of another language, which is compiled once. @throws {RunError} */
+/** Compiles a WebAssembly module and caches the result. @throws {RunError} */
 function compiled(path: string): WebAssembly.Module {
   if (lastCompiled?.path === path) return lastCompiled.module;
   try {
@@ -60,7 +60,7 @@ function compiled(path: string): WebAssembly.Module {
   }
 }
 
-/** What a program asked for and was denied, last. */
+/** The most recent access that the program was denied. */
 let denied: string | undefined;
 
 /** The stack traces of the first unhandled rejections in the current run. */
@@ -68,23 +68,25 @@ const rejections: string[] = [];
 const MAX_REJECTIONS = 1000;
 const REJECTION_TURNS = 3;
 
-/** Looks for an error that says what a program may not do. */
-function note(text: string): void {
+/** Records a denied access if the text mentions one. */
+function detectDenial(text: string): void {
   const [found] =
     /Requires \w+ access(?= to )?.*?(?=, run again)/s.exec(text) ??
       [];
-  const refusal = machineGuard.refusals().find((it) => text.includes(it.text));
+  const refusal = machineGuard.refusals().find((entry) =>
+    text.includes(entry.text)
+  );
   denied = refusal ? `${refusal.text}, ${refusal.where}` : found ?? denied;
 }
 
-const whyDenied = (path: string, what: string) =>
-  `${path} asked for more than its node gives it: ${what}.\nUnder simulate a ` +
+const whyDenied = (path: string, access: string) =>
+  `${path} asked for more than its node gives it: ${access}.\nUnder simulate a ` +
   "program has no permissions: no files, network, processes or environment, " +
   "and none of the machine's clocks, timers and randomness, since what " +
   "comes from outside of the run can't be had again from its seed. " +
   "The node has messages, time, randomness and arguments.";
 
-/** Runs a seed, while programs can't reach the machine's clocks and chance. */
+/** Runs a seed with the host's clocks, timers and randomness guarded. */
 export async function perform(
   job: SeedJob,
   report: (reach: Reach) => void = () => {},
@@ -108,10 +110,10 @@ async function performGuarded(
     await loadOwn(options);
     program = options.program.endsWith(".wasm")
       ? compiled(options.program)
-      : await loadOwnModule(options.program, wanted);
+      : await loadOwnModule(options.program, programExport);
   } catch (error) {
     const text = messageOf(error);
-    note(text);
+    detectDenial(text);
     return {
       unusable: denied ? whyDenied(options.program, denied) : text,
     };
@@ -140,12 +142,19 @@ async function performGuarded(
   let run: Simulation;
   try {
     run = storePath !== undefined
-      ? await replay(options, program, storePath, note, onMessage, settings)
+      ? await replay(
+        options,
+        program,
+        storePath,
+        detectDenial,
+        onMessage,
+        settings,
+      )
       : await simulate(options, program, {
         ...settings,
         keepJournal: want === "trace",
         onMessage,
-        log: (_, text) => note(text),
+        log: (_, text) => detectDenial(text),
       });
   } catch (error) {
     if (error instanceof RunError) return { unusable: error.message };
@@ -154,9 +163,9 @@ async function performGuarded(
   const { journal, history, ...result } = run;
   const hasFailed = result.valid !== true;
   if (hasFailed || machineGuard.refusals().length > 0) {
-    result.explanation.forEach(note);
-    // No time passed for what a program asked of the machine: it may be denied
-    // only now.
+    result.explanation.forEach(detectDenial);
+    // The simulation did not wait for real I/O, so a permission error may still
+    // be pending.
     for (let turn = 0; turn < 20 && denied === undefined; turn++) {
       await new Promise((resolve) => setImmediate(resolve));
     }
@@ -184,11 +193,11 @@ async function performGuarded(
 }
 
 /**
- * Keeps stdout for verdicts. What a program prints goes where it does no harm.
+ * Reserves stdout for verdicts by redirecting the program's output to stderr.
  *
- * @returns writes a verdict
+ * @returns a function that writes a verdict
  */
-function answers(): (verdict: unknown) => void {
+function reserveStdout(): (verdict: unknown) => void {
   const write = process.stdout.write.bind(process.stdout);
   process.stdout.write = process.stderr.write.bind(process.stderr);
   console.log = console.info = console.debug = console.error;
@@ -199,24 +208,24 @@ function answers(): (verdict: unknown) => void {
   return (verdict) => write(`${stringifyJson(verdict)}\n`);
 }
 
-/** Runs seeds until there are no more. */
+/** Runs jobs until stdin is closed. */
 export async function work(): Promise<void> {
-  const answer = answers();
+  const answer = reserveStdout();
   machineGuard.install();
   globalThis.addEventListener("unhandledrejection", (event) => {
     event.preventDefault();
     const { reason } = event;
     const text = `unhandled rejection: ${reason?.stack ?? reason}`;
-    note(text);
+    detectDenial(text);
     if (rejections.length < MAX_REJECTIONS) rejections.push(text);
     console.error(text);
   });
-  // What was denied is told when the run ends, not by the end of the process.
+  // Report a denied access in the verdict instead of crashing the worker.
   globalThis.addEventListener("error", (event) => {
     const { error } = event;
     if (!(error instanceof Deno.errors.NotCapable)) return;
     event.preventDefault();
-    note(error.message);
+    detectDenial(error.message);
     console.error(error.stack);
   });
   answer("ready");

@@ -1,33 +1,33 @@
 /**
- * Runs many seeds, wherever they run: in processes, or in a page's workers.
+ * The interface for running many seeds, in processes or in web workers.
  *
  * @module
  */
 import { type SeedJob, type Verdict } from "./verdict.ts";
 
-/** Runs seeds side by side. */
+/** A runner of seeds in parallel. */
 export interface Seeds {
-  /** Runs many, and yields the verdicts in the order of the jobs. */
+  /** Runs the jobs and yields their verdicts in the same order. */
   all<J extends SeedJob>(
     jobs: Iterable<J>,
   ): AsyncGenerator<[job: J, verdict: Verdict]>;
 }
 
-/** Runs single seeds, too. */
+/** A runner that also accepts single jobs. */
 export interface SeedRunner extends Seeds {
-  /** How many run side by side. */
+  /** The number of seeds that run in parallel. */
   readonly size: number;
-  /** Runs one seed, when there is room for it. */
+  /** Runs a seed as soon as a worker is free. */
   run(job: SeedJob): Promise<Verdict>;
-  /** The same, where nothing else has run before. */
+  /** Runs a seed in a fresh worker. */
   runAlone(job: SeedJob): Promise<Verdict>;
 }
 
 /**
- * Verdicts in the order of the jobs, whichever ends first.
+ * Runs jobs concurrently and yields their verdicts in the order of the jobs.
  *
- * @param run runs one when there is room for it
- * @param ahead how many may be begun before the first of them has ended
+ * @param run queues a job and returns its verdict
+ * @param ahead the maximum number of jobs that are started but not yet yielded
  */
 export async function* inOrder<J extends SeedJob>(
   jobs: Iterable<J>,

@@ -1,10 +1,10 @@
 /**
- * Makes a failing run as small as it gets: fewer steps of a script of faults,
- * less time, load, nodes and faults, then fewer operations and single faults, as
- * long as it still fails in the same way.
+ * Shrinks a failing run while it keeps failing with the same anomaly. It first
+ * removes steps of the fault script, then reduces the duration, load, nodes and
+ * kinds of fault, and finally removes individual operations and faults.
  *
- * What a smaller run does is not what the larger one did: each choice changes
- * those after it. So every reduction is tried with a few seeds.
+ * Changing a setting changes all later random choices, so each reduced setting
+ * is tried with several seeds.
  *
  * @module
  */
@@ -13,12 +13,12 @@ import { type SimulatedRun } from "../cluster/run_options.ts";
 import { type Seeds } from "./seeds.ts";
 import { type Verdict } from "./verdict.ts";
 
-/** How many seeds each reduction is tried with. */
+/** The number of seeds with which each reduced setting is tried. */
 const ATTEMPTS = 24;
 
 type Change = Partial<SimulatedRun>;
 
-/** A run, and how it failed. */
+/** A failing run and its verdict. */
 export interface Failure {
   readonly run: SimulatedRun;
   readonly verdict: Verdict;
@@ -26,7 +26,7 @@ export interface Failure {
 
 /** Makes a failing run smaller. */
 export class Shrinker {
-  /** How many runs it took. */
+  /** The number of runs so far. */
   runs = 0;
   readonly kept: { ops: number; faults: number };
   readonly #kind: string;
@@ -35,7 +35,7 @@ export class Shrinker {
   constructor(
     private readonly seeds: Seeds,
     public smallest: Failure,
-    /** Told of each one that is smaller than all before. */
+    /** Called whenever a smaller failing run is found. */
     private readonly found: (smaller: Failure) => void = () => {},
   ) {
     const { run, verdict } = smallest;
@@ -46,22 +46,23 @@ export class Shrinker {
 
   async shrink(): Promise<void> {
     const { mainOperations } = this.smallest.verdict;
-    // First of all: in a run with other settings, messages have other numbers.
+    // Do this first, because steps refer to message IDs, which change with the
+    // settings.
     await this.#shrinkSteps((verdict) =>
       verdict.mainOperations <= mainOperations
     );
     await this.#shrinkSettings(this.smallest.run);
     await this.#shrinkNumbers("keepOps", "ops");
     await this.#shrinkNumbers("keepFaults", "faults");
-    // What was done for the sake of others may be in vain now.
+    // The reductions above may have made more steps and operations unnecessary.
     await this.#shrinkSteps();
     await this.#shrinkNumbers("keepOps", "ops");
   }
 
   /**
-   * Takes the first of the candidates that still fails, if there is one.
+   * Adopts the first candidate that still fails.
    *
-   * @returns its position
+   * @returns its index, or undefined if no candidate fails
    */
   async #take(
     candidates: readonly Change[],
@@ -82,8 +83,8 @@ export class Shrinker {
   }
 
   /**
-   * The same, with several seeds each. Another seed may do more: what gets
-   * smaller in one way must not grow in another.
+   * Like `#take`, but tries several seeds per candidate. It rejects a seed that
+   * produces more operations or faults than the current run.
    */
   async #takeWithSeeds(candidates: readonly Change[]): Promise<boolean> {
     const seeds = Array.from(
@@ -102,27 +103,29 @@ export class Shrinker {
   }
 
   async #shrinkSettings(run: SimulatedRun): Promise<void> {
-    const still = (change: Change) => this.#takeWithSeeds([change]);
-    if (run.pDuplicate > 0) await still({ pDuplicate: 0 });
-    if (run.pLoss > 0) await still({ pLoss: 0 });
-    if (run.pCrash !== undefined) await still({ pCrash: undefined });
-    if (run.clockSkew > 0) await still({ clockSkew: 0 });
+    const tryChange = (change: Change) => this.#takeWithSeeds([change]);
+    if (run.pDuplicate > 0) await tryChange({ pDuplicate: 0 });
+    if (run.pLoss > 0) await tryChange({ pLoss: 0 });
+    if (run.pCrash !== undefined) await tryChange({ pCrash: undefined });
+    if (run.clockSkew > 0) await tryChange({ clockSkew: 0 });
     if (run.latencyDist !== "constant") {
-      await still({ latencyDist: "constant" });
+      await tryChange({ latencyDist: "constant" });
     }
     for (const fault of run.nemesis) {
       const { nemesis } = this.smallest.run;
-      await still({ nemesis: nemesis.filter((it) => it !== fault) });
+      await tryChange({ nemesis: nemesis.filter((other) => other !== fault) });
     }
-    if (run.latency > 0) await still({ latency: 0 });
+    if (run.latency > 0) await tryChange({ latency: 0 });
 
     const { nodeIds, concurrency } = run;
-    const each = concurrency / nodeIds.length;
+    const clientsPerNode = concurrency / nodeIds.length;
     await this.#takeWithSeeds(
       [1, 2, 3, 4, 5, 7, 10, 15, 20].filter((n) => n < nodeIds.length)
         .map((n) => ({
           nodeIds: numbered(n),
-          concurrency: Number.isInteger(each) ? n * each : concurrency,
+          concurrency: Number.isInteger(clientsPerNode)
+            ? n * clientsPerNode
+            : concurrency,
         })),
     );
     // Fewer clients, then less time, then fewer operations in that time.
@@ -131,10 +134,10 @@ export class Shrinker {
         .map((n) => ({ concurrency: n })),
     );
     for (let time = run.timeLimit / 2; time >= 0.25; time /= 2) {
-      if (!await still({ timeLimit: time })) break;
+      if (!await tryChange({ timeLimit: time })) break;
     }
     for (let rate = run.rate / 2; rate >= 0.5; rate /= 2) {
-      if (!await still({ rate })) break;
+      if (!await tryChange({ rate })) break;
     }
     const { mainOperations, faults } = this.smallest.verdict;
     this.kept.ops = mainOperations;
@@ -143,15 +146,15 @@ export class Shrinker {
 
   async #shrinkNumbers(
     key: "keepOps" | "keepFaults",
-    what: "ops" | "faults",
+    counter: "ops" | "faults",
   ): Promise<void> {
-    const all = this.smallest.run[key] ??
-      Array.from({ length: this.kept[what] }, (_, i) => i);
-    const kept = await this.#shrinkList(all, (kept) => ({ [key]: kept }));
-    this.kept[what] = kept.length;
+    const numbers = this.smallest.run[key] ??
+      Array.from({ length: this.kept[counter] }, (_, i) => i);
+    const kept = await this.#shrinkList(numbers, (kept) => ({ [key]: kept }));
+    this.kept[counter] = kept.length;
   }
 
-  /** Leaves out steps of the script of faults. */
+  /** Removes unnecessary steps from the fault script. */
   async #shrinkSteps(isSmall?: (verdict: Verdict) => boolean): Promise<void> {
     const { scriptOfFaults: script } = this.smallest.run;
     if (script === undefined) return;
@@ -161,15 +164,15 @@ export class Shrinker {
   }
 
   /**
-   * Delta debugging (Zeller and Hildebrandt, Simplifying and Isolating
-   * Failure-Inducing Input, 2002): keeps a list without any part that can go.
+   * Removes as many items from a list as possible by delta debugging (Zeller
+   * and Hildebrandt, Simplifying and Isolating Failure-Inducing Input, 2002).
    */
   async #shrinkList<T>(
-    all: readonly T[],
+    items: readonly T[],
     changeTo: (kept: readonly T[]) => Change,
     isSmall?: (verdict: Verdict) => boolean,
   ): Promise<readonly T[]> {
-    let kept = all;
+    let kept = items;
     let parts = 1;
     while (kept.length > 0 && parts <= kept.length) {
       const size = Math.ceil(kept.length / parts);

@@ -1,6 +1,6 @@
 /**
- * A seed that is to be run, and what came of it, in short: plain data that
- * travels between processes, and between a page and its workers.
+ * The job and the verdict of one seed. Both are plain data, so they can be sent
+ * to and from worker processes and web workers.
  *
  * @module
  */
@@ -13,26 +13,26 @@ import { type SimulatedRun } from "../cluster/run_options.ts";
 import { type Simulation } from "../run/simulation.ts";
 import { type RunFigures } from "./run_figures.ts";
 
-/** One run. */
+/** A request to run one seed. */
 export interface SeedJob {
   readonly run: SimulatedRun;
   /**
-   * What is wanted beyond the verdict: a readable trace of the messages, or a
-   * hash of the journal.
+   * Extra output to produce: a readable trace of the messages, or a hash of the
+   * journal.
    */
   readonly want?: "trace" | "hash";
-  /** Whether it is wanted, too, how quick and costly the run was. */
+  /** Whether to compute the run's performance figures. */
   readonly wantsFigures?: true;
-  /** A folder for the whole result, if that is wanted. */
+  /** A folder in which to store the full results. */
   readonly storePath?: string;
 }
 
-/** What a run came to, in short. */
+/** A summary of a run's result. */
 export interface Verdict {
   readonly valid: Validity;
-  /** Set if it was asked for. */
+  /** The verdict that Maelstrom would give, if requested. */
   readonly asMaelstrom?: MaelstromVerdict;
-  /** What kinds of anomaly there are: two failures alike share one. */
+  /** The types of anomaly. Two failures count as alike if they share a type. */
   readonly kinds: readonly string[];
   /** The notes of a run that failed. */
   readonly notes?: readonly string[];
@@ -40,17 +40,19 @@ export interface Verdict {
   readonly findings: readonly Finding[];
   /** The details of the findings, one paragraph each. */
   readonly explanation: readonly string[];
-  /** Operations that clients invoked, those at the end included. */
+  /**
+   * The number of operations that clients invoked, including the final ones.
+   */
   readonly operations: number;
   /** The types of operation that succeeded at least once. */
   readonly succeeded?: readonly string[];
-  /** Messages sent, those of clients included. */
+  /** The number of messages sent, including those of clients. */
   readonly messages: number;
-  /** Operations that clients invoked before the final ones. */
+  /** The number of operations before the final ones. */
   readonly mainOperations: number;
-  /** Faults begun. */
+  /** The number of faults that began. */
   readonly faults: number;
-  /** What faults did not do that were asked for, and why: sentences. */
+  /** Notes on the faults that could not be injected, with the reasons. */
   readonly inVain?: readonly string[];
   readonly result?: TestResult;
   readonly trace?: string;
@@ -59,12 +61,12 @@ export interface Verdict {
   readonly figures?: RunFigures;
 }
 
-/** The program can't be run at all, whatever the seed. */
+/** The reason why a program cannot run with any seed. */
 export interface Unusable {
   readonly unusable: string;
 }
 
-/** A run's verdict. */
+/** Summarizes a simulated run. */
 export function verdictOf(run: Simulation): Verdict {
   const { valid, asMaelstrom, explanation, operations, net } = run;
   return {
@@ -82,7 +84,7 @@ export function verdictOf(run: Simulation): Verdict {
   };
 }
 
-/** The verdict on a run that has no result. */
+/** Returns the verdict for a run that was aborted without a result. */
 export const brokenOff = (why: string): Verdict => ({
   valid: false,
   kinds: ["error"],
@@ -93,7 +95,7 @@ export const brokenOff = (why: string): Verdict => ({
   faults: 0,
 });
 
-/** Enough to tell two runs apart, and short enough for a command line. */
+/** Shortens a journal hash for use in a command line. */
 export const shortHash = (
   { hash }: Pick<Verdict, "hash">,
 ): string | undefined => hash?.slice(0, 16);

@@ -1,21 +1,22 @@
 /**
- * Keeps programs under simulation from what every JavaScript engine has of the
- * machine: clocks, timers, chance, other threads and hosts. What Deno and Node.js
- * have besides is guarded in machine_guard.ts.
+ * Blocks simulated programs from using the standard JavaScript APIs that are
+ * not deterministic: clocks, timers, randomness, threads and the network.
+ * `machine_guard.ts` guards the APIs that are specific to Deno and Node.js.
  *
- * What the workbench itself needs of these, it takes before they are guarded.
+ * The workbench captures the originals that it needs before the guard is
+ * installed.
  *
  * @module
  */
 import { frameLocation } from "../cluster/nodes/stack_traces.ts";
 import { textDraft } from "../../checkers/findings/build.ts";
 import { type Draft } from "../../checkers/findings/finding.ts";
-/** A program asked the machine for what it should ask its node for. */
+/** The error for a program that uses a host API instead of its node's API. */
 export class MachineAccess extends Error {
   override readonly name = "MachineAccess";
 }
 
-/** What to use instead; undefined where there is no such thing. */
+/** The alternative to a guarded API, or undefined if there is none. */
 export type Instead = string | undefined;
 
 export const CLOCK = "node.now()";
@@ -23,14 +24,14 @@ export const TIMER = "node.sleep(), node.after() or node.every()";
 export const CHANCE = "node.random() or node.pick()";
 export const MESSAGES =
   "node.send(), node.rpc() or the clients of the services";
-/** Something that is there in some engines only. */
+/** Returns a global that exists only in some engines. */
 const global = (name: string): object | undefined =>
   Reflect.get(globalThis, name);
 
 const prototypeOf = (name: string): object | undefined =>
   Reflect.get(global(name) ?? {}, "prototype");
 
-/** Functions and classes, by who has them. */
+/** Functions and classes to guard, grouped by owner. */
 export type Functions = readonly (readonly [
   owner: object | undefined,
   title: string,
@@ -71,7 +72,10 @@ const functions: Functions = [
   [URL, "URL.", "createObjectURL", CHANCE],
 ];
 
-/** Works behind the clock's back. */
+/**
+ * Lists the methods of `crypto.subtle`, which complete in real time instead of
+ * virtual time.
+ */
 export const subtleCrypto = (instead: Instead): Functions => [[
   prototypeOf("SubtleCrypto"),
   "crypto.subtle.",
@@ -79,8 +83,11 @@ export const subtleCrypto = (instead: Instead): Functions => [[
   instead,
 ]];
 
-/** What asks for the time unless a call says one: which argument that is. */
-const dated: readonly [
+/**
+ * APIs that read the clock unless they are given a time, each with a test for
+ * that argument.
+ */
+const clockDefaults: readonly [
   owner: object,
   title: string,
   name: string,
@@ -102,7 +109,7 @@ function has(options: unknown, name: string): boolean {
     Reflect.get(options, name) !== undefined;
 }
 
-/** Values that differ from machine to machine, or run to run, by who has them. */
+/** Properties that differ between machines or runs, grouped by owner. */
 export type Values = readonly (readonly [
   owner: object | undefined,
   title: string,
@@ -131,40 +138,43 @@ const values: Values = [
   ],
 ];
 
-/** Something that a program asked for and was refused. */
+/** A blocked access to a guarded API. */
 export interface Refusal {
-  /** What it was, and what to use instead. */
+  /** The error message, which names the API and its alternative. */
   readonly text: string;
-  /** Where in the program, as far as the stack tells. */
+  /** The program's stack frame, or "" if it is unknown. */
   readonly where: string;
 }
 
-/** What was asked for, each once; undefined while nothing is guarded. */
+/** The distinct refusals so far, or undefined while the guard is inactive. */
 let refused: Refusal[] | undefined;
 
-/** From now on the machine is guarded, until {@linkcode stop}. */
+/** Activates the guard until {@linkcode stop} is called. */
 export function start(): void {
   refused = [];
 }
 
-/** The machine is there again, for the workbench. */
+/** Deactivates the guard, so that the workbench can use the host's APIs. */
 export function stop(): void {
   refused = undefined;
 }
 
-/** What was refused since {@linkcode start}. */
+/** Returns the refusals since {@linkcode start}. */
 export function refusals(): readonly Refusal[] {
   return refused ?? [];
 }
 
 /**
- * What was refused, and not told: a program caught the error.
+ * Returns a finding for each refusal that the program caught, which is
+ * otherwise invisible.
  *
- * @param told what is told of a run
+ * @param explanation the paragraphs that the run already reports
  */
-export const caught = (told: readonly string[]): Draft[] =>
+export const caught = (explanation: readonly string[]): Draft[] =>
   refusals()
-    .filter(({ text }) => !told.some((it) => it.includes(text)))
+    .filter(({ text }) =>
+      !explanation.some((paragraph) => paragraph.includes(text))
+    )
     .map(({ text, where }) => ({
       ...textDraft(
         "caught-error",
@@ -173,49 +183,57 @@ export const caught = (told: readonly string[]): Draft[] =>
       location: frameLocation(where),
     }));
 
-/** @throws {MachineAccess} the machine is guarded */
+/**
+ * Records an access to a guarded API.
+ *
+ * @throws {MachineAccess} if the guard is active
+ */
 export function refuse(name: string, instead: Instead): void {
   if (refused === undefined) return;
   const text = `${name} is the machine's, not the simulation's: ` +
     (instead === undefined ? "there is nothing like it" : `use ${instead}`);
   const error = new MachineAccess(text);
-  // A program may have made anything of stacks.
+  // The program may have changed the format of stack traces.
   const lines = `${error.stack}`.split("\n");
-  const [first, own] = [isFrame, isOfProgram].map((it) => lines.findIndex(it));
-  // Whoever reads the first place is to find the program's.
-  if (own > first) {
-    error.stack = [...lines.slice(0, first), ...lines.slice(own)].join("\n");
+  const [first, programFrame] = [isFrame, isOfProgram].map((matches) =>
+    lines.findIndex(matches)
+  );
+  // Remove the guard's frames, so that the trace starts in the program.
+  if (programFrame > first) {
+    error.stack = [...lines.slice(0, first), ...lines.slice(programFrame)].join(
+      "\n",
+    );
   }
-  if (!refused.some((it) => it.text === text)) {
-    refused.push({ text, where: lines[own]?.trim() ?? "" });
+  if (!refused.some((refusal) => refusal.text === text)) {
+    refused.push({ text, where: lines[programFrame]?.trim() ?? "" });
   }
   throw error;
 }
 
-/** Firefox' lines are `f@file:1:2`. */
+/** Matches a stack frame in the format of V8 or of Firefox (`f@file:1:2`). */
 const isFrame = (line: string): boolean =>
   /^ +at .*:\d+:\d+\)?$|@.*:\d+:\d+$/.test(line);
 
-/** Files of the guard; a page's worker has all of it in one. */
+/** The guard's own files. In a web worker they are one bundle. */
 const guards = [
   import.meta.url,
   import.meta.url.replace("web_guard", "machine_guard"),
 ];
 
 const isOfProgram = (line: string): boolean =>
-  isFrame(line) && !guards.some((it) => line.includes(it));
+  isFrame(line) && !guards.some((url) => line.includes(url));
 
-/** How code gets at a property. */
+/** Formats a property access: `.name` or `[symbol]`. */
 export const place = (key: string | symbol): string =>
   typeof key === "string" ? `.${key}` : `[${key.description}]`;
 
-/** A function or class that can't be called while the machine is guarded. */
+/** Wraps a function or class so that it throws while the guard is active. */
 export function guardedFunction<F extends object>(
   real: F,
   name: string,
   instead: Instead,
 ): F {
-  /** Such as `process.hrtime.bigint`. */
+  /** Guards functions that are properties, such as `process.hrtime.bigint`. */
   const member = (key: string | symbol, value: unknown): unknown =>
     typeof value === "function" && key !== "prototype"
       ? guardedFunction(value, name + place(key), instead)
@@ -243,26 +261,33 @@ export function guardedFunction<F extends object>(
   });
 }
 
-/** A function or class that must be told a time while the machine is guarded. */
-function guardedUntold<F extends object>(
+/**
+ * Wraps a function or class so that it requires an explicit time while the
+ * guard is active.
+ */
+function requireExplicitTime<F extends object>(
   real: F,
   name: string,
-  saysTime: (args: readonly unknown[]) => boolean,
+  hasTime: (args: readonly unknown[]) => boolean,
 ): F {
   return new Proxy(real, {
     apply(target, self, args) {
-      // Date() is a text of now, whatever it is given.
-      if (target === Date || !saysTime(args)) refuse(`${name}()`, CLOCK);
+      // Without `new`, Date() returns the current time and ignores its
+      // arguments.
+      if (target === Date || !hasTime(args)) refuse(`${name}()`, CLOCK);
       return Reflect.apply(target as never, self, args);
     },
     construct(target, args, newTarget) {
-      if (!saysTime(args)) refuse(`new ${name}()`, CLOCK);
+      if (!hasTime(args)) refuse(`new ${name}()`, CLOCK);
       return Reflect.construct(target as never, args, newTarget);
     },
   });
 }
 
-/** In a browser's worker, much of what is global is its prototypes'. */
+/**
+ * Finds the object in the prototype chain that defines a property. Many globals
+ * of a web worker are inherited.
+ */
 function holderOf(
   owner: object | undefined,
   name: string,
@@ -274,7 +299,10 @@ function holderOf(
   return holder ?? undefined;
 }
 
-/** Guards functions and classes, as soon as {@linkcode start} is called. */
+/**
+ * Installs guards on functions and classes. They take effect after {@linkcode
+ * start}.
+ */
 export function guardFunctions(functions: Functions): void {
   for (const [owner, title, names, instead] of functions) {
     for (const name of names.split(" ")) {
@@ -286,19 +314,22 @@ export function guardFunctions(functions: Functions): void {
   }
 }
 
-/** Guards what every engine has, as soon as {@linkcode start} is called; once. */
+/**
+ * Installs guards on the standard APIs. They take effect after {@linkcode
+ * start}. Call it only once.
+ */
 export function guardWeb(): void {
   guardFunctions(functions);
-  for (const [owner, title, name, saysTime] of dated) {
+  for (const [owner, title, name, hasTime] of clockDefaults) {
     const real: unknown = Reflect.get(owner, name);
     if (typeof real !== "function") continue;
-    replace(owner, name, guardedUntold(real, title + name, saysTime));
+    replace(owner, name, requireExplicitTime(real, title + name, hasTime));
   }
   guardValues(values);
   guardFormat();
 }
 
-/** Guards values, as soon as {@linkcode start} is called. */
+/** Installs guards on getters. They take effect after {@linkcode start}. */
 export function guardValues(values: Values): void {
   for (const [owner, title, names, instead] of values) {
     for (const name of names.split(" ")) {
@@ -317,7 +348,10 @@ export function guardValues(values: Values): void {
   }
 }
 
-/** A class is also reached by its instances, a function by its prototype. */
+/**
+ * Replaces a property. For a class it also replaces `prototype.constructor`,
+ * through which instances could reach the original.
+ */
 export function replace(owner: object, name: string, value: unknown): void {
   const real: unknown = Reflect.get(owner, name);
   Object.defineProperty(owner, name, {
@@ -333,7 +367,10 @@ export function replace(owner: object, name: string, value: unknown): void {
   });
 }
 
-/** `format` is a function of its own for each format. */
+/**
+ * Guards `Intl.DateTimeFormat`'s `format`, a getter that returns a separate
+ * function for each instance.
+ */
 function guardFormat(): void {
   const { prototype } = Intl.DateTimeFormat;
   const { get } = Object.getOwnPropertyDescriptor(prototype, "format") ?? {};
@@ -343,7 +380,7 @@ function guardFormat(): void {
     configurable: true,
     get() {
       const format = Reflect.apply(get, this, []);
-      return guardedUntold(format, name, ([date]) => date !== undefined);
+      return requireExplicitTime(format, name, ([date]) => date !== undefined);
     },
   });
 }

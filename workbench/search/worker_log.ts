@@ -10,6 +10,7 @@ import { print } from "../cluster/terminal.ts";
 /** Characters that are kept to explain a crash. */
 const TAIL = 2000;
 
+/** Reads a worker's stderr, and either prints it or keeps its end. */
 export class WorkerLog {
   /** The end of the output, unless the output is shown. */
   tail = "";
@@ -27,7 +28,9 @@ export class WorkerLog {
     this.ended = this.#read(stream);
   }
 
-  /** Calls `exceeded` once after so many more bytes. Replaces an earlier limit. */
+  /**
+   * Calls `exceeded` once after `bytes` more bytes. Replaces any earlier limit.
+   */
   limit(bytes: number, exceeded: () => void): void {
     this.#limit = { size: this.#size + bytes, exceeded };
   }

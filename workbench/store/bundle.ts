@@ -1,5 +1,6 @@
 /**
- * The page's code as one script, made once and kept until its sources change.
+ * Bundles the code of each browser page, and caches it until its sources
+ * change.
  *
  * @module
  */
@@ -20,7 +21,9 @@ import { writeBundle } from "./bundler.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
-/** What there is to be bundled, with the folders that it is made from. */
+/**
+ * The entry point of each bundle, with the folders that contain its sources.
+ */
 const entries = {
   report: { file: "viewer/report/report.tsx", folders: ["viewer", "checkers"] },
   runs: {
@@ -47,47 +50,46 @@ const entries = {
 
 export type Entry = keyof typeof entries;
 
-/** Where pages' code is kept. */
-const KEPT = `${root}.deno/viewer`;
+/** The folder of cached bundles. */
+const CACHE_FOLDER = `${root}.deno/viewer`;
 
-const pathOf = (entry: Entry, kept: string): string =>
-  `${kept}/${fingerprint(entries[entry].folders)}-${entry}.js`;
+const pathOf = (entry: Entry, cacheFolder: string): string =>
+  `${cacheFolder}/${fingerprint(entries[entry].folders)}-${entry}.js`;
 
-/** What a package has ready. */
-const readyOf = (entry: Entry): URL =>
+/** Returns the location of a prebuilt bundle in the published package. */
+const prebuiltUrl = (entry: Entry): URL =>
   new URL(`../pages/${entry}.js`, import.meta.url);
 
-/** Whether a page's code is there, which else takes seconds. */
+/** Checks whether a bundle is available. Building one takes seconds. */
 export const isBundled = (entry: Entry): boolean =>
-  existsSync(readyOf(entry)) || existsSync(pathOf(entry, KEPT));
+  existsSync(prebuiltUrl(entry)) || existsSync(pathOf(entry, CACHE_FOLDER));
 
 /**
- * A page's code; a package has it ready.
+ * Returns the JavaScript of a page, and builds it unless it is prebuilt or
+ * cached.
  *
- * @param kept the folder where it is kept
- * @returns JavaScript for a browser
- * @throws {RunError} it can't be made, and why
+ * @throws {RunError} if the bundle cannot be built or cached
  */
 export function bundle(
   entry: Entry,
-  kept = KEPT,
+  cacheFolder = CACHE_FOLDER,
 ): string {
-  const ready = readyOf(entry);
-  if (existsSync(ready)) return readFileSync(ready, "utf8");
+  const prebuilt = prebuiltUrl(entry);
+  if (existsSync(prebuilt)) return readFileSync(prebuilt, "utf8");
   const { file } = entries[entry];
-  const path = pathOf(entry, kept);
+  const path = pathOf(entry, cacheFolder);
   try {
-    if (!existsSync(path)) make(entry, file, kept, path);
+    if (!existsSync(path)) buildBundle(entry, file, cacheFolder, path);
     return readFileSync(path, "utf8");
   } catch (error) {
     if (error instanceof RunError) throw error;
     throw new RunError(
-      `The page's code can't be kept in ${kept}: ${messageOf(error)}`,
+      `The page's code can't be kept in ${cacheFolder}: ${messageOf(error)}`,
     );
   }
 }
 
-/** Of all that the page is made from, and by. */
+/** Hashes the sources, the lock file and the bundler. */
 function fingerprint(folders: readonly string[]): string {
   const hash = createHash("sha256");
   const files = folders.flatMap((folder) =>
@@ -101,24 +103,24 @@ function fingerprint(folders: readonly string[]): string {
   return hash.digest("hex").slice(0, 16);
 }
 
-function make(
+function buildBundle(
   entry: string,
   file: string,
-  kept: string,
+  cacheFolder: string,
   path: string,
 ): void {
-  mkdirSync(kept, { recursive: true });
-  // Who else wants it at the same time, in this process or another, waits.
-  using lock = Deno.openSync(`${kept}/${entry}.lock`, {
+  mkdirSync(cacheFolder, { recursive: true });
+  // Concurrent builds of this bundle, in any process, wait for the lock.
+  using lock = Deno.openSync(`${cacheFolder}/${entry}.lock`, {
     create: true,
     write: true,
   });
   lock.lockSync(true);
   if (existsSync(path)) return;
-  const own = `${path}.new`;
-  const complaint = writeBundle(`${root}${file}`, own);
-  if (complaint !== undefined) {
-    const [reason] = complaint.split("Stack backtrace:");
+  const temporary = `${path}.new`;
+  const errorOutput = writeBundle(`${root}${file}`, temporary);
+  if (errorOutput !== undefined) {
+    const [reason] = errorOutput.split("Stack backtrace:");
     throw new RunError(
       "The page's code can't be bundled. The first time, Deno fetches its " +
         "bundler and the page's libraries from npm; with a network, " +
@@ -126,18 +128,18 @@ function make(
         `What it said: ${reason.trim().replaceAll(/\s*\n\s*/g, " ")}`,
     );
   }
-  // What others are made of is of no more use.
-  for (const name of readdirSync(kept)) {
+  // Delete outdated versions of this bundle.
+  for (const name of readdirSync(cacheFolder)) {
     if (name.endsWith(`-${entry}.js`) && !path.endsWith(`/${name}`)) {
-      rmSync(`${kept}/${name}`, { force: true });
+      rmSync(`${cacheFolder}/${name}`, { force: true });
     }
   }
-  renameSync(own, path);
+  renameSync(temporary, path);
 }
 
 /**
- * Code that may stand in a page: a script ends at the first end tag, wherever it
- * stands, but after these.
+ * Escapes code for an inline `<script>` element, in which `</script` and `<!--`
+ * would affect HTML parsing even inside a string.
  */
 export const inert = (code: string): string =>
   code.replaceAll("</script", "<\\/script").replaceAll("<!--", "<\\!--");

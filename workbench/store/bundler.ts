@@ -1,6 +1,6 @@
 /**
- * Runs Deno's bundler. Who passes a bundle on passes on the packages in it, whose
- * licences want their texts to come along: they stand at its end.
+ * Runs Deno's bundler. It appends the licenses of the bundled packages, because
+ * they must accompany any copy of the bundle.
  *
  * @module
  */
@@ -11,9 +11,9 @@ import { fileURLToPath } from "node:url";
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
 /**
- * Makes one script for browsers.
+ * Bundles a module into a single script for browsers.
  *
- * @returns what the bundler complained of; undefined: it is made
+ * @returns the bundler's error output, or undefined on success
  */
 export function writeBundle(entry: string, output: string): string | undefined {
   const { success, stderr } = new Deno.Command(Deno.execPath(), {
@@ -29,7 +29,7 @@ export function writeBundle(entry: string, output: string): string | undefined {
       output,
       entry,
     ],
-    // Deno looks for deno.json there, which says what preact is.
+    // The deno.json in this folder maps imports such as preact.
     cwd: root,
     env: { NO_COLOR: "1" },
     stdin: "null",
@@ -44,19 +44,22 @@ export function writeBundle(entry: string, output: string): string | undefined {
   const folders = sources.flatMap((source) =>
     PACKAGE.exec(resolve(dirname(output), source))?.[0] ?? []
   );
-  const licences = [...new Set(folders)].toSorted().map(licenceOf);
-  if (licences.length > 0) {
-    const text = licences.join("\n\n").replaceAll("*/", "* /");
+  const licenses = [...new Set(folders)].toSorted().map(licenseOf);
+  if (licenses.length > 0) {
+    const text = licenses.join("\n\n").replaceAll("*/", "* /");
     appendFileSync(output, `\n/*! Packages in this file:\n\n${text}\n*/\n`);
   }
   return undefined;
 }
 
-/** Where Deno keeps a package: `npm/REGISTRY/NAME/VERSION/`. */
+/** Matches a package's folder in Deno's cache: `npm/REGISTRY/NAME/VERSION/`. */
 const PACKAGE = /^.*?\/npm\/[^/]+\/(?:@[^/]+\/)?[^/]+\/\d[^/]*\//;
 
-/** A package's name, version and licence; its whole text, if it has one. */
-function licenceOf(folder: string): string {
+/**
+ * Formats a package's name, version and license, with the license text if there
+ * is one.
+ */
+function licenseOf(folder: string): string {
   const { name, version, license }: Readonly<Record<string, unknown>> = JSON
     .parse(readFileSync(`${folder}package.json`, "utf8"));
   const texts = readdirSync(folder)

@@ -1,7 +1,8 @@
 /**
- * Results in EDN, under the keys and in the types that Maelstrom's users know:
- * `valid` becomes `:valid?`, `msgsPerOp` becomes `:msgs-per-op`, the names of
- * anomalies become keywords, consistency models a set of them.
+ * Writes results as EDN, with the same keys and types as Maelstrom. For
+ * example, `valid` becomes `:valid?`, `msgsPerOp` becomes `:msgs-per-op`,
+ * anomaly names become keywords, and consistency models become a set of
+ * keywords.
  *
  * https://github.com/edn-format/edn,
  * https://github.com/jepsen-io/maelstrom/blob/main/doc/results.md
@@ -11,40 +12,40 @@
 import { type Form, type Forms } from "../../checkers/result.ts";
 import { floatText, parseJson } from "../../checkers/util/json.ts";
 
-/** @param indent what the lines after the first begin with */
+/** @param indent the prefix of every line after the first */
 type Writer = (value: unknown, indent: string) => string;
 
-/** What stands in every result, wherever it comes from. */
+/** The EDN types of fields that can occur in any result. */
 const common: Forms = {
   valid: "keyword",
-  // Of an operation, and of a step in a cycle.
+  // Fields of an operation, or of a step in a cycle.
   type: "keyword",
   f: "keyword",
   value: "value",
-  // Of the network.
+  // A field of the network statistics.
   msgsPerOp: "float",
 };
 
 /**
- * Writes a result.
+ * Formats a result as EDN.
  *
- * @param forms how fields are written, by their names, where JSON says too
- * little
+ * @param forms the EDN type of each field for which the JSON type is ambiguous
  */
 export function toEdn(value: unknown, forms: Forms = {}): string {
-  const all: Forms = { ...common, ...forms };
+  const allForms: Forms = { ...common, ...forms };
   const write: Writer = (value, indent) => {
     if (Array.isArray(value)) return sequence("[", "]", write)(value, indent);
     if (typeof value !== "object" || value === null) return atom(value);
     const float = floatText(value);
     if (float !== undefined) return float;
-    // Numbers as keys are quantiles: in their order, not JavaScript's.
+    // Numeric keys are quantiles. Sort them, because JavaScript lists integer
+    // keys first.
     const sorted = Object.entries(value).sort(([a], [b]) =>
       Number(a) - Number(b) || 0
     );
     return map(
       sorted.map(([key, item]) => {
-        const form = Object.hasOwn(all, key) ? all[key] : undefined;
+        const form = Object.hasOwn(allForms, key) ? allForms[key] : undefined;
         const writer = form === undefined ? write : writers[form];
         return [keyToEdn(key), (inner) => writer(item, inner)];
       }),
@@ -66,7 +67,7 @@ export function toEdn(value: unknown, forms: Forms = {}): string {
   return write(value, "");
 }
 
-/** One key and its value a line, for `grep`. */
+/** Formats a map with one entry per line, so that it is easy to `grep`. */
 function map(
   entries: readonly (readonly [key: string, write: (_: string) => string])[],
   indent: string,
@@ -78,7 +79,11 @@ function map(
   return `{${lines.join(`,\n${inner}`)}}`;
 }
 
-/** @param otherwise writes what is no array */
+/**
+ * Returns a writer for arrays.
+ *
+ * @param otherwise the writer for any value that is not an array
+ */
 function sequence(
   open: string,
   close: string,
@@ -107,7 +112,7 @@ function atom(value: unknown): string {
   return Number.isNaN(value) ? "##NaN" : value > 0 ? "##Inf" : "##-Inf";
 }
 
-/** An object whose keys are JSON. */
+/** Formats an object whose keys are JSON-encoded values. */
 function byElement(value: unknown, indent: string): string {
   if (typeof value !== "object" || value === null) return atom(value);
   return map(
@@ -119,7 +124,10 @@ function byElement(value: unknown, indent: string): string {
   );
 }
 
-/** JSON as Maelstrom decodes it: keys become keywords as they are. */
+/**
+ * Formats JSON as Maelstrom decodes it, turning keys into keywords without
+ * renaming them.
+ */
 function data(value: unknown, indent: string): string {
   if (Array.isArray(value)) return sequence("[", "]", data)(value, indent);
   if (typeof value !== "object" || value === null) return atom(value);
@@ -138,7 +146,7 @@ function keyToEdn(key: string): string {
   if (key === "valid") return ":valid?";
   if (/^\d+(\.\d+)?$/.test(key)) return key;
   if (!/^[A-Za-z][\w-]*$/.test(key)) return JSON.stringify(key);
-  // But G1c, the name of an anomaly, stays.
+  // Convert camel case to kebab case, but keep anomaly names such as G1c.
   const kebab = key.replaceAll(
     /(?<=[a-z\d])[A-Z]/g,
     (c) => `-${c.toLowerCase()}`,

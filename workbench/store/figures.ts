@@ -1,5 +1,6 @@
 /**
- * The figures of a run, beside what fly.io asks for and what others reached.
+ * Compares a run's performance with fly.io's targets and with published
+ * results.
  *
  * @module
  */
@@ -16,12 +17,12 @@ import {
 } from "../workloads/challenges.ts";
 import { best } from "../workloads/published.ts";
 
-/** What a run came to; times in ms. */
+/** The measurements of a run. Times are in ms. */
 export interface Measured {
-  /** Messages between servers for each operation. */
+  /** Messages between servers per operation. */
   readonly msgsPerOp?: number;
   readonly latency?: Span;
-  /** Until a value was on all nodes, for good. */
+  /** The time until a value was permanently visible on all nodes. */
   readonly stable?: Span;
 }
 
@@ -31,8 +32,10 @@ interface Span {
 }
 
 /**
- * @param settings absent if they are not known: then there is nothing to hold
- * the figures against
+ * Builds the figures for a report.
+ *
+ * @param settings identifies the challenge to compare with. Without it, the
+ * figures have no comparisons.
  */
 export function figuresOf(
   { msgsPerOp, latency, stable }: Measured,
@@ -81,7 +84,10 @@ export function figuresOf(
   ];
 }
 
-/** What was forgiven, if anything, by the details of a checker's result. */
+/**
+ * Reads from a checker's details how many values were lost to kills and
+ * allowed, if any.
+ */
 export const forgivenIn = (
   { forgivenCount: count, attemptCount: of }: Readonly<
     Record<string, unknown>

@@ -1,5 +1,5 @@
 /**
- * The lines of a run's files.
+ * Reads large files line by line.
  *
  * @module
  */
@@ -7,18 +7,19 @@ import { createReadStream } from "node:fs";
 import { Lines } from "../../checkers/util/lines.ts";
 
 /**
- * Reads a file line by line, also one that an editor has saved with CRLF. Files
- * of a run have millions of lines: to wait for each would take most of the time.
+ * Calls `onLine` for each line of a file, with LF or CRLF endings. The callback
+ * is synchronous because awaiting each of millions of lines would dominate the
+ * running time.
  */
 export async function eachLineIn(
   path: string,
-  take: (line: string) => void,
+  onLine: (line: string) => void,
 ): Promise<void> {
   const lines = new Lines();
-  const end = (line: string) =>
-    take(line.endsWith("\r") ? line.slice(0, -1) : line);
+  const emit = (line: string) =>
+    onLine(line.endsWith("\r") ? line.slice(0, -1) : line);
   for await (const bytes of createReadStream(path)) {
-    for (const line of lines.add(bytes)) end(line);
+    for (const line of lines.add(bytes)) emit(line);
   }
-  if (lines.rest !== "") end(lines.rest);
+  if (lines.rest !== "") emit(lines.rest);
 }

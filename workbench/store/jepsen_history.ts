@@ -1,7 +1,7 @@
 /**
- * What happened in a run of Maelstrom's or Jepsen's, from the files that it
- * wrote: `history.edn`; if that is missing, `jepsen.log`, whose times are in ms;
- * else `history.txt`, which has no times.
+ * Reads the history of a Maelstrom or Jepsen run. It prefers `history.edn`,
+ * then `jepsen.log`, whose times have millisecond precision, and then
+ * `history.txt`, which has no times.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/store.clj
  *
@@ -25,44 +25,44 @@ import { mapOf, numberOf } from "./read_edn.ts";
 
 export interface JepsenHistory {
   readonly history: History;
-  /** What is missing of it, in sentences. */
+  /** Notes on missing or damaged data. */
   readonly notes: readonly string[];
 }
 
-/** Who is asked by whom: the test map, as far as it is known. */
+/** The parts of Jepsen's test map that determine each client's node. */
 export interface Threads {
   readonly nodes: readonly string[];
   readonly concurrency?: number;
 }
 
-/** What a file tells. */
-interface Told {
+/** The events that were read from a file. */
+interface FileEvents {
   readonly events: readonly Event[];
-  /** What can't be read of it, as the end of a sentence. */
+  /** A description of the unreadable parts, if there are any. */
   readonly damage?: string;
 }
 
 interface Source {
   readonly name: string;
-  /** @default by its lines */
-  readonly read?: (path: string, source: Source) => Promise<Told>;
-  /** An event of a line; undefined if the line has none. */
+  /** Reads the whole file. @default calls `parse` for each line */
+  readonly read?: (path: string, source: Source) => Promise<FileEvents>;
+  /** Parses a line, or returns undefined if it contains no event. */
   parse(line: string, position: number): Event | undefined;
-  /** Whether every line must have one. */
+  /** Whether every line must contain an event. */
   readonly isWhole: boolean;
-  /** Whether times are in ms since 1970, instead of ns since the begin. */
+  /** Whether times are in ms since 1970, instead of ns since the run began. */
   readonly isDated?: boolean;
   readonly note?: string;
 }
 
-/** An event as a file has it, whose index and time may be missing. */
+/** An event as it was read, possibly without an index or time. */
 interface Event {
   readonly process: Op["process"];
   readonly type: OpType;
   readonly f: string;
   readonly value?: unknown;
   readonly error?: unknown;
-  /** ns; NaN if it is missing. */
+  /** The time in ns, or NaN if it is missing. */
   readonly time: number;
   readonly index?: number;
   readonly final?: boolean;
@@ -86,7 +86,9 @@ const sources: readonly Source[] = [
   },
 ];
 
-/** Reads what there is; without any of these files the history is empty. */
+/**
+ * Reads the best available history file. The history is empty if there is none.
+ */
 export async function readJepsenHistory(
   folder: string,
   threads: Threads,
@@ -100,10 +102,10 @@ export async function readJepsenHistory(
     if (damage !== undefined) notes.push(`${name} is damaged: ${damage}.`);
     if (events.length === 0) continue;
     if (note !== undefined) notes.push(note);
-    // ns since 1970 would be more than a number holds exactly.
+    // Use relative times, because ns since 1970 exceed the safe integer range.
     const [{ time: begin }] = events;
     const timed = isDated
-      ? events.map((it) => ({ ...it, time: (it.time - begin) * ms }))
+      ? events.map((event) => ({ ...event, time: (event.time - begin) * ms }))
       : events;
     return { history: historyOf(timed, threads), notes };
   }
@@ -114,7 +116,7 @@ export async function readJepsenHistory(
 async function readLines(
   path: string,
   { parse, isWhole }: Source,
-): Promise<Told> {
+): Promise<FileEvents> {
   const events: Event[] = [];
   let damaged = 0;
   await eachLineIn(path, (line) => {
@@ -129,30 +131,34 @@ async function readLines(
   };
 }
 
-/** Events may share lines, take several, or stand in a vector. */
-async function readEdn(path: string, source: Source): Promise<Told> {
+/**
+ * Reads an EDN history, in which events may share a line, span lines, or be
+ * inside a vector.
+ */
+async function readEdn(path: string, source: Source): Promise<FileEvents> {
   const events: Event[] = [];
-  let strange = 0;
+  let invalidCount = 0;
   const reader = new EdnEvents((fields) => {
     const event = fromFields(fields);
     if (event !== undefined) events.push(event);
-    else strange++;
+    else invalidCount++;
   });
   try {
     for await (const text of createReadStream(path, "utf8")) reader.add(text);
     reader.end();
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    // Whole lines may follow the damaged one.
+    // Reading line by line may recover the events after the damage.
     const lines = await readLines(path, source);
     return lines.events.length >= events.length ? lines : {
       events,
       damage: `${error.message}; what follows is left out`,
     };
   }
-  return strange === 0
-    ? { events }
-    : { events, damage: `${strange} of its events are none, and left out` };
+  return invalidCount === 0 ? { events } : {
+    events,
+    damage: `${invalidCount} of its events are none, and left out`,
+  };
 }
 
 function tryParse(
@@ -163,7 +169,7 @@ function tryParse(
   try {
     return parse(line, position);
   } catch {
-    return undefined; // cut off in the middle, or no EDN
+    return undefined; // truncated, or not EDN
   }
 }
 
@@ -211,7 +217,7 @@ function eventOf(
   return { process, type, f, ...more };
 }
 
-/** Values as JSON has them, records as maps. */
+/** Converts an EDN value to JSON. Records become plain objects. */
 function plain(value: unknown): unknown {
   if (typeof value === "bigint") return `${value}`;
   if (Array.isArray(value)) return value.map(plain);
@@ -224,9 +230,9 @@ function plain(value: unknown): unknown {
   );
 }
 
-/** As the workbench would have written it. */
+/** Converts Jepsen's events to the workbench's history format. */
 function historyOf(events: readonly Event[], threads: Threads): History {
-  const nodeOf = askedBy(events, threads);
+  const nodeOf = createNodeLookup(events, threads);
   const isIndexed = events.every(({ index }) => index !== undefined);
   let last = 0;
   const open = new Set<string>();
@@ -237,7 +243,8 @@ function historyOf(events: readonly Event[], threads: Threads): History {
     if (event.process !== NEMESIS) {
       return [{ ...event, time, index, node: nodeOf(event.process) }];
     }
-    // A fault is written when it is asked for, and when it has begun.
+    // Jepsen records each fault twice, when it is requested and when it takes
+    // effect. Keep the second.
     if (!open.delete(event.f)) {
       open.add(event.f);
       return [];
@@ -247,10 +254,10 @@ function historyOf(events: readonly Event[], threads: Threads): History {
 }
 
 /**
- * Which node a process talks to. As in Jepsen, a thread always talks to the
- * same, and a process p that crashed is followed by p + concurrency.
+ * Returns a function that maps a process to its node. In Jepsen a thread always
+ * uses the same node, and a crashed process p is replaced by p + concurrency.
  */
-function askedBy(
+function createNodeLookup(
   events: readonly Event[],
   { nodes, concurrency }: Threads,
 ): (process: number) => string | undefined {
@@ -260,13 +267,13 @@ function askedBy(
   const hasCrashes = events.some(({ process, type }) =>
     process !== NEMESIS && type === "info"
   );
-  const most = processes.reduce((a, b) => Math.max(a, b), 0) + 1;
-  const threads = concurrency ?? (hasCrashes ? undefined : most);
+  const processCount = processes.reduce((a, b) => Math.max(a, b), 0) + 1;
+  const threads = concurrency ?? (hasCrashes ? undefined : processCount);
   if (threads === undefined || nodes.length === 0) return () => undefined;
   return (process) => nodes[process % threads % nodes.length];
 }
 
-/** A fault under the workbench's name, with the workbench's value. */
+/** Converts a Jepsen fault to the workbench's name and value for it. */
 function fault({ f, value, ...event }: Event): Event {
   if (Array.isArray(value) && value[0] === "isolated") {
     return { ...event, f: "start-partition", value: value[1] };

@@ -1,7 +1,7 @@
 /**
- * Reads what Maelstrom or Jepsen has left in a run's folder, for its report, as
- * far as its files allow. Messages are kept in a format of its own, so none are
- * shown.
+ * Builds a report from the folder of a Maelstrom or Jepsen run. The report has
+ * no messages, because Maelstrom stores them in a binary format that is not
+ * read here.
  *
  * @module
  */
@@ -39,7 +39,7 @@ import { type EdnMap, mapOf, numberOf, validityOf } from "./read_edn.ts";
 import { dateOf, filesOf } from "./run_folder.ts";
 import { figuresOf } from "./figures.ts";
 
-/** What Jepsen's log says of a test before it begins. */
+/** The test parameters at the start of Jepsen's log. */
 export interface JepsenSetup {
   readonly workload: string;
   readonly nodes: readonly string[];
@@ -47,7 +47,7 @@ export interface JepsenSetup {
   readonly command?: string;
 }
 
-/** @throws {RunError} saying which file can't be read, and why */
+/** Reads a run's folder. @throws {RunError} if a file cannot be read */
 export async function readJepsenRun(folder: string): Promise<RunDocument> {
   const setup = readJepsenSetup(folder);
   const { workload, nodes, concurrency, command } = setup;
@@ -87,13 +87,14 @@ export async function readJepsenRun(folder: string): Promise<RunDocument> {
   });
 }
 
-/** A run that was not judged is not known to be right. */
+/** Returns the verdict, which is unknown if the run has no results. */
 const verdict = (results: EdnMap | undefined): Validity =>
   validityOf(results?.["valid?"]);
 
 /**
- * @returns undefined if there are none
- * @throws {RunError} they can't be read
+ * Reads `results.edn`, or returns undefined if it does not exist.
+ *
+ * @throws {RunError} if the file cannot be read
  */
 export function readJepsenResults(folder: string): EdnMap | undefined {
   const path = `${folder}/results.edn`;
@@ -109,12 +110,14 @@ export function readJepsenResults(folder: string): EdnMap | undefined {
   }
 }
 
-/** So much of a log is read, at its begin, where the test is described. */
-const BEGIN = 1 << 18;
+/**
+ * The number of bytes read from the start of the log, which describes the test.
+ */
+const HEAD_BYTES = 1 << 18;
 
-/** What can be known of a test that has no file for it. */
+/** Recovers the test parameters from `jepsen.log` and the folder's layout. */
 export function readJepsenSetup(folder: string): JepsenSetup {
-  const log = beginOf(`${folder}/jepsen.log`);
+  const log = readHead(`${folder}/jepsen.log`);
   const [, command] = /Command line:\r?\n(.+)/.exec(log) ?? [];
   const [, , test = ""] =
     /Running test:\r?\n( ?)(\{.*?)(?=\nINFO |\nWARN |$)/s.exec(log) ?? [];
@@ -136,11 +139,11 @@ const nodesWithLogs = (folder: string) =>
     /^node-logs\/(.+)\.log$/.exec(path)?.[1] ?? []
   ).toSorted((a, b) => a.localeCompare(b, "en", { numeric: true }));
 
-function beginOf(path: string): string {
+function readHead(path: string): string {
   if (!existsSync(path)) return "";
   const file = openSync(path, "r");
   try {
-    const bytes = new Uint8Array(BEGIN);
+    const bytes = new Uint8Array(HEAD_BYTES);
     const length = readSync(file, bytes);
     return new TextDecoder().decode(bytes.subarray(0, length));
   } finally {
@@ -171,11 +174,13 @@ function indicesIn(value: unknown): number[] {
   if (typeof value !== "object" || value === null) return [];
   const map = mapOf(value);
   const { index } = map;
-  const own = typeof index === "number" && "process" in map ? [index] : [];
-  return [...own, ...Object.values(map).flatMap(indicesIn)];
+  const indices = typeof index === "number" && "process" in map ? [index] : [];
+  return [...indices, ...Object.values(map).flatMap(indicesIn)];
 }
 
-/** Maelstrom's flags, if it was Maelstrom and they can be read. */
+/**
+ * Extracts the run's settings from Maelstrom's command line, if it was logged.
+ */
 function settingsIn(
   command: string | undefined,
   { workload, nodes }: JepsenSetup,

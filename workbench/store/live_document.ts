@@ -33,13 +33,16 @@ export class LiveDocument {
   readonly onMessage = (event: JournalEvent): void =>
     this.#recording.add(networkEvent(event));
 
-  /** Returns a result's findings and notes with what the messages add to them. */
+  /**
+   * Returns a result's findings and notes, extended by a diagnosis of the
+   * messages.
+   */
   tell(
     options: RunOptions,
     result: TestResult,
     history: History,
   ): Partial<Reported> & Pick<TestResult, "notes"> {
-    const run = composeUndiagnosed(this.#remains(options, result, history));
+    const run = composeUndiagnosed(this.#runData(options, result, history));
     const { findings, notes } = diagnose(run, result.logged);
     const isSlow = figuresOf(measured(result), options).some((
       { unit, value, beside },
@@ -71,10 +74,10 @@ export class LiveDocument {
     { history, ...result }: TestResult & { readonly history: History },
     command?: string,
   ): RunDocument {
-    return compose({ ...this.#remains(options, result, history), command });
+    return compose({ ...this.#runData(options, result, history), command });
   }
 
-  #remains(
+  #runData(
     options: RunOptions,
     result: TestResult,
     history: History,

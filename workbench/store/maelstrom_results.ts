@@ -1,5 +1,5 @@
 /**
- * The challenges on a real Maelstrom, summed up like the workbench's own runs.
+ * Runs challenges on a real Maelstrom, and summarizes them like workbench runs.
  *
  * https://github.com/jepsen-io/maelstrom/blob/main/doc/results.md
  *
@@ -18,16 +18,16 @@ import { signalGroup, Watchdog } from "../cluster/nodes/watchdog.ts";
 
 const MAX_DETAIL_LENGTH = 200;
 
-/** How much of what Maelstrom says is shown if it ends without results. */
+/** The number of output lines that are shown if Maelstrom writes no results. */
 const TAIL_LINES = 15;
 
 /**
- * Runs `maelstrom test` in a folder and reads what it leaves there.
+ * Runs `maelstrom test` and reads its results.
  *
  * @param executable Maelstrom's start script
  * @param args the arguments after `test`
- * @param folder Maelstrom makes its `store/` there
- * @param signal ends the run
+ * @param folder the working directory, in which Maelstrom creates `store/`
+ * @param signal aborts the run
  */
 export async function runMaelstrom(
   executable: string,
@@ -36,7 +36,7 @@ export async function runMaelstrom(
   signal?: AbortSignal,
 ): Promise<Summary> {
   const latest = join(folder, "store", "latest");
-  await rm(latest, { force: true }); // or an old run's results might be read
+  await rm(latest, { force: true }); // never read an older run's results
   await using watchdog = new Watchdog();
   let child: Deno.ChildProcess;
   try {
@@ -46,7 +46,7 @@ export async function runMaelstrom(
       stdin: "null",
       stdout: "piped",
       stderr: "piped",
-      detached: true, // so that it can be ended with all that it starts
+      detached: true, // a process group lets us kill its children too
     }).spawn();
     watchdog.watch(child.pid);
   } catch (error) {
@@ -58,7 +58,7 @@ export async function runMaelstrom(
   signal?.addEventListener("abort", stop);
   const [status, tail] = await Promise.all([
     child.status.finally(() => {
-      signalGroup(child.pid, "SIGKILL"); // nodes that it left
+      signalGroup(child.pid, "SIGKILL"); // any remaining nodes
       watchdog.forget(child.pid);
     }),
     Promise.all([lastLines(child.stdout), lastLines(child.stderr)]),
@@ -71,9 +71,9 @@ export async function runMaelstrom(
     storePath = await realpath(latest);
     results = await readFile(join(storePath, "results.edn"), "utf8");
   } catch {
-    const said = tail.flat().map((line) => `  ${line}`).join("\n");
+    const output = tail.flat().map((line) => `  ${line}`).join("\n");
     const text = `Maelstrom left no ${join(latest, "results.edn")}; it ended ` +
-      `with status ${status.code}${said && `, saying:\n${said}`}`;
+      `with status ${status.code}${output && `, saying:\n${output}`}`;
     return { valid: "unknown", explanation: [text] };
   }
   const history = await readFile(join(storePath, "history.edn"), "utf8")
@@ -92,11 +92,11 @@ async function lastLines(stream: ReadableStream<Uint8Array>) {
 }
 
 /**
- * A line of the table from Maelstrom's files.
+ * Summarizes a run from Maelstrom's files.
  *
  * @param results the text of `results.edn`
- * @param history the text of `history.edn`, where operations' latencies are;
- * empty if there is none
+ * @param history the text of `history.edn`, for the latencies of operations;
+ * empty if the file is missing
  */
 export function summarize(results: string, history = ""): Summary {
   const parsed = mapOf(parseEdn(results));
@@ -112,15 +112,18 @@ export function summarize(results: string, history = ""): Summary {
   };
 }
 
-/** Until values were on all nodes for good, in ms by quantile. */
+/**
+ * Returns the quantiles of the time until a value was permanently visible on
+ * all nodes, in ms.
+ */
 export const stableLatencies = ({ workload }: EdnMap): EdnMap =>
   mapOf(mapOf(workload)["stable-latencies"]);
 
-/** Messages between servers for each operation. */
+/** Returns the number of messages between servers per operation. */
 export const msgsPerOp = ({ net }: EdnMap): number | undefined =>
   numberOf(mapOf(mapOf(net).servers)["msgs-per-op"]);
 
-/** Median and maximum over the operations that ended ok, in ms. */
+/** Returns the latency quantiles of successful operations, in ms. */
 function operationLatencies(history: string): EdnMap {
   const invoked = new Map<unknown, number>();
   const latencies: number[] = [];
@@ -138,13 +141,14 @@ function operationLatencies(history: string): EdnMap {
   return { ...quantiles(latencies) };
 }
 
-/** A part of the results that is not valid, and has no such part in it. */
+/** An innermost part of Maelstrom's results that is not valid. */
 export interface Complaint {
-  /** Where it stands: `workload`, `stats by-f`. */
+  /** The keys that lead to the part, such as `workload` or `stats by-f`. */
   readonly path: string;
   readonly results: EdnMap;
 }
 
+/** Finds the innermost parts of the results that are not valid. */
 export function complaints(results: EdnMap, path = ""): Complaint[] {
   if (results["valid?"] === true) return [];
   const inner = Object.entries(results).flatMap(([key, value]) => {
@@ -156,7 +160,7 @@ export function complaints(results: EdnMap, path = ""): Complaint[] {
   return inner.length > 0 || path === "" ? inner : [{ path, results }];
 }
 
-/** A complaint, for a person. */
+/** Formats a complaint for display. */
 export function tell({ path, results }: Complaint): string {
   const details = Object.entries(results)
     .filter(([key, value]) => key !== "valid?" && !isEmpty(value))

@@ -1,5 +1,5 @@
 /**
- * What values in EDN stand for, as {@linkcode parseEdn} gives them.
+ * Converts the values that {@linkcode parseEdn} returns to specific types.
  *
  * @module
  */
@@ -7,7 +7,7 @@ import { type Validity } from "../../checkers/result.ts";
 
 export type EdnMap = { readonly [key: string]: unknown };
 
-/** What is no map has no fields. */
+/** Returns a map's fields, or {} for any other value. */
 export function mapOf(value: unknown): EdnMap {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     return {};
@@ -15,14 +15,17 @@ export function mapOf(value: unknown): EdnMap {
   return { ...value };
 }
 
-/** Of a number of any size, or of a ratio such as 1/3. */
+/** Converts a number, a bigint or a ratio such as 1/3 to a number. */
 export function numberOf(value: unknown): number | undefined {
   if (typeof value === "number") return value;
   if (typeof value === "bigint") return Number(value);
-  const [, over, under] = /^(-?\d+)\/(\d+)$/.exec(`${value}`) ?? [];
-  return over === undefined ? undefined : Number(over) / Number(under);
+  const [, numerator, denominator] = /^(-?\d+)\/(\d+)$/.exec(`${value}`) ?? [];
+  return numerator === undefined
+    ? undefined
+    : Number(numerator) / Number(denominator);
 }
 
+/** Converts the value of `:valid?`. Anything but a boolean is unknown. */
 export function validityOf(value: unknown): Validity {
   return typeof value === "boolean" ? value : "unknown";
 }

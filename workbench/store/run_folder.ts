@@ -1,6 +1,6 @@
 /**
- * Folders of runs, the workbench's and those of Maelstrom and Jepsen:
- * `store/<workload>/<time>/`.
+ * Identifies and locks the folders `store/<workload>/<time>/` in which the
+ * workbench, Maelstrom and Jepsen store runs.
  *
  * @module
  */
@@ -8,51 +8,57 @@ import { readdirSync } from "node:fs";
 import { basename, relative } from "node:path";
 import process from "node:process";
 
-/** What a run's folder is called: when it began, and by which process. */
+/** The name of a workbench run's folder: its start time and process ID. */
 export const RUN = /^(\d{4}-\d\d-\d\d)T(\d\d)(\d\d)(\d\d\.\d{3})Z-(\d+)$/;
 
-/** Jepsen's: local time, and how far that is from UTC. */
+/** The name of a Jepsen run's folder: the local time and its UTC offset. */
 const JEPSEN =
   /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)(?:\.(\d{3}))?(?:([+-]\d\d)(\d\d)|Z)$/;
 
-/** When a run began, as an ISO 8601 date, by its folder's name. */
+/** Returns a run's start time in ISO 8601, given the name of its folder. */
 export function dateOf(name: string): string | undefined {
-  const ours = RUN.exec(name);
-  if (ours) {
-    const [, day, hours, minutes, seconds] = ours;
+  const workbenchMatch = RUN.exec(name);
+  if (workbenchMatch) {
+    const [, day, hours, minutes, seconds] = workbenchMatch;
     return `${day}T${hours}:${minutes}:${seconds}Z`;
   }
-  const theirs = JEPSEN.exec(name);
-  if (theirs === null) return undefined;
+  const jepsenMatch = JEPSEN.exec(name);
+  if (jepsenMatch === null) return undefined;
   const [, year, month, day, hours, minutes, seconds, ms = "000", ...zone] =
-    theirs;
-  const [far, more] = zone[0] === undefined ? ["+00", "00"] : zone;
+    jepsenMatch;
+  const [offsetHours, offsetMinutes] = zone[0] === undefined
+    ? ["+00", "00"]
+    : zone;
   const time = Date.parse(
-    `${year}-${month}-${day}T${hours}:${minutes}:${seconds}.${ms}${far}:${more}`,
+    `${year}-${month}-${day}T${hours}:${minutes}:${seconds}.${ms}${offsetHours}:${offsetMinutes}`,
   );
   return Number.isNaN(time) ? undefined : new Date(time).toISOString();
 }
 
 /**
- * Marks a run as under way, for all who see its folder, in whatever container:
- * until the file is closed, or the process has ended.
+ * Marks a run as in progress by locking its folder, until the returned file is
+ * closed or the process exits. Unlike a process ID, the lock is also visible
+ * from other containers.
  *
- * @returns undefined where folders can't be locked
+ * @returns undefined if the folder cannot be locked
  */
 export function holdRun(folder: string): Deno.FsFile | undefined {
   const held = tryLock(folder);
   return held === "taken" ? undefined : held;
 }
 
-/** Whether a run goes on; where folders can't be locked, whether it may. */
+/**
+ * Checks whether a run is in progress. Without folder locks, it checks the
+ * process ID instead.
+ */
 export function isUnderWay(folder: string): boolean {
   const held = tryLock(folder);
   if (held === "taken") return true;
   held?.close();
-  return held === undefined && isMakerThere(folder);
+  return held === undefined && isCreatorRunning(folder);
 }
 
-/** @returns undefined: it can't be locked by anybody */
+/** Locks a folder. Returns undefined if locking is not possible at all. */
 function tryLock(folder: string): Deno.FsFile | "taken" | undefined {
   let file: Deno.FsFile | undefined;
   try {
@@ -66,53 +72,62 @@ function tryLock(folder: string): Deno.FsFile | "taken" | undefined {
   }
 }
 
-/** Whether there is a process with the number that the folder's name has. */
-function isMakerThere(folder: string): boolean {
+/**
+ * Checks whether the process ID in the folder's name belongs to a running
+ * process.
+ */
+function isCreatorRunning(folder: string): boolean {
   const pid = Number(RUN.exec(basename(folder))?.[5]);
   if (Number.isNaN(pid)) return false;
   try {
     return process.kill(pid, 0);
   } catch (error) {
-    // Somebody else's process is none that we may signal.
+    // EPERM means that the process exists but belongs to another user.
     return error instanceof Error && "code" in error && error.code === "EPERM";
   }
 }
 
-/** The name of the page in a run's folder that draws the run. */
+/** The file name of a run's HTML report. */
 export const REPORT = "report.html";
 
-/** Who wrote a run's folder. */
+/** The tool that wrote a run's folder. */
 export type Author = "workbench" | "jepsen";
 
-const marks: readonly (readonly [Author, ReadonlySet<string>])[] = [
+const characteristicFiles: readonly (readonly [Author, ReadonlySet<string>])[] =
   [
-    "workbench",
-    new Set(["test.json", "results.json", "history.jsonl", "journal.jsonl"]),
-  ],
-  [
-    "jepsen",
-    new Set([
-      "results.edn",
-      "history.edn",
-      "history.txt",
-      "jepsen.log",
-      "test.jepsen",
-      "test.fressian",
-    ]),
-  ],
-];
+    [
+      "workbench",
+      new Set(["test.json", "results.json", "history.jsonl", "journal.jsonl"]),
+    ],
+    [
+      "jepsen",
+      new Set([
+        "results.edn",
+        "history.edn",
+        "history.txt",
+        "jepsen.log",
+        "test.jepsen",
+        "test.fressian",
+      ]),
+    ],
+  ];
 
-/** Who wrote a run's folder, by what is in it; undefined: it is no run's. */
+/**
+ * Identifies the tool that wrote a folder, or returns undefined if it is not a
+ * run folder.
+ */
 export function authorOf(folder: string): Author | undefined {
   const names = readdirSync(folder);
-  return marks.find(([, files]) => names.some((it) => files.has(it)))?.[0];
+  return characteristicFiles.find(([, files]) =>
+    names.some((name) => files.has(name))
+  )?.[0];
 }
 
-/** All files in a run's folder but its report, relative to it. */
+/** Lists the files in a run's folder, except the report, by relative path. */
 export function filesOf(folder: string): string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((it) => it.isFile())
-    .map((it) => relative(folder, `${it.parentPath}/${it.name}`))
+    .filter((entry) => entry.isFile())
+    .map((entry) => relative(folder, `${entry.parentPath}/${entry.name}`))
     .filter((name) => name !== REPORT)
     .toSorted();
 }

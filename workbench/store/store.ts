@@ -1,8 +1,8 @@
 /**
- * What a run leaves behind, in `store/<workload>/<time>/`.
+ * Writes a run's files to `store/<workload>/<time>/`.
  *
- * Nothing of it is worth a verdict: what can't be written is told once, and the
- * run goes on.
+ * Storage errors never affect the verdict. The first error prints a warning,
+ * and the run continues.
  *
  * @module
  */
@@ -31,26 +31,29 @@ import { type RunOptions } from "../cluster/run_options.ts";
 import { type TestResult } from "./test_result.ts";
 import { warn } from "../cluster/terminal.ts";
 
-/** So many characters are written at a time. */
+/** The size of the write buffer, in characters. */
 const BUFFER = 1 << 16;
 
 const encoder = new TextEncoder();
 
-/** Asked now: under simulation it is refused. */
-const here = resolve("");
+/**
+ * The working directory. It is read now because it is guarded during a
+ * simulation.
+ */
+const workingDirectory = resolve("");
 
 /** The folder of a run. */
 export class Store {
-  /** Absolute; empty if there is no folder. */
+  /** The absolute path, or "" if the folder could not be created. */
   readonly path: string;
-  /** Says that the run is under way, as long as it is open. */
-  #hold: Deno.FsFile | undefined;
-  #hasComplained = false;
-  readonly #complain = (what: string, error: unknown) => {
-    if (this.#hasComplained) return;
-    this.#hasComplained = true;
+  /** The lock that marks the run as in progress. */
+  #lock: Deno.FsFile | undefined;
+  #hasWarned = false;
+  readonly #warnOnce = (name: string, error: unknown) => {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
     this.tell(
-      `${what} can't be written: ${
+      `${name} can't be written: ${
         messageOf(error)
       }. The results of this run are not stored, or not all of them; the ` +
         `verdict does not depend on that.`,
@@ -59,8 +62,8 @@ export class Store {
   readonly #journal: StoredFile;
 
   /**
-   * @param path a folder that is there, or ""
-   * @param tell shows a sentence to a person
+   * @param path the run's folder, or "" to store nothing
+   * @param printWarning shows a warning to the user
    */
   constructor(
     path: string,
@@ -71,15 +74,15 @@ export class Store {
       try {
         mkdirSync(path, { recursive: true });
       } catch (error) {
-        this.#complain(relative(here, path), error);
+        this.#warnOnce(relative(workingDirectory, path), error);
       }
     }
     this.#journal = this.file("journal.jsonl");
   }
 
   /**
-   * Makes a folder for a run; `store/latest` points to it. It counts as under way
-   * until its results are written, or the process ends.
+   * Creates a folder for a run and points `store/latest` to it. The run counts
+   * as in progress until its results are written or the process exits.
    */
   static make(workload: string): Store {
     const store = resolve("store");
@@ -87,43 +90,46 @@ export class Store {
     const path = `${store}/${workload}/${time}-${process.pid}`;
     try {
       const isNew = mkdirSync(store, { recursive: true }) !== undefined;
-      // Git leaves out what it lies in, whosesoever project that is.
+      // Keep the store out of the user's Git repository.
       if (isNew) writeFileSync(`${store}/.gitignore`, "*\n");
       mkdirSync(path, { recursive: true });
       pointTo(path, `${store}/latest`);
       const made = new Store(path);
-      made.#hold = holdRun(path);
+      made.#lock = holdRun(path);
       return made;
     } catch (error) {
       const none = new Store("");
-      none.#complain(relative(here, path), error);
+      none.#warnOnce(relative(workingDirectory, path), error);
       return none;
     }
   }
 
-  /** A file of this name, which need not be there. */
+  /** Returns a writer for a file in the run's folder. */
   file(name: string): StoredFile {
     if (this.path === "") return new StoredFile(undefined, () => {});
-    return new StoredFile(`${this.path}/${name}`, this.#complain);
+    return new StoredFile(`${this.path}/${name}`, this.#warnOnce);
   }
 
-  /** What a node says on its stderr. */
+  /** Returns the writer for a node's stderr log. */
   log(id: string): StoredFile {
     if (this.path !== "") {
       try {
         mkdirSync(`${this.path}/node-logs`, { recursive: true });
       } catch (error) {
-        this.#complain(`${relative(here, this.path)}/node-logs`, error);
+        this.#warnOnce(
+          `${relative(workingDirectory, this.path)}/node-logs`,
+          error,
+        );
       }
     }
     return this.file(`node-logs/${id}.log`);
   }
 
-  /** Writes messages as they come. */
+  /** Appends an event to the journal file. */
   readonly journal: JournalSink = (event) =>
     this.#journal.write(journalLine(event));
 
-  /** Writes all the rest. */
+  /** Closes the journal and writes the remaining files. */
   finish(options: RunOptions, result: TestResult, history: History): void {
     this.#journal.close();
     this.keep(options, result, history);
@@ -138,12 +144,14 @@ export class Store {
       stats: written(stats),
       availability: written(availability),
       workload: written(workload),
-      // The network has no opinion, but Maelstrom's has a verdict all the same.
+      // The network statistics have no verdict, but Maelstrom's format requires
+      // one.
       net: { ...rest.net, valid: true },
       valid,
     };
     const { forms } = combine(stats, availability, workload);
-    // Maelstrom's results have no room for what shows an anomaly.
+    // Maelstrom's format has no place for the evidence, so only the JSON file
+    // has it.
     const { anomalies, evidence } = combine(workload, availability, stats);
     const more = { ...whole, anomalies, evidence, findings, stories, logged };
     this.#write("results.edn", [toEdn(whole, forms), "\n"]);
@@ -169,8 +177,8 @@ export class Store {
   }
 
   #release(): void {
-    this.#hold?.close();
-    this.#hold = undefined;
+    this.#lock?.close();
+    this.#lock = undefined;
   }
 
   #write(name: string, pieces: Iterable<string>): void {
@@ -179,7 +187,7 @@ export class Store {
     file.close();
   }
 
-  /** Removes the folder: the run did not take place. */
+  /** Deletes the folder of a run that never started. */
   discard(): void {
     if (this.path === "") return;
     this.#release();
@@ -189,28 +197,28 @@ export class Store {
   }
 }
 
-/** A file that is made when something is written to it. */
+/** A buffered file that is created on the first write. */
 export class StoredFile {
   #descriptor: number | undefined;
   #buffer = "";
-  #isOver = false;
+  #isClosed = false;
 
   /**
-   * @param path undefined: nothing is written
-   * @param complain told of the first error; nothing is written any more
+   * @param path the file, or undefined to discard all output
+   * @param onError called with the first error, after which output is discarded
    */
   constructor(
     readonly path: string | undefined,
     private readonly complain: (path: string, error: unknown) => void,
   ) {}
 
-  /** Adds text; it is written once there is enough of it. */
+  /** Appends text to the buffer, and flushes the buffer when it is full. */
   write(text: string): void {
     this.#buffer += text;
     if (this.#buffer.length > BUFFER) this.#flush();
   }
 
-  /** Adds bytes, and writes them at once. */
+  /** Appends bytes without buffering. */
   writeBytes(bytes: Uint8Array): void {
     this.#flush();
     this.#write(bytes);
@@ -223,35 +231,38 @@ export class StoredFile {
 
   #write(bytes: Uint8Array): void {
     const { path } = this;
-    if (this.#isOver || path === undefined) return;
+    if (this.#isClosed || path === undefined) return;
     try {
       this.#descriptor ??= openSync(path, "a");
       while (bytes.length > 0) {
         bytes = bytes.subarray(writeSync(this.#descriptor, bytes));
       }
     } catch (error) {
-      this.#isOver = true;
-      this.complain(relative(here, path), error);
+      this.#isClosed = true;
+      this.complain(relative(workingDirectory, path), error);
     }
   }
 
-  /** Writes what is left, or an empty file. What is added later is dropped. */
+  /**
+   * Flushes and closes the file, creating it if necessary. Later writes are
+   * discarded.
+   */
   close(): void {
     this.#write(encoder.encode(this.#buffer));
     this.#buffer = "";
-    this.#isOver = true;
+    this.#isClosed = true;
     if (this.#descriptor !== undefined) closeSync(this.#descriptor);
     this.#descriptor = undefined;
   }
 }
 
-/** Makes or replaces a link. */
+/** Creates or replaces a symbolic link. */
 export function pointTo(path: string, link: string): void {
   rmSync(link, { force: true });
   try {
     symlinkSync(path, link);
   } catch (error) {
-    // Another run was faster: its link is as good.
+    // A concurrent run created the link first, which is acceptable.
     if (
       !(error instanceof Error && "code" in error && error.code === "EEXIST")
     ) {
@@ -260,7 +271,10 @@ export function pointTo(path: string, link: string): void {
   }
 }
 
-/** Where a link points, if it is one. */
+/**
+ * Returns the target of a symbolic link, or undefined if the path is not a
+ * link.
+ */
 export function target(link: string): string | undefined {
   try {
     return readlinkSync(link);

@@ -1,28 +1,32 @@
 /**
- * What the files of stored runs say, whichever release has written them.
- *
- * | format | whose | what differs |
- * | --- | --- | --- |
- * | 1 | the first release | the workload's own flags stand among the run's; results have no notes |
- * | 2 | the second | they stand under `own`; no file tells its format |
- * | 3 | this one | `test.json` and `results.json` have a field `format` |
- *
- * It is one number for all files of a run, its journal and history included.
- *
- * @module
+ * * Reads stored runs from any release, and upgrades them to the current
+ * format.
+ * *
+ * * | format | release | differences |
+ * * | --- | --- | --- |
+ * * | 1 | first | workload flags are mixed with the run's options; results have
+ * no notes |
+ * * | 2 | second | workload flags are under `own`; files do not state their
+ * format |
+ * * | 3 | current | `test.json` and `results.json` have a `format` field |
+ * *
+ * * One format number covers all files of a run, including its journal and
+ * history.
+ * *
+ * * @module
  */
 import { type History, NEMESIS } from "../../checkers/history.ts";
 import { type RunOptions } from "../cluster/run_options.ts";
 
-/** What this version writes. */
+/** The format that this version writes. */
 export const FORMAT = 3;
 
-/** A file as it was stored. */
+/** The parsed contents of a stored JSON file. */
 export type Stored = Readonly<Record<string, unknown>>;
 
-/** @throws {RangeError} a later version has written it */
+/** Removes the `format` field. @throws {RangeError} if the format is too new */
 function withoutFormat({ format = 2, ...stored }: Stored): Stored {
-  // The second release's `check` tells there what the history's file was.
+  // The second release's `check` used this field for the history's file format.
   if (typeof format === "string") return stored;
   if (typeof format === "number" && format <= FORMAT) return stored;
   throw new RangeError(
@@ -32,19 +36,19 @@ function withoutFormat({ format = 2, ...stored }: Stored): Stored {
 }
 
 /**
- * What a run was asked for.
+ * Returns the options of a run from its `test.json`.
  *
- * @throws {RangeError} a later version has written it
+ * @throws {RangeError} if the format is too new
  */
 export function storedOptions(stored: Stored): RunOptions {
   const options = withoutFormat(stored);
   return ("own" in options
     ? options
-    : ofFirst(options)) as unknown as RunOptions;
+    : upgradeFormat1(options)) as unknown as RunOptions;
 }
 
-/** Each had the flags of all workloads. */
-function ofFirst({
+/** Upgrades format 1, in which every run had the flags of all workloads. */
+function upgradeFormat1({
   topology,
   consistencyModels,
   checkConvergence,
@@ -52,39 +56,41 @@ function ofFirst({
   maxWritesPerKey,
   ...options
 }: Stored): Stored {
-  const ofTxn = { consistencyModels, maxTxnLength, maxWritesPerKey };
+  const txnOptions = { consistencyModels, maxTxnLength, maxWritesPerKey };
   const own = {
     checkConvergence,
     ...options.workload === "broadcast" && { topology },
-    ...`${options.workload}`.startsWith("txn-") && ofTxn,
+    ...`${options.workload}`.startsWith("txn-") && txnOptions,
   };
   return { ...options, own, disk: false, wipe: false, asMaelstrom: false };
 }
 
 /**
- * What a run came to, or a history that was checked.
+ * Returns the results of a run or checked history from its `results.json`.
  *
- * @throws {RangeError} a later version has written it
+ * @throws {RangeError} if the format is too new
  */
 export function storedResults<R>(stored: Stored): R {
   const results = withoutFormat(stored);
   const { notes = [], failures = [], faultCounts = [], explanation = [] } =
     results;
-  // What is there keeps its place: judged again, the file is the same.
+  // Preserve the key order, so that checking a run again writes an identical
+  // file.
   return { ...results, notes, failures, faultCounts, explanation } as R;
 }
 
 /**
- * Why a run's history is not whole, if it is not: the disk was full or, before
- * format 3, which writes it first, a kill came after the results.
+ * Describes a truncated history, or returns undefined if it is complete.
+ * Truncation happens if the disk was full. Before format 3, which writes the
+ * history first, a kill could also cause it.
  */
 export function whyCut(
   history: History,
   { operations }: { readonly operations?: number },
 ): string | undefined {
-  const isBegin = ({ type, process }: History[number]) =>
+  const isInvocation = ({ type, process }: History[number]) =>
     type === "invoke" && process !== NEMESIS;
-  const count = history.reduce((n, op) => n + Number(isBegin(op)), 0);
+  const count = history.reduce((n, op) => n + Number(isInvocation(op)), 0);
   return operations === undefined || count >= operations
     ? undefined
     : `its history is cut off: it has ${count} of ${operations} operations`;

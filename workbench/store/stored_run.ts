@@ -1,5 +1,5 @@
 /**
- * Reads what a run has left in its folder, for its report.
+ * Reads a stored run into the document for its report.
  *
  * @module
  */
@@ -31,9 +31,9 @@ import { measured, parseOp, parseStored, settingsOf } from "./live_document.ts";
 /** The length above which a line of the history may contain a huge value. */
 const LONG_LINE = 2_000;
 
-/** What a run's folder does not say. */
+/** Information for the report that the run's folder does not contain. */
 export interface ReportContext {
-  /** How the run is repeated. */
+  /** The command that repeats the run. */
   readonly command?: string;
 }
 
@@ -45,8 +45,9 @@ type StoredResult = Omit<TestResult, "workload"> & {
 };
 
 /**
- * @param folder the run's
- * @throws {RunError} saying which file can't be read, and why
+ * Reads the folder of a workbench, Maelstrom or Jepsen run.
+ *
+ * @throws {RunError} if a file is missing or cannot be read
  */
 export async function readStoredRun(
   folder: string,
@@ -75,7 +76,7 @@ export async function readStoredRun(
   try {
     return await readRun(folder, options, result, context);
   } catch (error) {
-    // Files that others have changed may lack anything.
+    // Files that were edited may lack any field.
     throw new RunError(
       `${folder} has no run that can be shown: ${messageOf(error)}`,
     );
@@ -97,8 +98,8 @@ async function readRun(
     return true;
   });
   if (lost > 0) notes.push(damage("history", lost));
-  const cut = whyCut(history, result);
-  if (cut !== undefined) notes.push(`Beware, ${cut}.`);
+  const truncation = whyCut(history, result);
+  if (truncation !== undefined) notes.push(`Beware, ${truncation}.`);
   const recording = new Recording();
   const journal = `${folder}/journal.jsonl`;
   if (existsSync(journal)) {
@@ -153,16 +154,17 @@ function readJson<T>(path: string, read: (stored: Stored) => T): T {
 }
 
 /**
- * @param take reads a line, and tells whether it could
- * @returns how many lines could not be read
+ * Parses each line of a file, and returns the number of lines that failed.
+ *
+ * @param parseLine returns whether the line was valid
  */
 async function eachLine(
   path: string,
-  take: (line: string) => boolean,
+  parseLine: (line: string) => boolean,
 ): Promise<number> {
   let lost = 0;
   await eachLineIn(path, (line) => {
-    if (!take(line)) lost++;
+    if (!parseLine(line)) lost++;
   });
   return lost;
 }
@@ -171,7 +173,7 @@ const damage = (file: string, lost: number) =>
   `The ${file} is damaged: ${lost} of its lines can't be read and ` +
   "are left out.";
 
-/** An event of a history; undefined if the line is none. */
+/** Parses a line of a history, or returns undefined if it is invalid. */
 function opIn(line: string): Op | undefined {
   try {
     return parseOp(line);
@@ -180,11 +182,14 @@ function opIn(line: string): Op | undefined {
   }
 }
 
-/** As `journalLine` writes it: most of it is the body, which stays a text. */
+/**
+ * The format that `journalLine` writes. The body, which is most of a line, is
+ * left unparsed.
+ */
 const LINE =
   /^\{"time":(\d+),"type":"(send|recv|drop)"(?:,"why":"([^"]*)")?,"message":\{"id":(\d+),"src":("(?:[^"\\]|\\.)*"),"dest":("(?:[^"\\]|\\.)*")(?:,"body":(.*))?\}\}$/s;
 
-/** An event of a journal; undefined if the line is none. */
+/** Parses a line of a journal, or returns undefined if it is invalid. */
 export function parseJournalLine(line: string): NetworkEvent | undefined {
   const match = LINE.exec(line);
   if (match === null) return undefined;
@@ -204,7 +209,7 @@ export function parseJournalLine(line: string): NetworkEvent | undefined {
   };
 }
 
-/** What a JSON string says; undefined if it is none. */
+/** Parses a JSON string, or returns undefined if it is invalid. */
 function nameOf(quoted: string): string | undefined {
   try {
     return JSON.parse(quoted);

@@ -6,7 +6,7 @@
 import * as echarts from "echarts";
 import { type ECharts, type EChartsCoreOption } from "echarts";
 
-/** Draws a chart of so many pixels. */
+/** Renders a chart at the given size in pixels. */
 export function svgOf(
   size: { readonly width: number; readonly height: number },
   option: EChartsCoreOption,

@@ -1,13 +1,13 @@
 /**
- * Rows as tables.
+ * Formats tables for terminals and for Markdown.
  *
  * @module
  */
 
 /**
- * Rows as aligned columns, for a terminal.
+ * Formats rows as aligned columns for a terminal.
  *
- * @param isText which columns are words, on the left; numbers are on the right
+ * @param isText selects the left-aligned columns; the others are right-aligned
  */
 export function aligned(
   rows: readonly (readonly string[])[],
@@ -23,7 +23,7 @@ export function aligned(
   );
 }
 
-/** Rows as a Markdown table, its columns aligned. */
+/** Formats rows as a Markdown table with aligned columns. */
 export function markdown(
   head: readonly string[],
   rows: readonly (readonly string[])[],

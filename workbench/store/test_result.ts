@@ -1,5 +1,5 @@
 /**
- * What a run came to.
+ * The result of a run, and functions that summarize it.
  *
  * @module
  */
@@ -17,26 +17,29 @@ import {
 
 import { type Story } from "../../checkers/findings/stories.ts";
 
-/** What a run came to. */
+/** The verdict, findings and statistics of a run. */
 export interface TestResult {
   readonly valid: Validity;
-  /** Set if it was asked for. */
+  /** The verdict that Maelstrom would give, if requested. */
   readonly asMaelstrom?: MaelstromVerdict;
   readonly seed: string;
   /**
-   * Set if it was interrupted, or never began: its checkers lack what would have
-   * been read at its end, so what they say of it is not told.
+   * Set if the run was interrupted or never began. The checkers' findings are
+   * then omitted, because the final reads are missing.
    */
   readonly isUnfinished?: true;
   readonly stats: CheckResult;
   readonly availability: CheckResult;
   readonly net: Record<"all" | "clients" | "servers", NetStats>;
   readonly workload: CheckResult;
-  /** Of operations that ended ok, in ms, by quantile: 0, 0.5, 0.95, 0.99, 1. */
+  /**
+   * Latencies of successful operations in ms, by quantile: 0, 0.5, 0.95, 0.99,
+   * 1.
+   */
   readonly latencies: Quantiles;
   /** Operations invoked by clients. */
   readonly operations: number;
-  /** How many faults of each kind there were, in words. */
+  /** The number of faults of each kind, formatted for display. */
   readonly faultCounts: readonly string[];
   /** The problems that were found, most important first. */
   readonly findings: readonly Finding[];
@@ -44,16 +47,20 @@ export interface TestResult {
   readonly explanation: readonly string[];
   /** The readable parts of the findings. */
   readonly stories?: readonly Story[];
-  /** How many operations did not succeed and why, as lines for a person. */
+  /** The lines of a table that counts the unsuccessful operations by reason. */
   readonly failures: readonly string[];
-  /** What is odd, but allowed. */
+  /** Observations about behavior that is unusual but allowed. */
   readonly notes: readonly string[];
-  /** The exceptions and refused messages in the nodes' logs, if there are any. */
+  /**
+   * The exceptions and rejected messages in the nodes' logs, if there are any.
+   */
   readonly logged?: readonly LoggedProblem[];
   readonly storePath: string;
 }
 
-/** What is odd in a run, but allowed: each a sentence. */
+/**
+ * Returns the notes of a run and the first line of each note from its checker.
+ */
 export function notesOf(
   { workload, notes, isUnfinished }: TestResult,
 ): string[] {
@@ -62,16 +69,17 @@ export function notesOf(
 }
 
 /**
- * What kinds of anomaly a run has: two failures alike share one.
+ * Returns the types of anomaly in a run. Two failures count as alike if they
+ * share a type.
  *
- * @param typesOf which of those that a result has
+ * @param typesOf extracts the types from a checker's result
  */
 export function kindsOf(
   { valid, workload, availability }: TestResult,
   typesOf = anomalyTypes,
 ): string[] {
   if (valid === true) return [];
-  const kinds = [workload, availability].flatMap((it) => typesOf(it));
+  const kinds = [workload, availability].flatMap((result) => typesOf(result));
   if (kinds.length > 0) return kinds;
   return [valid === "unknown" ? "unknown" : "error"];
 }

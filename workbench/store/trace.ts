@@ -1,6 +1,5 @@
 /**
- * A run as a person reads it: operations, messages and faults in the order of
- * time.
+ * Formats a run's messages and faults as a chronological text trace.
  *
  * @module
  */
@@ -16,24 +15,27 @@ import {
 } from "../cluster/network/journal.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
 
-/** Longer traces are cut. */
+/** The number of lines after which a trace is truncated. */
 const MAX_LINES = 300;
 const MAX_BODY = 160;
 
-/** What a line tells, before it is known how wide each column must be. */
+/** The cells of a line, before the columns are aligned. */
 interface Line {
   readonly time: number;
-  /** When a message arrived; empty if at once, and for faults. */
+  /**
+   * The arrival time. Empty for faults and for client messages that arrive
+   * instantly.
+   */
   readonly arrival: string;
-  /** From whom to whom, or that it is a fault. */
+  /** The sender and receiver, or `**` for a fault. */
   readonly way: string;
   readonly text: string;
 }
 
 /**
- * A line for each message: when it was sent, when it arrived, between whom, and
- * what it said. Faults stand between them. What every run begins with, `init`
- * and `topology`, is left out unless it comes again after a restart.
+ * Formats one line per message, with its send time, arrival time, sender,
+ * receiver and body, and one line per fault. The initial `init` and `topology`
+ * messages are omitted, but those after a restart are shown.
  */
 export function trace(history: History, journal: Journal): string {
   const start = history[0]?.time ?? 0;
@@ -61,7 +63,7 @@ export function trace(history: History, journal: Journal): string {
   return text.join("\n");
 }
 
-/** @param start of the first operation, in ns */
+/** @param start the time of the first operation, in ns */
 function messages(journal: Journal, start: number): Line[] {
   const arrivals = new Map<Packet, number[]>();
   for (const { type, packet, time } of journal.events) {
@@ -70,14 +72,14 @@ function messages(journal: Journal, start: number): Line[] {
   }
   const lines: Line[] = [];
   for (const { type, packet, time } of journal.events) {
-    // A history has whole ns.
+    // Round as the history does, to whole ns.
     const since = Math.round(time * 1e6) - start;
     if (type !== "send" || since < 0) continue;
-    // Virtual time may not have moved since.
+    // Setup messages may have the same virtual time as the first operation.
     if (since === 0 && /"type":"(init|topology)/.test(packet.text)) continue;
     const arrived = arrivals.get(packet) ?? [];
     const arrival = arrived.length === 0
-      ? `never arrives${why(journal.lossOf(packet))}`
+      ? `never arrives${lossSuffix(journal.lossOf(packet))}`
       : involvesClient(packet) && arrived[0] === time
       ? ""
       : `-> ${arrived.map(seconds).join(" and ")}`;
@@ -87,12 +89,12 @@ function messages(journal: Journal, start: number): Line[] {
   return lines;
 }
 
-const why = (loss: Loss | undefined) =>
+const lossSuffix = (loss: Loss | undefined) =>
   loss === undefined ? "" : `: ${tellFate(loss)}`;
 
-/** Faults and their ends. */
+/** Returns a line for the start and the end of each fault. */
 function faults(history: History): Line[] {
-  // What a hand did in a moment is its own end.
+  // An instantaneous scripted fault begins and ends with the same event.
   const ops = new Set(
     faultPeriods(history).flatMap(({ begin, end }) =>
       end === undefined ? [begin] : [begin, end]

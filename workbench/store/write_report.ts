@@ -1,6 +1,6 @@
 /**
- * `report.html`: a run as one file that opens anywhere, and asks nobody for
- * anything.
+ * Writes `report.html`, a self-contained page that shows a run and makes no
+ * network requests.
  *
  * @module
  */
@@ -17,10 +17,9 @@ import { REPORT } from "./run_folder.ts";
 import { readStoredRun, type ReportContext } from "./stored_run.ts";
 
 /**
- * Writes a run's report beside its results.
+ * Writes a run's report into its folder, and returns the report's path.
  *
- * @returns its path
- * @throws {RunError} a file can't be read or written, or the page not be made
+ * @throws {RunError} if a file cannot be read or written, or bundling fails
  */
 export async function writeReport(
   folder: string,
@@ -30,9 +29,9 @@ export async function writeReport(
 }
 
 /**
- * A run's folder as a page.
+ * Renders the run in a folder as HTML.
  *
- * @throws {RunError} a file can't be read, or the page not be made
+ * @throws {RunError} if a file cannot be read, or bundling fails
  */
 export const drawn = async (
   folder: string,
@@ -40,11 +39,10 @@ export const drawn = async (
 ): Promise<string> => render(await readStoredRun(folder, context));
 
 /**
- * Puts a page beside a run's results. Nobody is to find half of it, also on a
- * disk that is full.
+ * Saves a report in a run's folder, and returns its path. The write is atomic,
+ * so a full disk never leaves a partial report.
  *
- * @returns its path
- * @throws {RunError} it can't be written
+ * @throws {RunError} if the file cannot be written
  */
 export function keepReport(folder: string, page: string): string {
   const path = `${folder}/${REPORT}`;
@@ -62,10 +60,10 @@ export function keepReport(folder: string, page: string): string {
 }
 
 /**
- * A run as a page. Its parts stand in an order in which a file that was cut off
- * still says so: words first, then the code, then the data.
+ * Renders a run as HTML. The fallback text comes before the code and the data,
+ * so that a truncated file still shows an explanation.
  *
- * @throws {RunError} the page's code can't be made
+ * @throws {RunError} if bundling fails
  */
 export async function render(run: RunDocument): Promise<string> {
   const style = ["style.css", "stage.css"].map((name) =>
@@ -109,7 +107,7 @@ way. Make it anew: <code>workbench report</code>, and the run's folder in store/
 `;
 }
 
-/** For a page that has nothing else yet; its second sentence comes late. */
+/** The style of the loading message. Its second paragraph appears after 4 s. */
 const LOADING = ".loading{margin:2em;font:15px system-ui,sans-serif}" +
   "@media(prefers-color-scheme:dark){html{background:#181e1c;color:#e8eeeb}}" +
   ".late{animation:late 0s 4s both}@keyframes late{from{visibility:hidden}}";

@@ -10,7 +10,7 @@ import { failure, mix, once, workload } from "./workload.ts";
 
 const { topology, broadcast: send, read } = workloads["broadcast"];
 
-/** `broadcast`: a value that one node was given reaches them all. */
+/** `broadcast`: a value that one node receives must reach every node. */
 export const broadcast = workload({
   name: "broadcast",
   clients: "broadcast 0, 1, 2, ... and read; at the end each reads once",
@@ -37,7 +37,7 @@ export const broadcast = workload({
   },
   create(options) {
     const { nodeIds, own } = options;
-    const neighbours = topologies[own.topology](nodeIds);
+    const neighbors = topologies[own.topology](nodeIds);
     const next = elements(options);
     return {
       generator: mix(
@@ -54,7 +54,7 @@ export const broadcast = workload({
           fieldsOf: (value) => ({ message: value }),
           failed: failure,
         }),
-      setup: ({ call }, done) => call(topology, { topology: neighbours }, done),
+      setup: ({ call }, done) => call(topology, { topology: neighbors }, done),
       reusable: false,
       followsElements: own.forgiveVictims,
       check(history, knowledge) {

@@ -1,7 +1,7 @@
 /**
- * The Gossip Glomers challenges, https://fly.io/dist-sys/, and what lies beyond
- * them: every workload of Maelstrom's, under all faults that a script of ours
- * promises to bear.
+ * Defines the Gossip Glomers challenges (https://fly.io/dist-sys/) and the
+ * `beyond` runs, which test each of Maelstrom's workloads under every fault
+ * that its solution tolerates.
  *
  * @module
  */
@@ -9,16 +9,16 @@
 import { type MaelstromVerdict, type Validity } from "../../checkers/result.ts";
 import { type RunOptions } from "../cluster/run_options.ts";
 
-/** What fly.io asks for beyond a valid verdict: each figure stays below. */
+/** fly.io's performance targets. Each figure must stay below its target. */
 export interface Targets {
-  /** Messages between servers for each operation. */
+  /** Messages between servers per operation. */
   readonly msgsPerOp: number;
   /** Stable latency in ms. */
   readonly median: number;
   readonly max: number;
 }
 
-/** What makes a run one of a challenge. */
+/** The options that identify a run as a particular challenge. */
 export type Settings = Pick<
   RunOptions,
   | "workload"
@@ -31,72 +31,84 @@ export type Settings = Pick<
   | "own"
 >;
 
-/** What a run of a challenge came to: a line of the table. */
+/** The result of a challenge's run, as shown in one row of the table. */
 export interface Summary {
   readonly valid: Validity;
-  /** Maelstrom's verdict, if it was asked for and is not the judge itself. */
+  /**
+   * The verdict that Maelstrom would give, if requested for a workbench run.
+   */
   readonly asMaelstrom?: MaelstromVerdict;
-  /** Operations that clients asked for. */
+  /** The number of operations that clients invoked. */
   readonly operations?: number;
   readonly msgsPerOp?: number;
   /**
-   * In ms: stable latencies for broadcast, otherwise how long the operations
-   * took that ended ok.
+   * The median stable latency for broadcast, or else the median latency of
+   * successful operations, in ms.
    */
   readonly median?: number;
   readonly max?: number;
-  /** How many faults of each kind there were, in words. */
+  /** The number of faults of each kind, formatted for display. */
   readonly faultCounts?: readonly string[];
-  /** What is wrong, for a person. */
+  /** Descriptions of the problems that were found. */
   readonly explanation: readonly string[];
-  /** What is allowed, but may be why a figure was missed. */
+  /** Observations about allowed behavior that may explain a missed target. */
   readonly notes?: readonly string[];
-  /** Where the results are. */
+  /** The folder with the results. */
   readonly storePath?: string;
   /** The command that repeats the run. */
   readonly command?: string;
 }
 
-/** One variant of a challenge: a command of fly.io's, or of ours. */
+/** A variant of a challenge, defined by a test command. */
 export interface Challenge {
   readonly id: string;
-  /** Other variants that are judged by the same command. */
+  /** Other variants that use the same command. */
   readonly also?: readonly string[];
   readonly title: string;
-  /** The script that solves it, in the project's folder. */
+  /** The path of the solution, relative to the project's folder. */
   readonly script: string;
-  /** Flags of `test`, as fly.io gives them, but the time limit. */
+  /**
+   * The flags of `test` as fly.io specifies them, except for the time limit.
+   */
   readonly flags: string;
   /**
-   * Flags that a search by seeds has instead, or besides, to find more in less
-   * time. Every right solution bears them: little latency where it may wait for
-   * a service, and no other kinds of fault than fly.io's.
+   * Flags that a seed search adds or overrides in order to find bugs faster.
+   * Every correct solution must tolerate them, so they add no new kinds of
+   * fault, and only little latency if a solution may wait for a service.
    */
   readonly search?: string;
-  /** fly.io's time limit in seconds, or ours, and one that is enough for a first look. */
+  /** The official time limit and a shorter one for a quick run, in seconds. */
   readonly timeLimit: { readonly full: number; readonly short: number };
-  /** Seconds that a run takes beyond its time limit, about. */
+  /**
+   * The approximate time that a run takes beyond its time limit, in seconds.
+   */
   readonly extraTime: number;
-  /** fly.io's bounds, by the variant that has them. */
+  /** fly.io's performance targets, by variant. */
   readonly targets?: Readonly<Record<string, Targets>>;
   /**
-   * Whether its script is judged with `--check-convergence`, which fly.io does
-   * not ask for: other programs are not.
+   * Whether the project's solution is tested with `--check-convergence`. fly.io
+   * does not require convergence, so users' programs are tested without it.
    */
   readonly converges?: boolean;
-  /** Takes the machine for itself, so that its latencies mean something. */
+  /**
+   * Whether it runs without concurrent challenges, which would distort its
+   * latencies.
+   */
   readonly alone?: boolean;
-  /** Runs only when it is named. */
+  /** Whether it runs only when the command line names it. */
   readonly onlyNamed?: boolean;
 }
 
-/** Faults begin and end so often, in seconds, in a shortened run. */
+/** The `--nemesis-interval` of a shortened run, in seconds. */
 const SHORT_NEMESIS_INTERVAL = 2;
 
 /** Seconds of load for each seed of a search. */
 const SEARCH_TIME_LIMIT = 10;
 
-/** Starting and stopping; with final reads also the recovery before them. */
+/**
+ * The seconds needed to start and stop, plus the recovery before any final
+ * reads.
+ */
 const [WITHOUT_FINAL_READS, WITH_FINAL_READS] = [1, 11];
 
 export const challenges: readonly Challenge[] = [
@@ -244,7 +256,7 @@ export const challenges: readonly Challenge[] = [
 
 const mostFaults = "--nemesis partition,one-way,kill,pause";
 
-/** All with an id that is the workload's. */
+/** The runs of the `beyond` command. Each ID is the name of a workload. */
 export const beyond: readonly Challenge[] = [
   {
     title: "Echo",
@@ -312,33 +324,36 @@ export const beyond: readonly Challenge[] = [
       mostFaults,
     converges: true,
   },
-].map((it) => ({
+].map((run) => ({
   extraTime: WITH_FINAL_READS,
-  ...it,
-  id: /^-w (\S+)/.exec(it.flags)?.[1] ?? "",
+  ...run,
+  id: /^-w (\S+)/.exec(run.flags)?.[1] ?? "",
   timeLimit: { full: 20, short: 8 },
 }));
 
-/** How the challenge is called in a table: all variants that it stands for. */
+/** Returns the label of a challenge in a table, which lists its variants. */
 export function label(challenge: Challenge): string {
   return variants(challenge).join(" ");
 }
 
-/** All variants that a challenge's command stands for. */
+/** Returns all variants that share a challenge's command. */
 const variants = ({ id, also = [] }: Challenge) => [id, ...also];
 
 /**
- * The challenges of these names, in order, each once; without names, all but
- * those that run only when named. Variants of one command are one run, and only
- * those that are named are judged.
+ * Returns the named challenges in their standard order, without duplicates. If
+ * `names` is empty, returns all except those marked `onlyNamed`. Variants that
+ * share a command become one run, which is checked only against the named
+ * variants.
  *
- * @throws {RangeError} there is none of that name
+ * @throws {RangeError} if a name is unknown
  */
 export function select(
   names: readonly string[],
   from: readonly Challenge[] = challenges,
 ): Challenge[] {
-  if (names.length === 0) return from.filter((it) => !it.onlyNamed);
+  if (names.length === 0) {
+    return from.filter((challenge) => !challenge.onlyNamed);
+  }
   const known = new Set(from.flatMap(variants));
   const unknown = names.find((name) => !known.has(name));
   if (unknown !== undefined) {
@@ -347,46 +362,49 @@ export function select(
       `there is no ${kind} ${unknown}; there are ${[...known].join(", ")}`,
     );
   }
-  return from.flatMap((it) => {
-    const [id, ...also] = variants(it).filter((name) => names.includes(name));
-    return id === undefined ? [] : [{ ...it, id, also }];
+  return from.flatMap((challenge) => {
+    const [id, ...also] = variants(challenge).filter((name) =>
+      names.includes(name)
+    );
+    return id === undefined ? [] : [{ ...challenge, id, also }];
   });
 }
 
-/** fly.io's bounds for a variant, if it has some. */
+/** Returns fly.io's performance targets for a variant, if it has any. */
 export function targetsOf(variant: string): Targets | undefined {
   return challenges.find(({ targets }) => targets?.[variant])
     ?.targets?.[variant];
 }
 
 /**
- * The variants whose command a run has followed, but for how long it took;
- * Maelstrom's defaults stand for what the command does not say.
+ * Returns the variants whose command matches a run, ignoring the time limit.
+ * Flags that a command omits have Maelstrom's defaults.
  */
 export function challengesOf(run: Settings): string[] {
   const { own, pLoss, pDuplicate } = run;
   if (pLoss > 0 || pDuplicate > 0) return [];
   return challenges.filter(({ flags }) => {
-    const asked = (name: string, otherwise = "") =>
+    const flagValue = (name: string, otherwise = "") =>
       new RegExp(`(?:^| )${name} (\\S+)`).exec(flags)?.[1] ?? otherwise;
-    const models = asked("--consistency-models");
-    return asked("-w") === run.workload &&
-      asked("--node-count") === `${run.nodeIds.length}` &&
-      asked("--rate", "5") === `${run.rate}` &&
-      asked("--latency", "0") === `${run.latency}` &&
-      asked("--nemesis") === run.nemesis.join() &&
+    const models = flagValue("--consistency-models");
+    return flagValue("-w") === run.workload &&
+      flagValue("--node-count") === `${run.nodeIds.length}` &&
+      flagValue("--rate", "5") === `${run.rate}` &&
+      flagValue("--latency", "0") === `${run.latency}` &&
+      flagValue("--nemesis") === run.nemesis.join() &&
       (models === "" || models === `${own.consistencyModels}`);
   }).flatMap(variants);
 }
 
+/** The duration of a challenge: official, shortened, or a number of seconds. */
 export type Pace = "full" | "short" | number;
 
-/** Seconds of load. */
+/** Returns the duration of a challenge's load, in seconds. */
 export function timeLimit({ timeLimit }: Challenge, pace: Pace): number {
   return typeof pace === "number" ? pace : timeLimit[pace];
 }
 
-/** The arguments of a challenge's run, but for the node. */
+/** Returns the arguments of a challenge's run, without the node program. */
 export function runArguments(challenge: Challenge, pace: Pace): string[] {
   const flags = challenge.flags.split(" ");
   const interval = pace !== "full" && flags.includes("--nemesis")
@@ -400,7 +418,7 @@ export function runArguments(challenge: Challenge, pace: Pace): string[] {
   ];
 }
 
-/** The arguments of a search by seeds, but for the node. */
+/** Returns the arguments of a seed search, without the node program. */
 export function searchArguments(challenge: Challenge): string[] {
   const args = runArguments(challenge, SEARCH_TIME_LIMIT);
   const { search = "" } = challenge;
@@ -411,7 +429,7 @@ export function searchArguments(challenge: Challenge): string[] {
   return args;
 }
 
-/** The arguments of Maelstrom's, or the workbench's, `test` command. */
+/** Returns the arguments of `test`, for either Maelstrom or the workbench. */
 export const testArguments = (
   challenge: Challenge,
   pace: Pace,
@@ -424,12 +442,12 @@ export const testArguments = (
   ...(nodeArguments.length > 0 ? ["--", ...nodeArguments] : []),
 ];
 
-/** How a run stands to what fly.io asks of one variant. */
+/** The comparison of a run with fly.io's targets for one variant. */
 export interface Comparison {
   readonly variant: string;
-  /** Each bound that was not kept, in words; none: the variant is solved. */
+  /** A description of each missed target. Empty if the variant is solved. */
   readonly missed: readonly string[];
-  /** The bounds, in words. */
+  /** A description of the targets. */
   readonly asked: string;
 }
 
@@ -441,7 +459,7 @@ const units = {
 
 const figures = ["msgsPerOp", "median", "max"] as const;
 
-/** Holds a run against fly.io's bounds for each of a challenge's variants. */
+/** Compares a run with fly.io's targets for each of a challenge's variants. */
 export function compare(
   challenge: Challenge,
   run: Pick<Summary, keyof Targets>,

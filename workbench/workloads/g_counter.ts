@@ -10,7 +10,8 @@ export const gCounter = workload({
   flags: counterFlags,
   create(options) {
     const { random } = options;
-    // As in Maelstrom, which drops negative adds from the mix: a third are adds.
+    // One third of the operations are adds, as in Maelstrom, which filters out
+    // negative adds.
     return counter(
       options,
       mix(

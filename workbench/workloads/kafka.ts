@@ -18,22 +18,25 @@ import {
 import { keyFlags, keyPool } from "./parts/key_pool.ts";
 
 type Offsets = Record<string, Integer>;
-/** No messages may also be `null`. */
+/** Polled messages by key. `null` is accepted in place of an empty list. */
 type Messages = Record<string, [Integer, unknown][] | null>;
 
-/** Share of operations that assign keys to their client. */
+/** The fraction of operations that assign keys to their client. */
 const P_ASSIGN = 1 / 64;
-/** Share of them that also assign all keys with messages nobody polled yet. */
+/** The fraction of assignments that include all keys with unpolled messages. */
 const P_ASSIGN_UNSEEN = 1 / 3;
 /** Mean time between two crashes of one client, in ms. */
 const CRASH_INTERVAL = 30_000;
-/** Mean time between two final polls of one client, in ms, */
+/** Mean time between two final polls of one client, in ms. */
 const FINAL_POLL_INTERVAL = 200;
-/** and while polls bring messages: pages may be small, and logs long. */
+/**
+ * The same interval while polls return messages. It is short because a long log
+ * may come in small pages.
+ */
 const NEXT_PAGE_INTERVAL = 5;
-/** A client gives up after so long, in ms, if its last poll brought nothing, */
-const FINAL_PATIENCE = 10_000;
-/** and after so long in any case. */
+/** The time after which a client stops if its last poll was empty, in ms. */
+const FINAL_IDLE_TIMEOUT = 10_000;
+/** The time after which all clients stop polling, in ms. */
 const FINAL_TIME_LIMIT = 60_000;
 
 const { send, poll, commit_offsets, list_committed_offsets } = workloads.kafka;
@@ -99,21 +102,27 @@ function create(
     update: (op) => progress.update(op),
   };
 
-  // Each thread begins anew and polls every log until it is at the end that
-  // was known when the final phase began, or gets no further, and then asks for
-  // the committed offsets.
-  // If convergence is to be checked, it also asks before, since its polls
-  // commit the ends.
+  // In the final phase, each thread opens a new client and polls every log
+  // until it reaches the end that was known when the phase began, or stops
+  // making progress. It then requests the committed offsets. To check
+  // convergence, it also requests them before polling, because its own polls
+  // commit new offsets.
   let ends: ReadonlyMap<string, Integer> | undefined;
   const threads = new Map<
     number,
     { opening: Invocation[]; behind: Map<string, Integer>; isAtEnd: boolean }
   >();
-  /** Those whose last poll brought messages, and who want more. */
-  const moving = new Set<number>();
-  const ask = (value: string[]) => ({ f: "assign", value, final: true });
+  /**
+   * The threads whose last poll returned messages and that are still behind.
+   */
+  const advancing = new Set<number>();
+  const listCommitted = (value: string[]) => ({
+    f: "assign",
+    value,
+    final: true,
+  });
   const assigns = (value: string[]): Invocation[] => [
-    ...(own.checkConvergence ? [ask(value)] : []),
+    ...(own.checkConvergence ? [listCommitted(value)] : []),
     { f: "assign", value, seek_to_beginning: true },
   ];
   const finalGenerator: Generator = {
@@ -125,10 +134,10 @@ function create(
         isAtEnd: keys.size === 0,
       }));
       if (state.isAtEnd) return undefined;
-      const isStuck = time > FINAL_PATIENCE && !moving.has(thread);
+      const isStuck = time > FINAL_IDLE_TIMEOUT && !advancing.has(thread);
       if (state.behind.size === 0 || isStuck) {
         state.isAtEnd = true;
-        return ask([...keys.keys()]);
+        return listCommitted([...keys.keys()]);
       }
       return state.opening.shift() ??
         { f: "poll", value: [["poll"]], final: true };
@@ -136,16 +145,16 @@ function create(
     update(op, thread) {
       const state = threads.get(thread);
       if (!state || !ends) return;
-      // The client of an operation that may have happened is gone, and its
-      // successor has no keys.
+      // After an indeterminate operation the client is replaced, and the new
+      // client has no keys assigned.
       if (op.type === "info") state.opening = assigns([...ends.keys()]);
-      moving.delete(thread);
+      advancing.delete(thread);
       for (const [key, offset] of polled(op)) {
         if (offset >= (state.behind.get(key) ?? Infinity)) {
           state.behind.delete(key);
         }
-        if (state.behind.size > 0) moving.add(thread);
-        else moving.delete(thread);
+        if (state.behind.size > 0) advancing.add(thread);
+        else advancing.delete(thread);
       }
     },
   };
@@ -154,7 +163,7 @@ function create(
     generator,
     finalGenerator,
     finalGap: () =>
-      (moving.size > 0 ? NEXT_PAGE_INTERVAL : FINAL_POLL_INTERVAL) /
+      (advancing.size > 0 ? NEXT_PAGE_INTERVAL : FINAL_POLL_INTERVAL) /
       concurrency,
     finalTimeLimit: FINAL_TIME_LIMIT,
     openClient: (context) => new KafkaClient(context),
@@ -164,7 +173,7 @@ function create(
   };
 }
 
-/** The offsets that an operation polled. */
+/** Yields the keys and offsets that an operation polled. */
 function* polled(op: Op): Iterable<[key: string, offset: Integer]> {
   if (op.type !== "ok" || op.f !== "poll") return;
   for (const [, messages] of op.value as ["poll", Messages][]) {
@@ -174,7 +183,7 @@ function* polled(op: Op): Iterable<[key: string, offset: Integer]> {
   }
 }
 
-/** How far the logs are known to reach, and which were not read that far. */
+/** Tracks the known end of each log, and which logs have unpolled messages. */
 class Progress {
   /** The highest offset of each key that was sent or polled. */
   readonly ends = new Map<string, Integer>();
@@ -199,15 +208,15 @@ class Progress {
     else this.#unseen.delete(key);
   }
 
-  /** Keys with messages that nobody polled yet, oldest first. */
+  /** The keys with unpolled messages, oldest first. */
   get unseen(): Iterable<string> {
     return this.#unseen;
   }
 }
 
-/** One request after the other, as the operation needs them. */
+/** A client that performs each operation as a sequence of requests. */
 class KafkaClient implements WorkloadClient {
-  /** Assigned keys, and where the next poll of each begins. */
+  /** The offset at which the next poll begins, for each assigned key. */
   #positions = new Map<string, Integer>();
 
   constructor(private readonly context: ClientContext) {}
@@ -253,9 +262,10 @@ class KafkaClient implements WorkloadClient {
   }
 
   /**
-   * Keys that stay assigned keep their position; others begin where the node
-   * says, or where the log does. Unlike Maelstrom's, which has this in mind but
-   * looks for the offset in the wrong place and always begins at 0.
+   * Assigns keys to this client. Keys that stay assigned keep their position.
+   * New keys start at the committed offset, or at 0 if there is none.
+   * Maelstrom's client intends the same, but looks up the offset in the wrong
+   * place and always starts at 0.
    */
   #assign(
     keys: string[],
@@ -277,9 +287,10 @@ class KafkaClient implements WorkloadClient {
   }
 
   /**
-   * Commits what it polled. If the commit fails, then so does the poll, and the
-   * next one starts where it did. (Maelstrom's client goes on behind messages
-   * that are not in the history, which looks as if the node had skipped them.)
+   * Polls the assigned keys and commits the result. If the commit fails, the
+   * poll fails too, and the next poll starts at the same offsets. Maelstrom's
+   * client instead advances past messages that are not in the history, so the
+   * node appears to have skipped them.
    */
   #poll(done: (completion: Completion) => void): void {
     const offsets = Object.fromEntries(this.#positions);

@@ -9,44 +9,56 @@ import {
   type Workload,
 } from "./workload.ts";
 
-/** Values are 0 to 4: few, so that compare-and-sets often succeed. */
+/**
+ * The number of distinct values. It is small so that compare-and-set often
+ * succeeds.
+ */
 const VALUES = 5;
 
-/** How many processes a key sees at most: each crash brings another. */
+/**
+ * The maximum number of processes per key. Each indeterminate operation starts
+ * a new process.
+ */
 const MAX_PROCESSES = 20;
 
 /** Clients that share a key. */
 interface Group {
   readonly key: number;
   operations: number;
-  /** The processes of each client that have seen the key. */
+  /** The processes that have used the key, by client thread. */
   readonly processes: Map<number, Set<number>>;
 }
 
-/** How many operations a key sees before another takes its place. */
+/** The number of operations after which a group moves to a new key. */
 const MAX_OPERATIONS = 100;
 
-/** The share of reads that look whether an earlier key is still there. */
+/** The fraction of reads that revisit an earlier key. */
 const LOOK_BACK = 1 / 8;
 
 /**
- * Groups of clients, each with a key of its own; half of a group reads, the
- * others write and compare and set, as in Jepsen's linearizable-register. Unlike
- * there, a group also leaves a key after some time, and looks at earlier ones
- * now and then: a store that forgets shows it at keys that nobody writes again.
+ * Generates operations for groups of clients, each group with its own key. As
+ * in Jepsen's linearizable-register workload, half of a group reads, and the
+ * other half performs writes and compare-and-sets. Unlike in Jepsen, a group
+ * also moves to a new key periodically and sometimes reads earlier keys,
+ * because lost data is easiest to detect on keys that are no longer written.
  */
 class KeyGroups implements Generator {
   readonly #groups: Group[] = [];
   #nextKey = 0;
 
-  /** @param size of a group; the last may be smaller */
+  /**
+   * @param size the number of clients per group; the last group may be smaller
+   */
   constructor(
     private readonly random: Random,
     private readonly size: number,
     private readonly concurrency: number,
   ) {}
 
-  /** The first half of a group only reads; who is alone does both. */
+  /**
+   * Decides whether a thread reads. The first half of a group always does, and
+   * a lone client does half of the time.
+   */
   #reads(thread: number): boolean {
     const place = thread % this.size;
     const size = Math.min(this.size, this.concurrency - thread + place);
@@ -60,10 +72,14 @@ class KeyGroups implements Generator {
       this.#groups.push(this.#newGroup());
     }
     let group = this.#groups[index];
-    // Too many crashed on this key: each makes the search harder.
+    // Limit the processes per key, because indeterminate operations make the
+    // linearizability search slower.
     const seen = group.processes.get(thread) ?? new Set();
     group.processes.set(thread, seen.add(process));
-    const count = group.processes.values().reduce((n, it) => n + it.size, 0);
+    const count = group.processes.values().reduce(
+      (n, processes) => n + processes.size,
+      0,
+    );
     if (count > MAX_PROCESSES || group.operations >= MAX_OPERATIONS) {
       group = this.#groups[index] = this.#newGroup();
       group.processes.set(thread, new Set([process]));
@@ -90,7 +106,7 @@ class KeyGroups implements Generator {
 
 const { read, write, cas } = workloads["lin-kv"];
 
-/** `lin-kv`: registers that are read, written, compared and set. */
+/** `lin-kv`: linearizable registers with read, write and compare-and-set. */
 export const linKv: Workload = {
   name: "lin-kv",
   clients: "share keys, in groups of 2n for n nodes: half of them read, the " +

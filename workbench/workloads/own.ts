@@ -1,6 +1,5 @@
 /**
- * All that a file with one's own workload needs from the workbench, see
- * docs/extending.md.
+ * The API for custom workloads. See docs/extending.md.
  *
  * @module
  */

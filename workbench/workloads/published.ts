@@ -1,20 +1,20 @@
 /**
- * What others have published of their solutions, and where. A figure without a
- * source that can be looked up is not quoted.
+ * Performance figures of other people's solutions. Only figures with a
+ * verifiable source are included.
  *
  * @module
  */
-/** Somebody's solution of a challenge, on Maelstrom with fly.io's command. */
+/** A third-party solution, measured on Maelstrom with fly.io's command. */
 export interface Published {
   readonly challenge: string;
   readonly author: string;
   readonly address: string;
-  /** Messages between servers for each operation. */
+  /** Messages between servers per operation. */
   readonly msgsPerOp: number;
   /** Stable latencies in ms. */
   readonly median?: number;
   readonly max?: number;
-  /** How it works, or how the figure came about. */
+  /** A note on how the solution works or how it was measured. */
   readonly note: string;
 }
 
@@ -70,14 +70,18 @@ export const published = {
   },
 } as const satisfies Record<string, Published>;
 
-/** The lowest of each figure that was published for a challenge. */
+/** Returns the lowest published value of each figure for a challenge. */
 export function best(
   challenge: string,
 ): Partial<Pick<Published, "msgsPerOp" | "median" | "max">> {
-  const all: readonly Published[] = Object.values(published);
-  const found = all.filter((it) => it.challenge === challenge);
+  const solutions: readonly Published[] = Object.values(published);
+  const found = solutions.filter((solution) =>
+    solution.challenge === challenge
+  );
   const lowest = (name: "msgsPerOp" | "median" | "max") =>
-    found.map((it) => it[name]).filter((it) => it !== undefined)
+    found.map((solution) => solution[name]).filter((figure) =>
+      figure !== undefined
+    )
       .toSorted((a, b) => a - b).at(0);
   return {
     msgsPerOp: lowest("msgsPerOp"),
@@ -86,7 +90,7 @@ export function best(
   };
 }
 
-/** What a figure of ours is held against, in a few words. */
+/** Formats the solutions' figures briefly, for comparison with our own. */
 export function quote(...solutions: readonly Published[]): string {
   return solutions.map(({ author, msgsPerOp, median, max }) =>
     `${author}: ${msgsPerOp}` +

@@ -4,7 +4,7 @@ import { failure, type Workload } from "./workload.ts";
 
 const { generate } = workloads["unique-ids"];
 
-/** `unique-ids`: no id is given out twice. */
+/** `unique-ids`: every generated ID must be unique. */
 export const uniqueIds: Workload = {
   name: "unique-ids",
   clients: "ask for ids",

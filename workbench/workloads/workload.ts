@@ -1,6 +1,6 @@
 /**
- * What a workload is made of: operations, a client that performs them, and a
- * checker of the history that comes out.
+ * The parts of a workload: a generator of operations, a client that performs
+ * them, and a checker for the resulting history.
  *
  * @module
  */
@@ -23,20 +23,20 @@ export interface Invocation {
   readonly [extra: string]: unknown;
 }
 
-/** Where an operation is to run. */
+/** The thread, process and time for which an operation is generated. */
 export interface Context {
-  /** Which client thread, from 0. */
+  /** The index of the client thread, from 0. */
   readonly thread: number;
   readonly process: number;
-  /** ms since the phase began. */
+  /** The time since the phase began, in ms. */
   readonly time: number;
 }
 
-/** Makes up operations. */
+/** A source of operations. */
 export interface Generator {
-  /** The next operation; undefined if this thread has no more to do. */
+  /** Returns the next operation, or undefined if this thread is finished. */
   next(context: Context): Invocation | undefined;
-  /** Told of every operation that ends. */
+  /** Called with the completion of every operation. */
   update?(op: Op, thread: number): void;
 }
 
@@ -45,21 +45,26 @@ export interface WorkloadClient {
   invoke(invocation: Invocation, done: (completion: Completion) => void): void;
 }
 
-/** A type of request: what `message()` makes of its fields and its reply's. */
+/**
+ * A request type with the shapes of its request and reply, as `message()`
+ * creates it.
+ */
 export interface RequestShape<R = unknown> {
   readonly type: string;
   readonly request: Shape<unknown>;
-  /** The reply's, without its type, which is the request's with `_ok`. */
+  /**
+   * The shape of the reply's fields. Its type is the request's type plus `_ok`.
+   */
   readonly reply: Shape<R>;
 }
 
-/** A client's end of the network. */
+/** A client's connection to its node. */
 export interface ClientContext {
   /** The node that this client talks to. */
   readonly node: string;
   /**
-   * Sends a request, whose reply must have the form that the workload says. One
-   * at a time.
+   * Sends a request and validates the reply against its declared shape. Only
+   * one request may be in flight at a time.
    *
    * @param timeout in ms. @default 5000
    */
@@ -71,74 +76,93 @@ export interface ClientContext {
   ): void;
 }
 
-/** An RPC, for the docs. */
+/** The documentation of a request type. */
 export interface Rpc {
   readonly message: RequestShape;
-  /** What it asks for, in a sentence. */
+  /** A sentence that describes the request. */
   readonly about: string;
 }
 
-/** A workload: all that is to be said of it stands in its file. */
+/** The definition of a workload, including its documentation and flags. */
 export interface Workload<F extends Flags = Flags> {
-  /** As on the command line, and in the store. */
+  /** The name on the command line and in the store. */
   readonly name: string;
-  /** What clients do, in Markdown: the rest of a sentence that begins "Clients". */
+  /**
+   * A Markdown description that completes a sentence beginning with "Clients".
+   */
   readonly clients: string;
-  /** What must hold, in Markdown. */
+  /** A Markdown description of the properties that are checked. */
   readonly checked: string;
   readonly rpcs: readonly Rpc[];
-  /** Flags that it has besides those of the workbench. @default none */
+  /** Flags that are specific to this workload. @default none */
   readonly flags?: F;
-  /** Everything that one run needs. */
+  /** Creates the generators, clients and checker for one run. */
   create(options: WorkloadOptions<Values<F>>): WorkloadSpec;
 }
 
-/** Gives the flags' values their types. */
-export function workload<F extends Flags>(it: Workload<F>): Workload<F> {
-  return it;
+/**
+ * Returns its argument. It exists so that TypeScript infers the types of the
+ * flags.
+ */
+export function workload<F extends Flags>(
+  definition: Workload<F>,
+): Workload<F> {
+  return definition;
 }
 
-/** What a workload is in one run. */
+/** The generators, clients and checker of one run. */
 export interface WorkloadSpec {
   readonly generator: Generator;
-  /** After the faults have ended, until nobody has more to do. */
+  /**
+   * The operations that run after the faults have ended, until every thread is
+   * finished.
+   */
   readonly finalGenerator?: Generator;
-  /** Mean ms until the next final operation of any thread. @default 1 */
+  /**
+   * Returns the mean delay between final operations across all threads, in ms.
+   * @default 1
+   */
   readonly finalGap?: () => number;
-  /** For how many ms final operations may begin. @default 10,000 */
+  /** The time limit for starting final operations, in ms. @default 10,000 */
   readonly finalTimeLimit?: number;
   /**
-   * Final operations that are to be made once more, after another recovery:
-   * where what the first ones found may still change. @default none
+   * Returns a second round of final operations if the results of the first may
+   * still change. It runs after another recovery period. @default none
    */
   lookAgain?(history: History): Generator | undefined;
   openClient(context: ClientContext): WorkloadClient;
   /**
-   * What each node is asked before the first operation.
+   * Sends any requests that each node needs before the first operation.
    *
-   * @param done called when it is through; an error ends the run
+   * @param done must be called when the setup is complete; an error ends the
+   * run
    */
   setup?(context: ClientContext, done: (result: RpcResult) => void): void;
   /**
-   * Whether a client goes on, as a new process, after an operation of unknown
-   * fate; else a new client takes its place.
+   * Whether a client is reused, under a new process number, after an
+   * indeterminate operation. Otherwise a new client replaces it.
    */
   readonly reusable: boolean;
-  /** Kinds of operation that never succeed, and need not. */
+  /** The types of operation that are not expected to succeed. */
   readonly neverOk?: readonly string[];
   /**
-   * Whether it is followed which nodes have heard of which elements.
+   * Whether the run tracks which nodes have received which elements.
    *
    * @default false
    */
   readonly followsElements?: boolean;
-  /** @param knowledge who knew what, if it was followed */
+  /**
+   * Checks the history.
+   *
+   * @param knowledge the elements that each node received, if `followsElements`
+   * is set
+   */
   check(history: History, knowledge?: Knowledge): CheckResult;
 }
 
-/** What a workload may depend on. */
+/** The settings of a run that are available to its workload. */
 export interface WorkloadOptions<Own = Readonly<Record<string, unknown>>> {
-  /** The values of the workload's own flags, by their names in camel case. */
+  /** The values of the workload's flags, keyed by camel-case name. */
   readonly own: Own;
   readonly nodeIds: readonly string[];
   /** Number of clients. */
@@ -148,12 +172,17 @@ export interface WorkloadOptions<Own = Readonly<Record<string, unknown>>> {
   readonly latency: number;
 }
 
-/** The same, where Maelstrom's client takes every error for indefinite. */
+/**
+ * Like {@linkcode failure}, but treats every error as indeterminate, as some of
+ * Maelstrom's clients do.
+ */
 export function indefinite(result: Pick<RpcResult, "error">): Completion {
   return { ...failure(result), type: "info" };
 }
 
-/** Takes each operation from a random one of several generators. */
+/**
+ * Returns a generator that calls a randomly chosen function for each operation.
+ */
 export function mix(
   random: Random,
   ...makers: readonly (() => Invocation)[]
@@ -161,7 +190,7 @@ export function mix(
   return { next: () => random.pick(makers)() };
 }
 
-/** One operation a thread. */
+/** Returns a generator that yields the operation once for each thread. */
 export function once(invocation: Invocation): Generator {
   const done = new Set<number>();
   return {

@@ -1,6 +1,6 @@
 /**
- * What many seeds came to: counts and examples, which several machines write,
- * each for its share, and `merge` adds up.
+ * Counts the verdicts of a search and collects example failures. Each shard
+ * writes its tally to a file, and `merge` adds the files up.
  *
  * @module
  */
@@ -12,39 +12,41 @@ import { aligned } from "../../store/table.ts";
 import { type Origin, originOf } from "./origin.ts";
 import { type Verdict } from "../verdict.ts";
 
-/** One machine's share of the seeds: every `count`th from the `index`th on. */
+/**
+ * One machine's part of a search: every `count`th seed, starting at `index`.
+ */
 export interface Shard {
-  /** From 1. */
+  /** The number of the shard, from 1. */
   readonly index: number;
   readonly count: number;
 }
 
-/** The numbers of the seeds that a share has, of all from 1. */
+/** Checks whether a seed belongs to a shard. Seeds are numbered from 1. */
 export function inShard(number: number, { index, count }: Shard): boolean {
   return (number - index) % count === 0;
 }
 
-/** How many seeds a share has. */
+/** Returns the number of seeds in a shard. */
 export const sizeOf = (seeds: number, { index, count }: Shard): number =>
   Math.max(0, Math.ceil((seeds - index + 1) / count));
 
-/** What was searched: the same on all machines. */
+/** The settings of a search, which are the same for all shards. */
 export interface Search {
   readonly command: "simulate" | "soak";
-  /** What all seeds begin with. */
+  /** The common prefix of all seeds. */
   readonly base: string;
-  /** How many seeds, over all shares. */
+  /** The total number of seeds in all shards. */
   readonly seeds: number;
-  /** Whether a failure does not end it. */
+  /** Whether the search continues after a failure. */
   readonly keepGoing: boolean;
-  /** What the seeds are spread over, if they are: rows and columns. */
+  /** The rows and columns of a soak's table. Empty for `simulate`. */
   readonly rows: readonly string[];
   readonly columns: readonly string[];
-  /** Of `simulate`: what each seed runs. */
+  /** The options of each run. Set only for `simulate`. */
   readonly run?: unknown;
 }
 
-/** Seeds of one row and column. */
+/** The counts for one row and column. */
 interface Cell {
   readonly row: string;
   readonly column: string;
@@ -53,9 +55,9 @@ interface Cell {
   unknown: number;
 }
 
-/** A seed that was not valid, in words. */
+/** The description of a seed that was not valid. */
 interface Example {
-  /** Of the seed, from 1. */
+  /** The number of the seed, from 1. */
   readonly number: number;
   readonly valid: Validity;
   readonly kinds: readonly string[];
@@ -67,7 +69,7 @@ export interface TallyFile {
   readonly search: Search;
   readonly shard: Shard;
   readonly cells: readonly Cell[];
-  /** In how many failed seeds each anomaly was. */
+  /** The number of failed seeds with each anomaly. */
   readonly anomalies: Readonly<Record<string, number>>;
   readonly examples: readonly Example[];
   readonly operations: number;
@@ -76,6 +78,7 @@ export interface TallyFile {
   readonly origin?: Origin;
 }
 
+/** The running totals of a search or of one of its shards. */
 export class Tally {
   readonly #cells: Cell[] = [];
   readonly #anomalies = new Map<string, number>();
@@ -86,10 +89,10 @@ export class Tally {
   constructor(readonly search: Search, readonly shard: Shard) {}
 
   /**
-   * Counts a seed. They come in the order of their numbers.
+   * Counts a seed. Seeds must be added in numerical order.
    *
-   * @param describe what is wrong, and how to see it again
-   * @returns that description, if the seed is worth telling
+   * @param describe returns the seed's findings and replay command
+   * @returns that description, if the seed is kept as an example
    */
   async add(
     number: number,
@@ -106,25 +109,32 @@ export class Tally {
     ];
     this.#count({ row, column, seeds: 1, failed, unknown });
     if (valid === true) return undefined;
-    const isTold = this.#isWorthTelling(valid, kinds);
-    if (valid === false) { for (const kind of kinds) this.#found(kind, 1); }
-    if (!isTold) return undefined;
+    const isExample = this.#isExample(valid, kinds);
+    if (valid === false) {
+      for (const kind of kinds) {
+        this.#countAnomaly(kind, 1);
+      }
+    }
+    if (!isExample) return undefined;
     const text = await describe();
     this.#examples.push({ number, valid, kinds, text });
     return text;
   }
 
-  /** All of a soak; else the first of each anomaly, and the first unknown. */
-  #isWorthTelling(valid: Validity, kinds: readonly string[]): boolean {
+  /**
+   * A soak keeps every failure as an example. Other searches keep the first
+   * seed with each anomaly and the first unknown seed.
+   */
+  #isExample(valid: Validity, kinds: readonly string[]): boolean {
     if (this.search.command === "soak") return true;
     return valid === false
       ? kinds.some((kind) => !this.#anomalies.has(kind))
-      : !this.#examples.some((it) => it.valid === "unknown");
+      : !this.#examples.some((example) => example.valid === "unknown");
   }
 
   #count({ row, column, seeds, failed, unknown }: Cell): void {
-    const cell = this.#cells.find((it) =>
-      it.row === row && it.column === column
+    const cell = this.#cells.find((candidate) =>
+      candidate.row === row && candidate.column === column
     );
     if (cell === undefined) {
       this.#cells.push({ row, column, seeds, failed, unknown });
@@ -135,30 +145,30 @@ export class Tally {
     cell.unknown += unknown;
   }
 
-  #found(kind: string, seeds: number): void {
+  #countAnomaly(kind: string, seeds: number): void {
     this.#anomalies.set(kind, (this.#anomalies.get(kind) ?? 0) + seeds);
   }
 
-  /** What the shares of one search came to together. */
+  /** Combines the shards of one search. */
   static merge(files: readonly TallyFile[]): Tally {
     const [{ search }] = files;
     const merged = new Tally(search, { index: 1, count: 1 });
     const examples = files.flatMap((file) => file.examples)
       .toSorted((a, b) => a.number - b.number);
-    // As one run would have met them.
+    // Select the examples that an unsharded search would have printed.
     for (const example of examples) {
-      if (merged.#isWorthTelling(example.valid, example.kinds)) {
+      if (merged.#isExample(example.valid, example.kinds)) {
         merged.#examples.push(example);
       }
       if (example.valid !== false) continue;
-      for (const kind of example.kinds) merged.#found(kind, 0);
+      for (const kind of example.kinds) merged.#countAnomaly(kind, 0);
       if (!search.keepGoing) break;
     }
     merged.#anomalies.clear();
     for (const file of files) {
       file.cells.forEach((cell) => merged.#count(cell));
       for (const [kind, seeds] of Object.entries(file.anomalies)) {
-        merged.#found(kind, seeds);
+        merged.#countAnomaly(kind, seeds);
       }
       merged.#operations += file.operations;
       merged.#messages += file.messages;
@@ -174,7 +184,7 @@ export class Tally {
     return this.#sum("failed") > 0;
   }
 
-  /** 0: all valid; 1: one is not; 2: some showed too little to tell. */
+  /** 1 if any seed is invalid, otherwise 2 if any is unknown, otherwise 0. */
   get exitCode(): number {
     return this.hasFailed ? 1 : this.#sum("unknown") > 0 ? 2 : 0;
   }
@@ -190,19 +200,19 @@ export class Tally {
   }
 
   /**
-   * What it came to, for a person; empty if there is nothing to say.
+   * Formats the totals. Returns "" if there is nothing to report.
    *
-   * @param seconds how long it took, if that says something
+   * @param seconds the duration of the search, if it is meaningful
    */
   summary(seconds?: number): string {
     return this.search.command === "soak"
-      ? this.#soaked(seconds)
-      : this.#simulated();
+      ? this.#formatSoak(seconds)
+      : this.#formatSimulation();
   }
 
-  #simulated(): string {
+  #formatSimulation(): string {
     const [failed, unknown] = [this.#sum("failed"), this.#sum("unknown")];
-    // The most frequent first.
+    // Sort the most frequent anomaly first.
     const sorted = [...this.#anomalies].toSorted(([x, a], [y, b]) =>
       b - a || (x < y ? -1 : 1)
     );
@@ -219,14 +229,14 @@ export class Tally {
     ].join("\n");
   }
 
-  #soaked(seconds?: number): string {
+  #formatSoak(seconds?: number): string {
     const n = (count: number) => Math.round(count).toLocaleString("en");
     const { rows, columns } = this.search;
     const table = rows.map((row) => [
       row,
       ...columns.map((column) => {
-        const cell = this.#cells.find((it) =>
-          it.row === row && it.column === column
+        const cell = this.#cells.find((candidate) =>
+          candidate.row === row && candidate.column === column
         );
         if (cell === undefined) return "-";
         const { seeds, failed, unknown } = cell;

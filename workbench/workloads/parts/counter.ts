@@ -27,7 +27,7 @@ export const counterFlags = {
   "check-convergence": toggle("final reads must be equal"),
 };
 
-/** A run of one of the counters. */
+/** Creates a run of `g-counter` or `pn-counter`. */
 export function counter(
   { own }: WorkloadOptions<Values<typeof counterFlags>>,
   generator: WorkloadSpec["generator"],

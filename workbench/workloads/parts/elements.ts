@@ -15,7 +15,11 @@ export const setFlags = {
   },
 };
 
-/** Makes up elements: 0, 1, 2, ..., unless they are to be recognisable. */
+/**
+ * Returns a generator of elements: 0, 1, 2, and so on. With
+ * `--allow-loss-on-kill` it generates distinctive numbers that can be
+ * recognized in any message.
+ */
 export function elements(
   { random, own }: WorkloadOptions<Values<typeof setFlags>>,
 ): () => number {

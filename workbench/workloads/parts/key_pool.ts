@@ -1,6 +1,6 @@
 /**
- * Keys for clients that write to some more than to others, and to none for
- * ever.
+ * A pool of keys with a skewed popularity and a limited number of writes per
+ * key.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { number, type Values } from "../../../checkers/util/flags.ts";
 import { type Random } from "../../cluster/clock/random.ts";
 import { type WorkloadOptions } from "../workload.ts";
 
-/** Keys that are in use: popular ones, each replaced after enough writes. */
+/** The keys in use. Each is replaced by a new key after `maxWrites` writes. */
 export class KeyPool {
   readonly #keys: { key: number; writes: number }[];
   #next: number;
@@ -25,18 +25,18 @@ export class KeyPool {
     this.#next = count;
   }
 
-  /** The latest keys, in use or not. */
+  /** Returns the most recently created keys, including retired ones. */
   latest(count: number): number[] {
     const length = Math.min(count, this.#next);
     return Array.from({ length }, (_, i) => this.#next - length + i);
   }
 
-  /** A key; each is twice as likely as the one before it. */
+  /** Picks a random key. Each key is twice as likely as the one before it. */
   pick(): number {
     return this.#keys[this.#draw()].key;
   }
 
-  /** A key, and a value that was not written to it yet, from 1. */
+  /** Picks a key and returns it with its next unused value, counting from 1. */
   write(): { key: number; value: number } {
     for (;;) {
       const i = this.#draw();
@@ -44,14 +44,16 @@ export class KeyPool {
       if (entry.writes < this.maxWrites) {
         return { key: entry.key, value: ++entry.writes };
       }
-      // Only now: until then it is still read, and its last value seen.
+      // Retire the key only on the next write, so that its last value can be
+      // read.
       this.#keys[i] = { key: this.#next++, writes: 0 };
     }
   }
 
   #draw(): number {
     const count = this.#keys.length;
-    // The keys before the last 50 are too unlikely to be worth a float's range.
+    // Only the last 50 keys are drawn, because the others' probabilities are
+    // below a float's precision.
     const likely = Math.min(count, 50);
     const x = 1 + this.random.float() * (2 ** likely - 1);
     return count - likely + Math.min(likely - 1, Math.floor(Math.log2(x)));
@@ -73,7 +75,7 @@ export const keyFlags = {
   }),
 };
 
-/** The keys of a run, as its flags want them. */
+/** Creates the key pool that a run's flags specify. */
 export function keyPool(
   { random, own }: WorkloadOptions<Values<typeof keyFlags>>,
 ): KeyPool {

@@ -7,19 +7,25 @@ import {
 } from "../workload.ts";
 import { type RpcResult } from "../../cluster/network/rpc_client.ts";
 
-/** What is asked of a node. */
+/** The two request types of a workload, and their conversions. */
 interface Requests<R> {
   readonly read: RequestShape<R>;
-  /** What a read has found. */
+  /** Extracts the value from the reply to a read. */
   valueOf(reply: R): unknown;
   readonly change: RequestShape;
-  /** What the request to change something says, of an operation's value. */
+  /** Builds the fields of an update request from the operation's value. */
   fieldsOf(value: unknown): Record<string, unknown>;
-  /** How an operation without a usable reply ended. @default `indefinite` */
+  /**
+   * Returns the completion for a request without a usable reply. @default
+   * `indefinite`
+   */
   failed?(result: RpcResult<unknown>, isRead: boolean): Completion;
 }
 
-/** A client whose operations are `read`, and changes of what is read. */
+/**
+ * Creates a client for a workload with one read operation and one update
+ * operation.
+ */
 export function readOrChange<R>(
   { call }: ClientContext,
   { read, valueOf, change, fieldsOf, failed = indefinite }: Requests<R>,

@@ -1,6 +1,6 @@
 import { type Flag, toggle } from "../../../checkers/util/flags.ts";
 
-/** A flag of workloads whose clients may be promised more than convergence. */
+/** The flag of workloads that can also be checked for session guarantees. */
 export const sessionFlags = {
   "check-sessions": {
     ...toggle(

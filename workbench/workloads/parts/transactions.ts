@@ -125,14 +125,14 @@ export function transactions(
         history,
         (history) => check(history, own),
       );
-      const all = combine(
+      const combined = combine(
         checkNothingStored(history),
         result,
         ...(own.checkConvergence ? [checkConvergence(history)] : []),
       );
-      return all.valid === true
-        ? all
-        : { ...all, asMaelstrom: asMaelstrom([all]) };
+      return combined.valid === true
+        ? combined
+        : { ...combined, asMaelstrom: asMaelstrom([combined]) };
     },
   };
 }
