@@ -229,8 +229,9 @@ export class TestCluster {
       Object.assign(this.#sent, { since: this.now(), count: 0 });
     }
     if (++this.#sent.count > MAX_AT_ONCE) {
-      const problem = `messages go on without an end at ${this.now()} ms`;
-      const hint = "give the cluster a latency, or see who answers whom";
+      const problem = `endless exchange of messages at ${this.now()} ms`;
+      const hint =
+        "give the cluster a latency, or look for nodes that reply to each other's replies";
       return this.#failed.reject(new Error(`${problem}: ${hint}; ${text}`));
     }
     const isLost = this.isLost && !involvesClient({ src, dest }) &&
@@ -360,7 +361,7 @@ export class TestCluster {
     const { body: { type }, answer } = request;
     const reply = await this.request(dest, request).first();
     if (reply === undefined) {
-      const text = `${dest} does not answer ${type} within 5 s`;
+      const text = `${dest} did not reply to ${type} within 5 s`;
       throw new RpcError(ErrorCode.timeout, text);
     }
     if (reply.type === "error") {
@@ -649,7 +650,9 @@ export class TestCluster {
   #node(id: string): SimulatedNode {
     const node = this.#nodes.get(id);
     if (node) return node;
-    throw new TypeError(`no node ${id}: there are ${this.ids.join(", ")}`);
+    throw new TypeError(
+      `unknown node ${id}; the nodes are ${this.ids.join(", ")}`,
+    );
   }
 }
 

@@ -44,7 +44,10 @@ const builtIns: Readonly<Record<string, Guarded>> = {
     [/^(random|generate|getRandom|pseudoRandom|p?rng$)/, CHANCE],
     // These use random keys, padding or nonces.
     [/DiffieHellman|ECDH|^(publicEncrypt|sign|createSign|Sign)$/, CHANCE],
-    [/^(checkPrime|hkdf|pbkdf2|scrypt)$/, "its twin that ends with Sync"],
+    [
+      /^(checkPrime|hkdf|pbkdf2|scrypt)$/,
+      "the variant whose name ends in Sync",
+    ],
   ],
   "node:inspector": [[/^Session$/, undefined]],
   "node:perf_hooks": [
@@ -195,8 +198,7 @@ const sourceOfLibrary = (): string =>
 /** Additional functions and classes to guard, grouped by owner. */
 const functions: Functions = [
   ...subtleCrypto(
-    "createHash() and the like of node:crypto, which don't work behind the " +
-      "clock's back",
+    "a synchronous function of node:crypto, such as createHash()",
   ),
   [
     // Deno loads this module without calling the module hooks.

@@ -342,8 +342,11 @@ class SeedProcess {
         await this.kill();
         this.alive = false;
         return {
-          unusable: `The program, or what it imports, wrote to stdout, where ` +
-            `verdicts go: ${value.slice(0, 100)}\nUse node.log() or ` +
+          unusable:
+            `The program or one of its imports wrote to stdout, which is ` +
+            `reserved for verdicts: ${
+              value.slice(0, 100)
+            }\nUse node.log() or ` +
             "console.error().",
         };
       }
@@ -352,9 +355,9 @@ class SeedProcess {
     const { code, signal } = await this.#process.status;
     await this.#log.ended;
     const { tail } = this.#log;
-    let cause = `The process of the run ended by itself (${
+    let cause = `The process of the run exited unexpectedly (${
       signal ?? `exit code ${code}`
-    })${tail ? `; last it said:\n${tail.trim()}` : "."}`;
+    })${tail ? `. Its last output was:\n${tail.trim()}` : "."}`;
     if (hasFlooded) {
       cause =
         `The program's console output exceeded the log limit. ${LOG_LIMIT}`;

@@ -68,19 +68,23 @@ export class ReachReporter {
  * report
  */
 export function whyLate(reach: Reach | undefined, silence: number): string {
-  const loops = "a node loops without ever waiting, or computes for longer " +
+  const loops = "a node loops without waiting, or computes for longer " +
     "than --seed-timeout.";
-  if (reach === undefined) return `Virtual time soon stood still: ${loops}`;
+  if (reach === undefined) {
+    return `Virtual time stopped advancing near the start: ${loops}`;
+  }
   const { time, messages, ofClients, isOver } = reach;
   const why = isOver
-    ? "The nodes were done, but not the checkers: raise --seed-timeout."
+    ? "The nodes finished, but the checkers did not. Raise --seed-timeout."
     : silence > 0.5
-    ? `Then time stood still: ${loops}`
+    ? `Then virtual time stopped advancing: ${loops}`
     : messages > STORM_RATIO * ofClients
-    ? "That is a storm of messages: do nodes answer each other's answers? " +
-      "Replay it with --log-net-send."
-    : "It was still going on: raise --seed-timeout, or lower --time-limit.";
+    ? "This is a message storm; check whether nodes reply to each other's replies. " +
+      "Replay the run with --log-net-send."
+    : "It was still making progress. Raise --seed-timeout or lower --time-limit.";
   const n = (count: number) => count.toLocaleString("en");
   return `It reached ${(time / 1000).toFixed(3)} s of virtual time and ` +
-    `${n(messages)} messages, ${n(ofClients)} of them with clients.\n${why}`;
+    `${n(messages)} messages, ${
+      n(ofClients)
+    } of them from or to clients.\n${why}`;
 }

@@ -51,12 +51,12 @@ let lastCompiled: { path: string; module: WebAssembly.Module } | undefined;
 function compiled(path: string): WebAssembly.Module {
   if (lastCompiled?.path === path) return lastCompiled.module;
   try {
-    if (!canSuspend) throw new Error("this engine can't suspend WebAssembly");
+    if (!canSuspend) throw new Error("this engine cannot suspend WebAssembly");
     const module = new WebAssembly.Module(withoutGoSignals(readFileSync(path)));
     lastCompiled = { path, module };
     return module;
   } catch (error) {
-    throw new RunError(`${path} can't be run: ${messageOf(error)}`);
+    throw new RunError(`Cannot run ${path}: ${messageOf(error)}`);
   }
 }
 
@@ -80,11 +80,11 @@ function detectDenial(text: string): void {
 }
 
 const whyDenied = (path: string, access: string) =>
-  `${path} asked for more than its node gives it: ${access}.\nUnder simulate a ` +
-  "program has no permissions: no files, network, processes or environment, " +
-  "and none of the machine's clocks, timers and randomness, since what " +
-  "comes from outside of the run can't be had again from its seed. " +
-  "The node has messages, time, randomness and arguments.";
+  `${path} used a resource that the simulation does not provide: ${access}.\n` +
+  "A simulated program cannot use files, the network, processes, environment " +
+  "variables, or the real clocks, timers and randomness, because a seed " +
+  "cannot reproduce them. Use the node's messages, time, randomness and " +
+  "arguments instead.";
 
 /** Runs a seed with the host's clocks, timers and randomness guarded. */
 export async function perform(

@@ -190,8 +190,8 @@ export const caught = (explanation: readonly string[]): Draft[] =>
  */
 export function refuse(name: string, instead: Instead): void {
   if (refused === undefined) return;
-  const text = `${name} is the machine's, not the simulation's: ` +
-    (instead === undefined ? "there is nothing like it" : `use ${instead}`);
+  const text = `${name} is not available in a simulation: ` +
+    (instead === undefined ? "it has no replacement" : `use ${instead}`);
   const error = new MachineAccess(text);
   // The program may have changed the format of stack traces.
   const lines = `${error.stack}`.split("\n");

@@ -84,7 +84,7 @@ export function bundle(
   } catch (error) {
     if (error instanceof RunError) throw error;
     throw new RunError(
-      `The page's code can't be kept in ${cacheFolder}: ${messageOf(error)}`,
+      `Cannot cache the page's code in ${cacheFolder}: ${messageOf(error)}`,
     );
   }
 }
@@ -122,10 +122,10 @@ function buildBundle(
   if (errorOutput !== undefined) {
     const [reason] = errorOutput.split("Stack backtrace:");
     throw new RunError(
-      "The page's code can't be bundled. The first time, Deno fetches its " +
-        "bundler and the page's libraries from npm; with a network, " +
-        "`workbench report` and the run's folder make up for it. " +
-        `What it said: ${reason.trim().replaceAll(/\s*\n\s*/g, " ")}`,
+      "Cannot bundle the page's code. On first use, Deno downloads its " +
+        "bundler and the page's libraries from npm. Once you are online, run " +
+        "`workbench report` with the run's folder to write the report. " +
+        `Deno reported: ${reason.trim().replaceAll(/\s*\n\s*/g, " ")}`,
     );
   }
   // Delete outdated versions of this bundle.

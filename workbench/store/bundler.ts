@@ -65,5 +65,5 @@ function licenseOf(folder: string): string {
   const texts = readdirSync(folder)
     .filter((file) => /^(?:licen[cs]e|copying|notice)\b/i.test(file))
     .map((file) => readFileSync(folder + file, "utf8").trim());
-  return [`${name} ${version}, licence ${license}`, ...texts].join("\n\n");
+  return [`${name} ${version}, license ${license}`, ...texts].join("\n\n");
 }

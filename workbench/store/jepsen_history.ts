@@ -75,14 +75,14 @@ const sources: readonly Source[] = [
     parse: fromLog,
     isWhole: false,
     isDated: true,
-    note: "There is no history.edn; this is what jepsen.log tells of it.",
+    note: "There is no history.edn, so the history was read from jepsen.log.",
   },
   {
     name: "history.txt",
     parse: fromText,
     isWhole: true,
-    note: "There is no history.edn, and history.txt has no times: operations " +
-      "stand in their order, a ms apart.",
+    note: "There is no history.edn, and history.txt has no times, so events " +
+      "are shown in order, 1 ms apart.",
   },
 ];
 
@@ -109,7 +109,7 @@ export async function readJepsenHistory(
       : events;
     return { history: historyOf(timed, threads), notes };
   }
-  notes.push("There is no history that can be read, so nothing is drawn.");
+  notes.push("There is no readable history, so nothing is drawn.");
   return { history: [], notes };
 }
 
@@ -127,7 +127,7 @@ async function readLines(
   });
   return damaged === 0 ? { events } : {
     events,
-    damage: `${damaged} of its lines can't be read and are left out`,
+    damage: `${damaged} of its lines cannot be read and were skipped`,
   };
 }
 
@@ -152,12 +152,12 @@ async function readEdn(path: string, source: Source): Promise<FileEvents> {
     const lines = await readLines(path, source);
     return lines.events.length >= events.length ? lines : {
       events,
-      damage: `${error.message}; what follows is left out`,
+      damage: `${error.message}; the rest of the file was skipped`,
     };
   }
   return invalidCount === 0 ? { events } : {
     events,
-    damage: `${invalidCount} of its events are none, and left out`,
+    damage: `${invalidCount} of its entries are not events and were skipped`,
   };
 }
 

@@ -63,11 +63,11 @@ export async function readJepsenRun(folder: string): Promise<RunDocument> {
       found.map((complaint) => draftOf(complaint, history)),
     ),
     notes: [
-      "This run is Maelstrom's or Jepsen's: its messages were not kept in a " +
-      "form that can be read here, so operations and faults are all that is " +
+      "This run was recorded by Maelstrom or Jepsen. Its messages are in a " +
+      "format that glomers cannot read, so only operations and faults are " +
       "drawn.",
       ...results === undefined
-        ? ["There is no results.edn: the run was not judged."]
+        ? ["There is no results.edn, so the run has no verdict."]
         : [],
       ...notes,
     ],
@@ -105,7 +105,7 @@ export function readJepsenResults(folder: string): EdnMap | undefined {
     throw new TypeError("it has no :valid?");
   } catch (error) {
     throw new RunError(
-      `${path} can't be read: ${messageOf(error)}`,
+      `Cannot read ${path}: ${messageOf(error)}`,
     );
   }
 }

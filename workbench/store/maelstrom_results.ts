@@ -51,7 +51,7 @@ export async function runMaelstrom(
     watchdog.watch(child.pid);
   } catch (error) {
     if (!(error instanceof Error)) throw error;
-    const text = `Can't start Maelstrom, ${executable}: ${error.message}`;
+    const text = `Cannot start Maelstrom (${executable}): ${error.message}`;
     return { valid: "unknown", explanation: [text] };
   }
   const stop = () => child.kill("SIGTERM");
@@ -72,8 +72,9 @@ export async function runMaelstrom(
     results = await readFile(join(storePath, "results.edn"), "utf8");
   } catch {
     const output = tail.flat().map((line) => `  ${line}`).join("\n");
-    const text = `Maelstrom left no ${join(latest, "results.edn")}; it ended ` +
-      `with status ${status.code}${output && `, saying:\n${output}`}`;
+    const text =
+      `Maelstrom did not write ${join(latest, "results.edn")}. It exited ` +
+      `with status ${status.code}${output && ` and printed:\n${output}`}`;
     return { valid: "unknown", explanation: [text] };
   }
   const history = await readFile(join(storePath, "history.edn"), "utf8")
@@ -170,7 +171,7 @@ export function tell({ path, results }: Complaint): string {
   const verdict = validityOf(results["valid?"]) === false
     ? "invalid"
     : "unknown";
-  return `Maelstrom's ${path} checker says ${verdict}:${details.join("")}`;
+  return `Maelstrom's ${path} checker reported ${verdict}:${details.join("")}`;
 }
 
 function isEmpty(value: unknown): boolean {

@@ -53,10 +53,10 @@ export class Store {
     if (this.#hasWarned) return;
     this.#hasWarned = true;
     this.tell(
-      `${name} can't be written: ${
+      `Cannot write ${name}: ${
         messageOf(error)
-      }. The results of this run are not stored, or not all of them; the ` +
-        `verdict does not depend on that.`,
+      }. The stored results of this run will be missing or incomplete, but the ` +
+        `verdict is not affected.`,
     );
   };
   readonly #journal: StoredFile;

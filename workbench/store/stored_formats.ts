@@ -30,8 +30,8 @@ function withoutFormat({ format = 2, ...stored }: Stored): Stored {
   if (typeof format === "string") return stored;
   if (typeof format === "number" && format <= FORMAT) return stored;
   throw new RangeError(
-    `it has format ${format}, and this version reads 1 to ${FORMAT}: a later ` +
-      "one has written it",
+    `it has format ${format}, but this version reads only formats 1 to ${FORMAT}; ` +
+      "upgrade glomers to read it",
   );
 }
 
@@ -93,5 +93,5 @@ export function whyCut(
   const count = history.reduce((n, op) => n + Number(isInvocation(op)), 0);
   return operations === undefined || count >= operations
     ? undefined
-    : `its history is cut off: it has ${count} of ${operations} operations`;
+    : `its history is truncated: it has ${count} of ${operations} operations`;
 }

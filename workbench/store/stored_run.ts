@@ -57,15 +57,15 @@ export async function readStoredRun(
   if (author === "jepsen") return await readJepsenRun(folder);
   if (author === undefined) {
     throw new RunError(
-      `${folder} is no run's folder: it has neither the workbench's ` +
+      `${folder} is not a run folder: it has neither the workbench's ` +
         "results.json and history.jsonl nor Maelstrom's or Jepsen's " +
         "results.edn and history.edn",
     );
   }
   if (!existsSync(`${folder}/results.json`)) {
     throw new RunError(
-      `${folder} has no results.json: the run was ended before its verdict, ` +
-        "or still goes on",
+      `${folder} has no results.json, so the run was stopped before its verdict ` +
+        "or is still in progress",
     );
   }
   const options = readJson(`${folder}/test.json`, storedOptions);
@@ -78,7 +78,7 @@ export async function readStoredRun(
   } catch (error) {
     // Files that were edited may lack any field.
     throw new RunError(
-      `${folder} has no run that can be shown: ${messageOf(error)}`,
+      `Cannot show the run in ${folder}: ${messageOf(error)}`,
     );
   }
 }
@@ -99,7 +99,9 @@ async function readRun(
   });
   if (lost > 0) notes.push(damage("history", lost));
   const truncation = whyCut(history, result);
-  if (truncation !== undefined) notes.push(`Beware, ${truncation}.`);
+  if (truncation !== undefined) {
+    notes.push(`This run is incomplete, because ${truncation}.`);
+  }
   const recording = new Recording();
   const journal = `${folder}/journal.jsonl`;
   if (existsSync(journal)) {
@@ -138,7 +140,7 @@ function authorIn(folder: string): Author | undefined {
     return authorOf(folder);
   } catch (error) {
     throw new RunError(
-      `${folder} can't be read: ${messageOf(error)}`,
+      `Cannot read ${folder}: ${messageOf(error)}`,
     );
   }
 }
@@ -148,7 +150,7 @@ function readJson<T>(path: string, read: (stored: Stored) => T): T {
     return read(parseStored(readFileSync(path, "utf8")) as Stored);
   } catch (error) {
     throw new RunError(
-      `${path} can't be read: ${messageOf(error)}`,
+      `Cannot read ${path}: ${messageOf(error)}`,
     );
   }
 }
@@ -170,8 +172,8 @@ async function eachLine(
 }
 
 const damage = (file: string, lost: number) =>
-  `The ${file} is damaged: ${lost} of its lines can't be read and ` +
-  "are left out.";
+  `The ${file} is damaged: ${lost} of its lines cannot be read and ` +
+  "were skipped.";
 
 /** Parses a line of a history, or returns undefined if it is invalid. */
 function opIn(line: string): Op | undefined {

@@ -54,7 +54,7 @@ export function keepReport(folder: string, page: string): string {
   } catch (error) {
     rmSync(unfinished, { force: true });
     throw new RunError(
-      `${path} can't be written: ${messageOf(error)}`,
+      `Cannot write ${path}: ${messageOf(error)}`,
     );
   }
 }
@@ -94,8 +94,8 @@ export async function render(run: RunDocument): Promise<string> {
 <div id="page">
 <div class="loading">
 <p>Reading the run …</p>
-<p class="late">If this does not end, the file is damaged, or was cut off on its
-way. Make it anew: <code>workbench report</code>, and the run's folder in store/.</p>
+<p class="late">If this message stays, the file is damaged or incomplete.
+To write it again, run <code>workbench report</code> with the run's folder in store/.</p>
 </div>
 </div>
 <noscript>This report draws its pictures with JavaScript.</noscript>

@@ -13,22 +13,24 @@ const { topology, broadcast: send, read } = workloads["broadcast"];
 /** `broadcast`: a value that one node receives must reach every node. */
 export const broadcast = workload({
   name: "broadcast",
-  clients: "broadcast 0, 1, 2, ... and read; at the end each reads once",
+  clients:
+    "broadcast 0, 1, 2, ... and read; each client reads once more at the end",
   checked: "[sets](findings.md#all-findings)",
   rpcs: [
     {
       message: topology,
-      about: "Tells a node, before anything else, of each node's neighbours " +
-        "in `--topology`; it must answer, and may ignore them.",
+      about:
+        "Gives a node the neighbors of every node in `--topology`, before " +
+        "any other request. The node must reply but may ignore them.",
     },
-    { message: send, about: "Gives a node a value that all are to have." },
-    { message: read, about: "Asks for all values that the node has." },
+    { message: send, about: "Gives a node a value to deliver to all nodes." },
+    { message: read, about: "Returns all values that the node has." },
   ],
   flags: {
     "topology": oneOf(Object.keys(topologies), {
       value: "NAME",
       help:
-        "the neighbours that nodes are given: `line`, `grid`, `tree` or `tree2`, " +
+        "the topology that is sent to the nodes: `line`, `grid`, `tree` or `tree2`, " +
         "`tree3`, `tree4`, `total`",
       default: "grid",
       anywhere: true,

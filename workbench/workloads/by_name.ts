@@ -30,9 +30,9 @@ export const workloadChoices: Choices<Workload> = new Choices<Workload>(
     adopt(workload, path) {
       if (/^[a-z][a-z\d-]*$/.test(workload.name)) return workload;
       throw new RunError(
-        `${path}: a workload's name has small letters, digits and hyphens, as ` +
-          `in "max-register", since its runs are in a folder of that name; got ` +
-          `"${workload.name}"`,
+        `${path}: a workload's name may contain only lowercase letters, digits ` +
+          `and hyphens, as in "max-register", because it names the folder of its ` +
+          `runs; got "${workload.name}"`,
       );
     },
   },

@@ -359,7 +359,7 @@ export function select(
   if (unknown !== undefined) {
     const kind = from === beyond ? "workload" : "challenge";
     throw new RangeError(
-      `there is no ${kind} ${unknown}; there are ${[...known].join(", ")}`,
+      `unknown ${kind} ${unknown}; the choices are ${[...known].join(", ")}`,
     );
   }
   return from.flatMap((challenge) => {
@@ -454,7 +454,7 @@ export interface Comparison {
 const units = {
   msgsPerOp: "messages per operation",
   median: "ms median stable latency",
-  max: "ms maximal stable latency",
+  max: "ms maximum stable latency",
 } as const;
 
 const figures = ["msgsPerOp", "median", "max"] as const;
@@ -470,11 +470,12 @@ export function compare(
     const missed = figures
       .filter((name) => !((run[name] ?? NaN) < targets[name]))
       .map((name) =>
-        `${run[name]?.toFixed(1) ?? "no"} ${units[name]}; fly.io asks for ` +
+        `${run[name]?.toFixed(1) ?? "no"} ${units[name]}; fly.io requires ` +
         `less than ${targets[name]}`
       );
     const { msgsPerOp, median, max } = targets;
-    const asked = `below ${msgsPerOp} msgs/op, ${median} ms median, ${max} max`;
+    const asked =
+      `below ${msgsPerOp} msgs/op, ${median} ms median, ${max} ms max`;
     return [{ variant, missed, asked }];
   });
 }

@@ -7,10 +7,11 @@ const message = workloads.echo.echo;
 /** `echo`: the reply carries the same payload. */
 export const echo: Workload = {
   name: "echo",
-  clients: "send a text",
-  checked: "the reply has the same; every request is answered, unless its " +
-    "node was killed or paused meanwhile",
-  rpcs: [{ message, about: "Asks for the same again." }],
+  clients: "send a string",
+  checked:
+    "the reply contains the same string, and every request is answered " +
+    "unless its node was killed or paused in the meantime",
+  rpcs: [{ message, about: "Returns the payload unchanged." }],
   create: ({ random }) => ({
     generator: {
       next: () => ({

@@ -4,7 +4,7 @@ import { mix, workload } from "./workload.ts";
 /** `g-counter`: the same as `pn-counter`, without negative integers. */
 export const gCounter = workload({
   name: "g-counter",
-  clients: "add 0 to 4, and read; at the end each reads once",
+  clients: "add 0 to 4 and read; each client reads once more at the end",
   checked: "[sums](findings.md#all-findings)",
   rpcs,
   flags: counterFlags,

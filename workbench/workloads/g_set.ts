@@ -11,11 +11,11 @@ const { add, read } = workloads["g-set"];
 /** `g-set`: a set that only grows. */
 export const gSet = workload({
   name: "g-set",
-  clients: "add 0, 1, 2, ... and read; at the end each reads once",
+  clients: "add 0, 1, 2, ... and read; each client reads once more at the end",
   checked: "[sets](findings.md#all-findings)",
   rpcs: [
     { message: add, about: "Adds an element to the set." },
-    { message: read, about: "Asks for all elements that the node has." },
+    { message: read, about: "Returns all elements that the node has." },
   ],
   flags: setFlags,
   create(options) {

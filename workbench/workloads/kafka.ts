@@ -44,32 +44,33 @@ const { send, poll, commit_offsets, list_committed_offsets } = workloads.kafka;
 const flags = {
   ...keyFlags,
   "check-convergence": toggle(
-    "in the end all nodes must know the acknowledged commits",
+    "require all nodes to know the acknowledged commits at the end",
   ),
 };
 
 /** `kafka`: append-only logs, with polling clients that commit offsets. */
 export const kafka = workload({
   name: "kafka",
-  clients: "send, poll, and commit what they polled; now and then they are " +
-    "assigned other keys, or crash. In the end each new client polls all " +
+  clients: "send, poll, and commit what they polled; occasionally they are " +
+    "assigned other keys or crash. At the end, new clients poll all " +
     "keys from the beginning",
   checked: "[logs](findings.md#all-findings)",
   rpcs: [
     { message: send, about: "Appends a message to the log of a key." },
     {
       message: poll,
-      about: "Asks for messages, with their offsets, from the given offsets " +
-        "on. What has none may be left out of the reply.",
+      about: "Returns messages with their offsets, starting at the given " +
+        "offsets. Keys without messages may be omitted from the reply.",
     },
     {
       message: commit_offsets,
-      about: "Says up to where messages were processed.",
+      about: "Records the offset up to which each key has been processed.",
     },
     {
       message: list_committed_offsets,
-      about: "Asks up to where keys were committed. Keys without a commit " +
-        "may be left out of the reply.",
+      about:
+        "Returns the committed offset of each key. Keys without a commit " +
+        "may be omitted from the reply.",
     },
   ],
   flags,
@@ -244,7 +245,7 @@ class KafkaClient implements WorkloadClient {
       case "poll":
         return this.#poll(done);
       default:
-        throw new TypeError(`kafka clients can't ${f}`);
+        throw new TypeError(`kafka clients do not support the operation ${f}`);
     }
   }
 

@@ -109,20 +109,22 @@ const { read, write, cas } = workloads["lin-kv"];
 /** `lin-kv`: linearizable registers with read, write and compare-and-set. */
 export const linKv: Workload = {
   name: "lin-kv",
-  clients: "share keys, in groups of 2n for n nodes: half of them read, the " +
-    "others write 0 to 4, or compare and set. They wait 1 s for a reply, or " +
-    "ten times the mean latency if that is more",
-  checked: "[linearizable](checking.md#linearizability), each key by itself",
+  clients:
+    "share keys in groups of 2n for n nodes. Half of a group reads, and " +
+    "the other half writes or compare-and-sets values from 0 to 4. The timeout " +
+    "is 1 s or ten times the mean latency, whichever is longer",
+  checked: "[linearizable](checking.md#linearizability), each key separately",
   rpcs: [
     {
       message: read,
-      about: "Asks for a key's value; error 20: there is no such key.",
+      about: "Returns a key's value, or error 20 if the key does not exist.",
     },
     { message: write, about: "Sets a key's value." },
     {
       message: cas,
-      about: "Sets a key's value to `to` if it is `from`; error 20: there is " +
-        "no such key, 22: its value is another one.",
+      about:
+        "Sets a key's value to `to` if it equals `from`. Returns error 20 " +
+        "if the key does not exist, or error 22 if its value differs.",
     },
   ],
   create({ random, nodeIds, concurrency, latency }) {

@@ -4,7 +4,7 @@ import { mix, workload } from "./workload.ts";
 /** `pn-counter`: integers are added, and the sum is read. */
 export const pnCounter = workload({
   name: "pn-counter",
-  clients: "add -5 to 4, and read; at the end each reads once",
+  clients: "add -5 to 4 and read; each client reads once more at the end",
   checked: "[sums](findings.md#all-findings)",
   rpcs,
   flags: counterFlags,

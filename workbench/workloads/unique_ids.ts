@@ -7,9 +7,9 @@ const { generate } = workloads["unique-ids"];
 /** `unique-ids`: every generated ID must be unique. */
 export const uniqueIds: Workload = {
   name: "unique-ids",
-  clients: "ask for ids",
-  checked: "[no id twice](findings.md#all-findings)",
-  rpcs: [{ message: generate, about: "Asks for an id that nobody else got." }],
+  clients: "request IDs",
+  checked: "[no duplicate IDs](findings.md#all-findings)",
+  rpcs: [{ message: generate, about: "Returns a globally unique ID." }],
   create: () => ({
     generator: { next: () => ({ f: "generate" }) },
     openClient: ({ call }) => ({

@@ -221,10 +221,10 @@ export class Tally {
     );
     return [
       ...(this.search.keepGoing && failed > 0
-        ? ["seeds that failed, by what was found:", ...counts]
+        ? ["failed seeds, by anomaly:", ...counts]
         : []),
       ...(unknown > 0
-        ? [`${counted(unknown, "seed")} showed too little to tell.`]
+        ? [`${counted(unknown, "seed")} had an unknown verdict.`]
         : []),
     ].join("\n");
   }
@@ -252,12 +252,12 @@ export class Tally {
     const text = table.flat().join(" ");
     const legend = [
       ...(text.includes("FAIL") ? ["1/3 FAIL: one of 3 failed"] : []),
-      ...(text.includes("?") ? ["2+1?: one of 3 showed too little"] : []),
+      ...(text.includes("?") ? ["2+1?: one of 3 was unknown"] : []),
       ...(table.flat().includes("-") ? ["-: not run"] : []),
     ];
     return [
       "",
-      "Seeds that passed, for each script under each mix of faults" +
+      "Seeds that passed, for each solution under each mix of faults" +
       (legend.length > 0 ? ` (${legend.join("; ")}):` : ":"),
       "",
       ...aligned([["", ...columns], ...table], (column) => column === 0),
@@ -265,8 +265,8 @@ export class Tally {
       `${n(this.#operations)} operations, ${n(this.#messages)} messages` +
       (seconds === undefined
         ? ""
-        : `, ${n(this.#messages / seconds)} a second`),
-      ...(unknown > 0 ? [`${unknown} showed too little to tell`] : []),
+        : `, ${n(this.#messages / seconds)} per second`),
+      ...(unknown > 0 ? [`${unknown} had an unknown verdict`] : []),
       `${seeds - failed - unknown} passed, ${failed} failed`,
     ].join("\n");
   }

@@ -19,7 +19,7 @@ const { add, read } = workloads["pn-counter"];
 
 export const rpcs: readonly Rpc[] = [
   { message: add, about: "Adds an integer to the sum." },
-  { message: read, about: "Asks for the sum, as far as the node knows." },
+  { message: read, about: "Returns the sum that the node currently knows." },
 ];
 
 export const counterFlags = {

@@ -4,9 +4,10 @@ import { type Flag, toggle } from "../../../checkers/util/flags.ts";
 export const sessionFlags = {
   "check-sessions": {
     ...toggle(
-      "clients must see what they wrote and saw",
-      "[promises](findings.md#what-each-workload-checks)",
+      "require each client to see its own writes and everything it has read before",
+      "[guarantees](findings.md#what-each-workload-checks)",
     ),
-    besides: "transactions have --consistency-models such as PRAM",
+    besides:
+      "for transactions, use --consistency-models with a model such as PRAM",
   } satisfies Flag<boolean>,
 };

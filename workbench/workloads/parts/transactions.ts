@@ -32,7 +32,7 @@ export const txnFlags = {
     anywhere: true,
   }),
   "check-convergence": toggle(
-    "all clients must read the same, 10 s after the last fault",
+    "require all clients to read the same values 10 s after the last fault",
   ),
 };
 
@@ -45,7 +45,7 @@ export const txnClients =
 /** @param operations the syntax of reads and writes, in Markdown */
 export const aboutTxn = (operations: string): string =>
   `Performs a transaction: ${operations}. The reply has the same operations, ` +
-  "with what was read instead of `null`.";
+  "with the value that was read in place of `null`.";
 
 type TxnOptions = WorkloadOptions<Values<typeof txnFlags>>;
 
