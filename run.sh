@@ -1,11 +1,11 @@
 #!/bin/sh
-# Runs the challenges, the workbench, the tests: see `./run.sh help`.
-# All that happens here is to find a Deno, or to fetch one into .deno/.
+# Runs the challenges, the workbench and the tests; see `./run.sh help`.
+# This script only finds Deno, or downloads it into .deno/, and then starts it.
 set -eu
 
 version=2.9.6
 
-# The project is where this file is, not where links to it are.
+# Follow symbolic links to find the project's folder.
 file=$0
 while [ -L "$file" ]; do
   link=$(readlink -- "$file")
@@ -16,23 +16,23 @@ while [ -L "$file" ]; do
 done
 root=$(CDPATH='' cd -- "$(dirname -- "$file")" && pwd -P)
 
-# Whether the deno on PATH is at least 2.9, which the lock file is made for.
+# Checks that the deno on PATH is at least 2.9, which the lock file requires.
 has_deno() {
   set -- "$(deno --version 2>/dev/null | sed -n '1s/^deno \([0-9]*\)\.\([0-9]*\)\..*/\1 \2/p')"
-  # shellcheck disable=SC2086 -- two words
+  # shellcheck disable=SC2086 -- split into major and minor version
   set -- $1
   [ $# -eq 2 ] && { [ "$1" -gt 2 ] || { [ "$1" -eq 2 ] && [ "$2" -ge 9 ]; }; }
 }
 
-# From npm if there is one, which works wherever npm works; the package's own
-# install script is not needed. Only the binary is kept.
+# Downloads the Deno binary. npm is preferred because it also works behind a
+# registry mirror. The package's install script is not needed.
 install_deno() {
-  # musl's ldd names itself on stderr, and fails.
+  # musl's ldd prints its name to stderr and exits with an error.
   case $(ldd --version 2>&1) in
   *musl*)
-    echo "Deno can't be fetched for this machine: its C library is musl, and" \
-      "Deno's downloads want glibc. Install Deno 2.9 or later (on Alpine:" \
-      "apk add deno), or take a system with glibc, such as Debian." >&2
+    echo "Cannot download Deno for this machine: its C library is musl, and" \
+      "Deno's downloads need glibc. Install Deno 2.9 or later (on Alpine:" \
+      "apk add deno), or use a system with glibc, such as Debian." >&2
     exit 1
     ;;
   esac
@@ -42,14 +42,14 @@ install_deno() {
   mkdir -p "$work" "$root/.deno/bin"
   if command -v npm >/dev/null; then
     echo "Fetching Deno $version with npm, once, into .deno/ ..." >&2
-    # npm reads the machine's own settings only without --prefix.
+    # Change directory, because npm ignores the global settings with --prefix.
     (
       cd "$work"
       echo '{}' >package.json
       npm install --cache "$work/cache" --no-save --no-audit --no-fund \
         --ignore-scripts --no-update-notifier --loglevel=error "deno@$version" >/dev/null
     )
-    # npm leaves out what is not made for this machine.
+    # npm installs only the binary for this platform, if there is one.
     set -- "$work"/node_modules/@deno/*/deno
     [ -e "$1" ] || {
       echo "npm has no Deno for this machine: install Deno 2.9 or later." >&2
@@ -58,7 +58,7 @@ install_deno() {
     mv "$1" "$root/.deno/bin/deno"
   elif command -v curl >/dev/null; then
     echo "Fetching Deno $version, once, into .deno/ ..." >&2
-    # With CI set it neither asks nor touches the shell's settings.
+    # With CI set, the installer does not prompt or edit the shell's profile.
     curl -fsSL https://deno.land/install.sh |
       CI=true DENO_INSTALL="$work" sh -s "v$version" >/dev/null
     [ -x "$work/bin/deno" ] || {
@@ -74,15 +74,15 @@ install_deno() {
   trap - EXIT INT TERM HUP
 }
 
-# What Deno downloads and compiles stays in the project, also without a HOME;
-# certificates that the machine trusts are good enough for Deno.
+# Keep Deno's cache in the project, which works even without HOME, and trust
+# the system's certificates.
 export DENO_DIR="${DENO_DIR:-$root/.deno/cache}"
 export DENO_TLS_CA_STORE="${DENO_TLS_CA_STORE:-mozilla,system}"
 export DENO_NO_UPDATE_CHECK=1
-# Deno would also colour what goes to a file.
+# Deno would otherwise write color codes to files and pipes.
 [ -t 1 ] || export NO_COLOR=1
 
-# The scripts' shebangs look for deno on PATH, so ours has to be there.
+# The solutions' shebang lines look for deno on PATH, so add ours to it.
 if ! has_deno; then
   PATH=$root/.deno/bin:$PATH
   export PATH
@@ -93,11 +93,11 @@ if ! has_deno; then
   }
 fi
 
-# Judging a node needs four small packages. What draws pages is fetched when the
-# first page is drawn.
+# This configuration has only the four small packages needed to test a node.
+# The packages for reports are downloaded when the first report is written.
 judge=$root/workbench/judge.json
 
-# By these words commands say how they are called again.
+# Commands use this path when they print a command line for the user.
 export RUN_SH="$0"
 
 case $* in

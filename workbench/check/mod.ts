@@ -1,5 +1,5 @@
 /**
- * The checkers as a library, where files of users look for it.
+ * Re-exports the checkers under the path that users' files import.
  *
  * @module
  */
