@@ -39,7 +39,7 @@ export class ReachReporter {
   #events = 0;
   #reportedAt = now();
 
-  constructor(private readonly tell: (reach: Reach) => void) {}
+  constructor(private readonly report: (reach: Reach) => void) {}
 
   readonly onMessage: JournalSink = ({ type, packet }) => {
     if (type !== "send") return;
@@ -54,10 +54,10 @@ export class ReachReporter {
       now() - this.#reportedAt < INTERVAL
     ) return;
     this.#reportedAt = now();
-    this.tell(this.#reach);
+    this.report(this.#reach);
   };
 
-  readonly onEnd = (): void => this.tell({ ...this.#reach, isOver: true });
+  readonly onEnd = (): void => this.report({ ...this.#reach, isOver: true });
 }
 
 /**

@@ -52,7 +52,7 @@ export class Store {
   readonly #warnOnce = (name: string, error: unknown) => {
     if (this.#hasWarned) return;
     this.#hasWarned = true;
-    this.tell(
+    this.printWarning(
       `Cannot write ${name}: ${
         messageOf(error)
       }. The stored results of this run will be missing or incomplete, but the ` +
@@ -67,7 +67,7 @@ export class Store {
    */
   constructor(
     path: string,
-    private readonly tell: (text: string) => void = warn,
+    private readonly printWarning: (text: string) => void = warn,
   ) {
     this.path = path;
     if (path !== "") {
@@ -209,7 +209,7 @@ export class StoredFile {
    */
   constructor(
     readonly path: string | undefined,
-    private readonly complain: (path: string, error: unknown) => void,
+    private readonly onError: (path: string, error: unknown) => void,
   ) {}
 
   /** Appends text to the buffer, and flushes the buffer when it is full. */
@@ -239,7 +239,7 @@ export class StoredFile {
       }
     } catch (error) {
       this.#isClosed = true;
-      this.complain(relative(workingDirectory, path), error);
+      this.onError(relative(workingDirectory, path), error);
     }
   }
 

@@ -1,19 +1,16 @@
 /**
- * * Reads stored runs from any release, and upgrades them to the current
- * format.
- * *
- * * | format | release | differences |
- * * | --- | --- | --- |
- * * | 1 | first | workload flags are mixed with the run's options; results have
- * no notes |
- * * | 2 | second | workload flags are under `own`; files do not state their
- * format |
- * * | 3 | current | `test.json` and `results.json` have a `format` field |
- * *
- * * One format number covers all files of a run, including its journal and
+ * Reads stored runs from any release, and upgrades them to the current format.
+ *
+ * | format | release | differences |
+ * | --- | --- | --- |
+ * | 1 | first | workload flags are mixed with the run's options; results have no notes |
+ * | 2 | second | workload flags are under `own`; files do not state their format |
+ * | 3 | current | `test.json` and `results.json` have a `format` field |
+ *
+ * One format number covers all files of a run, including its journal and
  * history.
- * *
- * * @module
+ *
+ * @module
  */
 import { type History, NEMESIS } from "../../checkers/history.ts";
 import { type RunOptions } from "../cluster/run_options.ts";
