@@ -1,4 +1,4 @@
-/** The cluster for a program's unit tests. */
+/** Tests of `TestCluster`. */
 import assert from "node:assert/strict";
 import {
   ErrorCode,
@@ -17,18 +17,18 @@ const wording = await loadWording(import.meta.url);
 const { echo } = workloads.echo;
 const slow = message("slow", {}, { echo: json });
 
-/** A node that tells its peers what it heard, and may take its time. */
+/** A node program that gossips each echoed value, and has one slow request. */
 function program(node: Node): void {
-  const news = message("news", { echo: json });
+  const gossip = message("news", { echo: json });
   let last: unknown = node.option("first", { default: 0 });
-  node.on(news, (body): void => {
+  node.on(gossip, (body): void => {
     last = body.echo;
   });
   node.serve("echo", {
     echo: ({ echo }) => {
       if (echo === "bug") throw new TypeError("a bug");
       if (echo !== "?") {
-        for (const id of node.ids) node.send(id, news({ echo }));
+        for (const id of node.ids) node.send(id, gossip({ echo }));
       }
       return { type: "echo_ok", echo: last };
     },
@@ -39,100 +39,106 @@ function program(node: Node): void {
   });
 }
 
-const ask = async (it: TestCluster, id: string) =>
-  (await it.call(id, echo({ echo: "?" }))).echo;
+const ask = async (cluster: TestCluster, id: string) =>
+  (await cluster.call(id, echo({ echo: "?" }))).echo;
 
-Deno.test("testing: time passes while a test waits, as long as it says, and not else", async () => {
-  const it = new TestCluster(program, { latency: 10, nodes: 2 });
-  await it.ready();
-  assert.equal(it.now(), 0);
-  await it.call("n0", echo({ echo: 1 }));
-  assert.equal(it.now(), 0);
-  await it.pass(9);
-  assert.equal(await ask(it, "n1"), 0);
-  await it.pass(2);
-  assert.equal(await ask(it, "n1"), 1);
+Deno.test("testing: time advances only while a test waits, and by the requested amount", async () => {
+  const cluster = new TestCluster(program, { latency: 10, nodes: 2 });
+  await cluster.ready();
+  assert.equal(cluster.now(), 0);
+  await cluster.call("n0", echo({ echo: 1 }));
+  assert.equal(cluster.now(), 0);
+  await cluster.pass(9);
+  assert.equal(await ask(cluster, "n1"), 0);
+  await cluster.pass(2);
+  assert.equal(await ask(cluster, "n1"), 1);
   await Promise.all([
-    it.pass(100),
-    it.pass(1),
+    cluster.pass(100),
+    cluster.pass(1),
     (async () => {
-      await it.pass(3);
-      await it.pass(4);
-      assert.equal(it.now(), 18);
+      await cluster.pass(3);
+      await cluster.pass(4);
+      assert.equal(cluster.now(), 18);
     })(),
   ]);
-  assert.equal(it.now(), 111);
+  assert.equal(cluster.now(), 111);
   await new Promise((resolve) => setTimeout(resolve, 1));
-  assert.equal(it.now(), 111);
+  assert.equal(cluster.now(), 111);
 });
 
-Deno.test("testing: partitions, kills, pauses and loss are in the test's hands", async () => {
-  const it = new TestCluster(program, { nodes: 3, args: ["--first", "7"] });
-  it.partition(["n0", "n1"], ["n2"]);
-  await it.call("n0", echo({ echo: "cut" }));
-  await it.pass(1);
-  const all = () => Promise.all(it.ids.map((id) => ask(it, id)));
-  assert.deepEqual(await all(), ["cut", "cut", 7]);
-  it.heal();
-  it.kill("n1");
-  it.pause("n2");
-  await it.call("n0", echo({ echo: "down" }));
-  await it.pass(1);
-  it.start("n1");
-  assert.equal(await ask(it, "n1"), 7);
-  const paused = it.request("n2", echo({ echo: "?" }));
-  await it.pass(1);
+Deno.test("testing: a test controls partitions, kills, pauses and message loss", async () => {
+  const cluster = new TestCluster(program, {
+    nodes: 3,
+    args: ["--first", "7"],
+  });
+  cluster.partition(["n0", "n1"], ["n2"]);
+  await cluster.call("n0", echo({ echo: "cut" }));
+  await cluster.pass(1);
+  const readAll = () => Promise.all(cluster.ids.map((id) => ask(cluster, id)));
+  assert.deepEqual(await readAll(), ["cut", "cut", 7]);
+  cluster.heal();
+  cluster.kill("n1");
+  cluster.pause("n2");
+  await cluster.call("n0", echo({ echo: "down" }));
+  await cluster.pass(1);
+  cluster.start("n1");
+  assert.equal(await ask(cluster, "n1"), 7);
+  const paused = cluster.request("n2", echo({ echo: "?" }));
+  await cluster.pass(1);
   assert.deepEqual(paused.replies, []);
-  it.resume("n2");
+  cluster.resume("n2");
   assert.equal((await paused.first())?.echo, "down");
-  it.isLost = (_src, dest) => dest === "n1";
-  await it.call("n2", echo({ echo: "lost" }));
-  await it.pass(1);
-  assert.deepEqual(await all(), ["lost", 7, "lost"]);
-  it.isLost = undefined;
-  it.pLoss = 1;
-  await it.call("n1", echo({ echo: "all lost" }));
-  await it.pass(1);
-  assert.deepEqual(await all(), ["lost", 7, "lost"]);
+  cluster.isLost = (_src, dest) => dest === "n1";
+  await cluster.call("n2", echo({ echo: "lost" }));
+  await cluster.pass(1);
+  assert.deepEqual(await readAll(), ["lost", 7, "lost"]);
+  cluster.isLost = undefined;
+  cluster.pLoss = 1;
+  await cluster.call("n1", echo({ echo: "all lost" }));
+  await cluster.pass(1);
+  assert.deepEqual(await readAll(), ["lost", 7, "lost"]);
 });
 
-Deno.test("testing: errors and silence are what Maelstrom's client would see", async (t) => {
+Deno.test("testing: errors and timeouts are reported as Maelstrom's client would see them", async (t) => {
   const logs: string[] = [];
-  const it = new TestCluster(program, {
+  const cluster = new TestCluster(program, {
     log: (text, id) => logs.push(`${id} ${text}`),
   });
   const fails = (request: Promise<unknown>, code: number) =>
     assert.rejects(request, (error) => isCode(error, code));
-  await fails(it.call("n0", echo({ echo: "bug" })), ErrorCode.crash);
+  await fails(cluster.call("n0", echo({ echo: "bug" })), ErrorCode.crash);
   assert.equal(logs.length, 1);
-  await fails(it.call("n0", message("x", {}, {})()), ErrorCode.notSupported);
-  await fails(it.call("n0", slow()), ErrorCode.timeout);
-  assert.equal(it.now(), 5000);
-  // As its peer, who waits as long as it takes.
-  const peers = it.request("n0", slow(), "n0");
-  await it.pass(6001);
+  await fails(
+    cluster.call("n0", message("x", {}, {})()),
+    ErrorCode.notSupported,
+  );
+  await fails(cluster.call("n0", slow()), ErrorCode.timeout);
+  assert.equal(cluster.now(), 5000);
+  // The `replies` list also collects replies that arrive after the timeout.
+  const peers = cluster.request("n0", slow(), "n0");
+  await cluster.pass(6001);
   assert.deepEqual(peers.replies.map(({ type }) => type), ["slow_ok"]);
-  assertMentions(wording.throws(t, () => it.kill("n9")), "n9", "n0");
+  assertMentions(wording.throws(t, () => cluster.kill("n9")), "n9", "n0");
 });
 
-Deno.test("testing: what a node logs fails the test, as does one that can't start", async (t) => {
-  const it = new TestCluster(program);
+Deno.test("testing: a log line or a node that cannot start fails the test", async (t) => {
+  const cluster = new TestCluster(program);
   await assert.rejects(
-    it.call("n0", echo({ echo: "bug" })),
+    cluster.call("n0", echo({ echo: "bug" })),
     /\bn0\b.*a bug/s,
   );
   const wrong = new TestCluster(program, { args: ["--second", "7"] });
   assertMentions(await wording.rejects(t, wrong.ready()), "--second");
 });
 
-Deno.test("testing: messages that go on without an end at one moment fail the test", async (t) => {
+Deno.test("testing: an endless exchange of messages at one instant fails the test", async (t) => {
   const ball = message("ball", {});
-  const it = new TestCluster((node) => {
+  const cluster = new TestCluster((node) => {
     node.on(ball, (_, { src }) => node.send(src, ball()));
   }, { nodes: 2 });
-  await it.ready();
-  it.send("n0", "n1", ball());
-  await wording.rejects(t, it.pass(1));
+  await cluster.ready();
+  cluster.send("n0", "n1", ball());
+  await wording.rejects(t, cluster.pass(1));
 });
 
 Deno.test("test cluster: call refuses a plain object and names the alternative", async (t) => {

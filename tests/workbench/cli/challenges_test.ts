@@ -28,7 +28,7 @@ import { hasAllPermissions } from "../../support/runner/without_permissions.ts";
 const [echo] = select(["1"]);
 const [efficient] = select(["3d", "3e"]);
 
-Deno.test("challenges: thirteen lines stand for all of fly.io's variants", () => {
+Deno.test("challenges: thirteen runs cover all of fly.io's variants", () => {
   const lines = select([]);
   assert.equal(lines.length, 13);
   assert.equal(
@@ -37,7 +37,7 @@ Deno.test("challenges: thirteen lines stand for all of fly.io's variants", () =>
   );
 });
 
-Deno.test("challenges: the named ones run, in order, each once", () => {
+Deno.test("challenges: named challenges run once each, in order", () => {
   const ids = (...names: string[]) => select(names).map(({ id }) => id);
   assert.deepEqual(ids("5c", "3e", "3d", "1"), ["1", "3d", "5c"]);
   assert.deepEqual(ids("3e"), ["3e"]);
@@ -45,7 +45,7 @@ Deno.test("challenges: the named ones run, in order, each once", () => {
   assert.throws(() => ids("1", "7"), RangeError);
 });
 
-Deno.test("challenges: the full pace is fly.io's own command", () => {
+Deno.test("challenges: the full pace uses fly.io's exact command", () => {
   const command = (id: string) =>
     testArguments(select([id])[0], "full", "BIN").join(" ");
   assert.equal(
@@ -60,14 +60,14 @@ Deno.test("challenges: the full pace is fly.io's own command", () => {
   );
 });
 
-Deno.test("challenges: a shortened run has partitions all the same", () => {
+Deno.test("challenges: a shortened run still has partitions", () => {
   const [partitioned] = select(["3c"]);
   const options = parseTestOptions(testArguments(partitioned, "short", "x"));
   assert.ok(options.nemesis.includes("partition"));
   assert.ok(options.nemesisInterval < options.timeLimit / 2);
 });
 
-Deno.test("challenges: the workbench takes every command, the scripts exist", () => {
+Deno.test("challenges: every command parses and every solution is executable", () => {
   for (const challenge of [...challenges, ...beyond]) {
     const script = new URL(`../../../${challenge.script}`, import.meta.url);
     assert.ok(((statSync(script).mode ?? 0) & 0o111) !== 0, challenge.script);
@@ -80,7 +80,7 @@ Deno.test("challenges: the workbench takes every command, the scripts exist", ()
   }
 });
 
-Deno.test("challenges: a valid run that misses fly.io's bounds is no pass", () => {
+Deno.test("challenges: a valid run that misses fly.io's targets does not pass", () => {
   const summary = { valid: true, explanation: [] };
   const good = { ...summary, msgsPerOp: 2, median: 180, max: 230 };
   assert.equal(judge(efficient, good, 1).passed, true);
@@ -92,13 +92,13 @@ Deno.test("challenges: a valid run that misses fly.io's bounds is no pass", () =
     1,
   ]);
 
-  // A figure that is missing has not been reached.
+  // A missing figure counts as a missed target.
   for (const { missed } of compare(efficient, {})) {
     assert.equal(missed.length, 3);
   }
 });
 
-Deno.test("challenges: of a run that is invalid, only the cause is told", () => {
+Deno.test("challenges: a run that is not valid reports its cause but no missed targets", () => {
   const explanation = ["Node n0 ended by itself"];
   for (const valid of [false, "unknown"] as const) {
     const line = judge(efficient, { valid, explanation }, 1);
@@ -115,7 +115,7 @@ const frugal = {
   max: 1572,
 };
 
-Deno.test("challenges: 3d and 3e are judged by their own bounds, from one run", () => {
+Deno.test("challenges: one run is compared with the targets of both 3d and 3e", () => {
   const both = judge(efficient, frugal, 1);
   assert.equal(both.passed, false);
   assert.equal(both.verdict, "missed 3d");
@@ -139,7 +139,7 @@ Deno.test("challenges: injected faults are listed", () => {
   assert.deepEqual(faults([judge(efficient, frugal, 1)]), []);
 });
 
-Deno.test("challenges: where only 3e is named, only its bounds apply", () => {
+Deno.test("challenges: if only 3e is named, only its targets apply", () => {
   const [only] = select(["3e"]);
   assert.equal(label(only), "3e");
   assert.equal(judge(only, frugal, 1).verdict, "valid");
@@ -147,7 +147,7 @@ Deno.test("challenges: where only 3e is named, only its bounds apply", () => {
   assert.equal(judge(first, frugal, 1).verdict, "missed");
 });
 
-Deno.test("challenges: invalid and unknown are no pass", () => {
+Deno.test("challenges: invalid and unknown runs do not pass", () => {
   for (const valid of [false, "unknown"] as const) {
     const line = judge(echo, { valid, explanation: ["why"] }, 1);
     assert.equal(line.passed, false);
@@ -169,7 +169,7 @@ Deno.test("challenges: the table aligns the figures and marks absent ones", () =
   assertSnapshot("cli_challenges/table", text);
 });
 
-Deno.test("run_challenges: --bin wants to know which challenge to judge by", () => {
+Deno.test("run_challenges: --bin requires a challenge and an existing file", () => {
   const here = import.meta.filename ?? "";
   assert.throws(() => parse(["--bin", here]), UsageError);
   assert.throws(() => parse(["1", "--bin", "/no/such/file"]), UsageError);
@@ -199,10 +199,10 @@ Deno.test("run_challenges: a wrong command line is rejected with a reason", {
   assertSnapshot("cli_challenges/errors", await rejections(lines, parse));
 });
 
-Deno.test("run_challenges: beyond is one script for each workload, as processes, under faults", () => {
-  const all = parse(["beyond"]);
-  assert.equal(all.isBeyond, true);
-  assert.deepEqual(all.challenges, beyond);
+Deno.test("run_challenges: beyond runs one solution per workload under faults", () => {
+  const request = parse(["beyond"]);
+  assert.equal(request.isBeyond, true);
+  assert.deepEqual(request.challenges, beyond);
   assert.deepEqual(
     beyond.map(({ id }) => id),
     Object.keys(workloads),
@@ -213,20 +213,20 @@ Deno.test("run_challenges: beyond is one script for each workload, as processes,
     );
     assert.equal(workload, challenge.id);
     assert.ok(nemesis.includes("partition") && nemesis.includes("one-way"));
-    // All requests of an echo must be answered.
+    // The echo workload requires a reply to every request.
     assert.equal(nemesis.includes("kill"), workload !== "echo");
   }
 });
 
-Deno.test("run_challenges: beyond takes workloads, and none of fly.io's names", () => {
-  const some = parse(["beyond", "kafka", "g-set", "--full", "--", "--dial"]);
-  assert.deepEqual(some.challenges.map(({ id }) => id), ["g-set", "kafka"]);
-  assert.deepEqual([some.pace, some.nodeArguments], ["full", ["--dial"]]);
+Deno.test("run_challenges: beyond selects its runs by workload name", () => {
+  const request = parse(["beyond", "kafka", "g-set", "--full", "--", "--dial"]);
+  assert.deepEqual(request.challenges.map(({ id }) => id), ["g-set", "kafka"]);
+  assert.deepEqual([request.pace, request.nodeArguments], ["full", ["--dial"]]);
   assert.equal(parse(["1"]).isBeyond, false);
 });
 
 Deno.test(
-  "run_challenges: a variable that names a Maelstrom does not change where beyond runs",
+  "run_challenges: beyond ignores $MAELSTROM",
   { ignore: !hasAllPermissions },
   () => {
     assert.equal(parse(["beyond"], import.meta.filename).maelstrom, undefined);
@@ -234,14 +234,14 @@ Deno.test(
   },
 );
 
-Deno.test("challenges: what lies beyond is no command of fly.io's", () => {
+Deno.test("challenges: no beyond run is mistaken for a fly.io challenge", () => {
   for (const challenge of beyond) {
     const run = parseTestOptions(testArguments(challenge, "full", "x"));
     assert.deepEqual(challengesOf(run), [], challenge.id);
   }
 });
 
-// What Maelstrom writes, cut down to one of each kind of thing.
+// An abridged results.edn from Maelstrom, with one example of each construct.
 const results = `{:perf {:latency-graph {:valid? true}, :valid? true},
  :stats {:valid? true, :count 1021, :ok-count 1020, :by-f
   {:read {:valid? true, :count 10, :ok-count 10, :fail-count 0}}},
@@ -278,7 +278,7 @@ Deno.test("maelstrom: results.edn becomes a line of the table", () => {
   });
 });
 
-Deno.test("maelstrom: without stable latencies the history has the latency", () => {
+Deno.test("maelstrom: without stable latencies, the latency comes from the history", () => {
   const { median, max } = summarize(
     results.replace(/:stable-latencies \{.*?\},/s, ""),
     history,
@@ -286,7 +286,7 @@ Deno.test("maelstrom: without stable latencies the history has the latency", () 
   assert.deepEqual({ median, max }, { median: 2, max: 8 });
 });
 
-Deno.test("maelstrom: what is invalid is named with its details", () => {
+Deno.test("maelstrom: the failing checker is reported with its details", () => {
   const broken = results.replace(":lost ()", ":lost (4 8)")
     .replace(
       /:valid\? true\},\n :valid\? true/,
@@ -304,7 +304,7 @@ Deno.test("maelstrom: an unknown verdict stays unknown", () => {
   assert.equal(summarize(text).valid, "unknown");
 });
 
-Deno.test("challenges: a run is known as a challenge's by its settings", () => {
+Deno.test("challenges: a run's challenge is identified from its settings", () => {
   const settings = (challenge: string) =>
     parseTestOptions(testArguments(select([challenge])[0], "short", "x"));
   assert.deepEqual(challengesOf(settings("3d")), ["3d", "3e"]);

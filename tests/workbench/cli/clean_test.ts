@@ -8,16 +8,20 @@ import { assertSnapshot } from "../../support/snapshot.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { rejections } from "../../support/command_output.ts";
 
-/** A process id that nobody has. */
-const NOBODY = 2 ** 30;
+/** A process ID that is not in use. */
+const UNUSED_PID = 2 ** 30;
 
-const run = (day: number, pid = NOBODY) => `2026-07-0${day}T120000.000Z-${pid}`;
+const run = (day: number, pid = UNUSED_PID) =>
+  `2026-07-0${day}T120000.000Z-${pid}`;
 
-/** A store with these files and links, and what is left of it. */
+/**
+ * Runs a test on a temporary store. Its `remaining` function lists the store's
+ * contents.
+ */
 async function withStore(
   files: readonly string[],
   links: Readonly<Record<string, string>>,
-  test: (store: string, left: () => string[]) => void,
+  test: (store: string, remaining: () => string[]) => void,
 ): Promise<void> {
   const store = await Deno.makeTempDir();
   try {
@@ -44,14 +48,14 @@ async function withStore(
   }
 }
 
-Deno.test("clean: the newest runs are kept, of whatever workload", () =>
+Deno.test("clean: the newest runs are kept, regardless of workload", () =>
   withStore(
     [1, 3, 5].map((day) => `echo/${run(day)}`)
       .concat([2, 4].map((day) => `kafka/${run(day)}`)),
     { latest: `STORE/echo/${run(5)}` },
-    (store, left) => {
+    (store, remaining) => {
       assertMentions(clean(2, store), 3, 2);
-      assert.deepEqual(left(), [
+      assert.deepEqual(remaining(), [
         `echo/${run(5)}`,
         `kafka/${run(4)}`,
         "latest",
@@ -78,26 +82,26 @@ Deno.test("clean: latest points to the newest run that is left", () =>
     },
   ));
 
-Deno.test("clean: a run that is under way is kept, whatever its process's number", () =>
+Deno.test("clean: a run in progress is recognized by its lock, not by its process ID", () =>
   withStore(
     [`echo/${run(1)}`, `echo/${run(2, Deno.pid)}`],
     {},
-    (store, left) => {
+    (store, remaining) => {
       using _hold = holdRun(`${store}/echo/${run(1)}`);
       assertSnapshot("cli_clean/in_progress", clean(0, store));
-      assert.deepEqual(left(), [`echo/${run(1)}`]);
+      assert.deepEqual(remaining(), [`echo/${run(1)}`]);
     },
   ));
 
-Deno.test("clean: what is no run's folder is left alone, and named", async () => {
+Deno.test("clean: entries that are not runs are kept and listed", async () => {
   const elsewhere = await Deno.makeTempDir();
   await Deno.writeTextFile(`${elsewhere}/precious`, "");
   await withStore(
     ["mine/2026-07-01T120000.000Z-1", "echo/notes", `echo/${run(1)}`],
     { "kafka": elsewhere, [`echo/${run(2)}`]: elsewhere },
-    (store, left) => {
+    (store, remaining) => {
       const text = clean(0, store);
-      assert.deepEqual(left(), [
+      assert.deepEqual(remaining(), [
         `echo/${run(2)}`,
         "echo/notes",
         "kafka",
@@ -112,7 +116,7 @@ Deno.test("clean: what is no run's folder is left alone, and named", async () =>
   await Deno.remove(elsewhere, { recursive: true });
 });
 
-Deno.test("clean: where there is no store, nothing is removed", () => {
+Deno.test("clean: a missing store is not an error", () => {
   assertSnapshot("cli_clean/no_store", clean(10, "/no/such/store"));
 });
 

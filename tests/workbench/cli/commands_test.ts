@@ -18,7 +18,7 @@ async function execute(file: string, args: string) {
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: [
       "run",
-      "--quiet", // about packages that are fetched the first time
+      "--quiet", // hides download messages on the first run
       "--allow-all",
       fileURLToPath(new URL(`../../../${file}`, import.meta.url)),
       ...args.split(" "),
@@ -47,7 +47,7 @@ Deno.test("commands: each suggests the nearest flag for a misspelled one", () =>
   }
 });
 
-Deno.test("commands: the help of each command", () => {
+Deno.test("commands: the help of each command matches its snapshot", () => {
   const text = allSyntaxes.map(usage).join("\n\n");
   assertSnapshot(
     "cli_commands/usage",
@@ -63,7 +63,7 @@ Deno.test("commands: --help begins with the list of commands", async () => {
   assertSnapshot("cli_commands/help", challenges.out);
 });
 
-Deno.test("commands: --maelstrom may lack its value, and the node gets what follows --", () => {
+Deno.test("commands: the value of --maelstrom is optional, and arguments after -- go to the node", () => {
   const { maelstrom, names, nodeArguments } = parseChallengeOptions(
     "--maelstrom 3a --time-limit 2 -- --maelstrom x".split(" "),
   );

@@ -37,7 +37,7 @@ async function compileInto(folder: string, denort: string) {
   return { code, errors: new TextDecoder().decode(stderr), files };
 }
 
-Deno.test("compile: a wrong DENORT_BIN is named, and leaves no executable", () =>
+Deno.test("compile: a wrong DENORT_BIN is reported and leaves no executable", () =>
   withFolder(async (folder) => {
     for (const denort of [Deno.execPath(), join(folder, "missing")]) {
       const { code, errors, files } = await compileInto(folder, denort);

@@ -1,4 +1,4 @@
-/** A verdict comes first, whatever the page costs that draws the run. */
+/** Tests that writing a report never delays or affects the verdict. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
@@ -10,7 +10,7 @@ import { linesOf } from "../../../checkers/util/lines.ts";
 const path = (name: string) =>
   fileURLToPath(new URL(`../../../${name}`, import.meta.url));
 
-Deno.test("pages: a run's verdict is told before its page is drawn, which Ctrl-C ends at once", async () => {
+Deno.test("reports: the verdict is printed first, and Ctrl-C then skips the report", async () => {
   const cwd = Deno.makeTempDirSync();
   try {
     const process = new Deno.Command(Deno.execPath(), {
@@ -58,19 +58,19 @@ Deno.test("pages: a run's verdict is told before its page is drawn, which Ctrl-C
   }
 });
 
-Deno.test("pages: one that can't be drawn is told of, and keeps no other from being drawn", async () => {
+Deno.test("reports: each failed report prints one warning and does not stop the others", async () => {
   const folder = Deno.makeTempDirSync();
-  const said: string[] = [];
+  const warnings: string[] = [];
   const { error } = console;
-  console.error = (text: string) => said.push(text);
+  console.error = (text: string) => warnings.push(text);
   try {
     const pages = new Pages();
     const missing = ["a", "b"].map((name) => pages.want(`${folder}/${name}`));
     await pages.draw();
     await pages.draw();
-    assert.equal(said.length, 2);
+    assert.equal(warnings.length, 2);
     for (const [i, page] of missing.entries()) {
-      assert.ok(said[i].startsWith(`There is no ${page}: `), said[i]);
+      assert.ok(warnings[i].startsWith(`There is no ${page}: `), warnings[i]);
       assert.ok(!existsSync(page));
     }
   } finally {

@@ -1,4 +1,4 @@
-/** Programs build, and printed commands run, whatever their files are called. */
+/** Tests that builds and printed commands work with unusual file names. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -60,7 +60,8 @@ Deno.test({
 });
 
 Deno.test({
-  name: "file names: a Go package builds in a folder that is no import path",
+  name:
+    "file names: a Go package builds in a folder that is not a valid import path",
   ignore: !hasGo,
 }, () => {
   assertBuilds({
@@ -111,7 +112,12 @@ function pasted(command: string, script: string): string[] {
 
 Deno.test("file names: a printed command finds run.sh in any folder", () => {
   const folders = [...AWKWARD_NAMES, "a=b"];
-  for (const script of ["run.sh", ...folders.map((it) => `${it}/run.sh`)]) {
+  for (
+    const script of [
+      "run.sh",
+      ...folders.map((folder) => `${folder}/run.sh`),
+    ]
+  ) {
     assert.deepEqual(pasted(calledAs("soak", script), script), ["soak"]);
   }
 });

@@ -1,4 +1,4 @@
-/** Shares of the seeds on several machines, added up. */
+/** Tests of merging the shards of a search. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
@@ -16,7 +16,10 @@ import * as seeds from "../../support/seeds.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** What somebody prints, without what depends on time and machine. */
+/**
+ * Captures a command's output, without the parts that depend on timing or the
+ * machine.
+ */
 async function printed(run: () => Promise<number> | number) {
   const { code, text } = await seeds.printed(run);
   const lines = text.split("\n")
@@ -42,11 +45,13 @@ const forgetful: Subject = {
 };
 
 function soakAll(options: Partial<SoakOptions>) {
-  const all = { seeds: 22, base: "test", subjects: [forgetful] };
-  return printed(() => soak({ ...all, ...options }, new seeds.SeedsHere()));
+  const defaults = { seeds: 22, base: "test", subjects: [forgetful] };
+  return printed(() =>
+    soak({ ...defaults, ...options }, new seeds.SeedsHere())
+  );
 }
 
-Deno.test("merge: four shares of a soak come to what one run prints", () =>
+Deno.test("merge: four shards of a soak print the same as an unsharded soak", () =>
   withFolder(async (folder) => {
     const whole = await soakAll({});
     assert.equal(whole.code, 1);
@@ -73,7 +78,7 @@ const simulate = (more: string) =>
   );
 
 for (const keepGoing of ["--keep-going", ""]) {
-  Deno.test(`merge: four shares of simulate ${keepGoing} come to what one run prints`, () =>
+  Deno.test(`merge: four shards of simulate ${keepGoing} print the same as an unsharded search`, () =>
     withFolder(async (folder) => {
       const whole = await simulate(keepGoing);
       assert.equal(whole.code, 1);
@@ -87,7 +92,7 @@ for (const keepGoing of ["--keep-going", ""]) {
     }));
 }
 
-Deno.test("merge: shares that are missing, twice there, or of another search are refused", () =>
+Deno.test("merge: missing, duplicate and mismatched shards are rejected", () =>
   withFolder(async (folder) => {
     const write = async (name: string, options: Partial<SoakOptions>) => {
       const results = `${folder}/${name}.json`;
@@ -112,7 +117,7 @@ Deno.test("merge: shares that are missing, twice there, or of another search are
     assert.ok(unreadable.includes("/nowhere.json"));
   }));
 
-Deno.test("options: --shard is parsed, and requires --seed", async () => {
+Deno.test("options: --shard is parsed and requires --seed", async () => {
   const { shard } = parseSimulateOptions(
     "-w echo --program x.ts --seeds 9 --seed x --shard 3/16".split(" "),
   );

@@ -1,4 +1,4 @@
-/** The command that is offered after a challenge. */
+/** Tests of the command that is suggested after a challenge. */
 import assert from "node:assert/strict";
 import { dirname, join, resolve } from "node:path";
 import { moreRuns } from "../../../workbench/cli/commands/challenges/more_runs.ts";
@@ -31,7 +31,7 @@ Deno.test("more runs: the source of a binary is found", () => {
   ) {
     const folder = Deno.makeTempDirSync();
     try {
-      const paths = files.split(" ").map((it) => join(folder, it));
+      const paths = files.split(" ").map((name) => join(folder, name));
       for (const [i, path] of paths.entries()) {
         Deno.mkdirSync(dirname(path), { recursive: true });
         Deno.writeTextFileSync(path, i === 0 ? "\0" : "func main() {}");
@@ -48,7 +48,7 @@ Deno.test("more runs: the source of a binary is found", () => {
   }
 });
 
-Deno.test("more runs: who passed gets harder ones, who failed the same", () => {
+Deno.test("more runs: a pass suggests harder settings, and a failure suggests the same settings", () => {
   assert.match(
     hint("/x.ts"),
     /--time-limit 10 --latency 50 -- -x$/,
@@ -56,11 +56,11 @@ Deno.test("more runs: who passed gets harder ones, who failed the same", () => {
   assert.match(hint("/x.ts", false), /partition .*--time-limit 8 -- -x$/);
 });
 
-Deno.test("more runs: a search has no other kinds of fault than its challenge", () => {
+Deno.test("more runs: a search uses the same kinds of fault as its challenge", () => {
   const parse = (args: string[]) => parseRun(["--program", "x", ...args]);
-  for (const it of challenges) {
-    const { nemesis } = parse(it.flags.split(" "));
-    const search = parse(searchArguments(it));
+  for (const challenge of challenges) {
+    const { nemesis } = parse(challenge.flags.split(" "));
+    const search = parse(searchArguments(challenge));
     assert.deepEqual(search.nemesis, nemesis);
   }
 });

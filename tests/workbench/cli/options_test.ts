@@ -15,7 +15,7 @@ import { workloadSpecs } from "../../../workbench/workloads/mod.ts";
 const parse = (flags: string) =>
   parseTestOptions(["-w", "echo", "--bin", "./x", ...flags.split(" ")]);
 
-Deno.test("options: Maelstrom's defaults", () => {
+Deno.test("options: the defaults match Maelstrom's", () => {
   const { bin: _, seed: __, ...options } = parseTestOptions(["--bin", "x"]);
   assert.deepEqual(options, {
     workload: "lin-kv",
@@ -58,8 +58,8 @@ Deno.test("options: Maelstrom's defaults", () => {
   });
 });
 
-/** The values of a workload's own flags. */
-const own = (workload: string, flags = "") =>
+/** Returns the values of a workload's flags. */
+const workloadValues = (workload: string, flags = "") =>
   parse(`-w ${workload} ${flags}`.trim()).own;
 
 Deno.test("options: a workload's own flags have Maelstrom's defaults", () => {
@@ -87,20 +87,20 @@ Deno.test("options: a workload's own flags have Maelstrom's defaults", () => {
   };
   assert.deepEqual(Object.keys(defaults), Object.keys(workloadSpecs));
   for (const [name, values] of Object.entries(defaults)) {
-    assert.deepEqual(own(name), values, name);
+    assert.deepEqual(workloadValues(name), values, name);
   }
 });
 
-Deno.test("options: as in Maelstrom, any workload takes the flags of the others, and those without effect are told", () => {
+Deno.test("options: Maelstrom's workload flags are accepted by every workload, with a warning if they have no effect", () => {
   const flags = "--topology line --consistency-models causal --key-count 5 " +
     "--max-txn-length 3 --max-writes-per-key 7";
   assert.deepEqual(parse(`--seed 1 ${flags}`), parse("--seed 1"));
-  assert.deepEqual(own("broadcast", flags), {
-    ...own("broadcast"),
+  assert.deepEqual(workloadValues("broadcast", flags), {
+    ...workloadValues("broadcast"),
     topology: "line",
   });
-  assert.deepEqual(own("kafka", flags), {
-    ...own("kafka"),
+  assert.deepEqual(workloadValues("kafka", flags), {
+    ...workloadValues("kafka"),
     keyCount: 5,
     maxWritesPerKey: 7,
   });
@@ -131,7 +131,7 @@ Deno.test("options: a number may be a ratio, as in Maelstrom", () => {
   assert.deepEqual([nemesisInterval, availability, rate], [0.5, 0.9, 2.5]);
 });
 
-Deno.test("options: clients a node, faults, and what is for the node", () => {
+Deno.test("options: clients per node, faults and node arguments are parsed", () => {
   const options = parse(
     "--node-count 3 --concurrency 2n --nemesis kill,pause -- --seed 3 -- x",
   );
@@ -140,7 +140,7 @@ Deno.test("options: clients a node, faults, and what is for the node", () => {
   assert.deepEqual(options.args, ["--seed", "3", "--", "x"]);
 });
 
-Deno.test("options: nodes by name, from a file, by number", () => {
+Deno.test("options: nodes can be given by name, by file or by count", () => {
   assert.deepEqual(parse("--nodes a,b").nodeIds, ["a", "b"]);
   const file = Deno.makeTempFileSync();
   Deno.writeTextFileSync(file, "a\nb\n");
@@ -149,13 +149,13 @@ Deno.test("options: nodes by name, from a file, by number", () => {
   assert.deepEqual(parse("--nodes a,b --node-count 1").nodeIds, ["n0"]);
 });
 
-Deno.test("options: ways to name nodes add up, as in Jepsen", () => {
+Deno.test("options: --node and --nodes can be combined, as in Jepsen", () => {
   assert.deepEqual(parse("-n x --node y").nodeIds, ["x", "y"]);
   assert.deepEqual(parse("-n x --nodes a,b").nodeIds, ["a", "b", "x"]);
   assert.equal(parse("-n x -n y --concurrency 3n").concurrency, 6);
 });
 
-Deno.test("options: consistency models by all names that Elle has", () => {
+Deno.test("options: all of Elle's names for consistency models are accepted", () => {
   const names = [
     "1SR PL-1 PL-2 PL-2+ PL-2.99 PL-2L PL-3 PL-3U PL-CS PL-FCV PL-MSR PL-SI",
     "PL-SS PRAM causal causal-cerone conflict-serializable consistent-view",
@@ -171,25 +171,25 @@ Deno.test("options: consistency models by all names that Elle has", () => {
     "strong-session-snapshot-isolation strong-snapshot-isolation",
     "update-atomic update-serializable view-serializable writes-follow-reads",
   ].join(" ").split(" ");
-  const { consistencyModels } = own(
+  const { consistencyModels } = workloadValues(
     "txn-rw-register",
     `--consistency-models ${names.join()}`,
   );
   assert.deepEqual(consistencyModels, names);
 });
 
-Deno.test("options: names may have a keyword's colon", () => {
+Deno.test("options: names may begin with a colon, like Clojure keywords", () => {
   const flags = "--consistency-models :read-atomic,:PL-2 --topology :tree3";
-  const { consistencyModels } = own(":txn-list-append", flags);
+  const { consistencyModels } = workloadValues(":txn-list-append", flags);
   assert.deepEqual(consistencyModels, ["read-atomic", "PL-2"]);
-  assert.equal(own("broadcast", flags).topology, "tree3");
+  assert.equal(workloadValues("broadcast", flags).topology, "tree3");
 });
 
 Deno.test("options: a flag's value may follow an equals sign", () => {
   assert.equal(parse("--rate=100 --latency=5").rate, 100);
 });
 
-Deno.test("options: the last of several values counts", () => {
+Deno.test("options: a repeated flag takes its last value", () => {
   assert.equal(parse("--rate 100 --rate 7").rate, 7);
 });
 
@@ -281,7 +281,7 @@ Deno.test("options: test rejects invalid flags with a reason", async () => {
   assert.ok(unreadable.includes("/nowhere"));
 });
 
-/** The arguments of a command as a shell would pass them on. */
+/** Splits the arguments of a printed command as a shell would. */
 const argumentsIn = (command: string) =>
   [...command.split(" simulate ")[1].matchAll(/'([^']*)'|(\S+)/g)]
     .map(([, quoted, plain]) => quoted ?? plain);
@@ -301,7 +301,7 @@ for (
     "-w kafka --key-count 3 --max-writes-per-key 99 --check-convergence",
   ]
 ) {
-  Deno.test(`options: a run is data, and a command tells all of it: ${flags || "defaults"}`, () => {
+  Deno.test(`options: a run round-trips through JSON and through its command: ${flags || "defaults"}`, () => {
     const run = parseRun([
       "-w",
       "echo",
@@ -310,7 +310,7 @@ for (
       "--seed",
       "a seed",
       ...flags.split(" ").filter(Boolean),
-    ].map((it) => it === "'y" ? "y z" : it));
+    ].map((arg) => arg === "'y" ? "y z" : arg));
     const again = parseRun(argumentsIn(commandFor(run)));
     assert.deepEqual(again, run);
     assert.equal(
@@ -320,7 +320,7 @@ for (
   });
 }
 
-Deno.test("options: a script of faults is read, and the command names its file", async () => {
+Deno.test("options: a fault script is read, and the replay command names its file", async () => {
   const file = await Deno.makeTempFile({ suffix: ".jsonl" });
   const parse = (flags: string) =>
     parseRun(
@@ -358,7 +358,7 @@ Deno.test("options: a script of faults is read, and the command names its file",
   assert.ok(unreadable.includes("/nowhere"));
 });
 
-Deno.test("options: the command for a run leaves out what is the default", () => {
+Deno.test("options: the command for a run omits default values", () => {
   const run = parseRun(
     ("--node-count 5 --concurrency 5 --rate 5 --latency-dist constant " +
       "--program echo.ts -w echo --seed x").split(" "),
@@ -369,12 +369,12 @@ Deno.test("options: the command for a run leaves out what is the default", () =>
   );
 });
 
-Deno.test("options: dashes and quotes from a page are refused by name", () => {
-  // So it stands on fly.io's page of 6c.
+Deno.test("options: typographic dashes and quotes are rejected with a correction", () => {
+  // The first example is copied from fly.io's page for 6c.
   const flags = ["-w", "echo", "--bin", "x"];
   const refused = (...args: string[]) => (error: unknown) =>
     error instanceof UsageError &&
-    args.every((it) => error.message.includes(it));
+    args.every((text) => error.message.includes(text));
   for (
     const [pasted, typed] of [
       ["–-nemesis", "--nemesis"],
@@ -392,14 +392,15 @@ Deno.test("options: dashes and quotes from a page are refused by name", () => {
     () => parseChallenges(["1", "–-full"]),
     refused("–-full", "--full"),
   );
-  // The node would be told, and say that there is no such flag, if anything.
+  // Check the node's arguments too, because the node might ignore a mistyped
+  // flag.
   for (const parse of [parseTestOptions, parseChallenges]) {
-    const own = parse === parseTestOptions ? flags : ["3e"];
+    const commandArguments = parse === parseTestOptions ? flags : ["3e"];
     assert.throws(
-      () => parse([...own, "--", "–-max-wait", "1300"]),
+      () => parse([...commandArguments, "--", "–-max-wait", "1300"]),
       refused("–-max-wait", "--max-wait"),
     );
-    // What is no flag is the node's own business.
-    parse([...own, "--", "– a text", "—", "“quoted”"]);
+    // Text that does not look like a flag is passed to the node unchanged.
+    parse([...commandArguments, "--", "– a text", "—", "“quoted”"]);
   }
 });

@@ -1,4 +1,7 @@
-/** The command `simulate`: in this process, where none of its own is asked for. */
+/**
+ * Tests of the `simulate` command. They run in this process unless they need
+ * workers.
+ */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
@@ -15,11 +18,14 @@ import { assertMentions } from "../../support/mentions.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** Lossy enough for `forgetful.ts` to lose something in most seeds. */
+/**
+ * Flags with enough message loss for `forgetful.ts` to lose a value in most
+ * seeds.
+ */
 const FAILING = `-w broadcast --program ${root}tests/nodes/forgetful.ts ` +
   "--node-count 3 --rate 20 --time-limit 5 --p-loss 0.1";
 
-/** As a person runs it. */
+/** Runs the command as a subprocess, as a user would. */
 async function inProcesses(args: string) {
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: [
@@ -37,7 +43,10 @@ async function inProcesses(args: string) {
   return { code, out: decoder.decode(stdout), err: decoder.decode(stderr) };
 }
 
-/** Runs it in this process. A replay prints its findings' types and its folder. */
+/**
+ * Runs the command in this process. A replay prints its findings' types and its
+ * folder.
+ */
 async function simulate(args: string) {
   const { code, text } = await captured(() =>
     simulateCommand(
@@ -59,12 +68,12 @@ async function simulateJson(args: string) {
   return { code, json: JSON.parse(out) };
 }
 
-/** The arguments of the last replay command. */
+/** Returns the arguments of the last replay command. */
 const replayOf = (out: string) =>
   out.split("\n").findLast((line) => line.startsWith("replay it:"))
     ?.split("simulate ")[1] ?? assert.fail(out);
 
-Deno.test("simulate: seeds that pass end with 0", async () => {
+Deno.test("simulate: a search without failures exits with 0", async () => {
   const { code, out } = await inProcesses(
     "-w echo --program echo.ts --node-count 2 --time-limit 2 --seeds 6 --json",
   );
@@ -73,7 +82,7 @@ Deno.test("simulate: seeds that pass end with 0", async () => {
   assert.deepEqual([valid, stories, seeds, failed], [true, [], 6, 0]);
 });
 
-Deno.test("simulate: a nemesis that found nothing to do is told of once", async () => {
+Deno.test("simulate: a nemesis that cannot inject its fault is reported once", async () => {
   const { code, out } = await simulate(
     `-w echo --program ${root}echo.ts --node-count 2 --time-limit 3 --seeds 4 ` +
       "--nemesis membership --nemesis-interval 0.5",
@@ -94,7 +103,7 @@ Deno.test("simulate: a search stops at the first failure", async () => {
   assert.equal(json.stories[0].type, "lost");
 });
 
-Deno.test("simulate: a flag that the node does not take is the user's mistake, not the node's", async () => {
+Deno.test("simulate: an unknown node flag is a usage error, not a failed seed", async () => {
   const flags = `-w broadcast --program ${root}broadcast.ts --time-limit 2`;
   for (const seeds of ["--seeds 5", "--seed x", "--seed x --shrink"]) {
     await assert.rejects(simulate(`${flags} ${seeds} -- --max-wiat 5`), {
@@ -104,7 +113,7 @@ Deno.test("simulate: a flag that the node does not take is the user's mistake, n
   }
 });
 
-Deno.test("simulate: a program that is not deterministic is told as such", async () => {
+Deno.test("simulate: a nondeterministic program is reported", async () => {
   const file = await Deno.makeTempFile({ suffix: ".ts" });
   try {
     await Deno.writeTextFile(
@@ -131,7 +140,7 @@ Deno.test("simulate: a program that is not deterministic is told as such", async
   }
 });
 
-Deno.test("simulate: a replay command knows what the journal came to", async () => {
+Deno.test("simulate: a replay command includes a journal hash that matches", async () => {
   const { out } = await simulate(`${FAILING} --seeds 50 --seed base`);
   assert.ok(!out.includes(NOT_DETERMINISTIC));
   assert.match(replayOf(out), /--journal-hash [0-9a-f]{16}/);
@@ -145,7 +154,7 @@ async function removeStore(out: string): Promise<void> {
   await Deno.remove(storeOf(out), { recursive: true });
 }
 
-/** The folder that a replay has left. */
+/** Returns the folder that a replay printed. */
 const storeOf = (out: string): string =>
   /^results (\S+)$/m.exec(out)?.[1] ?? assert.fail(out);
 
@@ -161,7 +170,7 @@ Deno.test("simulate: --keep-going counts by anomaly, with one example each", asy
 
 Deno.test("simulate: a replay leaves a store folder as a real run does", async () => {
   const { out } = await simulate(`${FAILING} --seed base/1`);
-  const files = [...Deno.readDirSync(storeOf(out))].map((it) => it.name);
+  const files = [...Deno.readDirSync(storeOf(out))].map((entry) => entry.name);
   for (
     const name of [
       "results.json",
@@ -174,7 +183,7 @@ Deno.test("simulate: a replay leaves a store folder as a real run does", async (
   await removeStore(out);
 });
 
-Deno.test("simulate: --shrink leaves little, and it still fails alike", async () => {
+Deno.test("simulate: --shrink finds a small run with the same failure", async () => {
   const { code, out } = await simulate(`${FAILING} --seed base/1 --shrink`);
   assert.equal(code, 1, out);
   const small = replayOf(out);
@@ -187,7 +196,7 @@ Deno.test("simulate: --shrink leaves little, and it still fails alike", async ()
   await removeStore(replay.out);
 });
 
-Deno.test("simulate: --shrink also leaves out steps by hand, and prints those that it needs", async () => {
+Deno.test("simulate: --shrink removes steps of a fault script and prints the remaining steps", async () => {
   const folder = await Deno.makeTempDir();
   const file = `${folder}/faults.jsonl`;
   await Deno.writeTextFile(
@@ -221,7 +230,8 @@ Deno.test("simulate: --shrink also leaves out steps by hand, and prints those th
 });
 
 Deno.test("simulate: --shrink never ends with more faults or operations than it began with", async () => {
-  // Without the loss, and with another seed, it fails by a fault: that is no less.
+  // Another seed could fail through a partition instead of message loss, but
+  // that run would not be smaller.
   const { code, json: { before, after } } = await simulateJson(
     `${FAILING} --nemesis partition,pause --seed c --shrink`,
   );
@@ -230,7 +240,7 @@ Deno.test("simulate: --shrink never ends with more faults or operations than it 
   assert.ok(after.operations <= before.operations);
 });
 
-Deno.test("simulate: what can't be run at all is said once, exit code 2", async () => {
+Deno.test("simulate: a program that cannot be loaded is reported once, with exit code 2", async () => {
   const file = await Deno.makeTempFile({ suffix: ".ts" });
   try {
     await Deno.writeTextFile(file, "import '../nowhere.ts';");
@@ -239,7 +249,7 @@ Deno.test("simulate: what can't be run at all is said once, exit code 2", async 
     );
     assert.equal(code, 2, err);
     assert.equal(err.match(/"\S*\/nowhere\.ts"/g)?.length, 1, err);
-    assert.doesNotMatch(err, /seed_worker/); // no stack of ours
+    assert.doesNotMatch(err, /seed_worker/); // no internal stack trace
   } finally {
     await Deno.remove(file);
   }
@@ -249,7 +259,7 @@ Deno.test("simulate: what can't be run at all is said once, exit code 2", async 
   });
 });
 
-Deno.test("simulate: what a program prints is shown when a seed is replayed", async () => {
+Deno.test("simulate: a program's console output is shown in a replay but not in a search", async () => {
   const file = await Deno.makeTempFile({ suffix: ".ts" });
   try {
     const text = await Deno.readTextFile(`${root}tests/nodes/forgetful.ts`);
@@ -287,7 +297,7 @@ Deno.test("simulate: a program that throws fails its seeds with the error", asyn
   }
 });
 
-Deno.test("simulate: a program has no permissions, and is told", async (t) => {
+Deno.test("simulate: a program has no permissions, and the error names the denied access", async (t) => {
   const folder = await Deno.makeTempDir();
   const inHandler = (code: string) =>
     `export default (node) => node.serve("echo", {
@@ -316,18 +326,23 @@ Deno.test("simulate: a program has no permissions, and is told", async (t) => {
     ["env", 'Deno.env.get("HOME")', inHandler],
     ["run", 'await new Deno.Command("true").output()', atStart],
     ["sys", "Deno.hostname()", inHandler],
-  ] as const).map(([what, code, place], i) => {
+  ] as const).map(([permission, code, place], i) => {
     const file = `${folder}/${i}.ts`;
     Deno.writeTextFileSync(file, place(code));
-    return { what, code, file };
+    return { what: permission, code, file };
   });
-  // What all may read is found out once.
-  const all = `${folder}/all.ts`;
+  // One module imports every program, so read permissions are computed only
+  // once.
+  const entryPoint = `${folder}/all.ts`;
   const imports = programs.map(({ file }) => `import "${file}";\n`);
-  await Deno.writeTextFile(all, imports.join(""));
+  await Deno.writeTextFile(entryPoint, imports.join(""));
   try {
-    await using pool = new SeedPool({ programs: [all], size: 1, timeout: 60 });
-    for (const { what, code, file } of programs) {
+    await using pool = new SeedPool({
+      programs: [entryPoint],
+      size: 1,
+      timeout: 60,
+    });
+    for (const { what: permission, code, file } of programs) {
       const args = ["-w", "echo", "--program", file, "--time-limit", "2"];
       await t.step(
         code,
@@ -335,7 +350,7 @@ Deno.test("simulate: a program has no permissions, and is told", async (t) => {
           assert.rejects(pool.run({ run: parseRun(args) }), {
             name: "UnusableProgram",
             message: new RegExp(
-              `${what} access`,
+              `${permission} access`,
             ),
           }),
       );
@@ -345,7 +360,7 @@ Deno.test("simulate: a program has no permissions, and is told", async (t) => {
   }
 });
 
-Deno.test("simulate: a program may import files of its own, and npm's if they are cached", async () => {
+Deno.test("simulate: a program may import its own files and cached npm packages", async () => {
   const folder = await Deno.makeTempDir();
   try {
     await Deno.mkdir(`${folder}/a, b`);
@@ -397,7 +412,7 @@ Deno.test("simulate: a program that never ends fails its seed", async () => {
 });
 
 Deno.test({
-  name: "simulate: a storm of messages is told as one",
+  name: "simulate: a message storm is diagnosed",
   ignore: !TRIES_ALL,
 }, async () => {
   const file = await Deno.makeTempFile({ suffix: ".ts" });
@@ -421,8 +436,8 @@ Deno.test({
   }
 });
 
-Deno.test("simulate: one seed, two processes, one journal", async (t) => {
-  const scripts = [
+Deno.test("simulate: a seed produces the same journal in two processes", async (t) => {
+  const solutions = [
     ["broadcast.ts", "-w broadcast --rate 50 -- --durable"],
     ["counter.ts", "-w pn-counter --rate 50"],
     ["kafka.ts", "-w kafka --rate 100 --concurrency 2n"],
@@ -430,7 +445,7 @@ Deno.test("simulate: one seed, two processes, one journal", async (t) => {
     ["unique_ids.ts", "-w unique-ids --rate 100"],
     ["echo.ts", "-w echo --rate 100"],
   ] as const;
-  const programs = scripts.map(([program]) => `${root}${program}`);
+  const programs = solutions.map(([program]) => `${root}${program}`);
   const start = () => new SeedPool({ programs, size: 1, timeout: 60 });
   await using one = start();
   await using other = start();
@@ -440,13 +455,13 @@ Deno.test("simulate: one seed, two processes, one journal", async (t) => {
     flags: string,
     seed: string,
   ) => {
-    const [own, rest] = flags.split(" -- ");
+    const [workbenchFlags, rest] = flags.split(" -- ");
     const run = parseRun([
       "--program",
       `${root}${program}`,
       "--seed",
       seed,
-      ...own.split(" "),
+      ...workbenchFlags.split(" "),
       "--node-count",
       "3",
       "--time-limit",
@@ -471,7 +486,7 @@ Deno.test("simulate: one seed, two processes, one journal", async (t) => {
     assert.ok(messages > 100);
     return hash;
   };
-  for (const [program, flags] of scripts) {
+  for (const [program, flags] of solutions) {
     await t.step(program, async () => {
       const hash = await hashOf(one, program, flags, "twice");
       assert.match(`${hash}`, /^[0-9a-f]{64}$/);

@@ -1,4 +1,4 @@
-/** What `simulate` prints for a verdict, as text and as JSON. */
+/** Tests of the verdict that `simulate` prints, as text and as JSON. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { type FindingJson } from "../../../checkers/findings/text.ts";
@@ -108,7 +108,7 @@ Deno.test("verdict output: suggested flags come before the node's arguments", as
   });
 });
 
-Deno.test("verdict output: a search has the stories of its failing seed", async () => {
+Deno.test("verdict output: a search reports the same findings as a replay of its failing seed", async () => {
   const search = await simulateJson(`${KAFKA_BUG} --seed log --seeds 3`);
   const [{ seed }] = search.stories;
   const replay = await simulateJson(`${KAFKA_BUG} --seed ${seed}`);

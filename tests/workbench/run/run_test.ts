@@ -49,18 +49,18 @@ for (
     }],
   ] satisfies [string, (node: Node, settle: () => void) => () => void][]
 ) {
-  Deno.test(`simulation: a promise settled in ${where} goes on at that time`, async () => {
+  Deno.test(`simulation: a promise settled in ${where} continues at the same virtual time`, async () => {
     const echo = (node: Node) => {
       let waiting: (() => void)[] = [];
       const settleLater = prepare(node, () => {
-        waiting.forEach((it) => it());
+        waiting.forEach((resolve) => resolve());
         waiting = [];
       });
       node.serve("echo", {
         async echo({ echo }) {
           settleLater();
           await new Promise<void>((resolve) => waiting.push(resolve));
-          for (let i = 0; i < 100; i++) await null; // however long the chain
+          for (let i = 0; i < 100; i++) await null; // a long chain of microtasks
           return { type: "echo_ok", echo };
         },
       });

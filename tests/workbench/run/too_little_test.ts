@@ -1,4 +1,6 @@
-/** A run in which too little happened proves nothing against its nodes. */
+/**
+ * Tests that a run with too few operations is never invalid for correct nodes.
+ */
 import assert from "node:assert/strict";
 import broadcast from "../../../broadcast.ts";
 import counter from "../../../counter.ts";
@@ -37,9 +39,12 @@ function gSet(node: Node): void {
   });
 }
 
-/** Stateless, or with their state in a service: a kill costs them nothing. */
+/** The faults for nodes that are stateless or keep their state in a service. */
 const anyFault = "partition,pause,kill";
-/** With all they know in memory, where the kill of all nodes costs it. */
+/**
+ * The faults for nodes that keep their state in memory, which kills would
+ * erase.
+ */
 const noKill = "partition,pause";
 
 const weak = "--consistency-models read-committed";
@@ -66,21 +71,21 @@ const loads = [
 ];
 
 for (const [flags, program, faults] of cases) {
-  Deno.test(`too little: right nodes are never called wrong, ${flags}`, async () => {
+  Deno.test(`sparse runs: correct nodes are never invalid, ${flags}`, async () => {
     const nemeses = ["", `--nemesis ${faults} --nemesis-interval 0.2`];
     for (const nodes of [1, 3]) {
       for (const load of loads) {
         for (const nemesis of nemeses) {
           for (let seed = 0; seed < tries(8); seed++) {
-            const all = `${flags} --node-count ${nodes} ${load} ${nemesis}`;
+            const args = `${flags} --node-count ${nodes} ${load} ${nemesis}`;
             const { valid, operations, explanation } = await run(
               program,
               `few/${seed}`,
-              all,
+              args,
             );
-            const text = `${all}, seed ${seed}: ${explanation.join("\n")}`;
+            const text = `${args}, seed ${seed}: ${explanation.join("\n")}`;
             assert.notEqual(valid, false, text);
-            // A check of nothing proves nothing for them either.
+            // A run without operations must not be valid either.
             if (operations === 0) assert.equal(valid, "unknown", text);
           }
         }
@@ -89,23 +94,24 @@ for (const [flags, program, faults] of cases) {
   });
 }
 
-Deno.test("too little: nodes that refuse all requests are not known to be right or wrong, and invalid to Maelstrom", async () => {
+Deno.test("sparse runs: nodes that reject all requests are unknown, but invalid for Maelstrom", async () => {
   for (const [flags] of cases) {
-    if (flags === "-w echo") continue; // an echo is to be answered
+    if (flags === "-w echo") continue; // echo requires successful replies
     const { valid, asMaelstrom, explanation, operations } = await run(
-      () => {}, // error 10: not supported; it serves nothing
+      () => {}, // has no handlers, so every reply is error 10
       "refuse",
       `${flags} --node-count 1 --time-limit 3 --as-maelstrom`,
     );
-    // The refused topology ends a broadcast run before its first operation.
+    // A rejected topology request ends a broadcast run before its first
+    // operation.
     if (flags === "-w broadcast") assert.equal(operations, 0);
     else assert.equal(valid, "unknown", `${flags}: ${explanation.join("\n")}`);
     assert.equal(asMaelstrom?.valid, false, flags);
   }
 });
 
-Deno.test("too little: an echo without an answer is wrong, unless nodes were down", async () => {
-  const deaf: Program = (node) => {
+Deno.test("sparse runs: an unanswered echo is invalid unless its node was down", async () => {
+  const unreliable: Program = (node) => {
     node.serve("echo", {
       echo: ({ echo }) =>
         node.random() < 0.5 ? { type: "echo_ok", echo } : undefined,
@@ -113,7 +119,7 @@ Deno.test("too little: an echo without an answer is wrong, unless nodes were dow
   };
   const flags = "-w echo --node-count 5 --time-limit 60 --rate 20";
   const nemesis = "--nemesis kill,pause --nemesis-interval 10";
-  assert.equal((await run(deaf, "echo", flags)).valid, false);
-  assert.equal((await run(deaf, "echo", flags, nemesis)).valid, false);
+  assert.equal((await run(unreliable, "echo", flags)).valid, false);
+  assert.equal((await run(unreliable, "echo", flags, nemesis)).valid, false);
   assert.equal((await run(echo, "echo", flags, nemesis)).valid, true);
 });

@@ -1,22 +1,28 @@
-/** A run's limit counts what the run uses, not what else the machine does. */
+/**
+ * Tests that the time limit of a run counts CPU time instead of wall-clock
+ * time.
+ */
 import assert from "node:assert/strict";
 import { afterCpuTime } from "../../../workbench/search/cpu_time.ts";
 
-/** How long a shell's process may go on, in s, with a limit of 0.2 s. */
-async function lasts(code: string): Promise<number> {
+/**
+ * Runs a shell command with a CPU limit of 0.2 s, and returns its duration in
+ * seconds.
+ */
+async function secondsUntilExit(code: string): Promise<number> {
   const process = new Deno.Command("sh", { args: ["-c", code] }).spawn();
   const begin = performance.now();
-  const callOff = afterCpuTime(process.pid, 0.2, () => process.kill());
+  const cancel = afterCpuTime(process.pid, 0.2, () => process.kill());
   await process.status;
-  callOff();
+  cancel();
   return (performance.now() - begin) / 1000;
 }
 
-Deno.test("seeds: a process that waits for its turn is not ended as one that loops", async () => {
+Deno.test("seeds: the CPU limit spares a briefly sleeping process but ends looping and idle ones", async () => {
   const [waiting, looping, idle] = await Promise.all([
-    lasts("exec sleep 1"),
-    lasts("while :; do :; done"),
-    lasts("exec sleep 60"),
+    secondsUntilExit("exec sleep 1"),
+    secondsUntilExit("while :; do :; done"),
+    secondsUntilExit("exec sleep 60"),
   ]);
   if (Deno.build.os === "linux") assert.ok(waiting > 0.9, `${waiting}`);
   assert.ok(looping < 60 && idle < 60);

@@ -1,4 +1,6 @@
-/** What a program under simulation is told when it asks the machine. */
+/**
+ * Tests of the guard that blocks simulated programs from nondeterministic APIs.
+ */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
@@ -10,7 +12,7 @@ const wording = await loadWording(import.meta.url);
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** What a program may look like, by where it does something. */
+/** Program templates, keyed by the place where they run the given code. */
 const places: Readonly<Record<string, (code: string) => string>> = {
   import: (code) => `${code}; export default () => {};`,
   start: (code) => `export default () => { ${code} };`,
@@ -57,7 +59,9 @@ async function runProgram(
   }
 }
 
-/** What each is called in the error, and how a program gets there. */
+/**
+ * The name that each error must contain, and the code that triggers the error.
+ */
 const accesses: readonly (readonly [name: string, code: string])[] = [
   ["new Date()", "new Date()"],
   ["new Date()", "new (new Date(0).constructor)()"],
@@ -92,7 +96,7 @@ const accesses: readonly (readonly [name: string, code: string])[] = [
   ["process.pid", "`${pid}`"],
   ["process.exit()", "process.exit()"],
   ["process.getBuiltinModule", "process.getBuiltinModule('timers')"],
-  // By other ways to the same.
+  // Indirect access to the same APIs.
   ["setTimeout()", "globalThis['set' + 'Timeout'](() => {})"],
   ["setTimeout()", "kept(() => {})"],
   ["setTimeout()", "Reflect.apply(setTimeout, undefined, [() => {}])"],
@@ -136,7 +140,7 @@ const accesses: readonly (readonly [name: string, code: string])[] = [
     "new vm.Script('Math.random()').runInNewContext()",
   ],
   ["Date.now()", "vm.runInThisContext('Date.now()')"],
-  // What asks for the time by itself.
+  // APIs that read the clock implicitly.
   ["Intl.DateTimeFormat.format()", "new Intl.DateTimeFormat().format()"],
   [
     "Intl.DateTimeFormat.formatToParts()",
@@ -147,13 +151,13 @@ const accesses: readonly (readonly [name: string, code: string])[] = [
   ["console.time()", "console.time('a')"],
   ["perf_hooks.monitorEventLoopDelay()", "hooks.monitorEventLoopDelay()"],
   ["performance.timerify()", "performance.timerify(() => {})"],
-  // What draws by itself.
+  // APIs that use randomness implicitly.
   ["URL.createObjectURL()", "URL.createObjectURL(new Blob())"],
   ["crypto.createECDH()", "crypto2.createECDH('secp256k1')"],
   ["crypto.sign()", "crypto2.sign('sha256', new Uint8Array(), '')"],
   ["crypto.pseudoRandomBytes", "crypto2.pseudoRandomBytes(1)"],
   ["new sqlite.DatabaseSync()", "new DatabaseSync(':memory:')"],
-  // What works behind the clock's back.
+  // APIs that complete in real time.
   ["crypto.scrypt()", "crypto2.scrypt('a', 'b', 8, () => {})"],
   ["process.nextTick()", "deflate('a', () => {})"],
   ["crypto.subtle.encapsulateKey()", "crypto.subtle.encapsulateKey()"],
@@ -161,7 +165,7 @@ const accesses: readonly (readonly [name: string, code: string])[] = [
   ["new worker_threads.MessageChannel()", "new worker.MessageChannel()"],
   ["new inspector.Session()", "new Session()"],
   ["navigator.locks", "navigator.locks"],
-  // What is the machine's or the process's.
+  // Properties of the machine or the process.
   ["process.cwd()", "process.cwd()"],
   ["process.cwd()", "cwd()"],
   ["process.argv", "process.argv.length"],
@@ -180,7 +184,7 @@ const accesses: readonly (readonly [name: string, code: string])[] = [
   ["Deno.exit()", "Deno.exit()"],
 ];
 
-Deno.test("machine guard: the machine's clocks, timers and chance are refused, however they are reached", async () => {
+Deno.test("machine guard: real clocks, timers and randomness are blocked, however they are reached", async () => {
   const attempts = accesses.map(([name, code]) =>
     `attempt(${JSON.stringify(name)}, () => ${code});`
   );
@@ -224,7 +228,7 @@ Deno.test("machine guard: the machine's clocks, timers and chance are refused, h
 });
 
 for (const [place, programOf] of Object.entries(places)) {
-  Deno.test(`machine guard: who asks for the time in ${place} is told what to use`, async (t) => {
+  Deno.test(`machine guard: reading the clock in ${place} reports the alternative`, async (t) => {
     const message = await wording.rejects(
       t,
       runProgram(programOf("Date.now()")),
@@ -235,7 +239,7 @@ for (const [place, programOf] of Object.entries(places)) {
   });
 }
 
-Deno.test("machine guard: an npm package is refused, too", async () => {
+Deno.test("machine guard: npm packages are guarded too", async () => {
   const program = `import fc from "npm:fast-check@4.10.2";` +
     places["a handler"]("fc.sample(fc.nat(), 1)");
   await assert.rejects(runProgram(program), {
@@ -244,7 +248,7 @@ Deno.test("machine guard: an npm package is refused, too", async () => {
   });
 });
 
-Deno.test("machine guard: what is the same in each run is allowed", async () => {
+Deno.test("machine guard: deterministic APIs are allowed", async () => {
   const verdict = await runProgram(
     `import { createHash } from "node:crypto";
     import { resolve } from "node:path";
@@ -287,7 +291,7 @@ Deno.test("machine guard: time zone and language are the same on every machine",
   }
 });
 
-Deno.test("machine guard: what a program prints or warns of disturbs no verdict", async () => {
+Deno.test("machine guard: console output and warnings do not affect the verdict", async () => {
   const { valid, explanation } = await runProgram(
     `import process from "node:process";` + places["a handler"](`
       console.log(1); console.table([1]); console.dir(1); console.count();
@@ -298,7 +302,7 @@ Deno.test("machine guard: what a program prints or warns of disturbs no verdict"
   assert.equal(valid, true, explanation.join());
 });
 
-Deno.test("machine guard: who writes past all that to stdout is told what to use", async () => {
+Deno.test("machine guard: writing directly to stdout reports the alternative", async () => {
   const program = `import { writeSync } from "node:fs";` +
     places["a handler"](`writeSync(1, "no verdict\\n");`);
   await assert.rejects(runProgram(program), {
@@ -307,7 +311,7 @@ Deno.test("machine guard: who writes past all that to stdout is told what to use
   });
 });
 
-Deno.test("machine guard: what is denied later, to nobody who listens, ends the search, too", async () => {
+Deno.test("machine guard: an unhandled asynchronous permission error ends the search", async () => {
   const program = `import { ReadStream } from "node:fs";` +
     places["a handler"](`new ReadStream("/etc/hostname"); throw new Error();`);
   await assert.rejects(runProgram(program), {
@@ -316,7 +320,7 @@ Deno.test("machine guard: what is denied later, to nobody who listens, ends the 
   });
 });
 
-Deno.test("machine guard: what docs/simulation.md calls not guarded is not", async () => {
+Deno.test("machine guard: the APIs that docs/simulation.md lists as unguarded work", async () => {
   const { valid, explanation } = await runProgram(
     `import { readFileSync } from "node:fs";
     import { Readable } from "node:stream";
@@ -334,8 +338,8 @@ Deno.test("machine guard: what docs/simulation.md calls not guarded is not", asy
   assert.equal(valid, true, explanation.join());
 });
 
-Deno.test("machine guard: a program that does well without is no worse", async () => {
-  const quiet = "try { Math.random(); } catch { /* goes without */ }";
+Deno.test("machine guard: a caught guard error is reported only if the run fails", async () => {
+  const quiet = "try { Math.random(); } catch { /* ignored */ }";
   for (const place of ["import", "a handler"]) {
     const other = places[place](quiet).replace(
       "export default () => {};",
@@ -351,7 +355,7 @@ Deno.test("machine guard: a program that does well without is no worse", async (
   assertMentions(explanation.join("\n"), "Math.random()");
 });
 
-Deno.test("machine guard: many seeds end with the sentence, once, and exit code 2", async () => {
+Deno.test("machine guard: a search prints the error once and exits with 2", async () => {
   const file = await Deno.makeTempFile({ suffix: ".ts" });
   try {
     await Deno.writeTextFile(file, places["a handler"]("Math.random()"));

@@ -1,4 +1,4 @@
-/** What is said of a seed whose time is up. */
+/** Tests of the explanation for a seed that timed out. */
 import assert from "node:assert/strict";
 import { whyLate } from "../../../workbench/search/seed_progress.ts";
 import { assertMentions } from "../../support/mentions.ts";
@@ -6,7 +6,7 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-Deno.test("reach: a loop, a storm, a long run and a long check are told apart", (t) => {
+Deno.test("seed timeout: a loop, a message storm, a long run and a slow check have different explanations", (t) => {
   const reach = { time: 1500, messages: 900, ofClients: 30, isOver: false };
   const reasons = [
     whyLate(undefined, 1),

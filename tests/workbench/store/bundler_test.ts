@@ -9,28 +9,31 @@ for (
     ["worker", ["sucrase", "acorn", "pure-rand"]],
   ] as const
 ) {
-  Deno.test(`bundler: ${entry} has the licences of all packages in it`, () => {
+  Deno.test(`bundler: ${entry} includes the licenses of all its packages`, () => {
     const code = bundle(entry);
-    const licences = code.slice(code.lastIndexOf("/*! ") + "/*".length);
-    const names = [...licences.matchAll(/^(\S+) \d+\.\d+\.\d\S*, /gm)]
+    const licenses = code.slice(code.lastIndexOf("/*! ") + "/*".length);
+    const names = [...licenses.matchAll(/^(\S+) \d+\.\d+\.\d\S*, /gm)]
       .map(([, name]) => name);
     for (const name of packages) assert.ok(names.includes(name), name);
-    const texts = licences.match(/copyright.* \d{4}/gi) ?? [];
+    const texts = licenses.match(/copyright.* \d{4}/gi) ?? [];
     assert.ok(texts.length >= names.length, `${texts.length} of ${names}`);
-    assert.match(licences, /^[^*]*(?:\*[^/][^*]*)*\*\/\n$/, "one comment");
+    assert.match(licenses, /^[^*]*(?:\*[^/][^*]*)*\*\/\n$/, "one comment");
   });
 }
 
-Deno.test("bundler: what two want at once is whole for both, and what is old goes", async () => {
-  const kept = Deno.makeTempDirSync();
+Deno.test("bundler: concurrent builds both succeed, and outdated bundles are deleted", async () => {
+  const cacheFolder = Deno.makeTempDirSync();
   const entry: Entry = "editor";
   try {
-    Deno.writeTextFileSync(`${kept}/0123456789abcdef-${entry}.js`, "old");
+    Deno.writeTextFileSync(
+      `${cacheFolder}/0123456789abcdef-${entry}.js`,
+      "old",
+    );
     const script = `
       import { bundle } from ${
       JSON.stringify(import.meta.resolve("../../../workbench/store/bundle.ts"))
     };
-      bundle(${JSON.stringify(entry)}, ${JSON.stringify(kept)});`;
+      bundle(${JSON.stringify(entry)}, ${JSON.stringify(cacheFolder)});`;
     const started = Array.from(
       { length: 2 },
       () =>
@@ -42,12 +45,12 @@ Deno.test("bundler: what two want at once is whole for both, and what is old goe
     for (const { success, stderr } of await Promise.all(started)) {
       assert.ok(success, new TextDecoder().decode(stderr));
     }
-    const files = Array.from(Deno.readDirSync(kept), ({ name }) => name);
+    const files = Array.from(Deno.readDirSync(cacheFolder), ({ name }) => name);
     const [made, ...others] = files.filter((name) => name.endsWith(".js"));
     assert.match(made, /^[0-9a-f]{16}-editor\.js$/);
     assert.deepEqual(others, []);
-    assert.notEqual(Deno.readTextFileSync(`${kept}/${made}`), "old");
+    assert.notEqual(Deno.readTextFileSync(`${cacheFolder}/${made}`), "old");
   } finally {
-    Deno.removeSync(kept, { recursive: true });
+    Deno.removeSync(cacheFolder, { recursive: true });
   }
 });

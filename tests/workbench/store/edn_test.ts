@@ -18,10 +18,13 @@ import { history, op, transactionHistory } from "../../support/history.ts";
 const list = (...items: unknown[]) => ({ list: items });
 const keywords = (...names: string[]) => names.map((key) => ({ key }));
 
-/** A result as it is written. */
+/** Formats a result as it would appear in `results.edn`. */
 const edn = (result: CheckResult) => toEdn(written(result), result.forms);
 
-/** What stands under some keys; undefined if one is missing. */
+/**
+ * Returns the value at a path of keys in a result's EDN, or undefined if a key
+ * is missing.
+ */
 function at(result: CheckResult, ...path: (string | number)[]): unknown {
   let value: unknown = parseEDNString(edn(result));
   for (const key of path) {
@@ -33,7 +36,7 @@ function at(result: CheckResult, ...path: (string | number)[]): unknown {
   return value;
 }
 
-Deno.test("edn: one key and value a line, under Maelstrom's keys", () => {
+Deno.test("edn: each entry is on its own line and uses Maelstrom's key", () => {
   const result = {
     valid: "unknown",
     net: { all: { sendCount: 4 }, servers: { msgCount: 4, msgsPerOp: 2 } },
@@ -52,13 +55,13 @@ Deno.test("edn: one key and value a line, under Maelstrom's keys", () => {
   );
 });
 
-Deno.test("edn: what only EDN can say", () => {
+Deno.test("edn: special numbers, nil and escaped strings are written correctly", () => {
   assert.equal(toEdn([NaN, Infinity, -Infinity]), "[##NaN ##Inf ##-Inf]");
   assert.equal(toEdn([undefined, null, 2n ** 70n]), `[nil nil ${2n ** 70n}]`);
   assert.equal(parseEDNString(toEdn('a "b"\n\\')), 'a "b"\n\\');
 });
 
-Deno.test("edn: stats and availability", () => {
+Deno.test("edn: stats and availability have Maelstrom's format", () => {
   const events = history(...op(0, "read", null, 1), ...op(1, "add", 2));
   const stats = checkStats(events);
   assert.equal(at(stats, "count"), 4 / 2);
@@ -69,7 +72,7 @@ Deno.test("edn: stats and availability", () => {
   );
 });
 
-Deno.test("edn: sets (broadcast, g-set)", () => {
+Deno.test("edn: set results (broadcast, g-set) have Maelstrom's format", () => {
   const result = checkSetFull(
     history(
       ...op(0, "add", 3),
@@ -89,7 +92,7 @@ Deno.test("edn: sets (broadcast, g-set)", () => {
   assert.match(edn(result), /:lost \(3\),?$/m);
 });
 
-Deno.test("edn: counters", () => {
+Deno.test("edn: counter results have Maelstrom's format", () => {
   const result = checkCounter(
     history(
       ...op(0, "add", 3),
@@ -103,7 +106,7 @@ Deno.test("edn: counters", () => {
   assert.equal(errors.length, 1);
 });
 
-Deno.test("edn: unique ids of any type are keys", () => {
+Deno.test("edn: duplicate IDs of any type become map keys", () => {
   const ids = ["a", "a", 7, 7, [1, "x"], [1, "x"]];
   const result = checkUniqueIds(
     history(...ids.flatMap((id) => op(0, "generate", null, id))),
@@ -113,7 +116,7 @@ Deno.test("edn: unique ids of any type are keys", () => {
   assert.deepEqual(new Set(map), new Set([["a", 2], [7, 2], [[1, "x"], 2]]));
 });
 
-Deno.test("edn: a node's own words stay as they are", () => {
+Deno.test("edn: fields in a node's reply are not converted", () => {
   const reply = { type: "echo_ok", echo: "no", valid: "yes", lost: [1] };
   const result = checkEcho(history(...op(0, "echo", "hi", reply)));
   const text = edn(result);
@@ -122,7 +125,7 @@ Deno.test("edn: a node's own words stay as they are", () => {
   assert.match(text, /:lost \[1\]/);
 });
 
-Deno.test("edn: registers", () => {
+Deno.test("edn: register results have Maelstrom's format", () => {
   const result = checkLinearizableRegisters(
     history(...op(0, "write", [5, 1]), ...op(0, "read", [5, null], [5, 2])),
   );
@@ -144,7 +147,7 @@ for (
     ],
   ] as const
 ) {
-  Deno.test(`edn: ${name}`, () => {
+  Deno.test(`edn: ${name} results have Maelstrom's format`, () => {
     const result = check(transactionHistory(text), {
       consistencyModels: ["serializable"],
     });
@@ -163,7 +166,7 @@ for (
   });
 }
 
-Deno.test("edn: kafka", () => {
+Deno.test("edn: kafka results have Maelstrom's format", () => {
   const poll = (...offsets: number[]) =>
     op(1, "poll", [["poll"]], [["poll", { k: offsets.map((o) => [o, o]) }]]);
   const send = (n: number) =>

@@ -18,12 +18,14 @@ const measured = {
 const settings = (challenge: string) =>
   parseTestOptions(testArguments(select([challenge])[0], "short", "x"));
 
-Deno.test("figures: those of 3d stand beside fly.io's limits and the best published", (t) => {
+Deno.test("figures: a 3d run is compared with fly.io's targets and the best published results", (t) => {
   const figures = figuresOf(measured, settings("3d"));
   assert.deepEqual(
     figures.map(({ value, beside }) => [
       value,
-      ...beside.map((it) => `${it.challenge} ${it.asked} ${it.best}`),
+      ...beside.map((standard) =>
+        `${standard.challenge} ${standard.asked} ${standard.best}`
+      ),
     ]),
     [
       [31.5, "3d 30 14.73", "3e 20 1.92"],
@@ -36,7 +38,10 @@ Deno.test("figures: those of 3d stand beside fly.io's limits and the best publis
   wording.assert(t, figures.map(({ name }) => name).join("\n"));
 });
 
-Deno.test("figures: a run that is no challenge's is held against nothing", () => {
+Deno.test("figures: a run that matches no challenge has no comparisons", () => {
   const run = { ...settings("3d"), rate: 7 };
-  assert.deepEqual(figuresOf(measured, run).flatMap((it) => it.beside), []);
+  assert.deepEqual(
+    figuresOf(measured, run).flatMap((figure) => figure.beside),
+    [],
+  );
 });

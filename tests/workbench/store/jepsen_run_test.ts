@@ -12,7 +12,10 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** The run, after some of its files were changed; undefined: removed. */
+/**
+ * Reads the sample run after replacing some files. An undefined value deletes
+ * the file.
+ */
 async function read(changes: Readonly<Record<string, string | undefined>>) {
   let run: Awaited<ReturnType<typeof readStoredRun>> | undefined;
   const files = new Map(Object.entries(maelstroms()));
@@ -53,14 +56,14 @@ Deno.test("Maelstrom's folder: verdict, operations, faults and figures are read"
   assert(run.files?.includes("timeline.html"));
 });
 
-Deno.test("Maelstrom's folder: what was lost leads to the operation that wrote it", async () => {
+Deno.test("Maelstrom's folder: a lost value is linked to the operation that wrote it", async () => {
   const [finding] = (await read({})).findings;
   assert.equal(finding.type, "jepsen");
   assert.equal(finding.subject?.value, 14);
   assert.deepEqual(finding.operations, [0]);
 });
 
-Deno.test("Jepsen's folder: without history.edn the log tells what happened", async (t) => {
+Deno.test("Jepsen's folder: without history.edn, the history is read from the log", async (t) => {
   const run = await read({ "history.edn": undefined });
   assert.deepEqual(
     run.operations.map(({ f, type, start, end }) => [f, type, start, end]),
@@ -77,7 +80,7 @@ Deno.test("Jepsen's folder: history.txt alone gives the order", async (t) => {
   wording.assert(t, run.notes.join("\n"));
 });
 
-Deno.test("Jepsen's folder: a run that was not judged is unknown, and says so", async (t) => {
+Deno.test("Jepsen's folder: a run without results is unknown and has a note", async (t) => {
   const run = await read({ "results.edn": undefined });
   assert.equal(run.valid, "unknown");
   wording.assert(t, run.notes.join("\n"));
@@ -90,7 +93,7 @@ for (
     ["on one line", "", " ", "\n"],
   ] as const
 ) {
-  Deno.test(`Jepsen's folder: a history whose events stand ${how} is all drawn`, async (t) => {
+  Deno.test(`Jepsen's folder: a history with its events ${how} is read completely`, async (t) => {
     const events = ["invoke", "ok"].flatMap((type, at) =>
       [0, 1].map((process) =>
         `{:type :${type}, :f :read,\n  :process ${process}, :time ${at}}`
@@ -101,11 +104,11 @@ for (
     assert.deepEqual(run.operations.map(({ type }) => type), ["ok", "ok"]);
     assert.doesNotMatch(run.notes.join("\n"), /history\.edn/);
 
-    const cut = await read({
+    const truncated = await read({
       "history.edn": text.slice(0, -20 - after.length),
     });
-    assert.equal(cut.operations.length, 2);
-    wording.assert(t, cut.notes.join("\n"));
+    assert.equal(truncated.operations.length, 2);
+    wording.assert(t, truncated.notes.join("\n"));
   });
 }
 
@@ -118,18 +121,18 @@ Deno.test("Jepsen's folder: damaged lines of a history are counted", async (t) =
   wording.assert(t, run.notes.join("\n"));
 });
 
-Deno.test("Jepsen's folder: results that are cut off are refused in words", async (t) => {
+Deno.test("Jepsen's folder: truncated results are rejected with a clear error", async (t) => {
   await wording.rejects(t, read({ "results.edn": "{:valid? " }), RunError);
 });
 
-Deno.test("report: a folder without a run's files is refused in words", async (t) => {
+Deno.test("report: a folder without a run's files is rejected with a clear error", async (t) => {
   await withStore({ "a/b/notes.txt": "" }, async (store) => {
     await wording.rejects(t, readStoredRun(`${store}/a/b`), RunError);
     await wording.rejects(t, readStoredRun(`${store}/a/c`), RunError);
   });
 });
 
-Deno.test("report: a folder of ours is told from theirs by what is in it", async () => {
+Deno.test("report: a workbench folder is distinguished from a Jepsen folder by its files", async () => {
   await withStore({
     ...ours(),
     [`${OURS}/results.edn`]: "{:valid? true}",

@@ -1,4 +1,7 @@
-/** A simulated run is the same document with and without a folder between. */
+/**
+ * Tests that a report's document is the same whether it is built in memory or
+ * read from a folder.
+ */
 import assert from "node:assert/strict";
 import kafka from "../../../kafka.ts";
 import { type Program } from "../../../lib/maelstrom.ts";
@@ -28,7 +31,7 @@ const runs: readonly (readonly [Program, string])[] = [
 ];
 
 for (const [program, flags] of runs) {
-  Deno.test(`simulated document: ${flags.split(" ")[1]} is as its folder says`, async () => {
+  Deno.test(`live document: a ${flags.split(" ")[1]} run matches its stored document`, async () => {
     const folder = Deno.makeTempDirSync();
     try {
       const options = {
@@ -44,16 +47,16 @@ for (const [program, flags] of runs) {
         () => {},
         onMessage,
       );
-      const made = document.finish(options, simulation, "again");
+      const live = document.finish(options, simulation, "again");
       const { date: _, files: __, ...stored } = await readStoredRun(folder, {
         command: "again",
       });
-      const asJson = (it: object) => JSON.parse(JSON.stringify(it));
-      assert.deepEqual(asJson(made), asJson(stored));
-      assert.ok(made.faults.some(({ byHand, f }) => byHand && f === "drop"));
-      assert.ok(made.messages?.fate.includes(DROPPED_BY_HAND));
+      const asJson = (value: object) => JSON.parse(JSON.stringify(value));
+      assert.deepEqual(asJson(live), asJson(stored));
+      assert.ok(live.faults.some(({ byHand, f }) => byHand && f === "drop"));
+      assert.ok(live.messages?.fate.includes(DROPPED_BY_HAND));
       assert.deepEqual(
-        made.settings.filter(({ name }) => name === "script-of-faults"),
+        live.settings.filter(({ name }) => name === "script-of-faults"),
         [{ name: "script-of-faults", value: "faults.jsonl (3 steps)" }],
       );
     } finally {

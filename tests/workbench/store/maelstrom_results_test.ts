@@ -2,7 +2,10 @@ import assert from "node:assert/strict";
 import { summarize } from "../../../workbench/store/maelstrom_results.ts";
 import { assertMentions } from "../../support/mentions.ts";
 
-/** All that Clojure's printer may put into results, in Maelstrom's places. */
+/**
+ * Results in Maelstrom's layout, with every construct that Clojure's printer
+ * may emit.
+ */
 const everything = `
 {:perf {:latency-graph {:valid? true}, :rate-graph {:valid? true}, :valid? true},
  :timeline {:valid? true},
@@ -37,7 +40,7 @@ const everything = `
  :valid? true}
 `;
 
-Deno.test("maelstrom: whatever Clojure prints is read", () => {
+Deno.test("maelstrom: every construct that Clojure prints is parsed", () => {
   assert.deepEqual(summarize(everything), {
     valid: true,
     operations: 9007199254740992,
@@ -48,7 +51,7 @@ Deno.test("maelstrom: whatever Clojure prints is read", () => {
   });
 });
 
-/** As Elle's verdict on a run that was asked for more than it gave. */
+/** Elle's results for a run that violates the requested consistency model. */
 const txn = `
 {:stats {:valid? true, :count 31},
  :net {:servers {:msgs-per-op 0.5}},
@@ -71,7 +74,7 @@ Deno.test("maelstrom: anomalies and the models that they rule out are named", ()
   assert.match(explanation[0], /\n {2}not: \["read-committed"\]/);
 });
 
-/** As a checker a key, of which one fails and one can't tell. */
+/** The results of per-key checkers, one of which is invalid and one unknown. */
 const registers = `
 {:workload {:valid? false,
             :results {0 {:linearizable {:valid? true}, :valid? true},
@@ -90,7 +93,7 @@ Deno.test("maelstrom: the keys whose registers are not linearizable are named", 
   assert.match(explanation.join("\n"), /failures: \[1,2\]/);
 });
 
-/** As a checker that threw. */
+/** The results of a checker that threw an exception. */
 const thrown = `
 {:workload {:valid? :unknown,
             :error {:via [{:type java.lang.AssertionError,
@@ -108,7 +111,7 @@ Deno.test("maelstrom: a checker that threw leaves an unknown verdict", () => {
   assert.match(explanation[0], /Assert failed: \(integer\? x\)/);
 });
 
-Deno.test("maelstrom: latencies of operations are found in records, too", () => {
+Deno.test("maelstrom: operation latencies are also read from tagged records", () => {
   const history = `
 #jepsen.history.Op{:index 0, :time 1000000, :type :invoke, :process 0, :f :txn, :value [[:r 1 nil]]}
 {:index 1, :time 1500000, :type :info, :process :nemesis, :f :start-partition, :value #{"n1"}}

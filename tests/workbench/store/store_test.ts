@@ -11,7 +11,9 @@ const wording = await loadWording(import.meta.url);
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 
-/** What a command of the workbench came to, in a folder of its own. */
+/**
+ * Runs a workbench command in a folder, and returns its exit code and output.
+ */
 async function output(
   args: string,
   { before = ":", folder }: { before?: string; folder: string },
@@ -25,7 +27,9 @@ async function output(
     ],
     cwd: folder,
   }).output();
-  const [out, err] = [stdout, stderr].map((it) => new TextDecoder().decode(it));
+  const [out, err] = [stdout, stderr].map((bytes) =>
+    new TextDecoder().decode(bytes)
+  );
   return { code, out, err };
 }
 
@@ -45,19 +49,19 @@ const commands = {
 };
 
 for (const [name, command] of Object.entries(commands)) {
-  Deno.test(`store: a disk that is full costs ${name} no verdict`, () =>
+  Deno.test(`store: ${name} still gives a verdict if the disk is full`, () =>
     inFolder(async (folder) => {
-      // A file can't become larger than 4 KiB, which is an error like any.
+      // Limit files to 4 KiB, so that writes fail as they would on a full disk.
       const before = "ulimit -f 8; trap '' XFSZ";
       const { code, out, err } = await output(command, { before, folder });
       assert.equal(code, 0, out + err);
       const [failure, ...others] = err.trimEnd().split("\n");
       assert.match(failure, /store\/echo\//);
-      // The page is drawn after the verdict.
+      // The report is written after the verdict.
       assert.match(`${others.at(-1)}`, /store\/echo\/\S+\/report\.html/);
     }));
 
-  Deno.test(`store: nor does a folder that can't be made cost ${name} a verdict`, () =>
+  Deno.test(`store: ${name} still gives a verdict if the folder cannot be created`, () =>
     inFolder(async (folder) => {
       const before = "echo >store";
       const { code, out, err } = await output(command, { before, folder });
@@ -67,19 +71,19 @@ for (const [name, command] of Object.entries(commands)) {
     }));
 }
 
-Deno.test("store: what can't be written is told once", () => {
-  const complaints: string[] = [];
+Deno.test("store: a write error is reported only once", () => {
+  const errors: string[] = [];
   const file = new StoredFile("/dev/full", (path, error) => {
-    complaints.push(`${path}: ${error}`);
+    errors.push(`${path}: ${error}`);
   });
   for (let i = 0; i < 3; i++) file.writeBytes(new Uint8Array(10));
   file.write("x".repeat(100_000));
   file.close();
-  assert.equal(complaints.length, 1, complaints.join());
-  assert.match(complaints[0], /dev\/full: .*[Nn]o space left/);
+  assert.equal(errors.length, 1, errors.join());
+  assert.match(errors[0], /dev\/full: .*[Nn]o space left/);
 });
 
-Deno.test("store: a file has all that was written to it, in order", async () => {
+Deno.test("store: a file contains all writes in order", async () => {
   const path = await Deno.makeTempFile();
   const file = new StoredFile(path, assert.fail);
   let expected = "";
@@ -97,7 +101,7 @@ Deno.test("store: a file has all that was written to it, in order", async () => 
   await Deno.remove(path);
 });
 
-Deno.test("store: git leaves it out, and clean leaves that so", (t) =>
+Deno.test("store: Git ignores the store, and clean keeps its .gitignore", (t) =>
   inFolder(async (folder) => {
     const git = (...args: string[]) =>
       new Deno.Command("git", { args, cwd: folder }).output();
@@ -111,26 +115,26 @@ Deno.test("store: git leaves it out, and clean leaves that so", (t) =>
     assert.ok(Deno.statSync(`${folder}/store/.gitignore`).isFile);
   }));
 
-Deno.test("store: while a run goes on, all can see that it does", (t) =>
+Deno.test("store: other processes can detect a run in progress", (t) =>
   inFolder(async (folder) => {
     const running = output(`${commands.test}000`, { folder }); // 2000 s
     const latest = () => Deno.readLinkSync(`${folder}/store/latest`);
     const isSeen = () =>
       existsSync(`${folder}/store/latest`) && isUnderWay(latest());
-    await until("the run is under way", isSeen);
+    await until("the run is in progress", isSeen);
     try {
       const { out } = await output("clean --keep 0", { folder });
       assert.ok(existsSync(latest()));
       wording.assert(t, out);
     } finally {
-      // Its folder is named after its process.
+      // The folder's name ends with the process ID.
       Deno.kill(Number(latest().split("-").at(-1)), "SIGINT");
     }
     assert.equal((await running).code, 130);
     assert.equal(isSeen(), false);
   }));
 
-Deno.test("store: without one, --disk has no place and is refused", () =>
+Deno.test("store: --disk is rejected if the run's folder cannot be created", () =>
   inFolder(async (folder) => {
     const { code, err } = await output(`${commands.test} --disk`, {
       before: "echo >store",

@@ -3,7 +3,7 @@ import { notesOf } from "../../../workbench/store/test_result.ts";
 import { simulated } from "../../viewer/simulated.ts";
 import kafka from "../../../kafka.ts";
 
-Deno.test("results: what checkers note of a run without its end is not told", async () => {
+Deno.test("results: the checkers' notes are omitted for an unfinished run", async () => {
   const { result } = await simulated(
     kafka,
     "-w kafka --rate 20 --time-limit 2",

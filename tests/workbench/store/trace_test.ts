@@ -1,4 +1,4 @@
-/** A run as a person reads it. */
+/** Tests of the text trace of a run. */
 import assert from "node:assert/strict";
 import { NEMESIS } from "../../../checkers/history.ts";
 import { Journal, Packet } from "../../../workbench/cluster/network/journal.ts";
@@ -8,7 +8,7 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-Deno.test("trace: columns stay where they are, and only faults in force end", (t) => {
+Deno.test("trace: columns are aligned, and only active faults have an end line", (t) => {
   const journal = new Journal(true);
   let id = 0;
   const message = (
@@ -55,10 +55,10 @@ Deno.test("trace: columns stay where they are, and only faults in force end", (t
   wording.assert(t, text);
 });
 
-Deno.test("trace: the request that begins a run is in it, between whole ns, too", () => {
+Deno.test("trace: the first request is included even if its time is not a whole ns", () => {
   const journal = new Journal(true);
   const packet = new Packet(7, "c1", "n0", { type: "read" }, undefined);
-  // A history has 93596 ns of it.
+  // The history rounds this time up to 93596 ns.
   journal.add(0.0935958, "send", packet);
   journal.add(0.0935958, "recv", packet);
   const [first] = history({ process: 1, type: "invoke", f: "read" });
@@ -68,7 +68,7 @@ Deno.test("trace: the request that begins a run is in it, between whole ns, too"
   );
 });
 
-Deno.test("trace: what a hand did stands there once, and says so", (t) => {
+Deno.test("trace: each scripted fault appears once and is marked as scripted", (t) => {
   const journal = new Journal(true);
   const packet = new Packet(7, "n0", "n1", { type: "value" }, undefined);
   journal.add(1, "send", packet);

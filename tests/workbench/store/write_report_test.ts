@@ -1,4 +1,7 @@
-/** Reports that can't be made, told in words; and what a report costs. */
+/**
+ * Tests of errors in writing reports, and of keeping report code out of
+ * startup.
+ */
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import echo from "../../../echo.ts";
@@ -19,43 +22,45 @@ const ROOT = new URL("../../../", import.meta.url);
 const FLAGS = "-w broadcast --node-count 2 --time-limit 2";
 
 for (
-  const [what, change] of [
+  const [description, change] of [
     [
       "without results",
       (folder: string) => Deno.removeSync(join(folder, "results.json")),
     ],
     [
-      "that is not there",
+      "that does not exist",
       (folder: string) => Deno.renameSync(folder, `${folder}-moved`),
     ],
     [
-      "whose settings are cut off",
+      "with truncated settings",
       (folder: string) => Deno.writeTextFileSync(`${folder}/test.json`, '{"a'),
     ],
     [
-      "whose results are another program's",
+      "with another program's results",
       (folder: string) =>
         Deno.writeTextFileSync(`${folder}/results.json`, "[]"),
     ],
     [
-      "that takes no file",
+      "where report.html is not writable",
       (folder: string) => Deno.mkdirSync(`${folder}/report.html`),
     ],
   ] as const
 ) {
-  Deno.test(`report: a folder ${what} is refused in a sentence, and nothing is left`, async (t) => {
+  Deno.test(`report: a folder ${description} gives a clear error and leaves no partial file`, async (t) => {
     using run = await keep(forgetful, FLAGS);
     change(run.folder);
     await wording.rejects(t, run.report(), RunError, [`.${Deno.pid}`]);
     const moved = `${run.folder}-moved`;
-    if (what === "that is not there") Deno.renameSync(moved, run.folder);
+    if (description === "that does not exist") {
+      Deno.renameSync(moved, run.folder);
+    }
     const left = [...Deno.readDirSync(run.folder)]
       .filter(({ name, isFile }) => isFile && name.startsWith("report"));
     assert.deepEqual(left, []);
   });
 }
 
-Deno.test("report: a history cut off in the middle is shown as far as it goes", async () => {
+Deno.test("report: a run with a truncated history still gets a report", async () => {
   using run = await keep(forgetful, FLAGS);
   const path = join(run.folder, "history.jsonl");
   const text = Deno.readTextFileSync(path);
@@ -76,10 +81,13 @@ Deno.test("report: messages and values with U+2028 and U+2029 are counted like a
   assert.ok(operations.every(({ type }) => type === "ok"));
   assert.ok(operations.every(({ value }) => `${value}`.includes("\u2028")));
   assert.equal(messages?.count, run.result.net.all.msgCount);
-  assert.ok(messages?.fate.every((it) => it === ARRIVED));
+  assert.ok(messages?.fate.every((fate) => fate === ARRIVED));
 });
 
-/** Makes the page's code somewhere else: its length, or why it can't be made. */
+/**
+ * Bundles the report's code in another process, and returns its length or the
+ * error.
+ */
 async function bundleIn(
   folder: string,
   env: Readonly<Record<string, string>>,
@@ -112,12 +120,12 @@ function inFolder(test: (folder: string) => void): void {
   }
 }
 
-Deno.test("report: the page's code can be made from any folder", async () => {
+Deno.test("report: the page's code can be bundled from any working directory", async () => {
   using folder = folderWith({});
   assert.match(await bundleIn(folder.path, {}), /^\d{5,}$/);
 });
 
-Deno.test("report: without a network and with an empty cache the page can't be made, which is told", async () => {
+Deno.test("report: bundling without a registry or cache gives a clear error", async () => {
   using folder = folderWith({});
   await using registry = Deno.serve({
     hostname: "127.0.0.1",
@@ -132,11 +140,11 @@ Deno.test("report: without a network and with an empty cache the page can't be m
   assert.doesNotMatch(output, /Stack backtrace|\n/);
 });
 
-Deno.test("report: a bundle that can't be kept is told in a sentence", (t) => {
+Deno.test("report: an unwritable bundle cache gives a clear error", (t) => {
   wording.throws(t, () => bundle("report", "/dev/null/viewer"), RunError);
 });
 
-/** The last lines of `simulate` in a folder of its own, and its exit code. */
+/** Runs `simulate` in a folder, and returns its exit code and stdout. */
 function simulate(cwd: string, ...flags: string[]) {
   const { code, stdout } = new Deno.Command(Deno.execPath(), {
     args: [
@@ -168,19 +176,19 @@ function simulate(cwd: string, ...flags: string[]) {
   return { code, text: new TextDecoder().decode(stdout) };
 }
 
-Deno.test("report: without one the verdict and the exit code are the same", (t) =>
+Deno.test("report: the verdict and exit code are the same with and without a report", (t) =>
   inFolder((folder) => {
     const shown = simulate(folder);
     assert.equal(shown.code, 1);
     const [path] = /\S+\/report\.html/.exec(shown.text) ??
       assert.fail(shown.text);
     assert.ok(Deno.statSync(join(folder, path)).isFile);
-    const left = simulate(folder, "--no-report");
-    assert.equal(left.code, 1);
-    assert.doesNotMatch(left.text, /report\.html/);
+    const skipped = simulate(folder, "--no-report");
+    assert.equal(skipped.code, 1);
+    assert.doesNotMatch(skipped.text, /report\.html/);
     const plain = (text: string) => text.replace(/^.*\bstore\/.*\n/gm, "");
-    assert.equal(plain(left.text), plain(shown.text));
-    // No folder can be made where a file is.
+    assert.equal(plain(skipped.text), plain(shown.text));
+    // A file named store prevents the folder from being created.
     Deno.removeSync(`${folder}/store`, { recursive: true });
     Deno.writeTextFileSync(`${folder}/store`, "");
     const unwritable = simulate(folder);
@@ -207,21 +215,25 @@ interface Graph {
   }[];
 }
 
-/** All that is loaded when a program starts. */
-function startOf(program: string): string[] {
+/** Lists the modules that a program loads at startup. */
+function startupModules(program: string): string[] {
   const url = new URL(program, ROOT);
   const { stdout } = new Deno.Command(Deno.execPath(), {
     args: ["info", "--json", url.pathname],
     stderr: "null",
   }).outputSync();
   const graph: Graph = JSON.parse(new TextDecoder().decode(stdout));
-  const modules = new Map(graph.modules.map((it) => [it.specifier, it]));
+  const modules = new Map(
+    graph.modules.map((module) => [module.specifier, module]),
+  );
   const loaded = new Set<string>();
   const load = (specifier: string) => {
     if (loaded.has(specifier)) return;
     loaded.add(specifier);
-    for (const it of modules.get(specifier)?.dependencies ?? []) {
-      if (!it.isDynamic && it.code?.specifier) load(it.code.specifier);
+    for (const dependency of modules.get(specifier)?.dependencies ?? []) {
+      if (!dependency.isDynamic && dependency.code?.specifier) {
+        load(dependency.code.specifier);
+      }
     }
   };
   load(url.href);
@@ -235,11 +247,11 @@ for (
     "glomers.ts",
   ]
 ) {
-  Deno.test(`report: ${program} starts without what only a report needs`, () => {
-    const loaded = startOf(program);
-    assert.ok(loaded.some((it) => it.endsWith("lib/maelstrom.ts")), program);
+  Deno.test(`report: ${program} starts without loading the report's modules`, () => {
+    const loaded = startupModules(program);
+    assert.ok(loaded.some((url) => url.endsWith("lib/maelstrom.ts")), program);
     assert.deepEqual(
-      loaded.filter((it) => /\/viewer\/|\/workbench\/report\//.test(it)),
+      loaded.filter((url) => /\/viewer\/|\/workbench\/report\//.test(url)),
       [],
     );
   });

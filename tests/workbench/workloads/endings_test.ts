@@ -1,4 +1,6 @@
-/** How operations end that a node refuses: as Maelstrom's clients have it. */
+/**
+ * Tests that error replies produce the same outcomes as in Maelstrom's clients.
+ */
 import assert from "node:assert/strict";
 import {
   message,
@@ -11,7 +13,10 @@ import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { simulate } from "../../../workbench/run/run.ts";
 import { assertMentions } from "../../support/mentions.ts";
 
-/** Answers every request of clients with an error, but the topology. */
+/**
+ * Returns a node program that replies with an error to every request except
+ * `topology`.
+ */
 const refusing = (workload: Workload, code: number) => (node: Node) => {
   for (const type of Object.keys(workloads[workload])) {
     node.on(message(type, {}, {}), () => {
@@ -21,8 +26,8 @@ const refusing = (workload: Workload, code: number) => (node: Node) => {
   }
 };
 
-/** Of each kind of operation, how it ended. */
-async function endings(workload: Workload, code: number) {
+/** Returns the outcome of each type of operation that got an error. */
+async function outcomes(workload: Workload, code: number) {
   const flags = `-w ${workload} --node-count 1 --time-limit 15 --rate 20`;
   const { history } = await simulate(
     parseTestOptions(["--bin", "-", "--seed", "no", ...flags.split(" ")]),
@@ -50,17 +55,17 @@ for (
     ["txn-rw-register", {}, ["txn"]],
   ] as const
 ) {
-  Deno.test(`endings: what is refused ends as in Maelstrom, ${workload}`, async () => {
+  Deno.test(`outcomes: errors in ${workload} have the same outcomes as in Maelstrom`, async () => {
     for (const code of [DEFINITE, INDEFINITE, NOT_IN_MAELSTROMS_TABLE]) {
-      const ending = code === DEFINITE ? "fail" : "info";
-      const expected = Object.fromEntries(byError.map((f) => [f, ending]));
-      const found = await endings(workload, code);
+      const outcome = code === DEFINITE ? "fail" : "info";
+      const expected = Object.fromEntries(byError.map((f) => [f, outcome]));
+      const found = await outcomes(workload, code);
       assert.deepEqual(found, { ...always, ...expected }, `error ${code}`);
     }
   });
 }
 
-Deno.test("endings: a topology without an answer ends the run, as in Maelstrom", async () => {
+Deno.test("outcomes: an unanswered topology request ends the run, as in Maelstrom", async () => {
   const flags = "--bin - -w broadcast --node-count 1 --time-limit 1";
   const { valid, operations, explanation } = await simulate(
     parseTestOptions(flags.split(" ")),

@@ -35,7 +35,7 @@ const context = (time: number, thread = 0) => ({
   time,
 });
 
-Deno.test("kafka workload: as many polls as sends, an assign in 64, a crash of each client in 30 s", () => {
+Deno.test("kafka workload: polls and sends are equally likely, 1 in 64 operations is an assign, and each client crashes every 30 s", () => {
   const { generator } = spec();
   const count: Record<string, number> = {};
   const ops = 60_000;
@@ -51,16 +51,16 @@ Deno.test("kafka workload: as many polls as sends, an assign in 64, a crash of e
   isNear(count.crash, ops / 100 * CONCURRENCY / 30);
 });
 
-Deno.test("kafka workload: an assign in three takes in all keys that nobody polled to the end", () => {
+Deno.test("kafka workload: one in three assigns includes all keys with unpolled messages", () => {
   const { generator } = spec();
   const keysOfAssigns = () => {
-    const all: unknown[][] = [];
+    const assigns: unknown[][] = [];
     for (let i = 0; i < 100_000; i++) {
       const { f, value } = generator.next(context(0)) ?? {};
-      if (f === "assign" && Array.isArray(value)) all.push(value);
-      if (all.length === 300) return all;
+      if (f === "assign" && Array.isArray(value)) assigns.push(value);
+      if (assigns.length === 300) return assigns;
     }
-    assert.fail(`only ${all.length} of 100,000 operations are assigns`);
+    assert.fail(`only ${assigns.length} of 100,000 operations are assigns`);
   };
   assert.ok(keysOfAssigns().every((keys) => keys.length === 1));
   generator.update?.(ok("send", [["send", "old", [2 ** 50, 1]]]), 0);
@@ -74,7 +74,7 @@ Deno.test("kafka workload: an assign in three takes in all keys that nobody poll
   assert.ok(later.some((keys) => keys.includes("older")));
 });
 
-Deno.test("kafka workload: at the end each client begins anew, polls all keys to their ends and asks for the committed offsets", () => {
+Deno.test("kafka workload: in the final phase, new clients poll all keys to the end and list the committed offsets", () => {
   const { generator, finalGenerator } = spec();
   assert.ok(finalGenerator);
   generator.update?.(ok("send", [["send", "k", [3, 1]]]), 0);
@@ -101,7 +101,7 @@ Deno.test("kafka workload: at the end each client begins anew, polls all keys to
   assert.equal(next(1)?.f, "poll");
 });
 
-Deno.test("kafka workload: at the end a client that gets no further gives up after 10 s, and is asked for committed offsets all the same", () => {
+Deno.test("kafka workload: a final client without progress stops polling after 10 s and still lists the committed offsets", () => {
   const { generator, finalGenerator, finalGap, finalTimeLimit } = spec();
   assert.ok(finalGenerator && finalGap);
   generator.update?.(ok("send", [["send", "k", [30, 1]]]), 0);
@@ -118,7 +118,7 @@ Deno.test("kafka workload: at the end a client that gets no further gives up aft
   assert.equal(finalTimeLimit, 60_000);
 });
 
-Deno.test("kafka workload: where convergence is checked, committed offsets are asked for before the polls", () => {
+Deno.test("kafka workload: with --check-convergence, committed offsets are listed before the final polls", () => {
   const { generator, finalGenerator } = spec(true);
   assert.ok(finalGenerator);
   generator.update?.(ok("send", [["send", "k", [3, 1]]]), 0);
@@ -132,7 +132,7 @@ Deno.test("kafka workload: where convergence is checked, committed offsets are a
   }
 });
 
-Deno.test("kafka workload: at the end a client that follows a lost one is assigned its keys again", () => {
+Deno.test("kafka workload: a replacement client in the final phase is assigned the keys again", () => {
   const { generator, finalGenerator } = spec();
   assert.ok(finalGenerator);
   generator.update?.(ok("send", [["send", "k", [3, 1]]]), 0);
@@ -150,15 +150,15 @@ Deno.test("kafka workload: at the end a client that follows a lost one is assign
   assert.equal(next(), "poll");
 });
 
-Deno.test("kafka workload: where nothing was sent there is nothing to poll at the end", () => {
+Deno.test("kafka workload: the final phase is empty if nothing was sent", () => {
   assert.equal(spec().finalGenerator?.next(context(0)), undefined);
 });
 
 // ------------------------------------------------------------------- the client
 
 function run(program: Program, flags: string) {
-  const all = `-w kafka --bin - --seed test --node-count 1 ${flags}`;
-  return simulate(parseTestOptions(all.split(" ")), program);
+  const args = `-w kafka --bin - --seed test --node-count 1 ${flags}`;
+  return simulate(parseTestOptions(args.split(" ")), program);
 }
 
 Deno.test("kafka client: starts at committed offsets, keeps positions, commits what it polled", async () => {
@@ -175,15 +175,15 @@ Deno.test("kafka client: starts at committed offsets, keeps positions, commits w
         return { type: "send_ok", offset: log.push(msg) - 1 };
       },
       poll({ offsets }, { src }) {
-        const mine = positions.getOrInsert(src, new Map());
-        // A client of the final phase seeks without asking.
-        const isNew = mine.size === 0;
+        const clientPositions = positions.getOrInsert(src, new Map());
+        // A client in the final phase seeks to 0 without sending a request.
+        const isNew = clientPositions.size === 0;
         const msgs: Record<string, [number, unknown][]> = {};
         for (const [key, from] of Object.entries(offsets)) {
-          assert.equal(from, isNew ? 0 : mine.get(key));
+          assert.equal(from, isNew ? 0 : clientPositions.get(key));
           const pairs = (logs.get(key) ?? []).slice(from, from + 3)
             .map((msg, i): [number, unknown] => [from + i, msg]);
-          mine.set(key, from + pairs.length);
+          clientPositions.set(key, from + pairs.length);
           if (pairs.length === 0) continue;
           msgs[key] = pairs;
           owed.getOrInsert(src, {})[key] = from + pairs.length - 1;
@@ -228,7 +228,7 @@ Deno.test("kafka client: starts at committed offsets, keeps positions, commits w
   assert.equal(owed.size, 0);
 });
 
-Deno.test("kafka client: definite errors fail, others leave it open, an assign changes nothing", async () => {
+Deno.test("kafka client: definite errors fail, other errors are indeterminate, and an assign with an error always fails", async () => {
   const messages: [number, unknown][] = [[3, 1]];
   const failing = (node: Node) => {
     const fail = () => {
@@ -257,10 +257,10 @@ Deno.test("kafka client: definite errors fail, others leave it open, an assign c
     [...ends.get("assign") ?? []].sort(),
     ["fail 11", "fail 13"],
   );
-  assert.equal(valid, "unknown"); // nothing happened
+  assert.equal(valid, "unknown"); // no operation succeeded
 });
 
-Deno.test("kafka client: if the commit fails, the next poll starts where that one did", async () => {
+Deno.test("kafka client: after a failed commit, the next poll starts at the same offsets", async () => {
   const refusing = (node: Node) => {
     const logs = new Map<string, [number, unknown][]>();
     let committed: Record<string, number> = {};

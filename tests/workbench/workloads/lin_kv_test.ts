@@ -1,4 +1,4 @@
-/** What clients of `lin-kv` ask for. */
+/** Tests of the operations that `lin-kv` generates. */
 import assert from "node:assert/strict";
 import linKv from "../../../beyond/lin_kv.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
@@ -12,7 +12,7 @@ const run = (flags: string) =>
   simulate(parseTestOptions(`--bin - -w lin-kv ${flags}`.split(" ")), linKv);
 
 for (const concurrency of ["1", "3", "1n", "8", "2n"]) {
-  Deno.test(`lin-kv: ${concurrency} clients read and write, so that there is something to judge`, async () => {
+  Deno.test(`lin-kv: --concurrency ${concurrency} generates reads, writes and compare-and-sets`, async () => {
     const { valid, stats } = await run(
       `--node-count 5 --concurrency ${concurrency} --rate 100 --time-limit 4`,
     );
@@ -23,7 +23,7 @@ for (const concurrency of ["1", "3", "1n", "8", "2n"]) {
   });
 }
 
-Deno.test("a run that ends before its first fault says so", async (t) => {
+Deno.test("a run that ends before its first fault has a note about it", async (t) => {
   const flags = "--time-limit 2 --rate 20 --concurrency 2n --nemesis pause";
   const { notes } = await run(`${flags} --nemesis-interval 1000`);
   assertMentions(notes.join("\n"), "--nemesis", "pause");

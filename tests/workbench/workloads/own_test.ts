@@ -1,4 +1,4 @@
-/** A workload of one's own, as docs/extending.md shows it. */
+/** Tests of custom workloads, using the example in docs/extending.md. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -28,21 +28,21 @@ const root = new URL("../../../", import.meta.url);
 const workload = codeOf("docs/extending.md", "max_register.ts");
 const node = codeOf("docs/extending.md", "max_register_node.ts");
 
-/** The example's files, and what else a test wants there. */
+/** Creates a folder with the example's files and any additional files. */
 async function folder(
   files: Readonly<Record<string, string>> = {},
 ): Promise<string> {
   const path = await Deno.makeTempDir();
-  const all = {
+  const allFiles = {
     "max_register.ts": workload,
     "max_register_node.ts": node,
-    // One that keeps what it knows to itself.
+    // A node that never gossips.
     "silent.ts": node.replace("200", "1e9"),
-    // One that forgets now and then.
+    // A node whose value decreases.
     "falling.ts": node.replace("value: highest }));", "value: highest-- }));"),
     ...files,
   };
-  for (const [name, text] of Object.entries(all)) {
+  for (const [name, text] of Object.entries(allFiles)) {
     await Deno.writeTextFile(join(path, name), text);
   }
   return path;
@@ -66,7 +66,7 @@ async function workbench(cwd: string, args: string) {
 const simulated = "--time-limit 5 --rate 20 --node-count 3 --nemesis " +
   "partition --nemesis-interval 2 --max-value 500";
 
-Deno.test("own workload: simulate judges the page's right node as valid, and its twins as wrong", async () => {
+Deno.test("custom workload: simulate accepts the example node and rejects its buggy variants", async () => {
   const cwd = await folder();
   const simulate = (program: string, more: string) =>
     workbench(
@@ -112,7 +112,7 @@ Deno.test("own workload: simulate judges the page's right node as valid, and its
   await Deno.remove(cwd, { recursive: true });
 });
 
-Deno.test("own workload: test runs processes against it", async () => {
+Deno.test("custom workload: test runs it against real processes", async () => {
   const cwd = await folder({
     "node.sh": `#!/bin/sh\nexec ${Deno.execPath()} run ` +
       `"$(dirname "$0")/max_register_node.ts"\n`,
@@ -127,7 +127,7 @@ Deno.test("own workload: test runs processes against it", async () => {
   await Deno.remove(cwd, { recursive: true });
 });
 
-Deno.test("own workload: what is wrong with a file is told", async (t) => {
+Deno.test("custom workload: each invalid file gives a clear error", async (t) => {
   const cwd = await folder({
     "empty.ts": "",
     "broken.ts": "export default missing;",
@@ -160,7 +160,7 @@ Deno.test("own workload: what is wrong with a file is told", async (t) => {
   await Deno.remove(cwd, { recursive: true });
 });
 
-Deno.test("own workload: a checker can tell of the faults around an operation", () => {
+Deno.test("custom workload: a checker can describe the faults during an operation", () => {
   const op = (
     index: number,
     type: OpType,
@@ -187,7 +187,7 @@ Deno.test("own workload: a checker can tell of the faults around an operation", 
   );
 });
 
-Deno.test("doc: says of one's own workload what its file says", async () => {
+Deno.test("doc: a custom workload is described from its file", async () => {
   const cwd = await folder();
   const { out } = await workbench(cwd, "doc ./max_register.ts");
   assert.match(out, /^### max-register\n\n.*\braise a register/);
@@ -202,17 +202,17 @@ Deno.test("doc: says of one's own workload what its file says", async () => {
   await Deno.remove(cwd, { recursive: true });
 });
 
-Deno.test("help: a workload's own flags are told, those of a user's file, too", async () => {
+Deno.test("help: the flags of built-in and custom workloads are listed", async () => {
   const cwd = await folder();
   const help = async (args: string) => (await workbench(cwd, args)).out;
-  const own = await help("test -w ./max_register.ts --help");
-  assert.match(own, /max-register.*\n\n +--max-value N +the highest/);
-  assert.doesNotMatch(own, /--topology/);
+  const customHelp = await help("test -w ./max_register.ts --help");
+  assert.match(customHelp, /max-register.*\n\n +--max-value N +the highest/);
+  assert.doesNotMatch(customHelp, /--topology/);
   assert.match(
     await help("simulate -w broadcast --help"),
     /broadcast.*\n\n +--topology NAME +\S/,
   );
-  const all = await help("test --help");
-  assert.match(all, /--topology NAME +broadcast\b/);
+  const generalHelp = await help("test --help");
+  assert.match(generalHelp, /--topology NAME +broadcast\b/);
   await Deno.remove(cwd, { recursive: true });
 });

@@ -1,4 +1,4 @@
-/** Which replies the workbench takes: those that Maelstrom's schemas take. */
+/** Tests that the workbench accepts the same replies as Maelstrom's schemas. */
 import assert from "node:assert/strict";
 import {
   array,
@@ -22,7 +22,7 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-function taken(workload: Workload, type: string, reply: unknown): boolean {
+function isAccepted(workload: Workload, type: string, reply: unknown): boolean {
   const rpcs = new Map(Object.entries(workloads[workload]));
   return rpcs.get(type)?.reply.test(reply) === true;
 }
@@ -38,9 +38,9 @@ for (
     ["txn-rw-register", "txn", [{ txn: null }, { txn: [["r", 1, null]] }]],
   ] as const
 ) {
-  Deno.test(`replies: ${workload}, ${type} may have null where Maelstrom takes nil`, () => {
+  Deno.test(`replies: ${workload}, ${type} may have null where Maelstrom accepts nil`, () => {
     for (const reply of replies) {
-      assert.ok(taken(workload, type, reply), JSON.stringify(reply));
+      assert.ok(isAccepted(workload, type, reply), JSON.stringify(reply));
     }
   });
 }
@@ -63,16 +63,16 @@ for (
     ["txn-list-append", "txn", [{ txn: [null] }, { txn: [["r", 1]] }]],
   ] as const
 ) {
-  Deno.test(`replies: ${workload}, ${type} may not have null where a map or an integer is due`, () => {
+  Deno.test(`replies: ${workload}, ${type} may not have null in place of a map or an integer`, () => {
     for (const reply of replies) {
-      assert.ok(!taken(workload, type, reply), JSON.stringify(reply));
+      assert.ok(!isAccepted(workload, type, reply), JSON.stringify(reply));
     }
   });
 }
 
 // ------------------------------------------- nodes with null for empty lists
 
-/** As Go encodes a slice that nothing was appended to. */
+/** Encodes an empty list as null, as Go does for a nil slice. */
 const nilIfEmpty = <T>(items: readonly T[]) =>
   items.length > 0 ? [...items] : null;
 
@@ -135,7 +135,10 @@ function kafka(node: Node): void {
   });
 }
 
-/** Empty lists are null on the one node, and [] on the other. */
+/**
+ * A node program that returns an empty list as null on the first node and as []
+ * on the others.
+ */
 function listAppend(node: Node): void {
   node.serve("txn-list-append", {
     async txn({ txn }) {
@@ -178,7 +181,7 @@ for (
     ],
   ] as const satisfies [string, Program][]
 ) {
-  Deno.test(`replies: null passes for an empty list, ${flags}`, async () => {
+  Deno.test(`replies: null is accepted as an empty list, ${flags}`, async () => {
     const { valid, explanation } = await simulate(
       options(`--time-limit 5 ${flags}`),
       program,
@@ -204,7 +207,7 @@ Deno.test("replies: a set that is null at the end has lost its elements", async 
 
 // ------------------------------------------------------ integers and floats
 
-/** A number as another language may write it: 2.0. */
+/** Encodes an integer as a float, such as 2.0, as other languages may. */
 const float = (n: number): number => {
   const { rawJSON } = JSON as typeof JSON & {
     rawJSON(text: string): number;
@@ -296,7 +299,7 @@ for (
     [
       "echo",
       (node) => {
-        // The lib never answers so; other languages' numbers may.
+        // The node library never sends a float here, but other languages may.
         const request = message("echo", { echo: json, msg_id: json });
         node.on(request, ({ echo, msg_id }, { src }) => {
           const in_reply_to = float(Number(msg_id));
@@ -308,7 +311,7 @@ for (
     ],
   ] as const satisfies [string, Program, ...string[]][]
 ) {
-  Deno.test(`replies: 2.0 does not pass for 2, ${workload}`, async () => {
+  Deno.test(`replies: 2.0 is not accepted in place of 2, ${workload}`, async () => {
     const { valid, findings, explanation } = await simulate(
       options(
         `-w ${workload} --node-count 1 --concurrency 2n --time-limit 5 --rate 20`,
@@ -322,8 +325,8 @@ for (
   });
 }
 
-/** A log in each key, with offsets of any size. */
-function distant(
+/** Returns a Kafka node program with arbitrarily large offsets. */
+function withLargeOffsets(
   first: bigint,
   step: bigint,
   damage: (pairs: [bigint, unknown][]) => [bigint, unknown][] = (x) => x,
@@ -381,7 +384,7 @@ for (
   Deno.test(`replies: offsets from ${first} in steps of ${step} are exact`, async () => {
     const { valid, explanation, history } = await simulate(
       options(flags),
-      distant(first, step),
+      withLargeOffsets(first, step),
     );
     assert.deepEqual(explanation, []);
     assert.equal(valid, true);
@@ -391,7 +394,11 @@ for (
   Deno.test(`replies: an offset that is wrong by one is found, from ${first} in steps of ${step}`, async () => {
     const { valid, explanation } = await simulate(
       options(flags),
-      distant(first, step, (pairs) => pairs.map(([o, m]) => [o + 1n, m])),
+      withLargeOffsets(
+        first,
+        step,
+        (pairs) => pairs.map(([o, m]) => [o + 1n, m]),
+      ),
     );
     assert.equal(valid, false);
     assert.match(explanation.join("\n"), /duplicate|inconsistent-offsets/);
@@ -400,25 +407,30 @@ for (
 
 // ------------------------------------------- replies that repeat their request
 
-type Mop = [f: string, key: unknown, value: unknown];
+type MicroOperation = [f: string, key: unknown, value: unknown];
 
-/** Runs transactions, and answers what becomes of them by `change`. */
-const transactional =
-  (change: (answer: Mop[]) => unknown[], write: "w" | "append"): Program =>
-  (node) => {
-    const state = new Map<unknown, unknown>();
-    const txn = array(tuple<Mop>(string, json, json));
-    node.on(message("txn", { txn }, { txn: array(json) }), ({ txn }) => {
-      const answer = txn.map(([f, key, value]): Mop => {
-        const old = state.get(key) ?? null;
-        if (f === "r") return [f, key, old];
-        const list = Array.isArray(old) ? old : [];
-        state.set(key, write === "w" ? value : [...list, value]);
-        return [f, key, value];
-      });
-      return { type: "txn_ok", txn: change(answer) };
+/**
+ * Returns a node program that executes transactions and alters each reply with
+ * `change`.
+ */
+const transactional = (
+  change: (answer: MicroOperation[]) => unknown[],
+  write: "w" | "append",
+): Program =>
+(node) => {
+  const state = new Map<unknown, unknown>();
+  const txn = array(tuple<MicroOperation>(string, json, json));
+  node.on(message("txn", { txn }, { txn: array(json) }), ({ txn }) => {
+    const answer = txn.map(([f, key, value]): MicroOperation => {
+      const old = state.get(key) ?? null;
+      if (f === "r") return [f, key, old];
+      const list = Array.isArray(old) ? old : [];
+      state.set(key, write === "w" ? value : [...list, value]);
+      return [f, key, value];
     });
-  };
+    return { type: "txn_ok", txn: change(answer) };
+  });
+};
 
 for (
   const [how, change] of [
@@ -438,9 +450,9 @@ for (
       (answer) => answer.map(([f, k, v]) => [f, `${k}`, v]),
     ],
     ["with null", () => null],
-  ] as const satisfies [string, (a: Mop[]) => unknown][]
+  ] as const satisfies [string, (a: MicroOperation[]) => unknown][]
 ) {
-  Deno.test(`replies: a transaction answered ${how} is told, with what was asked`, async (t) => {
+  Deno.test(`replies: a transaction answered ${how} is reported together with its request`, async (t) => {
     const { valid, history, findings, workload } = await simulate(
       options("-w txn-list-append --node-count 1 --time-limit 10 --rate 20"),
       transactional((answer) => change(answer) as unknown[], "append"),
@@ -464,7 +476,7 @@ for (
     "w",
   ]] as const
 ) {
-  Deno.test(`replies: transactions that are answered as they were asked pass, ${workload}`, async () => {
+  Deno.test(`replies: a reply that matches its transaction is valid, ${workload}`, async () => {
     const { valid, explanation } = await simulate(
       options(`-w txn-${workload} --node-count 1 --time-limit 10 --rate 20`),
       transactional((answer) => answer, write),
@@ -474,7 +486,7 @@ for (
   });
 }
 
-Deno.test("replies: kafka may tell of keys that nobody asked for, as in Maelstrom", async () => {
+Deno.test("replies: kafka replies may include keys that were not requested, as in Maelstrom", async () => {
   const talkative: Program = (node) => {
     const known = new Set<string>();
     const extra = <T>(value: T) =>

@@ -1,9 +1,9 @@
-/** What becomes of a folder or a file that has to be built. */
+/** Tests of compiling source files and project folders, with fake compilers. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { buildProgram } from "../../../../workbench/cli/build/build_program.ts";
 
-/** A folder with these files, while a test uses it. */
+/** Calls `use` with a temporary folder that contains the files. */
 async function withFiles(
   files: Readonly<Record<string, string>>,
   use: (folder: string) => void,
@@ -22,17 +22,20 @@ async function withFiles(
   }
 }
 
-/** With the folder's own compilers. PATH stays as it is: all threads share it. */
+/**
+ * Builds with the compilers in the folder's `bin/`. It leaves the real PATH
+ * alone, because all test threads share it.
+ */
 const buildIn = (folder: string, name = "") =>
   buildProgram(join(folder, name), { PATH: join(folder, "bin") });
 
-/** Stands for a compiler: it says what it was called with, and then does this. */
+/** Returns a fake compiler that prints its arguments and then runs a script. */
 const compiler = (script: string) =>
   `#!/bin/sh\necho "$0 $* in $PWD" >&2\n${script}\n`;
 const MODULE = "printf '\\000asm\\001\\000\\000\\000' >";
-const REFUSES = compiler("exit 1");
+const FAILING_COMPILER = compiler("exit 1");
 
-Deno.test("build: a folder of a Go module needs no go.mod of its own", () =>
+Deno.test("build: a package inside a Go module needs no go.mod of its own", () =>
   withFiles({
     "go.mod": "module x\n",
     "cmd/node/main.go": "package main\n",
@@ -42,7 +45,7 @@ Deno.test("build: a folder of a Go module needs no go.mod of its own", () =>
     assert.equal(Deno.readFileSync(built.path).length, 8);
   }));
 
-Deno.test("build: of a Go module with several programs, these are named", () =>
+Deno.test("build: the error for a Go module with several programs lists them", () =>
   withFiles({
     "go.mod": "module x\n",
     "lib.go": "package x\n",
@@ -57,12 +60,12 @@ Deno.test("build: of a Go module with several programs, these are named", () =>
     );
   }));
 
-/** What Cargo prints of an artifact, as far as it matters here. */
+/** Returns the relevant fields of Cargo's message about an artifact. */
 const artifact = (kind: string, file: string) =>
   `{"reason":"compiler-artifact","target":{"kind":["${kind}"]},` +
   `"filenames":["${file}"]}`;
 
-Deno.test("build: a folder with a Cargo.toml gives the module of its program", () =>
+Deno.test("build: a Cargo project yields the module of its binary", () =>
   withFiles({
     "node/Cargo.toml": "",
     "bin/cargo": compiler(
@@ -75,7 +78,7 @@ Deno.test("build: a folder with a Cargo.toml gives the module of its program", (
     assert.equal(built.path, "/node.wasm");
   }));
 
-Deno.test("build: of a crate with several programs, their modules are named", () =>
+Deno.test("build: the error for a crate with several binaries lists their modules", () =>
   withFiles({
     "Cargo.toml": "",
     "bin/cargo": compiler(
@@ -87,7 +90,7 @@ Deno.test("build: of a crate with several programs, their modules are named", ()
   }));
 
 for (
-  const [file, name, said, needed] of [
+  const [file, name, stderr, needed] of [
     ["main.go", "go", "unsupported GOOS/GOARCH pair", /It takes Go 1\.21/],
     [
       "main.rs",
@@ -103,10 +106,10 @@ for (
     ],
   ] as const
 ) {
-  Deno.test(`build: what ${name} says is shown, and what it takes`, () =>
+  Deno.test(`build: a toolchain error from ${name} shows its output and what to install`, () =>
     withFiles({
       [file]: "",
-      [`bin/${name}`]: compiler(`echo "${said}" >&2; exit 1`),
+      [`bin/${name}`]: compiler(`echo "${stderr}" >&2; exit 1`),
     }, (folder) => {
       const refused = (error: Error) => {
         assert.match(error.message, /can't be built for WASI/);
@@ -118,16 +121,16 @@ for (
     }));
 
   Deno.test(`build: a mistake in ${file} is not blamed on the toolchain`, () =>
-    withFiles({ [file]: "", [`bin/${name}`]: REFUSES }, (folder) => {
+    withFiles({ [file]: "", [`bin/${name}`]: FAILING_COMPILER }, (folder) => {
       assert.throws(() => buildIn(folder, file), /says:\n.*$/);
     }));
 }
 
-Deno.test("build: Rust is of 2021, for the target that the compiler knows", () =>
+Deno.test("build: Rust uses the 2021 edition and a target that the compiler knows", () =>
   withFiles({
     "main.rs": "",
     "Cargo.toml": "",
-    "bin/cargo": REFUSES,
+    "bin/cargo": FAILING_COMPILER,
     "bin/rustc": compiler("[ $1 = --print ] && echo wasm32-wasi"),
   }, (folder) => {
     assert.throws(
@@ -137,25 +140,25 @@ Deno.test("build: Rust is of 2021, for the target that the compiler knows", () =
     assert.throws(() => buildIn(folder), /cargo .*--target wasm32-wasi /);
   }));
 
-Deno.test("build: go.mod and Cargo.toml stand for their folders", () =>
+Deno.test("build: naming go.mod or Cargo.toml builds its folder", () =>
   withFiles({
     "a/go.mod": "",
     "b/Cargo.toml": "",
-    "bin/go": REFUSES,
-    "bin/cargo": REFUSES,
+    "bin/go": FAILING_COMPILER,
+    "bin/cargo": FAILING_COMPILER,
   }, (folder) => {
     assert.throws(() => buildIn(folder, "a/go.mod"), /go build .*\/a$/);
     assert.throws(() => buildIn(folder, "b/Cargo.toml"), /cargo build .*\/b$/);
   }));
 
-Deno.test("build: a binary, Python and Ruby are sent to --bin", () =>
+Deno.test("build: the error for a binary, Python or Ruby suggests --bin", () =>
   withFiles({ node: "\x7fELF\0", "a.py": "", "a.rb": "" }, (folder) => {
     for (const file of ["node", "a.py", "a.rb"]) {
       assert.throws(() => buildIn(folder, file), /can't be simulated.*--bin/);
     }
   }));
 
-Deno.test("build: of a file that isn't there, no compiler is asked", () => {
+Deno.test("build: a missing file is reported without running a compiler", () => {
   for (const file of ["node.go", "node.rs", "node.c", "node.wasm", "node/"]) {
     assert.throws(
       () => buildProgram(join("/no/such", file)),
@@ -164,7 +167,7 @@ Deno.test("build: of a file that isn't there, no compiler is asked", () => {
   }
 });
 
-Deno.test("build: a folder without a program is told what would do", () =>
+Deno.test("build: the error for a folder without a program lists the accepted kinds", () =>
   withFiles({ "readme.txt": "" }, (folder) => {
     assert.throws(
       () => buildIn(folder),
@@ -172,16 +175,16 @@ Deno.test("build: a folder without a program is told what would do", () =>
     );
   }));
 
-Deno.test("build: Go files without a go.mod are told where to make one", async () => {
+Deno.test("build: the error for Go files without a go.mod shows how to create one", async () => {
   for (
-    const said of [
+    const stderr of [
       "go: go.mod file not found in current directory or any parent directory",
       "go: cannot find main module, but found .git/config in /above",
     ]
   ) {
     await withFiles({
       "mine/main.go": "package main\n",
-      "bin/go": compiler(`echo "${said}" >&2; exit 1`),
+      "bin/go": compiler(`echo "${stderr}" >&2; exit 1`),
     }, (folder) => {
       assert.throws(
         () => buildIn(folder, "mine"),

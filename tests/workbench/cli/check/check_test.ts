@@ -1,4 +1,4 @@
-/** The command `check`, as people call it. */
+/** End-to-end tests of the `check` command. */
 import assert from "node:assert/strict";
 import counter from "../../../../counter.ts";
 import kafka from "../../../../kafka.ts";
@@ -12,7 +12,9 @@ import { assertSnapshot } from "../../../support/snapshot.ts";
 import { exitCode } from "../../../../workbench/search/describe.ts";
 import { checkCommand } from "../../../../workbench/cli/commands/check/check.ts";
 
-/** A register that is written, and then read as something. */
+/**
+ * Returns a history that writes 1 to a register and then reads the given value.
+ */
 const register = (read: number) => [
   '{"process":0,"type":"invoke","f":"txn","value":[["w","x",1]]}',
   '{"process":0,"type":"ok","f":"txn","value":[["w","x",1]]}',
@@ -33,7 +35,7 @@ const runs: readonly (readonly [string, Program, string])[] = [
 ];
 
 for (const [name, program, flags] of runs) {
-  Deno.test(`check: a run of ${name}.ts gives the same results again, byte for byte`, async () => {
+  Deno.test(`check: checking a stored run of ${name}.ts writes identical files`, async () => {
     using kept = await keep(program, flags);
     using desk = new Desk();
     const { code, out, err } = await desk.check(kept.folder, "--no-report");
@@ -49,7 +51,7 @@ for (const [name, program, flags] of runs) {
   });
 }
 
-Deno.test("check: says what is wrong, writes a report, and ends with 1; valid is 0", async () => {
+Deno.test("check: a valid history exits with 0, and an invalid one exits with 1 and gets a report", async () => {
   using desk = new Desk();
   desk.write("good.jsonl", ...register(1)).write("bad.jsonl", ...register(9));
   const good = await desk.check("good.jsonl", "--no-report");
@@ -80,7 +82,7 @@ Deno.test("check: says what is wrong, writes a report, and ends with 1; valid is
   assert.equal(weaker.code, 0, weaker.out + weaker.err);
 });
 
-Deno.test("check: of many files it says a line each and a tally, and the worst is its exit code", async () => {
+Deno.test("check: several files print a line each and a total, and the worst verdict sets the exit code", async () => {
   using desk = new Desk();
   desk.write("good.jsonl", ...register(1))
     .write("cut.jsonl", ...register(1), '{"process":0,"type":"inv')
@@ -97,7 +99,7 @@ Deno.test("check: of many files it says a line each and a tally, and the worst i
   assertSnapshot("cli_check/many", normalized(out));
 });
 
-Deno.test("check: what can't be judged is a sentence and exit code 2, never a stack", async () => {
+Deno.test("check: unusable input prints an error without a stack trace and exits with 2", async () => {
   using desk = new Desk();
   const invoke = (f: string) => [
     `{"process":0,"type":"invoke","f":"${f}","value":1}`,
@@ -131,7 +133,7 @@ Deno.test("check: what can't be judged is a sentence and exit code 2, never a st
   );
 });
 
-Deno.test("check: a workload's name is a model's, and refuses what it has not", async () => {
+Deno.test("check: --model accepts a workload's name and rejects operations that it lacks", async () => {
   using desk = new Desk();
   desk.write(
     "stack.jsonl",

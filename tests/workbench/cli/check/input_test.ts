@@ -23,7 +23,7 @@ Deno.test("input: the page lists every role and outcome word", () => {
   }
 });
 
-Deno.test("input: the flags in each refusal lead to the verdict", async () => {
+Deno.test("input: adding the flag that each error suggests leads to a verdict", async () => {
   using desk = deskWithExample();
   const flags: string[] = [];
   for (const entry of ["f=verb", "status.acked=ok"]) {

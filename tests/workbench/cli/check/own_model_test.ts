@@ -14,7 +14,7 @@ const PAGE = "docs/extending.md";
 const lines = (...events: Event[][]) =>
   history(...events.flat()).map((op) => stringifyJson(op));
 
-Deno.test("check: the model that the docs show tells tickets that were handed out twice", async () => {
+Deno.test("check: the model from the docs detects a ticket that was issued twice", async () => {
   using desk = new Desk();
   desk.write("tickets.ts", codeOf(PAGE, "tickets.ts"))
     .write("twice.jsonl", codeOf(PAGE, "tickets.jsonl"))
@@ -35,9 +35,9 @@ Deno.test("check: the model that the docs show tells tickets that were handed ou
   assert.match(twice.out, outputOf(PAGE, `./run.sh ${command}`));
 });
 
-Deno.test("check: a history with operations that one's own model does not have is refused", async () => {
+Deno.test("check: a history with operations that a custom model lacks is rejected", async () => {
   using desk = new Desk();
-  // Both answers: one that the next ticket would have, and another one.
+  // Try both the number of the next ticket and an unrelated number.
   for (const answer of [2, 7]) {
     const events = [op(0, "take", null, 1), op(0, "return", null, answer)];
     desk.write("tickets.ts", codeOf(PAGE, "tickets.ts"))
@@ -49,7 +49,7 @@ Deno.test("check: a history with operations that one's own model does not have i
   }
 });
 
-Deno.test("check: a file that is no model, and a model that throws, are told of", async () => {
+Deno.test("check: an invalid model file and a model that throws are reported", async () => {
   using desk = new Desk();
   desk.write("history.jsonl", ...lines(op(0, "take", null, 1)))
     .write("none.ts", "export default 3;")
@@ -79,7 +79,7 @@ Deno.test("check: a file that is no model, and a model that throws, are told of"
   }
 });
 
-Deno.test("check: its help has all models and their flags", async () => {
+Deno.test("check: the help lists the models and their flags", async () => {
   const { stdout } = await new Deno.Command(Deno.execPath(), {
     args: [
       "run",

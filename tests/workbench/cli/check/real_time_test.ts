@@ -3,7 +3,7 @@ import { Desk } from "../../../support/check_command.ts";
 import { transactionHistory } from "../../../support/history.ts";
 import { assertSnapshot } from "../../../support/snapshot.ts";
 
-Deno.test("check: transactions that are valid only against real time say so", async () => {
+Deno.test("check: a valid history that contradicts real-time order gets a note", async () => {
   using desk = new Desk();
   const notesFor = async (read: number): Promise<string[]> => {
     const file = `${desk.path}/history.json`;

@@ -9,7 +9,7 @@ const op = (
   value?: unknown,
 ): Op => ({ index: 0, time: 0, process, type, f, value });
 
-Deno.test("run progress: operations, their rate, failures, and faults in force", () => {
+Deno.test("run progress: the line shows operations, their rate, failures and active faults", () => {
   const progress = new RunProgress(20);
   const history: Op[] = [];
   assert.equal(progress.line(undefined, 0), "starting the nodes");

@@ -1,4 +1,4 @@
-/** What commands print, given hostile text, floods and closed pipes. */
+/** Tests of command output with hostile text, floods and closed pipes. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { Desk } from "../../../support/check_command.ts";
@@ -56,7 +56,7 @@ function writeScript(desk: Desk, name: string, ...lines: string[]): void {
 /** Opens descriptor 3 as a pipe that has no reader. */
 const CLOSED_PIPE = "mkfifo pipe; exec 4<>pipe 3>pipe 4<&-; rm pipe";
 
-Deno.test("output: hostile text becomes no workflow command or terminal escape", async (test) => {
+Deno.test("output: hostile text cannot inject workflow commands or terminal escapes", async (test) => {
   using desk = new Desk();
   desk.write("program.ts", HOSTILE_PROGRAM);
   desk.write("hostile.txt", HOSTILE);

@@ -1,9 +1,11 @@
-/** What a terminal shows while seeds run, drawn by a small terminal of our own. */
+/** Tests of the progress display, using a minimal terminal emulator. */
 import assert from "node:assert/strict";
 import { Progress } from "../../../../workbench/cli/terminal/progress.ts";
 import { StatusLine } from "../../../../workbench/cli/terminal/status_line.ts";
 
-/** A terminal that knows CR, LF, erasing to the end of a line, and wrapping. */
+/**
+ * A terminal that supports CR, LF, erasing to the end of a line, and wrapping.
+ */
 class Screen {
   readonly isTTY = true;
   readonly lines: string[] = [""];
@@ -12,10 +14,10 @@ class Screen {
   constructor(readonly columns: number) {}
 
   write(text: string): void {
-    // deno-lint-ignore no-control-regex -- escapes are what it is about
+    // deno-lint-ignore no-control-regex -- parses escape sequences
     for (const [part] of text.matchAll(/\x1b\[K|\x1b|[^\x1b]/gu)) {
       const last = this.lines.length - 1;
-      if (part === "\x1b") assert.fail(`an escape of another kind: ${text}`);
+      if (part === "\x1b") assert.fail(`unsupported escape sequence: ${text}`);
       if (part === "\x1b[K") {
         this.lines[last] = this.lines[last].slice(0, this.#column);
       } else if (part === "\r") this.#column = 0;
@@ -39,7 +41,7 @@ class Screen {
   }
 }
 
-/** Runs something with what it prints going to the screen, too. */
+/** Runs a function with `console.log` redirected to the screen. */
 function printingOn(screen: Screen, run: () => void): void {
   const { log } = console;
   console.log = (text: string) => screen.write(`${text}\n`);
@@ -54,7 +56,7 @@ const REPLAY = `replay it:  ${
   "deno task workbench simulate --p-loss 0.1 ".repeat(5)
 }--seed a/1`;
 
-Deno.test("progress: a report on a terminal is whole, wrapped, and nothing is drawn over it", () => {
+Deno.test("progress: long messages wrap and are never overwritten by the status line", () => {
   const screen = new Screen(80);
   printingOn(screen, () => {
     const progress = new Progress(3, new StatusLine(screen));
@@ -70,7 +72,7 @@ Deno.test("progress: a report on a terminal is whole, wrapped, and nothing is dr
   assert.ok(!shown.includes("━"), "no bar is left");
 });
 
-Deno.test("progress: the line that changes never wraps, and is gone at the end", () => {
+Deno.test("progress: the status line never wraps and can be erased", () => {
   for (const columns of [12, 40, 80]) {
     const screen = new Screen(columns);
     const line = new StatusLine(screen);
@@ -82,7 +84,7 @@ Deno.test("progress: the line that changes never wraps, and is gone at the end",
   }
 });
 
-Deno.test("progress: what is interrupted leaves no line behind", () => {
+Deno.test("progress: an interrupted search erases its status line", () => {
   const screen = new Screen(80);
   printingOn(screen, () => {
     assert.throws(() => {

@@ -8,7 +8,7 @@ const wording = await loadWording(import.meta.url);
 const shardFor = (variables: Readonly<Record<string, string>>) =>
   shareOf((name) => variables[name]);
 
-Deno.test("share: each scheduler's machines have all shares, each once", () => {
+Deno.test("auto shard: the shard is read from each scheduler's variables", () => {
   const third = { index: 3, count: 4 };
   assert.deepEqual(
     shardFor({
@@ -26,7 +26,7 @@ Deno.test("share: each scheduler's machines have all shares, each once", () => {
   assert.deepEqual(shardFor({ JOB_INDEX: "2", JOB_TOTAL: "4" }), third);
 });
 
-Deno.test("share: without a scheduler there is none, and half of one is an error", (t) => {
+Deno.test("auto shard: no scheduler means no shard, and incomplete variables are an error", (t) => {
   assert.equal(shardFor({}), undefined);
   const message = wording.throws(
     t,
@@ -57,17 +57,17 @@ function slurmShards(ids: readonly number[], step: number) {
   });
 }
 
-Deno.test("share: a Slurm array with a step covers every shard once", () => {
+Deno.test("auto shard: a Slurm array with a step covers every shard once", () => {
   assert.deepEqual(slurmShards([1, 3, 5, 7], 2), [1, 2, 3, 4]);
   assert.deepEqual(slurmShards([0, 10, 20], 10), [1, 2, 3]);
   assert.deepEqual(slurmShards([5], 3), [1]);
 });
 
-Deno.test("share: every task of a Slurm list with gaps is refused", () => {
+Deno.test("auto shard: every task of a Slurm list with gaps is refused", () => {
   assert.deepEqual(slurmShards([1, 2, 7], 1), Array(3).fill("refused"));
 });
 
-Deno.test("share: no Slurm array repeats a shard, or skips one without an error", () => {
+Deno.test("auto shard: no Slurm array repeats a shard or skips one without an error", () => {
   const ids = [0, 1, 2, 3, 4, 5, 6, 7];
   for (let subset = 1; subset < 2 ** ids.length; subset++) {
     const array = ids.filter((id) => subset & (1 << id));

@@ -26,7 +26,7 @@ function transactions(count: number): unknown[][][] {
   });
 }
 
-Deno.test("txn workload: writes of a key are 1, 2, ... up to the limit, reads ask for null", () => {
+Deno.test("txn workload: writes to a key count from 1 up to the limit, and reads are invoked with null", () => {
   const written = new Map<unknown, unknown[]>();
   for (const [f, key, value] of transactions(5000).flat()) {
     assert.ok(Number.isSafeInteger(key));
@@ -37,15 +37,15 @@ Deno.test("txn workload: writes of a key are 1, 2, ... up to the limit, reads as
       written.set(key, [...values, value]);
     }
   }
-  const all = [...written.values()];
-  for (const values of all) {
+  const valuesByKey = [...written.values()];
+  for (const values of valuesByKey) {
     assert.deepEqual(values, values.map((_, i) => i + 1));
     assert.ok(values.length <= 16);
   }
-  assert.ok(all.filter(({ length }) => length < 16).length <= 10);
+  assert.ok(valuesByKey.filter(({ length }) => length < 16).length <= 10);
 });
 
-Deno.test("txn workload: one to --max-txn-length micro-operations, half of them reads", () => {
+Deno.test("txn workload: transactions have 1 to --max-txn-length operations, half of them reads", () => {
   const txns = transactions(8000);
   const lengths = [1, 2, 3, 4].map((n) =>
     txns.filter(({ length }) => length === n).length
