@@ -295,7 +295,7 @@ Deno.test("maelstrom: the failing checker is reported with its details", () => {
   const { valid, explanation } = summarize(broken);
   assert.equal(valid, false);
   assert.equal(explanation.length, 1);
-  assert.match(explanation[0], /workload checker says invalid/);
+  assert.match(explanation[0], /workload checker reported invalid/);
   assert.match(explanation[0], /lost: \[4,8\]/);
 });
 

@@ -70,7 +70,7 @@ Deno.test("reports: each failed report prints one warning and does not stop the 
     await pages.draw();
     assert.equal(warnings.length, 2);
     for (const [i, page] of missing.entries()) {
-      assert.ok(warnings[i].startsWith(`There is no ${page}: `), warnings[i]);
+      assert.ok(warnings[i].startsWith(`Cannot write ${page}: `), warnings[i]);
       assert.ok(!existsSync(page));
     }
   } finally {

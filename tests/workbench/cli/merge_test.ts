@@ -24,7 +24,7 @@ async function printed(run: () => Promise<number> | number) {
   const { code, text } = await seeds.printed(run);
   const lines = text.split("\n")
     .filter((line) => !/^seed base|^\d+\/\d+ seeds/.test(line))
-    .map((line) => line.replace(/, [\d,]+ a second$/, ""));
+    .map((line) => line.replace(/, [\d,]+ per second$/, ""));
   return { code, text: lines.join("\n") };
 }
 

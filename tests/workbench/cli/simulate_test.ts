@@ -430,7 +430,7 @@ Deno.test({
       `-w echo --program ${file} --latency 0.1 --time-limit 9999 --seeds 1 ` +
         "--seed-timeout 1",
     );
-    assert.match(out, /reached [\d.]+ s of virtual time.*\n.*a storm/);
+    assert.match(out, /reached [\d.]+ s of virtual time.*\n.*a message storm/);
   } finally {
     await Deno.remove(file);
   }

@@ -56,7 +56,7 @@ Deno.test("build: the error for a Go module with several programs lists them", (
   }, (folder) => {
     assert.throws(
       () => buildIn(folder),
-      /is not one program\. Name one of these: \S*cmd\/kafka, \S*cmd\/txn$/,
+      /is not a single program\. Choose one of these: \S*cmd\/kafka, \S*cmd\/txn$/,
     );
   }));
 
@@ -86,23 +86,23 @@ Deno.test("build: the error for a crate with several binaries lists their module
         `echo '${artifact("bin", "/b.wasm")}'`,
     ),
   }, (folder) => {
-    assert.throws(() => buildIn(folder), /Name one.*a\.wasm, \S*b\.wasm$/);
+    assert.throws(() => buildIn(folder), /Choose one.*a\.wasm, \S*b\.wasm$/);
   }));
 
 for (
   const [file, name, stderr, needed] of [
-    ["main.go", "go", "unsupported GOOS/GOARCH pair", /It takes Go 1\.21/],
+    ["main.go", "go", "unsupported GOOS/GOARCH pair", /requires Go 1\.21/],
     [
       "main.rs",
       "rustc",
       "target may not be installed",
-      /It takes Rust with .*rustup target add/,
+      /requires Rust with .*rustup target add/,
     ],
     [
       "main.c",
       "clang",
       "'stdio.h' file not found",
-      /It takes clang with wasi-libc/,
+      /requires clang with wasi-libc/,
     ],
   ] as const
 ) {
@@ -112,7 +112,7 @@ for (
       [`bin/${name}`]: compiler(`echo "${stderr}" >&2; exit 1`),
     }, (folder) => {
       const refused = (error: Error) => {
-        assert.match(error.message, /can't be built for WASI/);
+        assert.match(error.message, /Cannot build .* for WASI/);
         assert.match(error.message, new RegExp(`${name} .*${file} in `));
         assert.match(error.message, needed);
         return true;
@@ -122,7 +122,7 @@ for (
 
   Deno.test(`build: a mistake in ${file} is not blamed on the toolchain`, () =>
     withFiles({ [file]: "", [`bin/${name}`]: FAILING_COMPILER }, (folder) => {
-      assert.throws(() => buildIn(folder, file), /says:\n.*$/);
+      assert.throws(() => buildIn(folder, file), /reported:\n.*$/);
     }));
 }
 
@@ -154,7 +154,7 @@ Deno.test("build: naming go.mod or Cargo.toml builds its folder", () =>
 Deno.test("build: the error for a binary, Python or Ruby suggests --bin", () =>
   withFiles({ node: "\x7fELF\0", "a.py": "", "a.rb": "" }, (folder) => {
     for (const file of ["node", "a.py", "a.rb"]) {
-      assert.throws(() => buildIn(folder, file), /can't be simulated.*--bin/);
+      assert.throws(() => buildIn(folder, file), /cannot be simulated.*--bin/);
     }
   }));
 
@@ -171,7 +171,7 @@ Deno.test("build: the error for a folder without a program lists the accepted ki
   withFiles({ "readme.txt": "" }, (folder) => {
     assert.throws(
       () => buildIn(folder),
-      /a folder without Go files or a Cargo\.toml: --program wants/,
+      /a folder without Go files or a Cargo\.toml: --program requires/,
     );
   }));
 
