@@ -25,7 +25,7 @@ function shardOfMachine(): Shard {
   );
 }
 
-/** `--shard` and `--results`. */
+/** `--shard` and `--save-counts`. */
 export const shardFlags = {
   "shard": optional<Shard>({
     value: "I/N",
@@ -45,10 +45,15 @@ export const shardFlags = {
     },
     write: ({ index, count }) => `${index}/${count}`,
   }),
-  "results": text({
-    value: "FILE",
-    help: "write the counts to a file, or into a folder, for `merge`",
-  }),
+  "results": {
+    alias: "save-counts",
+    ...text({
+      value: "FILE",
+      help:
+        "write the search's counts and example failures to a file, or into " +
+        "a folder, for `merge`",
+    }),
+  },
 };
 
 /** @throws {UsageError} if each machine would run different seeds */

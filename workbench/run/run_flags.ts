@@ -356,7 +356,10 @@ export const ours = {
       "`data` is a folder of this run",
     "[disks](#disks)",
   ),
-  "wipe": toggle("erase a node's disk when it is killed; requires `--disk`"),
+  "wipe": {
+    ...toggle("erase a node's disk when it is killed; requires `--disk`"),
+    alias: "wipe-on-kill",
+  },
   ...maelstromVerdictFlag,
   "seed": text({
     value: "TEXT",
@@ -471,7 +474,7 @@ export function runOptions(given: Arguments): RunOptions {
     : named;
   checkNames(nodeIds);
   if (settings.wipe && !settings.disk) {
-    throw new UsageError("--wipe requires --disk");
+    throw new UsageError("--wipe-on-kill requires --disk");
   }
   const { scriptOfFaults } = settings;
   if (scriptOfFaults !== undefined) {

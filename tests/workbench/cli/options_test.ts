@@ -116,12 +116,20 @@ Deno.test("options: an alias and the original name mean the same", () => {
     const [original, alias] of [
       ["--forgive-victims", "--allow-loss-on-kill"],
       ["--as-maelstrom", "--show-maelstrom-verdict"],
+      ["--disk --wipe", "--disk --wipe-on-kill"],
       ["--p-crash 0.5", "--p-process-crash 0.5"],
       ["--script-of-faults /dev/null", "--fault-script /dev/null"],
     ]
   ) {
     assert.deepEqual(run(alias), run(original));
     assert.ok(commandFor(run(original)).includes(alias), alias);
+  }
+});
+
+Deno.test("options: --save-counts is an alias of --results", () => {
+  for (const flag of ["--save-counts", "--results"]) {
+    const args = ["--program", "x.ts", "--seeds", "2", flag, "counts.json"];
+    assert.equal(parseSimulateOptions(args).results, "counts.json");
   }
 });
 

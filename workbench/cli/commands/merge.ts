@@ -19,7 +19,8 @@ import { printResult } from "../terminal/output.ts";
 const syntax: Command = {
   name: "workbench merge",
   synopsis: "FILE OR FOLDER ...",
-  description: "Combines the files that `--results` wrote for the shards of " +
+  description:
+    "Combines the files that `--save-counts` wrote for the shards of " +
     "one search, and prints the result of the whole search.",
   flags: {},
   takesWords: true,
@@ -79,11 +80,11 @@ function read(path: string): TallyFile {
     throw new UsageError(`cannot read ${path}: ${why}`);
   }
   if (isTally(value)) return value;
-  throw new UsageError(`${path} was not written by --results`);
+  throw new UsageError(`${path} was not written by --save-counts`);
 }
 
 /**
- * Checks a few distinctive fields, which suffices because only `--results`
+ * Checks a few distinctive fields, which suffices because only `--save-counts`
  * writes such files.
  */
 const isTally = (value: unknown): value is TallyFile =>

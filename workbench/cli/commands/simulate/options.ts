@@ -102,7 +102,7 @@ export function parseSimulateOptions(args: readonly string[]): SimulateOptions {
   }
   if (isOneSeed && (given.has("shard") || given.has("results"))) {
     throw new UsageError(
-      "--shard and --results require --seeds, the total number of seeds",
+      "--shard and --save-counts require --seeds, the total number of seeds",
     );
   }
   checkShardFlags(given);
