@@ -391,7 +391,7 @@ Deno.test("run.sh: an unsupported platform gets a clear error", () =>
     assert.equal(musl.code, 1);
     assert.match(
       musl.err,
-      /^Deno can't be fetched .* musl.* apk add deno.*\n$/,
+      /^Cannot download Deno .* musl.* apk add deno.*\n$/,
     );
   }));
 

@@ -160,12 +160,12 @@ Deno.test("released: a history truncated by a kill is not treated as complete", 
     const { notes } = await readStoredRun(folder);
     assert.match(
       notes.join(),
-      /history is cut off: it has \d+ of 21 operations/,
+      /history is truncated: it has \d+ of 21 operations/,
     );
     using desk = new Desk();
     const { code, err } = await desk.check(folder, "--no-report");
     assert.equal(code, 2);
-    assert.match(err, /history is cut off: it has \d+ of 21 operations/);
+    assert.match(err, /history is truncated: it has \d+ of 21 operations/);
   } finally {
     await Deno.remove(folder, { recursive: true });
   }

@@ -19,7 +19,7 @@ const slow = message("slow", {}, { echo: json });
 
 /** A node program that gossips each echoed value, and has one slow request. */
 function program(node: Node): void {
-  const gossip = message("news", { echo: json });
+  const gossip = message("gossip", { echo: json });
   let last: unknown = node.option("first", { default: 0 });
   node.on(gossip, (body): void => {
     last = body.echo;

@@ -112,7 +112,7 @@ function describeFault({ f, value, kind, byHand }: History[number]): string {
   const words = [f];
   if (value !== null && value !== undefined) words.push(stringifyJson(value));
   if (kind === "crash") words.push("(process crash)");
-  if (byHand === true) words.push("(scripted)");
+  if (byHand === true) words.push("(manual)");
   return words.join(" ");
 }
 

@@ -68,7 +68,7 @@ Deno.test("trace: the first request is included even if its time is not a whole 
   );
 });
 
-Deno.test("trace: each scripted fault appears once and is marked as scripted", (t) => {
+Deno.test("trace: each scripted fault appears once and is marked as manual", (t) => {
   const journal = new Journal(true);
   const packet = new Packet(7, "n0", "n1", { type: "value" }, undefined);
   journal.add(1, "send", packet);
