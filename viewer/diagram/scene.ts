@@ -32,7 +32,7 @@ export interface Scene {
   readonly operations: OperationIndex;
   /** Returns 1 for each late message. Computed on first use. */
   readonly late: () => Uint8Array;
-  /** Absent if there is no journal. */
+  /** The message index. Absent if the run has no journal. */
   readonly index?: MessageIndex;
   readonly events?: Events;
 }

@@ -80,7 +80,7 @@ export const lineStyle = (n: number): LineStyle =>
 /** The style of the points in a scatter plot. */
 export interface PointStyle {
   readonly color: keyof Colours;
-  /** From 0 to 1. @default 1 */
+  /** The opacity, from 0 to 1. @default 1 */
   readonly opacity?: number;
   /** Adds a point at (x, y), in device pixels, to the paths. */
   mark(fill: Path2D, outline: Path2D, x: number, y: number): void;

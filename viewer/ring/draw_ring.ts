@@ -285,7 +285,7 @@ function drawCircle(
   isOver: boolean,
 ): void {
   const { radius, thick } = layout;
-  const words = { size: Math.max(9, radius * 0.56), weight: 650 };
+  const textStyle = { size: Math.max(9, radius * 0.56), weight: 650 };
   // Only the number fits in a small circle.
   const label = radius < 13 ? name.replace(/^n(?=\d)/, "") : name;
   pen.beginPath();
@@ -302,7 +302,7 @@ function drawCircle(
       isOver ? 3 : 2,
       is === "down" ? [3, 4] : [],
     );
-    write(pen, label, MIDDLE, { ...words, color });
+    write(pen, label, MIDDLE, { ...textStyle, color });
     // Mark a paused node with the pause symbol.
     if (is === "paused") {
       for (const side of [-1, 1]) {
@@ -320,7 +320,7 @@ function drawCircle(
   }
   pen.fillStyle = colors.ink;
   pen.fill();
-  write(pen, label, MIDDLE, { ...words, color: colors.stage });
+  write(pen, label, MIDDLE, { ...textStyle, color: colors.stage });
   if (isOver) circle(pen, MIDDLE, layout.rim + thick + 2, colors.ink, 2);
 }
 

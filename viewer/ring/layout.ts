@@ -158,10 +158,10 @@ export function between(
   share: number,
 ): Point {
   const [dx, dy] = [b.x - a.x, b.y - a.y];
-  const long = Math.hypot(dx, dy) || 1;
+  const length = Math.hypot(dx, dy) || 1;
   const [start, end] = [a, b].map((spot) => spot.radius - radius + rim + GAP);
-  const far = (start + share * (long - start - end)) / long;
-  return { x: a.x + dx * far, y: a.y + dy * far };
+  const distance = (start + share * (length - start - end)) / length;
+  return { x: a.x + dx * distance, y: a.y + dy * distance };
 }
 
 /** The distance between a client and its node's rim. */
@@ -194,13 +194,17 @@ function clientOf(
   { width, height, rim, size }: Layout,
   { x, y, angle }: Spot,
 ): Point {
-  const far = rim + CLIENT_DISTANCE;
-  const [right, down] = [far * Math.cos(angle), far * Math.sin(angle)];
+  const distance = rim + CLIENT_DISTANCE;
+  const [right, down] = [
+    distance * Math.cos(angle),
+    distance * Math.sin(angle),
+  ];
   // Leave room for slightly more than half of a two-digit token.
   const [wide, high] = [size * 1.35, size];
   const inX = within(x + right, wide, width - wide) - x;
   const inY = within(y + down, high, height - high) - y;
-  const otherOffset = (offset: number) => Math.sqrt(far ** 2 - offset ** 2);
+  const otherOffset = (offset: number) =>
+    Math.sqrt(distance ** 2 - offset ** 2);
   const [dx, dy] = inY !== down
     ? [right < 0 ? -otherOffset(inY) : otherOffset(inY), inY]
     : inX !== right
@@ -234,8 +238,8 @@ export function pointOf(
   const ends = endsOf(layout, message);
   if (ends === undefined) return undefined;
   const [a, b] = ends;
-  const long = Math.hypot(b.x - a.x, b.y - a.y) - 2 * (layout.rim + GAP);
-  const wall = 0.5 - (layout.size + WALL) / Math.max(1, long);
+  const length = Math.hypot(b.x - a.x, b.y - a.y) - 2 * (layout.rim + GAP);
+  const wall = 0.5 - (layout.size + WALL) / Math.max(1, length);
   const share = isCut ? Math.min(wall, message.share) : message.share;
   return between(layout, a, b, share);
 }

@@ -81,13 +81,15 @@ export class Recorded {
     if (messages === undefined) return;
     const { names, from, to, sent } = messages;
     const isOutside = names.map(isClient);
-    const all = Int32Array.from(sent.keys()).filter((i) =>
+    const clientMessages = Int32Array.from(sent.keys()).filter((i) =>
       isOutside[from[i]] || isOutside[to[i]]
     );
-    const starts = Float64Array.from(all, (i) => this.#seenFrom(i));
-    const order = [...all.keys()].sort((a, b) => starts[a] - starts[b]);
+    const starts = Float64Array.from(clientMessages, (i) => this.#seenFrom(i));
+    const order = [...clientMessages.keys()].sort((a, b) =>
+      starts[a] - starts[b]
+    );
     this.#clients = {
-      all: Int32Array.from(order, (i) => all[i]),
+      all: Int32Array.from(order, (i) => clientMessages[i]),
       spans: new Spans(
         Float64Array.from(order, (i) => starts[i]),
         Float64Array.from(

@@ -152,7 +152,7 @@ const anomalyDescriptions: Readonly<Record<string, string>> = {
 
 class LogBuilder {
   readonly #messages = new Map<string, Sent>();
-  /** By offset, then by message. */
+  /** The rows, indexed by offset and then by message. */
   readonly #rows = new Map<string, Map<string, MutableRow>>();
   readonly #sends: { at: number; message: Sent; offset: Offset }[] = [];
   readonly #commits: [Offset, number][] = [];

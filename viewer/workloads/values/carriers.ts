@@ -30,7 +30,7 @@ const MAX_PASSES = 4;
 
 /** The facts about values that the operations provide. */
 export interface Shown {
-  /** The row of each value. */
+  /** The row of each value, which is its index in the arrays below. */
   readonly rows: ReadonlyMap<number, number>;
   /** The time at which a client first sent each value. */
   readonly begun: Float64Array;

@@ -67,14 +67,14 @@ export function WayOfValue({ way, player, height, choose }: {
   }, [player, scale, width]);
 
   let beside = 0;
-  const lines = tellings.map((telling) => {
-    const { from, to, sent, ended, isLost } = telling;
+  const lines = tellings.map((hop) => {
+    const { from, to, sent, ended, isLost } = hop;
     const [x1, y1, x2, y2] = [x(sent), y(from), x(ended), y(to)];
-    if (!isLost) return { telling, x1, y1, x2, y2 };
+    if (!isLost) return { hop, x1, y1, x2, y2 };
     // Place the crosses side by side, because several messages can be lost at
     // one point.
     return {
-      telling,
+      hop,
       x1,
       y1,
       x2: Math.max(x2, x1 + 24) + CROSS_SPACING * beside++,
@@ -83,15 +83,15 @@ export function WayOfValue({ way, player, height, choose }: {
   });
   const lastCross = Math.max(
     x(start),
-    ...lines.filter(({ telling }) => telling.isLost).map(({ x2 }) => x2),
+    ...lines.filter(({ hop }) => hop.isLost).map(({ x2 }) => x2),
   );
-  const line = ({ telling, x1, y1, x2, y2 }: typeof lines[number]) => {
-    const { message, from, to, isLost } = telling;
+  const line = ({ hop, x1, y1, x2, y2 }: typeof lines[number]) => {
+    const { message, from, to, isLost } = hop;
     const label = `${from} sends it to ${to}${isLost ? " (lost)" : ""}`;
     return (
       <g
         key={message}
-        class={isLost ? "telling lost" : "telling"}
+        class={isLost ? "hop lost" : "hop"}
         onClick={() => choose(message)}
       >
         <title>{label}</title>

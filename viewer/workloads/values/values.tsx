@@ -40,7 +40,7 @@ interface Axis {
 
 export function Values({ run, view, actions }: TabProps) {
   const found = useLater(spread, run);
-  const [order, setOrder] = useState<"telling" | "time">("telling");
+  const [order, setOrder] = useState<"severity" | "time">("severity");
   const [along, setAlong] = useState<"age" | "diagram">("age");
   const [first, go] = useState(0);
   const [traced, setTraced] = useState<SpreadValue | undefined>();
@@ -87,7 +87,7 @@ export function Values({ run, view, actions }: TabProps) {
         <OneOf
           label="Order of values"
           now={order}
-          all={[["telling", "Worst first"], [
+          all={[["severity", "Worst first"], [
             "time",
             "By time",
           ]]}
