@@ -180,7 +180,10 @@ Deno.test("released: a run in a newer format is rejected with the reason", async
     );
     const later = JSON.stringify({ ...results, format: 1000 });
     await Deno.writeTextFile(`${folder}/results.json`, later);
-    await assert.rejects(readStoredRun(folder), /format 1000.* a later one/);
+    await assert.rejects(
+      readStoredRun(folder),
+      /format 1000.* upgrade glomers/,
+    );
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
