@@ -37,7 +37,7 @@ const pictures: Readonly<Record<string, Picture>> = {
     flags: "-w broadcast --node-count 10 --rate 20 --time-limit 12" +
       " --latency 100 --nemesis partition,pause --nemesis-interval 3",
     async act(page) {
-      const part = page.getByRole("region", { name: "Every message" });
+      const part = page.getByRole("region", { name: "All messages" });
       await part.evaluate((element) => element.scrollIntoView());
       await page.keyboard.press("0");
     },

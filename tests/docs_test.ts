@@ -379,7 +379,7 @@ for (const page of ["docs/ladder.md", "docs/findings.md"]) {
   });
 }
 
-Deno.test("docs: the lin_kv command is valid, and fails with --wipe", async () => {
+Deno.test("docs: the lin_kv command is valid, and fails with --wipe-on-kill", async () => {
   const runs = commandsOn("docs/lin_kv.md")
     .filter((words) => words.includes("simulate"))
     .map((words) => parseSimulateOptions(words.slice(3)));

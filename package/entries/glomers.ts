@@ -41,7 +41,7 @@ if (
     `${calledAs("")}: ` +
       (near === undefined
         ? "--bin is missing: name the node program to test"
-        : `there is no command ${first}; did you mean ${near}?`),
+        : `unknown command ${first}; did you mean ${near}?`),
   );
   process.exit(2);
 } else {
