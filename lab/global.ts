@@ -1,6 +1,5 @@
 /**
- * What a library (the command line's parser) calls the global object, which
- * browsers don't know by that name. To be imported first.
+ * Defines `global`, which the command-line parsing library expects and browsers lack. Import this module first.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The lab's page: a screen for each place that an address can name.
+ * The lab's entry point, which renders the screen that the URL selects.
  *
  * @module
  */
@@ -70,13 +70,13 @@ function App({ catalog }: { readonly catalog: Catalog }) {
         : place?.screen === "plan" && (
           <Planned lab={lab} catalog={catalog} plan={place.plan} />
         )}
-      {hasKeys && <Keys more={hands} close={() => showKeys(false)} />}
+      {hasKeys && <Keys more={faultKeys} close={() => showKeys(false)} />}
     </div>
   );
 }
 
-/** What keys do to a cluster that can be broken. */
-const hands: readonly Key[] = [
+/** The keyboard shortcuts for injecting faults. */
+const faultKeys: readonly Key[] = [
   ["Faults", ["tab", "⏎"], "select a node or link, then kill or cut it"],
   ["", ["m"], "open its menu of other faults"],
 ];
@@ -99,30 +99,31 @@ interface PlannedProps {
   readonly plan: Plan;
 }
 
-/** Words or a program, and beside them the cluster that runs it. */
+/** Renders a lesson, the editor or the settings next to the cluster. */
 function Planned({ lab, catalog, plan }: PlannedProps) {
   const { shown, player, change } = lab;
-  const [isSetting, set] = useState(false);
+  const [isSettingsOpen, setSettingsOpen] = useState(false);
   const run = shown?.outcome?.document;
   const isLesson = plan.lesson !== undefined;
-  // On a phone the page scrolls; a lesson finds its own place again.
-  const isAside = isSetting || plan.view !== "play";
+  // On a phone the whole page scrolls, so open other views at the top. A lesson
+  // restores its own scroll position.
+  const isAside = isSettingsOpen || plan.view !== "play";
   useEffect(() => {
     if (isAside) scrollTo(0, 0);
   }, [isAside, plan.view]);
   const isOld = lab.progress !== undefined ||
     shown !== undefined && !isSamePlan(shown.plan, plan);
-  const look = (view: View) =>
+  const showView = (view: View) =>
     lab.visit({ screen: "plan", plan: { ...plan, view } });
   if (plan.view === "story" && shown?.plan.run !== plan.run) {
-    // Not the story of the run before.
+    // Wait for the requested run instead of showing the previous run's report.
     return <main class="screen" aria-busy />;
   }
   if (plan.view === "story" && run && shown) {
     return (
       <div class="explained">
         <p class="back">
-          <button type="button" class="link" onClick={() => look("play")}>
+          <button type="button" class="link" onClick={() => showView("play")}>
             Back to the {isLesson ? "lesson" : "program"}
           </button>
         </p>
@@ -137,12 +138,16 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
           player={player}
           now={{ plan: shown.plan, run }}
           sourceOf={lab.sourceOf}
-          openSettings={() => set(true)}
-          back={() => look("play")}
+          openSettings={() => setSettingsOpen(true)}
+          back={() => showView("play")}
         />
-        {isSetting && (
+        {isSettingsOpen && (
           <dialog class="told" open>
-            <Settings lab={lab} plan={plan} close={() => set(false)} />
+            <Settings
+              lab={lab}
+              plan={plan}
+              close={() => setSettingsOpen(false)}
+            />
           </dialog>
         )}
       </>
@@ -153,15 +158,15 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
       class={`screen ${isLesson ? "" : "program"}`}
       aria-busy={lab.progress !== undefined}
     >
-      {isSetting
+      {isSettingsOpen
         ? (
           <Settings
             lab={lab}
             plan={plan}
-            close={() => set(false)}
+            close={() => setSettingsOpen(false)}
             compare={() => {
-              set(false);
-              look("compare");
+              setSettingsOpen(false);
+              showView("compare");
             }}
           />
         )
@@ -189,13 +194,13 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
             isOld={isOld}
             failure={shown.failure?.message}
             act={lab.act}
-            explain={() => look("story")}
+            explain={() => showView("story")}
             takeBack={(step) =>
               change((plan) => ({
                 ...plan,
-                steps: plan.steps.filter((it) => it !== step),
+                steps: plan.steps.filter((other) => other !== step),
               }))}
-            openSettings={() => set(true)}
+            openSettings={() => setSettingsOpen(true)}
             nextSeed={() =>
               change(({ run, ...plan }) => ({
                 ...plan,
@@ -216,19 +221,19 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
 
 function Hunting({ lab, plan }: Pick<PlannedProps, "lab" | "plan">) {
   const { hunter, sourceOf, programs, openFound } = lab;
-  const [isSetting, set] = useState(false);
+  const [isSettingsOpen, setSettingsOpen] = useState(false);
   const source = useMemo(() => sourceOf(plan), [
     plan.run.program,
     plan.edits,
     programs,
     sourceOf,
   ]);
-  if (isSetting) {
+  if (isSettingsOpen) {
     return (
       <Settings
         lab={lab}
         plan={plan}
-        close={() => set(false)}
+        close={() => setSettingsOpen(false)}
       />
     );
   }
@@ -239,12 +244,14 @@ function Hunting({ lab, plan }: Pick<PlannedProps, "lab" | "plan">) {
       source={source}
       open={openFound}
       change={lab.change}
-      openSettings={() => set(true)}
+      openSettings={() => setSettingsOpen(true)}
     />
   );
 }
 
-/** In the place of the words, so that the cluster stays in sight. */
+/**
+ * Renders the settings in the left panel, so that the cluster stays visible.
+ */
 function Settings({ lab, plan, close, compare }: {
   readonly lab: Lab;
   readonly plan: Plan;
@@ -261,8 +268,8 @@ function Settings({ lab, plan, close, compare }: {
       <Controls
         run={plan.run}
         text={lab.sourceOf(plan).files[programOf(plan.run)] ?? ""}
-        change={(some) =>
-          lab.change((plan) => ({ ...plan, run: { ...plan.run, ...some } }))}
+        change={(changes) =>
+          lab.change((plan) => ({ ...plan, run: { ...plan.run, ...changes } }))}
         replace={(run) => lab.change((plan) => ({ ...plan, run, steps: [] }))}
       />
       {compare && (
@@ -285,11 +292,11 @@ function LessonSide({ lab, catalog, plan }: PlannedProps) {
   const found = findStep(lesson);
   const shown = claimShown(plan);
   const { outcome, plan: last } = lab.shown ?? {};
-  const isThere = outcome !== undefined && last !== undefined &&
+  const isCurrent = outcome !== undefined && last !== undefined &&
     isSamePlan(last, plan);
   useEffect(() => {
-    if (isThere && shown >= 0) progress.add(claimOf(lesson, shown));
-  }, [isThere, lesson, shown]);
+    if (isCurrent && shown >= 0) progress.add(claimOf(lesson, shown));
+  }, [isCurrent, lesson, shown]);
   if (found === undefined) return null;
   return (
     <LessonWords
@@ -309,7 +316,7 @@ function LessonSide({ lab, catalog, plan }: PlannedProps) {
           plan: planToMend(
             found,
             plan,
-            isThere && outcome.document?.valid === false,
+            isCurrent && outcome.document?.valid === false,
           ),
         })}
       turn={(flags) => lab.change((plan) => turned(plan, flags))}

@@ -1,6 +1,5 @@
 /**
- * The programs that there are: those of the page, and in the lab also those in
- * its folder, as they are now.
+ * Tracks the available programs. When the lab's server hosts the page, the list follows the files on disk.
  *
  * @module
  */
@@ -10,10 +9,10 @@ import { type Catalog } from "../run/catalog.ts";
 
 type Programs = Catalog["programs"];
 
-/** How often the lab is asked whether a file was saved, in ms. */
+/** How often to poll the server for changed files, in ms. */
 const INTERVAL = 1000;
 
-/** Whether the page is the lab's, and no file of a static host. */
+/** Whether the page comes from the lab's server rather than a static host. */
 export const isInLab =
   document.querySelector<HTMLMetaElement>('meta[name="host"]')?.content ===
     "lab";
@@ -24,19 +23,20 @@ export function useProgramsNow(catalog: Catalog): Programs {
     if (!isInLab) return;
     const changed = changesOf<Programs>("programs");
     let timer: ReturnType<typeof setTimeout> | undefined;
-    let isOver = false;
-    const ask = async () => {
+    let isUnmounted = false;
+    const poll = async () => {
       try {
         const found = document.hidden ? undefined : await changed();
-        if (found !== undefined && !isOver) setPrograms(found);
+        if (found !== undefined && !isUnmounted) setPrograms(found);
       } catch {
-        // The lab was ended: what the page has goes on.
+        // The server has stopped, so keep using the programs that are already
+        // loaded.
       }
-      if (!isOver) timer = setTimeout(ask, INTERVAL);
+      if (!isUnmounted) timer = setTimeout(poll, INTERVAL);
     };
-    ask();
+    poll();
     return () => {
-      isOver = true;
+      isUnmounted = true;
       clearTimeout(timer);
     };
   }, []);

@@ -1,4 +1,4 @@
-/** Gives somebody a file. @module */
+/** Downloads a text as a file. @module */
 export function save(name: string, text: string): void {
   const link = document.createElement("a");
   link.href = URL.createObjectURL(new Blob([text]));

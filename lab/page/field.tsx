@@ -1,5 +1,5 @@
 /**
- * A field whose text counts once it is left, or at Enter.
+ * An input field that commits its value on blur or Enter.
  *
  * @module
  */
@@ -16,7 +16,10 @@ interface Props {
   readonly take: (input: HTMLInputElement) => void;
 }
 
-/** What is being typed stays when the page is drawn again, as after each run. */
+/**
+ * Renders an input whose uncommitted text survives the render that follows each
+ * run.
+ */
 export function Field({ value, take, ...attributes }: Props) {
   const typed = useRef<string>();
   return (

@@ -1,5 +1,5 @@
 /**
- * What stands above each screen: where one is, and where else one can go.
+ * The header and navigation bar at the top of every screen.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { isInLab } from "./current_programs.ts";
 
 export type Screen = "start" | "lessons" | "program" | "hunt" | "runs";
 
-/** Each screen's address; the list of runs is a page of its own. */
+/** The URL and title of each screen. The list of runs is a separate page. */
 const places: readonly (readonly [Screen, string, string])[] = [
   ["lessons", "#lesson", "Lessons"],
   ["program", "#program", "Program"],
@@ -17,17 +17,17 @@ const places: readonly (readonly [Screen, string, string])[] = [
 
 export function Frame({ now, lab = "", showKeys, children }: {
   readonly now: Screen;
-  /** Where the lab is, from here. */
+  /** The URL of the lab, relative to the current page. */
   readonly lab?: string;
-  /** Absent where there are none. */
+  /** Opens the list of keyboard shortcuts. Absent on pages that have none. */
   readonly showKeys?: () => void;
-  /** What the cluster does while one waits. */
+  /** The progress indicator of the current run. */
   readonly children?: ComponentChildren;
 }) {
   return (
     <header class="frame">
       <a class="name" href={`${lab}#`} aria-label="Gossip Glomers, start">
-        <Mark />
+        <Logo />
         <span>Gossip Glomers</span>
       </a>
       <nav aria-label="Main">
@@ -56,8 +56,8 @@ export function Frame({ now, lab = "", showKeys, children }: {
   );
 }
 
-/** Five nodes, and one of them has news. */
-const Mark = () => (
+/** The logo: five nodes, one of which is highlighted. */
+const Logo = () => (
   <svg viewBox="-12 -12 24 24" width="24" height="24" aria-hidden="true">
     <path
       d="M0-8.5 5 6.9-8.1-2.6H8.1L-5 6.9z"

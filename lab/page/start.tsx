@@ -1,5 +1,5 @@
 /**
- * What a newcomer sees: a cluster that lives, and asks to be broken.
+ * The start screen, which shows a live cluster and invites the user to break it.
  *
  * @module
  */
@@ -14,29 +14,29 @@ import { LiveCluster } from "../run/live_cluster.ts";
 import { wordsFor } from "../run/live_caption.ts";
 import { hasMouse } from "./has_mouse.ts";
 
-/** Virtual ms for each ms: a message takes about a second. */
+/** Virtual ms per real ms. At this speed a message takes about a second. */
 const SPEED = 0.5;
-/** What has happened before anybody looks, in virtual ms. */
-const BEFORE = 12_000;
-/** One step, where nothing moves by itself. */
+/** How long the cluster runs before it is first shown, in virtual ms. */
+const WARM_UP = 12_000;
+/** How far one manual step advances the cluster, in virtual ms. */
 const STEP = 300;
-/** So often words are written anew, in ms. */
-const OFTEN = 150;
+/** How often the caption is updated, in ms. */
+const CAPTION_INTERVAL = 150;
 
 export function Start() {
   const [live, setLive] = useState<LiveCluster>();
   useEffect(() => {
-    let isOver = false;
-    const made = new LiveCluster();
-    made.pass(BEFORE).then(() => isOver || setLive(made));
-    return () => void (isOver = true);
+    let isUnmounted = false;
+    const cluster = new LiveCluster();
+    cluster.pass(WARM_UP).then(() => isUnmounted || setLive(cluster));
+    return () => void (isUnmounted = true);
   }, []);
   return live === undefined
     ? <main class="screen start" aria-busy />
-    : <Alive live={live} />;
+    : <LiveScreen live={live} />;
 }
 
-function Alive({ live }: { readonly live: LiveCluster }) {
+function LiveScreen({ live }: { readonly live: LiveCluster }) {
   const [, draw] = useState(0);
   const [isTouched, touch] = useState(false);
   const player = useMemo(() => {
@@ -56,7 +56,7 @@ function Alive({ live }: { readonly live: LiveCluster }) {
   }, [live]);
   useEffect(() => {
     if (!matchMedia("(prefers-reduced-motion: reduce)").matches) player.play();
-    const timer = setInterval(() => draw((n) => n + 1), OFTEN);
+    const timer = setInterval(() => draw((n) => n + 1), CAPTION_INTERVAL);
     return () => {
       clearInterval(timer);
       player.pause();
@@ -81,7 +81,8 @@ function Alive({ live }: { readonly live: LiveCluster }) {
   const click = hasMouse() ? "Click" : "Tap";
   const { state, title, next, button, mood } = wordsFor(live, click);
   const { latest } = live;
-  // What was offered once stays: the question does, too.
+  // Once the link to the lesson has appeared, keep it after the cluster
+  // recovers.
   const wasBad = useRef(false);
   wasBad.current ||= mood === "bad";
   return (
@@ -163,7 +164,7 @@ function Alive({ live }: { readonly live: LiveCluster }) {
   );
 }
 
-/** What a click does. */
+/** Returns a label for the effect of clicking a target. */
 function describeAction(live: LiveCluster, target: Target): string {
   if (target.kind === "message") return "drop it";
   if (target.kind === "node") {
@@ -171,6 +172,6 @@ function describeAction(live: LiveCluster, target: Target): string {
     return `${isDown ? "restart" : "kill"} ${target.node}`;
   }
   const [a, b] = target.link;
-  const isCut = live.cuts.some((it) => it.includes(a) && it.includes(b));
+  const isCut = live.cuts.some((link) => link.includes(a) && link.includes(b));
   return `${isCut ? "heal" : "cut"} ${a} – ${b}`;
 }

@@ -1,5 +1,5 @@
 /**
- * Keeps the page's address and the lab's place the same, whichever one changes.
+ * Keeps the URL and the lab's current place in sync, in both directions.
  *
  * @module
  */
@@ -13,32 +13,38 @@ import { messageOf } from "../../lib/errors.ts";
 import { addressOfPlace, type Place, placeIn } from "../run/routes.ts";
 import { type Plan } from "../run/plan.ts";
 
-/** The address is written when the place has not changed for so long, in ms. */
-const REST = 150;
+/** How long the place must stay unchanged before the URL is updated, in ms. */
+const DEBOUNCE = 150;
 
-interface Addressed {
+interface AddressOptions {
   readonly place: Place | undefined;
-  /** The plan that was looked at last, which a short address refers to. */
+  /** The most recent plan, which short URLs such as `#hunt` refer to. */
   readonly last: { readonly current: Plan | undefined };
   setPlace(place: StateUpdater<Place | undefined>): void;
   setTrouble(why: string): void;
 }
 
-/** @returns a function that goes to a place, so that "back" returns from it */
+/**
+ * Syncs the URL and returns a function that navigates to a place, adding a
+ * history entry.
+ */
 export function useAddress(
-  { place, last, setPlace, setTrouble }: Addressed,
+  { place, last, setPlace, setTrouble }: AddressOptions,
 ): (place: Place) => void {
   const here = useRef(place);
   here.current = place;
   const written = useRef<{ readonly address: string; readonly place: Place }>();
-  /** Where the lab was when a new address came: it must not overwrite that one. */
+  /**
+   * The place that was current when a new URL arrived. It must not overwrite
+   * that URL.
+   */
   const left = useRef<Place>();
   const isVisit = useRef(false);
 
   useEffect(() => {
     let newest = 0;
     const open = async (event?: HashChangeEvent) => {
-      // Since a link was clicked, the address may have been written again.
+      // The lab may have rewritten the URL since the link was clicked.
       const hash = event ? new URL(event.newURL).hash : location.hash;
       if (hash !== location.hash) history.replaceState(null, "", event?.newURL);
       const turn = ++newest;
@@ -72,7 +78,7 @@ export function useAddress(
         history.replaceState(null, "", address);
       }
       isVisit.current = false;
-    }, REST);
+    }, DEBOUNCE);
     return () => clearTimeout(timer);
   }, [place]);
 

@@ -1,6 +1,5 @@
 /**
- * What the lab is about: the place that its address has, and what came of the run
- * there.
+ * The lab's state: the place that the URL names and the outcome of its run.
  *
  * @module
  */
@@ -33,48 +32,60 @@ import { useAddress } from "./use_address.ts";
 import { JobCancelled, JobFailed, Runner } from "./worker.ts";
 import { WorkerPool } from "./hunt/worker_pool.ts";
 
-/** So long nobody changes anything before the cluster runs again, in ms. */
-const REST = 150;
-/** What is on the first screen comes before the worker that it does not need. */
+/** How long the plan must stay unchanged before the cluster reruns, in ms. */
+const DEBOUNCE = 150;
+/**
+ * The delay before the worker starts, in ms, so that the start screen loads
+ * first.
+ */
 const WARM_UP = 1500;
 
-/** What there is to see: of this plan, or of the last that could be run. */
+/**
+ * The result on display. If `plan` failed to run, `outcome` is that of the last
+ * plan that ran.
+ */
 export interface Shown {
   readonly plan: Plan;
-  /** The same as long as it is the same run but for what a hand did. */
+  /**
+   * A counter that increases with each run, unless only the manual faults
+   * changed.
+   */
   readonly series: number;
   readonly outcome?: Outcome;
   readonly failure?: Failure;
 }
 
 export interface Lab {
-  /** Absent until the address is read. */
+  /** The current place, which is undefined until the URL has been parsed. */
   readonly place: Place | undefined;
-  /** Why the address, or a file, can't be read. */
+  /** The error from reading the URL or a file, or an empty string. */
   readonly trouble: string;
   readonly shown: Shown | undefined;
-  /** Seconds of the run that is under way. */
+  /** The virtual time that the run in progress has reached, in seconds. */
   readonly progress: number | undefined;
   readonly player: Player;
   readonly hunter: Hunter;
-  /** The texts of all programs, without what was changed here. */
+  /** The source code of every program, without the edits made in the page. */
   readonly programs: Catalog["programs"];
-  /** A moment to be looked at closely, in ms: each object once. */
+  /** The time to focus on, in ms. Each request creates a new object. */
   readonly moment: { readonly time: number } | undefined;
-  /** Changes the plan where one is. */
+  /** Updates the current plan. */
   change(how: (plan: Plan) => Plan): void;
-  /** Goes to another place: whoever goes back comes here again. */
+  /** Navigates to a place and adds a history entry. */
   visit(place: Place): void;
-  /** Shows a plan at a moment, in ms. */
+  /** Navigates to a plan and pauses it at `time`, in ms. */
   visitAt(plan: Plan, time: number | undefined): void;
-  /** Does something to the cluster at the playhead's moment. */
+  /** Injects a fault at the playhead. */
   act(deed: Deed): void;
-  /** Shows a run that a hunt has found; `from`: only if that is there still. */
+  /**
+   * Opens a run that a hunt found. If `from` is given, it must still be the
+   * current plan.
+   */
   openFound(run: SimulatedRun, from?: Plan): void;
   sourceOf(plan: Plan): ProgramSource;
-  /** Makes a file with WebAssembly the program. */
+  /** Loads a WebAssembly file as the node program. */
   takeFile(file: File): void;
-  /** Runs the same once more. */
+  /** Reruns the current plan. */
   again(): void;
 }
 
@@ -94,7 +105,8 @@ export function useLab(catalog: Catalog): Lab {
       runner.close();
     };
   }, [runner]);
-  // Here, so that a hunt goes on while one of its runs is looked at.
+  // The hunter is kept here so that a hunt continues while the user views a
+  // run.
   const hunter = useMemo(
     () => new Hunter((source) => new WorkerPool(source)),
     [],
@@ -110,7 +122,7 @@ export function useLab(catalog: Catalog): Lab {
 
   const visit = useAddress({ place, last, setPlace, setTrouble });
 
-  // A file that is saved is run again; others don't matter.
+  // Only a change to the selected program's file triggers a rerun.
   const main = plan && programOf(plan.run);
   const saved = main === undefined ? undefined : programs[main];
   const latest = useRef(programs);
@@ -138,20 +150,23 @@ export function useLab(catalog: Catalog): Lab {
         want: "document",
       }, { progressed: (time) => setProgress(time / 1000) });
       const { document } = outcome;
-      // With a step more it is the same run up to that.
-      const goesOn = last?.run === plan.run && last.edits === plan.edits;
+      // If only the manual faults changed, playback continues from the same
+      // time.
+      const isContinuation = last?.run === plan.run &&
+        last.edits === plan.edits;
       const time = next.current;
       next.current = undefined;
       if (document) {
         if (time !== undefined) play(player, document, time, true);
-        else if (goesOn) play(player, document, player.time, !player.isPlaying);
-        else {
-          const told = momentOfLesson(plan, catalog.pages);
-          play(player, document, told ?? opensAt(document));
+        else if (isContinuation) {
+          play(player, document, player.time, !player.isPlaying);
+        } else {
+          const lessonTime = momentOfLesson(plan, catalog.pages);
+          play(player, document, lessonTime ?? opensAt(document));
         }
       }
       setMoment(time === undefined ? undefined : { time });
-      show({ plan, outcome, series: goesOn ? series : series + 1 });
+      show({ plan, outcome, series: isContinuation ? series : series + 1 });
     } catch (error) {
       if (error instanceof JobCancelled) return;
       const failure = error instanceof JobFailed
@@ -161,12 +176,15 @@ export function useLab(catalog: Catalog): Lab {
     }
     setProgress(undefined);
   }, [runner, player, sourceOf, show, catalog]);
-  // Not when only another view of it is looked at.
+  // Rerun when the plan changes, but not when only its view changes.
   const isFirst = useRef(true);
   const isSeen = plan?.view !== "hunt";
   useEffect(() => {
     if (plan === undefined || !isSeen) return;
-    const timer = setTimeout(() => perform(plan), isFirst.current ? 0 : REST);
+    const timer = setTimeout(
+      () => perform(plan),
+      isFirst.current ? 0 : DEBOUNCE,
+    );
     isFirst.current = false;
     return () => clearTimeout(timer);
   }, [plan?.run, plan?.steps, plan?.edits, isSeen, saved, perform]);

@@ -1,6 +1,5 @@
 /**
- * A worker as the page sees it: one job at a time, and an end for those that
- * never end.
+ * The page's side of a worker. It runs one job at a time and terminates jobs that hang.
  *
  * @module
  */
@@ -12,34 +11,45 @@ import {
   type Request,
 } from "../run/protocol.ts";
 
-/** The job can't be done. The message is a sentence for a person. */
+/**
+ * The error for a job that cannot be completed. Its message is shown to the
+ * user.
+ */
 export class JobFailed extends Error {
   override readonly name = "JobFailed";
   constructor(
     readonly failure: Failure,
-    /** Whether another seed might do better: this one did not end. */
+    /**
+     * Whether the failure is specific to this seed, as with a run that hangs.
+     */
     readonly isOfSeed = false,
   ) {
     super(failure.message);
   }
 }
 
-/** Somebody wanted no more of it. */
+/** The error for a job that was canceled. */
 export class JobCancelled extends Error {
   override readonly name = "JobCancelled";
 }
 
 export interface WorkerOptions {
-  /** So long may a run say nothing, in ms. @default 4000 */
+  /** The inactivity timeout, in ms. @default 4000 */
   readonly patience?: number;
-  /** Told how far it is, in virtual ms. */
+  /** Called with the virtual time that the run has reached, in ms. */
   readonly progressed?: (time: number) => void;
 }
 
-/** Says nothing for so long: it loops. In ms. */
-const PATIENCE = 4000;
+/**
+ * The default inactivity timeout, in ms. A silent run is assumed to be in a
+ * loop.
+ */
+const TIMEOUT = 4000;
 
-/** A blob: a worker from it inherits the page's policy. */
+/**
+ * Returns a blob URL for the worker, so that it inherits the page's Content
+ * Security Policy.
+ */
 function workerAddress(): string {
   const code = document.getElementById("worker")?.textContent ?? "";
   return URL.createObjectURL(new Blob([code], { type: "text/javascript" }));
@@ -47,14 +57,14 @@ function workerAddress(): string {
 
 let address: string | undefined;
 
-interface Current {
+interface RunningJob {
   readonly job: Job;
   readonly resolve: (outcome: Outcome) => void;
   readonly reject: (error: Error) => void;
   readonly options: WorkerOptions;
-  /** Virtual ms, when it last said something. */
+  /** The virtual time of the worker's last report, in ms. */
   time: number;
-  /** What a node was given last, where that is told. */
+  /** The last message delivered to a node, if deliveries are being reported. */
   last?: {
     readonly node: string;
     readonly time: number;
@@ -62,17 +72,19 @@ interface Current {
   };
 }
 
-/** Does one job at a time; a new one ends what is under way. */
+/** A worker that runs one job at a time. A new job cancels the running job. */
 export class Runner {
   #worker: Worker | undefined;
   #isReady = false;
-  #current: Current | undefined;
+  #current: RunningJob | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #id = 0;
 
   /**
-   * @throws {JobFailed} it can't be done, or does not end
-   * @throws {JobCancelled}
+   * Runs a job in the worker.
+   *
+   * @throws {JobFailed} if the job fails or times out
+   * @throws {JobCancelled} if the job is canceled
    */
   run(job: Job, options: WorkerOptions = {}): Promise<Outcome> {
     if (this.#current !== undefined) this.cancel();
@@ -81,23 +93,23 @@ export class Runner {
       this.#worker ??= this.#start();
       const request: Request = { id: ++this.#id, job };
       this.#worker.postMessage(request);
-      this.#wait();
+      this.#resetTimer();
     });
   }
 
-  /** Starts its worker, which takes a while, before there is a job. */
+  /** Starts the worker ahead of the first job, because starting is slow. */
   warm(): void {
     this.#worker ??= this.#start();
   }
 
-  /** Ends what is under way. */
+  /** Cancels the running job. */
   cancel(): void {
     if (this.#current === undefined) return;
     this.#stop();
     this.#settle(({ reject }) => reject(new JobCancelled("cancelled")));
   }
 
-  /** Ends the worker for good. */
+  /** Cancels the running job and terminates the worker. */
   close(): void {
     this.cancel();
     this.#stop();
@@ -106,7 +118,7 @@ export class Runner {
   #start(): Worker {
     address ??= workerAddress();
     const worker = new Worker(address, { type: "module" });
-    worker.onmessage = ({ data }: MessageEvent<Answer>) => this.#hear(data);
+    worker.onmessage = ({ data }: MessageEvent<Answer>) => this.#onAnswer(data);
     worker.onerror = (event) => {
       this.#stop();
       const message = `The worker crashed: ${event.message}`;
@@ -121,17 +133,17 @@ export class Runner {
     this.#isReady = false;
   }
 
-  #settle(how: (current: Current) => void): void {
+  #settle(how: (current: RunningJob) => void): void {
     clearTimeout(this.#timer);
     const current = this.#current;
     this.#current = undefined;
     if (current !== undefined) how(current);
   }
 
-  #hear(answer: Answer): void {
+  #onAnswer(answer: Answer): void {
     if (answer.kind === "ready") {
       this.#isReady = true;
-      if (this.#current !== undefined) this.#wait();
+      if (this.#current !== undefined) this.#resetTimer();
       return;
     }
     if (answer.id !== this.#id) return;
@@ -149,30 +161,33 @@ export class Runner {
     if (answer.kind === "next") current.last = answer;
     else current.options.progressed?.(answer.time);
     if (answer.kind === "judging") clearTimeout(this.#timer);
-    else this.#wait();
+    else this.#resetTimer();
   }
 
-  /** A worker can't be asked anything while a program holds it. */
-  #wait(): void {
+  /**
+   * Restarts the inactivity timer. A timer is needed because a busy worker
+   * cannot respond to messages.
+   */
+  #resetTimer(): void {
     clearTimeout(this.#timer);
-    // It is no run's fault how long a worker takes to start.
+    // The worker's startup time does not count toward the timeout.
     if (!this.#isReady) return;
-    const { patience = PATIENCE } = this.#current?.options ?? {};
-    this.#timer = setTimeout(() => this.#despair(patience), patience);
+    const { patience = TIMEOUT } = this.#current?.options ?? {};
+    this.#timer = setTimeout(() => this.#onTimeout(patience), patience);
   }
 
-  #despair(patience: number): void {
+  #onTimeout(timeout: number): void {
     const current = this.#current;
     if (current === undefined) return;
     this.#stop();
     const { job, time, last, options } = current;
     if (job.tellFrom !== undefined) {
       return this.#settle(({ reject }) =>
-        reject(new JobFailed({ message: neverEnds(patience, last) }, true))
+        reject(new JobFailed({ message: timeoutMessage(timeout, last) }, true))
       );
     }
-    // The run is the same again: this time it tells where it is, from the last
-    // that was heard of it.
+    // Runs are deterministic, so repeat this run to find where it hangs. This
+    // time the worker reports every delivery after its last progress report.
     this.#current = undefined;
     this.run({ ...job, want: undefined, tellFrom: time }, options).then(
       current.resolve,
@@ -181,8 +196,8 @@ export class Runner {
   }
 }
 
-function neverEnds(patience: number, last: Current["last"]): string {
-  const seconds = patience / 1000;
+function timeoutMessage(timeout: number, last: RunningJob["last"]): string {
+  const seconds = timeout / 1000;
   return last === undefined
     ? `The program was stopped because it did not finish starting within ${seconds} s. ` +
       "Check its setup code for an infinite loop."

@@ -1,14 +1,13 @@
 /**
- * The texts that a page has to offer: they come with it, so that it has to ask
- * nobody.
+ * The programs and lessons that are embedded in the page, so that it needs no network requests.
  *
  * @module
  */
 
-/** Texts by the paths of their files from the project's folder. */
+/** File contents, keyed by their paths relative to the project root. */
 export interface Catalog {
-  /** Programs. */
+  /** The source code of the programs. */
   readonly programs: Readonly<Record<string, string>>;
-  /** Lessons' pages, as HTML of the project's own, which is trusted. */
+  /** The lesson pages, as trusted HTML generated from the project's files. */
   readonly pages: Readonly<Record<string, string>>;
 }

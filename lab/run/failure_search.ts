@@ -1,6 +1,5 @@
 /**
- * Hunts for failures among many seeds, and makes them smaller, whoever runs the
- * seeds and whoever looks on.
+ * Searches many seeds for failing runs and shrinks them. This module is independent of the workers and the user interface.
  *
  * @module
  */
@@ -17,36 +16,40 @@ import { type ProgramSource } from "./protocol.ts";
 import { Search, type SearchOptions } from "./search.ts";
 import { type Shrinking } from "./shrinking.ts";
 
-/** Runs seeds side by side, as {@linkcode WorkerPool} does. */
+/** A pool that runs seeds in parallel, such as {@linkcode WorkerPool}. */
 export interface Runs extends Seeds {
-  /** How many at a time. */
+  /** The number of seeds that run concurrently. */
   readonly size: number;
-  /** @throws {Error} no seed can be run, or it was closed */
+  /**
+   * Runs one seed. Rejects if the program cannot run or the pool was closed.
+   */
   run(job: SeedJob): Promise<Verdict>;
-  /** Ends all that is under way. */
+  /** Cancels all jobs. */
   close(): void;
 }
 
 export class Hunter {
-  /** The last one. */
+  /** The latest search. */
   search: Search | undefined;
-  /** What the last one ran. */
+  /** The program that the latest search ran. */
   source: ProgramSource | undefined;
-  /** The place of the seed that somebody looks at. */
+  /** The index of the selected seed. */
   chosen: number | undefined;
-  /** The last one. */
+  /** The state of the latest attempt to shrink a run. */
   shrinking: Shrinking | undefined;
-  #searches: Runs | undefined;
-  #shrinks: Runs | undefined;
+  #searchPool: Runs | undefined;
+  #shrinkPool: Runs | undefined;
   readonly #watchers = new Set<() => void>();
 
-  /** @param now the machine's time, in ms */
+  /** @param now returns the real time, in ms */
   constructor(
     private readonly runsOf: (source: ProgramSource) => Runs,
     private readonly now = () => performance.now(),
   ) {}
 
-  /** Calls back whenever something has changed, until that is forgotten. */
+  /**
+   * Calls `changed` after every change. Returns a function that unsubscribes.
+   */
   watch(changed: () => void): () => void {
     this.#watchers.add(changed);
     return () => this.#watchers.delete(changed);
@@ -54,23 +57,23 @@ export class Hunter {
 
   choose(at: number | undefined): void {
     this.chosen = at;
-    this.#tell();
+    this.#notify();
   }
 
-  /** Runs many seeds, instead of what is searched now. */
+  /** Starts a new search, replacing any search in progress. */
   async hunt(source: ProgramSource, options: SearchOptions): Promise<void> {
     this.stop();
     this.stopShrinking();
-    const runs = this.#searches = this.runsOf(source);
+    const runs = this.#searchPool = this.runsOf(source);
     const search = this.search = new Search(options);
     this.source = source;
     this.chosen = undefined;
     this.shrinking = undefined;
-    this.#tell();
+    this.#notify();
     const begun = this.now();
     const lane = async () => {
       for (let at = search.begin(); at !== undefined; at = search.begin()) {
-        this.#tell();
+        this.#notify();
         const verdict = await runs.run({ run: search.seedOf(at) });
         if (search.isOver) return;
         search.end(at, verdict);
@@ -80,36 +83,37 @@ export class Hunter {
     try {
       await Promise.all(Array.from({ length: runs.size }, lane));
     } catch (error) {
-      // Whoever has stopped it knows.
+      // Errors are expected after the search has been stopped.
       if (!search.isOver) search.trouble = messageOf(error);
     }
     search.isOver = true;
     search.running.clear();
     runs.close();
-    this.#tell();
+    this.#notify();
   }
 
-  /** What was found stays. */
+  /** Stops the search and keeps its results. */
   stop(): void {
     if (this.search) this.search.isOver = true;
-    this.#searches?.close();
+    this.#searchPool?.close();
   }
 
   /**
-   * Makes a failing run smaller.
+   * Shrinks a failing run.
    *
-   * @returns the smallest one, unless it is valid, or somebody stopped it
+   * @returns the smallest failing run, or `undefined` if the run passes or
+   * shrinking is interrupted
    */
   async shrink(
     source: ProgramSource,
     from: SimulatedRun,
   ): Promise<Failure | undefined> {
     this.stopShrinking();
-    const runs = this.#shrinks = this.runsOf(source);
+    const runs = this.#shrinkPool = this.runsOf(source);
     const found: Failure[] = [];
     let count = 0;
-    const tell = (more: Partial<Shrinking> = {}) => {
-      if (this.#shrinks !== runs) return;
+    const publish = (more: Partial<Shrinking> = {}) => {
+      if (this.#shrinkPool !== runs) return;
       const isOver = false;
       this.shrinking = {
         from,
@@ -118,57 +122,58 @@ export class Hunter {
         isOver,
         ...more,
       };
-      this.#tell();
+      this.#notify();
     };
     const seeds: Seeds = {
       async *all(jobs) {
-        for await (const it of runs.all(jobs)) {
+        for await (const result of runs.all(jobs)) {
           count++;
-          tell();
-          yield it;
+          publish();
+          yield result;
         }
       },
     };
-    tell();
+    publish();
     try {
-      // Since it was found, the program may have been changed.
+      // Check the run again, because the program may have changed since it
+      // failed.
       const verdict = await runs.run({ run: from });
       if (verdict.valid === true) {
         const trouble = "This run now passes, so there is nothing to shrink.";
-        tell({ isOver: true, trouble });
+        publish({ isOver: true, trouble });
         return undefined;
       }
       found.push({ run: from, verdict });
-      tell();
+      publish();
       const shrinker = new Shrinker(seeds, found[0], (smaller) => {
         found.push(smaller);
-        tell();
+        publish();
       });
       await shrinker.shrink();
       const { smallest } = shrinker;
       const last = await runs.run({ run: smallest.run, want: "hash" });
-      tell({ isOver: true, hash: shortHash(last) });
-      return this.#shrinks === runs ? smallest : undefined;
+      publish({ isOver: true, hash: shortHash(last) });
+      return this.#shrinkPool === runs ? smallest : undefined;
     } catch (error) {
-      tell({ isOver: true, trouble: messageOf(error) });
+      publish({ isOver: true, trouble: messageOf(error) });
       return undefined;
     } finally {
       runs.close();
     }
   }
 
-  /** What was found stays. */
+  /** Stops shrinking and keeps the runs found so far. */
   stopShrinking(): void {
-    const runs = this.#shrinks;
-    this.#shrinks = undefined;
+    const runs = this.#shrinkPool;
+    this.#shrinkPool = undefined;
     runs?.close();
     const { shrinking } = this;
     if (shrinking === undefined || shrinking.isOver) return;
     this.shrinking = { ...shrinking, isOver: true };
-    this.#tell();
+    this.#notify();
   }
 
-  #tell(): void {
+  #notify(): void {
     for (const changed of [...this.#watchers]) changed();
   }
 }

@@ -1,5 +1,5 @@
 /**
- * What a hand can do to what is in the picture of a run, and in which words.
+ * The faults that the user can inject by clicking a node, link or message, and their labels.
  *
  * @module
  */
@@ -10,23 +10,22 @@ import { Recorded } from "../../viewer/ring/recorded.ts";
 import { linkKey, States } from "../../viewer/ring/state.ts";
 import { type FaultStep } from "../../workbench/cluster/nemeses/fault_script.ts";
 
-/** What is done, but for when. */
+/** A fault step without its time. */
 export type Deed = FaultStep extends infer S
   ? S extends FaultStep ? Omit<S, "at"> : never
   : never;
 
-/** Something that can be done, and what it is called. */
+/** An available action and its label. */
 export interface Offer {
   readonly says: string;
   readonly deed: Deed;
 }
 
-/** How far a clock jumps, and how long a message is held up, in ms. */
+/** The size of a clock jump and of a message delay, in ms. */
 const [JUMP, DELAY] = [1000, 500];
 
 /**
- * All that can be done at a moment, the likeliest first: that is what a click
- * does.
+ * Returns the actions available for a target at a given time. The first action is the default, which a click performs.
  */
 export function offersOf(
   run: RunDocument,
@@ -66,7 +65,10 @@ export function offersOf(
   ];
 }
 
-/** A link's menu also has a message that is on it: so a keyboard reaches that. */
+/**
+ * Returns a target's menu. A link's menu includes a message in flight on that
+ * link, so that keyboard users can reach messages.
+ */
 export const menuOf = (
   run: RunDocument,
   time: number,
@@ -92,12 +94,12 @@ function offersOnLink(
   }));
 }
 
-/** @param at position of the message */
+/** Returns the actions for the message at index `at`. */
 function offersOfMessage({ messages }: RunDocument, at: number): Offer[] {
   const message = messages?.ids?.[at];
   if (messages === undefined || message === undefined) return [];
   const { names, from, to } = messages;
-  const isOfClient = [from, to].some((it) => isClient(names[it[at]]));
+  const isOfClient = [from, to].some((column) => isClient(names[column[at]]));
   return [
     { says: "drop it", deed: { do: "drop", message } },
     {
@@ -110,7 +112,7 @@ function offersOfMessage({ messages }: RunDocument, at: number): Offer[] {
   ];
 }
 
-/** What was done, in words: `killed n4`. */
+/** Describes a fault step in the past tense, such as `killed n4`. */
 export function told(step: FaultStep): string {
   switch (step.do) {
     case "kill":

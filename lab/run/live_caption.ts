@@ -1,5 +1,5 @@
 /**
- * What the first screen says of the cluster beside it.
+ * Chooses the caption that the start screen shows for the state of its cluster.
  *
  * @module
  */
@@ -22,16 +22,23 @@ export interface LiveWords {
     | "missing"
     | "converged";
   readonly title: string;
-  /** What one can do now. */
+  /** A hint about what to do next. */
   readonly next: string;
-  /** Instead of words a button: nodes compare notes, or the lesson begins. */
+  /**
+   * The button that replaces the hint: "compare" turns on gossip and "learn"
+   * opens the lesson.
+   */
   readonly button?: "compare" | "learn";
   readonly mood?: "good" | "bad";
 }
 
-const words = (sentence: Sentence): string => plain(sentence);
+const toText = (sentence: Sentence): string => plain(sentence);
 
-/** @param click `Click`, or `Tap` where there is no mouse */
+/**
+ * * Returns the caption for the cluster's current state.
+ * *
+ * * @param click `Click`, or `Tap` on a device without a mouse
+ */
 export function wordsFor(live: LiveCluster, click: string): LiveWords {
   const { down, cuts, lacking, compares } = live;
   const [[node, count] = ["", 0]] = lacking;
@@ -41,7 +48,7 @@ export function wordsFor(live: LiveCluster, click: string): LiveWords {
     const isOne = down.length === 1;
     return {
       state: "down",
-      title: `${words(list(down))} ${isOne ? "is" : "are"} down. ` +
+      title: `${toText(list(down))} ${isOne ? "is" : "are"} down. ` +
         `Messages sent to ${isOne ? "it" : "them"} are lost`,
       next: `${click} ${isOne ? "it" : "them"} again to restart ${
         isOne ? "it" : "them"
@@ -52,17 +59,17 @@ export function wordsFor(live: LiveCluster, click: string): LiveWords {
   if (cuts.length > 0) {
     return {
       state: "partitioned",
-      title: `${words(list(cuts[0]))} cannot reach each other`,
+      title: `${toText(list(cuts[0]))} cannot reach each other`,
       next: `${click} the link again to heal it.`,
       mood,
     };
   }
-  const numbers = counted(sum, "value");
+  const values = counted(sum, "value");
   if (sum > 0 && compares) {
     return {
       state: "catching-up",
       title: `${node} is asking its peers for the values it missed`,
-      next: `${numbers} to catch up on.`,
+      next: `${values} to catch up on.`,
       mood,
     };
   }

@@ -1,6 +1,5 @@
 /**
- * A small cluster that goes on and on, for whoever breaks one for the first time:
- * a lesson's program, under the simulation's network and clock.
+ * The small cluster on the start screen. It runs a lesson's broadcast program indefinitely on the simulated network and clock.
  *
  * @module
  */
@@ -18,38 +17,40 @@ import { type JournalEvent } from "../../workbench/cluster/network/journal.ts";
 import { type Random } from "../../workbench/cluster/clock/random.ts";
 import { TestCluster } from "../../workbench/testing.ts";
 
-/** How long a message takes, in virtual ms. */
+/** The network latency. All times in this module are in virtual ms. */
 const LATENCY = 600;
-/** From one number to the next, at least and at most. */
+/** The minimum and maximum interval between broadcasts. */
 const [SOONEST, LATEST] = [550, 850];
-/** So long before it arrives, a client's number is seen. */
-const HANDED = 220;
-/** So often it is looked at, at least. */
+/** How long a client's request is visible before it arrives. */
+const REQUEST_TRAVEL = 220;
+/** The interval at which messages on cut links are checked. */
 const STEP = 20;
-/** What is lost is seen for so long. */
-const FADES = 600;
+/** How long a lost message remains visible. */
+const FADE_DURATION = 600;
 /**
- * So many numbers have a slot around each node. The oldest that everybody has
- * makes room for the next.
+ * The number of slots for values in each node's ring. A new value replaces the oldest value that no node is missing.
  */
 const SLOTS = 24;
-/** Numbers that somebody lacks keep so many slots, so that new ones are seen. */
-const KEPT = 16;
-/** The strip shows so much. */
-const SHOWN = 15_000;
+/**
+ * The maximum number of slots for missing values, which leaves room for new
+ * values.
+ */
+const MAX_MISSING_SLOTS = 16;
+/** The time span of the timeline. */
+const TIMELINE_SPAN = 15_000;
 
-/** A number on its way through the cluster. */
+/** A value that a client broadcasts. */
 export interface LiveValue {
   readonly value: number;
-  /** Who was given it. */
+  /** The node that receives the value from the client. */
   readonly node: string;
   readonly at: number;
 }
 
 interface Value extends LiveValue {
-  /** Who has it now. */
+  /** The nodes that currently have the value. */
   readonly known: Set<string>;
-  /** Where it is around each node, if it has a place there still. */
+  /** The value's position in each node's ring, if it still has one. */
   slot?: number;
 }
 
@@ -60,11 +61,11 @@ interface Flight {
   readonly sent: number;
   readonly values: readonly number[];
   readonly isQuestion: boolean;
-  /** When it got lost. */
+  /** The time at which the message was lost. */
   lost?: number;
 }
 
-interface Ended {
+interface Period {
   readonly start: number;
   end?: number;
 }
@@ -75,17 +76,23 @@ export class LiveCluster {
   #values: Value[] = [];
   readonly #flights = new Map<number, Flight>();
   readonly #down = new Set<string>();
-  /** Who was killed, and is back. */
+  /** The nodes that have restarted and not yet caught up. */
   readonly #restarted = new Set<string>();
   readonly #cuts = new Map<string, readonly [string, string]>();
-  /** How many numbers somebody lacks, from when on. */
+  /** The number of missing values over time, as a step function. */
   #steps: (readonly [at: number, count: number])[] = [[0, 0]];
-  /** Each time in which a hand's fault was in force. */
-  #trouble: Ended[] = [];
-  #next: LiveValue = { value: 1, node: "n2", at: HANDED };
-  /** Empty, so that one sees where the newest number is. */
+  /** The periods during which a manual fault was active. */
+  #faultPeriods: Period[] = [];
+  #next: LiveValue = { value: 1, node: "n2", at: REQUEST_TRAVEL };
+  /**
+   * The next slot to use. It stays empty to mark the position of the newest
+   * value.
+   */
   #free = 1;
-  /** Whether nodes tell each other what they know, whoever lacks what. */
+  /**
+   * Whether nodes exchange digests. While this is false, all digests are
+   * dropped.
+   */
   compares = false;
 
   constructor() {
@@ -94,14 +101,14 @@ export class LiveCluster {
       latency: LATENCY,
       seed: "first",
       log: () => {},
-      sink: (event) => this.#see(event),
+      sink: (event) => this.#onEvent(event),
     });
     this.#random = this.#cluster.random.fork("clients");
     this.#cluster.isLost = (_src, _dest, { type }) =>
       type === "digest" && !this.compares;
   }
 
-  /** Virtual ms since it began. */
+  /** The virtual time since the cluster started. */
   get now(): number {
     return this.#cluster.now();
   }
@@ -110,28 +117,31 @@ export class LiveCluster {
     return this.#cluster.ids;
   }
 
-  /** The latest number that a client gave to a node. */
+  /** The value that a client broadcast most recently. */
   get latest(): LiveValue | undefined {
     return this.#values.at(-1);
   }
 
-  /** Who is down, by a hand. */
+  /** The nodes that the user has killed. */
   get down(): readonly string[] {
     return this.nodes.filter((node) => this.#down.has(node));
   }
 
-  /** Which links a hand has cut. */
+  /** The links that the user has cut. */
   get cuts(): readonly (readonly [string, string])[] {
     return [...this.#cuts.values()];
   }
 
-  /** How many numbers each node that is up has missed for good, the most first. */
+  /**
+   * The number of values that each running node has missed, in descending
+   * order.
+   */
   get lacking(): readonly (readonly [node: string, count: number])[] {
     return this.nodes.filter((node) => !this.#down.has(node))
       .map((node) =>
         [
           node,
-          this.#values.filter((it) => this.#slotOf(it, node) === "lacks")
+          this.#values.filter((value) => this.#slotOf(value, node) === "lacks")
             .length,
         ] as const
       )
@@ -139,26 +149,27 @@ export class LiveCluster {
       .toSorted(([, a], [, b]) => b - a);
   }
 
-  /** Whether a node was killed, and has not heard again what it forgot. */
+  /** Returns whether a node has restarted and not yet recovered its values. */
   hasForgotten(node: string): boolean {
     return this.#restarted.has(node);
   }
 
-  /** Lets time pass, in virtual ms. */
+  /** Advances virtual time by `ms`. */
   async pass(ms: number): Promise<void> {
     const end = this.now + ms;
     while (this.now < end) {
       const next = Math.max(this.now, this.#next.at);
-      // What is on a cut link is looked at again and again.
+      // Advance in small steps while a link is cut, to drop messages at its
+      // midpoint.
       const soon = this.#cuts.size > 0 ? this.now + STEP : end;
       await this.#cluster.pass(Math.min(end, next, soon) - this.now);
-      if (this.now >= this.#next.at) this.#give();
+      if (this.now >= this.#next.at) this.#broadcastNext();
       this.#loseAtCuts();
-      this.#count();
+      this.#updateTimeline();
     }
   }
 
-  /** Kills a node, or brings it back. */
+  /** Kills a running node or restarts a killed node. */
   toggleNode(node: string): void {
     if (this.#down.delete(node)) {
       this.#cluster.start(node);
@@ -168,18 +179,18 @@ export class LiveCluster {
       this.#cluster.kill(node);
       for (const { known } of this.#values) known.delete(node);
     }
-    this.#mark();
+    this.#updateFaultPeriods();
   }
 
-  /** Cuts a link, or mends it. */
+  /** Cuts a link, or heals it if it is already cut. */
   toggleLink(link: readonly [string, string]): void {
     const key = link.toSorted().join();
     if (!this.#cuts.delete(key)) this.#cuts.set(key, link);
     this.#loseAtCuts();
-    this.#mark();
+    this.#updateFaultPeriods();
   }
 
-  /** Loses a message that is under way. */
+  /** Drops a message that is in flight. */
   lose(id: number): void {
     this.#cluster.network.touch({
       message: id,
@@ -189,7 +200,7 @@ export class LiveCluster {
     });
   }
 
-  /** The cluster as it is now. */
+  /** Returns the current state of the cluster for drawing. */
   moment(): Moment {
     return {
       nodes: this.nodes.map((node) => this.#nodeNow(node)),
@@ -199,33 +210,38 @@ export class LiveCluster {
           ...this.#cuts.has([a, b].join()) && { cut: "hand" as const },
         }))
       ),
-      messages: [...this.#handedOver(), ...this.#underWay()],
+      messages: [...this.#clientMessages(), ...this.#messagesInFlight()],
     };
   }
 
-  /** How many numbers somebody lacked in the last half minute of whoever looks. */
+  /**
+   * Returns the timeline of missing values, which covers about 30 s of real
+   * time.
+   */
   shape(): Shape {
-    const start = Math.max(0, this.now - SHOWN);
+    const start = Math.max(0, this.now - TIMELINE_SPAN);
     const [, last] = this.#steps.at(-1) ?? [0, 0];
     return {
       caption: "Values missing from running nodes",
       brief: "Values missing",
       steps: this.#steps,
       mood: last === 0 ? "good" : "bad",
-      trouble: this.#trouble.map((it): Trouble => ({
-        start: Math.max(start, it.start),
-        end: it.end ?? this.now,
+      trouble: this.#faultPeriods.map((period): Trouble => ({
+        start: Math.max(start, period.start),
+        end: period.end ?? this.now,
         byHand: true,
       })),
       start,
-      end: start + SHOWN,
+      end: start + TIMELINE_SPAN,
     };
   }
 
-  /** A client gives a number to a node that is up. */
-  #give(): void {
+  /**
+   * Broadcasts the next value, if its node is running, and schedules another.
+   */
+  #broadcastNext(): void {
     const { value, node } = this.#next;
-    const up = this.nodes.filter((it) => !this.#down.has(it));
+    const up = this.nodes.filter((id) => !this.#down.has(id));
     if (!this.#down.has(node)) {
       const known = new Set([node]);
       const slot = this.#free;
@@ -246,25 +262,30 @@ export class LiveCluster {
     };
   }
 
-  /** Frees the slot after the newest number's; what is lost is not forgotten. */
+  /**
+   * Frees a slot for the next value. Values that a node is missing remain
+   * tracked.
+   */
   #makeRoom(): void {
-    const lost = new Set(this.#values.filter((it) => this.#isLacked(it)));
+    const lost = new Set(
+      this.#values.filter((value) => this.#isMissing(value)),
+    );
     const kept = [...lost].filter(({ slot }) => slot !== undefined);
-    if (kept.length > KEPT) kept[0].slot = undefined;
+    if (kept.length > MAX_MISSING_SLOTS) kept[0].slot = undefined;
     const taken = new Set(kept.map(({ slot }) => slot));
     do this.#free = (this.#free + 1) % SLOTS; while (taken.has(this.#free));
-    this.#values = this.#values.filter((it) =>
-      lost.has(it) || it.slot !== undefined && it.slot !== this.#free
+    this.#values = this.#values.filter((value) =>
+      lost.has(value) || value.slot !== undefined && value.slot !== this.#free
     );
   }
 
-  #isLacked(value: Value): boolean {
+  #isMissing(value: Value): boolean {
     return this.nodes.some((node) =>
       !this.#down.has(node) && this.#slotOf(value, node) === "lacks"
     );
   }
 
-  /** What is on a link that is cut gets no further than its middle. */
+  /** Drops the messages that have reached the midpoint of a cut link. */
   #loseAtCuts(): void {
     for (const { id, from, to, sent, lost } of this.#flights.values()) {
       const isCut = this.#cuts.has([from, to].toSorted().join());
@@ -274,7 +295,7 @@ export class LiveCluster {
     }
   }
 
-  #see({ type, time, packet }: JournalEvent): void {
+  #onEvent({ type, time, packet }: JournalEvent): void {
     const { id, src, dest, body } = packet;
     if (isClient(src) || isClient(dest)) return;
     if (type === "send") {
@@ -295,75 +316,79 @@ export class LiveCluster {
       return;
     }
     this.#flights.delete(id);
-    for (const it of this.#values) {
-      if (flight.values.includes(it.value)) it.known.add(dest);
+    for (const value of this.#values) {
+      if (flight.values.includes(value.value)) value.known.add(dest);
     }
   }
 
-  #mark(): void {
-    const hasTrouble = this.#down.size + this.#cuts.size > 0;
-    const last = this.#trouble.at(-1);
+  #updateFaultPeriods(): void {
+    const hasFault = this.#down.size + this.#cuts.size > 0;
+    const last = this.#faultPeriods.at(-1);
     const isOver = last === undefined || last.end !== undefined;
-    if (hasTrouble && isOver) this.#trouble.push({ start: this.now });
-    else if (!hasTrouble && last !== undefined) last.end ??= this.now;
+    if (hasFault && isOver) this.#faultPeriods.push({ start: this.now });
+    else if (!hasFault && last !== undefined) last.end ??= this.now;
   }
 
-  #count(): void {
+  #updateTimeline(): void {
     const { now, lacking } = this;
     const count = lacking.reduce((sum, [, count]) => sum + count, 0);
     for (const node of this.#restarted) {
-      if (!lacking.some(([it]) => it === node)) this.#restarted.delete(node);
+      if (!lacking.some(([id]) => id === node)) this.#restarted.delete(node);
     }
     if (this.#steps.at(-1)?.[1] !== count) this.#steps.push([now, count]);
-    const start = now - SHOWN;
-    // The last one before is still in force when the strip begins.
+    const start = now - TIMELINE_SPAN;
+    // Keep the last step before the timeline starts, because it sets the
+    // initial count.
     const first = this.#steps.findLastIndex(([at]) => at <= start);
     if (first > 0) this.#steps = this.#steps.slice(first);
-    this.#trouble = this.#trouble.filter(({ end = now }) => end >= start);
+    this.#faultPeriods = this.#faultPeriods.filter(({ end = now }) =>
+      end >= start
+    );
     for (const { id, lost = now } of this.#flights.values()) {
-      if (lost < now - FADES) this.#flights.delete(id);
+      if (lost < now - FADE_DURATION) this.#flights.delete(id);
     }
   }
 
   #slotOf({ value, at, known }: Value, node: string): Slot {
     if (known.has(node)) {
-      const hasAll = this.nodes.every((it) =>
-        this.#down.has(it) || known.has(it)
+      const hasAll = this.nodes.every((id) =>
+        this.#down.has(id) || known.has(id)
       );
       return hasAll ? "all" : "has";
     }
     const soon = at + 2 * STEP;
-    // What was missed is missed until it is there, though it is sent again.
-    const comes = this.#flights.values().some((it) =>
-      it.to === node && it.lost === undefined && it.sent <= soon &&
-      it.values.includes(value)
+    // Only the first broadcast counts here. A resent value is missing until it
+    // arrives.
+    const isInFlight = this.#flights.values().some((flight) =>
+      flight.to === node && flight.lost === undefined && flight.sent <= soon &&
+      flight.values.includes(value)
     );
-    // Who compares notes can't find what was forgotten by everybody.
+    // Gossip cannot recover a value that every node has lost.
     const isGone = this.compares && known.size === 0;
-    // It takes a moment until the others are told.
-    return comes || isGone || this.now < soon ? "none" : "lacks";
+    // Allow a short time for the first node to send the value to its peers.
+    return isInFlight || isGone || this.now < soon ? "none" : "lacks";
   }
 
   #nodeNow(name: string): NodeNow {
     if (this.#down.has(name)) return { name, is: "down", byHand: true };
     const rim = Array.from({ length: SLOTS }, (): Slot => "none");
-    for (const it of this.#values) {
-      if (it.slot !== undefined) rim[it.slot] = this.#slotOf(it, name);
+    for (const value of this.#values) {
+      if (value.slot !== undefined) rim[value.slot] = this.#slotOf(value, name);
     }
     return { name, is: "up", rim };
   }
 
-  #handedOver(): MessageNow[] {
+  #clientMessages(): MessageNow[] {
     const { value, node, at } = this.#next;
-    const share = 1 - (at - this.now) / HANDED;
+    const share = 1 - (at - this.now) / REQUEST_TRAVEL;
     if (share < 0 || this.#down.has(node)) return [];
     return [{ id: -value, from: "c0", to: node, share, token: `${value}` }];
   }
 
-  #underWay(): MessageNow[] {
+  #messagesInFlight(): MessageNow[] {
     const { now } = this;
-    return [...this.#flights.values()].map((it) => {
-      const { id, from, to, sent, lost, values, isQuestion } = it;
+    return [...this.#flights.values()].map((flight) => {
+      const { id, from, to, sent, lost, values, isQuestion } = flight;
       const share = Math.min(1, ((lost ?? now) - sent) / LATENCY);
       return {
         id,
@@ -376,16 +401,17 @@ export class LiveCluster {
           : values.length === 1
           ? `${values[0]}`
           : `+${values.length}`,
-        ...lost !== undefined && { lost: Math.min(1, (now - lost) / FADES) },
+        ...lost !== undefined &&
+          { lost: Math.min(1, (now - lost) / FADE_DURATION) },
       };
     });
   }
 }
 
-/** The numbers in a message of the lesson's program. */
+/** Returns the values in a message of the lesson's program. */
 function valuesIn({ runs }: Body): number[] {
   if (!Array.isArray(runs)) return [];
   return runs.flatMap((run: unknown) =>
     Array.isArray(run) && Array.isArray(run[2]) ? run[2] : []
-  ).filter((it) => typeof it === "number");
+  ).filter((value) => typeof value === "number");
 }

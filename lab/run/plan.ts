@@ -1,6 +1,5 @@
 /**
- * What is run in the page: which programs, as they were changed, and how. It is
- * all in the page's address, so that whoever gets that sees the same.
+ * A plan describes what the lab runs: the settings, the edited programs and the manual faults. The URL encodes the whole plan, so sharing it reproduces the run.
  *
  * @module
  */
@@ -16,38 +15,37 @@ import { through } from "../../viewer/run/streams.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { isSame } from "./search.ts";
 
-/** A run, the programs that were changed for it, and what a hand did to it. */
+/** A run with the user's edits and manual faults. */
 export interface Plan {
-  /** Without the hand's steps. */
+  /** The settings, without the manual faults. */
   readonly run: SimulatedRun;
-  /** In the order of time. */
+  /** The manual faults, in time order. */
   readonly steps: readonly FaultStep[];
-  /** Texts of programs that are not the project's, by their paths. */
+  /** The source code of the edited programs, by path. */
   readonly edits: Readonly<Record<string, string>>;
   readonly view: View;
-  /** The lesson's step that is open: `broadcast/1_tell_all`. */
+  /** The open lesson step, such as `broadcast/1_tell_all`. */
   readonly lesson?: string;
 }
 
-/** What is done with the run; `story`: how it happened, and every message. */
+/** The way that a run is displayed. `story` is the run's report. */
 export type View = "play" | "story" | "hunt" | "compare";
 
-/** The path of a run's program from the project's folder. */
+/** Returns the path of a run's program, relative to the project root. */
 export const programOf = (run: SimulatedRun): string =>
   relative("", run.program);
 
-/** What the file of a plan's steps is called. */
+/** The file name used for a plan's fault script. */
 export const STEPS_FILE = "faults.jsonl";
 
-/** The run of a plan, with the hand's steps. */
+/** Returns a plan's run, including its manual faults. */
 export const runOf = ({ run, steps }: Plan): SimulatedRun =>
   steps.length === 0
     ? run
     : { ...run, scriptOfFaults: { file: STEPS_FILE, steps } };
 
 /**
- * The plan of a run that was made of a plan's, such as one of its seeds: the
- * programs are the same, and steps by hand are the plan's own again.
+ * Returns the plan for a run derived from `plan`, such as one of a hunt's seeds. The edits are kept, and the run's fault script becomes the manual faults.
  */
 export const planFor = (plan: Plan, run: SimulatedRun): Plan => ({
   ...plan,
@@ -56,24 +54,27 @@ export const planFor = (plan: Plan, run: SimulatedRun): Plan => ({
   view: "play",
 });
 
-/** Whether two plans run the same programs in the same way. */
+/**
+ * Returns whether two plans run the same programs with the same settings and
+ * faults.
+ */
 export const isSamePlan = (a: Plan, b: Plan): boolean =>
   isSame(runOf(a), runOf(b)) &&
   JSON.stringify(a.edits) === JSON.stringify(b.edits);
 
-/** The same with one step more. */
+/** Returns a copy of the plan with an additional manual fault. */
 export const withStep = (plan: Plan, step: FaultStep): Plan => ({
   ...plan,
   steps: [...plan.steps, step].sort((a, b) => a.at - b.at),
 });
 
-/** The same with its program as it was before it was changed. */
+/** Returns a copy of the plan without the edits to its main program. */
 export function unedited(plan: Plan): Plan {
   const { [programOf(plan.run)]: _, ...edits } = plan.edits;
   return { ...plan, edits };
 }
 
-/** A plan with other flags: `words` are those of `simulate`. */
+/** Creates a plan from the command-line arguments of `simulate`. */
 export const planOf = (words: readonly string[]): Plan => ({
   run: parseRun(words),
   steps: [],
@@ -81,35 +82,34 @@ export const planOf = (words: readonly string[]): Plan => ({
   view: "play",
 });
 
-/** What a lesson's claim says, to be seen. */
+/** Creates the plan that demonstrates a lesson's claim. */
 export const ofClaim = (step: Step, claim: Claim, lesson?: string): Plan => ({
   ...planOf(wordsOf(step, claim)),
   lesson,
 });
 
 /**
- * A plan whose dials are turned: flags without their dashes, and their values; a
- * value that is empty, or a switch's "false", takes a flag back.
+ * Returns a copy of the plan with some flags overridden. `flags` maps flag names, without dashes, to values. An empty value, or "false" for a switch, clears the flag.
  *
- * @throws {UsageError}
+ * @throws {UsageError} if a flag or value is invalid
  */
 export function turned(plan: Plan, flags: URLSearchParams): Plan {
   const words = wordsFor(plan.run);
   const end = words.indexOf("--");
-  const [own, rest] = end < 0
+  const [current, rest] = end < 0
     ? [words, []]
     : [words.slice(0, end), words.slice(end)];
-  const more = [...flags].flatMap(([name, value]) =>
+  const overrides = [...flags].flatMap(([name, value]) =>
     value === "true" ? [`--${name}`] : [`--${name}=${value}`]
   );
-  // A flag that is given twice is what it was last.
-  return { ...plan, run: parseRun([...own, ...more, ...rest]) };
+  // If a flag appears twice, the last value wins.
+  return { ...plan, run: parseRun([...current, ...overrides, ...rest]) };
 }
 
 const views: readonly View[] = ["play", "story", "hunt", "compare"];
 const [STEPS, CODE, LESSON] = ["steps", "code", "lesson"];
 
-/** The address of a plan, as a hash. */
+/** Encodes a plan as a URL hash. */
 export async function addressOf(plan: Plan): Promise<string> {
   const { run, steps, edits, view, lesson } = plan;
   const parts = [wordsFor(run).map(encodeURIComponent).join("+")];
@@ -124,14 +124,14 @@ export async function addressOf(plan: Plan): Promise<string> {
 }
 
 /**
- * The plan of an address.
+ * Decodes a plan from a URL hash.
  *
- * @returns undefined if it has none
- * @throws {Error} it was cut off or changed
+ * @returns `undefined` if the hash does not contain a plan
+ * @throws {Error} if the hash is truncated or damaged
  */
 export async function planIn(hash: string): Promise<Plan | undefined> {
   const slash = hash.indexOf("/");
-  const view = views.find((it) => hash.slice(1, slash) === it);
+  const view = views.find((name) => hash.slice(1, slash) === name);
   if (view === undefined) return undefined;
   const [words, ...parts] = hash.slice(slash + 1).split("&");
   const given = new Map(parts.map((part): [string, string] => {
@@ -150,12 +150,12 @@ export async function planIn(hash: string): Promise<Plan | undefined> {
   };
 }
 
-/** Whatever an address says, these are texts. */
+/** Keeps only the string entries, because a URL can contain anything. */
 function editsIn(value: unknown): Record<string, string> {
   if (typeof value !== "object" || value === null) return {};
   return Object.fromEntries(
-    Object.entries(value).filter((it): it is [string, string] =>
-      typeof it[1] === "string"
+    Object.entries(value).filter((entry): entry is [string, string] =>
+      typeof entry[1] === "string"
     ),
   );
 }
@@ -165,18 +165,20 @@ async function deflated(text: string): Promise<string> {
     new CompressionStream("deflate"),
     new TextEncoder().encode(text),
   );
-  const binary = Array.from(bytes, (it) => String.fromCharCode(it)).join("");
+  const binary = Array.from(bytes, (byte) => String.fromCharCode(byte)).join(
+    "",
+  );
   return btoa(binary).replaceAll("+", "-").replaceAll("/", "_")
     .replace(/=+$/, "");
 }
 
-/** @throws {Error} it is not what {@linkcode deflated} made */
+/** Reverses {@linkcode deflated}. Throws if the text is damaged. */
 async function inflated(text: string): Promise<string> {
   try {
     const binary = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
     const bytes = await through(
       new DecompressionStream("deflate"),
-      Uint8Array.from(binary, (it) => it.charCodeAt(0)),
+      Uint8Array.from(binary, (character) => character.charCodeAt(0)),
     );
     return new TextDecoder().decode(bytes);
   } catch {

@@ -1,5 +1,5 @@
 /**
- * When a run is seen first, and when a hand does something to it.
+ * Chooses the time at which playback starts and the time of a manual fault.
  *
  * @module
  */
@@ -8,8 +8,7 @@ import { type RunDocument } from "../../viewer/run/document.ts";
 import { Recorded } from "../../viewer/ring/recorded.ts";
 
 /**
- * Where a run is seen first: just before what its first finding begins with; else
- * in the first trouble; else when there is something to be seen.
+ * Returns the time at which playback starts: just before the first step of the first finding. Without a finding, playback starts at the first fault, or else a third of the way through the operations.
  */
 export function opensAt(run: RunDocument): number {
   const [finding] = run.findings;
@@ -19,7 +18,8 @@ export function opensAt(run: RunDocument): number {
     return justAfter(fault.start);
   }
   const first = finding?.steps[0];
-  // A request is told when it ends; it is seen travelling when it begins.
+  // A finding refers to the end of a request, but playback should show it being
+  // sent.
   const position = operationPosition(run, first?.operation);
   const at = operations[position ?? -1]?.start ?? first?.at ??
     fault?.start ??
@@ -28,8 +28,7 @@ export function opensAt(run: RunDocument): number {
 }
 
 /**
- * When something is done by who sees what there is at a time: after all of that
- * has happened, so that it stays as it was. In whole µs.
+ * Returns the first whole microsecond after `time`, in ms. A fault injected then cannot change the events that the user has already seen.
  */
 export const justAfter = (time: number): number =>
   (Math.floor(time * 1000) + 1) / 1000;

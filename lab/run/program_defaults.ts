@@ -1,6 +1,5 @@
 /**
- * Runs that suit their programs: whoever takes another program, or a challenge,
- * is judged by what that program is for.
+ * Adjusts a run's settings when the user selects another program, workload, challenge or fault, so that the combination still makes sense.
  *
  * @module
  */
@@ -17,13 +16,18 @@ import {
 } from "../../workbench/workloads/challenges.ts";
 import { programOf } from "./plan.ts";
 
-/** A program: its path from the project's folder, and its text as it is now. */
+/**
+ * A program's path, relative to the project root, and its current source code.
+ */
 export interface Written {
   readonly path: string;
   readonly text: string;
 }
 
-/** What a program serves; undefined if its text does not say so. */
+/**
+ * Returns the workload that a program serves, according to its source or its
+ * lesson.
+ */
 export function workloadOf({ path, text }: Written): string | undefined {
   const [, served = ""] = /\bserve\(\s*["'`]([\w-]+)["'`]/.exec(text) ?? [];
   if (knownWorkload(served) !== undefined) return served;
@@ -32,7 +36,7 @@ export function workloadOf({ path, text }: Written): string | undefined {
   return step && parseRun(wordsOf(step, step.claims[0])).workload;
 }
 
-/** Another workload, with its own flags as they are by default. */
+/** Switches a run to another workload, with that workload's default flags. */
 export function withWorkload(
   run: SimulatedRun,
   workload: string,
@@ -42,14 +46,15 @@ export function withWorkload(
     ...run,
     workload,
     own: Object.fromEntries(
-      Object.entries(flags).map(([flag, it]) => [camel(flag), it.default]),
+      Object.entries(flags).map((
+        [flag, definition],
+      ) => [camel(flag), definition.default]),
     ),
   };
 }
 
 /**
- * Faults of other kinds. The first comes after twice the interval at the latest:
- * where the run could end before, the interval is a quarter of its time.
+ * Sets a run's fault kinds. The first fault can take up to twice the interval to occur. If the run could end before then, the interval becomes a quarter of the time limit.
  */
 export function withFaults(
   run: SimulatedRun,
@@ -64,7 +69,10 @@ export function withFaults(
   };
 }
 
-/** Another program, which has arguments of its own, and maybe another workload. */
+/**
+ * Switches a run to another program and its workload, and clears the program's
+ * arguments.
+ */
 export function withProgram(run: SimulatedRun, program: Written): SimulatedRun {
   const workload = workloadOf(program) ?? run.workload;
   const same = workload === run.workload ? run : withWorkload(run, workload);
@@ -72,8 +80,7 @@ export function withProgram(run: SimulatedRun, program: Written): SimulatedRun {
 }
 
 /**
- * A challenge's command, for a short while, with the same luck. The program stays
- * if it is for that; else it is the project's own.
+ * Switches to the short version of a challenge, keeping the seed. The current program is kept if it serves the challenge's workload. Otherwise the project's solution is used.
  */
 export function withChallenge(
   run: SimulatedRun,
@@ -81,15 +88,15 @@ export function withChallenge(
   text: string,
 ): SimulatedRun {
   const path = programOf(run);
-  const asked = parseRun([
+  const challengeRun = parseRun([
     ...runArguments(challenge, "short"),
     "--program",
     challenge.script,
     "--seed",
     run.seed,
   ]);
-  const served = workloadOf({ path, text }) ?? asked.workload;
-  return served === asked.workload
-    ? { ...asked, program: run.program, args: run.args }
-    : asked;
+  const served = workloadOf({ path, text }) ?? challengeRun.workload;
+  return served === challengeRun.workload
+    ? { ...challengeRun, program: run.program, args: run.args }
+    : challengeRun;
 }

@@ -1,6 +1,5 @@
 /**
- * What a page and its workers say to each other: a page asks for one run at a
- * time, a worker tells how far it is, and then what came of it.
+ * The messages between the page and its workers. The page requests one run at a time, and the worker reports its progress and then the outcome.
  *
  * @module
  */
@@ -9,79 +8,88 @@ import { type Measured } from "../../workbench/store/figures.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Verdict } from "../../workbench/search/verdict.ts";
 
-/** A program as texts, which a worker makes runnable, or compiled. */
+/** A program, as source files or as a compiled WebAssembly module. */
 export interface ProgramSource {
   /** Path of the module whose default export is the node's program. */
   readonly main: string;
-  /** All modules but the library's, by their paths from the project's folder. */
+  /**
+   * The source of every module outside the library, by path from the project
+   * root.
+   */
   readonly files: Readonly<Record<string, string>>;
-  /** Programs in other languages, by the names of their files. */
+  /** The WebAssembly modules, by file name. */
   readonly compiled?: Readonly<Record<string, WebAssembly.Module>>;
 }
 
-/** A run to be done. */
+/** A run for a worker to perform. */
 export interface Job {
   readonly run: SimulatedRun;
   readonly source: ProgramSource;
   /**
-   * What is wanted beyond the verdict: all that a page shows, a hash of the
-   * journal, a trace that a person can read.
+   * The output required besides the verdict: the document that the page displays, a hash of the journal, or a readable trace.
    */
   readonly want?: "document" | "hash" | "trace";
-  /** From this virtual time on, in ms, tell what each node is about to do. */
+  /**
+   * The virtual time, in ms, from which the worker reports each delivery in
+   * advance.
+   */
   readonly tellFrom?: number;
 }
 
-/** From the page. */
+/** A message from the page to a worker. */
 export interface Request {
   readonly id: number;
   readonly job: Job;
 }
 
-/** What can't be run, and where that is written. */
+/** An error in a program, with its location if known. */
 export interface Failure {
-  /** A sentence for a person. */
+  /** The message to show to the user. */
   readonly message: string;
   readonly file?: string;
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line?: number;
-  /** From 1. */
+  /** The column number, starting at 1. */
   readonly column?: number;
 }
 
-/** What came of a job. */
+/** The result of a job. */
 export interface Outcome {
   readonly verdict: Verdict;
-  /** Set if it was asked for. */
+  /** The run's document, if the job requested it. */
   readonly document?: RunDocument;
   readonly measured: Measured;
-  /** What the nodes logged, at most {@linkcode MAX_LOG} of it. */
+  /** The first {@linkcode MAX_LOG} lines that the nodes logged. */
   readonly log: readonly LogLine[];
-  /** The first error that the program threw, and where. */
+  /** The first error that the program threw. */
   readonly thrown?: Failure;
-  /** How long the run itself took, in ms of the machine's time. */
+  /** The real time that the run took, in ms. */
   readonly took: number;
 }
 
-/** Something that a node said to its developer. */
+/** A line that a node logged. */
 export interface LogLine {
-  /** `program` if nobody can tell which. */
+  /** The node's ID, or `program` if the node is unknown. */
   readonly node: string;
-  /** Virtual ms. */
+  /** The virtual time, in ms. */
   readonly time: number;
   readonly text: string;
 }
 
 export const MAX_LOG = 1000;
 
-/** From a worker. */
+/** A message from a worker to the page. */
 export type Answer =
   | { readonly kind: "ready" }
-  /** It is alive; `time` is virtual, in ms. */
+  /** The run has reached the virtual time `time`, in ms. */
   | { readonly id: number; readonly kind: "progress"; readonly time: number }
-  /** The run is over: the verdict may take its time. */
+  /**
+   * The run has ended and is being checked, so the timeout no longer applies.
+   */
   | { readonly id: number; readonly kind: "judging"; readonly time: number }
-  /** What a node is about to be given, see {@linkcode Job.tellFrom}. */
+  /**
+   * A message is about to be delivered to a node. See {@linkcode Job.tellFrom}.
+   */
   | {
     readonly id: number;
     readonly kind: "next";

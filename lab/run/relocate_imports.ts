@@ -1,24 +1,26 @@
 /**
- * A program's text for another place: what it imports by a relative path stays
- * what it was.
+ * Rewrites a module's relative imports so that they still resolve after the module is moved.
  *
  * @module
  */
 import { dirname, join, relative } from "pathe";
 
 /**
- * @param text of a module
- * @param from its path from the project's folder
- * @param to where it is to be
+ * Returns a module's source with its imports adjusted for a new location.
+ *
+ * @param text the module's source code
+ * @param from the current path, relative to the project root
+ * @param to the new path
  */
 export function moved(text: string, from: string, to: string): string {
   return text.replaceAll(
-    // From a statement's begin to its specifier: a clause has no quotes.
+    // Match up to the statement's first quote, which always opens the
+    // specifier.
     /^(\s*(?:import|export)\b[^"';]*?)(["'])(\.{1,2}\/[^"'\n]*)\2/gm,
     (_, before: string, quote: string, specifier: string) => {
       const path = relative(dirname(to), join(dirname(from), specifier));
-      const own = path.startsWith("../") ? path : `./${path}`;
-      return `${before}${quote}${own}${quote}`;
+      const relocated = path.startsWith("../") ? path : `./${path}`;
+      return `${before}${quote}${relocated}${quote}`;
     },
   );
 }

@@ -1,5 +1,5 @@
 /**
- * Where in the lab one is, as its addresses say it.
+ * Converts between URL hashes and places in the lab.
  *
  * @module
  */
@@ -21,25 +21,28 @@ import {
   type View,
 } from "./plan.ts";
 
-/** A screen; most are about a plan. */
+/** A screen of the lab, with its plan if it has one. */
 export type Place =
   | { readonly screen: "start" | "lessons" }
   | { readonly screen: "plan"; readonly plan: Plan };
 
-/** A step of a lesson, by its address: `broadcast/1_tell_all`. */
+/** A lesson step, found by an address such as `broadcast/1_tell_all`. */
 export interface Found {
   readonly lesson: Lesson;
   readonly step: Step;
-  /** From 0. */
+  /** The step's index in its lesson. */
   readonly at: number;
 }
 
-/** @param address without a step it is the lesson's first */
+/**
+ * Looks up a lesson step. An address without a step names the lesson's first
+ * step.
+ */
 export function findStep(address: string): Found | undefined {
   const [id, name] = address.split("/");
-  const lesson = lessons.find((it) => it.id === id);
-  const at = lesson?.steps.findIndex((it) =>
-    name === undefined || it.id === name
+  const lesson = lessons.find((lesson) => lesson.id === id);
+  const at = lesson?.steps.findIndex((step) =>
+    name === undefined || step.id === name
   );
   if (lesson === undefined || at === undefined || at < 0) return undefined;
   return { lesson, at, step: lesson.steps[at] };
@@ -48,8 +51,8 @@ export function findStep(address: string): Found | undefined {
 export const addressOfStep = ({ id }: Lesson, step: Step): string =>
   `${id}/${step.id}`;
 
-/** Where one begins who has no plan yet: what each view shows best. */
-const first: Readonly<Record<"play" | "hunt", string>> = {
+/** The flags of the example run that each view starts with. */
+const defaultFlags: Readonly<Record<"play" | "hunt", string>> = {
   play: "-w broadcast --program lessons/broadcast/2_until_heard.ts " +
     "--node-count 5 --rate 10 --time-limit 10 --latency 20 " +
     "--nemesis partition --nemesis-interval 3 --seed lesson/1",
@@ -58,9 +61,9 @@ const first: Readonly<Record<"play" | "hunt", string>> = {
     "--p-loss 0.0003 --seed luck",
 };
 
-/** What a view shows to whoever comes without a plan. */
+/** Returns the plan that a view shows when the URL has none. */
 export const firstPlan = (view: View): Plan => ({
-  ...planOf(first[view === "hunt" ? view : "play"].split(" ")),
+  ...planOf(defaultFlags[view === "hunt" ? view : "play"].split(" ")),
   view,
 });
 
@@ -71,10 +74,10 @@ const views: Readonly<Record<string, View>> = {
 };
 
 /**
- * The place of an address.
+ * Returns the place that a URL hash names.
  *
- * @param before what one was about until now, if anything
- * @throws {Error} it was cut off or changed, or there is no such lesson
+ * @param before the previous plan, which a short hash such as `#hunt` reuses
+ * @throws {Error} if the hash is damaged or names an unknown lesson
  */
 export async function placeIn(hash: string, before?: Plan): Promise<Place> {
   const name = hash.slice(1);
@@ -100,13 +103,12 @@ export async function placeIn(hash: string, before?: Plan): Promise<Place> {
   return plan === undefined ? { screen: "start" } : { screen: "plan", plan };
 }
 
-/** What a claim of a lesson's says, to be seen beside its text. */
+/** Returns the plan that demonstrates a claim next to its lesson's text. */
 export const planOfClaim = ({ lesson, step }: Found, claim: Claim): Plan =>
   ofClaim(step, claim, addressOfStep(lesson, step));
 
 /**
- * A lesson's program, to be changed: under the first trial that it fails, so that
- * there is something to mend, unless it fails already.
+ * Returns the plan for editing a lesson's program. Unless the current run already fails, it switches to the first trial that fails, so that the learner has a bug to fix.
  */
 export function planToMend(
   found: Found,
@@ -120,10 +122,15 @@ export function planToMend(
   return { ...to, lesson: undefined };
 }
 
-/** So far apart are nodes where fly.io asks for no distance: to be seen. */
-const APART = 20;
+/**
+ * The latency, in ms, that makes messages visible in a challenge with no
+ * latency.
+ */
+const VISIBLE_LATENCY = 20;
 
-/** The beginning of a program of the learner's own, and who judges it. */
+/**
+ * Returns the plan that runs a lesson's starter program under its challenge.
+ */
 export function planOfOwn({ own }: Lesson): Plan {
   const challenge = challenges.find(({ id }) => id === own.challenge);
   if (challenge === undefined) throw new TypeError(`no ${own.challenge}`);
@@ -134,10 +141,13 @@ export function planOfOwn({ own }: Lesson): Plan {
     "--seed",
     "mine",
   ]);
-  return { ...plan, run: { ...run, latency: run.latency || APART } };
+  return { ...plan, run: { ...run, latency: run.latency || VISIBLE_LATENCY } };
 }
 
-/** The claim of its lesson that a plan shows, from 0; -1: another run. */
+/**
+ * Returns the index of the lesson claim that a plan demonstrates, or -1 if
+ * there is none.
+ */
 export function claimShown(plan: Plan): number {
   const found = plan.lesson === undefined ? undefined : findStep(plan.lesson);
   if (found === undefined) return -1;
@@ -147,8 +157,7 @@ export function claimShown(plan: Plan): number {
 }
 
 /**
- * When a plan's run is as its lesson's text first says, in ms; undefined if the
- * text names no moment of it.
+ * Returns the first time, in ms, that the lesson's text mentions for a plan's run, or `undefined` if it mentions none.
  */
 export function momentOfLesson(
   plan: Plan,
@@ -159,7 +168,10 @@ export function momentOfLesson(
   return found && momentTold(pages[found.step.text] ?? "", claim);
 }
 
-/** The address of a place, as a hash: short where a lesson says it all. */
+/**
+ * Returns the URL hash of a place, in short form if a lesson defines the whole
+ * plan.
+ */
 export async function addressOfPlace(place: Place): Promise<string> {
   if (place.screen !== "plan") {
     return place.screen === "start" ? "#" : "#lesson";

@@ -1,5 +1,5 @@
 /**
- * What a run was, in a line: how many nodes, how far apart, which trouble.
+ * Formats one-line summaries of a run's verdict, load, latency and faults.
  *
  * @module
  */
@@ -19,17 +19,20 @@ export function headlineOf(run: RunDocument): string {
   return plain(finding.headline);
 }
 
-/** What a headline speaks of, beside a picture that shows one moment. */
+/**
+ * Returns the period that the headline covers, which distinguishes it from the
+ * single moment that the cluster shows.
+ */
 export const spanOf = (run: RunDocument): string =>
   run.forgiven || run.valid === false && lostValues(run).length > 0
     ? "At the end"
     : "In the whole run";
 
-/** `5 nodes, 10 requests a second`. */
+/** Describes the load, such as `5 nodes, 10 requests per second`. */
 export const loadOf = ({ nodeIds, rate }: SimulatedRun): string =>
   `${counted(nodeIds.length, "node")}, ${counted(rate, "request")} per second`;
 
-/** `a message takes 20 ms`. */
+/** Describes the latency, such as `20 ms latency`. */
 export const distanceOf = ({ latency, latencyDist }: SimulatedRun): string =>
   latency === 0
     ? "no latency"
@@ -43,11 +46,14 @@ const faults: Readonly<Record<string, string>> = {
   membership: "membership changes",
 };
 
-/** Faults by their names: `links are cut, nodes are paused`. */
+/** Describes fault kinds, such as `network partitions, node pauses`. */
 export const troubleIn = (nemesis: readonly string[]): string =>
-  nemesis.map((it) => faults[it] ?? it).join(", ");
+  nemesis.map((kind) => faults[kind] ?? kind).join(", ");
 
-/** What a history calls each kind of fault, and what is said if it has none. */
+/**
+ * For each fault kind, the pattern of its `f` in a history and the note to show
+ * if it never occurred.
+ */
 const unseen: Readonly<Record<string, readonly [f: RegExp, says: string]>> = {
   partition: [/^(start-partition|cut)$/, "no partition occurred"],
   kill: [/^kill$/, "no node was killed"],
@@ -57,9 +63,7 @@ const unseen: Readonly<Record<string, readonly [f: RegExp, says: string]>> = {
 };
 
 /**
- * `No link was cut in this run`: faults that were asked for and did not happen,
- * so that the verdict says nothing of them. Undefined if all happened, or if
- * the run did not hold even without them.
+ * Returns a note such as `No partition occurred in this run` if requested faults never occurred, because a passing verdict then proves nothing about them. Returns `undefined` if all of them occurred or the run did not pass.
  */
 export function troubleMissing(
   { nemesis }: SimulatedRun,
@@ -67,21 +71,24 @@ export function troubleMissing(
 ): string | undefined {
   if (valid !== true) return undefined;
   const missing = nemesis.flatMap((kind) => {
-    const [f, says] = unseen[kind] ?? [];
-    const isMissing = f && !faults.some((it) => f.test(it.f));
-    return isMissing && says ? [says] : [];
+    const [f, note] = unseen[kind] ?? [];
+    const isMissing = f && !faults.some((fault) => f.test(fault.f));
+    return isMissing && note ? [note] : [];
   });
   if (missing.length === 0) return undefined;
-  const words = plain(list(missing));
-  return `${words[0].toUpperCase()}${words.slice(1)} in this run`;
+  const text = plain(list(missing));
+  return `${text[0].toUpperCase()}${text.slice(1)} in this run`;
 }
 
-/** `links are cut, 2 messages in 100 get lost`. */
+/**
+ * Describes all of a run's faults, including message loss, duplication and
+ * clock skew.
+ */
 export function troubleOf(run: SimulatedRun): string {
   const { nemesis } = run;
-  const told = [
+  const parts = [
     ...nemesis.length > 0 ? [troubleIn(nemesis)] : [],
     ...mishapsOf(run),
   ];
-  return told.length === 0 ? "no faults" : told.join(", ");
+  return parts.length === 0 ? "no faults" : parts.join(", ");
 }

@@ -1,11 +1,11 @@
 /**
- * Which runs of a list are shown.
+ * Filters the list of stored runs.
  *
  * @module
  */
 import { type ListedRun } from "../../viewer/run/listing.ts";
 
-/** What a run came to, in a word; most urgent first. */
+/** The statuses of a run, with the most urgent first. */
 export const kinds = [
   "invalid",
   "unknown",
@@ -22,24 +22,32 @@ export function kindOf({ state, valid }: ListedRun): Kind {
 }
 
 export interface Search {
-  /** Words, all of which must be somewhere in the line. */
+  /** Space-separated words, each of which must occur in the run's details. */
   readonly text: string;
   readonly kind: Kind | "all";
   readonly workload: string;
 }
 
-/** Those that are looked for, in their order. */
+/** Returns the runs that match a filter, in their original order. */
 export function shown(
   runs: readonly ListedRun[],
   { text, kind, workload }: Search,
 ): ListedRun[] {
-  const words = text.toLowerCase().split(/\s+/).filter((it) => it !== "");
+  const words = text.toLowerCase().split(/\s+/).filter((word) => word !== "");
   return runs.filter((run) => {
     if (kind !== "all" && kindOf(run) !== kind) return false;
     if (workload !== "all" && run.workload !== workload) return false;
     const { id, told = "", seed = "", nemesis = "", program = "" } = run;
-    const all = [id, run.workload, told, seed, nemesis, program, kindOf(run)];
-    const line = all.join("\n")
+    const fields = [
+      id,
+      run.workload,
+      told,
+      seed,
+      nemesis,
+      program,
+      kindOf(run),
+    ];
+    const line = fields.join("\n")
       .toLowerCase();
     return words.every((word) => line.includes(word));
   });

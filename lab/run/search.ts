@@ -1,5 +1,5 @@
 /**
- * Many seeds of one run, and what has come of them so far.
+ * Tracks the progress and the verdicts of a search over many seeds.
  *
  * @module
  */
@@ -7,34 +7,38 @@ import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Verdict } from "../../workbench/search/verdict.ts";
 import { plain } from "../../checkers/findings/sentence.ts";
 
-/** What a search is to do. */
+/** The settings of a search. */
 export interface SearchOptions {
-  /** Each seed's is this one's, and a number. */
+  /** The base run. Each seed is this run's seed with a number appended. */
   readonly run: SimulatedRun;
-  /** How many seeds. */
+  /** The number of seeds. */
   readonly count: number;
-  /** Whether it begins no more seeds once one is invalid. */
+  /** Whether to stop starting seeds after the first invalid run. */
   readonly stopsAtFirst: boolean;
 }
 
-/** Seeds are told by their places, from 0. */
+/**
+ * The state of a search. Seeds are identified by their index, starting at 0.
+ */
 export class Search {
   readonly run: SimulatedRun;
   readonly count: number;
-  /** By place; those that are not known yet are left out. */
+  /** The verdicts by index. Unfinished runs have none. */
   readonly verdicts: (Verdict | undefined)[];
   readonly running = new Set<number>();
-  /** Those that are invalid or unknown, in order. */
+  /** The indexes of the invalid and unknown runs, in ascending order. */
   readonly failures: number[] = [];
-  /** The same, by each thing that was found, as a command line counts them. */
+  /**
+   * The failures grouped by kind of finding, as the command line counts them.
+   */
   readonly kinds = new Map<string, number[]>();
   valid = 0;
   invalid = 0;
   unknown = 0;
   isOver = false;
-  /** How long it has taken, in ms. */
+  /** The elapsed time, in ms. */
   took = 0;
-  /** Why no seed can be run. */
+  /** The error that prevents every seed from running, or an empty string. */
   trouble = "";
   #next = 0;
 
@@ -45,26 +49,31 @@ export class Search {
     this.verdicts = Array.from({ length: count });
   }
 
-  /** How many have ended. */
+  /** The number of finished runs. */
   get done(): number {
     return this.valid + this.invalid + this.unknown;
   }
 
-  /** As `simulate --seeds` numbers them. */
+  /**
+   * Returns the run at an index. Seeds are numbered as in `simulate --seeds`.
+   */
   seedOf(at: number): SimulatedRun {
     return { ...this.run, seed: `${this.run.seed}/${at + 1}` };
   }
 
-  /** The place of a run, if it is one of the seeds. */
+  /** Returns the index of a run, if it belongs to this search. */
   placeOf(run: SimulatedRun): number | undefined {
     const base = `${this.run.seed}/`;
     if (!run.seed.startsWith(base)) return undefined;
     const at = Number(run.seed.slice(base.length)) - 1;
-    const isPlace = Number.isInteger(at) && at >= 0 && at < this.count;
-    return isPlace && isSame(run, this.seedOf(at)) ? at : undefined;
+    const isIndex = Number.isInteger(at) && at >= 0 && at < this.count;
+    return isIndex && isSame(run, this.seedOf(at)) ? at : undefined;
   }
 
-  /** @returns the next seed to be run, or that there is none */
+  /**
+   * Marks the next seed as running and returns its index, or `undefined` if the
+   * search should stop.
+   */
   begin(): number | undefined {
     const hasEnough = this.options.stopsAtFirst && this.invalid > 0;
     if (this.isOver || hasEnough || this.#next >= this.count) return undefined;
@@ -91,17 +100,23 @@ export class Search {
   }
 }
 
-/** Whether two runs do the same, byte by byte. */
+/**
+ * Returns whether two runs have identical settings, and thus identical
+ * journals.
+ */
 export const isSame = (a: SimulatedRun, b: SimulatedRun): boolean =>
   JSON.stringify(Object.entries(a).toSorted()) ===
     JSON.stringify(Object.entries(b).toSorted());
 
-/** Nearly all come in order. */
+/**
+ * Inserts into a sorted list. The scan starts at the end because most results
+ * arrive in order.
+ */
 function insert(list: number[], n: number): void {
-  list.splice(list.findLastIndex((it) => it < n) + 1, 0, n);
+  list.splice(list.findLastIndex((item) => item < n) + 1, 0, n);
 }
 
-/** A verdict in a few words: `holds`, `lost, stale`. */
+/** Returns a short label for a verdict, such as `passed` or `lost, stale`. */
 export const wordOf = ({ valid, kinds }: Verdict): string =>
   valid === true
     ? "passed"
@@ -111,7 +126,7 @@ export const wordOf = ({ valid, kinds }: Verdict): string =>
 export const firstHeadline = ({ findings }: Verdict): string | undefined =>
   findings.length > 0 ? plain(findings[0].headline) : undefined;
 
-/** What was found, the most frequent first. */
+/** Returns the kinds of finding with their seeds, the most frequent first. */
 export const kindsOf = (
   { kinds }: Search,
 ): [kind: string, places: readonly number[]][] =>

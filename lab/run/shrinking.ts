@@ -1,5 +1,5 @@
 /**
- * The way from a failing run to a smaller one, in figures and words.
+ * Measures and describes the steps from a failing run to a smaller failing run.
  *
  * @module
  */
@@ -7,30 +7,33 @@ import { counted } from "../../checkers/findings/words.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Failure } from "../../workbench/search/shrinker.ts";
 
-/** How far it is. */
+/** The progress of shrinking. */
 export interface Shrinking {
-  /** What is made smaller. */
+  /** The original run. */
   readonly from: SimulatedRun;
-  /** From the first failure to the smallest so far; none before it is known. */
+  /**
+   * The failures from the original to the smallest so far. Empty until the
+   * original is confirmed to fail.
+   */
   readonly found: readonly Failure[];
-  /** How many runs it took so far. */
+  /** The number of runs tried so far. */
   readonly runs: number;
   readonly isOver: boolean;
-  /** Of the smallest one's journal, if that is over. */
+  /** The journal hash of the smallest run, set when shrinking finishes. */
   readonly hash?: string;
-  /** Why there is nothing smaller. */
+  /** The reason that the run could not be shrunk. */
   readonly trouble?: string;
 }
 
-/** How large a run is. */
+/** The size of a run. */
 export interface Size {
   readonly nodes: number;
-  /** Seconds. */
+  /** The time limit, in seconds. */
   readonly time: number;
-  /** Before the final ones. */
+  /** The number of operations, excluding the final operations. */
   readonly operations: number;
   readonly faults: number;
-  /** What a hand did. */
+  /** The number of manual faults. */
   readonly steps: number;
 }
 
@@ -56,29 +59,29 @@ export function sizeInWords(failure: Failure): string {
   ].join(", ");
 }
 
-/** What is less than it was: `5 nodes became 2, 10 s became 0.3 s`. */
+/** Describes what shrank, such as `5 nodes became 2, 10 s became 0.3 s`. */
 export function madeSmaller(before: Failure, after: Failure): string {
   const [was, is] = [sizeOf(before), sizeOf(after)];
-  const told: readonly (readonly [number, number, string])[] = [
+  const counts: readonly (readonly [number, number, string])[] = [
     [was.nodes, is.nodes, "nodes"],
     [was.operations, is.operations, "requests"],
     [was.faults, is.faults, "faults"],
     [was.steps, is.steps, "manual faults"],
   ];
   return [
-    ...told.flatMap(([a, b, what]) =>
-      b < a ? [`${a} ${what} became ${b}`] : []
+    ...counts.flatMap(([a, b, unit]) =>
+      b < a ? [`${a} ${unit} became ${b}`] : []
     ),
     ...is.time < was.time ? [`${was.time} s became ${is.time} s`] : [],
   ].join(", ");
 }
 
-/** What a reduction took away, in words. */
+/** Describes what one shrinking step removed. */
 export function changeOf(before: SimulatedRun, after: SimulatedRun): string {
-  const gone = before.nemesis.filter((it) => !after.nemesis.includes(it));
+  const gone = before.nemesis.filter((kind) => !after.nemesis.includes(kind));
   const differs = (key: keyof SimulatedRun) =>
     JSON.stringify(before[key]) !== JSON.stringify(after[key]);
-  const told: readonly (readonly [boolean, string])[] = [
+  const changes: readonly (readonly [boolean, string])[] = [
     [differs("pDuplicate"), "no duplication"],
     [differs("pLoss"), "no random message loss"],
     [differs("clockSkew"), "no clock skew"],
@@ -96,5 +99,7 @@ export function changeOf(before: SimulatedRun, after: SimulatedRun): string {
     [differs("keepFaults"), "fewer faults"],
     [differs("scriptOfFaults"), "fewer manual faults"],
   ];
-  return told.flatMap(([isSo, words]) => isSo ? [words] : []).join("; ");
+  return changes.flatMap(([applies, label]) => applies ? [label] : []).join(
+    "; ",
+  );
 }

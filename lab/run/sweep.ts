@@ -1,5 +1,5 @@
 /**
- * The same run along one dial: what it costs in messages, and what in time.
+ * Repeats a run over a range of values for one setting and measures messages per operation and latency.
  *
  * @module
  */
@@ -9,17 +9,20 @@ import { numbered } from "../../workbench/run/run_flags.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Verdict } from "../../workbench/search/verdict.ts";
 
-/** Something that can be turned. */
+/** A setting that can be swept. */
 export interface Dial {
   readonly name: string;
-  /** Values to begin with, between commas. */
+  /** The default values, separated by commas. */
   readonly values: string;
-  /** An option that the program must have: `max-wait`. */
+  /** The option that the program must support, such as `max-wait`. */
   readonly option?: string;
   turn(run: SimulatedRun, value: number): SimulatedRun;
 }
 
-/** Nodes `n0`, `n1`, ..., with as many clients for each as there were. */
+/**
+ * Returns the settings for `count` nodes, keeping the number of clients per
+ * node.
+ */
 export function withNodes(
   { nodeIds, concurrency }: SimulatedRun,
   count: number,
@@ -28,7 +31,7 @@ export function withNodes(
   return { nodeIds: numbered(count), concurrency: each * count };
 }
 
-/** An argument of the program's own. */
+/** Creates a setting that is passed to the program as an argument. */
 const argument = (flag: string, values: string): Dial => ({
   name: `the program's ${flag}`,
   values,
@@ -66,36 +69,49 @@ export const dials: readonly Dial[] = [
   },
 ];
 
-/** Those that a program can be run with, as far as its text tells. */
+/**
+ * Returns the settings that apply to a program, judging by the options that its
+ * source mentions.
+ */
 export const dialsFor = (text: string): Dial[] =>
   dials.filter(({ option = "" }) => text.includes(option));
 
-/** What one value came to: of several seeds, the middle one. */
+/** The results for one value. Each figure is the median over several seeds. */
 export interface Point {
   readonly value: number;
-  /** Invalid if one of the seeds was. */
+  /** The combined verdict, which is invalid if any seed was invalid. */
   readonly valid: Validity;
   readonly msgsPerOp: number;
-  /** Until all nodes had it, or until the operation was done; in ms. */
+  /**
+   * The median time for a value to reach every node, or for an operation to
+   * complete, in ms.
+   */
   readonly median: number;
   readonly max: number;
 }
 
-/** Seeds of each value. */
+/** The number of seeds run for each value. */
 const SEEDS = 3;
 
-/** The numbers of a text. @throws {RangeError} it has others */
+/**
+ * Parses a comma-separated list. Throws a `RangeError` unless every item is a
+ * non-negative number.
+ */
 export function valuesIn(text: string): number[] {
-  return text.split(",").map((it) => {
-    const value = Number(it);
-    if (it.trim() !== "" && value >= 0 && value < Infinity) return value;
+  return text.split(",").map((item) => {
+    const value = Number(item);
+    if (item.trim() !== "" && value >= 0 && value < Infinity) return value;
     throw new RangeError(
-      `Enter non-negative numbers separated by commas, such as 0, 50, 100, not "${it}".`,
+      `Enter non-negative numbers separated by commas, such as 0, 50, 100, not "${item}".`,
     );
   });
 }
 
-/** @param measure does one run */
+/**
+ * * Runs the sweep and yields a point for each value, in order.
+ * *
+ * * @param measure performs one run
+ */
 export async function* sweep(
   run: SimulatedRun,
   dial: Dial,
@@ -105,17 +121,19 @@ export async function* sweep(
     readonly measured?: Measured;
   }>,
 ): AsyncGenerator<Point> {
-  const all = valuesIn(values).map((value) => ({
+  const batches = valuesIn(values).map((value) => ({
     value,
     runs: Array.from({ length: SEEDS }, (_, i) => {
       const turned = dial.turn(run, value);
       return measure({ ...turned, seed: `${run.seed}/sweep/${i + 1}` });
     }),
   }));
-  for (const { runs } of all) for (const it of runs) it.catch(() => {});
-  for (const { value, runs } of all) {
+  for (const { runs } of batches) {
+    for (const pending of runs) pending.catch(() => {});
+  }
+  for (const { value, runs } of batches) {
     const outcomes = await Promise.all(runs);
-    const of = (read: (measured: Measured) => number | undefined) =>
+    const medianOf = (read: (measured: Measured) => number | undefined) =>
       median(
         outcomes.flatMap(({ measured }) =>
           measured === undefined ? [] : read(measured) ?? []
@@ -126,10 +144,10 @@ export async function* sweep(
       value,
       valid: verdicts.includes(false)
         ? false
-        : verdicts.every((it) => it === true) || "unknown",
-      msgsPerOp: of(({ msgsPerOp }) => msgsPerOp),
-      median: of(({ stable, latency }) => (stable ?? latency)?.median),
-      max: of(({ stable, latency }) => (stable ?? latency)?.max),
+        : verdicts.every((valid) => valid === true) || "unknown",
+      msgsPerOp: medianOf(({ msgsPerOp }) => msgsPerOp),
+      median: medianOf(({ stable, latency }) => (stable ?? latency)?.median),
+      max: medianOf(({ stable, latency }) => (stable ?? latency)?.max),
     };
   }
 }

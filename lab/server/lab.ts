@@ -1,5 +1,5 @@
 /**
- * The command `lab`: shows all runs in a browser.
+ * The `lab` command, which serves the lab and the stored runs to a browser.
  *
  * @module
  */
@@ -40,7 +40,9 @@ const syntax: Command = {
 
 export const command: CommandModule = { syntax, run: labCommand };
 
-/** @throws {UsageError} */
+/**
+ * Parses the command's arguments. Throws a `UsageError` if they are invalid.
+ */
 function parseLabOptions(args: readonly string[]) {
   const given = new Arguments(args, syntax);
   const { port, noOpen } = given.values(flags);
@@ -54,14 +56,14 @@ function parseLabOptions(args: readonly string[]) {
   return { folder, port, noOpen };
 }
 
-/** What there is to look at. */
+/** The bundles that the lab serves. */
 const pages = ["runs", "app", "editor", "worker"] as const;
 
 /**
- * Serves until the signal comes.
+ * Serves the lab until `signal` is aborted.
  *
- * @throws {UsageError} there is no such store
- * @throws {RunError} the port is taken
+ * @throws {UsageError} if the store does not exist
+ * @throws {RunError} if the port is in use
  */
 export async function labCommand(
   args: readonly string[],
@@ -87,18 +89,26 @@ export async function labCommand(
   return 0;
 }
 
-/** Makes what the first to look would wait for, and says so if that takes long. */
+/**
+ * Builds the bundles ahead of the first request, and prints a notice if they
+ * are not cached.
+ */
 export function makePages(
-  tell: (line: string) => void,
+  print: (line: string) => void,
   maker = { isBundled, bundle },
 ): void {
   if (!pages.every(maker.isBundled)) {
-    tell("Building the lab's pages. This takes a few seconds the first time …");
+    print(
+      "Building the lab's pages. This takes a few seconds the first time …",
+    );
   }
   for (const page of pages) maker.bundle(page);
 }
 
-/** @throws {RunError} the port is taken, or not ours to take */
+/**
+ * Starts the server. Throws a `RunError` if the port is in use or not
+ * permitted.
+ */
 async function listenOn(
   port: number,
   signal: AbortSignal,
@@ -109,17 +119,17 @@ async function listenOn(
   } catch (error) {
     const isTaken = error instanceof Error && "code" in error &&
       error.code === "EADDRINUSE";
-    const why = isTaken
+    const reason = isTaken
       ? "it is already in use, possibly by another lab"
       : messageOf(error);
     throw new RunError(
-      `Cannot listen on port ${port}: ${why}. Choose another port with ` +
+      `Cannot listen on port ${port}: ${reason}. Choose another port with ` +
         `${calledAs("lab")} --port N, or use --port 0 for any free port.`,
     );
   }
 }
 
-/** @throws {UsageError} */
+/** Throws a `UsageError` if the folder does not exist or is a single run. */
 function checkStore(folder: string): void {
   if (!existsSync(folder) || !statSync(folder).isDirectory()) {
     throw new UsageError(`there is no folder ${folder}`);

@@ -1,5 +1,5 @@
 /**
- * A server for functions from a request to a response, in Deno and in Node.js.
+ * An HTTP server for `Request` to `Response` handlers that works in Deno and Node.js.
  *
  * @module
  */
@@ -13,18 +13,19 @@ import { type AddressInfo } from "node:net";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 
-/** A server that listens. */
+/** A running server. */
 export interface Listening {
   readonly port: number;
-  /** Resolves when it has ended. */
+  /** A promise that resolves when the server has closed. */
   readonly finished: Promise<unknown>;
 }
 
 /**
- * Listens on this machine's own address until the signal comes.
+ * Listens on 127.0.0.1 until `signal` is aborted.
  *
- * @param port 0: any that is free
- * @throws {Error} the port can't be used; its `code` is EADDRINUSE if it is taken
+ * @param port the port number, or 0 for any free port
+ * @throws {Error} if the port cannot be used. The `code` is EADDRINUSE if the
+ * port is in use.
  */
 export async function listen(
   port: number,
@@ -67,7 +68,10 @@ async function answer(
   else await pipeline(Readable.fromWeb(response.body), outgoing);
 }
 
-/** More than any request of the lab's page has, in characters. */
+/**
+ * The maximum length of a request body, in characters. The lab's own requests
+ * are far shorter.
+ */
 const MAX_BODY = 1 << 16;
 
 async function textOf(incoming: IncomingMessage): Promise<string> {

@@ -1,5 +1,5 @@
 /**
- * All runs of a store, newest first, each read once.
+ * Lists the runs in a store, newest first, and caches their summaries.
  *
  * @module
  */
@@ -35,36 +35,45 @@ import {
   isUnderWay,
 } from "../../workbench/store/run_folder.ts";
 
-/** So long runs are read for one listing, in ms; the rest are for the next. */
+/**
+ * The time that one listing may spend reading runs, in ms. Later listings read
+ * the rest.
+ */
 const BUDGET = 300;
 
-/** Longer results are not worth the wait; their report still shows them. */
+/**
+ * The maximum size of results.json, in bytes. Larger results appear only in the
+ * run's report.
+ */
 const MAX_RESULTS = 50 << 20;
 
-interface Known {
-  /** What it was read from, and when that was written. */
+interface CacheEntry {
+  /**
+   * The sizes and modification times of the files that the summary came from.
+   */
   readonly mark: string;
   readonly run: ListedRun;
 }
 
 /** The runs in a folder such as `store/`. */
 export class Runs {
-  readonly #known = new Map<string, Known>();
+  readonly #cache = new Map<string, CacheEntry>();
 
-  /** @param store absolute; need not be there */
+  /** @param store the absolute path of the folder, which need not exist */
   constructor(readonly store: string) {}
 
   /**
-   * @param budget ms that may go into reading what is new
-   * @returns newest first; what there was no time for is `unread`
+   * Returns the runs, newest first. Runs that were not read in time have the state `unread`.
+   *
+   * @param budget the time to spend reading uncached runs, in ms
    */
   async list(budget = BUDGET): Promise<ListedRun[]> {
     const ids = (await this.#ids()).toSorted(byDate);
     const runs: ListedRun[] = [];
     let spent = 0;
     for (const id of ids) {
-      const mark = markOf(`${this.store}/${id}`);
-      let run = this.#kept(id, mark);
+      const mark = fingerprintOf(`${this.store}/${id}`);
+      let run = this.#cached(id, mark);
       if (run === undefined && spent < budget) {
         const begin = performance.now();
         run = await this.#read(id, mark);
@@ -74,32 +83,35 @@ export class Runs {
       }
       if (run !== undefined) runs.push(run);
     }
-    const gone = new Set(this.#known.keys()).difference(new Set(ids));
-    for (const id of gone) this.#known.delete(id);
+    const gone = new Set(this.#cache.keys()).difference(new Set(ids));
+    for (const id of gone) this.#cache.delete(id);
     return runs;
   }
 
-  /** One run; undefined if there is none of that name. */
+  /** Returns the run with this ID, or `undefined` if there is none. */
   async find(id: string): Promise<ListedRun | undefined> {
     const ids = await this.#ids();
     if (!ids.includes(id)) return undefined;
-    const mark = markOf(`${this.store}/${id}`);
-    return this.#kept(id, mark) ?? await this.#read(id, mark);
+    const mark = fingerprintOf(`${this.store}/${id}`);
+    return this.#cached(id, mark) ?? await this.#read(id, mark);
   }
 
-  /** Folders two levels below the store; links are not followed. */
+  /**
+   * Lists the folders two levels below the store, without following symbolic
+   * links.
+   */
   async #ids(): Promise<string[]> {
     const workloads = await foldersIn(this.store);
-    const all = await Promise.all(workloads.map(async (workload) => {
+    const ids = await Promise.all(workloads.map(async (workload) => {
       const names = await foldersIn(`${this.store}/${workload}`);
       return names.map((name) => `${workload}/${name}`);
     }));
-    return all.flat();
+    return ids.flat();
   }
 
-  /** What is known of a run, if that is still so. */
-  #kept(id: string, mark: string): ListedRun | undefined {
-    const known = this.#known.get(id);
+  /** Returns a run's cached summary, if it is still current. */
+  #cached(id: string, mark: string): ListedRun | undefined {
+    const known = this.#cache.get(id);
     return known?.mark === mark && known.run.state !== "under way"
       ? known.run
       : undefined;
@@ -107,12 +119,12 @@ export class Runs {
 
   async #read(id: string, mark: string): Promise<ListedRun | undefined> {
     const run = await readRun(`${this.store}/${id}`, id);
-    if (run !== undefined) this.#known.set(id, { mark, run });
+    if (run !== undefined) this.#cache.set(id, { mark, run });
     return run;
   }
 }
 
-/** By what their folders' names say, newest first. */
+/** Orders runs by the date in their folder names, newest first. */
 function byDate(a: string, b: string): number {
   const [x, y] = [a, b].map((id) => dateOf(basename(id)) ?? "");
   return x === y ? (a < b ? 1 : -1) : x < y ? 1 : -1;
@@ -121,21 +133,22 @@ function byDate(a: string, b: string): number {
 async function foldersIn(path: string): Promise<string[]> {
   try {
     const entries = await readdir(path, { withFileTypes: true });
-    return entries.filter((it) => it.isDirectory()).map(({ name }) => name);
+    return entries.filter((entry) => entry.isDirectory()).map(({ name }) =>
+      name
+    );
   } catch {
-    return []; // it is not there, or has just been removed
+    return []; // The folder does not exist or has just been removed.
   }
 }
 
 /**
- * Changes when a run's verdict does. At once, not as a promise: for thousands
- * of runs the waiting would take longer than the looking.
+ * Returns a fingerprint that changes when a run's verdict changes. This is synchronous because, with thousands of runs, promises would cost more than the system calls.
  */
-function markOf(folder: string): string {
+function fingerprintOf(folder: string): string {
   const found = ["results.json", "results.edn", ""].map((name) =>
     statSync(`${folder}/${name}`, { throwIfNoEntry: false })
   );
-  return found.map((it) => `${it?.mtimeMs}/${it?.size}`).join();
+  return found.map((stats) => `${stats?.mtimeMs}/${stats?.size}`).join();
 }
 
 const nameOf = (id: string) => ({
@@ -144,7 +157,7 @@ const nameOf = (id: string) => ({
   date: dateOf(basename(id)),
 });
 
-/** @returns undefined if it is no run's folder */
+/** Reads a run's summary. Returns `undefined` if the folder is not a run. */
 async function readRun(
   folder: string,
   id: string,
@@ -161,19 +174,19 @@ async function readRun(
       };
     }
     return author === "workbench"
-      ? { ...name, ...await readOurs(folder) }
-      : { ...name, ...readTheirs(folder) };
+      ? { ...name, ...await readWorkbenchRun(folder) }
+      : { ...name, ...readJepsenRun(folder) };
   } catch (error) {
     const told = messageOf(error);
     return { ...name, author: "workbench", state: "damaged", told };
   }
 }
 
-type Read = Omit<ListedRun, "id" | "date" | "workload"> & {
+type RunSummary = Omit<ListedRun, "id" | "date" | "workload"> & {
   readonly workload?: string;
 };
 
-async function readOurs(folder: string): Promise<Read> {
+async function readWorkbenchRun(folder: string): Promise<RunSummary> {
   const author = "workbench";
   const results = await lstat(`${folder}/results.json`).catch(() => undefined);
   if (results === undefined) {
@@ -194,7 +207,7 @@ async function readOurs(folder: string): Promise<Read> {
   const options = await readObject(folder, "test.json");
   const latencies = objectOf(result.latencies);
   const workload = objectOf(result.workload);
-  const at = workload.stableLatencies === undefined
+  const quantiles = workload.stableLatencies === undefined
     ? latencies
     : objectOf(workload.stableLatencies);
   const { nodeIds, nemesis, seed, bin, program = bin } = options;
@@ -215,8 +228,8 @@ async function readOurs(folder: string): Promise<Read> {
     forgiven: forgivenIn(workload),
     seed: text(seed),
     msgsPerOp: numberOf(objectOf(objectOf(result.net).servers).msgsPerOp),
-    median: numberOf(at["0.5"]),
-    max: numberOf(at["1"]),
+    median: numberOf(quantiles["0.5"]),
+    max: numberOf(quantiles["1"]),
     ...summarize(findingsOf(describedOf(result))),
     program: typeof program === "string" ? basename(program) : undefined,
   };
@@ -250,7 +263,9 @@ function sentenceOf(value: unknown): Sentence | undefined {
   );
 }
 
-/** @throws {Error} naming the file, and what is wrong with it */
+/**
+ * Reads a JSON object. If that fails, the error names the file and the problem.
+ */
 async function readObject(
   folder: string,
   name: string,
@@ -268,7 +283,7 @@ async function readObject(
   }
 }
 
-function readTheirs(folder: string): Read {
+function readJepsenRun(folder: string): RunSummary {
   const { workload, nodes } = readJepsenSetup(folder);
   const about = { author: "jepsen", workload } as const;
   const results = readJepsenResults(folder);

@@ -1,11 +1,10 @@
 /**
- * The lab's answers to a browser: the list of runs, their reports and files.
+ * The lab's request handler, which serves the pages, the list of runs and each run's report and files.
  *
- * Whoever can open a page in this browser can send requests here, so only pages
- * of this very server are answered, and by the name of this machine only: a
- * foreign name may have been pointed here since (DNS rebinding). What lies in a
- * store may come from anybody: its pages run in a sandbox, without a way to this
- * server.
+ * Any page open in the user's browser can send requests to this server, so it
+ * accepts only requests from its own pages. It also requires a loopback host
+ * name, to prevent DNS rebinding. The files in a store are untrusted, so they
+ * are served in a sandbox that cannot reach this server.
  *
  * @module
  */
@@ -29,11 +28,11 @@ import {
 import { Runs } from "./runs.ts";
 import { signatureOf } from "./signature.ts";
 
-/** Answers requests; knows nothing of ports and sockets. */
+/** A request handler, independent of ports and sockets. */
 export type Handler = (request: Request) => Promise<Response>;
 
-/** What a page of ours may do. */
-const OUR_POLICY = [
+/** The Content Security Policy for the lab's own pages. */
+const PAGE_POLICY = [
   "default-src 'none'",
   "script-src 'self'",
   "style-src 'self'",
@@ -44,7 +43,10 @@ const OUR_POLICY = [
   "frame-ancestors 'none'",
 ].join("; ");
 
-/** What a report may do: draw. It is a stranger to this server. */
+/**
+ * The policy for reports, which may run scripts but have no access to this
+ * server.
+ */
 const REPORT_POLICY = [
   "sandbox allow-scripts",
   "default-src 'none'",
@@ -56,12 +58,18 @@ const REPORT_POLICY = [
   "frame-ancestors 'none'",
 ].join("; ");
 
-/** What any other file may do: be looked at. */
+/**
+ * The policy for all other files, which may be displayed but cannot run
+ * scripts.
+ */
 const FILE_POLICY =
   "sandbox; default-src 'none'; style-src 'unsafe-inline'; img-src data:; " +
   "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-/** How files are shown; all others are text, or saved. */
+/**
+ * Content types by extension. Other files are served as plain text or as
+ * downloads.
+ */
 const types: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",
   ".png": "image/png",
@@ -69,22 +77,24 @@ const types: Readonly<Record<string, string>> = {
 };
 const binaries: ReadonlySet<string> = new Set([".jepsen", ".fressian", ".gz"]);
 
-/** A request that is not answered as it was meant, and why. */
-class Refusal extends Error {
+/** An error that becomes an HTTP error response. */
+class HttpError extends Error {
   constructor(readonly status: number, message: string) {
     super(message);
   }
 }
 
 /**
- * @param store absolute
- * @param port which it is reached by
+ * Creates the lab's request handler.
+ *
+ * @param store the absolute path of the store
+ * @param port the port that the server listens on
  */
 export function labOf(store: string, port: number): Handler {
   const runs = new Runs(store);
   const token = randomBytes(32).toString("base64url");
-  const hosts = ["127.0.0.1", "localhost", "[::1]"].map((it) =>
-    `${it}:${port}`
+  const hosts = ["127.0.0.1", "localhost", "[::1]"].map((host) =>
+    `${host}:${port}`
   );
 
   const answer: Handler = async (request) => {
@@ -93,12 +103,12 @@ export function labOf(store: string, port: number): Handler {
     checkSource(request, hosts);
     if (method === "POST") {
       if (pathname !== "/delete") {
-        throw new Refusal(405, "Only /delete accepts POST.");
+        throw new HttpError(405, "Only /delete accepts POST.");
       }
       return await remove(request, runs, token);
     }
     if (method !== "GET" && method !== "HEAD") {
-      throw new Refusal(
+      throw new HttpError(
         405,
         `${method} is not supported. Use GET, HEAD or POST.`,
       );
@@ -107,9 +117,13 @@ export function labOf(store: string, port: number): Handler {
       ? pathname.slice("/runs/".length)
       : undefined;
     if (rest !== undefined) return await file(runs, rest, method);
-    if (pathname === "/") return ours("text/html", page(token));
-    if (pathname === "/page.js") return ours("text/javascript", bundle("runs"));
-    if (pathname === "/page.css") return ours("text/css", playgroundStyle());
+    if (pathname === "/") return pageResponse("text/html", page(token));
+    if (pathname === "/page.js") {
+      return pageResponse("text/javascript", bundle("runs"));
+    }
+    if (pathname === "/page.css") {
+      return pageResponse("text/css", playgroundStyle());
+    }
     if (pathname === "/runs") return list(request, runs);
     if (pathname.startsWith("/shapes/")) {
       return await shape(runs, pathname.slice("/shapes/".length));
@@ -123,7 +137,7 @@ export function labOf(store: string, port: number): Handler {
     if (pathname.startsWith("/playground/")) {
       return playground(request, pathname.slice("/playground/".length));
     }
-    throw new Refusal(404, `There is nothing at ${pathname}.`);
+    throw new HttpError(404, `There is nothing at ${pathname}.`);
   };
 
   return async (request) => {
@@ -131,9 +145,9 @@ export function labOf(store: string, port: number): Handler {
     try {
       response = await answer(request);
     } catch (error) {
-      const status = error instanceof Refusal ? error.status : 500;
-      const words = messageOf(error);
-      response = text(status, words);
+      const status = error instanceof HttpError ? error.status : 500;
+      const message = messageOf(error);
+      response = text(status, message);
     }
     const { headers } = response;
     headers.set("X-Content-Type-Options", "nosniff");
@@ -147,34 +161,37 @@ export function labOf(store: string, port: number): Handler {
   };
 }
 
-/** @throws {Refusal} it comes from elsewhere */
+/**
+ * Throws an `HttpError` if the request comes from another host, origin or site.
+ */
 function checkSource(
   { headers, method }: Request,
   hosts: readonly string[],
 ): void {
   const host = headers.get("Host") ?? "";
   if (!hosts.includes(host.toLowerCase())) {
-    throw new Refusal(
+    throw new HttpError(
       403,
       `The host "${host}" is not allowed. Use one of ${hosts.join(", ")}.`,
     );
   }
   const origin = headers.get("Origin");
   if (origin !== null && origin !== `http://${host}`) {
-    throw new Refusal(403, `Pages from ${origin} may not access the lab.`);
+    throw new HttpError(403, `Pages from ${origin} may not access the lab.`);
   }
   const site = headers.get("Sec-Fetch-Site") ?? "none";
-  // Somebody who follows a link from elsewhere may look, but no script may.
+  // Allow a user to follow a link from another site, but reject that site's
+  // scripts.
   const isLink = (method === "GET" || method === "HEAD") &&
     headers.get("Sec-Fetch-Mode") === "navigate" &&
     headers.get("Sec-Fetch-Dest") === "document";
   if (site !== "none" && site !== "same-origin" && !isLink) {
-    throw new Refusal(403, "Pages from other sites may not access the lab.");
+    throw new HttpError(403, "Pages from other sites may not access the lab.");
   }
 }
 
-function text(status: number, words: string): Response {
-  return new Response(`${words}\n`, {
+function text(status: number, message: string): Response {
+  return new Response(`${message}\n`, {
     status,
     headers: {
       "Content-Type": "text/plain; charset=utf-8",
@@ -183,11 +200,11 @@ function text(status: number, words: string): Response {
   });
 }
 
-const ours = (type: string, body: string) =>
+const pageResponse = (type: string, body: string) =>
   new Response(body, {
     headers: {
       "Content-Type": `${type}; charset=utf-8`,
-      "Content-Security-Policy": OUR_POLICY,
+      "Content-Security-Policy": PAGE_POLICY,
     },
   });
 
@@ -211,7 +228,7 @@ const page = (token: string) =>
 </html>
 `;
 
-/** All runs; nothing if they are those that the page has. */
+/** Responds with the list of runs, or with 304 if it has not changed. */
 async function list(request: Request, runs: Runs): Promise<Response> {
   const listing: Listing = {
     store: relative("", runs.store) || ".",
@@ -220,50 +237,62 @@ async function list(request: Request, runs: Runs): Promise<Response> {
   return tagged(request, listing);
 }
 
-/** How a run went, small; null if that would take too long. */
+/**
+ * Responds with a run's sparkline, or with `null` if it has none or is too
+ * large.
+ */
 async function shape(runs: Runs, rest: string): Promise<Response> {
   const id = rest.split("/").map(decoded).join("/");
   const run = await runs.find(id);
   if (run === undefined) {
-    throw new Refusal(404, `There is no run ${id} in the store.`);
+    throw new HttpError(404, `There is no run ${id} in the store.`);
   }
   const found = run.state === "judged"
     ? await signatureOf(`${runs.store}/${id}`)
     : undefined;
-  return ours("application/json", JSON.stringify(found ?? null));
+  return pageResponse("application/json", JSON.stringify(found ?? null));
 }
 
-/** JSON; nothing if it is what the page has. */
+/**
+ * Responds with JSON and an ETag, or with 304 if the client's copy is current.
+ */
 function tagged(request: Request, value: object): Response {
   const body = JSON.stringify(value);
   const tag = `"${createHash("sha256").update(body).digest("base64url")}"`;
   const response = request.headers.get("If-None-Match") === tag
     ? new Response(null, { status: 304 })
-    : ours("application/json", body);
+    : pageResponse("application/json", body);
   response.headers.set("ETag", tag);
   return response;
 }
 
-/** The page in which clusters run; what runs there does so in the browser. */
+/**
+ * Serves the lab's main page and its assets. Programs run only in the browser.
+ */
 function playground(request: Request, name: string): Response {
   if (name === "") {
     const { origin } = new URL(request.url);
     const host = { programs: `${origin}/playground/programs` };
-    const response = ours("text/html", playgroundPage(host));
+    const response = pageResponse("text/html", playgroundPage(host));
     response.headers.set(
       "Content-Security-Policy",
       `${playgroundPolicy(host)}; frame-ancestors 'none'`,
     );
     return response;
   }
-  if (name === "app.js") return ours("text/javascript", bundle("app"));
-  if (name === "editor.js") return ours("text/javascript", bundle("editor"));
-  if (name === "app.css") return ours("text/css", playgroundStyle());
+  if (name === "app.js") return pageResponse("text/javascript", bundle("app"));
+  if (name === "editor.js") {
+    return pageResponse("text/javascript", bundle("editor"));
+  }
+  if (name === "app.css") return pageResponse("text/css", playgroundStyle());
   if (name === "programs") return tagged(request, programsNow());
-  throw new Refusal(404, `There is nothing at /playground/${name}.`);
+  throw new HttpError(404, `There is nothing at /playground/${name}.`);
 }
 
-/** @throws {Refusal} it is outside of the store, or not there */
+/**
+ * Serves a run's file. Throws an `HttpError` if it is missing or outside the
+ * store.
+ */
 async function file(
   { store }: Runs,
   rest: string,
@@ -274,23 +303,23 @@ async function file(
     name === "" || name === "." || name === ".." || /[/\\\0]/.test(name)
   );
   if (outside) {
-    throw new Refusal(403, "The path does not name a file of a run.");
+    throw new HttpError(403, "The path does not name a file of a run.");
   }
   const path = `${store}/${names.join("/")}`;
   const [workload, run, ...inside] = names;
   const folder = `${store}/${workload}/${run}`;
   const isReport = inside.join("/") === REPORT;
   const real = await realpath(isReport ? folder : path).catch(() => {
-    throw new Refusal(404, `There is no ${names.join("/")} in the store.`);
+    throw new HttpError(404, `There is no ${names.join("/")} in the store.`);
   });
   if (!real.startsWith(`${await realpath(store)}/`)) {
-    throw new Refusal(
+    throw new HttpError(
       403,
       `${names.join("/")} resolves to a path outside the store.`,
     );
   }
   if (inside.length === 0) {
-    throw new Refusal(
+    throw new HttpError(
       404,
       "The path names a folder, but only files are served.",
     );
@@ -298,7 +327,7 @@ async function file(
   if (isReport) return await report(folder, method);
   const found = statSync(real);
   if (!found.isFile()) {
-    throw new Refusal(
+    throw new HttpError(
       404,
       "The path names a folder, but only files are served.",
     );
@@ -319,11 +348,14 @@ function decoded(part: string): string {
   try {
     return decodeURIComponent(part);
   } catch {
-    throw new Refusal(403, "The path does not name a file of a run.");
+    throw new HttpError(403, "The path does not name a file of a run.");
   }
 }
 
-/** A run's report, made if there is none that is newer than the results. */
+/**
+ * Serves a run's report, rendering it first if it is missing or older than the
+ * results.
+ */
 async function report(folder: string, method: string): Promise<Response> {
   const headers = {
     "Content-Type": "text/html; charset=utf-8",
@@ -331,22 +363,24 @@ async function report(folder: string, method: string): Promise<Response> {
   };
   if (method === "HEAD") return new Response(null, { headers });
   const path = `${folder}/${REPORT}`;
-  const kept = await lstat(path).catch(() => undefined);
+  const stored = await lstat(path).catch(() => undefined);
   const results = await Promise.all(
     ["results.json", "results.edn"].map((name) =>
       lstat(`${folder}/${name}`).catch(() => undefined)
     ),
   );
-  const isFresh = kept?.isFile() &&
-    results.every((it) => it === undefined || it.mtimeMs <= kept.mtimeMs);
+  const isFresh = stored?.isFile() &&
+    results.every((stats) =>
+      stats === undefined || stats.mtimeMs <= stored.mtimeMs
+    );
   if (isFresh) {
     return new Response((await Deno.open(path)).readable, { headers });
   }
-  let made: string;
+  let html: string;
   try {
-    made = await render(await readStoredRun(folder));
+    html = await render(await readStoredRun(folder));
   } catch (error) {
-    throw new Refusal(
+    throw new HttpError(
       404,
       `Cannot render the report for this run. ${
         error instanceof Error ? error.message : ""
@@ -354,22 +388,22 @@ async function report(folder: string, method: string): Promise<Response> {
     );
   }
   try {
-    // Never through a link to somewhere else.
-    if (kept === undefined || kept.isFile()) keepReport(folder, made);
+    // Never write through a symbolic link.
+    if (stored === undefined || stored.isFile()) keepReport(folder, html);
   } catch {
-    // A store that can't be written to can be read all the same.
+    // The report can still be served from a read-only store.
   }
-  return new Response(made, { headers });
+  return new Response(html, { headers });
 }
 
-/** @throws {Refusal} */
+/** Deletes a finished run. The request must carry the page's token. */
 async function remove(
   request: Request,
   runs: Runs,
   token: string,
 ): Promise<Response> {
   if (request.headers.get("X-Token") !== token) {
-    throw new Refusal(
+    throw new HttpError(
       403,
       "Only the lab's own page may delete runs. Reload the page and try again.",
     );
@@ -377,16 +411,18 @@ async function remove(
   const id = await request.text();
   const run = await runs.find(id);
   if (run === undefined) {
-    throw new Refusal(404, `There is no run ${id} in the store.`);
+    throw new HttpError(404, `There is no run ${id} in the store.`);
   }
   if (run.state === "under way") {
-    throw new Refusal(
+    throw new HttpError(
       409,
       `${id} is still running. Stop it before deleting it.`,
     );
   }
-  const all = await runs.list();
-  const newest = all.find((it) => it.id !== id && it.author === "workbench");
+  const listed = await runs.list();
+  const newest = listed.find((other) =>
+    other.id !== id && other.author === "workbench"
+  );
   const { store } = runs;
   removeRun(`${store}/${id}`, store, newest && `${store}/${newest.id}`);
   return text(200, `${id} was deleted.`);

@@ -1,5 +1,5 @@
 /**
- * A run's shape, small: how much somebody lacked, over time.
+ * Computes a run's sparkline, a small version of the curve in its timeline.
  *
  * @module
  */
@@ -8,27 +8,33 @@ import { type Signature } from "../../viewer/run/listing.ts";
 import { scaleOf, shapeOf } from "../../viewer/playback/shape.ts";
 import { readStoredRun } from "../../workbench/store/stored_run.ts";
 
-/** So many heights make a picture. */
-const HEIGHTS = 40;
-/** A few that lack something are no mountain. */
-const LEAST_HIGH = 4;
-/** A longer history is not worth the wait, in bytes. */
-const LONGEST = 10 << 20;
+/** The number of samples in a sparkline. */
+const SAMPLES = 40;
+/**
+ * The minimum of the vertical scale, so that small counts do not look like
+ * peaks.
+ */
+const MIN_SCALE = 4;
+/** The size of the largest history that gets a sparkline, in bytes. */
+const MAX_HISTORY_SIZE = 10 << 20;
 
-/** @returns undefined if the run is too long, or can't be read */
+/**
+ * Returns a run's sparkline, or `undefined` if its history is too large or
+ * missing.
+ */
 export async function signatureOf(
   folder: string,
 ): Promise<Signature | undefined> {
   const { size } = await lstat(`${folder}/history.jsonl`).catch(() => ({
     size: Infinity,
   }));
-  if (size > LONGEST) return undefined;
+  if (size > MAX_HISTORY_SIZE) return undefined;
   const shape = shapeOf(await readStoredRun(folder));
   const { steps, mood } = shape;
   const { timeAt } = scaleOf(shape);
-  const most = steps.reduce((most, [, n]) => Math.max(most, n), LEAST_HIGH);
-  const heights = Array.from({ length: HEIGHTS }, (_, i) => {
-    const time = timeAt(i / (HEIGHTS - 1));
+  const most = steps.reduce((most, [, n]) => Math.max(most, n), MIN_SCALE);
+  const heights = Array.from({ length: SAMPLES }, (_, i) => {
+    const time = timeAt(i / (SAMPLES - 1));
     return (steps.findLast(([at]) => at <= time)?.[1] ?? 0) / most;
   });
   return { mood, heights };

@@ -1,45 +1,50 @@
 /**
- * The words of docs/glossary.md, explained where a lesson uses them.
+ * Adds the definitions from docs/glossary.md to the terms that a lesson uses.
  *
  * @module
  */
 import { marked } from "marked";
 
-/** What words mean, as HTML; the words are in lower case. */
+/** Definitions as HTML, keyed by lowercase term. */
 export type Glossary = ReadonlyMap<string, string>;
 
-/** @param text Markdown, with a table whose rows begin with a bold word */
+/** Parses a Markdown table in which each row begins with a bold term. */
 export function glossaryIn(text: string): Glossary {
   const rows = text.matchAll(/^\| \*\*([\w -]+)\*\* *\| (.*?) *\|$/gm);
   return new Map(rows.map(([, word, meaning]) => [
     word.toLowerCase(),
-    // The pages that it points to are not in the lab.
+    // Remove links, because the manual's pages are not part of the lab.
     marked.parseInline(meaning.replace(/: [^:]*\]\(.*\)$/, ""), {
       async: false,
     }).replaceAll(/<\/?a\b[^>]*>/g, ""),
   ]));
 }
 
-/** Lessons also use these in their everyday sense: only stressed are they terms. */
+/**
+ * Terms that are also everyday words. They get a definition only when
+ * emphasized.
+ */
 const EVERYDAY = new Set(["history", "log", "outcome", "unknown"]);
 
-/** What is code, a heading, a tag, or can be clicked already. */
+/**
+ * A pattern for the HTML to skip: code, headings, tags and clickable elements.
+ */
 const NO_PROSE = /<(pre|code|a|summary|h\d)\b.*?<\/\1>|<[^>]*>/.source;
 
-/** Where a page first uses a word of the glossary, a click tells what it means. */
+/** Turns the first use of each term into a button that shows its definition. */
 export function withGlossary(html: string, glossary: Glossary): string {
   const words = [...glossary.keys()].join("|").replaceAll(" ", "\\s");
-  const left = new Map(glossary);
+  const remaining = new Map(glossary);
   return html.replaceAll(
     new RegExp(`${NO_PROSE}|\\b(${words})(?:s|d|ments?)?\\b`, "gis"),
-    (all, _tag, found: string | undefined, at: number) => {
+    (match, _tag, found: string | undefined, at: number) => {
       const word = found?.toLowerCase().replaceAll("\n", " ") ?? "";
-      const meaning = left.get(word);
-      if (meaning === undefined) return all;
-      if (EVERYDAY.has(word) && !html.endsWith("<em>", at)) return all;
-      left.delete(word);
+      const meaning = remaining.get(word);
+      if (meaning === undefined) return match;
+      if (EVERYDAY.has(word) && !html.endsWith("<em>", at)) return match;
+      remaining.delete(word);
       const id = `word-${word.replaceAll(" ", "-")}`;
-      return `<button type="button" class="term" popovertarget="${id}">${all}</button>` +
+      return `<button type="button" class="term" popovertarget="${id}">${match}</button>` +
         `<span popover id="${id}" role="definition"><b>${found}</b>: ${meaning}</span>`;
     },
   );

@@ -1,6 +1,5 @@
 /**
- * The playground as a page: its code, its worker's, and all texts that it has to
- * offer are in it.
+ * Builds the lab's HTML page, which embeds the worker's code, the programs and the lessons.
  *
  * @module
  */
@@ -16,9 +15,7 @@ import { programsIn, ReadFiles } from "./program_files.ts";
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
 /**
- * What the page may do, and its workers with it: run what is in it, and ask
- * nobody, or the lab for programs and for nothing else. It runs programs of
- * strangers, and whatever they get around, they don't get around the browser.
+ * Returns the Content Security Policy of the page and its workers. It allows no requests except for the server's list of programs. The page runs untrusted programs, so the browser must enforce this even if a program bypasses the worker's guard.
  */
 export const playgroundPolicy = (host: PlaygroundHost): string =>
   [
@@ -26,7 +23,7 @@ export const playgroundPolicy = (host: PlaygroundHost): string =>
     "script-src 'self' blob: 'wasm-unsafe-eval'",
     "worker-src blob:",
     "style-src 'self'",
-    // What a browser's own editing leaves behind, where somebody types.
+    // Browsers add style attributes when the user types in editable content.
     "style-src-attr 'unsafe-inline'",
     "img-src data:",
     `connect-src ${host === "files" ? "'none'" : host.programs}`,
@@ -34,7 +31,9 @@ export const playgroundPolicy = (host: PlaygroundHost): string =>
     "form-action 'none'",
   ].join("; ");
 
-/** The files of the playground, by their names; they lie in one folder. */
+/**
+ * Returns the contents of the lab's files by name. They belong in one folder.
+ */
 export const playgroundFiles = (
   host: PlaygroundHost,
 ): Readonly<Record<string, string>> => ({
@@ -44,9 +43,15 @@ export const playgroundFiles = (
   "app.css": playgroundStyle(),
 });
 
-/** Who serves it: files alone, or the lab, which knows of more programs. */
+/**
+ * The page's host: a static file server, or the lab's server, which also lists
+ * the user's programs.
+ */
 export type PlaygroundHost = "files" | {
-  /** Where these are: a whole address, as policies have no others. */
+  /**
+   * The URL of the list of programs. It is absolute because the policy requires
+   * that.
+   */
   readonly programs: string;
 };
 
@@ -89,7 +94,7 @@ const styles = [
 export const playgroundStyle = (): string =>
   styles.map((path) => readFileSync(`${root}${path}`, "utf8")).join("\n");
 
-/** The scripts, and the programs and pages of the lessons. */
+/** Returns the solutions and the lessons' programs and pages. */
 export function catalog(): Catalog {
   const pages = filesIn("lessons").filter((path) => /\/\d\w*\.md$/.test(path));
   const glossary = glossaryIn(files.read(`${root}docs/glossary.md`));
@@ -104,7 +109,7 @@ export function catalog(): Catalog {
   };
 }
 
-/** The scripts, and the programs of the lessons. */
+/** Returns the paths of the solutions and the lessons' programs. */
 const programs = (): string[] => [
   ...readdirSync(root).filter((name) =>
     name.endsWith(".ts") && name !== "glomers.ts"
@@ -116,7 +121,10 @@ const programs = (): string[] => [
 
 const files = new ReadFiles();
 
-/** All programs of {@linkcode catalog}, and the user's own, as they are now. */
+/**
+ * Returns the current source of the programs in {@linkcode catalog} and in
+ * `mine/`.
+ */
 export const programsNow = (): Catalog["programs"] =>
   read([
     ...programs(),
@@ -125,8 +133,8 @@ export const programsNow = (): Catalog["programs"] =>
 
 const filesIn = (folder: string): string[] =>
   readdirSync(root + folder, { recursive: true, withFileTypes: true })
-    .filter((it) => it.isFile())
-    .map((it) => `${it.parentPath}/${it.name}`.slice(root.length));
+    .filter((entry) => entry.isFile())
+    .map((entry) => `${entry.parentPath}/${entry.name}`.slice(root.length));
 
 const read = (paths: readonly string[]): Record<string, string> =>
   Object.fromEntries(

@@ -1,5 +1,5 @@
 /**
- * The command `site`: builds the playground for any static host.
+ * The `site` task, which builds the lab for a static host.
  *
  * @module
  */
@@ -7,7 +7,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { playgroundFiles } from "./lab_page.ts";
 
-/** @param folder where the files go; it is made if need be */
+/** Writes the lab's files to a folder, creating it if necessary. */
 export function buildSite(folder: string): void {
   mkdirSync(folder, { recursive: true });
   const files = playgroundFiles("files");

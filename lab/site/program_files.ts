@@ -1,27 +1,39 @@
 /**
- * Programs in a folder, as they are now: the lab asks every second.
+ * Finds and reads the programs in a folder. The page polls every second, so this must be cheap.
  *
  * @module
  */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 
-/** Folders of others' code, and what tools keep: none is a user's program. */
-const NOT_OWN = /^(?:\.|node_modules$)/;
+/**
+ * Hidden entries and dependency folders, which do not contain the user's
+ * programs.
+ */
+const IGNORED = /^(?:\.|node_modules$)/;
 
-/** A folder that holds more has data. */
+/**
+ * The maximum number of entries in a folder. Larger folders are assumed to
+ * contain data.
+ */
 const MAX_ENTRIES = 1000;
 
-/** A longer file is no program that somebody writes, in bytes. */
+/**
+ * The maximum size of a program, in bytes. Larger files are assumed to be
+ * generated.
+ */
 const MAX_SIZE = 1 << 20;
 
-/** TypeScript and JavaScript in a folder and those below; none if it is not there. */
+/**
+ * Lists the TypeScript and JavaScript files under a folder, which need not
+ * exist.
+ */
 export function programsIn(folder: string): string[] {
   if (!existsSync(folder)) return [];
   const entries = readdirSync(folder, { withFileTypes: true });
   if (entries.length > MAX_ENTRIES) return [];
   return entries.flatMap((entry) => {
     const path = `${folder}/${entry.name}`;
-    if (NOT_OWN.test(entry.name)) return [];
+    if (IGNORED.test(entry.name)) return [];
     if (entry.isDirectory()) return programsIn(path);
     return entry.isFile() && /\.[jt]s$/.test(path) &&
         statSync(path).size <= MAX_SIZE
@@ -30,17 +42,19 @@ export function programsIn(folder: string): string[] {
   });
 }
 
-/** Reads files again only after they have changed. */
+/**
+ * A cache that rereads a file only when its size or modification time changes.
+ */
 export class ReadFiles {
-  readonly #known = new Map<string, { mark: string; text: string }>();
+  readonly #cache = new Map<string, { mark: string; text: string }>();
 
   read(path: string): string {
     const { mtimeMs, size } = statSync(path);
     const mark = `${mtimeMs}/${size}`;
-    const known = this.#known.get(path);
+    const known = this.#cache.get(path);
     if (known?.mark === mark) return known.text;
     const text = readFileSync(path, "utf8");
-    this.#known.set(path, { mark, text });
+    this.#cache.set(path, { mark, text });
     return text;
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Programs that are WebAssembly, from files that somebody gave to the page.
+ * Looks up node programs among the WebAssembly files that the user has loaded.
  *
  * @module
  */
@@ -8,8 +8,10 @@ import { type ProgramSource } from "../run/protocol.ts";
 import { ProgramError } from "./program.ts";
 
 /**
- * @returns undefined if the program is TypeScript
- * @throws {ProgramError} it is not there, or this browser can't run it
+ * Returns the program's WebAssembly module, or `undefined` if it is TypeScript.
+ *
+ * @throws {ProgramError} if the module is not loaded or the browser cannot run
+ * it
  */
 export function compiledIn(
   { main, compiled = {} }: ProgramSource,

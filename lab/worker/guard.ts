@@ -1,7 +1,5 @@
 /**
- * Keeps a program in a worker from the machine, the page and other hosts, as
- * long as it does not mean to get there: what nobody gets around is the page's
- * policy.
+ * Blocks a program's access to the machine, the page and the network from a worker. The guard catches only accidental access. The page's Content Security Policy is the security boundary.
  *
  * @module
  */
@@ -48,7 +46,10 @@ const values: Values = [
   ],
 ];
 
-/** To be called once, when the worker itself has taken what it needs. */
+/**
+ * Installs the guard. Call this once, after the worker has saved the globals it
+ * needs.
+ */
 export function install(): void {
   guardWeb();
   guardFunctions(functions);

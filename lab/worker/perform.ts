@@ -1,6 +1,5 @@
 /**
- * Does one job of a page's: loads its program, runs it under virtual time, and
- * says what came of it.
+ * Performs one job for the page: loads the program, runs it in virtual time and returns the outcome.
  *
  * @module
  */
@@ -37,30 +36,36 @@ import { compiledIn } from "./compiled.ts";
 import * as guard from "./guard.ts";
 import { loadProgram, withProgramPaths } from "./program.ts";
 
-// Programs can't have it, but the page wants to know.
+// Save the real clock before the guard hides it from programs.
 const clock = performance.now.bind(performance);
 
-/** Told, now and then, how far a run is. */
+/** Callbacks that receive the progress of a run. */
 export interface Listener {
-  /** @param time virtual ms */
+  /** Called periodically with the virtual time, in ms. */
   progressed(time: number): void;
-  /** The run is over, and judged. */
+  /** Called when the run has ended and checking begins. */
   judging(time: number): void;
-  /** @param what a node is about to be given, as a person reads it */
+  /**
+   * Called before a message is delivered to a node. `what` is the message's
+   * text.
+   */
   comes(time: number, node: string, what: string): void;
 }
 
-/** How often the page hears of a run, in ms. */
+/** The interval between progress reports, in ms. */
 const PROGRESS = 100;
 
 /**
- * @throws {ProgramError} the program can't be loaded
- * @throws {RunError} it can't be run as it is asked for
+ * Runs a job.
+ *
+ * @throws {ProgramError} if the program cannot be loaded
+ * @throws {RunError} if the lab does not support the run's settings
  */
 export async function perform(job: Job, listener: Listener): Promise<Outcome> {
   const { run, source, want, tellFrom = Infinity } = job;
   const workload = workloadOf(run);
-  // For good: what a program left behind may go on when its run is over.
+  // The guard is never lifted, because a program's callbacks can outlive its
+  // run.
   guard.start();
   const program = compiledIn(source) ?? await loadProgram(source, library);
   const document = want === "document" ? new LiveDocument() : undefined;
@@ -68,7 +73,7 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
   const log: LogLine[] = [];
   const encoder = new TextEncoder();
   const begun = clock();
-  let told = begun;
+  let lastReport = begun;
   let time = 0;
   const onMessage: JournalSink = (event) => {
     document?.onMessage(event);
@@ -78,15 +83,15 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
     if (type === "recv" && time >= tellFrom) {
       listener.comes(time, packet.dest, packet.line);
     }
-    if (clock() - told < PROGRESS) return;
-    told = clock();
+    if (clock() - lastReport < PROGRESS) return;
+    lastReport = clock();
     listener.progressed(time);
   };
   const note = (node: string, text: string) => {
     if (log.length < MAX_LOG) log.push({ node, time, text });
   };
   const uncaught: string[] = [];
-  const deafen = hear((text) => {
+  const stopListening = listenForUncaught((text) => {
     note("program", text);
     if (uncaught.length < MAX_LOG) uncaught.push(text);
   });
@@ -107,14 +112,14 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
       },
     });
   } finally {
-    deafen();
+    stopListening();
   }
   if (simulation.valid !== true) {
     const { explanation } = simulation;
-    const told = [...explanation, ...log.map(({ text }) => text)];
+    const reportedTexts = [...explanation, ...log.map(({ text }) => text)];
     simulation = {
       ...simulation,
-      ...reported([...simulation.findings, ...guard.caught(told)]),
+      ...reported([...simulation.findings, ...guard.caught(reportedTexts)]),
     };
   }
   const took = clock() - begun;
@@ -136,18 +141,19 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
 }
 
 /**
- * Hears of errors that nobody catches, as a node that is a process does.
+ * Reports uncaught errors and unhandled rejections, as a node's process would.
  *
- * @returns ends that; Safari before 27.3 does not know `using`
+ * @returns a function that stops listening. It is not a `Disposable` because
+ * Safari lacks `using` before 27.3.
  */
-function hear(tell: (text: string) => void): () => void {
+function listenForUncaught(report: (text: string) => void): () => void {
   const onRejection = (event: PromiseRejectionEvent) => {
     event.preventDefault();
-    tell(`unhandled rejection: ${event.reason?.stack ?? event.reason}`);
+    report(`unhandled rejection: ${event.reason?.stack ?? event.reason}`);
   };
   const onError = (event: ErrorEvent) => {
     event.preventDefault();
-    tell(`uncaught: ${event.error?.stack ?? event.message}`);
+    report(`uncaught: ${event.error?.stack ?? event.message}`);
   };
   addEventListener("unhandledrejection", onRejection);
   addEventListener("error", onError);
@@ -169,14 +175,17 @@ function thrownIn({ findings, logged = [] }: Simulation): Failure | undefined {
   return exception && { message: exception.text, ...exception.location };
 }
 
-/** @throws {RunError} a file of one's own, which the page does not have */
+/**
+ * Returns the run's workload. Throws a `RunError` if the run needs a custom
+ * module, which the page cannot load.
+ */
 function workloadOf(
   { workload, nemesis, latencyDist }: SimulatedRun,
 ): Workload {
-  const own = [workload, latencyDist, ...nemesis].find(isOwnFile);
-  if (own === undefined) return workloadSpecs[workload];
+  const customFile = [workload, latencyDist, ...nemesis].find(isOwnFile);
+  if (customFile === undefined) return workloadSpecs[workload];
   throw new RunError(
-    `${own} is a custom module, which only the command line can load. The lab ` +
+    `${customFile} is a custom module, which only the command line can load. The lab ` +
       "supports the workloads, faults and latency distributions listed in its settings.",
   );
 }

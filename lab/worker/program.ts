@@ -1,6 +1,5 @@
 /**
- * Makes a program that nodes can run from the texts of its modules: types are
- * stripped, imports are resolved among them, and the library is the worker's own.
+ * Loads a node program from source code. The loader strips types, resolves imports among the given files and links them to the worker's copy of the library.
  *
  * @module
  */
@@ -12,7 +11,10 @@ import { type Program } from "../../lib/maelstrom.ts";
 import { type Failure, type ProgramSource } from "../run/protocol.ts";
 import { syntaxFlaw, wantedNames } from "./syntax.ts";
 
-/** The program can't be run. The message is a sentence for a person. */
+/**
+ * The error for a program that cannot be loaded. Its message is shown to the
+ * user.
+ */
 export class ProgramError extends Error {
   override readonly name = "ProgramError";
   readonly failure: Failure;
@@ -23,7 +25,7 @@ export class ProgramError extends Error {
   }
 }
 
-// Programs can't have them, but this module needs them.
+// Save these functions before the guard hides them from programs.
 const createObjectURL = URL.createObjectURL.bind(URL);
 const revokeObjectURL = URL.revokeObjectURL.bind(URL);
 
@@ -33,12 +35,14 @@ const LIBRARY = "lib/maelstrom.ts";
 /** The package names that programs may also import the library by. */
 const PACKAGES: readonly string[] = ["glomers", "@gossip-glomers/maelstrom"];
 
-/** Where modules find the library. */
+/** The global property through which loaded modules reach the library. */
 const KEY = "gossip-glomers.library";
 
 /**
+ * Loads a program and returns its default export.
+ *
  * @param library the library's module
- * @throws {ProgramError}
+ * @throws {ProgramError} if the program cannot be loaded
  */
 export async function loadProgram(
   source: ProgramSource,
@@ -52,7 +56,7 @@ export async function loadProgram(
   const modules = new Modules(source, library);
   try {
     const { default: program } = await modules.load();
-    if (isProgram(program)) return blamed(program);
+    if (isProgram(program)) return withOwnErrorLocation(program);
     throw new ProgramError(
       `${source.main} must export a function as its default export, ` +
         "for example `export default function (node: Node) { ... }`.",
@@ -63,7 +67,7 @@ export async function loadProgram(
     if (error instanceof SyntaxError) modules.examine(error.message);
     throw new ProgramError(
       messageOf(error),
-      located(error) ?? { file: source.main },
+      locationOf(error) ?? { file: source.main },
     );
   } finally {
     modules.forget();
@@ -71,14 +75,13 @@ export async function loadProgram(
 }
 
 /**
- * Of an error at a program's start only the first place is told. If the library
- * threw it, that is to be the line which called the library.
+ * Wraps a program so that a startup error points to the program's own code. Only the top stack frame is reported, and it could otherwise be inside the library.
  */
-const blamed = (program: Program): Program => (node) => {
+const withOwnErrorLocation = (program: Program): Program => (node) => {
   try {
     return program(node);
   } catch (error) {
-    const place = located(error);
+    const place = locationOf(error);
     if (error instanceof Error && place !== undefined) {
       error.stack =
         `${error}\n    at ${place.file}:${place.line}:${place.column}`;
@@ -87,15 +90,18 @@ const blamed = (program: Program): Program => (node) => {
   }
 };
 
-const isProgram = (it: unknown): it is Program => typeof it === "function";
+const isProgram = (value: unknown): value is Program =>
+  typeof value === "function";
 
-/** The files of blob: modules, where a stack speaks of these. */
+/** File paths by blob URL, for rewriting stack traces. */
 const paths = new Map<string, string>();
 
 /** The blob: modules of a program. */
 class Modules {
   readonly #addresses = new Map<string, string>();
-  /** As JavaScript, which has the same lines. */
+  /**
+   * The JavaScript of each module, with the same line numbers as its source.
+   */
   readonly #codes = new Map<string, string>();
   readonly #library: string;
 
@@ -107,7 +113,7 @@ class Modules {
       configurable: true,
       value: library,
     });
-    this.#library = address(
+    this.#library = createModuleUrl(
       `export const { ${Object.keys(library).join(", ")} } = ` +
         `globalThis[${JSON.stringify(KEY)}];`,
     );
@@ -117,41 +123,47 @@ class Modules {
     return await import(this.#addressOf(this.source.main, []));
   }
 
-  /** Whoever was loaded stays so. */
+  /** Revokes the blob URLs. Modules that are already loaded keep working. */
   forget(): void {
-    for (const it of [this.#library, ...this.#addresses.values()]) {
-      revokeObjectURL(it);
+    for (const url of [this.#library, ...this.#addresses.values()]) {
+      revokeObjectURL(url);
     }
   }
 
-  /** @param importers from the main module on */
+  /**
+   * * Returns a module's blob URL, creating it on first use.
+   * *
+   * * @param importers the chain of importing modules, starting with the main
+   * module
+   */
   #addressOf(path: string, importers: readonly string[]): string {
     const known = this.#addresses.get(path);
     if (known !== undefined) return known;
-    const own = javaScript(this.source.files[path], path);
-    this.#codes.set(path, own);
-    const code = linked(own, path, (specifier, line) => {
+    const stripped = javaScript(this.source.files[path], path);
+    this.#codes.set(path, stripped);
+    const code = linked(stripped, path, (specifier, line) => {
       const target = this.#resolve(specifier, [...importers, path], line);
       return target === LIBRARY
         ? this.#library
         : this.#addressOf(target, [...importers, path]);
     });
-    // A stack then speaks of the file, and of its lines: in a browser.
-    const made = address(`${code}\n//# sourceURL=${path}`);
-    this.#addresses.set(path, made);
-    paths.set(made, path);
-    return made;
+    // With sourceURL, a browser's stack traces name the original file.
+    const url = createModuleUrl(`${code}\n//# sourceURL=${path}`);
+    this.#addresses.set(path, url);
+    paths.set(url, path);
+    return url;
   }
 
   /**
-   * Says where that is wrong which the engine can't make modules of: a page is
-   * told by its browser what it is, and not where.
+   * Locates the syntax or import error that prevented the modules from loading. Browsers report the error's message but not its position.
    *
-   * @param complaint the engine's
-   * @throws {ProgramError}
+   * @param engineMessage the message from the JavaScript engine
+   * @throws {ProgramError} if the error is found
    */
-  examine(complaint: string): void {
-    for (const [file, code] of this.#codes) refuseFlaw(code, file, complaint);
+  examine(engineMessage: string): void {
+    for (const [file, code] of this.#codes) {
+      checkSyntax(code, file, engineMessage);
+    }
     for (const [file, code] of this.#codes) {
       for (const { name, specifier, line } of wantedNames(code)) {
         const target = this.#resolve(specifier, [file], line);
@@ -159,27 +171,27 @@ class Modules {
         if (names.has(name)) continue;
         throw new ProgramError(
           `${file}, line ${line}: ${target} has no export named ` +
-            `${name}.${hintAt(name, names)}`,
+            `${name}.${suggestName(name, names)}`,
           { file, line },
         );
       }
     }
   }
 
-  /** What a module exports, also what it only hands on. */
+  /** Returns the names that a module exports, including re-exports. */
   #namesOf(path: string): ReadonlySet<string> {
     if (path === LIBRARY) return new Set(Object.keys(this.library));
     const [, exports] = parse(this.#codes.get(path) ?? "", path);
     return new Set(
-      exports.flatMap((it) =>
-        it.type === "reexport-all"
-          ? [...this.#namesOf(this.#resolve(it.from, [path], 1))]
-          : [it.name]
+      exports.flatMap((entry) =>
+        entry.type === "reexport-all"
+          ? [...this.#namesOf(this.#resolve(entry.from, [path], 1))]
+          : [entry.name]
       ),
     );
   }
 
-  /** The path of what a module imports. */
+  /** Resolves an import specifier to a path. */
   #resolve(
     specifier: string,
     importers: readonly string[],
@@ -189,23 +201,23 @@ class Modules {
     const isRelative = /^\.{1,2}\//.test(specifier);
     const path = isRelative ? join(dirname(file), specifier) : specifier;
     if (path === LIBRARY || PACKAGES.includes(path)) return LIBRARY;
-    const refuse = (why: string): never => {
-      throw new ProgramError(`${file} imports "${specifier}": ${why}`, {
+    const reject = (reason: string): never => {
+      throw new ProgramError(`${file} imports "${specifier}": ${reason}`, {
         file,
         line,
       });
     };
     if (!isRelative) {
-      return refuse(
+      return reject(
         "packages and built-in modules are not available in the lab. Import " +
           "only the library and files next to the program.",
       );
     }
     if (importers.includes(path)) {
-      return refuse("circular imports are not supported in the lab.");
+      return reject("circular imports are not supported in the lab.");
     }
     if (!Object.hasOwn(this.source.files, path)) {
-      return refuse(
+      return reject(
         path.startsWith("lib/")
           ? `import the library through ${LIBRARY} instead.`
           : "the lab has no such file.",
@@ -215,23 +227,23 @@ class Modules {
   }
 }
 
-/** A name that might be meant. */
-function hintAt(name: string, names: ReadonlySet<string>): string {
+/** Suggests a similar name, or returns an empty string if there is none. */
+function suggestName(name: string, names: ReadonlySet<string>): string {
   const lower = name.toLowerCase();
-  const near = [...names].find((it) => {
-    const other = it.toLowerCase();
+  const near = [...names].find((candidate) => {
+    const other = candidate.toLowerCase();
     return other.startsWith(lower) || lower.startsWith(other);
   });
   return near === undefined ? "" : ` Did you mean ${near}?`;
 }
 
-const address = (code: string): string =>
+const createModuleUrl = (code: string): string =>
   createObjectURL(new Blob([code], { type: "text/javascript" }));
 
 /**
- * JavaScript with the same lines.
+ * Strips the types from TypeScript, preserving line numbers.
  *
- * @throws {ProgramError} it is no TypeScript
+ * @throws {ProgramError} if the text is not valid TypeScript
  */
 export function javaScript(text: string, file: string): string {
   if (!/\.[cm]?ts$/.test(file)) return text;
@@ -258,10 +270,10 @@ export function javaScript(text: string, file: string): string {
 }
 
 /**
- * Code whose imports have addresses.
+ * Replaces a module's import specifiers with URLs.
  *
- * @param resolve the address of what is imported in a line
- * @throws {ProgramError}
+ * @param resolve returns the URL for a specifier on a given line
+ * @throws {ProgramError} if an import is not supported
  */
 function linked(
   code: string,
@@ -269,9 +281,9 @@ function linked(
   resolve: (specifier: string, line: number) => string,
 ): string {
   let done = 0;
-  let made = "";
-  for (const it of importsIn(code, file)) {
-    const { type, specifier, start, end } = it;
+  let output = "";
+  for (const entry of importsIn(code, file)) {
+    const { type, specifier, start, end } = entry;
     if (type === "import-meta") continue;
     const line = code.slice(0, start).split("\n").length;
     if (type === "dynamic") {
@@ -281,10 +293,10 @@ function linked(
         { file, line },
       );
     }
-    made += code.slice(done, start) + resolve(specifier, line);
+    output += code.slice(done, start) + resolve(specifier, line);
     done = end;
   }
-  return made + code.slice(done);
+  return output + code.slice(done);
 }
 
 function importsIn(code: string, file: string) {
@@ -292,7 +304,7 @@ function importsIn(code: string, file: string) {
     const [imports] = parse(code, file);
     return imports;
   } catch (error) {
-    refuseFlaw(code, file, messageOf(error));
+    checkSyntax(code, file, messageOf(error));
     const [, line] = /:(\d+):\d+$/.exec(messageOf(error)) ?? [];
     throw new ProgramError(
       `${file} is not a valid module${
@@ -304,14 +316,16 @@ function importsIn(code: string, file: string) {
 }
 
 /**
- * @param complaint what the engine says, if it is more
- * @throws {ProgramError} the code is no module
+ * Throws a `ProgramError` if the code has a syntax error.
+ *
+ * @param engineMessage the engine's message, used if the parser reports only an
+ * unexpected token
  */
-function refuseFlaw(code: string, file: string, complaint: string): void {
+function checkSyntax(code: string, file: string, engineMessage: string): void {
   const flaw = syntaxFlaw(code);
   if (flaw === undefined) return;
   const { message, line, column } = flaw;
-  const text = /^Unexpected token/.test(message) ? complaint : message;
+  const text = /^Unexpected token/.test(message) ? engineMessage : message;
   throw new ProgramError(`${file}, line ${line}: ${text}.`, {
     file,
     line,
@@ -319,8 +333,8 @@ function refuseFlaw(code: string, file: string, complaint: string): void {
   });
 }
 
-/** Where an error was thrown, if it was in a program. */
-const located = (error: unknown): Omit<Failure, "message"> | undefined =>
+/** Returns the location of an error, if it was thrown in a program. */
+const locationOf = (error: unknown): Omit<Failure, "message"> | undefined =>
   error instanceof Error && error.stack !== undefined
     ? placeIn(error.stack)
     : undefined;
@@ -334,7 +348,7 @@ export const withProgramPaths = (stack: string): string =>
 
 /** Returns the first place in a program that a Chromium or Firefox stack names. */
 export function placeIn(stack: string): Omit<Failure, "message"> | undefined {
-  // Programs are files such as mine/x.ts; all else is blob: or app.js.
+  // Programs have relative paths such as mine/x.ts. All other frames have URLs.
   const text = withProgramPaths(stack);
   const [, file, line, column] =
     /(?:^|[\s(@])((?!\w+:)(?:[\w.-]+\/)*[\w.-]+\.[cm]?[jt]s):(\d+):(\d+)/m

@@ -1,24 +1,25 @@
 /**
- * What is wrong with JavaScript, and where: browsers keep the place to
- * themselves when a module can't be made of it.
+ * Locates syntax errors and imported names in JavaScript. Browsers do not report the position when a module fails to load.
  *
  * @module
  */
 import { parse, type Program, type SourceLocation } from "acorn";
 
-/** What is no JavaScript. */
+/** A syntax error. */
 export interface Flaw {
   readonly message: string;
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
-  /** From 1. */
+  /** The column number, starting at 1. */
   readonly column: number;
 }
 
-/** @returns undefined if it is a module */
+/**
+ * Returns the first syntax error, or `undefined` if the code is a valid module.
+ */
 export function syntaxFlaw(code: string): Flaw | undefined {
   try {
-    tree(code);
+    parseModule(code);
     return undefined;
   } catch (error) {
     if (!isSyntaxError(error)) throw error;
@@ -28,38 +29,40 @@ export function syntaxFlaw(code: string): Flaw | undefined {
   }
 }
 
-/** What a module wants of another. */
+/** A name that a module imports from another module. */
 export interface Wanted {
   readonly name: string;
   readonly specifier: string;
   readonly line: number;
 }
 
-/** The names that a module imports, or exports from others. */
+/** Returns the names that a module imports or re-exports. */
 export function wantedNames(code: string): Wanted[] {
-  return tree(code).body.flatMap((it) => {
-    const names = it.type === "ImportDeclaration"
-      ? it.specifiers.flatMap((specifier) =>
+  return parseModule(code).body.flatMap((statement) => {
+    const names = statement.type === "ImportDeclaration"
+      ? statement.specifiers.flatMap((specifier) =>
         specifier.type === "ImportNamespaceSpecifier"
           ? []
           : specifier.type === "ImportDefaultSpecifier"
           ? [{ name: "default", line: lineOf(specifier) }]
           : [{ name: nameOf(specifier.imported), line: lineOf(specifier) }]
       )
-      : it.type === "ExportNamedDeclaration"
-      ? it.specifiers.map((specifier) => ({
+      : statement.type === "ExportNamedDeclaration"
+      ? statement.specifiers.map((specifier) => ({
         name: nameOf(specifier.local),
         line: lineOf(specifier),
       }))
       : [];
-    const specifier = "source" in it ? it.source?.value : undefined;
+    const specifier = "source" in statement
+      ? statement.source?.value
+      : undefined;
     return typeof specifier === "string"
       ? names.map((name) => ({ specifier, ...name }))
       : [];
   });
 }
 
-const tree = (code: string): Program =>
+const parseModule = (code: string): Program =>
   parse(code, { ecmaVersion: "latest", sourceType: "module", locations: true });
 
 type Name = { readonly type: "Identifier"; readonly name: string } | {
@@ -67,16 +70,16 @@ type Name = { readonly type: "Identifier"; readonly name: string } | {
   readonly value?: unknown;
 };
 
-const nameOf = (it: Name): string =>
-  it.type === "Identifier" ? it.name : `${it.value}`;
+const nameOf = (node: Name): string =>
+  node.type === "Identifier" ? node.name : `${node.value}`;
 
 const lineOf = ({ loc }: { readonly loc?: SourceLocation | null }): number =>
   loc?.start.line ?? 1;
 
-/** As acorn throws it. */
-interface PlacedError extends SyntaxError {
+/** A syntax error in the form that acorn throws. */
+interface AcornError extends SyntaxError {
   readonly loc: { readonly line: number; readonly column: number };
 }
 
-const isSyntaxError = (error: unknown): error is PlacedError =>
+const isSyntaxError = (error: unknown): error is AcornError =>
   error instanceof SyntaxError && "loc" in error;

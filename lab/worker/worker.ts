@@ -1,5 +1,5 @@
 /**
- * A page's worker: does one job after the other.
+ * The worker's entry point, which performs the page's jobs one at a time.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { install } from "./guard.ts";
 import { perform } from "./perform.ts";
 import { ProgramError } from "./program.ts";
 
-// What a program may not have is taken from it when it runs.
+// Save postMessage before the guard hides it from programs.
 const post: (answer: Answer) => void = postMessage.bind(globalThis);
 
 addEventListener("message", async ({ data }: MessageEvent<Request>) => {

@@ -1,4 +1,4 @@
-/** The page and its worker need nothing that only Deno or Node has. */
+/** Checks that the page and its worker use no Deno or Node.js APIs. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { relative } from "node:path";
@@ -14,10 +14,14 @@ interface Graph {
   }[];
 }
 
-/** What a node that is a process of its own needs, and no other calls. */
-const OF_PROCESSES = ["lib/stdio.ts", "lib/file_disk.ts", "lib/file_lock.ts"];
+/** The modules that are called only when a node runs as a separate process. */
+const PROCESS_ONLY_MODULES = [
+  "lib/stdio.ts",
+  "lib/file_disk.ts",
+  "lib/file_lock.ts",
+];
 
-/** All modules that one imports, itself included. */
+/** Returns a module and its transitive imports. */
 function modulesOf(path: string): Graph["modules"] {
   const { stdout } = new Deno.Command(Deno.execPath(), {
     args: ["info", "--quiet", "--json", path],
@@ -27,8 +31,8 @@ function modulesOf(path: string): Graph["modules"] {
   return graph.modules;
 }
 
-/** Without comments, as far as this project writes them. */
-const codeIn = (text: string): string =>
+/** Removes comments in the styles that this project uses. */
+const stripComments = (text: string): string =>
   text.replaceAll(/\/\*\*.*?\*\//gs, "").replaceAll(/(^|\s)\/\/ .*/g, "");
 
 for (
@@ -37,30 +41,31 @@ for (
     ["worker", "lab/worker/worker.ts"],
   ] as const
 ) {
-  Deno.test(`playground: ${path} imports nothing that only Deno or Node has, nor does what it imports`, () => {
+  Deno.test(`lab: ${path} and its imports use no Deno or Node.js APIs`, () => {
     const modules = modulesOf(path);
     assert.ok(modules.length > 50, `${modules.length} modules`);
     const nodes = modules.filter(({ specifier }) => /^node:/.test(specifier));
     assert.deepEqual(nodes, []);
     const users = modules.flatMap(({ specifier, local }) => {
       if (!specifier.startsWith("file:") || local === undefined) return [];
-      if (OF_PROCESSES.includes(relative(root, local))) return [];
-      // Whoever asks whether there is one can do without.
+      if (PROCESS_ONLY_MODULES.includes(relative(root, local))) return [];
+      // Access through globalThis is allowed, because it is a feature check.
       const found =
         /(?<!globalThis\.)\bDeno\b\s*[.[;,)}]|\bprocess\.\w+|\bBuffer\./
-          .exec(codeIn(readFileSync(local, "utf8")));
+          .exec(stripComments(readFileSync(local, "utf8")));
       return found ? [`${relative(root, local)}: ${found[0]}`] : [];
     });
     assert.deepEqual(users, []);
-    // Libraries of others, too.
+    // Check the bundle too, because it includes third-party libraries.
     assert.doesNotMatch(
       bundle(entry),
       /(from|import|import\(|require\()\s*["']node:/,
     );
   });
 
-  Deno.test(`playground: ${path} is JavaScript that the browsers named in docs/lab.md can read`, () => {
-    // Safari does not, before 27.3; strings that speak of it have no name after.
+  Deno.test(`lab: ${path} uses only syntax that the browsers in docs/lab.md support`, () => {
+    // Safari lacks `using` before 27.3. The pattern requires a variable name,
+    // so it skips strings that mention the keyword.
     assert.doesNotMatch(bundle(entry), /\busing [$\w]+ ?=[^=>]/);
   });
 }

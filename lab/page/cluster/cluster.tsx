@@ -1,6 +1,5 @@
 /**
- * A run's cluster: what came of it, who talks at the playhead's moment, and time
- * below. A hand that reaches in makes another run of it.
+ * The cluster panel, which shows a run's verdict, its nodes at the playhead and its timeline. Injecting a fault here produces a new run.
  *
  * @module
  */
@@ -44,17 +43,19 @@ interface Props {
   readonly plan: Plan;
   readonly run: RunDocument;
   readonly player: Player;
-  /** Whether what is shown is the run before, and another is under way. */
+  /**
+   * Whether `run` is the previous run, shown while the next run is computed.
+   */
   readonly isOld?: boolean;
-  /** Why the plan can't be run: what is shown is the run before. */
+  /** The reason that the plan cannot run. If set, `run` is the previous run. */
   readonly failure?: string;
-  /** Absent: one may only look. */
+  /** Injects a fault. If absent, the panel is read-only. */
   readonly act?: (deed: Deed) => void;
   readonly takeBack?: (step: FaultStep) => void;
   readonly openSettings: () => void;
-  /** The same with other luck. */
+  /** Reruns the plan with the next seed. */
   readonly nextSeed: () => void;
-  /** Shows how it happened, and every message. */
+  /** Opens the run's report. */
   readonly explain?: () => void;
 }
 
@@ -81,7 +82,8 @@ export function Cluster(props: Props) {
   const recorded = Recorded.of(run);
   const tokens = useMemo(() => tokensOf(run), [run]);
   const shape = useMemo(() => shapeOf(run), [run]);
-  // A program that does not run is not as good as the one before it.
+  // A program that cannot run must not inherit the color of the previous
+  // verdict.
   const mood = failure === undefined ? shape.mood : undefined;
   const moments = useMemo(() => momentsOf(run), [run]);
   const now = useCallback(() => recorded.at(player.time), [recorded, player]);
@@ -89,7 +91,7 @@ export function Cluster(props: Props) {
     (changed: () => void) => player.watch(changed),
     [player],
   );
-  const deed = useCallback(
+  const describeAction = useCallback(
     (target: Target) => act && offersOf(run, player.time, target)[0]?.says,
     [run, player, act],
   );
@@ -109,21 +111,24 @@ export function Cluster(props: Props) {
           : <p class="failure" role="alert">{failure}</p>}
         {plan.steps.length > 0 && (
           <ul class="by-hand" aria-label="Faults you injected">
-            {plan.steps.map((it) => (
-              <li key={JSON.stringify(it)} data-fault={it.do} data-at={it.at}>
-                You {told(it)} at{" "}
+            {plan.steps.map((fault) => (
+              <li
+                key={JSON.stringify(fault)}
+                data-fault={fault.do}
+                data-at={fault.at}
+              >
+                You {told(fault)} at{" "}
                 <button
                   type="button"
-                  onClick={() =>
-                    player.show(it.at)}
+                  onClick={() => player.show(fault.at)}
                 >
-                  {(it.at / 1000).toFixed(2)} s
+                  {(fault.at / 1000).toFixed(2)} s
                 </button>
                 . {takeBack && (
                   <button
                     type="button"
                     class="link"
-                    onClick={() => takeBack(it)}
+                    onClick={() => takeBack(fault)}
                   >
                     Undo
                   </button>
@@ -136,7 +141,7 @@ export function Cluster(props: Props) {
       <Ring
         now={now}
         watch={watch}
-        deed={deed}
+        deed={describeAction}
         label={`${run.nodes.length} nodes and the messages between them.`}
         act={(target) => {
           const [first] = offersOf(run, player.time, target);
@@ -151,9 +156,9 @@ export function Cluster(props: Props) {
       {offered && act && (
         <Menu
           {...offered}
-          choose={(deed) => {
+          choose={(action) => {
             offer(undefined);
-            if (deed) act(deed);
+            if (action) act(action);
           }}
         />
       )}
@@ -194,29 +199,29 @@ export function Cluster(props: Props) {
   );
 }
 
-/** What came of it, and what it cost; where it fails, the way to why. */
+/** Renders a run's verdict and cost. A failing verdict links to the report. */
 function Verdict({ plan, run, explain }: {
   readonly plan: Plan;
   readonly run: RunDocument;
   readonly explain?: () => void;
 }) {
-  const words = useMemo(() => headlineOf(run), [run]);
+  const headline = useMemo(() => headlineOf(run), [run]);
   const missing = troubleMissing(plan.run, run);
   return (
     <>
       <p
         role="status"
-        class={headlineClass([words])}
+        class={headlineClass([headline])}
         {...verdictAttributes(run)}
       >
         <small>{spanOf(run)}</small>
         {run.findings.length > 0 && explain
           ? (
             <button type="button" title="See how it happened" onClick={explain}>
-              <Said text={[words]} />
+              <Said text={[headline]} />
             </button>
           )
-          : <Said text={[words]} />}
+          : <Said text={[headline]} />}
       </p>
       {run.forgiven && <p class="caveat">{whyForgiven(run)}</p>}
       {missing && <p class="caveat">{missing}</p>}
@@ -228,8 +233,8 @@ function Verdict({ plan, run, explain }: {
           class={beside.some(({ isMissed }) => isMissed) ? "costly" : undefined}
         >
           {unbroken(text)}
-          {beside.map((it) => (
-            <span key={it.text}>{`; ${unbroken(it.text)}`}</span>
+          {beside.map((note) => (
+            <span key={note.text}>{`; ${unbroken(note.text)}`}</span>
           ))}
         </p>
       ))}

@@ -1,5 +1,5 @@
 /**
- * How the run is repeated outside of the page: the same journal, byte by byte.
+ * Shows the command that reproduces a run's journal, byte for byte, outside the browser.
  *
  * @module
  */
@@ -15,15 +15,20 @@ import { type ProgramSource } from "../../run/protocol.ts";
 import { save } from "../download.ts";
 import { JobCancelled, JobFailed, Runner } from "../worker.ts";
 
-/** As whoever reads this calls the commands: the page's server knows. */
+/** The `simulate` command as the user invokes it, which the server supplies. */
 const SIMULATE =
   document.querySelector<HTMLMetaElement>('meta[name="simulate"]')?.content ??
     "./run.sh workbench simulate";
 
-/** The page has time for the hash once nobody has turned a dial for so long, in ms. */
-const REST = 400;
+/**
+ * How long the settings must stay unchanged before the hash is computed, in ms.
+ */
+const DEBOUNCE = 400;
 
-/** The hash is of a run of its own: it would hold up the picture. */
+/**
+ * Renders a plan's command. The journal hash comes from a separate run, so that
+ * hashing does not delay the display.
+ */
 export function Command({ plan, source }: {
   readonly plan: Plan;
   readonly source: ProgramSource;
@@ -37,11 +42,11 @@ export function Command({ plan, source }: {
         const { verdict } = await runner.run(job);
         setHashed({ plan, hash: shortHash(verdict) });
       } catch (error) {
-        // The run itself has told what is wrong.
+        // The main run has already reported any error.
         if (error instanceof JobCancelled || error instanceof JobFailed) return;
         throw error;
       }
-    }, REST);
+    }, DEBOUNCE);
     return () => {
       clearTimeout(timer);
       runner.close();
@@ -55,7 +60,12 @@ export function Command({ plan, source }: {
   );
 }
 
-/** @param hash of the run's journal, once it is known */
+/**
+ * * Renders the command, with buttons to copy it and to download the files it
+ * needs.
+ * *
+ * * @param hash the hash of the run's journal, once it is known
+ */
 export function CommandLine({ plan, hash }: {
   readonly plan: Plan;
   readonly hash: string | undefined;
@@ -63,11 +73,12 @@ export function CommandLine({ plan, hash }: {
   const [copied, setCopied] = useState("");
   const path = programOf(plan.run);
   const edited = plan.edits[path];
-  // The project's own stays as it is.
-  const own = edited === undefined ? path : `mine/${basename(path)}`;
+  // Save an edited program under mine/, so that it does not overwrite the
+  // original.
+  const programPath = edited === undefined ? path : `mine/${basename(path)}`;
   const words = wordsFor({
     ...runOf(plan),
-    program: resolve(own),
+    program: resolve(programPath),
     journalHash: hash,
   });
   const command = `${SIMULATE} ${quoted(words)}`;
@@ -94,9 +105,10 @@ export function CommandLine({ plan, hash }: {
               <button
                 type="button"
                 class="link"
-                onClick={() => save(basename(path), moved(edited, path, own))}
+                onClick={() =>
+                  save(basename(path), moved(edited, path, programPath))}
               >
-                {own}
+                {programPath}
               </button>
             </>
           )}

@@ -1,5 +1,5 @@
 /**
- * The settings of a run: all that `simulate` takes by flags, as fields.
+ * The settings form, which has a field for each flag of `simulate`.
  *
  * @module
  */
@@ -27,10 +27,10 @@ type Change = (change: Partial<SimulatedRun>) => void;
 
 interface Props {
   readonly run: SimulatedRun;
-  /** The program's text. */
+  /** The program's source code. */
   readonly text: string;
   readonly change: Change;
-  /** Takes another run. */
+  /** Replaces all the settings. */
   readonly replace: (run: SimulatedRun) => void;
 }
 
@@ -55,9 +55,9 @@ export function Controls({ run, text, change, replace }: Props) {
             <option value="">
               {challenge === undefined ? "choose a challenge" : ""}
             </option>
-            {challenges.map((it) => (
-              <option key={it.id} value={it.id}>
-                {label(it)} {it.title}
+            {challenges.map((entry) => (
+              <option key={entry.id} value={entry.id}>
+                {label(entry)} {entry.title}
               </option>
             ))}
           </select>
@@ -69,7 +69,7 @@ export function Controls({ run, text, change, replace }: Props) {
           all={Object.keys(workloadSpecs)}
           choose={(name) => change(withWorkload(run, name))}
         />
-        <Dial
+        <NumberSetting
           name="node-count"
           label="Nodes"
           value={run.nodeIds.length}
@@ -78,7 +78,7 @@ export function Controls({ run, text, change, replace }: Props) {
           step={1}
           turn={(count) => change(withNodes(run, count))}
         />
-        <Dial
+        <NumberSetting
           name="rate"
           label="Requests per second"
           value={run.rate}
@@ -88,7 +88,7 @@ export function Controls({ run, text, change, replace }: Props) {
           most={5000}
           turn={(rate) => change({ rate })}
         />
-        <Dial
+        <NumberSetting
           name="time-limit"
           label="Duration (s)"
           value={run.timeLimit}
@@ -100,7 +100,7 @@ export function Controls({ run, text, change, replace }: Props) {
         />
       </Group>
       <Group title="Network">
-        <Dial
+        <NumberSetting
           name="latency"
           label="Latency (ms)"
           value={run.latency}
@@ -117,7 +117,7 @@ export function Controls({ run, text, change, replace }: Props) {
           all={latencies.names}
           choose={(latencyDist) => change({ latencyDist })}
         />
-        <Dial
+        <NumberSetting
           name="p-loss"
           label="Message loss (%)"
           value={percent(run.pLoss)}
@@ -127,7 +127,7 @@ export function Controls({ run, text, change, replace }: Props) {
           most={100}
           turn={(p) => change({ pLoss: p / 100 })}
         />
-        <Dial
+        <NumberSetting
           name="p-duplicate"
           label="Duplication (%)"
           value={percent(run.pDuplicate)}
@@ -142,7 +142,7 @@ export function Controls({ run, text, change, replace }: Props) {
         {faults.map((kind) => (
           <div key={kind} class="field" data-flag="nemesis">
             <label class="label" for={`nemesis-${kind}`}>
-              {troubles[kind] ?? kind}
+              {faultLabels[kind] ?? kind}
             </label>
             <input
               id={`nemesis-${kind}`}
@@ -151,14 +151,14 @@ export function Controls({ run, text, change, replace }: Props) {
               onChange={({ currentTarget: { checked } }) =>
                 change(withFaults(
                   run,
-                  faults.filter((it) =>
-                    it === kind ? checked : nemesis.includes(it)
+                  faults.filter((other) =>
+                    other === kind ? checked : nemesis.includes(other)
                   ),
                 ))}
             />
           </div>
         ))}
-        <Dial
+        <NumberSetting
           name="nemesis-interval"
           label="Fault interval (s)"
           value={run.nemesisInterval}
@@ -168,7 +168,7 @@ export function Controls({ run, text, change, replace }: Props) {
           most={600}
           turn={(nemesisInterval) => change({ nemesisInterval })}
         />
-        <Dial
+        <NumberSetting
           name="clock-skew"
           label="Clock skew (ms)"
           value={run.clockSkew}
@@ -193,7 +193,7 @@ export function Controls({ run, text, change, replace }: Props) {
           </select>
         </div>
         {flags.map(([name, flag]) => (
-          <Own
+          <WorkloadFlag
             key={name}
             name={name}
             flag={flag}
@@ -211,7 +211,9 @@ export function Controls({ run, text, change, replace }: Props) {
             placeholder="such as --max-wait 500"
             value={run.args.join(" ")}
             take={({ value }) =>
-              change({ args: value.split(/\s+/).filter((it) => it !== "") })}
+              change({
+                args: value.split(/\s+/).filter((word) => word !== ""),
+              })}
           />
         </div>
       </Group>
@@ -240,8 +242,8 @@ export function Controls({ run, text, change, replace }: Props) {
   );
 }
 
-/** What each kind of fault does. */
-const troubles: Readonly<Record<string, string>> = {
+/** The label of each fault kind. */
+const faultLabels: Readonly<Record<string, string>> = {
   partition: "Network partitions",
   kill: "Node kills",
   pause: "Node pauses",
@@ -249,13 +251,13 @@ const troubles: Readonly<Record<string, string>> = {
   membership: "Membership changes",
 };
 
-/** `a/1` after `a`, and `a/2` after `a/1`. */
+/** Returns the next seed: `a/1` follows `a`, and `a/2` follows `a/1`. */
 export function nextSeed(seed: string): string {
   const [, base, n] = /^(.*)\/(\d+)$/.exec(seed) ?? [];
   return base === undefined ? `${seed}/1` : `${base}/${Number(n) + 1}`;
 }
 
-const capital = (text: string) => text[0].toUpperCase() + text.slice(1);
+const capitalize = (text: string) => text[0].toUpperCase() + text.slice(1);
 
 const percent = (share: number) => Math.round(share * 10_000) / 100;
 
@@ -271,20 +273,22 @@ function Group({ title, children }: {
   );
 }
 
-/** A number by a slider, and exactly. */
-function Dial({ name, label, value, min, max, most = max, step, turn }: {
-  /** The flag's. */
-  readonly name: string;
-  readonly label: string;
-  readonly value: number;
-  readonly min: number;
-  /** Of the slider. */
-  readonly max: number;
-  /** Of the field. @default as the slider's */
-  readonly most?: number;
-  readonly step: number;
-  readonly turn: (value: number) => void;
-}) {
+/** Renders a numeric setting as a slider and an input field. */
+function NumberSetting(
+  { name, label, value, min, max, most = max, step, turn }: {
+    /** The name of the flag. */
+    readonly name: string;
+    readonly label: string;
+    readonly value: number;
+    readonly min: number;
+    /** The maximum of the slider. */
+    readonly max: number;
+    /** The maximum of the input field. Defaults to `max`. */
+    readonly most?: number;
+    readonly step: number;
+    readonly turn: (value: number) => void;
+  },
+) {
   const set = (text: string) => {
     const number = Number(text);
     if (text !== "" && number >= min && number <= most) turn(number);
@@ -331,14 +335,16 @@ function Choice({ name, label, value, all, choose }: {
         value={value}
         onChange={({ currentTarget: { value } }) => choose(value)}
       >
-        {all.map((it) => <option key={it} value={it}>{it}</option>)}
+        {all.map((choice) => (
+          <option key={choice} value={choice}>{choice}</option>
+        ))}
       </select>
     </div>
   );
 }
 
-/** A flag of the workload's own: its table knows how it is read and written. */
-function Own({ name, flag, value, set }: {
+/** Renders a workload-specific flag, which parses and formats its own value. */
+function WorkloadFlag({ name, flag, value, set }: {
   readonly name: string;
   readonly flag: Flag<unknown>;
   readonly value: unknown;
@@ -358,7 +364,7 @@ function Own({ name, flag, value, set }: {
   return (
     <div class="field" data-flag={name} title={help}>
       <label class="label" for={name}>
-        {capital(name.replaceAll("-", " "))}
+        {capitalize(name.replaceAll("-", " "))}
       </label>
       {flag.value === undefined
         ? (
@@ -377,7 +383,9 @@ function Own({ name, flag, value, set }: {
             onChange={({ currentTarget: { value } }) =>
               set(flag.read(value, name, flag.default))}
           >
-            {names.map((it) => <option key={it} value={it}>{it}</option>)}
+            {names.map((choice) => (
+              <option key={choice} value={choice}>{choice}</option>
+            ))}
           </select>
         )
         : (

@@ -1,5 +1,5 @@
 /**
- * What else can be done to a node, a link or a message.
+ * The context menu that lists the faults available for a node, link or message.
  *
  * @module
  */
@@ -9,22 +9,30 @@ import { type Deed, type Offer } from "../../run/fault_actions.ts";
 
 export function Menu({ offers, x, y, choose }: {
   readonly offers: readonly Offer[];
-  /** Where it was asked for, in the cluster. */
+  /**
+   * The position at which the menu was opened, relative to the cluster panel.
+   */
   readonly x: number;
   readonly y: number;
-  /** Undefined: nothing. */
+  /**
+   * Called with the chosen action, or with `undefined` if the menu is
+   * dismissed.
+   */
   readonly choose: (deed: Deed | undefined) => void;
 }) {
   const ref = useRef<HTMLUListElement>(null);
-  // Near an edge it opens inwards.
+  // Keep the menu inside the panel.
   useLayoutEffect(() => {
     const menu = ref.current;
-    const room = menu?.offsetParent;
-    if (!menu || !room) return;
-    menu.style.left = `${within(x, 0, room.clientWidth - menu.offsetWidth)}px`;
-    menu.style.top = `${within(y, 0, room.clientHeight - menu.offsetHeight)}px`;
+    const panel = menu?.offsetParent;
+    if (!menu || !panel) return;
+    menu.style.left = `${within(x, 0, panel.clientWidth - menu.offsetWidth)}px`;
+    menu.style.top = `${
+      within(y, 0, panel.clientHeight - menu.offsetHeight)
+    }px`;
   }, [x, y, offers]);
-  // Before the next key is pressed.
+  // Move the focus in a layout effect, so that the next key press reaches the
+  // menu.
   useLayoutEffect(() => {
     const before = document.activeElement;
     ref.current?.querySelector("button")?.focus();
@@ -33,9 +41,9 @@ export function Menu({ offers, x, y, choose }: {
     };
   }, []);
   const move = (by: number) => {
-    const all = [...ref.current?.querySelectorAll("button") ?? []];
-    const at = all.findIndex((it) => it === document.activeElement);
-    all[(at + by + all.length) % all.length]?.focus();
+    const buttons = [...ref.current?.querySelectorAll("button") ?? []];
+    const at = buttons.findIndex((button) => button === document.activeElement);
+    buttons[(at + by + buttons.length) % buttons.length]?.focus();
   };
   return (
     <ul

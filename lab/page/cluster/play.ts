@@ -1,5 +1,5 @@
 /**
- * Plays runs, each at a pace that can be followed.
+ * Plays back a run at a pace that a viewer can follow.
  *
  * @module
  */
@@ -8,16 +8,18 @@ import { type RunDocument } from "../../../viewer/run/document.ts";
 import { Pace } from "../../../viewer/playback/pace.ts";
 import { shapeOf } from "../../../viewer/playback/shape.ts";
 
-/** Whoever wants no motion steps from event to event. */
-const isStill = (): boolean =>
+/** Returns whether the user prefers reduced motion, which disables autoplay. */
+const prefersReducedMotion = (): boolean =>
   matchMedia("(prefers-reduced-motion: reduce)").matches;
 
-/** Shows a run from a time on, and plays it unless it is to stay there. */
+/**
+ * Loads a run into the player at `time` and plays it, unless `isPaused` is set.
+ */
 export function play(
   player: Player,
   run: RunDocument,
   time: number,
-  stays = false,
+  isPaused = false,
 ): void {
   const pace = new Pace(run, shapeOf(run).fold);
   const { duration } = run;
@@ -25,6 +27,6 @@ export function play(
     { duration, after: (time, passed) => pace.after(time, passed) },
     time,
   );
-  if (stays) player.pause();
-  else if (!isStill()) player.play();
+  if (isPaused) player.pause();
+  else if (!prefersReducedMotion()) player.play();
 }

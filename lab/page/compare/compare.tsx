@@ -1,5 +1,5 @@
 /**
- * Two runs side by side, and many along one setting.
+ * The comparison screen, which shows two runs side by side and sweeps a setting over a range of values.
  *
  * @module
  */
@@ -40,7 +40,7 @@ interface Side {
 }
 
 interface Props {
-  /** What is at the right: it changes with the settings. */
+  /** The run on the right, which follows the current settings. */
   readonly now: Side;
   readonly player: Player;
   readonly sourceOf: (plan: Plan) => ProgramSource;
@@ -50,29 +50,32 @@ interface Props {
 
 export function Compare(props: Props) {
   const { now, player, sourceOf, openSettings, back } = props;
-  const [kept, keep] = useState(now);
+  const [baseline, setBaseline] = useState(now);
   const { seed } = now.plan.run;
-  // Both have the same luck, whatever else differs.
+  // Rerun the baseline when the seed changes, so that both runs use the same
+  // seed.
   useEffect(() => {
-    if (kept.plan.run.seed === seed) return;
-    const plan = { ...kept.plan, run: { ...kept.plan.run, seed } };
+    if (baseline.plan.run.seed === seed) return;
+    const plan = { ...baseline.plan, run: { ...baseline.plan.run, seed } };
     const runner = new Runner();
     runner.run({
       run: runOf(plan),
       source: sourceOf(plan),
       want: "document",
     }).then(
-      ({ document }) => document && keep({ plan, run: document }),
+      ({ document }) => document && setBaseline({ plan, run: document }),
       (error) => {
         if (!(error instanceof JobCancelled)) throw error;
       },
     );
     return () => runner.close();
-  }, [kept, seed, sourceOf]);
-  const longer = kept.run.duration > now.run.duration ? kept.run : now.run;
+  }, [baseline, seed, sourceOf]);
+  const longer = baseline.run.duration > now.run.duration
+    ? baseline.run
+    : now.run;
   const shape = useMemo(() => shapeOf(longer), [longer]);
   const moments = useMemo(() => momentsOf(longer), [longer]);
-  const isSame = isSamePlan(kept.plan, now.plan);
+  const isSame = isSamePlan(baseline.plan, now.plan);
   return (
     <main class="compare">
       <div class="head-line">
@@ -86,7 +89,7 @@ export function Compare(props: Props) {
           <button
             type="button"
             class="link"
-            onClick={() => keep(now)}
+            onClick={() => setBaseline(now)}
           >
             Use the right run as the baseline
           </button>
@@ -94,7 +97,7 @@ export function Compare(props: Props) {
         <button type="button" class="link" onClick={back}>Done</button>
       </div>
       <div class="sides">
-        {[kept, now].map((side, i) => (
+        {[baseline, now].map((side, i) => (
           <Half key={i} {...side} player={player} isNow={i === 1} />
         ))}
       </div>
@@ -110,7 +113,7 @@ export function Compare(props: Props) {
   );
 }
 
-/** One of two clusters on the same clock. */
+/** Renders one of the two clusters, which share a player. */
 function Half({ plan, run, player, isNow }: Side & {
   readonly player: Player;
   readonly isNow: boolean;

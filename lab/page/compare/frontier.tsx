@@ -1,6 +1,5 @@
 /**
- * What a dial trades: messages for each operation against latency, beside what
- * fly.io asks for and what others have reached.
+ * Plots messages per operation against latency for a sweep, together with fly.io's limits and published results.
  *
  * @module
  */
@@ -25,19 +24,19 @@ export function Frontier({ points, run, dial }: {
     Number.isFinite(median) && Number.isFinite(msgsPerOp)
   );
   const variants = challengesOf(run);
-  const asked = variants.flatMap((challenge) => {
+  const limits = variants.flatMap((challenge) => {
     const targets = targetsOf(challenge);
     return targets === undefined ? [] : [{ challenge, ...targets }];
   });
-  const others = Object.values(published).flatMap((it) => {
-    const median = "median" in it ? it.median : undefined;
-    return median !== undefined && variants.includes(it.challenge)
-      ? [{ ...it, median }]
+  const others = Object.values(published).flatMap((entry) => {
+    const median = "median" in entry ? entry.median : undefined;
+    return median !== undefined && variants.includes(entry.challenge)
+      ? [{ ...entry, median }]
       : [];
   });
-  const all = [...drawn, ...asked, ...others];
-  const right = 1.08 * Math.max(1, ...all.map(({ median }) => median));
-  const top = 1.08 * Math.max(1, ...all.map(({ msgsPerOp }) => msgsPerOp));
+  const plotted = [...drawn, ...limits, ...others];
+  const right = 1.08 * Math.max(1, ...plotted.map(({ median }) => median));
+  const top = 1.08 * Math.max(1, ...plotted.map(({ msgsPerOp }) => msgsPerOp));
   const x = (ms: number) => LEFT + ms / right * (WIDTH - LEFT - RIGHT);
   const y = (n: number) => HEIGHT - BOTTOM - n / top * (HEIGHT - TOP - BOTTOM);
   const path = drawn.map(({ median, msgsPerOp }) =>
@@ -67,7 +66,7 @@ export function Frontier({ points, run, dial }: {
           median latency (ms)
         </text>
         <text class="name start" x={4} y={TOP - 4}>msgs/op</text>
-        {asked.map(({ challenge, median, msgsPerOp }) => (
+        {limits.map(({ challenge, median, msgsPerOp }) => (
           <g key={challenge}>
             <path
               class="asked"
@@ -78,16 +77,22 @@ export function Frontier({ points, run, dial }: {
             </text>
           </g>
         ))}
-        {others.map((it) => (
-          <g key={`${it.author} ${it.challenge}`}>
+        {others.map((entry) => (
+          <g key={`${entry.author} ${entry.challenge}`}>
             <path
               class="other"
-              d={`M${x(it.median)},${y(it.msgsPerOp) - 5}l5,5l-5,5l-5,-5z`}
+              d={`M${x(entry.median)},${
+                y(entry.msgsPerOp) - 5
+              }l5,5l-5,5l-5,-5z`}
             >
-              <title>{it.note}</title>
+              <title>{entry.note}</title>
             </path>
-            <text class="label" x={x(it.median) + 9} y={y(it.msgsPerOp) + 4}>
-              {it.author}, {it.challenge}
+            <text
+              class="label"
+              x={x(entry.median) + 9}
+              y={y(entry.msgsPerOp) + 4}
+            >
+              {entry.author}, {entry.challenge}
             </text>
           </g>
         ))}
@@ -117,15 +122,22 @@ export function Frontier({ points, run, dial }: {
           </tr>
         </thead>
         <tbody>
-          {points.map((it) => (
-            <tr key={it.value} class={it.valid === true ? undefined : "wrong"}>
-              <td>{it.value}</td>
+          {points.map((entry) => (
+            <tr
+              key={entry.value}
+              class={entry.valid === true ? undefined : "wrong"}
+            >
+              <td>{entry.value}</td>
               <td>
-                {it.valid === true ? "valid" : it.valid ? "unknown" : "invalid"}
+                {entry.valid === true
+                  ? "valid"
+                  : entry.valid
+                  ? "unknown"
+                  : "invalid"}
               </td>
-              <td class="number">{shown(it.msgsPerOp, 2)}</td>
-              <td class="number">{shown(it.median, 0)}</td>
-              <td class="number">{shown(it.max, 0)}</td>
+              <td class="number">{formatNumber(entry.msgsPerOp, 2)}</td>
+              <td class="number">{formatNumber(entry.median, 0)}</td>
+              <td class="number">{formatNumber(entry.max, 0)}</td>
             </tr>
           ))}
         </tbody>
@@ -134,5 +146,5 @@ export function Frontier({ points, run, dial }: {
   );
 }
 
-const shown = (value: number, digits: number) =>
+const formatNumber = (value: number, digits: number) =>
   Number.isFinite(value) ? value.toFixed(digits) : "–";

@@ -1,5 +1,5 @@
 /**
- * What a program can do with its node, in a few folded lines.
+ * A collapsible summary of the node API, shown below the editor.
  *
  * @module
  */
@@ -33,9 +33,9 @@ export function Crib() {
       <summary>
         <code>node</code> API reference
       </summary>
-      {calls.map(([call, does]) => (
+      {calls.map(([call, description]) => (
         <p key={call}>
-          <code>{call}</code> <span class="soft">{does}</span>
+          <code>{call}</code> <span class="soft">{description}</span>
         </p>
       ))}
     </details>

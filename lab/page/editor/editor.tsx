@@ -1,5 +1,5 @@
 /**
- * The editor's place: until its script is there, the text can be read.
+ * Loads the editor on demand and shows the source as plain text until it is ready.
  *
  * @module
  */
@@ -10,7 +10,7 @@ type Module = typeof import("./text_editor.ts");
 
 let loading: Promise<Module> | undefined;
 
-/** Fetches the editor, which lies beside the page. */
+/** Imports the editor's bundle, which is served next to the page. */
 const loadEditor = (): Promise<Module> =>
   loading ??= import(new URL("editor.js", document.baseURI).href);
 
@@ -18,18 +18,18 @@ export function Editor(props: EditorProps) {
   const { name, text } = props;
   const host = useRef<HTMLDivElement>(null);
   const editor = useRef<TextEditor>();
-  const [hasCome, come] = useState(false);
+  const [isLoaded, setLoaded] = useState(false);
   const latest = useRef(props);
   latest.current = props;
   useEffect(() => {
-    let isOver = false;
+    let isUnmounted = false;
     loadEditor().then(({ TextEditor }) => {
-      if (isOver || host.current === null) return;
+      if (isUnmounted || host.current === null) return;
       editor.current = new TextEditor(host.current, latest.current);
-      come(true);
+      setLoaded(true);
     });
     return () => {
-      isOver = true;
+      isUnmounted = true;
       editor.current?.close();
       editor.current = undefined;
     };
@@ -37,7 +37,7 @@ export function Editor(props: EditorProps) {
   useEffect(() => editor.current?.update(props));
   return (
     <div class="editor">
-      {!hasCome && <pre class="plain">{text}</pre>}
+      {!isLoaded && <pre class="plain">{text}</pre>}
       <div ref={host} class="text-editor" />
     </div>
   );

@@ -1,3 +1,3 @@
-/** What a person must know to get in and out of the editor. @module */
+/** The hint that explains how to leave the editor with the keyboard. @module */
 export const KEYS =
   "Tab indents. To leave the editor, press Escape and then Tab.";

@@ -1,6 +1,5 @@
 /**
- * Programs in other languages: WebAssembly in files that somebody gives to the
- * page. They stay there.
+ * Loads node programs from WebAssembly files that the user drops or selects. The files never leave the browser.
  *
  * @module
  */
@@ -11,12 +10,17 @@ import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
 import { workloadSpecs } from "../../../workbench/workloads/mod.ts";
 import { withWorkload } from "../../run/program_defaults.ts";
 
-/** Whether a program, by its path, is such a file. */
+/** Returns whether a path names a WebAssembly file. */
 export const isModuleFile = (path: string): boolean => path.endsWith(".wasm");
 
-type Take = (file: File) => void;
+type FileHandler = (file: File) => void;
 
-/** @throws {Error} there is no program in it: a sentence for a person */
+/**
+ * * Compiles a WebAssembly file.
+ * *
+ * * @throws {Error} with a message for the user, if the file is not a valid
+ * module
+ */
 export async function moduleIn(file: File): Promise<WebAssembly.Module> {
   const { name } = file;
   if (!isModuleFile(name)) {
@@ -35,8 +39,8 @@ export async function moduleIn(file: File): Promise<WebAssembly.Module> {
   }
 }
 
-/** Takes a file that is dropped, wherever on the page. */
-export function useDroppedFile(take: Take): void {
+/** Calls `take` when a file is dropped anywhere on the page. */
+export function useDroppedFile(take: FileHandler): void {
   useEffect(() => {
     const allow = (event: DragEvent) => {
       if (event.dataTransfer?.types.includes("Files")) event.preventDefault();
@@ -44,7 +48,7 @@ export function useDroppedFile(take: Take): void {
     const drop = (event: DragEvent) => {
       const file = event.dataTransfer?.files[0];
       if (file === undefined) return;
-      // An editor has taken what is text.
+      // The editor has already handled a dropped text file.
       if (event.defaultPrevented && !isModuleFile(file.name)) return;
       event.preventDefault();
       take(file);
@@ -58,8 +62,8 @@ export function useDroppedFile(take: Take): void {
   }, [take]);
 }
 
-/** Asks for a file. */
-export function ModuleButton({ take }: { readonly take: Take }) {
+/** Renders a button that opens a file picker. */
+export function ModuleButton({ take }: { readonly take: FileHandler }) {
   const input = useRef<HTMLInputElement>(null);
   return (
     <>
@@ -78,7 +82,8 @@ export function ModuleButton({ take }: { readonly take: Take }) {
         hidden
         onChange={({ currentTarget }) => {
           const file = currentTarget.files?.[0];
-          // The same may be chosen again, when it was built again.
+          // Reset the input, so that the same file can be selected after a
+          // rebuild.
           currentTarget.value = "";
           if (file) take(file);
         }}
@@ -87,7 +92,10 @@ export function ModuleButton({ take }: { readonly take: Take }) {
   );
 }
 
-/** In the place of a text: what a module does not say, and where its file is. */
+/**
+ * Renders the panel that replaces the editor for a module. The user selects the
+ * workload here, because a module does not declare it.
+ */
 export function ModuleWords({ run, change }: {
   readonly run: SimulatedRun;
   readonly change: (run: SimulatedRun) => void;
@@ -102,8 +110,8 @@ export function ModuleWords({ run, change }: {
             onChange={({ currentTarget: { value } }) =>
               change(withWorkload(run, value))}
           >
-            {Object.keys(workloadSpecs).map((it) => (
-              <option key={it} value={it}>{it}</option>
+            {Object.keys(workloadSpecs).map((workload) => (
+              <option key={workload} value={workload}>{workload}</option>
             ))}
           </select>
         </label>

@@ -1,5 +1,5 @@
 /**
- * The program that the nodes run: read, changed, and judged as one types.
+ * The program panel, where the user selects and edits the node program. Each edit reruns the cluster.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import { Editor } from "./editor.tsx";
 import { isModuleFile, ModuleButton, ModuleWords } from "./module_file.tsx";
 import { type EditorProps } from "./text_editor.ts";
 
-/** What to change first in programs that newcomers are shown. */
+/** A suggested first edit for the programs that new users see, by path. */
 const hints: Readonly<Record<string, string>> = {
   "lessons/broadcast/2_until_heard.ts":
     "Try replacing `while` with `if`, so that nodes send each value only once.",
@@ -27,12 +27,15 @@ interface Props {
   readonly programs: Catalog["programs"];
   readonly plan: Plan;
   readonly change: (how: (plan: Plan) => Plan) => void;
-  /** Why it can't be run: that is said above the cluster, too. */
+  /**
+   * The reason that the program cannot run, which also appears above the
+   * cluster.
+   */
   readonly failure: Failure | undefined;
-  /** What it threw while it ran. */
+  /** The error that the program threw during the run. */
   readonly thrown: Failure | undefined;
   readonly isRunning: boolean;
-  /** What the nodes said to their developer. */
+  /** The lines that the nodes logged. */
   readonly log: readonly LogLine[];
   readonly run: () => void;
   readonly takeFile: (file: File) => void;
@@ -67,8 +70,8 @@ export function ProgramWords(props: Props) {
               }),
             }))}
         >
-          {Object.keys(programs).map((it) => (
-            <option key={it} value={it}>{nameOf(it)}</option>
+          {Object.keys(programs).map((file) => (
+            <option key={file} value={file}>{nameOf(file)}</option>
           ))}
           {isModuleFile(path) && <option value={path}>{path}</option>}
         </select>
@@ -101,7 +104,9 @@ export function ProgramWords(props: Props) {
               change={write}
             />
             {thrown && failure === thrown && (
-              <p class="thrown rest" role="alert">{placed(thrown, path)}</p>
+              <p class="thrown rest" role="alert">
+                {formatError(thrown, path)}
+              </p>
             )}
             <Log lines={log} />
             <Crib />
@@ -112,7 +117,7 @@ export function ProgramWords(props: Props) {
         {!isModuleFile(path) &&
           [
             "The program reruns when you stop typing. ",
-            inWords(hints[path] ?? KEYS),
+            renderInlineCode(hints[path] ?? KEYS),
           ]} Is your node written in Go, Rust or C?{" "}
         <ModuleButton take={takeFile} />
       </p>
@@ -120,7 +125,10 @@ export function ProgramWords(props: Props) {
   );
 }
 
-/** In a tab of its own, so that the learner's changes stay where they are. */
+/**
+ * Renders a link that opens the program's lesson in a new tab, which preserves
+ * the user's edits.
+ */
 function LessonLink({ path }: { readonly path: string }) {
   const [, step] = /^lessons\/(.+)\.ts$/.exec(path) ?? [];
   if (step === undefined || findStep(step) === undefined) return null;
@@ -149,7 +157,7 @@ function Log({ lines }: { readonly lines: readonly LogLine[] }) {
   );
 }
 
-/** Lessons' programs by their lesson; the project's own by their names. */
+/** Returns a program's display name, prefixed with its lesson if it has one. */
 function nameOf(path: string): string {
   const [, lesson] = /^lessons\/(\w+)\//.exec(path) ?? [];
   return lesson === undefined
@@ -157,19 +165,22 @@ function nameOf(path: string): string {
     : `${lesson}: ${basename(path)}`;
 }
 
-/** What stands between backquotes is code. */
-const inWords = (text: string) =>
+/** Renders the parts of a text that are in backticks as code. */
+const renderInlineCode = (text: string) =>
   text.split("`").map((part, i) =>
     i % 2 === 0 ? part : <code key={i}>{part}</code>
   );
 
-/** An error with its line, which may be out of sight. */
-function placed({ message, file, line }: Failure, path: string): string {
+/**
+ * Prefixes an error with its line number, because the line may be scrolled out
+ * of view.
+ */
+function formatError({ message, file, line }: Failure, path: string): string {
   if (line === undefined) return message;
   return `${file === path ? "Line" : `${file}, line`} ${line}: ${message}`;
 }
 
-/** Where the text has what can't be run, or threw. */
+/** Returns the editor mark for a failure, if the failure is in this file. */
 function markOf(
   failure: Failure | undefined,
   path: string,

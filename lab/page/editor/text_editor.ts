@@ -1,9 +1,9 @@
 /**
- * Where a program is read and changed: a script of its own, which comes when
- * somebody wants it.
+ * The CodeMirror editor, which is bundled separately and loaded on demand.
  *
- * It stands in a shadow tree: there CodeMirror's styles are sheets that a page's
- * policy lets it adopt, and no style element, which it does not.
+ * The editor is in a shadow root because CodeMirror uses adopted style sheets
+ * there. Elsewhere it adds `<style>` elements, which the page's Content
+ * Security Policy forbids.
  *
  * @module
  */
@@ -53,44 +53,50 @@ import { tags } from "@lezer/highlight";
 import { changedLines } from "../../run/changed_lines.ts";
 import { KEYS } from "./editor_keys.ts";
 
-/** What is wrong in the text, and where. */
+/** An error and its position in the text. */
 export interface Mark {
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
-  /** From 1. */
+  /** The column number, starting at 1. */
   readonly column?: number;
   readonly message: string;
 }
 
 export interface EditorProps {
-  /** What is edited: another name is another text, with a history of its own. */
+  /** The name of the document. Each name has its own undo history. */
   readonly name: string;
   readonly text: string;
-  /** What it was: lines that are not of it are marked. */
+  /** The unedited text. Lines that differ from it are marked in the gutter. */
   readonly original: string;
-  /** Another one after each run, be it the same: the text may have lost it. */
+  /**
+   * The error to mark. Pass a new object after each run, even for the same
+   * error, because edits may have removed the mark.
+   */
   readonly mark?: Mark;
   readonly change: (text: string) => void;
-  /** Ctrl-Enter, or Cmd-Enter. */
+  /** Called when the user presses Ctrl-Enter or Cmd-Enter. */
   readonly run: () => void;
 }
 
 export class TextEditor {
   readonly #view: EditorView;
-  /** Texts that were told, and may still come back: who types is faster. */
-  readonly #told: string[];
+  /**
+   * The texts passed to `change` that may still come back as props, because
+   * typing can outpace rendering.
+   */
+  readonly #emitted: string[];
   #props: EditorProps;
 
   constructor(host: HTMLElement, props: EditorProps) {
     this.#props = props;
-    this.#told = [props.text];
+    this.#emitted = [props.text];
     const root = host.shadowRoot ?? host.attachShadow({ mode: "open" });
     this.#view = new EditorView({
       root,
       parent: root,
       state: stateOf(props.text, {
         change: (text) => {
-          this.#told.push(text);
+          this.#emitted.push(text);
           this.#props.change(text);
         },
         run: () => this.#props.run(),
@@ -100,18 +106,19 @@ export class TextEditor {
     this.#mark();
   }
 
-  /** Shows what has changed since. The name is the same. */
+  /** Applies new props for the same document. */
   update(props: EditorProps): void {
     const before = this.#props;
     this.#props = props;
     const { text, original, mark } = props;
-    const at = this.#told.lastIndexOf(text);
-    if (at >= 0) this.#told.splice(0, at);
+    const at = this.#emitted.lastIndexOf(text);
+    if (at >= 0) this.#emitted.splice(0, at);
     else {
-      // It is somebody else's: the file was saved, or is to be as it was.
+      // The change came from outside: the file was saved or the edits were
+      // reverted.
       this.#view.dispatch({
         changes: difference(this.#view.state.doc, text),
-        // One step back is the text as it was before, whoever typed just now.
+        // Make this a separate undo step, even if the user has just typed.
         annotations: isolateHistory.of("full"),
       });
     }
@@ -132,21 +139,24 @@ export class TextEditor {
     const { state } = this.#view;
     const { mark } = this.#props;
     const shown = mark && mark.line <= state.doc.lines ? mark : undefined;
-    const flaws = shown ? [flawAt(state, shown)] : [];
-    this.#view.dispatch(setDiagnostics(state, flaws));
-    this.#view.dispatch({ effects: say.of(shown) });
+    const diagnostics = shown ? [toDiagnostic(state, shown)] : [];
+    this.#view.dispatch(setDiagnostics(state, diagnostics));
+    this.#view.dispatch({ effects: showError.of(shown) });
   }
 }
 
-/** What makes one text of another, so that the cursor stays where it can. */
+/**
+ * Returns the smallest single change from `doc` to `text`, which preserves the
+ * cursor where possible.
+ */
 function difference(doc: Text, text: string) {
   const before = doc.toString();
-  const most = Math.min(before.length, text.length);
+  const maxLength = Math.min(before.length, text.length);
   let from = 0;
-  while (from < most && before[from] === text[from]) from++;
+  while (from < maxLength && before[from] === text[from]) from++;
   let end = 0;
   while (
-    end < most - from && before.at(-1 - end) === text.at(-1 - end)
+    end < maxLength - from && before.at(-1 - end) === text.at(-1 - end)
   ) end++;
   return {
     from,
@@ -155,23 +165,26 @@ function difference(doc: Text, text: string) {
   };
 }
 
-function flawAt({ doc }: EditorState, { line, column = 1, message }: Mark) {
+function toDiagnostic(
+  { doc }: EditorState,
+  { line, column = 1, message }: Mark,
+) {
   const { from, to } = doc.line(line);
   const at = Math.min(to, from + column - 1);
   return { from: at, to, severity: "error" as const, message };
 }
 
-/** Says what is wrong below its line, for who has no mouse to point with. */
-const say = StateEffect.define<Mark | undefined>();
+/** Shows an error below its line, so that it can be read without a mouse. */
+const showError = StateEffect.define<Mark | undefined>();
 
-const sentence = StateField.define<DecorationSet>({
+const errorField = StateField.define<DecorationSet>({
   create: () => Decoration.none,
   update(now, { changes, effects, state }) {
-    const said = effects.find((it) => it.is(say));
-    if (said === undefined) return now.map(changes);
-    const mark: Mark | undefined = said.value;
+    const shown = effects.find((effect) => effect.is(showError));
+    if (shown === undefined) return now.map(changes);
+    const mark: Mark | undefined = shown.value;
     if (mark === undefined) return Decoration.none;
-    const widget = new Sentence(mark.message);
+    const widget = new ErrorWidget(mark.message);
     return Decoration.set(
       Decoration.widget({ widget, block: true, side: 1 })
         .range(state.doc.line(mark.line).to),
@@ -180,12 +193,12 @@ const sentence = StateField.define<DecorationSet>({
   provide: (field) => EditorView.decorations.from(field),
 });
 
-class Sentence extends WidgetType {
+class ErrorWidget extends WidgetType {
   constructor(private readonly text: string) {
     super();
   }
 
-  override eq({ text }: Sentence): boolean {
+  override eq({ text }: ErrorWidget): boolean {
     return text === this.text;
   }
 
@@ -212,13 +225,15 @@ const changed = new Changed();
 const compared = StateField.define<Compared>({
   create: () => ({ original: [], marks: RangeSet.empty }),
   update(now, { effects, docChanged, state: { doc } }) {
-    const given = effects.find((it) => it.is(compareWith));
+    const given = effects.find((effect) => effect.is(compareWith));
     if (given === undefined && !docChanged) return now;
     const original = given ? `${given.value}`.split("\n") : now.original;
     const lines = changedLines(original, doc.toString().split("\n"));
     return {
       original,
-      marks: RangeSet.of(lines.map((it) => changed.range(doc.line(it).from))),
+      marks: RangeSet.of(
+        lines.map((line) => changed.range(doc.line(line).from)),
+      ),
     };
   },
   provide: (field) => gutterLineClass.from(field, ({ marks }) => marks),
@@ -231,12 +246,12 @@ function stateOf(
   return EditorState.create({
     doc,
     extensions: [
-      // What is wrong is said below the line: nothing is to hide that.
+      // Disable tooltips, which would cover the error shown below the line.
       linter(null, { tooltipFilter: () => [] }),
       lintGutter({ tooltipFilter: () => [] }),
       lineNumbers(),
       EditorView.lineWrapping,
-      sentence,
+      errorField,
       compared,
       highlightActiveLine(),
       highlightActiveLineGutter(),
@@ -252,8 +267,8 @@ function stateOf(
         icons: false,
       }),
       javascript({ typescript: true }),
-      syntaxHighlighting(colours),
-      looks,
+      syntaxHighlighting(highlightStyle),
+      theme,
       Prec.highest(keymap.of([{
         key: "Mod-Enter",
         run: () => {
@@ -261,7 +276,7 @@ function stateOf(
           return true;
         },
       }])),
-      // Escape, then Tab, leaves the editor, for who has no mouse.
+      // Keyboard users can leave the editor with Escape followed by Tab.
       keymap.of([
         indentWithTab,
         ...defaultKeymap,
@@ -281,39 +296,39 @@ function stateOf(
 
 const { definition, function: called } = tags;
 
-const colours = HighlightStyle.define([
+const highlightStyle = HighlightStyle.define([
   { tag: tags.comment, color: "var(--soft)", fontStyle: "italic" },
   { tag: [tags.keyword, tags.modifier], color: "var(--type-3)" },
   { tag: [tags.string, tags.special(tags.string)], color: "var(--type-1)" },
   { tag: [tags.regexp, tags.escape], color: "var(--type-1)" },
   { tag: [tags.number, tags.bool, tags.null], color: "var(--type-4)" },
   { tag: [tags.typeName, tags.className], color: "var(--type-0)" },
-  // What a reader looks for; not the names of every import and variable.
+  // Emphasize function and class definitions, but not imports or variables.
   {
     tag: [called(definition(tags.variableName)), definition(tags.className)],
     fontWeight: "600",
   },
 ]);
 
-const part = (colour: string, percent: number) =>
-  `color-mix(in srgb, var(--${colour}) ${percent}%, transparent)`;
+const translucent = (color: string, percent: number) =>
+  `color-mix(in srgb, var(--${color}) ${percent}%, transparent)`;
 
-const page = "system-ui, sans-serif";
+const uiFont = "system-ui, sans-serif";
 
-const looks = EditorView.theme({
+const theme = EditorView.theme({
   "&": {
     height: "100%",
     fontSize: "12px",
     backgroundColor: "var(--page)",
     color: "var(--ink)",
   },
-  // The gutter would hide a part of it: the page draws it around both.
+  // The gutter would hide part of the outline, so the page draws its own.
   "&.cm-focused": { outline: "none" },
   ".cm-scroller": {
     fontFamily: "ui-monospace, SFMono-Regular, Menlo, Consolas, monospace",
     lineHeight: "1.5",
   },
-  // What is too long goes on further in than most lines begin.
+  // Indent wrapped lines further than most code is indented.
   ".cm-line": { textIndent: "8ch hanging" },
   ".cm-gutters": {
     backgroundColor: "var(--page)",
@@ -330,14 +345,16 @@ const looks = EditorView.theme({
   },
   ".cm-gutter-lint": { width: "14px" },
   ".cm-gutter-lint .cm-gutterElement": { padding: "2px" },
-  ".cm-activeLine, .cm-activeLineGutter": { backgroundColor: part("soft", 10) },
+  ".cm-activeLine, .cm-activeLineGutter": {
+    backgroundColor: translucent("soft", 10),
+  },
   ".cm-cursor": { borderLeftColor: "var(--ink)" },
   "&.cm-focused .cm-selectionBackground, .cm-selectionBackground": {
-    backgroundColor: `${part("link", 25)} !important`,
+    backgroundColor: `${translucent("link", 25)} !important`,
   },
-  ".cm-selectionMatch": { backgroundColor: part("link", 14) },
+  ".cm-selectionMatch": { backgroundColor: translucent("link", 14) },
   "&.cm-focused .cm-matchingBracket": {
-    backgroundColor: part("link", 20),
+    backgroundColor: translucent("link", 20),
     outline: "1px solid var(--link)",
   },
   "&.cm-focused .cm-nonmatchingBracket": {
@@ -347,11 +364,11 @@ const looks = EditorView.theme({
     backgroundColor: "var(--amber-wash)",
     outline: "1px solid var(--amber)",
   },
-  ".cm-searchMatch-selected": { backgroundColor: part("amber", 50) },
+  ".cm-searchMatch-selected": { backgroundColor: translucent("amber", 50) },
   ".cm-panels": {
     backgroundColor: "var(--page)",
     color: "var(--ink)",
-    fontFamily: page,
+    fontFamily: uiFont,
   },
   ".cm-panels-top": { borderBottom: "1px solid var(--line)" },
   ".cm-panel.cm-search": { padding: "6px 24px 6px 8px" },
@@ -369,7 +386,7 @@ const looks = EditorView.theme({
     color: "var(--ink)",
     border: "1px solid var(--line)",
     borderRadius: "3px",
-    fontFamily: page,
+    fontFamily: uiFont,
   },
   ".cm-tooltip.cm-tooltip-autocomplete > ul > li[aria-selected]": {
     backgroundColor: "var(--link)",
@@ -380,9 +397,9 @@ const looks = EditorView.theme({
     padding: "3px 8px 3px 6px",
     borderLeft: "3px solid var(--bad)",
     backgroundColor: "var(--bad-stage)",
-    fontFamily: page,
+    fontFamily: uiFont,
     whiteSpace: "pre-wrap",
-    // In view, however far the text is scrolled to the side.
+    // Keep the error visible when the text is scrolled horizontally.
     position: "sticky",
     left: "0",
   },

@@ -1,5 +1,5 @@
 /**
- * A run that a hunt has found, small: what came of it, and its cluster.
+ * A compact view of one run from a hunt, with its verdict and its cluster.
  *
  * @module
  */
@@ -17,7 +17,10 @@ import { type ProgramSource } from "../../run/protocol.ts";
 import { play } from "../cluster/play.ts";
 import { JobCancelled, JobFailed, Runner } from "../worker.ts";
 
-/** Does a run once more, to be seen; undefined until it is there. */
+/**
+ * Repeats a run to get its document. Returns `undefined` until the run
+ * finishes.
+ */
 export function useRun(
   run: SimulatedRun,
   source: ProgramSource,
@@ -32,7 +35,7 @@ export function useRun(
     runner.run({ run, source, want: "document" }).then(
       ({ document }) => setDone({ key, document }),
       (error) => {
-        // The hunt has told what is wrong with it.
+        // The hunt has already reported the error.
         if (error instanceof JobCancelled || error instanceof JobFailed) return;
         throw error;
       },
@@ -66,7 +69,7 @@ export function FoundRun({ document }: { readonly document: RunDocument }) {
   );
 }
 
-/** What came of a run, in a sentence, and why. */
+/** Renders the headline and the cause of a run's first finding. */
 export function Outcome({ document }: { readonly document: RunDocument }) {
   const [finding] = document.findings;
   if (finding === undefined) {

@@ -1,6 +1,5 @@
 /**
- * The same program many times, each time with other luck: what came of each, and
- * a failure made smaller.
+ * The hunt screen, which runs a program with many seeds, shows each verdict and shrinks failing runs.
  *
  * @module
  */
@@ -33,22 +32,22 @@ import { Smaller } from "./shrinking.tsx";
 import { Squares } from "./seed_grid.tsx";
 import { useHunter } from "./use_failure_search.ts";
 
-/** So many runs at most: each is a square. */
-const MOST = 10_000;
-/** So many, unless one asks for more. */
-const COUNT = 200;
-/** Of each kind of failure so many runs are named. */
-const NAMED = 8;
+/** The maximum number of runs, each of which is drawn as a square. */
+const MAX_RUNS = 10_000;
+/** The default number of runs. */
+const DEFAULT_RUNS = 200;
+/** How many runs are listed for each kind of failure. */
+const RUNS_PER_KIND = 8;
 
 export interface HuntProps {
   readonly hunter: Hunter;
-  /** What is in the lab now. */
+  /** The current plan. */
   readonly plan: Plan;
   readonly source: ProgramSource;
   /**
    * Shows a run in the lab.
    *
-   * @param from only if that is what is there still
+   * @param from if given, the run is opened only if this is still the current plan
    */
   readonly open: (run: SimulatedRun, from?: Plan) => void;
   readonly change: (how: (plan: Plan) => Plan) => void;
@@ -60,23 +59,23 @@ export function Hunt(props: HuntProps) {
   useHunter(hunter);
   const { search, shrinking } = hunter;
   const run = baseOf(plan, hunter);
-  // A newcomer sees at once what a hunt is.
+  // Start the default hunt immediately, so that a new user sees an example.
   useEffect(() => {
     if (hunter.search !== undefined) return;
     if (!isSamePlan(plan, firstPlan("hunt"))) return;
-    hunter.hunt(source, { run, count: COUNT, stopsAtFirst: false });
+    hunter.hunt(source, { run, count: DEFAULT_RUNS, stopsAtFirst: false });
   }, []);
-  /** Before the first hunt, what it will fill. */
+  // An empty search supplies the grid until the first hunt starts.
   const waiting = useMemo(
-    () => new Search({ run, count: COUNT, stopsAtFirst: false }),
+    () => new Search({ run, count: DEFAULT_RUNS, stopsAtFirst: false }),
     [],
   );
   const at = hunter.chosen ?? search?.failures[0];
-  const isLooking = shrinking !== undefined &&
+  const showsShrinking = shrinking !== undefined &&
     (!shrinking.isOver || at === search?.placeOf(shrinking.from));
   return (
     <main class="screen hunt">
-      <HuntWords {...props} run={run} />
+      <HuntForm {...props} run={run} />
       <section class="cluster" aria-label="Results by seed">
         <Squares
           hunter={hunter}
@@ -86,8 +85,8 @@ export function Hunt(props: HuntProps) {
         {search && (
           <div class="opened">
             {at !== undefined && search.verdicts[at] && (
-              <Opened {...props} search={search} at={at}>
-                {isLooking && (
+              <SelectedRun {...props} search={search} at={at}>
+                {showsShrinking && (
                   <Smaller
                     hunter={hunter}
                     plan={plan}
@@ -100,7 +99,7 @@ export function Hunt(props: HuntProps) {
                   open={(at) =>
                     hunter.choose(at)}
                 />
-              </Opened>
+              </SelectedRun>
             )}
           </div>
         )}
@@ -109,13 +108,13 @@ export function Hunt(props: HuntProps) {
   );
 }
 
-function HuntWords(
+function HuntForm(
   { hunter, plan, source, run, change, openSettings }: HuntProps & {
     readonly run: SimulatedRun;
   },
 ) {
   const { search } = hunter;
-  const [count, setCount] = useState(`${search?.count ?? COUNT}`);
+  const [count, setCount] = useState(`${search?.count ?? DEFAULT_RUNS}`);
   const [stopsAtFirst, setStopsAtFirst] = useState(false);
   const isOver = search?.isOver ?? true;
   const path = programOf(plan.run);
@@ -127,15 +126,19 @@ function HuntWords(
         event.preventDefault();
         const seed = search && isSame(search.run, run) &&
             hunter.source === source
-          ? nextLuck(run.seed)
+          ? nextBaseSeed(run.seed)
           : run.seed;
-        const luck = { ...run, seed };
-        hunter.hunt(source, { run: luck, count: Number(count), stopsAtFirst });
+        const seeded = { ...run, seed };
+        hunter.hunt(source, {
+          run: seeded,
+          count: Number(count),
+          stopsAtFirst,
+        });
       }}
     >
       <div class="first">
         <h1>Search for rare bugs</h1>
-        {search && <Count search={search} />}
+        {search && <Tally search={search} />}
       </div>
       <div class="rest">
         <p>
@@ -171,9 +174,9 @@ function HuntWords(
               <dt>In every run</dt>
               <dd>
                 <ul class="by-hand" aria-label="Faults you injected">
-                  {steps.map((it, i) => (
-                    <li key={i} data-fault={it.do}>
-                      You {told(it)} at {(it.at / 1000).toFixed(2)} s.
+                  {steps.map((fault, i) => (
+                    <li key={i} data-fault={fault.do}>
+                      You {told(fault)} at {(fault.at / 1000).toFixed(2)} s.
                     </li>
                   ))}
                 </ul>
@@ -201,7 +204,7 @@ function HuntWords(
               type="number"
               required
               min={1}
-              max={MOST}
+              max={MAX_RUNS}
               step={1}
               value={count}
               onInput={({ currentTarget: { value } }) => setCount(value)}
@@ -217,7 +220,7 @@ function HuntWords(
           />{" "}
           Stop at the first failure
         </label>
-        <Changes hunter={hunter} run={run} source={source} />
+        <OutdatedNotice hunter={hunter} run={run} source={source} />
         <p class="acts">
           <button type="submit" class="do">
             {search === undefined ? "Hunt" : "Hunt again with new seeds"}
@@ -237,19 +240,23 @@ function HuntWords(
   );
 }
 
-/** `a` becomes `a 2`, and that `a 3`: each has its own runs 1, 2, 3 … */
-function nextLuck(seed: string): string {
+/**
+ * Returns the next base seed: `a 2` follows `a`, and `a 3` follows `a 2`. A
+ * hunt appends `/1`, `/2` and so on to its base seed.
+ */
+function nextBaseSeed(seed: string): string {
   const [, base = seed, n = "1"] = /^(.*) (\d+)$/.exec(seed) ?? [];
   return `${base} ${Number(n) + 1}`;
 }
 
-function Count({ search }: { readonly search: Search }) {
+function Tally({ search }: { readonly search: Search }) {
   const { valid, invalid, unknown, count, done, isOver, trouble } = search;
   const quarter = Math.floor(4 * done / count);
-  const loses = [...search.kinds.keys()].every((it) =>
-    it === "lost" || it === "missing"
+  const loses = [...search.kinds.keys()].every((kind) =>
+    kind === "lost" || kind === "missing"
   );
-  // What is read aloud must not change with each run.
+  // Update the screen reader's text once per quarter instead of after every
+  // run.
   const spoken = useMemo(
     () =>
       isOver
@@ -290,8 +297,8 @@ function Count({ search }: { readonly search: Search }) {
   );
 }
 
-/** The run that one looks at, in words. */
-function Opened(
+/** Renders the details of the selected run. */
+function SelectedRun(
   props: HuntProps & {
     readonly search: Search;
     readonly at: number;
@@ -340,17 +347,23 @@ function Opened(
   );
 }
 
-/** The run whose seeds are hunted: of one that a hunt has found, that hunt's. */
+/**
+ * Returns the run whose seed a hunt varies. If the plan came from the last
+ * hunt, that hunt's base run is reused.
+ */
 function baseOf(plan: Plan, { search, shrinking }: Hunter): SimulatedRun {
   const run: SimulatedRun = { ...runOf(plan), journalHash: undefined };
   if (search === undefined) return run;
   const isFound = search.placeOf(run) !== undefined ||
-    shrinking?.found.some((it) => isSame(it.run, run));
+    shrinking?.found.some((failure) => isSame(failure.run, run));
   return isFound ? search.run : run;
 }
 
-/** What is not any more as it was when the hunt began. */
-function Changes({ hunter, run, source }: {
+/**
+ * Renders a notice if the program or the settings have changed since the hunt
+ * began.
+ */
+function OutdatedNotice({ hunter, run, source }: {
   readonly hunter: Hunter;
   readonly run: SimulatedRun;
   readonly source: ProgramSource;
@@ -371,7 +384,7 @@ function Changes({ hunter, run, source }: {
   );
 }
 
-/** Failures by what was found, the most frequent first. */
+/** Renders the failures grouped by finding, with the most frequent first. */
 function Kinds({ search, open }: {
   readonly search: Search;
   readonly open: (at: number) => void;
@@ -395,7 +408,7 @@ function Kinds({ search, open }: {
               <td class="number">{places.length}</td>
               <td>{kind}</td>
               <td>
-                {places.slice(0, NAMED).map((at) => (
+                {places.slice(0, RUNS_PER_KIND).map((at) => (
                   <button
                     key={at}
                     type="button"
@@ -406,7 +419,7 @@ function Kinds({ search, open }: {
                     {at + 1}
                   </button>
                 ))}
-                {places.length > NAMED && <span class="soft">…</span>}
+                {places.length > RUNS_PER_KIND && <span class="soft">…</span>}
               </td>
             </tr>
           ))}

@@ -1,6 +1,5 @@
 /**
- * A square for each seed: so many that they are drawn, but for the one that a
- * keyboard is at.
+ * A grid with one square for each seed. The grid is drawn on a canvas because it can have thousands of squares. Only the square with the keyboard focus is an element.
  *
  * @module
  */
@@ -11,17 +10,17 @@ import { type Validity } from "../../../checkers/result.ts";
 import { type Hunter } from "../../run/failure_search.ts";
 import { firstHeadline, type Search, wordOf } from "../../run/search.ts";
 
-/** The least side of a square with the gap to the next, in CSS pixels. */
-const LEAST = 6;
-/** So many in a row, if they are few; and on a phone. */
+/** The minimum side of a square, including the gap, in CSS pixels. */
+const MIN_SIDE = 6;
+/** The minimum number of squares per row on wide and narrow screens. */
 const [ROW, NARROW_ROW] = [25, 14];
-/** All squares are to be seen at once: they take so much, in CSS pixels. */
+/** The height that the whole grid should fit in, in CSS pixels. */
 const HEIGHT = 340;
 
-/** How a square looks. */
-type Look = Validity | "running" | "waiting";
+/** The state that a square shows. */
+type SquareState = Validity | "running" | "waiting";
 
-const lookOf = ({ verdicts, running }: Search, at: number): Look =>
+const stateOf = ({ verdicts, running }: Search, at: number): SquareState =>
   verdicts[at]?.valid ?? (running.has(at) ? "running" : "waiting");
 
 export function Squares({ hunter, search, open }: {
@@ -32,11 +31,11 @@ export function Squares({ hunter, search, open }: {
   const ref = useRef<HTMLDivElement>(null);
   const canvas = useRef<HTMLCanvasElement>(null);
   const { width } = useSize(ref);
-  const colours = useColours();
+  const colors = useColours();
   const [hovered, hover] = useState<number>();
   const { count } = search;
   const side = Math.max(
-    LEAST,
+    MIN_SIDE,
     Math.min(
       width / (width < 500 ? NARROW_ROW : ROW),
       Math.floor(Math.sqrt(width * HEIGHT / count)),
@@ -46,23 +45,25 @@ export function Squares({ hunter, search, open }: {
   const columns = Math.max(1, Math.floor(width / side + 1e-6));
   const rows = Math.ceil(count / columns);
   const height = rows * side;
-  // Whenever there is news: of that it is told by being rendered.
+  // Redraw on every render, because the component renders when the search
+  // changes.
   useEffect(() => {
     const context = blank(canvas.current, width, height);
     if (context === undefined) return;
     for (let at = 0; at < count; at++) {
       const x = (at % columns) * side;
       const y = Math.floor(at / columns) * side;
-      drawSquare(context, x, y, side - gap, lookOf(search, at), colours);
+      drawSquare(context, x, y, side - gap, stateOf(search, at), colors);
     }
   });
   const { chosen } = hunter;
   const at = Math.min(chosen ?? 0, count - 1);
   const row = Math.floor(at / columns);
-  // Each place is an element of its own, so that it is read aloud.
+  // Each position gets a new element, so that screen readers announce the move.
   const cell = useRef<HTMLButtonElement>(null);
   const hasMoved = useRef(false);
-  // Whoever comes back from a run is where that was, as soon as it is there.
+  // When the user returns from a run, focus its square once the grid is laid
+  // out.
   useLayoutEffect(() => {
     if (chosen !== undefined) focusIfLost(cell.current);
   }, [width > 0]);
@@ -77,8 +78,8 @@ export function Squares({ hunter, search, open }: {
     ArrowDown: () => at + columns,
     Home: () => 0,
     End: () => count - 1,
-    n: () => search.failures.find((it) => it > at),
-    p: () => search.failures.findLast((it) => it < at),
+    n: () => search.failures.find((index) => index > at),
+    p: () => search.failures.findLast((index) => index < at),
   };
   const press = (event: KeyboardEvent) => {
     const { altKey, ctrlKey, metaKey, key } = event;
@@ -89,18 +90,18 @@ export function Squares({ hunter, search, open }: {
     hasMoved.current = to !== at;
     hunter.choose(to);
   };
-  const under = ({ offsetX, offsetY }: MouseEvent): number | undefined => {
+  const indexAt = ({ offsetX, offsetY }: MouseEvent): number | undefined => {
     const column = Math.floor(offsetX / side);
-    const it = Math.floor(offsetY / side) * columns + column;
-    return column >= 0 && column < columns && it >= 0 && it < count
-      ? it
+    const index = Math.floor(offsetY / side) * columns + column;
+    return column >= 0 && column < columns && index >= 0 && index < count
+      ? index
       : undefined;
   };
-  const show = (it: number) => {
-    hunter.choose(it);
-    open(it);
+  const show = (index: number) => {
+    hunter.choose(index);
+    open(index);
   };
-  const told = hovered ?? chosen;
+  const described = hovered ?? chosen;
   return (
     <div class="seeds">
       <div
@@ -118,10 +119,10 @@ export function Squares({ hunter, search, open }: {
           ref={canvas}
           role="presentation"
           onClick={(event) => {
-            const it = under(event);
-            if (it !== undefined) show(it);
+            const index = indexAt(event);
+            if (index !== undefined) show(index);
           }}
-          onMouseMove={(event) => hover(under(event))}
+          onMouseMove={(event) => hover(indexAt(event))}
           onMouseLeave={() => hover(undefined)}
         />
         {width > 0 && (
@@ -132,7 +133,7 @@ export function Squares({ hunter, search, open }: {
                 ref={cell}
                 type="button"
                 class={chosen === undefined ? "square" : "square chosen"}
-                aria-label={`Run ${at + 1}: ${wordsOf(search, at)}`}
+                aria-label={`Run ${at + 1}: ${labelOf(search, at)}`}
                 style={{
                   left: `${(at % columns) * side}px`,
                   top: `${row * side}px`,
@@ -147,18 +148,18 @@ export function Squares({ hunter, search, open }: {
         )}
       </div>
       <p class="under">
-        {told === undefined
+        {described === undefined
           ? (
             <span class="soft">
               Each square is a run. Point at a square to see its verdict.
             </span>
           )
-          : <Told search={search} at={told} />}
+          : <SeedSummary search={search} at={described} />}
       </p>
       <div class="legend">
-        {legend.map(([look, words]) => (
+        {legend.map(([look, label]) => (
           <span key={look}>
-            <Swatch look={look} colours={colours} /> {words}
+            <Swatch look={look} colours={colors} /> {label}
           </span>
         ))}
         <span id="squares-keys">
@@ -175,7 +176,7 @@ function focusIfLost(element: HTMLElement | null): void {
   if (document.activeElement === document.body) element?.focus();
 }
 
-const legend: readonly (readonly [Look, words: string])[] = [
+const legend: readonly (readonly [SquareState, words: string])[] = [
   [true, "passed"],
   [false, "failed"],
   ["unknown", "unknown"],
@@ -183,15 +184,15 @@ const legend: readonly (readonly [Look, words: string])[] = [
   ["waiting", "not run yet"],
 ];
 
-/** What came of a seed, in a few words. */
-function wordsOf(search: Search, at: number): string {
+/** Returns a short label for the state of a seed. */
+function labelOf(search: Search, at: number): string {
   const verdict = search.verdicts[at];
   if (verdict !== undefined) return wordOf(verdict);
   return search.running.has(at) ? "running" : "not run yet";
 }
 
-/** The same in a line. */
-function Told({ search, at }: {
+/** Renders a one-line summary of a seed's result. */
+function SeedSummary({ search, at }: {
   readonly search: Search;
   readonly at: number;
 }) {
@@ -200,14 +201,14 @@ function Told({ search, at }: {
   return (
     <>
       {search.seedOf(at).seed}:{" "}
-      <b class={isWrong ? "wrong" : undefined}>{wordsOf(search, at)}</b>
+      <b class={isWrong ? "wrong" : undefined}>{labelOf(search, at)}</b>
       {isWrong && ` · ${firstHeadline(verdict) ?? ""}`}
     </>
   );
 }
 
 function Swatch({ look, colours }: {
-  readonly look: Look;
+  readonly look: SquareState;
   readonly colours: Colours;
 }) {
   const ref = useRef<HTMLCanvasElement>(null);
@@ -220,32 +221,31 @@ function Swatch({ look, colours }: {
 
 const SWATCH = 13;
 
-/** From this side on a square has room for dots. */
+/** The minimum side at which a square has room for dots. */
 const ROOMY = 16;
 
 /**
- * Told apart by their forms, too: what holds has a dot for each node, or is small
- * and quiet; what fails is full and crossed out; unknown has a dash.
+ * Draws a square whose state can be recognized without color. A passing run has a ring of dots, or one dot if the square is small. A failing run has a cross, and a run with an unknown verdict has a dash.
  */
 function drawSquare(
   context: CanvasRenderingContext2D,
   left: number,
   top: number,
   side: number,
-  look: Look,
+  look: SquareState,
   { page, wire, soft, good, bad, amber, stage }: Colours,
 ): void {
-  const box = (colour: string) => {
+  const box = (color: string) => {
     context.beginPath();
     context.roundRect(left, top, side, side, side / 7);
-    context.fillStyle = colour;
+    context.fillStyle = color;
     context.fill();
   };
   const middle = { x: left + side / 2, y: top + side / 2 };
-  const dot = (x: number, y: number, radius: number, colour: string) => {
+  const dot = (x: number, y: number, radius: number, color: string) => {
     context.beginPath();
     context.arc(x, y, radius, 0, 2 * Math.PI);
-    context.fillStyle = colour;
+    context.fillStyle = color;
     context.fill();
   };
   if (look === true) {
@@ -253,8 +253,8 @@ function drawSquare(
     if (side < ROOMY) return dot(middle.x, middle.y, side / 4, good);
     for (let i = 0; i < NODES; i++) {
       const angle = 2 * Math.PI * (i / NODES - 1 / 4);
-      const [x, y] = [Math.cos(angle), Math.sin(angle)].map((it) =>
-        it * side * 0.26
+      const [x, y] = [Math.cos(angle), Math.sin(angle)].map((offset) =>
+        offset * side * 0.26
       );
       dot(middle.x + x, middle.y + y, side / 12, good);
     }
@@ -286,5 +286,5 @@ function drawSquare(
   context.stroke();
 }
 
-/** As many dots as the first cluster has nodes: they stand for any. */
+/** The number of dots in a passing square, regardless of the cluster's size. */
 const NODES = 5;

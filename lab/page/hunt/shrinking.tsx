@@ -1,5 +1,5 @@
 /**
- * A run that fails on its way to a smaller one that fails, too.
+ * Shows the progress and the result of shrinking a failing run.
  *
  * @module
  */
@@ -85,7 +85,7 @@ function Steps({ found }: { readonly found: Shrinking["found"] }) {
     ...(hasSteps ? [["steps", "manual faults"] as const] : []),
   ] as const;
   const scroller = useRef<HTMLDivElement>(null);
-  // The newest is what is looked at.
+  // Scroll to the latest step.
   useEffect(() => {
     const { current } = scroller;
     if (current) current.scrollTop = current.scrollHeight;
@@ -101,8 +101,8 @@ function Steps({ found }: { readonly found: Shrinking["found"] }) {
       <table>
         <thead>
           <tr>
-            {columns.map(([key, words]) => (
-              <th key={key} class="number">{words}</th>
+            {columns.map(([key, label]) => (
+              <th key={key} class="number">{label}</th>
             ))}
             <th />
           </tr>

@@ -1,5 +1,5 @@
 /**
- * Workers that run seeds side by side, as many as there are cores.
+ * A pool of workers that run seeds in parallel, with one worker per core.
  *
  * @module
  */
@@ -13,18 +13,17 @@ import { type Runs } from "../../run/failure_search.ts";
 import { type Outcome, type ProgramSource } from "../../run/protocol.ts";
 import { JobCancelled, JobFailed, Runner } from "../worker.ts";
 
-/** What came of a seed that may not have ended. */
+/** The outcome of a seed. A run that did not finish has no measurements. */
 export type SeedOutcome =
   & Pick<Outcome, "verdict">
   & Partial<Pick<Outcome, "measured">>;
 
 /**
- * So long may a run say nothing, in ms: it has its core to share with others,
- * and whoever waits for many can wait for one.
+ * The inactivity timeout of a run, in ms. It is longer than for a single run because the workers compete for the cores.
  */
-const PATIENCE = 10_000;
+const TIMEOUT = 10_000;
 
-interface Waiting {
+interface QueuedJob {
   readonly job: SeedJob;
   readonly source: ProgramSource;
   readonly resolve: (outcome: SeedOutcome) => void;
@@ -34,25 +33,24 @@ interface Waiting {
 export class WorkerPool implements Runs {
   readonly size = navigator.hardwareConcurrency;
   readonly #idle: Runner[] = [];
-  readonly #all: Runner[] = [];
-  readonly #queue: Waiting[] = [];
+  readonly #runners: Runner[] = [];
+  readonly #queue: QueuedJob[] = [];
   #isClosed = false;
 
-  /** @param source what they run, unless it is said otherwise */
+  /** @param source the program that jobs run by default */
   constructor(private readonly source: ProgramSource) {}
 
   /**
-   * Runs one seed, when there is a worker for it. A run that does not end is a
-   * failure.
+   * Runs one seed when a worker is free. A run that times out counts as a failure.
    *
-   * @throws {JobFailed} no seed can be run
-   * @throws {JobCancelled} the pool was closed
+   * @throws {JobFailed} if the program cannot run with any seed
+   * @throws {JobCancelled} if the pool was closed
    */
   async run(job: SeedJob): Promise<Verdict> {
     return (await this.measure(job)).verdict;
   }
 
-  /** The same, with its figures. @throws {JobFailed} @throws {JobCancelled} */
+  /** Runs one seed like {@linkcode run} and also returns its measurements. */
   measure(job: SeedJob, source = this.source): Promise<SeedOutcome> {
     return new Promise((resolve, reject) => {
       this.#queue.push({ job, source, resolve, reject });
@@ -66,10 +64,10 @@ export class WorkerPool implements Runs {
     return inOrder(jobs, (job) => this.run(job), 4 * this.size);
   }
 
-  /** Ends all that is under way. */
+  /** Cancels all running and queued jobs. */
   close(): void {
     this.#isClosed = true;
-    for (const runner of this.#all) runner.close();
+    for (const runner of this.#runners) runner.close();
     for (const { reject } of this.#queue.splice(0)) {
       reject(new JobCancelled("cancelled"));
     }
@@ -79,9 +77,9 @@ export class WorkerPool implements Runs {
     while (this.#queue.length > 0 && !this.#isClosed) {
       let runner = this.#idle.pop();
       if (runner === undefined) {
-        if (this.#all.length >= this.size) return;
+        if (this.#runners.length >= this.size) return;
         runner = new Runner();
-        this.#all.push(runner);
+        this.#runners.push(runner);
       }
       const waiting = this.#queue.shift();
       if (waiting !== undefined) this.#perform(runner, waiting);
@@ -90,12 +88,12 @@ export class WorkerPool implements Runs {
 
   async #perform(
     runner: Runner,
-    { job: { run, want }, source, resolve, reject }: Waiting,
+    { job: { run, want }, source, resolve, reject }: QueuedJob,
   ): Promise<void> {
     try {
       resolve(
         await runner.run({ run, want, source }, {
-          patience: PATIENCE,
+          patience: TIMEOUT,
         }),
       );
     } catch (error) {

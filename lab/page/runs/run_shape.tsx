@@ -1,68 +1,71 @@
 /**
- * A run's signature in the list: the same curve as below its cluster.
+ * The sparkline of a run in the list, which matches the curve in the run's timeline.
  *
  * @module
  */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { type ListedRun, type Signature } from "../../../viewer/run/listing.ts";
 
-/** One after the other: each takes the server a moment. */
+/**
+ * The latest request. Requests are sent one at a time because each is expensive
+ * for the server.
+ */
 let last: Promise<unknown> = Promise.resolve();
 
-const known = new Map<string, Promise<Signature | undefined>>();
+const cache = new Map<string, Promise<Signature | undefined>>();
 
-function ask(id: string): Promise<Signature | undefined> {
+function fetchSignature(id: string): Promise<Signature | undefined> {
   const address = id.split("/").map(encodeURIComponent).join("/");
-  return known.getOrInsertComputed(id, () => {
+  return cache.getOrInsertComputed(id, () => {
     const answer = last.then(async () => {
       const response = await fetch(`/shapes/${address}`);
       const found: Signature | null = response.ok
         ? await response.json()
         : null;
       return found ?? undefined;
-    }).catch(() => undefined); // the lab was ended: the list says so
+    }).catch(() => undefined); // The list reports that the server is down.
     last = answer;
     return answer;
   });
 }
 
-/** In the picture's own units. */
-const [WIDE, HIGH] = [190, 34];
+/** The size of the sparkline, in SVG units. */
+const [WIDTH, HEIGHT] = [190, 34];
 
 export function Shape({ run }: { readonly run: ListedRun }) {
   const ref = useRef<SVGSVGElement>(null);
   const [shape, show] = useState<Signature>();
   const { id, state } = run;
-  // Only what somebody looks at.
+  // Fetch the sparkline only when it scrolls into view.
   useEffect(() => {
     if (ref.current === null || state !== "judged") return;
-    let isOver = false;
+    let isUnmounted = false;
     const observer = new IntersectionObserver(([{ isIntersecting }]) => {
       if (!isIntersecting) return;
       observer.disconnect();
-      ask(id).then((found) => isOver || show(found));
+      fetchSignature(id).then((found) => isUnmounted || show(found));
     });
     observer.observe(ref.current);
     return () => {
-      isOver = true;
+      isUnmounted = true;
       observer.disconnect();
     };
   }, [id, state]);
   const { heights = [], mood = "soft" } = shape ?? {};
-  const base = HIGH - 4;
-  const curve = heights.map((high, i) =>
-    `L${i / (heights.length - 1) * WIDE} ${base - high * (base - 4)}`
+  const base = HEIGHT - 4;
+  const curve = heights.map((height, i) =>
+    `L${i / (heights.length - 1) * WIDTH} ${base - height * (base - 4)}`
   ).join("");
   return (
     <svg
       ref={ref}
-      viewBox={`0 0 ${WIDE} ${HIGH}`}
+      viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
       preserveAspectRatio="none"
       class={mood}
       aria-hidden="true"
     >
-      <path d={`M0 ${base}${curve}L${WIDE} ${base}z`} fill="currentColor" />
-      <path d={`M0 ${base}H${WIDE}`} stroke="currentColor" stroke-width="2" />
+      <path d={`M0 ${base}${curve}L${WIDTH} ${base}z`} fill="currentColor" />
+      <path d={`M0 ${base}H${WIDTH}`} stroke="currentColor" stroke-width="2" />
     </svg>
   );
 }

@@ -1,5 +1,5 @@
 /**
- * The lab's list: all runs of a store, newest first.
+ * The page that lists the runs in a store, newest first.
  *
  * @module
  */
@@ -15,9 +15,9 @@ import { troubleIn } from "../../run/run_summary.ts";
 import { Frame } from "../frame.tsx";
 import { Shape } from "./run_shape.tsx";
 
-/** How often the server is asked whether there is more, in ms. */
+/** How often to poll the server for new runs, in ms. */
 const INTERVAL = 2000;
-/** Rows that are shown at first, and that are added. */
+/** The number of rows shown at first and added by each "Show more". */
 const ROWS = 200;
 
 const token = document.querySelector<HTMLMetaElement>('meta[name="token"]')
@@ -25,52 +25,52 @@ const token = document.querySelector<HTMLMetaElement>('meta[name="token"]')
 
 function Runs() {
   const [listing, setListing] = useState<Listing>();
-  const [trouble, setTrouble] = useState("");
+  const [error, setError] = useState("");
   const [search, setSearch] = useState<Search>({
     text: "",
     kind: "all",
     workload: "all",
   });
-  const [most, setMost] = useState(ROWS);
-  const [doomed, doom] = useState<string>();
-  const [turn, next] = useState(0);
-  const reload = useCallback(() => next((it) => it + 1), []);
+  const [rowLimit, setRowLimit] = useState(ROWS);
+  const [pendingDelete, doom] = useState<string>();
+  const [reloadCount, setReloadCount] = useState(0);
+  const reload = useCallback(() => setReloadCount((count) => count + 1), []);
 
   useEffect(() => {
     const changed = changesOf<Listing>("/runs");
     let timer: ReturnType<typeof setTimeout> | undefined;
-    let isOver = false;
-    const ask = async () => {
+    let isUnmounted = false;
+    const poll = async () => {
       let wait = INTERVAL;
       try {
         if (!document.hidden) {
           const listing = await changed();
-          if (isOver) return;
+          if (isUnmounted) return;
           if (listing !== undefined) setListing(listing);
           if (listing?.runs.some(({ state }) => state === "unread")) wait = 0;
-          setTrouble("");
+          setError("");
         }
       } catch {
-        setTrouble(
+        setError(
           "The lab's server is not responding, so this list may be out of date. " +
             "Check that it is still running.",
         );
       }
-      if (!isOver) timer = setTimeout(ask, wait);
+      if (!isUnmounted) timer = setTimeout(poll, wait);
     };
     const wake = () => {
       if (document.hidden) return;
       clearTimeout(timer);
-      ask();
+      poll();
     };
     document.addEventListener("visibilitychange", wake);
-    ask();
+    poll();
     return () => {
-      isOver = true;
+      isUnmounted = true;
       clearTimeout(timer);
       document.removeEventListener("visibilitychange", wake);
     };
-  }, [turn]);
+  }, [reloadCount]);
 
   const remove = async (id: string) => {
     doom(undefined);
@@ -80,9 +80,9 @@ function Runs() {
         headers: { "X-Token": token },
         body: id,
       });
-      setTrouble(response.ok ? "" : await response.text());
+      setError(response.ok ? "" : await response.text());
     } catch {
-      setTrouble("The lab's server is not responding, so nothing was deleted.");
+      setError("The lab's server is not responding, so nothing was deleted.");
     }
     reload();
   };
@@ -90,11 +90,11 @@ function Runs() {
   const runs = useMemo(() => listing?.runs ?? [], [listing]);
   const found = useMemo(() => shown(runs, search), [runs, search]);
   if (listing === undefined) {
-    return <p class="loading">{trouble || "Loading runs …"}</p>;
+    return <p class="loading">{error || "Loading runs …"}</p>;
   }
-  const failed = runs.filter((it) => kindOf(it) === "invalid").length;
+  const failed = runs.filter((run) => kindOf(run) === "invalid").length;
   const onlyFailed = search.kind === "invalid";
-  const days = Map.groupBy(found.slice(0, most), dayOf);
+  const days = Map.groupBy(found.slice(0, rowLimit), dayOf);
   return (
     <div class="lab">
       <Frame now="runs" lab="/playground/" />
@@ -125,8 +125,8 @@ function Runs() {
               setSearch({ ...search, text: event.currentTarget.value })}
           />
         </div>
-        {trouble !== "" && <p class="trouble" role="alert">{trouble}</p>}
-        {found.length === 0 && <Nothing isEmpty={runs.length === 0} />}
+        {error !== "" && <p class="trouble" role="alert">{error}</p>}
+        {found.length === 0 && <EmptyList isEmpty={runs.length === 0} />}
         {[...days].map(([day, runs]) => (
           <section key={day} aria-label={day}>
             <h2>{day}</h2>
@@ -135,7 +135,7 @@ function Runs() {
                 <Row
                   key={run.id}
                   run={run}
-                  isDoomed={doomed === run.id}
+                  isDoomed={pendingDelete === run.id}
                   doom={doom}
                   remove={remove}
                 />
@@ -143,14 +143,14 @@ function Runs() {
             </ul>
           </section>
         ))}
-        {found.length > most && (
+        {found.length > rowLimit && (
           <button
             type="button"
             class="link more"
-            onClick={() => setMost(most + ROWS)}
+            onClick={() => setRowLimit(rowLimit + ROWS)}
           >
-            Show {Math.min(ROWS, found.length - most)} more of{" "}
-            {found.length - most}
+            Show {Math.min(ROWS, found.length - rowLimit)} more of{" "}
+            {found.length - rowLimit}
           </button>
         )}
       </main>
@@ -170,7 +170,7 @@ function dayOf({ date }: ListedRun): string {
     : at.toLocaleDateString("en", { dateStyle: "long" });
 }
 
-function Nothing({ isEmpty }: { readonly isEmpty: boolean }) {
+function EmptyList({ isEmpty }: { readonly isEmpty: boolean }) {
   return (
     <div class="broken">
       <h2>
@@ -198,13 +198,13 @@ function Row({ run, isDoomed, doom, remove }: {
 }) {
   const { id, workload, nodes, date, program, faults = [], seed, state } = run;
   const address = id.split("/").map(encodeURIComponent).join("/");
-  const words = <Outcome run={run} />;
-  const trouble = troubleIn(faults);
-  const about = [
+  const outcome = <Outcome run={run} />;
+  const faultSummary = troubleIn(faults);
+  const details = [
     program ?? workload,
-    // A history alone has none.
+    // A run that consists only of a history has no nodes.
     ...nodes ? [counted(nodes, "node")] : [],
-    ...trouble === "" ? [] : [trouble],
+    ...faultSummary === "" ? [] : [faultSummary],
     ...run.mishaps ?? [],
     ...run.author === "jepsen" ? ["by Jepsen"] : [],
     ...seed === undefined ? [] : [`seed ${seed}`],
@@ -214,9 +214,9 @@ function Row({ run, isDoomed, doom, remove }: {
       <Shape run={run} />
       <p>
         {state === "judged"
-          ? <a href={`/runs/${address}/report.html`}>{words}</a>
-          : words}
-        <small>{about.join(", ")}</small>
+          ? <a href={`/runs/${address}/report.html`}>{outcome}</a>
+          : outcome}
+        <small>{details.join(", ")}</small>
       </p>
       <small class="cost">
         {run.msgsPerOp !== undefined &&
@@ -239,7 +239,7 @@ function Row({ run, isDoomed, doom, remove }: {
               <button
                 type="button"
                 class="link"
-                ref={(it) => it?.focus()}
+                ref={(button) => button?.focus()}
                 onClick={() => doom(undefined)}
               >
                 Keep
@@ -261,7 +261,7 @@ function Row({ run, isDoomed, doom, remove }: {
   );
 }
 
-/** What came of a run, in a sentence. */
+/** Renders a run's verdict as one sentence. */
 function Outcome({ run }: { readonly run: ListedRun }) {
   const { state, valid, headline, told } = run;
   if (state === "unread") return "…";

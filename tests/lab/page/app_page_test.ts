@@ -1,4 +1,7 @@
-/** The lab, as a person runs and breaks things in it. */
+/**
+ * Browser tests of editing programs, injecting faults and opening URLs in the
+ * lab.
+ */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -29,8 +32,10 @@ const broadcast =
 const echo = "-w echo --program echo.ts --node-count 1 --rate 10 " +
   "--time-limit 1 --seed lab";
 
-/** The command that repeats what is shown, once it names the journal's hash. */
-async function toldBy(page: Page) {
+/**
+ * Returns the command that repeats the run, once it includes the journal hash.
+ */
+async function shownCommand(page: Page) {
   const words = command(page).locator("code", { hasText: "--journal-hash" });
   const text = await words.innerText();
   const [, hash] = /--journal-hash (\w+)/.exec(text) ?? [];
@@ -39,31 +44,31 @@ async function toldBy(page: Page) {
 }
 
 testRun(
-  "lab: a changed program, and what a hand did to it, are the same for others",
+  "lab: an edited program and manual faults can be reproduced elsewhere",
   broadcast,
   async (page, t) => {
     const text = readFileSync(`${root}broadcast.ts`, "utf8");
     await write(page, `${text}\n// Changed.\n`);
     await page.getByRole("button", { name: "Undo my changes" }).waitFor();
-    const reach = (says: string) =>
-      page.getByRole("button", { name: says, exact: true }).press("Enter");
+    const press = (label: string) =>
+      page.getByRole("button", { name: label, exact: true }).press("Enter");
 
     await seek(page, 0.3);
-    await reach("kill n1");
+    await press("kill n1");
     await injected(page, "kill").waitFor();
     await seek(page, 0.6);
-    await reach("restart n1");
+    await press("restart n1");
     await injected(page, "start").waitFor();
     await openSettings(page);
     await command(page).getByText("--program mine/broadcast.ts").waitFor();
-    const told = await toldBy(page);
-    assert.match(told.text, /--fault-script/);
+    const shown = await shownCommand(page);
+    assert.match(shown.text, /--fault-script/);
 
     await t.step(
-      "saved where the page says, it is the same journal on the command line, byte by byte",
+      "the downloaded files produce an identical journal on the command line",
       async () => {
-        // By another name: there may be a broadcast.ts of somebody's own.
-        const own = `mine/moved_${Deno.pid}.ts`;
+        // Use a unique name, because the user may have a mine/broadcast.ts.
+        const programPath = `mine/moved_${Deno.pid}.ts`;
         const folder = Deno.makeTempDirSync();
         const save = async (button: RegExp | string, path: string) => {
           const download = page.waitForEvent("download");
@@ -72,31 +77,31 @@ testRun(
         };
         try {
           await save("faults.jsonl", join(folder, "faults.jsonl"));
-          await save("mine/broadcast.ts", `${root}${own}`);
+          await save("mine/broadcast.ts", `${root}${programPath}`);
           const { code, out } = await repeat(
-            told.text.replace("mine/broadcast.ts", own),
+            shown.text.replace("mine/broadcast.ts", programPath),
             folder,
           );
-          // With another journal it is 1.
+          // The exit code would be 1 if the journal differed.
           assert.equal(code, 0, out);
           const journal = readFileSync(
             join(folder, "store/latest/journal.jsonl"),
           );
           const sha = createHash("sha256").update(journal).digest("hex");
-          assert.equal(sha.slice(0, 16), told.hash);
-          const lives = `${journal}`.match(
+          assert.equal(sha.slice(0, 16), shown.hash);
+          const inits = `${journal}`.match(
             /"dest":"n1","body":\{"type":"init"/g,
           );
-          assert.equal(lives?.length, 4, "it was sent and received twice");
+          assert.equal(inits?.length, 4, "init was sent and received twice");
         } finally {
           Deno.removeSync(folder, { recursive: true });
-          Deno.removeSync(`${root}${own}`);
+          Deno.removeSync(`${root}${programPath}`);
         }
       },
     );
 
     await t.step(
-      "its address shows the same to somebody else, with what was changed and done",
+      "the URL reproduces the edits and the faults in another page",
       async () => {
         const address = page.url();
         assert.match(address, /&steps=/);
@@ -104,95 +109,101 @@ testRun(
         await using other = await show(new URL(address));
         await injected(other.page, "kill").waitFor();
         await openSettings(other.page);
-        assert.deepEqual(await toldBy(other.page), told);
+        assert.deepEqual(await shownCommand(other.page), shown);
       },
     );
 
-    await t.step("what is being typed outlasts the end of a run", async () => {
+    await t.step("text typed into a field survives a rerun", async () => {
       await page.getByRole("spinbutton", { name: "Message loss (%)" })
         .selectText();
       await page.keyboard.type("2");
-      // The focus stays in the field.
+      // Dispatch the event directly, so that the focus stays in the field.
       await page.getByLabel("Network partitions").dispatchEvent("click");
       await page.getByRole("button", { name: "network partitions" }).waitFor();
       await page.getByRole("button", { name: "Done" }).click();
       await page.getByRole("button", { name: "2%" }).waitFor();
     });
 
-    await t.step("a hunt shows both, and takes them back", async () => {
-      await page.getByRole("link", { name: "Hunt" }).click();
-      const hunt = page.locator(".hunt");
-      for (const name of ["Undo these faults", "Undo my changes"]) {
-        const button = hunt.getByRole("button", { name });
-        await button.click();
-        await button.waitFor({ state: "detached" });
-      }
-      assert.equal(await injected(page, "kill").count(), 0);
-    });
+    await t.step(
+      "the hunt screen shows the edits and the faults and can undo both",
+      async () => {
+        await page.getByRole("link", { name: "Hunt" }).click();
+        const hunt = page.locator(".hunt");
+        for (const name of ["Undo these faults", "Undo my changes"]) {
+          const button = hunt.getByRole("button", { name });
+          await button.click();
+          await button.waitFor({ state: "detached" });
+        }
+        assert.equal(await injected(page, "kill").count(), 0);
+      },
+    );
   },
 );
 
-/** A loop that never ends, but leaves the processor to others. */
+/** An infinite loop that sleeps instead of using the CPU. */
 const LOOP = "for (;;) rest(100);";
 
 testRun(
-  "lab: whatever is wrong with a program is told, and the page goes on",
+  "lab: reports errors in a program and recovers when the edit is undone",
   echo,
   async (page, t) => {
     const alert = page.getByRole("alert");
     const text = readFileSync(`${root}echo.ts`, "utf8");
-    const step = (name: string, look: () => Promise<void>) =>
+    const step = (name: string, check: () => Promise<void>) =>
       t.step(name, async () => {
-        await look();
+        await check();
         await page.getByRole("button", { name: "Undo my changes" }).click();
         await alert.waitFor({ state: "detached" });
         await seeVerdict(page, "valid");
       });
 
-    await step("an error at its line", async () => {
+    await step("a syntax error is marked at its line", async () => {
       await write(page, `${text}\nconst = 3;\n`);
       const line = text.split("\n").length + 1;
       assert.match(await nextAlert(page), new RegExp(`\\b${line}\\b`));
       await page.locator(".cm-lint-marker-error").waitFor();
       await page.locator(".cluster:not(.good, .old) .failure").waitFor();
     });
-    await step("an error that a handler throws, at its line", async () => {
-      await write(
-        page,
-        'import { type Node } from "./lib/maelstrom.ts";\n' +
-          "export default function (node: Node): void {\n" +
-          '  node.serve("echo", {\n' +
-          "    echo() {\n" +
-          '      throw new Error("my own mistake");\n' +
-          "    },\n  });\n}\n",
-      );
-      await page.locator(".say [data-verdict]:not([data-verdict=valid])")
-        .waitFor();
-      await page.locator(".cm-lint-marker-error").first().waitFor();
-      const marked = page.locator(".cm-lintRange-error").first();
-      assert.match(await marked.innerText(), /Error\("my own mistake"\)/);
-    });
+    await step(
+      "an error thrown by a handler is marked at its line",
+      async () => {
+        await write(
+          page,
+          'import { type Node } from "./lib/maelstrom.ts";\n' +
+            "export default function (node: Node): void {\n" +
+            '  node.serve("echo", {\n' +
+            "    echo() {\n" +
+            '      throw new Error("my own mistake");\n' +
+            "    },\n  });\n}\n",
+        );
+        await page.locator(".say [data-verdict]:not([data-verdict=valid])")
+          .waitFor();
+        await page.locator(".cm-lint-marker-error").first().waitFor();
+        const marked = page.locator(".cm-lintRange-error").first();
+        assert.match(await marked.innerText(), /Error\("my own mistake"\)/);
+      },
+    );
     for (
       const [name, program] of [
         [
-          "a handler that loops for ever, which is stopped",
+          "an infinite loop in a handler is stopped",
           `export default (node) => node.serve("echo", { echo() { ${LOOP} } });`,
         ],
         [
-          "a top level that loops for ever, which is stopped",
+          "an infinite loop at the top level is stopped",
           `${LOOP}\nexport default () => {};`,
         ],
-        // Nothing is there to be reached, if it gets through.
+        // The URL names no host, so the call is harmless if the guard fails.
         [
-          "that it can't reach other hosts",
+          "network access is rejected",
           "fetch('x');\nexport default () => {};",
         ],
         [
-          "that it can't reach the machine's clock",
+          "access to the real clock is rejected",
           "Date.now();\nexport default () => {};",
         ],
         [
-          "that it can't reach the page",
+          "access to the page is rejected",
           "postMessage({});\nexport default () => {};",
         ],
       ] as const
@@ -207,7 +218,7 @@ testRun(
 );
 
 testRun(
-  "lab: an address that can't be read is told in words, and the page goes on, without a network too",
+  "lab: reports an invalid URL and recovers, even when offline",
   broadcast,
   async (page, t) => {
     await page.context().setOffline(true);
@@ -224,10 +235,10 @@ testRun(
         "#play/-w+echo+--program+echo.ts+--+--nope",
       ] as const
     ) {
-      await page.evaluate((it) => location.hash = it, address);
+      await page.evaluate((hash) => location.hash = hash, address);
       wording.assert(t, await nextAlert(page));
       await page.evaluate(
-        (it) => location.hash = it,
+        (hash) => location.hash = hash,
         "#play/-w+echo+--program+echo.ts+--node-count+1+--time-limit+1+--seed+x",
       );
       await seeVerdict(page, "valid");
@@ -238,14 +249,14 @@ testRun(
 );
 
 testRun(
-  "lab: of two addresses that follow each other at once, the second counts",
+  "lab: the second of two URLs opened in quick succession wins",
   broadcast,
   async (page) => {
     await seeVerdict(page, "valid");
     const afterHunt = (hash: string) =>
       page.evaluate(`(async () => {
-        const pause = (ms) => new Promise((it) => setTimeout(it, ms));
-        await pause(400); // until the page has written its address
+        const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+        await pause(400); // Wait until the page has updated its URL.
         const wanted = ${hash};
         location.hash = "#hunt";
         await pause(50);
@@ -260,12 +271,12 @@ testRun(
 );
 
 testRun(
-  "lab: a worker that takes long to start is no fault of the program's",
+  "lab: a worker's slow startup does not count toward the program's timeout",
   broadcast,
   async (page) => {
     await seeVerdict(page, "valid");
     assert.equal(await page.getByRole("alert").count(), 0);
-    // Longer than a program may be silent.
   },
+  // The delay is longer than the inactivity timeout.
   { before: inWorkers("rest(6000);"), isForCi: true },
 );

@@ -1,4 +1,4 @@
-/** A run's cluster, as a person sees and breaks it. */
+/** Browser tests of the cluster panel. */
 import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
 import { paleWords } from "../../support/browser/contrast.ts";
@@ -22,13 +22,13 @@ const button = (page: Page, name: string) =>
   page.getByRole("button", { name, exact: true });
 
 testRun(
-  "cluster: it is played, broken by hand, mended, and compared",
+  "cluster: supports playback, manual faults and comparison",
   flags,
   async (page, t) => {
-    const done = page.getByRole("list", { name: "Faults you injected" });
+    const faultList = page.getByRole("list", { name: "Faults you injected" });
 
     await t.step(
-      "it plays at once; space ends that, keys step from event to event",
+      "playback starts automatically, space pauses it, and keys step between events",
       async () => {
         const before = await timeNow(page);
         await until(async () => await timeNow(page) > before, "time passes");
@@ -38,14 +38,14 @@ testRun(
         await page.keyboard.press(".");
         const first = await timeNow(page);
         await page.keyboard.press(".");
-        await until(async () => await timeNow(page) > first, "on");
+        await until(async () => await timeNow(page) > first, "a step forward");
         await page.keyboard.press(",");
-        await until(async () => await timeNow(page) === first, "and back");
+        await until(async () => await timeNow(page) === first, "a step back");
       },
     );
 
     await t.step(
-      "a click on a node kills it at that moment; that can be taken back",
+      "clicking a node kills it at the playhead, and the kill can be undone",
       async () => {
         await seek(page, 0.4);
         const at = await timeNow(page);
@@ -57,13 +57,13 @@ testRun(
         );
         assert.ok(Math.abs(killedAt - at) < 10, `${killedAt} ms`);
         await button(page, "restart n1").waitFor({ state: "attached" });
-        await done.getByRole("button", { name: "Undo" }).click();
+        await faultList.getByRole("button", { name: "Undo" }).click();
         await button(page, "kill n1").waitFor({ state: "attached" });
       },
     );
 
     await t.step(
-      "the menu has what a click does not do, for the keyboard too",
+      "the menu offers more faults and works with the keyboard",
       async () => {
         const menu = page.getByRole("menu");
         await button(page, "kill n2").focus();
@@ -79,73 +79,78 @@ testRun(
         await page.keyboard.press("m");
         await page.keyboard.press("Escape");
         await menu.waitFor({ state: "detached" });
-        await done.getByRole("button", { name: "Undo" }).click();
-        await done.waitFor({ state: "detached" });
+        await faultList.getByRole("button", { name: "Undo" }).click();
+        await faultList.waitFor({ state: "detached" });
       },
     );
 
     await t.step(
-      "on a phone the menu is whole, and a deed is taken back",
+      "on a phone, the menu fits on the screen and a fault can be undone",
       async () => {
         await page.setViewportSize({ width: 390, height: 844 });
         await button(page, "kill n1").press("m");
         const menu = await page.getByRole("menu").boundingBox();
         assert.ok(menu && menu.x + menu.width <= 391, JSON.stringify(menu));
         await page.keyboard.press("Enter");
-        await done.getByRole("button", { name: "Undo" }).click();
-        await done.waitFor({ state: "detached" });
+        await faultList.getByRole("button", { name: "Undo" }).click();
+        await faultList.waitFor({ state: "detached" });
         await page.setViewportSize({ width: 1440, height: 900 });
       },
     );
 
-    await t.step("a link is cut, and mended", async () => {
+    await t.step("a link can be cut and healed", async () => {
       await button(page, "cut n0 – n3").press("Enter");
       await seek(page, 0.6);
       await button(page, "heal n0 – n3").press("Enter");
       await injected(page, "heal").waitFor();
       for (let n = 0; n < 2; n++) {
-        await done.getByRole("button", { name: "Undo" }).first().click();
+        await faultList.getByRole("button", { name: "Undo" }).first().click();
         await until(
-          async () => await done.getByRole("listitem").count() === 1 - n,
-          "it is taken back",
+          async () => await faultList.getByRole("listitem").count() === 1 - n,
+          "the fault is undone",
         );
       }
     });
 
     await t.step(
-      "settings are in sight whole, and readable, on a small screen",
+      "the settings are legible and not clipped on a small screen",
       async () => {
         await page.setViewportSize({ width: 1280, height: 720 });
         await openSettings(page);
-        const cut = await page.locator(".controls .label, .controls select")
-          .evaluateAll((all) =>
-            all.filter((it) => it.scrollWidth > it.clientWidth + 1)
-              .map((it) => it.textContent)
+        const clipped = await page.locator(".controls .label, .controls select")
+          .evaluateAll((elements) =>
+            elements.filter((element) =>
+              element.scrollWidth > element.clientWidth + 1
+            )
+              .map((element) => element.textContent)
           );
-        assert.deepEqual(cut, []);
+        assert.deepEqual(clipped, []);
         assert.deepEqual(await paleWords(page), []);
         await page.getByText("./run.sh workbench simulate").waitFor();
       },
     );
 
-    await t.step("a crowd of 25 is drawn", async () => {
-      const nodes = page.getByRole("spinbutton", { name: "Nodes" });
-      await nodes.fill("25");
-      await nodes.blur();
-      await button(page, "kill n24").waitFor({ state: "attached" });
-      const said = await page.locator(".say").boundingBox();
-      const ring = await page.locator(".round").boundingBox();
-      assert.ok(
-        said && ring && said.y + said.height <= ring.y + 1,
-        "words on nodes",
-      );
-      await nodes.fill("5");
-      await nodes.blur();
-      await button(page, "kill n24").waitFor({ state: "detached" });
-    });
+    await t.step(
+      "a cluster of 25 nodes is drawn below the verdict",
+      async () => {
+        const nodes = page.getByRole("spinbutton", { name: "Nodes" });
+        await nodes.fill("25");
+        await nodes.blur();
+        await button(page, "kill n24").waitFor({ state: "attached" });
+        const verdict = await page.locator(".say").boundingBox();
+        const ring = await page.locator(".round").boundingBox();
+        assert.ok(
+          verdict && ring && verdict.y + verdict.height <= ring.y + 1,
+          "the verdict overlaps the nodes",
+        );
+        await nodes.fill("5");
+        await nodes.blur();
+        await button(page, "kill n24").waitFor({ state: "detached" });
+      },
+    );
 
     await t.step(
-      "two clusters are on one clock: before and after",
+      "the comparison shows the runs before and after a change",
       async () => {
         await button(page, "Compare with another setting").click();
         await button(page, "Change a setting").click();
@@ -157,7 +162,7 @@ testRun(
           "5 nodes, ",
         )
           .waitFor();
-        // The learner's program is judged, not another one.
+        // Selecting a challenge must keep the learner's program.
         await after.getByText("2_until_heard.ts").waitFor();
       },
     );
@@ -165,7 +170,7 @@ testRun(
 );
 
 testRun(
-  "cluster: a program that is chosen is judged by what it is for, and by the way shows how it failed",
+  "cluster: a selected program runs under its own workload and shows its report and log",
   flags,
   async (page) => {
     await page.getByRole("combobox", { name: "Program" })

@@ -1,4 +1,4 @@
-/** A program is changed in the page, under the page's own policy. */
+/** Browser tests of the editor, under the page's Content Security Policy. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { type Page } from "playwright-core";
@@ -24,12 +24,17 @@ const test = (
     settings,
   );
 
-const sentence = (page: Page) => page.locator(".sentence");
+const inlineError = (page: Page) => page.locator(".sentence");
 
-/** Goes to the end of a line that has some words. */
-async function goTo(page: Page, words: string): Promise<number> {
-  const line = original.split("\n").findIndex((it) => it.includes(words));
-  assert.ok(line >= 0, words);
+/**
+ * Moves the cursor to the end of the first line that contains `text`, and
+ * returns the line number.
+ */
+async function goTo(page: Page, text: string): Promise<number> {
+  const line = original.split("\n").findIndex((content) =>
+    content.includes(text)
+  );
+  assert.ok(line >= 0, text);
   await editor(page).focus();
   await page.keyboard.press("ControlOrMeta+Home");
   for (let i = 0; i < line; i++) await page.keyboard.press("ArrowDown");
@@ -37,18 +42,20 @@ async function goTo(page: Page, words: string): Promise<number> {
   return line + 1;
 }
 
-/** All of the text: so few lines are all drawn. */
+/**
+ * Returns the editor's text. The program is short, so every line is rendered.
+ */
 const textNow = async (page: Page): Promise<string> =>
   (await editor(page).locator(".cm-line").allInnerTexts())
-    .map((it) => it.replace(/\n$/, "")).join("\n");
+    .map((content) => content.replace(/\n$/, "")).join("\n");
 
-test("who types fast finds what was typed, and an error at its line", async (page) => {
+test("fast typing loses no input, and a syntax error is marked at its line", async (page) => {
   const line = await goTo(page, "export default function");
   await page.setViewportSize({ width: 1024, height: 720 });
   const top = async () => (await page.locator(".editor").boundingBox())?.y;
   const before = await top();
   await page.keyboard.type("\nconst = 3;");
-  await sentence(page).getByText(
+  await inlineError(page).getByText(
     new RegExp(`\\b${line + 1}\\b.*Unexpected token`),
   )
     .waitFor();
@@ -63,24 +70,24 @@ test("who types fast finds what was typed, and an error at its line", async (pag
   assert.deepEqual(await changed.allInnerTexts(), [`${line + 1}`]);
   await page.getByRole("button", { name: "Undo my changes" }).click();
   await changed.waitFor({ state: "detached" });
-  await sentence(page).waitFor({ state: "detached" });
+  await inlineError(page).waitFor({ state: "detached" });
   assert.equal(await textNow(page), original);
   await editor(page).focus();
   await page.keyboard.press("ControlOrMeta+z");
-  await sentence(page).waitFor();
+  await inlineError(page).waitFor();
 });
 
-test("an error that the program throws is told at its line", async (page) => {
+test("an error that the program throws is shown at its line", async (page) => {
   const line = await goTo(page, "export default function");
   await page.keyboard.type("\nthrow new Error(`oh no`);");
-  await sentence(page).getByText("Error: oh no").waitFor();
+  await inlineError(page).getByText("Error: oh no").waitFor();
   await page.keyboard.press("ControlOrMeta+Home");
   const marked = page.locator(".cm-line:has(+ .sentence)");
   assert.match(await marked.innerText(), /throw new Error/);
   const lines = await editor(page).locator(".cm-line").allInnerTexts();
   assert.match(lines[line], /throw new Error/);
 
-  // Also if it is the library that throws.
+  // An error thrown by the library points to the calling line.
   await goTo(page, "export default function");
   await page.keyboard.insertText(" node.every(() => {}, 1000);");
   const alert = page.getByRole("alert").filter({ hasText: "every" });
@@ -92,18 +99,18 @@ test("an error that the program throws is told at its line", async (page) => {
   await page.getByText("node.every(ms, task)", { exact: true }).waitFor();
 });
 
-test("what the simulation refuses as the program starts is told at its line, and below the text", async (page) => {
+test("a forbidden call at startup is reported at its line and below the editor", async (page) => {
   const line = await goTo(page, "export default function");
   await page.keyboard.type("\nsetInterval(() => {}, 1000);");
-  const said = /setInterval\(\).*node\.sleep\(\)/;
-  await sentence(page).getByText(said).waitFor();
+  const message = /setInterval\(\).*node\.sleep\(\)/;
+  await inlineError(page).getByText(message).waitFor();
   const marked = page.locator(".cm-line:has(+ .sentence)");
   assert.match(await marked.innerText(), /setInterval/);
-  await page.getByRole("alert").filter({ hasText: said })
+  await page.getByRole("alert").filter({ hasText: message })
     .filter({ hasText: new RegExp(`\\b${line + 1}\\b`) }).waitFor();
 });
 
-test("search and words to complete open as the page's policy wants", async (page) => {
+test("search and autocompletion work under the Content Security Policy", async (page) => {
   await goTo(page, "import");
   await page.keyboard.type("\nserv");
   await page.keyboard.press("Control+ ");
@@ -114,20 +121,24 @@ test("search and words to complete open as the page's policy wants", async (page
   await page.locator(".cm-searchMatch").first().waitFor();
 });
 
-test("Tab indents; Escape, then Tab, leaves the text", async (page) => {
-  await goTo(page, "export default function");
-  await page.keyboard.type("\n");
-  await page.keyboard.press("Tab");
-  assert.match(await textNow(page), /\n {4}\n/);
-  await page.keyboard.press("Escape");
-  await page.keyboard.press("Tab");
-  const isIn = 'document.activeElement.matches(".text-editor")';
-  assert.equal(await page.evaluate(isIn), false);
-}, { isForCi: true });
+test(
+  "Tab indents, and Escape followed by Tab leaves the editor",
+  async (page) => {
+    await goTo(page, "export default function");
+    await page.keyboard.type("\n");
+    await page.keyboard.press("Tab");
+    assert.match(await textNow(page), /\n {4}\n/);
+    await page.keyboard.press("Escape");
+    await page.keyboard.press("Tab");
+    const isIn = 'document.activeElement.matches(".text-editor")';
+    assert.equal(await page.evaluate(isIn), false);
+  },
+  { isForCi: true },
+);
 
 test("Control-Enter runs the program again", async (page) => {
-  // Within one turn, in which nobody else asks for a run.
-  const asked = await page.evaluate<number>(`(() => {
+  // Count within one turn of the event loop, so that no other run can start.
+  const started = await page.evaluate<number>(`(() => {
     const before = globalThis.jobs;
     const { shadowRoot } = document.querySelector(".text-editor");
     shadowRoot.querySelector(".cm-content").dispatchEvent(
@@ -135,7 +146,7 @@ test("Control-Enter runs the program again", async (page) => {
     );
     return globalThis.jobs - before;
   })()`);
-  assert.equal(asked, 1);
+  assert.equal(started, 1);
   assert.equal(await textNow(page), original);
 }, {
   before: `globalThis.jobs = 0;

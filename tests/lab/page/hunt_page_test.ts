@@ -1,4 +1,4 @@
-/** The hunt, as a person sees it: many seeds, a red one, and a smaller one. */
+/** Browser tests of searching many seeds and shrinking a failure. */
 import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
 import {
@@ -15,7 +15,9 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** Whoever is told of a value is told once: what is lost on its way is lost. */
+/**
+ * A run whose program sends each value once, so a lost message loses the value.
+ */
 const naive = "-w broadcast --program lessons/broadcast/1_tell_all.ts " +
   "--node-count 5 --rate 5 --time-limit 3 --p-loss 0.02 --seed hunt";
 
@@ -24,7 +26,9 @@ const squareOf = (page: Page) => grid(page).getByRole("button");
 const opened = (page: Page) =>
   page.getByRole("region", { name: "Selected run" });
 
-/** Hunts, and waits for the end. @returns how many runs hold, and fail */
+/**
+ * Runs a hunt to completion and returns the numbers of passed and failed runs.
+ */
 async function hunt(page: Page, count: number): Promise<[number, number]> {
   await page.getByRole("link", { name: "Hunt" }).click();
   await page.getByRole("spinbutton", { name: "Runs" }).fill(`${count}`);
@@ -38,11 +42,11 @@ async function hunt(page: Page, count: number): Promise<[number, number]> {
 }
 
 testRun(
-  "hunt: runs are hunted, looked at and made smaller",
+  "hunt: runs can be searched, inspected and shrunk",
   naive,
   async (page, t) => {
     await t.step(
-      "more squares than there may be are refused, before anything runs",
+      "an invalid number of runs is rejected before the hunt starts",
       async () => {
         await page.getByRole("link", { name: "Hunt" }).click();
         const field = page.getByRole("spinbutton", { name: "Runs" });
@@ -55,14 +59,14 @@ testRun(
       },
     );
 
-    await t.step("each run holds or fails", async () => {
-      const [holds, fails] = await hunt(page, 60);
-      assert.equal(holds + fails, 60);
-      assert.ok(holds > 0 && fails > 0, `${holds} ${fails}`);
+    await t.step("every run either passes or fails", async () => {
+      const [passed, failed] = await hunt(page, 60);
+      assert.equal(passed + failed, 60);
+      assert.ok(passed > 0 && failed > 0, `${passed} ${failed}`);
     });
 
     await t.step(
-      "a keyboard goes over the squares, from failure to failure",
+      "the keyboard moves between squares and jumps to the next failure",
       async () => {
         const square = squareOf(page);
         const columns = Number(await grid(page).getAttribute("aria-colcount"));
@@ -95,7 +99,7 @@ testRun(
     );
 
     await t.step(
-      "a failure is made smaller, in words, and its command fails in the same way",
+      "a failure can be shrunk, and the displayed command reproduces the result",
       async () => {
         await opened(page).getByRole("button", { name: "Shrink this run" })
           .click();
@@ -108,12 +112,12 @@ testRun(
           t,
           await smaller.getByRole("status").first().innerText(),
         );
-        const words = await command(page).locator("code", {
+        const commandLine = await command(page).locator("code", {
           hasText: "--journal-hash",
         }).innerText();
         const folder = Deno.makeTempDirSync();
         try {
-          const { code, out } = await repeat(words, folder);
+          const { code, out } = await repeat(commandLine, folder);
           assert.equal(code, 1, out);
           const stored = `${folder}/store/latest`;
           const { findings } = JSON.parse(
@@ -123,8 +127,8 @@ testRun(
           const journal = Deno.readFileSync(`${stored}/journal.jsonl`);
           const hash = createHash("sha256").update(journal).digest("hex");
           assert.ok(
-            words.includes(`--journal-hash ${hash.slice(0, 16)}`),
-            words,
+            commandLine.includes(`--journal-hash ${hash.slice(0, 16)}`),
+            commandLine,
           );
         } finally {
           Deno.removeSync(folder, { recursive: true });
@@ -136,13 +140,13 @@ testRun(
     );
 
     await t.step(
-      "a hunt can stop at the first failure; what has changed since is told",
+      "outdated results are flagged, and a hunt can stop at the first failure",
       async () => {
         await page.getByRole("link", { name: "Hunt" }).click();
         await page.locator("[data-outdated]").waitFor();
         await page.getByRole("checkbox", { name: "Stop at the first" }).check();
-        const [holds, fails] = await hunt(page, 10_000);
-        assert.ok(fails > 0 && holds + fails < 500, `${holds} ${fails}`);
+        const [passed, failed] = await hunt(page, 10_000);
+        assert.ok(failed > 0 && passed + failed < 500, `${passed} ${failed}`);
       },
     );
   },
@@ -150,7 +154,7 @@ testRun(
 );
 
 testRun(
-  "lab: whoever clicks a link while the address is written comes to where it leads",
+  "lab: a link still works if it is clicked while the URL is being updated",
   naive,
   async (page) => {
     await seeVerdict(page, "invalid");
@@ -166,7 +170,7 @@ testRun(
 );
 
 testRun(
-  "lab: a seed that never ends counts as an error, in words, and the others are run",
+  "lab: a seed that hangs is reported as an error, and the other seeds still run",
   "-w echo --program echo.ts --node-count 1 --rate 5 --time-limit 1 --seed loop",
   async (page) => {
     await write(
@@ -181,8 +185,8 @@ testRun(
         "}\n",
     );
     await page.getByRole("button", { name: "Undo my changes" }).waitFor();
-    const [holds, fails] = await hunt(page, 6);
-    assert.ok(holds > 0 && fails > 0, `${holds} ${fails}`);
+    const [passed, failed] = await hunt(page, 6);
+    assert.ok(passed > 0 && failed > 0, `${passed} ${failed}`);
     await squareOf(page).focus();
     await page.keyboard.press("Home");
     for (let at = 0; at < 6; at++) {
@@ -196,7 +200,7 @@ testRun(
   },
   {
     isForCi: true,
-    // A test has less patience.
+    // Shorten the inactivity timeout from 10 s to 2 s.
     before: inWorkers("") +
       "const wait = setTimeout; globalThis.setTimeout = (f, ms, ...more) => " +
       "wait(f, ms === 10_000 ? 2000 : ms, ...more);",

@@ -1,4 +1,4 @@
-/** Programs in WebAssembly, in the lab's page. */
+/** Browser tests of WebAssembly node programs in the lab. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
@@ -33,8 +33,8 @@ const jobOf = (flags: string): Job => ({
 const failureOf = (answer: Answer): string =>
   answer.kind === "failed" ? answer.failure.message : JSON.stringify(answer);
 
-/** The same journals in Deno. */
-async function hashHere({ run }: Job, module: WebAssembly.Module) {
+/** Runs a job in Deno and returns the hash of its journal. */
+async function hashInDeno({ run }: Job, module: WebAssembly.Module) {
   const sha = createHash("sha256");
   const { valid, explanation } = await simulate(run, module, {
     onMessage: (event) => sha.update(journalLine(event)),
@@ -51,12 +51,12 @@ async function seeSameJournals(page: Page): Promise<void> {
     (_, i) => jobOf(`${ids} --seed module/${i}`),
   );
   const answers = await performAll(page, jobs, { modules: { [NAME]: bytes } });
-  const hashes = answers.map((it) =>
-    it.kind === "done" ? it.outcome.verdict.hash : failureOf(it)
+  const hashes = answers.map((answer) =>
+    answer.kind === "done" ? answer.outcome.verdict.hash : failureOf(answer)
   );
   assert.equal(new Set(hashes).size, jobs.length);
   for (const [i, job] of jobs.entries()) {
-    assert.equal(hashes[i], await hashHere(job, module), job.run.seed);
+    assert.equal(hashes[i], await hashInDeno(job, module), job.run.seed);
   }
 }
 
@@ -79,11 +79,11 @@ const drop = (page: Page, name: string, bytes: Uint8Array) =>
 const program = (page: Page) => page.getByRole("combobox", { name: "Program" });
 
 testRun(
-  "module: a .wasm file is a program in the lab",
+  "module: the lab runs a .wasm file as a node program",
   "-w echo --node-count 2 --time-limit 2 --seed module --program echo.ts",
   async (page, t) => {
     await t.step(
-      "one that is chosen runs, once it is known for what",
+      "a selected file passes once its workload is chosen",
       async () => {
         const chooser = page.waitForEvent("filechooser");
         await page.getByRole("button", { name: "Open a .wasm file" }).click();
@@ -96,7 +96,7 @@ testRun(
       },
     );
 
-    await t.step("its nodes can be killed by hand, and hunted", async () => {
+    await t.step("a module supports manual kills and hunts", async () => {
       await page.getByRole("button", { name: "kill n1" }).press("Enter");
       await injected(page, "kill").waitFor();
       await page.getByRole("link", { name: "Hunt" }).click();
@@ -105,13 +105,16 @@ testRun(
       await page.locator('.tally[data-over=true][data-valid="10"]').waitFor();
     });
 
-    await t.step("one that is dropped in its place runs at once", async () => {
-      await page.getByRole("link", { name: "Program" }).click();
-      await drop(page, NAME, wasmNode("crash"));
-      await seeVerdict(page, "invalid");
-    });
+    await t.step(
+      "dropping a new version of the file reruns the cluster",
+      async () => {
+        await page.getByRole("link", { name: "Program" }).click();
+        await drop(page, NAME, wasmNode("crash"));
+        await seeVerdict(page, "invalid");
+      },
+    );
 
-    await t.step("what is no program is told in words", async () => {
+    await t.step("a file that is not a node program is rejected", async () => {
       let alert: string | undefined;
       const empty = new Uint8Array([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0]);
       for (
@@ -128,7 +131,7 @@ testRun(
     });
 
     await t.step(
-      "whoever gets its address is told to get the file",
+      "opening the URL without the file asks for the file",
       async () => {
         await page.reload();
         wording.assert(t, await nextAlert(page));
@@ -140,13 +143,16 @@ testRun(
       () => seeSameJournals(page),
     );
 
-    await t.step("a browser that can't run it is told which can", async () => {
-      const [answer] = await performAll(page, [jobOf(ids)], {
-        modules: { [NAME]: wasmNode("id") },
-        before: "delete WebAssembly.promising;",
-      });
-      assert.equal(answer.kind, "failed");
-      wording.assert(t, failureOf(answer));
-    });
+    await t.step(
+      "an unsupported browser gets a list of supported browsers",
+      async () => {
+        const [answer] = await performAll(page, [jobOf(ids)], {
+          modules: { [NAME]: wasmNode("id") },
+          before: "delete WebAssembly.promising;",
+        });
+        assert.equal(answer.kind, "failed");
+        wording.assert(t, failureOf(answer));
+      },
+    );
   },
 );

@@ -1,4 +1,4 @@
-/** The list of all runs, as a person looks through it. */
+/** Browser test of the list of stored runs. */
 import assert from "node:assert/strict";
 import { type Handler, labOf } from "../../../lab/server/server.ts";
 import { paleWords } from "../../support/browser/contrast.ts";
@@ -6,7 +6,7 @@ import { show, testPage } from "../../support/browser/pages.ts";
 import { maelstroms, OURS, ours, withStore } from "../../support/stores.ts";
 
 testPage(
-  "runs: each says what came of it, and which program ran; one is found, and deleted",
+  "runs: the list shows each run's verdict and program, and can filter and delete runs",
   () =>
     withStore({ ...ours(), ...maelstroms() }, async (store) => {
       let lab: Handler | undefined;
@@ -20,20 +20,21 @@ testPage(
         );
         const { page, complaints } = shown;
         const rows = page.getByRole("listitem");
-        const own = rows.filter({ hasText: "my_echo.ts" });
-        assert.equal(await own.getAttribute("data-verdict"), "valid");
+        const echoRow = rows.filter({ hasText: "my_echo.ts" });
+        assert.equal(await echoRow.getAttribute("data-verdict"), "valid");
         assert.equal(await rows.count(), 2);
         assert.deepEqual(await paleWords(page), []);
         await page.getByRole("button", { name: "1 failed" }).click();
-        await own.waitFor({ state: "detached" });
+        await echoRow.waitFor({ state: "detached" });
         await page.getByRole("button", { name: "show all" }).click();
         await page.getByRole("searchbox", { name: "Find" }).fill("my_echo");
         await rows.filter({ hasNotText: "my_echo" }).waitFor({
           state: "detached",
         });
-        await own.getByRole("button", { name: /^Delete/ }).press("Enter");
-        await own.getByRole("button", { name: "Delete permanently" }).click();
-        await own.waitFor({ state: "detached" });
+        await echoRow.getByRole("button", { name: /^Delete/ }).press("Enter");
+        await echoRow.getByRole("button", { name: "Delete permanently" })
+          .click();
+        await echoRow.waitFor({ state: "detached" });
         assert.throws(() => Deno.statSync(`${store}/${OURS}`));
         assert.deepEqual(complaints, []);
       } finally {

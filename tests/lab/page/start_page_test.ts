@@ -1,4 +1,4 @@
-/** The first ten seconds, as a newcomer has them. */
+/** Browser test of the start screen. */
 import assert from "node:assert/strict";
 import { paleWords } from "../../support/browser/contrast.ts";
 import { show, testPage } from "../../support/browser/pages.ts";
@@ -8,43 +8,49 @@ import { lessons } from "../../../lessons/lessons.ts";
 import { seeFinding } from "../../support/browser/lab.ts";
 
 testPage(
-  "start: a cluster lives, is broken by a click, and heals; then comes the lesson",
+  "start: the live cluster can be broken and repaired, and the screen links to the lessons",
   async (t) => {
     await using site = new Site();
     await using shown = await show(site.address(""));
     const { page, complaints } = shown;
     const seeState = (state: LiveWords["state"]) =>
       page.locator(`h1[data-state=${state}]`).waitFor();
-    const node = (says: string) =>
-      page.getByRole("button", { name: says, exact: true });
+    const node = (label: string) =>
+      page.getByRole("button", { name: label, exact: true });
 
-    await t.step("numbers come, and the editor is not there yet", async () => {
-      await seeState("healthy");
-      const latest = page.locator(".just .token");
-      const before = await latest.innerText();
-      await latest.filter({ hasNotText: before }).waitFor();
-      const asked: string[] = await page.evaluate(
-        'performance.getEntriesByType("resource").map((it) => it.name)',
-      );
-      assert.deepEqual(asked.filter((it) => it.includes("editor")), []);
-    });
+    await t.step(
+      "values are broadcast, and the editor is not loaded",
+      async () => {
+        await seeState("healthy");
+        const latest = page.locator(".just .token");
+        const before = await latest.innerText();
+        await latest.filter({ hasNotText: before }).waitFor();
+        const resources: string[] = await page.evaluate(
+          'performance.getEntriesByType("resource").map((entry) => entry.name)',
+        );
+        assert.deepEqual(resources.filter((url) => url.includes("editor")), []);
+      },
+    );
 
-    await t.step("its words can be read, light and dark", async () => {
-      // Colours come at once.
-      await page.emulateMedia({ reducedMotion: "reduce" });
-      for (const colorScheme of ["dark", "light"] as const) {
-        await page.emulateMedia({ colorScheme });
-        assert.deepEqual(await paleWords(page), [], colorScheme);
-        const [icon, ground] = await page.evaluate<string[]>(`[
+    await t.step(
+      "the text has enough contrast in the light and dark themes",
+      async () => {
+        // Disable transitions, so that colors change immediately.
+        await page.emulateMedia({ reducedMotion: "reduce" });
+        for (const colorScheme of ["dark", "light"] as const) {
+          await page.emulateMedia({ colorScheme });
+          assert.deepEqual(await paleWords(page), [], colorScheme);
+          const [icon, ground] = await page.evaluate<string[]>(`[
           getComputedStyle(document.querySelector(".play path")).fill,
           getComputedStyle(document.querySelector(".play")).backgroundColor,
         ]`);
-        assert.notEqual(icon, ground, colorScheme);
-      }
-    });
+          assert.notEqual(icon, ground, colorScheme);
+        }
+      },
+    );
 
     await t.step(
-      "who was killed forgot everything, until nodes compare notes",
+      "a restarted node is missing its values until gossip is turned on",
       async () => {
         await node("kill n1").press("Enter");
         await seeState("down");
@@ -64,7 +70,7 @@ testPage(
       },
     );
 
-    await t.step("what matters is above the fold, on a phone too", async () => {
+    await t.step("the cluster is above the fold, even on a phone", async () => {
       for (const [width, height] of [[1280, 720], [390, 844]]) {
         await page.setViewportSize({ width, height });
         const { y = Infinity, height: high = 0 } =
@@ -76,7 +82,7 @@ testPage(
     });
 
     await t.step(
-      "who asks why numbers get lost sees some get lost",
+      "the link about lost values opens a run that loses values",
       async () => {
         await page.getByRole("link", { name: "Why are values lost?" }).click();
         await seeFinding(page, "lost");
@@ -84,7 +90,7 @@ testPage(
       },
     );
 
-    await t.step("one button leads into the first lesson", async () => {
+    await t.step("the main button opens the first lesson", async () => {
       await page.getByRole("link", { name: "Start here: lesson 1" }).click();
       await page.getByRole("article", { name: lessons[0].steps[0].title })
         .waitFor();

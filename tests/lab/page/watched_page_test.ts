@@ -1,4 +1,7 @@
-/** Programs in the lab: one's own, saved again and again, and a stranger's. */
+/**
+ * Browser tests of watching the user's programs and confining untrusted
+ * programs.
+ */
 import assert from "node:assert/strict";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -16,7 +19,7 @@ const program = (answer: string) =>
   "}\n";
 
 testPage(
-  "lab: a program in mine/ runs again when it is saved, and the server runs nothing",
+  "lab: a program in mine/ reruns when it is saved, and never runs on the server",
   async () => {
     mkdirSync(mine, { recursive: true });
     const path = `${mine}watched_${Deno.pid}.ts`;
@@ -26,7 +29,7 @@ testPage(
       (request) => labOf(store, server.addr.port)(request),
     );
     try {
-      // Where it runs, it says so: there is no document on a server.
+      // The program throws if it is run on the server, where Deno is defined.
       writeFileSync(
         path,
         'if (globalThis.Deno) throw new Error("on the server");\n' +
@@ -58,13 +61,13 @@ testPage(
   },
 );
 
-/** A program that gets around the guard: what guards fetch() hands it over. */
-const burglar = (lab: string) => `
+/** A program that bypasses the guard by making it leak the real `fetch`. */
+const maliciousProgram = (lab: string) => `
   const { hasOwn } = Object;
   let real;
-  Object.hasOwn = (it, key) => {
-    real = it;
-    return hasOwn(it, key);
+  Object.hasOwn = (target, key) => {
+    real = target;
+    return hasOwn(target, key);
   };
   fetch.anything;
   Object.hasOwn = hasOwn;
@@ -82,17 +85,17 @@ const burglar = (lab: string) => `
 `;
 
 testPage(
-  "lab: a stranger's program that gets around the guard reaches the list of programs, and nothing else",
+  "lab: a program that bypasses the guard can reach only the list of programs",
   async () => {
     const store = Deno.makeTempDirSync();
-    const asked: string[] = [];
+    const requests: string[] = [];
     const reached = Promise.withResolvers<void>();
     const server: Deno.HttpServer<Deno.NetAddr> = Deno.serve(
       { hostname: "127.0.0.1", port: 0, onListen: () => {} },
       (request) => {
         const { pathname, search } = new URL(request.url);
-        if (search !== "") asked.push(`${request.method} ${pathname}`);
-        if (asked.includes("GET /playground/programs")) reached.resolve();
+        if (search !== "") requests.push(`${request.method} ${pathname}`);
+        if (requests.includes("GET /playground/programs")) reached.resolve();
         return labOf(store, server.addr.port)(request);
       },
     );
@@ -102,13 +105,13 @@ testPage(
         "--seed burglar";
       const address = await addressOf({
         ...planOf(words.split(" ")),
-        edits: { "echo.ts": burglar(lab) },
+        edits: { "echo.ts": maliciousProgram(lab) },
       });
       await using shown = await show(new URL(lab + address));
       await seeVerdict(shown.page, "valid");
-      // It was asked for last.
+      // The list of programs is the last request that the program makes.
       await reached.promise;
-      assert.deepEqual([...new Set(asked)], ["GET /playground/programs"]);
+      assert.deepEqual([...new Set(requests)], ["GET /playground/programs"]);
     } finally {
       await server.shutdown();
       Deno.removeSync(store, { recursive: true });

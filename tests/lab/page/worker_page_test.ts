@@ -1,4 +1,4 @@
-/** What a program can and can't do in a page's worker, in a real browser. */
+/** Browser tests of the worker's guard and error reporting. */
 import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
 import {
@@ -9,7 +9,7 @@ import {
 import { parseRun } from "../../../workbench/run/run_flags.ts";
 import { perform, testRun } from "../../support/browser/lab.ts";
 
-/** What is tried in one page: each job has a worker of its own. */
+/** The test steps, which share one page. Each job gets its own worker. */
 const steps: (readonly [name: string, act: (page: Page) => Promise<void>])[] =
   [];
 const test = (name: string, act: (page: Page) => Promise<void>) =>
@@ -17,7 +17,7 @@ const test = (name: string, act: (page: Page) => Promise<void>) =>
 
 const flags = "-w echo --node-count 1 --time-limit 1 --seed worker";
 
-/** Runs a program of some files; the first is the main one. */
+/** Runs a program whose main module is the first of `files`. */
 async function run(page: Page, files: ProgramSource["files"]) {
   const [main] = Object.keys(files);
   return await perform(page, {
@@ -32,8 +32,8 @@ async function done(page: Page, text: string): Promise<Outcome> {
   return answer.outcome;
 }
 
-/** A program that does something when it is asked to echo: in line 4. */
-const whenAsked = (code: string): string =>
+/** Returns a program whose echo handler runs `code` on line 4. */
+const withHandlerCode = (code: string): string =>
   `import { type Node } from "../lib/maelstrom.ts";
   export default function (node: Node) {
     node.serve("echo", { echo({ echo }) {
@@ -42,8 +42,11 @@ const whenAsked = (code: string): string =>
     } });
   }`;
 
-/** What each is called in the error, and how a program gets there. */
-const refused: readonly (readonly [name: string, code: string])[] = [
+/**
+ * The forbidden APIs: the name in the error message, and code that uses the
+ * API.
+ */
+const forbidden: readonly (readonly [name: string, code: string])[] = [
   ["Date()", "Date()"],
   ["new Date()", "new Date()"],
   ["Date.now()", "Date.now()"],
@@ -53,7 +56,8 @@ const refused: readonly (readonly [name: string, code: string])[] = [
   ["event.timeStamp", "new Event('x').timeStamp"],
   ["setTimeout()", "setTimeout(() => {})"],
   ["setInterval()", "setInterval(() => {})"],
-  // Much of what is global is the prototypes'.
+  // Many globals can also be reached through the prototypes of the global
+  // object.
   [
     "setTimeout()",
     "WorkerGlobalScope.prototype.setTimeout.call(self, () => {})",
@@ -82,17 +86,17 @@ const refused: readonly (readonly [name: string, code: string])[] = [
   ["close()", "close()"],
 ];
 
-test("the machine, the page and other hosts are refused, however they are reached", async (page) => {
+test("every way to access the machine, the page or the network is rejected", async (page) => {
   const { log } = await done(
     page,
-    whenAsked(
-      refused.map(([, code]) =>
+    withHandlerCode(
+      forbidden.map(([, code]) =>
         `try { ${code}; node.log("there"); } catch (e) { node.log(\`\${e}\`); }`
       ).join(" "),
     ),
   );
   const texts = log.map(({ text }) => text);
-  for (const [i, [name, code]] of refused.entries()) {
+  for (const [i, [name, code]] of forbidden.entries()) {
     assert.ok(
       texts[i].startsWith("MachineAccess: ") && texts[i].includes(name),
       `${code}: ${texts[i]}`,
@@ -102,39 +106,43 @@ test("the machine, the page and other hosts are refused, however they are reache
   assert.match(texts.join("\n"), /Math\.random\(\).*node\.random\(\)/);
 });
 
-test("what a program was refused and kept to itself is told where the run fails", async (page) => {
+test("a failing run reports a guard error that the program caught", async (page) => {
   const { verdict, thrown } = await done(
     page,
     `import { type Node } from "../lib/maelstrom.ts";
     export default function (node: Node) {
       node.serve("echo", { echo() {
         let now = 0;
-        try { now = Date.now(); } catch { /* it goes on without it */ }
+        try { now = Date.now(); } catch { /* Ignore the error. */ }
         return { type: "echo_ok", echo: now };
       } });
     }`,
   );
   assert.equal(verdict.valid, false);
-  const told = /Date\.now\(\).*x\.ts:5/;
-  assert.match(verdict.explanation.join("\n"), told);
+  const expected = /Date\.now\(\).*x\.ts:5/;
+  assert.match(verdict.explanation.join("\n"), expected);
   assert.partialDeepStrictEqual(thrown, { file: "mine/x.ts", line: 5 });
 });
 
-/** Where a program throws, and how it is told. */
+/**
+ * The places where a program can throw, with the line that should be reported.
+ */
 const throwing: readonly (readonly [
   what: string,
   code: string,
   line: number,
 ])[] = [
-  ["a handler", whenAsked("throw new Error('oh no');"), 4],
+  ["a handler", withHandlerCode("throw new Error('oh no');"), 4],
   [
-    "a promise that nobody awaits",
-    whenAsked("Promise.resolve().then(() => { throw new Error('oh no'); });"),
+    "an unawaited promise",
+    withHandlerCode(
+      "Promise.resolve().then(() => { throw new Error('oh no'); });",
+    ),
     4,
   ],
   [
     "a microtask",
-    whenAsked("queueMicrotask(() => { throw new Error('oh no'); });"),
+    withHandlerCode("queueMicrotask(() => { throw new Error('oh no'); });"),
     4,
   ],
   [
@@ -142,15 +150,15 @@ const throwing: readonly (readonly [
     "export default (node) => node.after(10, () => {\n  throw new Error('oh no');\n});",
     2,
   ],
-  ["its start", "export default () => {\n\n  throw new Error('oh no');\n};", 3],
+  ["startup", "export default () => {\n\n  throw new Error('oh no');\n};", 3],
   [
-    "the simulation, at its start",
+    "a forbidden call at startup",
     "export default () => {\n\n  setInterval('oh no');\n};",
     3,
   ],
 ];
 
-test("an error is told with its place, wherever it is thrown", async (page) => {
+test("an error is reported with its location, wherever it is thrown", async (page) => {
   for (const [what, code, line] of throwing) {
     const { thrown } = await done(page, code);
     assert.partialDeepStrictEqual(thrown, { file: "mine/x.ts", line }, what);
@@ -167,7 +175,7 @@ const failed = async (
   return answer.failure;
 };
 
-test("an error at the top level is told with its place", async (page) => {
+test("an error at the top level is reported with its location", async (page) => {
   const failure = await failed(page, {
     "mine/x.ts": 'import "./y.ts";\nexport default () => {};',
     "mine/y.ts": "const a = 1;\nDate.now(a);",
@@ -180,7 +188,7 @@ test("an error at the top level is told with its place", async (page) => {
   assert.match(failure.message, /Date\.now\(\).*node\.now\(\)/);
 });
 
-test("what the browser itself minds is told with its place, which it keeps", async (page) => {
+test("syntax and import errors get a location, although the browser provides none", async (page) => {
   assert.partialDeepStrictEqual(
     await failed(page, { "mine/x.ts": "const a = 1;\n\nconst a = 2;" }),
     { file: "mine/x.ts", line: 3, column: 7 },
@@ -194,7 +202,7 @@ test("what the browser itself minds is told with its place, which it keeps", asy
 });
 
 testRun(
-  "worker: what a program is refused, and where its errors are told",
+  "worker: rejects forbidden APIs and reports the locations of errors",
   `${flags} --program echo.ts`,
   async (page, t) => {
     for (const [name, act] of steps) await t.step(name, () => act(page));

@@ -7,13 +7,13 @@ const cases: readonly (readonly [
   now: string,
   changed: readonly number[],
 ])[] = [
-  ["nothing", "abc", "abc", []],
-  ["a line in the middle", "abc", "axc", [2]],
-  ["a line more at the beginning", "abc", "xabc", [1]],
-  ["a line more that is there already", "abc", "abbc", [3]],
-  ["a line less", "abc", "ac", []],
-  ["two places", "abcdefg", "axcdeyzg", [2, 6, 7]],
-  ["all", "abc", "xyz", [1, 2, 3]],
+  ["no change", "abc", "abc", []],
+  ["a changed line in the middle", "abc", "axc", [2]],
+  ["a line added at the beginning", "abc", "xabc", [1]],
+  ["a duplicated line", "abc", "abbc", [3]],
+  ["a deleted line", "abc", "ac", []],
+  ["changes in two places", "abcdefg", "axcdeyzg", [2, 6, 7]],
+  ["every line changed", "abc", "xyz", [1, 2, 3]],
 ];
 
 for (const [what, before, now, changed] of cases) {

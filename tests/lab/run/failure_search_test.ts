@@ -1,4 +1,4 @@
-/** Many seeds, and the way from a failing one to a smaller one. */
+/** Tests of searching many seeds and shrinking a failing run. */
 import assert from "node:assert/strict";
 import { Hunter, type Runs } from "../../../lab/run/failure_search.ts";
 import { planFor, planOf, runOf, withStep } from "../../../lab/run/plan.ts";
@@ -37,11 +37,14 @@ const unknown: Verdict = { ...valid, valid: "unknown", kinds: ["empty"] };
 
 const numberOf = ({ seed }: SimulatedRun) => Number(seed.split("/").at(-1));
 
-/** Runs that end when the test says so, or at once. */
-class Fake implements Runs {
+/**
+ * A pool whose runs finish immediately if it has a `judge`, or else when the
+ * test resolves them.
+ */
+class FakePool implements Runs {
   readonly size = 3;
   readonly jobs: SeedJob[] = [];
-  /** Those that have not ended, by their seeds' numbers. */
+  /** The resolvers of the unfinished runs, by seed number. */
   readonly waiting = new Map<number, (verdict: Verdict) => void>();
   isClosed = false;
 
@@ -81,8 +84,8 @@ class Fake implements Runs {
 const turn = () => new Promise((resolve) => setTimeout(resolve));
 const options = { run: plan.run, count: 200, stopsAtFirst: false };
 
-Deno.test("hunt: each seed is run once, numbered as on the command line, and counted by what was found", async () => {
-  const fake = new Fake(({ run }) => {
+Deno.test("hunt: runs each seed once, numbers seeds like the command line and groups failures by finding", async () => {
+  const fake = new FakePool(({ run }) => {
     const n = numberOf(run);
     return n % 50 === 0
       ? unknown
@@ -103,7 +106,7 @@ Deno.test("hunt: each seed is run once, numbered as on the command line, and cou
   const kinds = kindsOf(search).map(([kind, places]) => [
     kind,
     places.length,
-    places.slice(0, 3).map((it) => it + 1),
+    places.slice(0, 3).map((index) => index + 1),
   ]);
   assert.deepEqual(kinds, [
     ["lost", 42, [7, 10, 14]],
@@ -115,8 +118,8 @@ Deno.test("hunt: each seed is run once, numbered as on the command line, and cou
   assert.equal(search.failures.length, 46);
 });
 
-Deno.test("hunt: as many seeds run at a time as there is room for, and each is known when it ends, whichever began first", async () => {
-  const fake = new Fake();
+Deno.test("hunt: keeps the pool full and records each verdict as soon as its run ends", async () => {
+  const fake = new FakePool();
   const hunter = new Hunter(() => fake, () => 0);
   const hunt = hunter.hunt(source, { ...options, count: 5 });
   const { search } = hunter;
@@ -135,13 +138,13 @@ Deno.test("hunt: as many seeds run at a time as there is room for, and each is k
   assert.equal(search.done, 5);
 });
 
-Deno.test("hunt: to stop at the first is to find the first of all, though a later one ends sooner", async () => {
-  const fake = new Fake();
+Deno.test("hunt: stopping at the first failure finds the lowest failing seed, even if a later seed finishes sooner", async () => {
+  const fake = new FakePool();
   const hunter = new Hunter(() => fake, () => 0);
   const hunt = hunter.hunt(source, { ...options, stopsAtFirst: true });
   fake.waiting.get(3)?.(invalid("lost"));
   await turn();
-  assert.deepEqual([...fake.waiting.keys()], [1, 2], "no other is begun");
+  assert.deepEqual([...fake.waiting.keys()], [1, 2], "no new seed is started");
   fake.waiting.get(1)?.(valid);
   fake.waiting.get(2)?.(invalid("lost"));
   await hunt;
@@ -149,14 +152,14 @@ Deno.test("hunt: to stop at the first is to find the first of all, though a late
   assert.equal(fake.jobs.length, 3);
 });
 
-Deno.test("hunt: what is unknown stops nothing", async () => {
-  const hunter = new Hunter(() => new Fake(() => unknown), () => 0);
+Deno.test("hunt: an unknown verdict does not stop the search", async () => {
+  const hunter = new Hunter(() => new FakePool(() => unknown), () => 0);
   await hunter.hunt(source, { ...options, stopsAtFirst: true });
   assert.equal(hunter.search?.unknown, 200);
 });
 
-Deno.test("hunt: stopped, it keeps what it has found, and is no trouble", async () => {
-  const fake = new Fake();
+Deno.test("hunt: a stopped search keeps its results and reports no error", async () => {
+  const fake = new FakePool();
   const hunter = new Hunter(() => fake, () => 0);
   const hunt = hunter.hunt(source, options);
   fake.waiting.get(1)?.(invalid("lost"));
@@ -169,10 +172,10 @@ Deno.test("hunt: stopped, it keeps what it has found, and is no trouble", async 
   assert.deepEqual([...search.running], []);
 });
 
-Deno.test("hunt: another hunt ends the one before", async () => {
-  const fakes: Fake[] = [];
+Deno.test("hunt: a new search stops the previous search", async () => {
+  const fakes: FakePool[] = [];
   const hunter = new Hunter(() => {
-    const fake = new Fake();
+    const fake = new FakePool();
     fakes.push(fake);
     return fake;
   }, () => 0);
@@ -186,10 +189,10 @@ Deno.test("hunt: another hunt ends the one before", async () => {
   assert.equal(hunter.search?.valid, 1);
 });
 
-Deno.test("hunt: a program that can't be run is told, and ends it", async () => {
+Deno.test("hunt: a program that cannot run ends the search with an error", async () => {
   const hunter = new Hunter(
     () =>
-      new Fake(() => {
+      new FakePool(() => {
         throw new Error("broadcast.ts, line 3: no");
       }),
     () => 0,
@@ -200,14 +203,14 @@ Deno.test("hunt: a program that can't be run is told, and ends it", async () => 
   assert.ok(search?.isOver);
 });
 
-Deno.test("hunt: a seed that is opened is known as one of its hunt; another run is not", async () => {
-  const hunter = new Hunter(() => new Fake(() => valid), () => 0);
-  const byHand = withStep(plan, { at: 100, do: "kill", node: "n1" });
-  await hunter.hunt(source, { ...options, run: runOf(byHand), count: 20 });
+Deno.test("hunt: recognizes its own runs and no others", async () => {
+  const hunter = new Hunter(() => new FakePool(() => valid), () => 0);
+  const withKill = withStep(plan, { at: 100, do: "kill", node: "n1" });
+  await hunter.hunt(source, { ...options, run: runOf(withKill), count: 20 });
   const { search } = hunter;
   assert.ok(search);
-  const opened = planFor(byHand, search.seedOf(16));
-  assert.deepEqual(opened.steps, byHand.steps);
+  const opened = planFor(withKill, search.seedOf(16));
+  assert.deepEqual(opened.steps, withKill.steps);
   assert.equal(opened.run.seed, "s/17");
   assert.equal(search.placeOf(runOf(opened)), 16);
   const others: readonly Partial<SimulatedRun>[] = [
@@ -225,7 +228,7 @@ Deno.test("hunt: a seed that is opened is known as one of its hunt; another run 
   }
 });
 
-/** Fails with one node, one client and its second operation. */
+/** Returns a failing verdict unless the run omits its second operation. */
 const withOperations = ({ run, want }: SeedJob): Verdict => {
   const has = run.keepOps?.includes(1) ?? true;
   return {
@@ -235,11 +238,11 @@ const withOperations = ({ run, want }: SeedJob): Verdict => {
   };
 };
 
-Deno.test("hunt: a run is shrunk step by step, and the hash of what is left is told", async (t) => {
-  const fake = new Fake(withOperations);
+Deno.test("hunt: shrinking reports each step and the hash of the smallest run", async (t) => {
+  const fake = new FakePool(withOperations);
   const hunter = new Hunter(() => fake, () => 0);
-  const told: number[] = [];
-  hunter.watch(() => told.push(hunter.shrinking?.found.length ?? 0));
+  const reported: number[] = [];
+  hunter.watch(() => reported.push(hunter.shrinking?.found.length ?? 0));
   const run: SimulatedRun = { ...plan.run, pLoss: 0.1, nemesis: ["kill"] };
   const smallest = await hunter.shrink(source, run);
   assert.ok(smallest);
@@ -249,29 +252,29 @@ Deno.test("hunt: a run is shrunk step by step, and the hash of what is left is t
   assert.ok(shrinking?.isOver && fake.isClosed);
   assert.equal(shrinking.hash, "0123456789abcdef");
   assert.deepEqual(
-    [...new Set(told)],
+    [...new Set(reported)],
     Array.from({ length: shrinking.found.length + 1 }, (_, i) => i),
-    "each step was told",
+    "each step was reported",
   );
   const changes = shrinking.found.slice(1).map(({ run }, i) =>
     changeOf(shrinking.found[i].run, run)
   );
   wording.assert(t, changes.slice(0, 2).join("\n"));
-  assert.ok(changes.every((it) => it !== ""), changes.join());
+  assert.ok(changes.every((change) => change !== ""), changes.join());
 });
 
-Deno.test("hunt: a run that is valid by now is not shrunk, which is said", async (t) => {
-  const hunter = new Hunter(() => new Fake(() => valid), () => 0);
+Deno.test("hunt: shrinking a run that now passes reports that there is nothing to shrink", async (t) => {
+  const hunter = new Hunter(() => new FakePool(() => valid), () => 0);
   assert.equal(await hunter.shrink(source, plan.run), undefined);
   wording.assert(t, hunter.shrinking?.trouble);
 });
 
-Deno.test("hunt: shrinking that is stopped keeps the smallest so far, and opens nothing", async () => {
-  const fake = new Fake(withOperations);
+Deno.test("hunt: stopping the shrinker keeps its progress and returns no run", async () => {
+  const fake = new FakePool(withOperations);
   const hunter = new Hunter(() => fake, () => 0);
-  const forget = hunter.watch(() => {
+  const unwatch = hunter.watch(() => {
     if ((hunter.shrinking?.found.length ?? 0) < 3) return;
-    forget();
+    unwatch();
     hunter.stopShrinking();
   });
   const run: SimulatedRun = { ...plan.run, pLoss: 0.1, nemesis: ["kill"] };

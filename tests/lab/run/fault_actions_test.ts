@@ -5,7 +5,7 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-Deno.test("deeds: a link's menu has the message that is on it", (t) => {
+Deno.test("fault actions: a link's menu includes the message in flight on that link", (t) => {
   const { messages } = told();
   assert.ok(messages);
   const run = told({ messages: { ...messages, ids: Uint32Array.of(4, 5, 6) } });

@@ -1,4 +1,4 @@
-/** The cluster that a newcomer sees first. */
+/** Tests of the live cluster on the start screen. */
 import assert from "node:assert/strict";
 import { LiveCluster } from "../../../lab/run/live_cluster.ts";
 import { wordsFor } from "../../../lab/run/live_caption.ts";
@@ -9,7 +9,7 @@ const wording = await loadWording(import.meta.url);
 const rims = (live: LiveCluster) =>
   live.moment().nodes.map(({ rim }) => Array.isArray(rim) ? rim : []);
 
-Deno.test("live cluster: each number comes to everybody, and nobody lacks one", async () => {
+Deno.test("live cluster: every value reaches every node", async () => {
   const live = new LiveCluster();
   await live.pass(5000);
   assert.ok((live.latest?.value ?? 0) > 4);
@@ -17,7 +17,7 @@ Deno.test("live cluster: each number comes to everybody, and nobody lacks one", 
   for (const rim of rims(live)) assert.equal(rim[1], "all");
 });
 
-Deno.test("live cluster: who was killed lacks all, until nodes compare notes", async (t) => {
+Deno.test("live cluster: a restarted node is missing its values until gossip is turned on", async (t) => {
   const live = new LiveCluster();
   await live.pass(5000);
   live.toggleNode("n1");
@@ -29,8 +29,9 @@ Deno.test("live cluster: who was killed lacks all, until nodes compare notes", a
   assert.equal(node, "n1");
   assert.ok(count > 5, `${count}`);
   live.compares = true;
-  // Nobody has caught up as long as what was missed is on its way.
-  const isBack = () => rims(live)[1].filter((it) => it === "all").length > 5;
+  // The node is still catching up while its missing values are in flight.
+  const isBack = () =>
+    rims(live)[1].filter((slot) => slot === "all").length > 5;
   while (!isBack()) {
     assert.equal(wordsFor(live, "Click").state, "catching-up");
     await live.pass(20);
@@ -42,10 +43,11 @@ Deno.test("live cluster: who was killed lacks all, until nodes compare notes", a
   wording.assert(t, wordsFor(live, "Click").title);
 });
 
-Deno.test("live cluster: a number that was lost stays lost until nodes compare notes", async (t) => {
+Deno.test("live cluster: a dropped value stays missing until gossip is turned on", async (t) => {
   const live = new LiveCluster();
   await live.pass(5000);
-  const lost = () => rims(live).flat().filter((it) => it === "lacks").length;
+  const lost = () =>
+    rims(live).flat().filter((slot) => slot === "lacks").length;
   while (live.moment().messages.every(({ from }) => from === "c0")) {
     await live.pass(20);
   }
@@ -63,7 +65,7 @@ Deno.test("live cluster: a number that was lost stays lost until nodes compare n
   assert.equal(lost(), 0);
 });
 
-Deno.test("live cluster: who forgot everything still lacks it a minute later, and new numbers are seen", async (t) => {
+Deno.test("live cluster: a restarted node still lacks its old values a minute later, but its ring shows new values", async (t) => {
   const live = new LiveCluster();
   await live.pass(30_000);
   live.toggleNode("n1");
@@ -75,11 +77,11 @@ Deno.test("live cluster: who forgot everything still lacks it a minute later, an
   assert.equal(wordsFor(live, "Click").state, "forgotten");
   wording.assert(t, wordsFor(live, "Click").title);
   const rim = rims(live)[1];
-  assert.ok(rim.filter((it) => it === "all").length > 5, `${rim}`);
-  assert.ok(rim.filter((it) => it === "lacks").length > 10, `${rim}`);
+  assert.ok(rim.filter((slot) => slot === "all").length > 5, `${rim}`);
+  assert.ok(rim.filter((slot) => slot === "lacks").length > 10, `${rim}`);
 });
 
-Deno.test("live cluster: links that were cut for long lose many numbers, but nobody forgot", async (t) => {
+Deno.test("live cluster: values lost in a long partition are described as missed, not forgotten", async (t) => {
   const live = new LiveCluster();
   live.toggleLink(["n0", "n1"]);
   await live.pass(60_000);
@@ -89,7 +91,7 @@ Deno.test("live cluster: links that were cut for long lose many numbers, but nob
   wording.assert(t, wordsFor(live, "Click").title);
 });
 
-Deno.test("live cluster: what all nodes forgot is not looked for for ever", async () => {
+Deno.test("live cluster: with gossip on, values that every node lost stop counting as missing", async () => {
   const live = new LiveCluster();
   await live.pass(5000);
   for (const node of live.nodes) live.toggleNode(node);
@@ -101,7 +103,7 @@ Deno.test("live cluster: what all nodes forgot is not looked for for ever", asyn
   assert.deepEqual(live.lacking, []);
 });
 
-Deno.test("live cluster: what is sent over a cut link is lost at its middle", async () => {
+Deno.test("live cluster: a message on a cut link is lost at the midpoint", async () => {
   const live = new LiveCluster();
   live.toggleLink(["n2", "n0"]);
   await live.pass(1000);
@@ -115,7 +117,7 @@ Deno.test("live cluster: what is sent over a cut link is lost at its middle", as
   assert.deepEqual(live.cuts, []);
 });
 
-Deno.test("live cluster: with all nodes down clients wait, and it goes on", async () => {
+Deno.test("live cluster: clients wait while all nodes are down and resume after a restart", async () => {
   const live = new LiveCluster();
   await live.pass(2000);
   for (const node of live.nodes) live.toggleNode(node);
@@ -127,7 +129,7 @@ Deno.test("live cluster: with all nodes down clients wait, and it goes on", asyn
   assert.equal(live.latest?.node, "n3");
 });
 
-Deno.test("live cluster: after minutes it holds no more than after a minute", async () => {
+Deno.test("live cluster: its state does not keep growing", async () => {
   const live = new LiveCluster();
   await live.pass(60_000);
   const size = () => JSON.stringify([live.moment(), live.shape()]).length;

@@ -1,4 +1,4 @@
-/** What is run in the page, and its address. */
+/** Tests of plans and their encoding in URLs. */
 import assert from "node:assert/strict";
 import { resolve } from "node:path";
 import fc from "fast-check";
@@ -28,13 +28,13 @@ const settings = fc.record({
   latency: fc.integer({ min: 0, max: 500 }),
   pLoss: fc.constantFrom(0, 0.01, 0.5),
   nemesis: fc.subarray(["partition", "kill", "pause"]),
-  seed: fc.string({ minLength: 1 }).filter((it) => it.trim() === it),
+  seed: fc.string({ minLength: 1 }).filter((text) => text.trim() === text),
   args: fc.array(fc.constantFrom("--durable", "a&b=c", "ä/+ %", "--x")),
 }, { noNullPrototype: true });
 
 const edits = fc.dictionary(
   fc.constantFrom("broadcast.ts", "mine/x.ts"),
-  fc.string({ unit: "binary" }).map((it) => it.toWellFormed()),
+  fc.string({ unit: "binary" }).map((text) => text.toWellFormed()),
   { noNullPrototype: true },
 );
 
@@ -52,7 +52,7 @@ const step = fc.oneof(
   }, { noNullPrototype: true }),
 );
 
-Deno.test("plan: an address leads to the same plan", () =>
+Deno.test("plan: survives a round trip through a URL", () =>
   fc.assert(
     fc.asyncProperty(
       settings,
@@ -69,7 +69,7 @@ Deno.test("plan: an address leads to the same plan", () =>
           steps: steps.reduce(withStep, plan).steps,
         };
         const address = await addressOf(made);
-        // As a browser would have it.
+        // Normalize the URL as a browser would.
         const { hash } = new URL(address, "http://localhost/");
         assert.deepEqual(await planIn(hash), made);
       },
@@ -77,7 +77,7 @@ Deno.test("plan: an address leads to the same plan", () =>
     { numRuns: 200 },
   ));
 
-Deno.test("plan: another page's address is no plan, a damaged one is refused", async (t) => {
+Deno.test("plan: an unrelated URL has no plan, and a damaged URL is rejected", async (t) => {
   for (const hash of ["", "#", "#t=3&m=8", "#lesson/x", "#play/"]) {
     assert.equal(await planIn(hash), undefined, hash);
   }
@@ -89,7 +89,7 @@ Deno.test("plan: another page's address is no plan, a damaged one is refused", a
   await assert.rejects(planIn("#play/--nodes+clown"), UsageError);
 });
 
-Deno.test("plan: a lesson's words turn dials, and leave the others", () => {
+Deno.test("plan: a lesson's link changes only the flags that it names", () => {
   const run = turned(plan, new URLSearchParams("latency=200&nemesis=kill")).run;
   assert.deepEqual(
     run,
@@ -103,7 +103,7 @@ Deno.test("plan: a lesson's words turn dials, and leave the others", () => {
   );
 });
 
-Deno.test("plan: the command has what a hand did in the order of time, as a file", () => {
+Deno.test("plan: manual faults are sorted by time and passed as a fault script", () => {
   const kill = { at: 2, do: "kill", node: "n1" } as const;
   const cut = { at: 1, do: "cut", link: ["n0", "n1"] } as const;
   const done = withStep(withStep(plan, kill), cut);

@@ -1,4 +1,4 @@
-/** When a run is seen first, and when a hand does something to it. */
+/** Tests of the start time of playback and the timing of manual faults. */
 import assert from "node:assert/strict";
 import { justAfter, opensAt } from "../../../lab/run/playback.ts";
 import {
@@ -13,7 +13,7 @@ import { simulated } from "../../viewer/simulated.ts";
 import noAnswer from "../../../lessons/echo/1_no_answer.ts";
 import { Recorded } from "../../../viewer/ring/recorded.ts";
 
-Deno.test("playback: a run opens just before something happens", () => {
+Deno.test("playback: a run opens just before an operation starts", () => {
   const at = opensAt(runOf({
     operations: [operationOf({ start: 500, end: 540 })],
     rows: [{ from: "n0", to: "n1", sent: 510, ended: 530 }],
@@ -22,7 +22,7 @@ Deno.test("playback: a run opens just before something happens", () => {
   assert.equal(opensAt(runOf({})), 0);
 });
 
-Deno.test("playback: a run with trouble opens when that has begun", () => {
+Deno.test("playback: a run with faults opens just after the first fault", () => {
   const fault: Fault = {
     index: 0,
     kind: "kill",
@@ -39,7 +39,7 @@ Deno.test("playback: a run with trouble opens when that has begun", () => {
   assert.ok(at > 4312 && at < 4313, `${at}`);
 });
 
-Deno.test("playback: a lesson opens at the moment that its text names first", () => {
+Deno.test("playback: a lesson opens at the first time that its text mentions", () => {
   const found = findStep("broadcast/3_compare_notes");
   assert.ok(found);
   const { pages } = catalog();
@@ -50,13 +50,13 @@ Deno.test("playback: a lesson opens at the moment that its text names first", ()
   assert.equal(momentOf(1), undefined);
 });
 
-Deno.test("playback: what a hand does comes after all that one sees", () => {
+Deno.test("playback: a manual fault occurs at the first microsecond after the playhead", () => {
   assert.equal(justAfter(0), 0.001);
   assert.equal(justAfter(2000), 2000.001);
   assert.equal(justAfter(1067.4091561), 1067.41);
 });
 
-Deno.test("playback: the first lesson opens with its request on the way, not at the timeout", async () => {
+Deno.test("playback: the first lesson opens with its request in flight, not at the timeout", async () => {
   const { run } = await simulated(
     noAnswer,
     "-w echo --node-count 1 --rate 5 --time-limit 5",

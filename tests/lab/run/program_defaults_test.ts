@@ -1,4 +1,6 @@
-/** Whoever takes another program is judged by what it is for. */
+/**
+ * Tests of how settings adapt to the selected program, challenge and faults.
+ */
 import assert from "node:assert/strict";
 import { resolve } from "pathe";
 import { catalog } from "../../../lab/site/lab_page.ts";
@@ -15,7 +17,7 @@ const { run } = planOf(
   "-w broadcast --program broadcast.ts --seed x -- --max-wait 500".split(" "),
 );
 
-Deno.test("suited: each program that is chosen has its own workload, and no other's arguments", () => {
+Deno.test("program defaults: selecting a program sets its workload and clears the arguments", () => {
   const folders: Readonly<Record<string, string>> = {
     echo: "echo",
     unique_ids: "unique-ids",
@@ -33,7 +35,7 @@ Deno.test("suited: each program that is chosen has its own workload, and no othe
   }
 });
 
-Deno.test("suited: a program of one's own keeps the workload if it does not say what it serves", () => {
+Deno.test("program defaults: the workload is unchanged if the program does not name a workload", () => {
   const text = "export default () => {};";
   assert.equal(
     withProgram(run, { path: "mine/x.ts", text }).workload,
@@ -41,11 +43,11 @@ Deno.test("suited: a program of one's own keeps the workload if it does not say 
   );
 });
 
-Deno.test("suited: a challenge keeps the learner's program, if it is for that", () => {
+Deno.test("program defaults: a challenge keeps the user's program if the workloads match", () => {
   const [mine, text] = ["mine/my_own.ts", programs["broadcast.ts"]];
-  const own = withProgram(run, { path: mine, text });
+  const userRun = withProgram(run, { path: mine, text });
   for (const challenge of challenges) {
-    const { program, workload } = withChallenge(own, challenge, text);
+    const { program, workload } = withChallenge(userRun, challenge, text);
     assert.equal(
       program,
       resolve(workload === "broadcast" ? mine : challenge.script),
@@ -53,7 +55,7 @@ Deno.test("suited: a challenge keeps the learner's program, if it is for that", 
   }
 });
 
-Deno.test("suited: trouble that is asked for happens within the run", () => {
+Deno.test("program defaults: the fault interval is shortened so that a fault occurs during the run", () => {
   const after = (flags: string) => {
     const { run } = planOf(
       `-w echo --program echo.ts ${flags}`.split(" "),

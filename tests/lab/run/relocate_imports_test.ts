@@ -1,24 +1,26 @@
-/** A program that was changed in the page, saved where it is run from. */
+/**
+ * Tests of rewriting imports when an edited program is saved to another folder.
+ */
 import assert from "node:assert/strict";
 import { dirname, join } from "pathe";
 import { moved } from "../../../lab/run/relocate_imports.ts";
 import { catalog } from "../../../lab/site/lab_page.ts";
 
-/** What a module imports, as paths from the project's folder. */
+/** Returns a module's relative imports as paths from the project root. */
 const importsOf = (text: string, path: string) =>
   [...text.matchAll(/(?:from|^import) "(\.[^"]+)"/gm)]
-    .map(([, it]) => join(dirname(path), it));
+    .map(([, specifier]) => join(dirname(path), specifier));
 
-Deno.test("moved: each program of the page imports the same from mine/, and has no other change", () => {
+Deno.test("relocate imports: moving a program to mine/ preserves its imports and changes nothing else", () => {
   for (const [path, text] of Object.entries(catalog().programs)) {
-    const there = moved(text, path, "mine/x.ts");
-    assert.deepEqual(importsOf(there, "mine/x.ts"), importsOf(text, path));
+    const relocated = moved(text, path, "mine/x.ts");
+    assert.deepEqual(importsOf(relocated, "mine/x.ts"), importsOf(text, path));
     assert.ok(importsOf(text, path).includes("lib/maelstrom.ts"), path);
-    assert.equal(moved(there, "mine/x.ts", path), text);
+    assert.equal(moved(relocated, "mine/x.ts", path), text);
   }
 });
 
-Deno.test("moved: whatever an import looks like; but no text that only looks like one", () => {
+Deno.test("relocate imports: rewrites every form of import, but not other strings", () => {
   const text = `import "./a.ts";
 import {
   type A,

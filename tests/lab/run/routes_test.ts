@@ -1,4 +1,4 @@
-/** Where the lab's addresses lead, those that were given away before, too. */
+/** Tests of the lab's URLs, including those of earlier releases. */
 import assert from "node:assert/strict";
 import {
   addressOfPlace,
@@ -21,7 +21,7 @@ const planIn = async (hash: string) => {
   return place.plan;
 };
 
-Deno.test("place: released addresses lead where they led", async (t) => {
+Deno.test("routes: URLs from earlier releases open the same places", async (t) => {
   assert.deepEqual(await placeIn("#lesson"), { screen: "lessons" });
   const words = "-w+echo+--program+echo.ts+--node-count+1+--seed+x";
   for (const view of ["play", "hunt", "compare"]) {
@@ -40,7 +40,7 @@ Deno.test("place: released addresses lead where they led", async (t) => {
   await wording.rejects(t, placeIn("#lesson/none/x"));
 });
 
-Deno.test("place: a lesson's address is short, and has the trial", async () => {
+Deno.test("routes: a lesson's URL is short and names the claim", async () => {
   for (
     const hash of ["#lesson/echo/1_no_answer", "#lesson/txn/5_deltas&claim=2"]
   ) {
@@ -49,7 +49,7 @@ Deno.test("place: a lesson's address is short, and has the trial", async () => {
   }
 });
 
-Deno.test("place: a view keeps what one was about, and begins with something to see", async () => {
+Deno.test("routes: a view keeps the previous plan or starts with a default plan", async () => {
   assert.deepEqual(await placeIn(""), { screen: "start" });
   assert.deepEqual(await planIn("#hunt"), firstPlan("hunt"));
   const before = await planIn("#lesson/txn");
@@ -60,19 +60,25 @@ Deno.test("place: a view keeps what one was about, and begins with something to 
   });
 });
 
-Deno.test("place: each lesson ends with a program to go on with", () => {
+Deno.test("routes: each lesson has a starter program", () => {
   for (const lesson of lessons) {
     assert.equal(programOf(planOfOwn(lesson).run), lesson.own.program);
   }
 });
 
-Deno.test("place: a lesson's program is opened with trouble that it does not stand", async () => {
+Deno.test("routes: a lesson's program opens in the editor with a trial that it fails", async () => {
   const found = findStep("broadcast/1_tell_all");
   assert.ok(found);
   const [works, fails, alsoFails] = await Promise.all(
     [1, 2, 3].map((n) => planIn(`#lesson/broadcast/1_tell_all&claim=${n}`)),
   );
-  const own = (plan: typeof works) => ({ ...plan, lesson: undefined });
-  assert.deepEqual(planToMend(found, works, false), own(fails));
-  assert.deepEqual(planToMend(found, alsoFails, true), own(alsoFails));
+  const withoutLesson = (plan: typeof works) => ({
+    ...plan,
+    lesson: undefined,
+  });
+  assert.deepEqual(planToMend(found, works, false), withoutLesson(fails));
+  assert.deepEqual(
+    planToMend(found, alsoFails, true),
+    withoutLesson(alsoFails),
+  );
 });

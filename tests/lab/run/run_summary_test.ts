@@ -1,4 +1,4 @@
-/** What the lab says of a run, in a line. */
+/** Tests of the one-line summaries of a run. */
 import { verdictOf } from "../../../viewer/report/summary.ts";
 import assert from "node:assert/strict";
 import {
@@ -13,7 +13,7 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-Deno.test("run words: the headline is what went wrong first, or how many numbers got lost", () => {
+Deno.test("run summary: the headline is the first finding or the number of lost values", () => {
   const findings = ["first", "second"].map((text) =>
     findingOf({ headline: [text] })
   );
@@ -26,14 +26,14 @@ Deno.test("run words: the headline is what went wrong first, or how many numbers
   }
 });
 
-Deno.test("run words: a setting does not speak as if it were the verdict", (t) => {
-  const trouble = (flags: string) =>
+Deno.test("run summary: the fault settings do not read like a verdict", (t) => {
+  const describeFaults = (flags: string) =>
     troubleOf(planOf(`-w echo --program echo.ts ${flags}`.split(" ")).run);
-  wording.assert(t, trouble("--node-count 1"));
-  wording.assert(t, trouble("--nemesis kill"));
+  wording.assert(t, describeFaults("--node-count 1"));
+  wording.assert(t, describeFaults("--nemesis kill"));
 });
 
-Deno.test("run words: trouble that was asked for and never came is said", (t) => {
+Deno.test("run summary: notes requested faults that never occurred", (t) => {
   const { run } = planOf(
     "-w echo --program echo.ts --nemesis partition,kill".split(" "),
   );
@@ -44,13 +44,13 @@ Deno.test("run words: trouble that was asked for and never came is said", (t) =>
     nodes: [],
     label: "",
   } as const;
-  const saying = (...all: string[]) =>
+  const noteFor = (...occurred: string[]) =>
     troubleMissing(run, {
       valid: true,
-      faults: all.map((f) => ({ ...fault, f })),
+      faults: occurred.map((f) => ({ ...fault, f })),
     });
-  wording.assert(t, saying());
-  wording.assert(t, saying("kill"));
-  assert.equal(saying("kill", "start-partition"), undefined);
+  wording.assert(t, noteFor());
+  wording.assert(t, noteFor("kill"));
+  assert.equal(noteFor("kill", "start-partition"), undefined);
   assert.equal(troubleMissing(run, { valid: false, faults: [] }), undefined);
 });

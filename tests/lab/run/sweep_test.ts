@@ -1,4 +1,4 @@
-/** Many runs along one dial. */
+/** Tests of sweeping a setting over a range of values. */
 import assert from "node:assert/strict";
 import { planOf } from "../../../lab/run/plan.ts";
 import { dials, dialsFor, sweep, valuesIn } from "../../../lab/run/sweep.ts";
@@ -14,7 +14,7 @@ const { run } = planOf(
 );
 const valid: Verdict = { ...brokenOff(""), valid: true, kinds: [] };
 
-Deno.test("sweep: each dial turns what it says, and nothing else", (t) => {
+Deno.test("sweep: each setting changes only its own part of the run", (t) => {
   const [maxWait, latency, rate, nodes, loss] = dials.map((dial) =>
     dial.turn(run, 10)
   );
@@ -30,7 +30,7 @@ Deno.test("sweep: each dial turns what it says, and nothing else", (t) => {
   for (const { values } of dials) assert.ok(valuesIn(values).length > 3);
 });
 
-Deno.test("sweep: a point is the middle of its seeds, and invalid if one of them is", async () => {
+Deno.test("sweep: a point is the median of its seeds and is invalid if any seed is invalid", async () => {
   const [, latency] = dials;
   const measure = (run: SimulatedRun) => {
     const n = Number(run.seed.at(-1));
@@ -47,13 +47,13 @@ Deno.test("sweep: a point is the middle of its seeds, and invalid if one of them
   ]);
 });
 
-Deno.test("sweep: values that are no numbers are refused in words", (t) => {
+Deno.test("sweep: rejects values that are not non-negative numbers", (t) => {
   for (const text of ["", "1,,2", "1, slow", "-1", "Infinity"]) {
     wording.throws(t, () => valuesIn(text));
   }
 });
 
-Deno.test("sweep: an option is offered only to a program that has it", () => {
+Deno.test("sweep: an option is offered only if the program supports it", () => {
   assert.deepEqual(dialsFor('node.option("max-wait")'), dials);
   assert.deepEqual(dialsFor('node.option("timeout")'), dials.slice(1));
 });

@@ -1,4 +1,4 @@
-/** The lab as a person starts it. */
+/** Tests of the `lab` command. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { linesOf } from "../../../checkers/util/lines.ts";
@@ -20,13 +20,13 @@ const lab = (store: string, ...args: readonly string[]) =>
     stderr: "piped",
   });
 
-async function refused(store: string, ...args: readonly string[]) {
+async function errorOutput(store: string, ...args: readonly string[]) {
   const { code, stderr } = await lab(store, ...args).output();
   assert.equal(code, 2);
   return new TextDecoder().decode(stderr);
 }
 
-Deno.test("lab: prints where it is, answers there, and ends at Ctrl-C", async (t) => {
+Deno.test("lab: prints its URL, serves requests and stops on Ctrl-C", async (t) => {
   await withStore(ours(), async (store) => {
     const child = lab(store, "--port", "0").spawn();
     const lines = linesOf(child.stdout);
@@ -36,9 +36,10 @@ Deno.test("lab: prints where it is, answers there, and ends at Ctrl-C", async (t
     ) ?? [];
     const answer = await fetch(`${address}runs`);
     assert.equal((await answer.json()).runs.length, 1);
-    // A browser's connections stay open.
+    // The connection stays open, as a browser's would, and must not block the
+    // exit.
     const port = new URL(address).port;
-    wording.assert(t, await refused(store, "--port", port), [port]);
+    wording.assert(t, await errorOutput(store, "--port", port), [port]);
     child.kill("SIGINT");
     assert.equal((await child.status).code, 130);
     for await (const _ of lines);
@@ -46,18 +47,18 @@ Deno.test("lab: prints where it is, answers there, and ends at Ctrl-C", async (t
   });
 });
 
-Deno.test("lab: a folder that is none, or one run's, is refused in words", async (t) => {
+Deno.test("lab: rejects a missing folder, a single run's folder and invalid arguments", async (t) => {
   await withStore(ours(), async (store) => {
-    wording.assert(t, await refused(`${store}/x`), [store]);
+    wording.assert(t, await errorOutput(`${store}/x`), [store]);
     const [[path]] = Object.entries(ours());
     const run = `${store}/${path}`.replace(/\/[^/]*$/, "");
-    wording.assert(t, await refused(run), [store]);
-    wording.assert(t, await refused(store, "--port", "65536"), [store]);
-    wording.assert(t, await refused(store, "another"), [store]);
+    wording.assert(t, await errorOutput(run), [store]);
+    wording.assert(t, await errorOutput(store, "--port", "65536"), [store]);
+    wording.assert(t, await errorOutput(store, "another"), [store]);
   });
 });
 
-Deno.test("lab: the first start says that it takes a while, before it does", (t) => {
+Deno.test("lab: prints a notice before it builds its pages for the first time", (t) => {
   const firstOf = (isMade: boolean) => {
     const events: string[] = [];
     makePages((line) => events.push(line), {

@@ -27,11 +27,11 @@ async function listed(
   return runs;
 }
 
-Deno.test("runs: all are listed, newest first, whoever wrote them", async (t) => {
+Deno.test("runs: lists workbench and Maelstrom runs, newest first", async (t) => {
   const runs = await listed({ ...ours(), ...maelstroms(), ...ours(NEWER) });
   assert.deepEqual(runs.map(({ id }) => id), [NEWER, OURS, MAELSTROMS]);
-  const [, own, theirs] = runs;
-  assert.deepEqual({ ...own }, {
+  const [, workbenchRun, maelstromRun] = runs;
+  assert.deepEqual({ ...workbenchRun }, {
     id: OURS,
     workload: "echo",
     date: "2026-11-25T03:00:00.000Z",
@@ -51,10 +51,13 @@ Deno.test("runs: all are listed, newest first, whoever wrote them", async (t) =>
     forgiven: undefined,
     mishaps: [],
   });
-  assert.equal(theirs.author, "jepsen");
-  assert.equal(theirs.valid, false);
-  assert.deepEqual([theirs.nodes, theirs.median, theirs.max], [2, 45, 90]);
-  wording.assert(t, theirs.told);
+  assert.equal(maelstromRun.author, "jepsen");
+  assert.equal(maelstromRun.valid, false);
+  assert.deepEqual(
+    [maelstromRun.nodes, maelstromRun.median, maelstromRun.max],
+    [2, 45, 90],
+  );
+  wording.assert(t, maelstromRun.told);
 });
 
 Deno.test("runs: a run of an earlier release shows the first paragraph of its explanation", async (t) => {
@@ -76,26 +79,26 @@ Deno.test("runs: a run shows the headline of its first finding", async () => {
   assert.deepEqual(run.headline, findings[0].headline);
 });
 
-Deno.test("runs: damaged ones are listed, each with the reason", async (t) => {
+Deno.test("runs: a damaged run is listed with the reason", async (t) => {
   const cut = "echo/2026-11-25T030001.000Z-999999999";
   const none = "echo/2026-11-25T030002.000Z-999999999";
   const odd = "echo/2026-11-25T030003.000Z-999999999";
-  const theirs = "set/20240106T150751.664+0530";
+  const maelstromRun = "set/20240106T150751.664+0530";
   const runs = await listed({
     ...ours(),
     [`${cut}/results.json`]: '{"valid": tr',
     [`${none}/journal.jsonl`]: "",
     [`${odd}/results.json`]: "7",
-    [`${theirs}/results.edn`]: "{:valid? ",
+    [`${maelstromRun}/results.edn`]: "{:valid? ",
   });
-  for (const id of [cut, none, odd, theirs]) {
+  for (const id of [cut, none, odd, maelstromRun]) {
     const run = runs.find((run) => run.id === id);
     assert.equal(run?.state, "damaged", id);
     wording.assert(t, run.told);
   }
 });
 
-Deno.test("runs: one is under way as long as who makes it holds it", async () => {
+Deno.test("runs: a run is in progress while its writer holds the lock", async () => {
   const id = "echo/2026-11-25T030000.000Z-1";
   await withStore({ [`${id}/journal.jsonl`]: "" }, async (store) => {
     const runs = new Runs(store);
@@ -107,7 +110,7 @@ Deno.test("runs: one is under way as long as who makes it holds it", async () =>
   });
 });
 
-Deno.test("runs: neither links nor folders of other things are runs", async () => {
+Deno.test("runs: symbolic links and unrelated folders are not listed", async () => {
   await withStore({ ...ours(), "notes/today/x.txt": "" }, async (store) => {
     await Deno.symlink(`${store}/${OURS}`, `${store}/latest`);
     await Deno.symlink(`${store}/${OURS}`, `${store}/echo/again`);
@@ -116,11 +119,11 @@ Deno.test("runs: neither links nor folders of other things are runs", async () =
   });
 });
 
-Deno.test("runs: a store that is not there is empty", async () => {
+Deno.test("runs: a missing store has no runs", async () => {
   assert.deepEqual(await new Runs("/nowhere/at/all").list(), []);
 });
 
-Deno.test("runs: each is read once, and again when its results change", async () => {
+Deno.test("runs: a run is cached until its results change", async () => {
   await withStore(ours(), async (store) => {
     const runs = new Runs(store);
     const [first] = await runs.list(Infinity);
@@ -134,7 +137,7 @@ Deno.test("runs: each is read once, and again when its results change", async ()
   });
 });
 
-Deno.test("runs: the filter takes words, a verdict and a workload", async () => {
+Deno.test("runs: can be filtered by text, verdict and workload", async () => {
   const runs = await listed({ ...ours(), ...maelstroms(), ...ours(NEWER) });
   const all = { text: "", kind: "all", workload: "all" } as const;
   const ids = (search: Partial<Parameters<typeof shown>[1]>) =>
@@ -147,7 +150,7 @@ Deno.test("runs: the filter takes words, a verdict and a workload", async () => 
   assert.deepEqual(runs.map(kindOf), ["valid", "valid", "invalid"]);
 });
 
-Deno.test("runs: forgiven losses and lost messages are listed", async (t) => {
+Deno.test("runs: allowed losses and the message loss rate are listed", async (t) => {
   const [run] = await listed({
     ...ours(OURS, { workload: { attemptCount: 77, forgivenCount: 68 } }),
     [`${OURS}/test.json`]: '{"pLoss":0.05}',

@@ -15,13 +15,17 @@ const wording = await loadWording(import.meta.url);
 
 const HOST = "127.0.0.1:8400";
 
-type Asked = RequestInit & { readonly headers?: Record<string, string> };
+type RequestOptions = RequestInit & {
+  readonly headers?: Record<string, string>;
+};
 
-/** What a lab over this store answers. */
+/**
+ * Runs a test against the lab's handler for a temporary store with these files.
+ */
 const withLab = (
   files: Readonly<Record<string, string>>,
   test: (
-    ask: (path: string, init?: Asked) => Promise<Response>,
+    send: (path: string, init?: RequestOptions) => Promise<Response>,
     store: string,
   ) => Promise<void>,
 ) =>
@@ -30,7 +34,8 @@ const withLab = (
     await test((path, init) => {
       const request = new Request(`http://${HOST}${path}`, init);
       const headers = new Headers({ Host: HOST, ...init?.headers });
-      // A client may not set a host; a server sees whatever was sent.
+      // A Request does not allow setting Host, but a server sees whatever was
+      // sent.
       Object.defineProperty(request, "headers", { value: headers });
       return handle(request);
     }, store);
@@ -39,30 +44,30 @@ const withLab = (
 const tokenIn = (page: string) =>
   /name="token" content="([^"]+)"/.exec(page)?.[1] ?? "";
 
-Deno.test("lab: its page and its list are served under a strict policy", async () => {
-  await withLab({ ...ours(), ...maelstroms() }, async (ask) => {
-    const page = await ask("/");
+Deno.test("lab: serves the list of runs with a strict Content Security Policy and an ETag", async () => {
+  await withLab({ ...ours(), ...maelstroms() }, async (send) => {
+    const page = await send("/");
     assert.equal(page.status, 200);
     assert.match(
       page.headers.get("Content-Security-Policy") ?? "",
       /default-src 'none'.*script-src 'self'.*frame-ancestors 'none'/,
     );
     assert.match(await page.text(), /<div id="page">/);
-    const list = await ask("/runs");
+    const list = await send("/runs");
     const { runs } = await list.json();
-    assert.deepEqual(runs.map((it: { id: string }) => it.id), [
+    assert.deepEqual(runs.map((run: { id: string }) => run.id), [
       OURS,
       MAELSTROMS,
     ]);
-    const again = await ask("/runs", {
+    const again = await send("/runs", {
       headers: { "If-None-Match": list.headers.get("ETag") ?? "" },
     });
     assert.equal(again.status, 304);
   });
 });
 
-Deno.test("lab: foreign origins, hosts and sites are refused in words", async (t) => {
-  await withLab(ours(), async (ask) => {
+Deno.test("lab: rejects requests from other origins, hosts and sites", async (t) => {
+  await withLab(ours(), async (send) => {
     const refused: Record<string, string>[] = [
       { Host: "evil.example:8400" },
       { Host: "127.0.0.1:9999" },
@@ -79,21 +84,21 @@ Deno.test("lab: foreign origins, hosts and sites are refused in words", async (t
       },
     ];
     for (const headers of refused) {
-      const answer = await ask("/runs", { headers });
+      const answer = await send("/runs", { headers });
       assert.equal(answer.status, 403, JSON.stringify(headers));
       wording.assert(t, await answer.text());
     }
     for (const host of ["localhost:8400", "[::1]:8400"]) {
       const headers = { Host: host, Origin: `http://${host}` };
-      const answer = await ask("/runs", { headers });
+      const answer = await send("/runs", { headers });
       assert.equal(answer.status, 200, host);
       await answer.body?.cancel();
     }
   });
 });
 
-Deno.test("lab: paths that leave the store are refused, however they are written", async (t) => {
-  await withLab(ours(), async (ask, store) => {
+Deno.test("lab: rejects paths outside the store, however they are encoded", async (t) => {
+  await withLab(ours(), async (send, store) => {
     await Deno.writeTextFile(`${store}.secret`, "secret");
     try {
       await Deno.symlink(`${store}.secret`, `${store}/${OURS}/link.txt`);
@@ -112,15 +117,15 @@ Deno.test("lab: paths that leave the store are refused, however they are written
           "/runs/echo/root/report.html",
         ]
       ) {
-        const answer = await ask(path);
-        const words = await answer.text();
-        assert.equal(answer.status, 403, `${path}: ${words}`);
-        wording.assert(t, words);
+        const answer = await send(path);
+        const message = await answer.text();
+        assert.equal(answer.status, 403, `${path}: ${message}`);
+        wording.assert(t, message);
       }
       for (
         const path of ["/runs/../../etc/passwd", `/runs/${OURS}`, "/etc/passwd"]
       ) {
-        const answer = await ask(path);
+        const answer = await send(path);
         assert.equal(answer.status, 404, path);
         await answer.body?.cancel();
       }
@@ -130,47 +135,47 @@ Deno.test("lab: paths that leave the store are refused, however they are written
   });
 });
 
-Deno.test("lab: other methods are refused in words", async () => {
-  await withLab(ours(), async (ask) => {
+Deno.test("lab: rejects unsupported HTTP methods", async () => {
+  await withLab(ours(), async (send) => {
     for (const method of ["PUT", "DELETE", "OPTIONS", "PATCH"]) {
-      const answer = await ask("/runs", { method });
+      const answer = await send("/runs", { method });
       assert.equal(answer.status, 405);
       assert.match(await answer.text(), new RegExp(method));
     }
-    const post = await ask("/runs", { method: "POST" });
+    const post = await send("/runs", { method: "POST" });
     assert.equal(post.status, 405);
     await post.body?.cancel();
   });
 });
 
-Deno.test("lab: a run's files are text, or what they are, and run no script here", async () => {
-  await withLab({ ...ours(), ...maelstroms() }, async (ask) => {
-    const log = await ask(`/runs/${OURS}/node-logs/n0.log`);
+Deno.test("lab: serves a run's files with safe content types and without scripts", async () => {
+  await withLab({ ...ours(), ...maelstroms() }, async (send) => {
+    const log = await send(`/runs/${OURS}/node-logs/n0.log`);
     assert.equal(await log.text(), "hello\n");
     assert.match(log.headers.get("Content-Type") ?? "", /^text\/plain/);
     for (const name of ["history.jsonl", "journal.jsonl", "test.json"]) {
-      const file = await ask(`/runs/${OURS}/${name}`, { method: "HEAD" });
+      const file = await send(`/runs/${OURS}/${name}`, { method: "HEAD" });
       assert.equal(file.status, 200, name);
       assert.match(file.headers.get("Content-Type") ?? "", /^text\/plain/);
       assert.equal(file.body, null);
     }
-    const timeline = await ask(`/runs/${MAELSTROMS}/timeline.html`);
+    const timeline = await send(`/runs/${MAELSTROMS}/timeline.html`);
     assert.match(
       timeline.headers.get("Content-Security-Policy") ?? "",
       /^sandbox; default-src 'none'/,
     );
     assert.equal(timeline.headers.get("X-Content-Type-Options"), "nosniff");
     await timeline.body?.cancel();
-    const missing = await ask(`/runs/${OURS}/node-logs/n9.log`);
+    const missing = await send(`/runs/${OURS}/node-logs/n9.log`);
     assert.equal(missing.status, 404);
     await missing.body?.cancel();
   });
 });
 
-Deno.test("lab: a report is made when somebody wants to see it, and kept", async () => {
-  await withLab({ ...ours(), ...maelstroms() }, async (ask, store) => {
+Deno.test("lab: renders a report on request and stores it", async () => {
+  await withLab({ ...ours(), ...maelstroms() }, async (send, store) => {
     for (const id of [OURS, MAELSTROMS]) {
-      const page = await ask(`/runs/${id}/report.html`);
+      const page = await send(`/runs/${id}/report.html`);
       assert.equal(page.status, 200);
       assert.match(
         await page.text(),
@@ -185,27 +190,27 @@ Deno.test("lab: a report is made when somebody wants to see it, and kept", async
   });
 });
 
-Deno.test("lab: a run that can't be drawn is refused with the reason", async (t) => {
+Deno.test("lab: explains why a report cannot be rendered", async (t) => {
   const id = "echo/2026-11-25T030001.000Z-999999999";
-  await withLab({ [`${id}/results.json`]: "{" }, async (ask) => {
-    const page = await ask(`/runs/${id}/report.html`);
+  await withLab({ [`${id}/results.json`]: "{" }, async (send) => {
+    const page = await send(`/runs/${id}/report.html`);
     assert.equal(page.status, 404);
     wording.assert(t, await page.text());
   });
 });
 
-Deno.test("lab: a run is deleted with the page's token only", async (t) => {
+Deno.test("lab: deleting a run requires the page's token", async (t) => {
   const other = "kafka/2026-11-24T030000.000Z-999999999";
-  await withLab({ ...ours(), ...ours(other) }, async (ask, store) => {
+  await withLab({ ...ours(), ...ours(other) }, async (send, store) => {
     await Deno.symlink(`${store}/${OURS}`, `${store}/latest`);
-    const token = tokenIn(await (await ask("/")).text());
+    const token = tokenIn(await (await send("/")).text());
     const remove = async (body: string, headers: Record<string, string>) => {
-      const answer = await ask("/delete", { method: "POST", body, headers });
+      const answer = await send("/delete", { method: "POST", body, headers });
       return [answer.status, await answer.text()] as const;
     };
-    const [status, words] = await remove(OURS, {});
+    const [status, message] = await remove(OURS, {});
     assert.equal(status, 403);
-    wording.assert(t, words);
+    wording.assert(t, message);
     assert.equal((await remove(OURS, { "X-Token": "x" }))[0], 403);
     for (const id of ["../..", "echo", "echo/..", "latest", `${OURS}/x`, ""]) {
       assert.equal((await remove(id, { "X-Token": token }))[0], 404, id);
@@ -217,12 +222,12 @@ Deno.test("lab: a run is deleted with the page's token only", async (t) => {
   });
 });
 
-Deno.test("lab: a run that is under way is not deleted", async (t) => {
+Deno.test("lab: a run in progress cannot be deleted", async (t) => {
   const id = "echo/2026-11-25T030000.000Z-1";
-  await withLab({ [`${id}/journal.jsonl`]: "" }, async (ask, store) => {
+  await withLab({ [`${id}/journal.jsonl`]: "" }, async (send, store) => {
     using _hold = holdRun(`${store}/${id}`);
-    const token = tokenIn(await (await ask("/")).text());
-    const answer = await ask("/delete", {
+    const token = tokenIn(await (await send("/")).text());
+    const answer = await send("/delete", {
       method: "POST",
       body: id,
       headers: { "X-Token": token },

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { programsIn, ReadFiles } from "../../../lab/site/program_files.ts";
 import { withStore } from "../../support/stores.ts";
 
-Deno.test("program files: packages, hidden folders and folders of data are left out", () =>
+Deno.test("program files: skips packages, hidden folders and data folders", () =>
   withStore({
     "a.ts": "",
     "deep/er/b.js": "",
@@ -15,13 +15,15 @@ Deno.test("program files: packages, hidden folders and folders of data are left 
       Array.from({ length: 1001 }, (_, i) => [`data/${i}.js`, ""]),
     ),
   }, (folder) => {
-    const found = programsIn(folder).map((it) => it.slice(folder.length + 1));
+    const found = programsIn(folder).map((path) =>
+      path.slice(folder.length + 1)
+    );
     assert.deepEqual(found.toSorted(), ["a.ts", "deep/er/b.js"]);
     assert.deepEqual(programsIn(`${folder}/none`), []);
     return Promise.resolve();
   }));
 
-Deno.test("program files: one is read again only after it has changed", () =>
+Deno.test("program files: a file is reread only after it changes", () =>
   withStore({ "a.ts": "old" }, async (folder) => {
     const path = `${folder}/a.ts`;
     const files = new ReadFiles();
@@ -29,7 +31,7 @@ Deno.test("program files: one is read again only after it has changed", () =>
     assert.equal(files.read(path), "old");
     await Deno.writeTextFile(path, "new");
     await Deno.utime(path, 1, 1);
-    assert.equal(files.read(path), "old", "nothing tells that it has changed");
+    assert.equal(files.read(path), "old", "the size and time are unchanged");
     await Deno.utime(path, 2, 2);
     assert.equal(files.read(path), "new");
   }));

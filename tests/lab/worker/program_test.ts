@@ -1,4 +1,4 @@
-/** Programs from their texts, as a page's worker loads them. */
+/** Tests of loading programs from source code, as the lab's worker does. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -43,7 +43,10 @@ const programs = [
     })),
 ];
 
-/** The journals of some seeds of a program, as one hash. */
+/**
+ * Runs a program with several seeds and returns the event count and a hash of
+ * the journals.
+ */
 async function journals(program: library.Program, words: readonly string[]) {
   const sha = createHash("sha256");
   let count = 0;
@@ -62,22 +65,22 @@ async function journals(program: library.Program, words: readonly string[]) {
 }
 
 for (const { path, words } of programs) {
-  Deno.test(`program: ${path} from its text has the same lines, and runs the same`, async () => {
+  Deno.test(`program: ${path} keeps its line numbers and behavior when loaded from source`, async () => {
     const text = read(path);
     const lines = (text: string) => text.split("\n").length;
     assert.equal(lines(javaScript(text, path)), lines(text));
-    const made = await loadProgram(
+    const loaded = await loadProgram(
       { main: path, files: { [path]: text } },
       library,
     );
     const { default: original } = await import(new URL(path, root).href);
-    const found = await journals(made, words);
+    const found = await journals(loaded, words);
     assert.ok(found.count > 3, `${found.count} messages`);
     assert.deepEqual(found, await journals(original, words));
   });
 }
 
-const refused = async (
+const assertRejected = async (
   t: Deno.TestContext,
   files: Readonly<Record<string, string>>,
   place: object,
@@ -91,8 +94,8 @@ const refused = async (
   });
 };
 
-Deno.test("program: what is no TypeScript is refused at its line", (t) =>
-  refused(t, {
+Deno.test("program: invalid TypeScript is rejected at its line", (t) =>
+  assertRejected(t, {
     "mine/x.ts": "export default function (node) {\n  const = 3;\n}\n",
   }, { file: "mine/x.ts", line: 2, column: 9 }));
 
@@ -106,15 +109,15 @@ for (
     "export default @f class {}",
   ] as const
 ) {
-  Deno.test(`program: \`${code}\`, which only an engine minds, is refused at its line`, (t) =>
-    refused(t, { "mine/x.ts": `const a = 1;\n\n${code}\n` }, {
+  Deno.test(`program: \`${code}\`, which passes type stripping, is rejected at its line`, (t) =>
+    assertRejected(t, { "mine/x.ts": `const a = 1;\n\n${code}\n` }, {
       file: "mine/x.ts",
       line: 3,
     }));
 }
 
-Deno.test("program: what is wrong in another module is refused there", (t) =>
-  refused(t, {
+Deno.test("program: an error in an imported module is reported in that module", (t) =>
+  assertRejected(t, {
     "mine/x.ts": 'import { y } from "./y.ts";\nexport default () => y;',
     "mine/y.ts": "export const y = 1;\nexport const y = 2;",
   }, { file: "mine/y.ts", line: 2 }));
@@ -122,36 +125,38 @@ Deno.test("program: what is wrong in another module is refused there", (t) =>
 for (
   const [what, code] of [
     [
-      "the library does not have",
+      "importing a name that the library does not export",
       'import { nod } from "../lib/maelstrom.ts";\nnod();',
     ],
     [
-      "a module beside it does not have",
+      "importing a name that a sibling module does not export",
       'import { y,\n  z } from "./y.ts";\ny(z);',
     ],
     [
-      "it hands on, and nobody has,",
+      "re-exporting a name that no module exports",
       'export { w } from "./y.ts";',
     ],
   ] as const
 ) {
-  Deno.test(`program: a name that ${what} is refused at its line`, (t) =>
-    refused(t, {
+  Deno.test(`program: ${what} is rejected at its line`, (t) =>
+    assertRejected(t, {
       "mine/x.ts": `\n${code}`,
       "mine/y.ts": 'export * from "./v.ts";',
       "mine/v.ts": "export const y = 1;",
     }, { file: "mine/x.ts" }));
 }
 
-Deno.test("program: an error at the top level is told at its line", (t) =>
-  refused(t, { "mine/x.ts": "const a = 1;\n\nthrow new Error(`no ${a}`);\n" }, {
+Deno.test("program: an error at the top level is reported at its line", (t) =>
+  assertRejected(t, {
+    "mine/x.ts": "const a = 1;\n\nthrow new Error(`no ${a}`);\n",
+  }, {
     file: "mine/x.ts",
     line: 3,
     column: 7,
   }));
 
-Deno.test("program: without a default export it is told what a program is", (t) =>
-  refused(t, { "mine/x.ts": "export const program = 1;\n" }, {
+Deno.test("program: a missing default export is rejected with an example", (t) =>
+  assertRejected(t, { "mine/x.ts": "export const program = 1;\n" }, {
     file: "mine/x.ts",
   }));
 
@@ -159,26 +164,26 @@ for (
   const [what, code] of [
     ["a package", 'import "npm:lodash";'],
     ["a built-in module", 'import "node:fs";'],
-    ["another host's module", 'import "https://x.org/y.js";'],
-    ["a part of the library", 'import "../lib/node.ts";'],
-    ["a file that is not there", 'import "./y.ts";'],
-    ["import()", 'export default () => import("./y.ts");'],
+    ["a remote module", 'import "https://x.org/y.js";'],
+    ["an internal library module", 'import "../lib/node.ts";'],
+    ["a missing file", 'import "./y.ts";'],
+    ["a module dynamically", 'export default () => import("./y.ts");'],
   ] as const
 ) {
-  Deno.test(`program: ${what} is refused at its line`, (t) =>
-    refused(t, { "mine/x.ts": `\n\n${code}` }, {
+  Deno.test(`program: importing ${what} is rejected at its line`, (t) =>
+    assertRejected(t, { "mine/x.ts": `\n\n${code}` }, {
       file: "mine/x.ts",
       line: 3,
     }));
 }
 
-Deno.test("program: modules that import each other in a circle are refused", (t) =>
-  refused(t, {
+Deno.test("program: circular imports are rejected", (t) =>
+  assertRejected(t, {
     "mine/x.ts": 'import { y } from "./y.ts";\nexport const x = y;',
     "mine/y.ts": '\nimport { x } from "./x.ts";\nexport const y = x;',
   }, { file: "mine/y.ts", line: 2 }));
 
-Deno.test("program: it may have modules beside it, and the library by either name", async () => {
+Deno.test("program: can import sibling modules, and the library by path or package name", async () => {
   const program = await loadProgram({
     main: "mine/x.ts",
     files: {
@@ -200,7 +205,7 @@ Deno.test("program: it may have modules beside it, and the library by either nam
   assert.doesNotMatch(explanation.join(), /another library/);
 });
 
-Deno.test("program: its place is found in the stacks of Chromium and Firefox", () => {
+Deno.test("program: finds an error's location in Chromium and Firefox stack traces", () => {
   const chromium = "Error: no\n    at f (blob:http://localhost/1-2:3:4)\n" +
     "    at handle (lessons/echo/1_x.ts:12:5)\n    at broadcast.ts:1:2";
   const place = { file: "lessons/echo/1_x.ts", line: 12, column: 5 };
