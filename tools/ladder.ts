@@ -1,7 +1,5 @@
 /**
- * `deno task ladder`: what each consistency model of beyond/list_append.ts
- * costs, that it holds, and that the next stronger one does not; writes
- * docs/data/ladder.md.
+ * `deno task ladder` measures the cost of each consistency setting of beyond/list_append.ts. It also checks that each setting satisfies its model and violates the next stronger model. The results go to docs/data/ladder.md.
  *
  * @module
  */
@@ -33,17 +31,20 @@ export const syntax: Command = {
   name: "ladder",
   synopsis: "[--seeds N] [--seed BASE]",
   description:
-    "Measures the cost of each consistency model, and checks that its " +
-    "solution satisfies it but not the next stronger one.",
+    "Measures the cost of each consistency model and checks that the " +
+    "solution satisfies that model but not the next stronger one.",
   flags: commandFlags,
 };
 
-/** @throws {UsageError} */
+/** Parses the arguments. Throws a `UsageError` if they are invalid. */
 export function parseLadderOptions(args: readonly string[]) {
   return new Arguments(args, syntax).values(commandFlags);
 }
 
-/** From weak to strong: the script's name of a model, and the checkers'. */
+/**
+ * The models from weakest to strongest, as named by the solution and by the
+ * checkers.
+ */
 const models = [
   ["read-uncommitted", "read-uncommitted"],
   ["read-committed", "read-committed"],
@@ -57,19 +58,27 @@ const models = [
 type Workload = "txn-rw-register" | "txn-list-append";
 const workloads: readonly Workload[] = ["txn-rw-register", "txn-list-append"];
 
-/** What is claimed of a rung with one of the workloads. */
+/** The expected guarantees of one consistency setting under one workload. */
 export interface Claim {
   readonly workload: Workload;
-  /** What `--consistency` asks for. */
+  /** The value of `--consistency`. */
   readonly rung: string;
-  /** The strongest model that holds, as checkers call it. */
+  /**
+   * The strongest model that the setting satisfies, as the checkers name it.
+   */
   readonly keeps: string;
-  /** The next one, which does not; undefined where there is none. */
+  /**
+   * The next stronger model, which the setting violates. Undefined for the
+   * strongest model.
+   */
   readonly breaks?: string;
 }
 
-/** Lists have an order of appends, which gives some rungs more. */
-const ofLists: Readonly<Record<string, string>> = {
+/**
+ * The settings that satisfy a stronger model with lists, because appends are
+ * ordered.
+ */
+const listModels: Readonly<Record<string, string>> = {
   "read-uncommitted": "monotonic-atomic-view",
   "read-committed": "monotonic-atomic-view",
   "causal": "snapshot-isolation",
@@ -77,7 +86,9 @@ const ofLists: Readonly<Record<string, string>> = {
 
 export const claims: readonly Claim[] = workloads.flatMap((workload) =>
   models.map(([rung]) => {
-    const kept = workload === "txn-list-append" ? ofLists[rung] ?? rung : rung;
+    const kept = workload === "txn-list-append"
+      ? listModels[rung] ?? rung
+      : rung;
     const place = models.findIndex(([model]) => model === kept);
     return {
       workload,
@@ -88,14 +99,19 @@ export const claims: readonly Claim[] = workloads.flatMap((workload) =>
   })
 );
 
-const isLow = ({ rung }: Claim) =>
+const isBelowSnapshotIsolation = ({ rung }: Claim) =>
   models.findIndex(([model]) => model === rung) <
     models.findIndex(([model]) => model === "snapshot-isolation");
 
-/** A claim's run: under all faults for which it is made. */
+/**
+ * Returns a run that checks a claim against `model` under every fault that the
+ * setting tolerates.
+ */
 export function runOf(claim: Claim, model: string, seed: string): SimulatedRun {
   const { workload, rung } = claim;
-  const faults = isLow(claim) ? "partition,pause" : "partition,pause,kill";
+  const faults = isBelowSnapshotIsolation(claim)
+    ? "partition,pause"
+    : "partition,pause,kill";
   return parseRun([
     ...`-w ${workload} --program beyond/list_append.ts`.split(" "),
     ..."--node-count 3 --concurrency 2n --rate 100 --time-limit 20".split(" "),
@@ -116,7 +132,7 @@ export function runOf(claim: Claim, model: string, seed: string): SimulatedRun {
 
 const latencies = [0, 10, 100] as const;
 
-/** Messages for an operation, and the median latency in ms. */
+/** Measures the messages per operation and the median latency in ms. */
 async function costOf(
   { workload, rung }: Claim,
   latency: number,
@@ -124,7 +140,8 @@ async function costOf(
 ): Promise<{ messages: number; median: number }> {
   const seconds = 10;
   const rate = 1000;
-  // Clients wait for answers: as many as it takes to ask for so much.
+  // Each client waits for its reply, so higher latency needs more clients to
+  // reach the rate.
   const clients = Math.max(2, Math.ceil(rate * latency * 10 / 1000 / 2));
   const run = parseRun([
     ...`-w ${workload} --program beyond/list_append.ts`.split(" "),
@@ -133,7 +150,7 @@ async function costOf(
     "--consistency-models",
     "read-uncommitted",
     "--delivery",
-    "independent", // a fast answer overtakes a slow message
+    "independent", // A fast reply may overtake a slow message.
     "--",
     "--consistency",
     rung,
@@ -141,7 +158,9 @@ async function costOf(
   const { net, latencies, history } = await simulate(run, listAppend);
   const done = history.filter(({ type }) => type === "ok").length;
   if (done < 0.95 * rate * seconds) {
-    throw new Error(`${rung}, ${latency} ms: only ${done} were answered`);
+    throw new Error(
+      `${rung}, ${latency} ms: only ${done} transactions succeeded`,
+    );
   }
   return {
     messages: net.servers.msgsPerOp ?? NaN,
@@ -150,39 +169,41 @@ async function costOf(
 }
 
 /**
- * The share of transactions that a node answers within a second while it is cut
- * off from the other nodes, and from lin-kv too if that is said.
+ * Returns the fraction of transactions that a node answers within a second while it is partitioned from its peers, and from lin-kv too if `isWithoutLinKv` is set.
  */
 export async function answered(
   { workload, rung }: Claim,
   isWithoutLinKv: boolean,
 ): Promise<number> {
-  const it = new TestCluster(listAppend, {
+  const cluster = new TestCluster(listAppend, {
     nodes: 3,
     latency: 10,
     args: ["--consistency", rung],
   });
-  await it.ready();
-  await it.pass(1000);
-  it.partition(["n0"], ["n1", "n2", ...isWithoutLinKv ? ["lin-kv"] : []]);
+  await cluster.ready();
+  await cluster.pass(1000);
+  cluster.partition(["n0"], ["n1", "n2", ...isWithoutLinKv ? ["lin-kv"] : []]);
   const write = workload === "txn-list-append" ? "append" : "w";
   const answers: Answer[] = [];
   for (let i = 0; i < 100; i++) {
     const txn = [["r", i % 5, null], ...i % 2 ? [[write, i % 3, i]] : []];
-    answers.push(it.request("n0", { type: "txn", txn }));
-    await it.pass(50);
+    answers.push(cluster.request("n0", { type: "txn", txn }));
+    await cluster.pass(50);
   }
-  await it.pass(1000);
+  await cluster.pass(1000);
   const good = answers.filter(({ replies }) => replies[0]?.type === "txn_ok");
   return good.length / answers.length;
 }
 
 // ------------------------------------------------------------------- the page
 
-interface Found {
+interface ClaimResult {
   valid: number;
   seeds: number;
-  /** Of the stronger model: how many seeds it took, and the first rejected. */
+  /**
+   * The number of seeds tried against the stronger model, up to the first
+   * violation.
+   */
   tried: number;
   rejected?: { readonly run: SimulatedRun; readonly verdict: Verdict };
 }
@@ -191,7 +212,9 @@ const percent = (share: number) => `${Math.round(100 * share)}%`;
 
 async function costTable(workload: Workload, seed: string): Promise<string> {
   const rows: string[] = [];
-  for (const claim of claims.filter((it) => it.workload === workload)) {
+  for (
+    const claim of claims.filter((candidate) => candidate.workload === workload)
+  ) {
     const costs = [];
     for (const ms of latencies) costs.push(await costOf(claim, ms, seed));
     const cells = costs.map(({ messages, median }) =>
@@ -211,16 +234,19 @@ async function costTable(workload: Workload, seed: string): Promise<string> {
   ].join("\n");
 }
 
-function proofTable(found: ReadonlyMap<Claim, Found>, workload: Workload) {
+function proofTable(
+  found: ReadonlyMap<Claim, ClaimResult>,
+  workload: Workload,
+) {
   const rows = [...found].filter(([claim]) => claim.workload === workload)
     .map(([{ rung, keeps, breaks }, { valid, seeds, tried, rejected }]) => {
-      const holds = valid === seeds ? `${seeds}` : `**${valid} of ${seeds}**`;
-      const ends = breaks === undefined
+      const passed = valid === seeds ? `${seeds}` : `**${valid} of ${seeds}**`;
+      const violation = breaks === undefined
         ? "-"
         : rejected === undefined
         ? `**none of ${tried} seeds rejected**`
         : `${breaks}: ${rejected.verdict.kinds[0]}, seed ${tried}`;
-      return `| ${rung} | ${keeps} | ${holds} | ${ends} |`;
+      return `| ${rung} | ${keeps} | ${passed} | ${violation} |`;
     });
   return [
     "| setting | checked against | valid seeds | violation of the next model |",
@@ -229,7 +255,7 @@ function proofTable(found: ReadonlyMap<Claim, Found>, workload: Workload) {
   ].join("\n");
 }
 
-function examples(found: ReadonlyMap<Claim, Found>): string {
+function examples(found: ReadonlyMap<Claim, ClaimResult>): string {
   return [...found].flatMap(([{ rung, workload, breaks }, { rejected }]) =>
     rejected === undefined ? [] : [
       `### ${rung} is weaker than ${breaks} (${workload})`,
@@ -247,7 +273,7 @@ function examples(found: ReadonlyMap<Claim, Found>): string {
 }
 
 async function pageOf(
-  found: ReadonlyMap<Claim, Found>,
+  found: ReadonlyMap<Claim, ClaimResult>,
   seed: string,
 ): Promise<string> {
   return `# Consistency models: measurements
@@ -308,7 +334,9 @@ async function ladder(
   pool: SeedPool,
 ): Promise<boolean> {
   const found = new Map(
-    claims.map((it): [Claim, Found] => [it, { valid: 0, seeds: 0, tried: 0 }]),
+    claims.map((
+      claim,
+    ): [Claim, ClaimResult] => [claim, { valid: 0, seeds: 0, tried: 0 }]),
   );
   const progress = new Progress(claims.length * seeds);
   type Job = SeedJob & { readonly claim: Claim; readonly isRejected: boolean };
@@ -322,30 +350,30 @@ async function ladder(
   };
   for await (const [{ claim }, verdict] of pool.all(jobsOf())) {
     progress.ended(verdict.valid === false);
-    const it = found.get(claim);
-    if (it === undefined) throw new Error("a job without a claim");
-    it.seeds++;
-    if (verdict.valid === true) it.valid++;
+    const result = found.get(claim);
+    if (result === undefined) throw new Error("a job without a claim");
+    result.seeds++;
+    if (verdict.valid === true) result.valid++;
   }
   progress.stop();
-  for (const [claim, it] of found) {
+  for (const [claim, result] of found) {
     const { breaks } = claim;
     if (breaks === undefined) continue;
     const tries = function* (): Generator<SeedJob> {
-      while (it.rejected === undefined && it.tried < seeds) {
-        yield { run: runOf(claim, breaks, `${base}/${++it.tried}`) };
+      while (result.rejected === undefined && result.tried < seeds) {
+        yield { run: runOf(claim, breaks, `${base}/${++result.tried}`) };
       }
     };
     const rejected: [number, SimulatedRun, Verdict][] = [];
     for await (const [{ run }, verdict] of pool.all(tries())) {
       if (verdict.valid !== false) continue;
       rejected.push([Number(run.seed.split("/").at(-1)), run, verdict]);
-      it.rejected ??= { run, verdict };
+      result.rejected ??= { run, verdict };
     }
     const first = rejected.toSorted(([a], [b]) => a - b)[0];
     if (first === undefined) continue;
-    it.tried = first[0];
-    it.rejected = { run: first[1], verdict: first[2] };
+    result.tried = first[0];
+    result.rejected = { run: first[1], verdict: first[2] };
   }
   const path = new URL("../docs/data/ladder.md", import.meta.url);
   Deno.writeTextFileSync(path, await pageOf(found, base));

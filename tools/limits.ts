@@ -1,9 +1,9 @@
 /**
- * `deno task limits`: turns one dial at a time, loss, latency, clocks, load,
- * size, until a script's promise ends, and writes docs/data/limits.md.
+ * `deno task limits` raises message loss, latency, clock skew, load and cluster size, one at a time, until a solution's guarantees fail. The results go to docs/data/limits.md.
  *
- * A few seeds show where about that is, many where it still holds: a row costs as
- * much as its last cell that holds, not as all of them.
+ * A few seeds per value locate the approximate limit. Only the highest passing
+ * value is then confirmed with many seeds, which is much cheaper than
+ * confirming every value.
  *
  * @module
  */
@@ -39,31 +39,34 @@ export const syntax: Command = {
   flags: commandFlags,
 };
 
-/** @throws {UsageError} */
+/** Parses the arguments. Throws a `UsageError` if they are invalid. */
 export function parseLimitsOptions(args: readonly string[]) {
   return new Arguments(args, syntax).values(commandFlags);
 }
 
-/** A script with a promise, on a cluster and under a load of usual size. */
-interface Promised extends Subject {
+/** A solution with its baseline cluster size, load and faults. */
+interface Baseline extends Subject {
   readonly nodes: number;
-  /** Operations a second. */
+  /** The number of operations per second. */
   readonly rate: number;
-  /** What more a run can't hold: each read tells all values. @default none */
+  /**
+   * The highest rate to try. Runs whose reads return every value become too
+   * large at higher rates.
+   */
   readonly maxRate?: number;
-  /** Under which the promise is given. */
+  /** The faults that the solution tolerates. */
   readonly faults: readonly string[];
 }
 
-const all = ["partition", "pause", "kill"];
+const allFaults = ["partition", "pause", "kill"];
 
-const subjects: readonly Promised[] = [
+const subjects: readonly Baseline[] = [
   {
     name: "unique_ids.ts",
     flags: "-w unique-ids --program unique_ids.ts",
     nodes: 3,
     rate: 100,
-    faults: all,
+    faults: allFaults,
   },
   {
     name: "broadcast.ts",
@@ -71,7 +74,7 @@ const subjects: readonly Promised[] = [
     nodes: 5,
     rate: 30,
     maxRate: 1000,
-    faults: all,
+    faults: allFaults,
   },
   {
     name: "broadcast.ts --durable",
@@ -79,7 +82,7 @@ const subjects: readonly Promised[] = [
     nodes: 5,
     rate: 30,
     maxRate: 1000,
-    faults: all,
+    faults: allFaults,
     nodeArguments: ["--durable"],
   },
   {
@@ -87,14 +90,14 @@ const subjects: readonly Promised[] = [
     flags: "-w pn-counter --program counter.ts --concurrency 4n",
     nodes: 3,
     rate: 50,
-    faults: all,
+    faults: allFaults,
   },
   {
     name: "kafka.ts",
     flags: "-w kafka --program kafka.ts --concurrency 2n --check-convergence",
     nodes: 3,
     rate: 100,
-    faults: all,
+    faults: allFaults,
   },
   {
     name: "txn.ts",
@@ -107,10 +110,12 @@ const subjects: readonly Promised[] = [
   },
 ];
 
-/** What is made worse, from what the soak covers to what nobody can bear. */
-interface Dial {
+/**
+ * A parameter to raise, from the range that the soak covers to extreme values.
+ */
+interface Parameter {
   readonly name: string;
-  /** What the values are, for a person. */
+  /** The description of the values in the generated page. */
   readonly unit: string;
   readonly values: readonly number[];
   flags(value: number): string;
@@ -118,7 +123,7 @@ interface Dial {
 
 const SLOW = "--latency 20 --latency-dist exponential";
 
-const dials: readonly Dial[] = [
+const parameters: readonly Parameter[] = [
   {
     name: "Loss",
     unit: "the fraction of messages that are lost",
@@ -151,30 +156,32 @@ const dials: readonly Dial[] = [
   },
 ];
 
-/** Between two faults, and the load's length, in s. */
+/** The fault interval and the duration of every run, in seconds. */
 const COMMON = "--nemesis-interval 4 --time-limit 20";
 
-/** Seeds under one setting. */
+/** One solution at one value of a parameter. */
 interface Cell {
-  readonly subject: Promised;
+  readonly subject: Baseline;
   readonly withFaults: boolean;
-  readonly dial: Dial;
+  readonly dial: Parameter;
   readonly value: number;
 }
 
 /**
- * So many seeds without a failure, and a promise is said to hold: had one in a
- * hundred failed, 19 of 20 such tries would have shown it.
+ * The number of seeds that must pass to confirm a cell. They detect a failure rate of 1% with a probability of 95%.
  */
-const PROOF = 300;
-/** Failures after which a cell is given up. */
-const ENOUGH = 5;
+const CONFIRMING_SEEDS = 300;
+/** The number of failures after which a cell gets no more seeds. */
+const MAX_FAILURES = 5;
 
 interface Count {
   valid: number;
   unknown: number;
   seeds: number;
-  /** The command that replays the first seed that failed, and why. */
+  /**
+   * The command that replays the first failing seed, and the kinds of its
+   * findings.
+   */
   example?: { readonly command: string; readonly kinds: readonly string[] };
 }
 
@@ -183,7 +190,7 @@ function runOf(cell: Cell): SimulatedRun {
   const { flags, nodes, rate, faults, nodeArguments = [] } = subject;
   return parseRun([
     ...[flags, COMMON].join(" ").split(" "),
-    // What the dial sets comes last, and so counts.
+    // The parameter's flags come later, so they override these defaults.
     "--node-count",
     `${nodes}`,
     "--rate",
@@ -194,23 +201,27 @@ function runOf(cell: Cell): SimulatedRun {
   ]);
 }
 
-/** By how much a run takes longer than one of usual load and size. */
+/** Estimates a run's cost relative to a run at the baseline load and size. */
 const costOf = ({ dial, value }: Cell): number =>
   dial.name === "Load" ? value / 100 : dial.name === "Size" ? value / 10 : 1;
 
-/** More would take hours. */
+/**
+ * The highest relative cost at which a cell is confirmed. Larger runs would
+ * take hours.
+ */
 const MAX_COST = 2;
 
-/** None failed, and hardly any showed too little to tell. */
+/**
+ * Returns whether no seed failed and at most 5% of the verdicts were unknown.
+ */
 const isClean = ({ valid, unknown, seeds }: Count): boolean =>
   valid + unknown === seeds && unknown <= seeds / 20;
 
 /**
- * How many cells of a row hold, from the easiest on: those up to the last that
- * can be proven before the first that is known to fail.
+ * Returns how many cells of a row pass, counting from the easiest. The last passing cell is the hardest cell before the first failure that `prove` confirms.
  *
- * @param clean whether the first seeds of each cell were, the easiest first
- * @param prove whether many more seeds of a cell are clean, too
+ * @param clean whether each cell passed its initial seeds, easiest first
+ * @param prove runs many more seeds for a cell and returns whether they pass
  */
 export async function holding(
   clean: readonly boolean[],
@@ -240,14 +251,14 @@ function markdown(
   held: ReadonlySet<Cell>,
   base: string,
 ): string {
-  const legend = dials.map(({ name, unit }) => `- **${name}**: ${unit}`);
+  const legend = parameters.map(({ name, unit }) => `- **${name}**: ${unit}`);
   const rows = [...Map.groupBy(cells, ({ subject }) => subject)].flatMap((
     [subject, subjectCells],
   ) =>
     [false, true].map((withFaults) => [
       `\`${subject.name}\``,
       withFaults ? subject.faults.join(", ") : "none",
-      ...dials.map((dial) =>
+      ...parameters.map((dial) =>
         formatLimit(
           subjectCells.filter((cell) =>
             cell.dial === dial && cell.withFaults === withFaults
@@ -258,10 +269,10 @@ function markdown(
       ),
     ])
   );
-  const header = ["solution", "faults", ...dials.map(({ name }) => name)];
+  const header = ["solution", "faults", ...parameters.map(({ name }) => name)];
   const table = [header, header.map(() => "---"), ...rows]
     .map((row) => `| ${row.join(" | ")} |`).join("\n");
-  const failures = dials.flatMap((dial) =>
+  const failures = parameters.flatMap((dial) =>
     cells.filter((cell) => cell.dial === dial).flatMap((cell) => {
       const example = counts.get(cell)?.example;
       if (example === undefined) return [];
@@ -283,7 +294,7 @@ raises one parameter:
 
 ${legend.join("\n")}
 
-A cell shows the highest value at which all ${PROOF} seeds passed. That many seeds
+A cell shows the highest value at which all ${CONFIRMING_SEEDS} seeds passed. That many seeds
 detect a failure rate of 1% with a probability of 95%. If a seed failed at a higher
 value, the lowest such value follows in parentheses. The largest loads and clusters
 are slow to simulate, so they are tested with only a few seeds.
@@ -303,10 +314,10 @@ ${failures.join("\n") || "# none"}
 
 async function limits(
   { seeds, seed: base, only }: ReturnType<typeof parseLimitsOptions>,
-  chosen: readonly Promised[],
+  chosen: readonly Baseline[],
   pool: SeedPool,
 ): Promise<void> {
-  const rows = dials.flatMap((dial) =>
+  const rows = parameters.flatMap((dial) =>
     chosen.flatMap((subject) =>
       [false, true].map((withFaults) =>
         dial.values.filter((value) =>
@@ -319,7 +330,10 @@ async function limits(
   const counts = new Map<Cell, Count>();
   const held = new Set<Cell>();
 
-  /** Runs a cell's next seeds, up to so many in all, unless enough fail. */
+  /**
+   * Runs a cell's seeds until there are `upTo` in total or too many have
+   * failed.
+   */
   async function run(cell: Cell, upTo: number): Promise<Count> {
     const count = counts.getOrInsertComputed(
       cell,
@@ -329,7 +343,7 @@ async function limits(
     const start = `${base}/${cells.indexOf(cell)}`;
     function* jobs(): Generator<SeedJob> {
       for (let i = count.seeds + 1; i <= upTo; i++) {
-        if (count.seeds - count.valid - count.unknown >= ENOUGH) return;
+        if (count.seeds - count.valid - count.unknown >= MAX_FAILURES) return;
         yield { run: { ...options, seed: `${start}/${i}` } };
       }
     }
@@ -351,14 +365,15 @@ async function limits(
     const count = await holding(
       clean,
       async (index) =>
-        costOf(row[index]) <= MAX_COST && isClean(await run(row[index], PROOF)),
+        costOf(row[index]) <= MAX_COST &&
+        isClean(await run(row[index], CONFIRMING_SEEDS)),
     );
     for (const cell of row.slice(0, count)) held.add(cell);
     const [{ subject, withFaults, dial }] = row;
     console.error(
       `${i + 1}/${rows.length} ${dial.name}, ${subject.name}${
         withFaults ? ", faults" : ""
-      }: ${count > 0 ? `holds up to ${row[count - 1].value}` : "fails"}`,
+      }: ${count > 0 ? `passes up to ${row[count - 1].value}` : "fails"}`,
     );
   }
   const text = markdown(cells, counts, held, base);

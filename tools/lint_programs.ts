@@ -1,7 +1,5 @@
 /**
- * Lint rules for the scripts, the files at the top of the project and in
- * `beyond/`, and for the programs of lessons. What they forbid would work in a process, and
- * break a simulation.
+ * Lint rules for node programs: the solutions in the project root and in `beyond/`, and the lessons' programs. The rules forbid code that works in a real process but breaks a simulation.
  *
  * @module
  */
@@ -9,18 +7,23 @@ import { dirname, relative, resolve } from "node:path";
 
 const ROOT = resolve(import.meta.dirname ?? "", "..");
 
-/** What a file imports, if it is a program. */
+/**
+ * Returns the path by which a program imports the library, or `undefined` if
+ * the file is not a program.
+ */
 function libraryOf(filename: string): string | undefined {
   const path = resolve(filename);
   if (path === resolve(ROOT, "glomers.ts")) return undefined;
   if (dirname(path) === ROOT) return "./lib/maelstrom.ts";
   if (dirname(path) === resolve(ROOT, "beyond")) return "../lib/maelstrom.ts";
-  const isLessons = /^lessons\W\w+\W\d_\w+\.ts$/.test(relative(ROOT, path));
-  return isLessons ? "../../lib/maelstrom.ts" : undefined;
+  const isLessonProgram = /^lessons\W\w+\W\d_\w+\.ts$/.test(
+    relative(ROOT, path),
+  );
+  return isLessonProgram ? "../../lib/maelstrom.ts" : undefined;
 }
 
-/** Globals through which a program would touch the world. */
-const world: ReadonlySet<string> = new Set([
+/** The globals that expose real time, randomness or I/O. */
+const forbiddenGlobals: ReadonlySet<string> = new Set([
   "Date",
   "Deno",
   "clearInterval",
@@ -33,7 +36,10 @@ const world: ReadonlySet<string> = new Set([
   "setTimeout",
 ]);
 
-/** Whether a name stands for a global, and not for a property of that name. */
+/**
+ * Returns whether an identifier refers to a global rather than a property with
+ * the same name.
+ */
 function isReference(node: Deno.lint.Identifier): boolean {
   const { parent } = node;
   return parent.type === "MemberExpression"
@@ -56,11 +62,12 @@ const plugin: Deno.lint.Plugin = {
   rules: {
     "through-node": inPrograms((context) => ({
       Identifier(node) {
-        if (!world.has(node.name) || !isReference(node)) return;
+        if (!forbiddenGlobals.has(node.name) || !isReference(node)) return;
         context.report({
           node,
-          message: `A program does not use ${node.name} itself`,
-          hint: "Ask the node: now, random, sleep, after, every, log, send.",
+          message: `A node program must not use ${node.name} directly`,
+          hint:
+            "Use the node's methods instead: now, random, sleep, after, every, log or send.",
         });
       },
       'MemberExpression[object.name="Math"][property.name="random"]'(
@@ -68,8 +75,9 @@ const plugin: Deno.lint.Plugin = {
       ) {
         context.report({
           node,
-          message: "A program does not use Math.random itself",
-          hint: "node.random() comes from the seed of a simulation.",
+          message: "A node program must not use Math.random directly",
+          hint:
+            "Use node.random(), which is derived from the simulation's seed.",
         });
       },
     })),
@@ -79,7 +87,7 @@ const plugin: Deno.lint.Plugin = {
         if (node.source.value === library) return;
         context.report({
           node,
-          message: `A program imports ${library} and nothing else`,
+          message: `A node program may import only ${library}`,
         });
       },
     })),
@@ -87,8 +95,8 @@ const plugin: Deno.lint.Plugin = {
       "Program > VariableDeclaration[kind!='const']"(node: Deno.lint.Node) {
         context.report({
           node,
-          message: "State of a module is shared by all nodes of a simulation",
-          hint: "Keep it inside the program's function.",
+          message: "Module-level state is shared by all nodes of a simulation",
+          hint: "Declare the variable inside the program's function.",
         });
       },
     })),

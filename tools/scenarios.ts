@@ -1,6 +1,5 @@
 /**
- * `deno task scenarios`: runs the scripts under many latencies, sizes and
- * faults, and writes docs/data/scenarios.md with its pictures.
+ * `deno task scenarios` runs the solutions under many latencies, cluster sizes and faults. It writes docs/data/scenarios.md and its charts.
  *
  * @module
  */
@@ -33,27 +32,27 @@ export const syntax: Command = {
   name: "scenarios",
   synopsis: "[--seeds N] [--seed BASE] [--only NAME]",
   description:
-    "Measures the solutions under other latencies, sizes and faults.",
+    "Measures the solutions under a range of latencies, cluster sizes and faults.",
   flags: commandFlags,
 };
 
-/** @throws {UsageError} */
+/** Parses the arguments. Throws a `UsageError` if they are invalid. */
 export function parseScenariosOptions(args: readonly string[]) {
   return new Arguments(args, syntax).values(commandFlags);
 }
 
-/** What scenarios came to. */
+/** The generated page and its charts. */
 export interface Scenarios {
   /** The page, in Markdown. */
   readonly page: string;
-  /** SVG, by the names of files. */
+  /** The SVG charts, by file name. */
   readonly pictures: Readonly<Record<string, string>>;
 }
 
 /**
- * Runs the scripts under all settings of a grid.
+ * Runs the solutions under every setting of a grid and renders the results.
  *
- * @param ended told of each run
+ * @param ended called after each run
  */
 export async function scenarios(
   chosen: readonly Subject[],

@@ -1,5 +1,5 @@
 /**
- * `deno task soak`: thousands of seeds over all challenges and mixes of faults.
+ * `deno task soak` runs thousands of seeds across all solutions and combinations of faults.
  *
  * @module
  */
@@ -53,103 +53,106 @@ export const syntax: Command = {
   flags: commandFlags,
 };
 
-/** @throws {UsageError} */
+/** Parses the arguments. Throws a `UsageError` if they are invalid. */
 export function parseSoakOptions(args: readonly string[]) {
   const given = new Arguments(args, syntax);
   checkShardFlags(given);
   return given.values(commandFlags);
 }
 
-/** Seconds until who asks nobody serves its clients again. */
-const ALONE = 2;
-/** The same for who needs a store, or a majority. */
-const TOGETHER = 10;
+/** The recovery deadline, in seconds, for nodes that serve requests locally. */
+const LOCAL_RECOVERY = 2;
+/**
+ * The recovery deadline, in seconds, for nodes that depend on a store or a
+ * majority.
+ */
+const COORDINATED_RECOVERY = 10;
 
 const subjects: readonly Subject[] = [
   {
     name: "echo",
-    recoversWithin: ALONE,
+    recoversWithin: LOCAL_RECOVERY,
     flags: "-w echo --program echo.ts --node-count 3 --rate 50",
     // As in Maelstrom, every request must be answered.
     except: ["kill", "pause"],
   },
   {
     name: "unique ids",
-    recoversWithin: ALONE,
+    recoversWithin: LOCAL_RECOVERY,
     flags: "-w unique-ids --program unique_ids.ts --node-count 3 --rate 100",
   },
   {
     name: "broadcast, 5 nodes",
-    recoversWithin: ALONE,
+    recoversWithin: LOCAL_RECOVERY,
     flags: "-w broadcast --program broadcast.ts --node-count 5 --rate 30 " +
       "--check-sessions " +
-      "--forgive-victims",
+      "--allow-loss-on-kill",
   },
   {
     name: "broadcast, 25 nodes",
-    recoversWithin: ALONE,
+    recoversWithin: LOCAL_RECOVERY,
     flags: "-w broadcast --program broadcast.ts --node-count 25 --rate 50 " +
       "--check-sessions " +
-      "--forgive-victims",
+      "--allow-loss-on-kill",
   },
   {
     name: "broadcast --durable",
-    recoversWithin: TOGETHER,
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w broadcast --program broadcast.ts --node-count 5 --rate 30 " +
       "--check-sessions",
     nodeArguments: ["--durable"],
   },
   {
     name: "broadcast --max-wait 1000",
-    recoversWithin: ALONE,
+    recoversWithin: LOCAL_RECOVERY,
     flags: "-w broadcast --program broadcast.ts --node-count 9 --rate 30 " +
       "--check-sessions " +
-      "--forgive-victims",
+      "--allow-loss-on-kill",
     nodeArguments: ["--max-wait", "1000"],
   },
   {
     name: "broadcast --max-wait 0",
-    recoversWithin: ALONE,
+    recoversWithin: LOCAL_RECOVERY,
     flags: "-w broadcast --program broadcast.ts --node-count 9 --rate 30 " +
       "--check-sessions " +
-      "--forgive-victims",
+      "--allow-loss-on-kill",
     nodeArguments: ["--max-wait", "0"],
   },
   {
     name: "g-set",
-    recoversWithin: ALONE,
+    recoversWithin: LOCAL_RECOVERY,
     flags: "-w g-set --program beyond/g_set.ts --node-count 5 --rate 30 " +
       "--check-sessions " +
-      "--forgive-victims",
+      "--allow-loss-on-kill",
   },
   {
     name: "g-counter",
-    recoversWithin: TOGETHER,
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w g-counter --program counter.ts --node-count 3 " +
       "--concurrency 4n --rate 50 --check-sessions --check-convergence",
   },
   {
     name: "pn-counter",
-    recoversWithin: TOGETHER,
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w pn-counter --program counter.ts --node-count 5 " +
       "--concurrency 4n --rate 50 --check-sessions --check-convergence",
   },
   {
     name: "kafka",
-    recoversWithin: TOGETHER,
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w kafka --program kafka.ts --node-count 3 --concurrency 2n " +
       "--rate 100 --check-convergence",
   },
   {
     name: "kafka, logs of several pages",
-    recoversWithin: TOGETHER,
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w kafka --program kafka.ts --node-count 3 --concurrency 8n " +
       "--rate 200 --key-count 1 --max-writes-per-key 10000 " +
       "--check-convergence",
   },
   {
     name: "kafka, 300 s",
-    recoversWithin: TOGETHER,
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w kafka --program kafka.ts --node-count 3 --concurrency 2n " +
       "--rate 100 --check-convergence --time-limit 300",
     mixes: ["kill", "all"],
@@ -157,7 +160,7 @@ const subjects: readonly Subject[] = [
   },
   {
     name: "kafka, 100,000 messages",
-    recoversWithin: TOGETHER,
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w kafka --program kafka.ts --node-count 3 --concurrency 20n " +
       "--rate 2500 --check-convergence --max-writes-per-key 1000 " +
       "--latency 1 --p-loss 0.01 --time-limit 100 --nemesis-interval 10",
@@ -166,76 +169,79 @@ const subjects: readonly Subject[] = [
   },
   {
     name: "txn, causal, 3 nodes",
-    recoversWithin: ALONE,
+    recoversWithin: LOCAL_RECOVERY,
     flags: "-w txn-rw-register --program txn.ts --node-count 3 " +
       "--concurrency 2n --rate 100 --check-convergence " +
       "--consistency-models causal-cerone,strong-session-read-committed",
   },
   {
     name: "txn, sessions, 3 nodes",
-    recoversWithin: ALONE,
+    recoversWithin: LOCAL_RECOVERY,
     flags: "-w txn-rw-register --program txn.ts --node-count 3 " +
       "--concurrency 2n --rate 100 --check-convergence " +
       "--consistency-models causal-cerone,PRAM",
-    // A killed node loses what it has not yet told, and its sessions with it.
+    // A killed node loses its unreplicated writes, which breaks session
+    // guarantees.
     except: ["kill"],
   },
   {
     name: "txn, read committed, 5 nodes",
-    recoversWithin: ALONE,
+    recoversWithin: LOCAL_RECOVERY,
     flags: "-w txn-rw-register --program txn.ts --node-count 5 " +
       "--concurrency 2n --rate 100 --check-convergence " +
       "--consistency-models read-committed",
   },
   {
     name: "lin-kv, 1 node",
-    recoversWithin: TOGETHER,
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 1 " +
       "--concurrency 4 --rate 100 --disk",
   },
   {
     name: "lin-kv, 3 nodes",
-    recoversWithin: TOGETHER,
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 3 " +
       "--concurrency 2n --rate 100 --disk",
     hasMembers: true,
   },
   {
-    // A node whose disk is damaged stops for good.
-    name: "lin-kv, 5 nodes, disks that rot",
+    // A node with a corrupt disk stops permanently, so there is no recovery
+    // deadline.
+    name: "lin-kv, 5 nodes, disk corruption",
     flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 5 " +
       "--concurrency 2n --rate 100 --disk --p-corrupt 0.02 --disk-latency 5",
     hasMembers: true,
   },
   {
     name: "lin-kv, 7 nodes",
-    recoversWithin: TOGETHER,
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 7 " +
       "--concurrency 2n --rate 100 --disk",
     hasMembers: true,
     every: 2,
   },
   {
-    name: "lin-kv, small snapshots, hasty elections",
-    recoversWithin: TOGETHER,
+    name: "lin-kv, small snapshots, short timeouts",
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 4 " +
       "--concurrency 2n --rate 100 --disk",
     hasMembers: true,
     nodeArguments: ["--snapshot-every", "10", "--election-timeout", "200"],
   },
   {
-    name: "lin-kv, 2 nodes, late copies",
-    recoversWithin: TOGETHER,
+    name: "lin-kv, 2 nodes, late duplicates",
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 2 " +
       "--concurrency 2n --rate 100 --disk --disk-latency 20 " +
       "--p-duplicate 0.2 --nemesis-interval 3 --time-limit 60",
     hasMembers: true,
-    // With all at once, there may be no moment in which both can serve.
+    // With all faults combined, the two nodes may never be available at the
+    // same time.
     mixes: ["pause", "kill", "members"],
   },
   {
     name: "lin-kv, 6 nodes, slow disks",
-    recoversWithin: TOGETHER,
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 6 " +
       "--concurrency 2n --rate 50 --disk --disk-latency 200 " +
       "--nemesis-interval 1 --time-limit 40",
@@ -245,7 +251,7 @@ const subjects: readonly Subject[] = [
   },
   {
     name: "lin-kv, no disk",
-    recoversWithin: TOGETHER,
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 5 " +
       "--concurrency 2n --rate 100",
     hasMembers: true,
@@ -253,13 +259,13 @@ const subjects: readonly Subject[] = [
   },
   {
     name: "list-append, strict",
-    recoversWithin: TOGETHER,
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w txn-list-append --program beyond/list_append.ts " +
       "--node-count 3 --concurrency 2n --rate 100 --check-convergence",
   },
   {
     name: "list-append, snapshots, registers",
-    recoversWithin: TOGETHER,
+    recoversWithin: COORDINATED_RECOVERY,
     flags: "-w txn-rw-register --program beyond/list_append.ts " +
       "--node-count 3 --concurrency 2n --rate 100 " +
       "--consistency-models snapshot-isolation",
@@ -267,7 +273,7 @@ const subjects: readonly Subject[] = [
   },
   {
     name: "list-append, monotonic atomic view",
-    recoversWithin: ALONE,
+    recoversWithin: LOCAL_RECOVERY,
     flags: "-w txn-list-append --program beyond/list_append.ts " +
       "--node-count 3 --concurrency 2n --rate 100 --check-convergence " +
       "--consistency-models monotonic-atomic-view",
@@ -276,7 +282,7 @@ const subjects: readonly Subject[] = [
   },
   {
     name: "list-append, causal, registers",
-    recoversWithin: ALONE,
+    recoversWithin: LOCAL_RECOVERY,
     flags: "-w txn-rw-register --program beyond/list_append.ts " +
       "--node-count 3 --concurrency 2n --rate 100 --check-convergence " +
       "--consistency-models causal-cerone",
@@ -287,7 +293,7 @@ const subjects: readonly Subject[] = [
 
 interface Mix {
   readonly name: string;
-  /** Of the nemesis. */
+  /** The fault kinds for `--nemesis`. */
   readonly faults: readonly string[];
   readonly flags: string;
 }
@@ -315,7 +321,10 @@ const mixes: readonly Mix[] = [
   },
 ];
 
-/** Long enough for a few faults, and for operations that get through. */
+/**
+ * Flags that make a run long enough for several faults and some successful
+ * operations.
+ */
 const COMMON = "--time-limit 20 --nemesis-interval 4";
 
 /**
@@ -330,51 +339,55 @@ interface Cell {
   readonly mix: Mix;
 }
 
-/** Whether a script promises something under a fault. */
-const bears = ({ except, hasMembers }: Subject, fault: string): boolean =>
+/** Returns whether a solution tolerates a fault. */
+const tolerates = ({ except, hasMembers }: Subject, fault: string): boolean =>
   fault === "membership" ? hasMembers === true : !except?.includes(fault);
 
 function runOf({ subject, mix }: Cell): SimulatedRun {
   const { recoversWithin } = subject;
-  const faults = mix.faults.filter((it) => bears(subject, it));
+  const faults = mix.faults.filter((fault) => tolerates(subject, fault));
   const hasDisk = subject.flags.split(" ").includes("--disk");
   return parseRun([
     ...[COMMON, mix.flags, subject.flags].join(" ").split(" "),
-    ...(hasDisk && faults.includes("kill") ? [`--p-crash=${CRASH_SHARE}`] : []),
+    ...(hasDisk && faults.includes("kill")
+      ? [`--p-process-crash=${CRASH_SHARE}`]
+      : []),
     ...(recoversWithin ? [`--recovers-within=${recoversWithin}`] : []),
     ...(faults.length > 0 ? ["--nemesis", faults.join(",")] : []),
     ...(subject.nodeArguments ? ["--", ...subject.nodeArguments] : []),
   ]);
 }
 
-/** All cells but those whose only fault is one that is not promised. */
+/**
+ * Returns every cell except those whose only fault the solution does not
+ * tolerate.
+ */
 function cellsOf(subjects: readonly Subject[]): Cell[] {
   return subjects.flatMap((subject) =>
     mixes.filter(({ name, faults }) =>
-      (faults.length !== 1 || bears(subject, faults[0])) &&
+      (faults.length !== 1 || tolerates(subject, faults[0])) &&
       (subject.mixes?.includes(name) ?? true)
     ).map((mix) => ({ subject, mix }))
   );
 }
 
 export interface SoakOptions {
-  /** How many runs in all. */
+  /** The total number of runs. */
   readonly seeds: number;
-  /** Runs `base/1`, `base/2`, ... */
+  /** The seed prefix. The seeds are `base/1`, `base/2` and so on. */
   readonly base: string;
   readonly subjects?: readonly Subject[];
-  /** Which of the seeds. @default all */
+  /** The subset of the seeds to run. @default all */
   readonly shard?: Shard;
-  /** A file or folder for the counts. @default none */
+  /** The file or folder to write the counts to. @default none */
   readonly results?: string;
 }
 
 /**
- * Runs the seeds on all cores, and says what failed with the command that
- * replays it.
+ * Runs the seeds on all cores and prints each failure with the command that replays it.
  *
- * @returns the exit code: 0, all valid; 1, one is not; 2, some showed too
- * little to tell
+ * @returns the exit code: 0 if all runs are valid, 1 if any is invalid, and 2
+ * if some verdicts are unknown
  */
 export async function soak(
   options: SoakOptions,
@@ -388,11 +401,11 @@ export async function soak(
   say(
     `seed base ${base}: ${
       counted(seeds, "seed")
-    } over ${cells.length} mixes of scripts ` +
+    } over ${cells.length} combinations of solutions ` +
       `and faults${
         shard === undefined
           ? ""
-          : `, of which share ${shard.index} of ${shard.count} has ${size}`
+          : `, of which shard ${shard.index} of ${shard.count} runs ${size}`
       }, on ${counted(pool.size, "core")}`,
   );
   function* jobs(): Generator<

@@ -1,30 +1,35 @@
 /**
- * Scripts with their promises, as `soak`, `limits` and `scenarios` run them.
+ * Describes the solutions that `soak`, `limits` and `scenarios` run.
  *
  * @module
  */
 import { UsageError } from "../checkers/util/flags.ts";
 import { parseRun } from "../workbench/run/run_flags.ts";
 
-/** A script with its promises: what `simulate` is to run. */
+/** A solution, with its `simulate` flags and the faults that it tolerates. */
 export interface Subject {
   readonly name: string;
   readonly flags: string;
-  /** Seconds after the last fault until each node serves its clients again. */
+  /**
+   * The time after the last fault within which every node must serve clients
+   * again, in seconds.
+   */
   readonly recoversWithin?: number;
-  /** Faults of which it promises nothing. */
+  /** The faults that the solution does not tolerate. */
   readonly except?: readonly string[];
-  /** Whether its nodes can be made members, and none. @default false */
+  /** Whether the solution supports membership changes. @default false */
   readonly hasMembers?: boolean;
-  /** Only these mixes. @default all */
+  /** The names of the fault mixes to run. @default all */
   readonly mixes?: readonly string[];
-  /** One seed where others have so many: a run takes long. @default 1 */
+  /**
+   * The number of rounds per seed, which is above 1 for slow runs. @default 1
+   */
   readonly every?: number;
-  /** Arguments for the node. */
+  /** The arguments for the node program. */
   readonly nodeArguments?: readonly string[];
 }
 
-/** The programs that are to run. */
+/** Returns the distinct programs that the subjects run. */
 export function programsOf(subjects: readonly Subject[]): string[] {
   const programs = subjects.map(({ flags }) =>
     parseRun(flags.split(" ")).program
@@ -33,9 +38,9 @@ export function programsOf(subjects: readonly Subject[]): string[] {
 }
 
 /**
- * Those whose name has this text in it.
+ * Returns the subjects whose name contains `only`.
  *
- * @throws {UsageError} there are none
+ * @throws {UsageError} if no subject matches
  */
 export function named<S extends Subject>(
   only: string,

@@ -1,8 +1,8 @@
-/** Where many seeds are spent on a row of docs/data/limits.md. */
+/** Tests of how the limits tool chooses the cells that get many seeds. */
 import assert from "node:assert/strict";
 import { holding } from "../../tools/limits.ts";
 
-/** Which cells hold, and which were tried for it. */
+/** Returns the number of passing cells and the indexes that got many seeds. */
 async function row(clean: readonly boolean[], provable: readonly boolean[]) {
   const tried: number[] = [];
   const count = await holding(clean, (index) => {
@@ -17,12 +17,12 @@ Deno.test("limits: only the last cell before a failure gets many seeds", async (
   assert.deepEqual(found, { count: 2, tried: [1] });
 });
 
-Deno.test("limits: where many seeds show a failure, the cell before is tried", async () => {
+Deno.test("limits: if many seeds reveal a failure, the previous cell is tried", async () => {
   const found = await row([true, true, true], [true, false, false]);
   assert.deepEqual(found, { count: 1, tried: [2, 1, 0] });
 });
 
-Deno.test("limits: nothing holds if the easiest cell fails", async () => {
+Deno.test("limits: no cell passes if the easiest cell fails", async () => {
   assert.deepEqual(await row([false, true], [true, true]), {
     count: 0,
     tried: [],

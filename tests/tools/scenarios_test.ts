@@ -34,7 +34,7 @@ async function run() {
   return await scenarios([script], about, new SeedsHere());
 }
 
-Deno.test("scenarios: a small grid becomes a page and pictures", async () => {
+Deno.test("scenarios: a small grid produces a page and charts", async () => {
   const { page, pictures } = await run();
   assert.match(page, /\| `forgetful` +\| constant +\|/);
   assert.deepEqual(Object.keys(pictures).toSorted(), [
@@ -49,14 +49,14 @@ Deno.test("scenarios: a small grid becomes a page and pictures", async () => {
   assert.match(page, /# forgetful\b.*\bkill\b.*\b100 ms.*\n.*simulate/);
 });
 
-Deno.test("scenarios: each script has a name of its own, and can be run", () => {
+Deno.test("scenarios: each solution has a unique name and valid flags", () => {
   assert.equal(new Set(scripts.map(({ name }) => name)).size, scripts.length);
   for (const script of scripts) {
     for (const setting of settingsOf(whole)) runOf(script, setting);
   }
 });
 
-Deno.test("scenarios: what the data refuses is an answer, a timeout is none, and a crash asks nobody", () => {
+Deno.test("scenarios: a failed precondition counts as an answer, a timeout does not, and a client crash is ignored", () => {
   const ops: [type: Op["type"], error?: unknown][] = [
     ["ok"],
     ["fail", [ErrorCode.preconditionFailed, "5 is not 3"]],

@@ -8,13 +8,13 @@ import { assertMentions } from "../support/mentions.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
-/** What a soak says, and its exit code. */
+/** Runs a soak and returns its output and exit code. */
 const output = (subject: Subject, seeds: number) =>
   printed(() =>
     soak({ seeds, base: "test", subjects: [subject] }, new SeedsHere())
   );
 
-Deno.test("soak: scripts that keep their promises pass", async () => {
+Deno.test("soak: a correct solution passes", async () => {
   const { code, text } = await output({
     name: "ids",
     flags: `-w unique-ids --program ${root}unique_ids.ts --node-count 3`,
@@ -24,7 +24,7 @@ Deno.test("soak: scripts that keep their promises pass", async () => {
   assert.match(text, /ids +2 +2 +2 +2 +2 +2 +- +2 +2/);
 });
 
-Deno.test("soak: a script that does not is named, with the replay", async () => {
+Deno.test("soak: a failing program is reported with a command that replays the failure", async () => {
   const { code, text } = await output({
     name: "forgetful",
     flags:
@@ -41,7 +41,7 @@ Deno.test("soak: a script that does not is named, with the replay", async () => 
   assert.match(`${journalHash}`, /^[0-9a-f]{16}$/);
 });
 
-Deno.test("soak: a script that never recovers fails only if it promises to", async () => {
+Deno.test("soak: a program that never recovers fails only if recovery is required", async () => {
   const tired = {
     name: "tired",
     flags: `-w unique-ids --program ${root}tests/nodes/tired.ts --node-count 3`,
@@ -54,7 +54,7 @@ Deno.test("soak: a script that never recovers fails only if it promises to", asy
   assert.equal((await output(tired, 1)).code, 0);
 });
 
-Deno.test("soak: a fault of which nothing is promised is left out", async () => {
+Deno.test("soak: skips faults that the solution does not tolerate", async () => {
   const { text } = await output({
     name: "ids",
     flags: `-w unique-ids --program ${root}unique_ids.ts --node-count 3`,

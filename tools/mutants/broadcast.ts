@@ -7,13 +7,14 @@ import { type Bug } from "./bug.ts";
 import { all, late, noKills, slow } from "./faults.ts";
 
 const broadcast = `-w broadcast --node-count 5 --rate 30 ${noKills}`;
-const killed = `-w broadcast --node-count 5 --rate 30 --forgive-victims ${all}`;
+const killed =
+  `-w broadcast --node-count 5 --rate 30 --allow-loss-on-kill ${all}`;
 const durable = `-w broadcast --node-count 5 --rate 30 ${all}`;
 
 export const broadcastBugs: readonly Bug[] = [
   {
     name: "broadcast-holes-are-known",
-    bug: "values behind a hole make the hole pass for known",
+    bug: "a gap is marked as known when later values arrive",
     file: "lib/blocks/sequences.ts",
     from:
       "sequence.known = union(sequence.known, [start, start + values.length]);",
@@ -23,7 +24,7 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-repair-off-by-one",
-    bug: "a repair begins one value too late",
+    bug: "a repair skips the first missing value",
     file: "lib/blocks/sequences.ts",
     from:
       "const run: Run<T> = [origin, lacking[i], []];\n        for (let n = lacking[i]; n",
@@ -41,7 +42,7 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-below-holes",
-    bug: "a repair brings only what lies below an origin's first hole",
+    bug: "a repair sends only the values before an origin's first gap",
     file: "lib/blocks/sequences.ts",
     from: "difference(offered, rangesIn(theirs, origin))",
     to:
@@ -50,8 +51,7 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-former-lives",
-    bug:
-      "a restarted node does not get back the values that it accepted earlier",
+    bug: "a restarted node never recovers the values that it accepted earlier",
     file: "lib/blocks/anti_entropy.ts",
     from: "this.#known.missing(theirs, { limit, among });",
     to:
@@ -60,7 +60,7 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-sent-once",
-    bug: "a lost submission is not sent again",
+    bug: "a lost submission is not resent",
     file: "broadcast.ts",
     from: "antiEntropy.push(peer, has, pushOnly);",
     to: "",
@@ -76,7 +76,7 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-recovery-uncounted",
-    bug: "a restarted durable node gives new values the numbers of old ones",
+    bug: "a restarted durable node reuses old sequence numbers",
     file: "broadcast.ts",
     from: "    releaseHeld();\n    // None",
     to: "    releaseHeld(); nextNumber = 0;\n    // None",
@@ -84,7 +84,7 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-no-dedup",
-    bug: "a value that has two numbers is read twice",
+    bug: "a value with two sequence numbers appears twice in a read",
     file: "broadcast.ts",
     from: "if (!values.has(key)) values.set(key, value);",
     to: "values.set(`${values.size}`, value);",
@@ -100,7 +100,7 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-ack-before-write",
-    bug: "--durable acknowledges while the value is being stored",
+    bug: "--durable acknowledges a value before it is stored",
     file: "broadcast.ts",
     from: "if (log) await log.append(message);",
     to: "if (log) log.append(message);",
@@ -108,7 +108,7 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-slot-taken",
-    bug: "a slot that is another's counts as written",
+    bug: "a node treats a slot that another writer claimed as its own",
     file: "lib/blocks/write_ahead_log.ts",
     from: "if (by === mine.by) return;",
     to: "return;",
@@ -124,7 +124,7 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-deaf",
-    bug: "one node shows only what it was given itself",
+    bug: "one node ignores the values that its peers send",
     file: "broadcast.ts",
     from: "for (const [, , runValues] of fresh) runValues.forEach(store);",
     to:
@@ -133,7 +133,7 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-shows-late",
-    bug: "a value is shown 100 ms after it was accepted or heard",
+    bug: "a value becomes readable 100 ms after the node receives it",
     file: "broadcast.ts",
     from: "if (!values.has(key)) values.set(key, value);",
     to: "node.sleep(100).then(() => values.set(key, value));",
@@ -141,7 +141,7 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-phantom",
-    bug: "the next number is shown too",
+    bug: "reads include a value that was never broadcast",
     file: "broadcast.ts",
     from: "if (!values.has(key)) values.set(key, value);",
     to:
@@ -150,7 +150,7 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-one-root",
-    bug: "nobody takes the place of a root whose clock was set back",
+    bug: "no node takes over from a root whose clock was set back",
     file: "broadcast.ts",
     from: "const TAKEOVER_TICKS = 6;",
     to: "const TAKEOVER_TICKS = Infinity;",
@@ -159,7 +159,7 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "lib-asks-once",
-    bug: "what is to be asked until there is an answer is asked once",
+    bug: "a request that should be retried is sent only once",
     file: "lib/kv.ts",
     from: "return retry ? this.#retry.ask(once, others) : once(others);",
     to: "return once(retry ? others : others);",

@@ -10,7 +10,7 @@ const TESTS = "tests/checkers";
 const linearizabilityBugs: readonly CheckerBug[] = [
   {
     name: "check-cas-ignores-from",
-    bug: "a compare-and-set succeeds whatever the register holds",
+    bug: "a compare-and-set succeeds regardless of the register's value",
     file: "checkers/linearizability/models/register.ts",
     from: "return operation.from === state ? operation.to : undefined;",
     to: "return operation.to;",
@@ -53,7 +53,7 @@ const linearizabilityBugs: readonly CheckerBug[] = [
 const transactionBugs: readonly CheckerBug[] = [
   {
     name: "check-aborted-read",
-    bug: "a transaction may read a register that a failed one wrote",
+    bug: "a transaction may read a value that a failed transaction wrote",
     file: "checkers/txn/register/reads.ts",
     from: "if (aborted !== NOBODY) {",
     to: "if (aborted === t) {",
@@ -107,7 +107,7 @@ const kafkaBugs: readonly CheckerBug[] = [
 const setBugs: readonly CheckerBug[] = [
   {
     name: "check-set-first-read",
-    bug: "set judges the first read instead of the last",
+    bug: "the set checker uses the first read instead of the last",
     file: "checkers/sets/set.ts",
     from: "reads.at(-1)",
     to: "reads.at(0)",

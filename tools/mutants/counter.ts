@@ -11,7 +11,7 @@ const counter = `-w g-counter --node-count 3 --rate 50 ${all}`;
 export const counterBugs: readonly Bug[] = [
   {
     name: "counter-merge-overwrites",
-    bug: "a sum that a peer tells takes the place of a newer one",
+    bug: "a stale sum from a peer replaces a newer sum",
     file: "counter.ts",
     from: "if (sum[0] <= (sums.get(owner) ?? NO_SUM)[0]) return;",
     to: "if (sum[0] === (sums.get(owner) ?? NO_SUM)[0]) return;",
@@ -19,7 +19,7 @@ export const counterBugs: readonly Bug[] = [
   },
   {
     name: "counter-own-sum-hidden",
-    bug: "a node's own sum does not count while it is being written",
+    bug: "reads omit a node's own sum while it is being written",
     file: "counter.ts",
     from: "exactSum([from[1], ...deltas]), me];",
     to: "exactSum([from[1], ...deltas]), me]; sums.delete(id);",
@@ -27,7 +27,7 @@ export const counterBugs: readonly Bug[] = [
   },
   {
     name: "counter-merge-with-min",
-    bug: "of two sums of a node the older one stays",
+    bug: "merging two sums of a node keeps the older sum",
     file: "counter.ts",
     from: "if (sum[0] <= (sums.get(owner) ?? NO_SUM)[0]) return;",
     to: "if (sum[0] >= (sums.get(owner) ?? [Infinity])[0]) return;",
@@ -35,7 +35,7 @@ export const counterBugs: readonly Bug[] = [
   },
   {
     name: "counter-ack-before-write",
-    bug: "adds are acknowledged while they are being written",
+    bug: "adds are acknowledged before they are stored",
     file: "counter.ts",
     from: "await add(delta);",
     to: "add(delta);",
@@ -43,7 +43,7 @@ export const counterBugs: readonly Bug[] = [
   },
   {
     name: "counter-double-add",
-    bug: "a write whose answer was lost is made once more",
+    bug: "a write whose reply was lost is applied twice",
     file: "counter.ts",
     from: "if (version >= to[0] && by === me) return;",
     to: "",
@@ -51,7 +51,7 @@ export const counterBugs: readonly Bug[] = [
   },
   {
     name: "counter-no-recovery",
-    bug: "a restarted node waits to be told what it wrote itself",
+    bug: "a restarted node serves requests before it has reloaded its sum",
     file: "counter.ts",
     from:
       "node.holdRequests(sync().then(() => Promise.all(node.ids.map(fetch))));",
@@ -60,7 +60,7 @@ export const counterBugs: readonly Bug[] = [
   },
   {
     name: "counter-waits-for-ever",
-    bug: "a write that was refused is made again without a look at the store",
+    bug: "a rejected write is retried without rereading the store",
     file: "counter.ts",
     from: "await fetch(id); // seq-kv",
     to: "// seq-kv",
@@ -69,7 +69,7 @@ export const counterBugs: readonly Bug[] = [
   },
   {
     name: "lib-ids-restart",
-    bug: "a reply to the dead node's request passes for one to the living's",
+    bug: "a reply to an earlier incarnation is matched to a new request",
     file: "lib/node.ts",
     from: "this.#lastMsgId = Math.floor(runtime.random() * 2 ** 40);",
     to: "this.#lastMsgId = 0;",

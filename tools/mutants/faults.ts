@@ -9,7 +9,7 @@ export const slow = "--latency 20 --latency-dist exponential";
 export const all =
   `--nemesis partition,pause,kill --nemesis-interval 4 ${loss} ` +
   `${slow} --time-limit 20`;
-/** Messages that outlive their sender's restart. */
+/** Flags under which messages arrive after their sender has restarted. */
 export const late = "--nemesis kill --nemesis-interval 0.5 --latency 400 " +
   "--latency-dist exponential --time-limit 20";
 export const noKills = all.replace(",kill", "");

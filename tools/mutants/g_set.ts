@@ -7,7 +7,7 @@ import { type Bug } from "./bug.ts";
 import { all } from "./faults.ts";
 
 const set = `-w g-set --node-count 5 --rate 30 --check-sessions ` +
-  `--forgive-victims ${all}`;
+  `--allow-loss-on-kill ${all}`;
 
 export const setBugs: readonly Bug[] = [
   {
@@ -20,7 +20,8 @@ export const setBugs: readonly Bug[] = [
   },
   {
     name: "g-set-unacknowledged-delta",
-    bug: "a node tells the newest elements only, once whoever hears them",
+    bug:
+      "a node gossips only its newest elements, even if older gossip was lost",
     file: "beyond/g_set.ts",
     from: "state({ elements: elements() })",
     to: "state({ elements: elements().slice(-10) })",

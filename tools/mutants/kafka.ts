@@ -8,17 +8,17 @@ import { all, recovery } from "./faults.ts";
 
 const kafka = `-w kafka --node-count 3 --concurrency 2n --rate 100 ` +
   `--check-convergence ${all}`;
-/** Logs of several pages. */
+/** Flags that produce logs several pages long. */
 const longKafka = `-w kafka --node-count 3 --concurrency 8n --rate 200 ` +
   `--key-count 1 --max-writes-per-key 10000 --check-convergence ${all}`;
-/** Long enough for a few segments of its log. */
+/** Flags that run long enough to fill several log segments. */
 const kafkaSegments = kafka.replace("--rate 100", "--rate 300")
   .replace("--time-limit 20", "--time-limit 40");
 
 export const kafkaBugs: readonly Bug[] = [
   {
     name: "kafka-offset-off-by-one",
-    bug: "send answers with the next message's offset",
+    bug: "a send returns the offset of the next message",
     file: "kafka.ts",
     from: "push(message) - 1;",
     to: "push(message);",
@@ -26,7 +26,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-poll-skips",
-    bug: "a poll begins after the offset that was asked for",
+    bug: "a poll starts after the requested offset",
     file: "kafka.ts",
     from: ".slice(from, from + POLL_SIZE);",
     to: ".slice(++from, from + POLL_SIZE);",
@@ -42,7 +42,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-lost-race",
-    bug: "a slot that another node has written counts as one's own",
+    bug: "a node treats a slot that another node wrote as its own",
     file: "lib/blocks/state_machine.ts",
     from: "if (isChosen) {",
     to: "{",
@@ -50,7 +50,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-ack-before-write",
-    bug: "sends are acknowledged while their slot is being written",
+    bug: "sends are acknowledged before their slot is written",
     file: "lib/blocks/replicated_log.ts",
     from: "const chosen = await this.#slots.claim(slot, [name, entry]);",
     to: "const chosen = [name, entry] as const;" +
@@ -59,7 +59,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-gaps-skipped",
-    bug: "a slot is applied though the one before is not known yet",
+    bug: "a slot is applied before the previous slot is known",
     file: "lib/blocks/replicated_log.ts",
     from: "if (slot < this.#next) return;",
     to: "this.#next = slot;",
@@ -67,7 +67,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-local-commits",
-    bug: "committed offsets stay on the node that was told",
+    bug: "committed offsets stay on the node that received them",
     file: "kafka.ts",
     from: "const advanced = Object.entries(offsets)",
     to: "apply(offsets); const advanced = Object.entries(offsets)",
@@ -75,7 +75,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-no-commits",
-    bug: "commits are acknowledged and forgotten",
+    bug: "commits are acknowledged but not stored",
     file: "kafka.ts",
     from: "offset > (committed.get(key) ?? -1)",
     to: "key < offset",
@@ -83,7 +83,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-commit-not-awaited",
-    bug: "commits are acknowledged while they are being written",
+    bug: "commits are acknowledged before they are stored",
     file: "kafka.ts",
     from: "await machine.submit(Object.fromEntries(advanced))",
     to: "machine.submit(Object.fromEntries(advanced))",
@@ -91,7 +91,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-newest-page",
-    bug: "who is more than a page behind is given the newest page",
+    bug: "a consumer that is more than a page behind receives the newest page",
     file: "kafka.ts",
     from: ".slice(from, from + POLL_SIZE);",
     to: ".slice(from).slice(-POLL_SIZE);",
@@ -99,7 +99,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-offset-left-out",
-    bug: "no poll returns what stands at offset 300",
+    bug: "polls never return the message at offset 300",
     file: "kafka.ts",
     from: "page.map((msg, i) => [from + i, msg])",
     to: "page.map((msg, i) => [from + i, msg])" +
@@ -108,7 +108,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-segment-without-dedup",
-    bug: "a restart forgets which batches its segments hold",
+    bug: "a restarted node forgets which batches its segments contain",
     file: "lib/blocks/state_machine.ts",
     from: "return [...lanes].map(",
     to: "return [...lanes].slice(0, 1).map(",
@@ -116,7 +116,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-segment-too-far",
-    bug: "a restart skips the slot behind each segment",
+    bug: "a restarted node skips the slot after each segment",
     file: "lib/blocks/replicated_log.ts",
     from: "this.#next += SEGMENT_SLOTS;",
     to: "this.#next += SEGMENT_SLOTS + 1;",
@@ -132,7 +132,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-segment-of-all",
-    bug: "a segment holds what the one before it held, too",
+    bug: "a segment repeats the contents of the previous segment",
     file: "lib/blocks/replicated_log.ts",
     from: "this.#unsaved.set(segment, []);",
     to: "this.#unsaved.set(segment, this.#unsaved.get(segment - 1) ?? []);",
@@ -140,7 +140,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-segment-unordered",
-    bug: "a segment has the messages of a key in another order than its slots",
+    bug: "a segment stores a key's messages out of order",
     file: "lib/blocks/state_machine.ts",
     from: "merge(slots.flat())",
     to: "merge(slots.flat().reverse())",
@@ -156,18 +156,19 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-late-batch-of-dead-life",
-    bug: "a batch that comes again after its node's restart passes for new",
+    bug: "a duplicate batch from an earlier incarnation is treated as new",
     file: "lib/blocks/state_machine.ts",
     from: "return number <= (this.#applied.get(lane) ?? 0);",
     to: "const last = this.#applied.get(lane) ?? 0; return number <= last && " +
       "Math.floor(number / INCARNATION) === Math.floor(last / INCARNATION);",
-    // An owner that was paused has batches of nodes that were killed meanwhile.
+    // A paused owner still has batches from nodes that were killed during the
+    // pause.
     flags: "-w kafka --node-count 2 --concurrency 2n --rate 20 --latency 5 " +
       "--nemesis pause,kill --nemesis-interval 3 --time-limit 300",
   },
   {
     name: "kafka-lower-commits",
-    bug: "a commit that was under way beside a higher one takes its place",
+    bug: "a lower commit overwrites a concurrent higher commit",
     file: "kafka.ts",
     from: "Math.max(offset, committed.get(key) ?? 0)",
     to: "offset",
@@ -175,7 +176,8 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-old-message-ends-log",
-    bug: "a restarted node that is told of an old slot reads up to that only",
+    bug:
+      "a restarted node that hears of an old slot stops reading at that slot",
     file: "lib/blocks/replicated_log.ts",
     from: "this.#reading = this.#readToEnd();",
     to: "this.#reading = this.#early.size > 0 ? this.#fillGaps() : " +
@@ -193,7 +195,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "lib-cas-writes",
-    bug: "compare-and-set only sets",
+    bug: "compare-and-set writes without comparing",
     file: "lib/kv.ts",
     from:
       "const request = cas({ key, from, to, create_if_not_exists: create });",
@@ -202,7 +204,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "lib-ids-reused",
-    bug: "requests share two ids: answers reach whoever asked last",
+    bug: "requests share two IDs, so replies reach the wrong caller",
     file: "lib/node.ts",
     from: "const id = ++this.#lastMsgId;",
     to: "const id = ++this.#lastMsgId % 2;",

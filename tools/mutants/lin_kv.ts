@@ -8,17 +8,20 @@ import { all, recovery } from "./faults.ts";
 
 const raft = `-w lin-kv --node-count 5 --concurrency 2n --rate 100 --disk ` +
   `${all} --nemesis-interval 2`;
-/** Two halves. */
+/** An even number of nodes, which can split into equal halves. */
 const evenRaft = raft.replace("--node-count 5", "--node-count 4");
-/** Nobody else has what is lost. */
+/** A single node, so that no replica can supply a lost entry. */
 const alone = `-w lin-kv --node-count 1 --concurrency 4 --rate 100 --disk ` +
   `--disk-latency 20 --nemesis kill --nemesis-interval 1 --time-limit 20`;
 const snapshots = `${raft} -- --snapshot-every 5`;
-/** A change of the members takes longer than who asks for it waits. */
+/**
+ * Slow disks, so that a membership change takes longer than its client's
+ * timeout.
+ */
 const members = "-w lin-kv --node-count 5 --concurrency 2n --rate 20 --disk " +
   "--disk-latency 700 --latency 20 --nemesis membership " +
   "--nemesis-interval 0.5 --time-limit 30 -- --election-timeout 3000";
-/** Leaders change while members do. */
+/** Leader changes during membership changes. */
 const changes = "-w lin-kv --node-count 3 --concurrency 2n --rate 20 --disk " +
   "--latency 50 --nemesis pause,membership --nemesis-interval 0.5 " +
   "--time-limit 60 -- --election-timeout 200";
@@ -30,9 +33,9 @@ const slowDisks = raft.replace("--disk", "--disk --disk-latency 100") +
  * because the sync of any later entry would hide a missing one.
  */
 const crashes = "-w lin-kv --node-count 3 --concurrency 2n --rate 2 --disk " +
-  "--disk-latency 100 --nemesis kill --nemesis-interval 0.3 --p-crash 0.5 " +
+  "--disk-latency 100 --nemesis kill --nemesis-interval 0.3 --p-process-crash 0.5 " +
   "--time-limit 60";
-/** Bit rot in logs that are short, so that it often hits the last record. */
+/** Disk corruption in short logs, where it often hits the last record. */
 const rot = "-w lin-kv --node-count 3 --concurrency 2n --rate 5 --disk " +
   "--nemesis kill --nemesis-interval 2 --p-corrupt 0.3 --time-limit 20 " +
   "-- --snapshot-every 2";
@@ -40,7 +43,7 @@ const rot = "-w lin-kv --node-count 3 --concurrency 2n --rate 5 --disk " +
 export const raftBugs: readonly Bug[] = [
   {
     name: "raft-ack-not-synced",
-    bug: "entries are acknowledged before they are on the disk",
+    bug: "entries are acknowledged before they are synced to disk",
     file: "lib/blocks/raft.ts",
     from: `    return this.#whenSaved(() => {
       if (this.#lostUpTo > 0`,
@@ -50,7 +53,7 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-change-early",
-    bug: "members change before an entry of the leader's term is committed",
+    bug: "membership changes before the leader commits an entry of its term",
     file: "lib/blocks/raft.ts",
     from: "await this.confirm(); // This also",
     to: "await this.#log.saved(); // This also",
@@ -58,7 +61,7 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-done-twice",
-    bug: "a write whose answer was lost is done again",
+    bug: "a write whose reply was lost is applied twice",
     file: "beyond/lin_kv.ts",
     from: "const answer = answers.get(number) ?? this.do(op);",
     to: "const answer = this.do(op);",
@@ -66,7 +69,7 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-elects-once",
-    bug: "nobody stands for election once there was a leader",
+    bug: "no node starts an election after the first term",
     file: "lib/blocks/raft.ts",
     from: "if (this.#silence < this.#electionTicks || isGone) return;",
     to: "if (this.#silence < ELECTION || isGone || this.#log.term > 0) return;",
@@ -75,7 +78,7 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-half-is-enough",
-    bug: "half of the members pass for a majority",
+    bug: "half of the members count as a majority",
     file: "lib/blocks/raft.ts",
     from: "return Math.floor(this.members.length / 2) + 1;",
     to: "return Math.ceil(this.members.length / 2);",
@@ -83,7 +86,7 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-install-not-synced",
-    bug: "a snapshot is acknowledged before it is on the disk",
+    bug: "a snapshot is acknowledged before it is synced to disk",
     file: "lib/blocks/raft.ts",
     from: `    return this.#whenSaved(() =>
       this.#node.send(from, appended({ term, round, match: index }))
@@ -95,7 +98,7 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-leader-counts-unsynced",
-    bug: "a leader counts itself before its own disk has the entry",
+    bug: "a leader counts its own copy of an entry before syncing it",
     file: "lib/blocks/raft.ts",
     from: "const index = this.#reached(this.#saved,",
     to: "const index = this.#reached(this.#log.last[0],",
@@ -103,7 +106,7 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-log-ends-before-snapshot",
-    bug: "a log that damage has cut short of its snapshot is used as it is",
+    bug: "a corrupt log that ends before its snapshot is not repaired",
     file: "lib/blocks/raft_log.ts",
     from:
       "if (snapshot && this.last[0] < snapshot.at[0]) this.install(snapshot);",
@@ -112,7 +115,7 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-read-before-its-term",
-    bug: "a new leader reads before it knows what is committed",
+    bug: "a new leader serves reads before it knows the commit index",
     file: "lib/blocks/raft.ts",
     from: "const at = Math.max(this.#commit, this.#first);",
     to: "const at = this.#commit;",
@@ -120,7 +123,8 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-read-without-a-quorum",
-    bug: "a read is answered without a round that a majority confirms",
+    bug:
+      "a leader serves reads without confirming its leadership with a majority",
     file: "lib/blocks/raft.ts",
     from: "const isReady = read.round <= round && read.index <= this.#applied;",
     to: "const isReady = read.index <= this.#applied + 0 * round;",
@@ -136,7 +140,7 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-says-it-later",
-    bug: "what was decided in a term is told, after the disk, in another",
+    bug: "a reply that waited for a disk sync is sent in a later term",
     file: "lib/blocks/raft.ts",
     from: "if (this.#log.term === term) then();",
     to: "if (this.#log.term >= term) then();",
@@ -144,7 +148,8 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-snapshot-not-restored",
-    bug: "a restart begins behind the snapshot, without what is in it",
+    bug:
+      "a restarted node skips its snapshot's entries without restoring the state",
     file: "lib/blocks/raft.ts",
     from: "this.#machine.restore(snapshot.state);",
     to: "",
@@ -152,7 +157,7 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-snapshot-without-sessions",
-    bug: "who starts from a snapshot does not know what was done",
+    bug: "a snapshot omits the sessions that deduplicate requests",
     file: "beyond/lin_kv.ts",
     from: "      sessions: sessions.map(",
     to: "      sessions: sessions.slice(0, 0).map(",
@@ -160,7 +165,7 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-two-changes",
-    bug: "a change of the members begins before the last one is committed",
+    bug: "a membership change starts before the previous change is committed",
     file: "lib/blocks/raft.ts",
     from:
       "if (this.#change !== undefined || this.#log.changedAt > this.#commit) {",
@@ -169,7 +174,7 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-vote-not-synced",
-    bug: "a vote is told before it is on the disk",
+    bug: "a vote is sent before it is synced to disk",
     file: "lib/blocks/raft.ts",
     from: `    return this.#whenSaved(() =>
       this.#node.send(from, voted({ term: this.#log.term, pre, granted }))
@@ -181,7 +186,7 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-votes-for-the-short",
-    bug: "a log that is behind gets votes",
+    bug: "a node votes for a candidate whose log is shorter than its own",
     file: "lib/blocks/raft.ts",
     from: "last[1] === lastTerm && last[0] >= index;",
     to: "last[1] === lastTerm;",

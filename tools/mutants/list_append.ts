@@ -7,7 +7,7 @@ import { type Bug } from "./bug.ts";
 import { all, noKills } from "./faults.ts";
 
 const lists = `-w txn-list-append --node-count 3 --concurrency 2n --rate 100`;
-/** Where each may be cut off, and a third of what nodes say is lost. */
+/** Flags that add partitions and 30% message loss. */
 const lossyLists = `${lists} --check-convergence ${noKills} --p-loss 0.3 ` +
   "--consistency-models read-committed -- --consistency read-committed";
 const registers = lists.replace("list-append", "rw-register");
@@ -15,7 +15,7 @@ const registers = lists.replace("list-append", "rw-register");
 export const listBugs: readonly Bug[] = [
   {
     name: "ladder-last-committer-wins",
-    bug: "a snapshot is taken for current though another wrote the same since",
+    bug: "a transaction commits despite a conflicting write since its snapshot",
     file: "beyond/list_append.ts",
     from: "let isConflict = snapshot === null;",
     to: "let isConflict: boolean = snapshot === null; snapshot ??= position;" +
@@ -25,7 +25,7 @@ export const listBugs: readonly Bug[] = [
   },
   {
     name: "ladder-reads-are-old",
-    bug: "reads do not take part in the log though strict ones are asked for",
+    bug: "strict-serializable reads use a snapshot instead of the log",
     file: "beyond/list_append.ts",
     from: "return serve(ordered().strictly);",
     to: "return serve(ordered().onSnapshot);",
@@ -33,7 +33,7 @@ export const listBugs: readonly Bug[] = [
   },
   {
     name: "ladder-effects-before-causes",
-    bug: "units are shown before those that they may depend on",
+    bug: "updates become visible before their causal dependencies",
     file: "beyond/list_append.ts",
     from: "every(([by, n]) => n <= (visible.get(by) ?? 0));",
     to: "every(([by, n]) => n < Infinity || visible.has(by));",
@@ -42,7 +42,7 @@ export const listBugs: readonly Bug[] = [
   },
   {
     name: "ladder-append-not-settled",
-    bug: "a list shows an append before it is known what comes before",
+    bug: "an append becomes visible before its position in the list is final",
     file: "beyond/list_append.ts",
     from: "stamp[0] >= horizon",
     to: "stamp[0] >= horizon + 5",
@@ -51,7 +51,7 @@ export const listBugs: readonly Bug[] = [
   },
   {
     name: "ladder-later-and-later",
-    bug: "who was cut off is told what it missed as late as it was cut off",
+    bug: "the retry backoff has no limit, so a long partition delays recovery",
     file: "beyond/list_append.ts",
     from: "max: MAX_GAP,",
     to: "",
@@ -59,7 +59,8 @@ export const listBugs: readonly Bug[] = [
   },
   {
     name: "ladder-register-goes-back",
-    bug: "of two writes to a register, the one that comes last stays",
+    bug:
+      "a register keeps the write that arrives last instead of the newest write",
     file: "beyond/list_append.ts",
     from: "compare(last, stamp) <= 0",
     to: "compare(last, stamp) < Infinity",
@@ -68,7 +69,7 @@ export const listBugs: readonly Bug[] = [
   },
   {
     name: "ladder-unheard-is-received",
-    bug: "a peer says that it has a unit that has not come",
+    bug: "a node acknowledges an update that it has not received",
     file: "beyond/list_append.ts",
     from: "count: receivedCounts.get(by) ?? 0",
     to: "count: 1 + (receivedCounts.get(by) ?? 0)",
@@ -76,7 +77,7 @@ export const listBugs: readonly Bug[] = [
   },
   {
     name: "ladder-units-twice",
-    bug: "units that come a second time count a second time",
+    bug: "duplicate updates are applied twice",
     file: "beyond/list_append.ts",
     from: "units.slice(Math.max(0, known - first))",
     to: "units.slice(0)",

@@ -8,7 +8,7 @@ import { type Replacement } from "./bug.ts";
 
 export const root = fileURLToPath(new URL("../..", import.meta.url));
 
-/** What a simulation needs, besides the programs in the root folder. */
+/** The files and folders that a simulation needs, besides the programs in the root folder. */
 const SOURCES: readonly string[] = [
   "deno.json",
   "deno.lock",
@@ -31,9 +31,10 @@ export function mutate(
   const parts = source.split(from);
   if (parts.length !== 2) {
     throw new Error(
-      `mutant ${name}: ${file} has ${
+      `mutant ${name}: the text to replace occurs ${
         parts.length - 1
-      } times, not once:\n${from}`,
+      } times in ${file}, ` +
+        `but must occur exactly once:\n${from}`,
     );
   }
   return parts.join(to);

@@ -16,7 +16,7 @@ const sessions = txn.replace(
 export const txnBugs: readonly Bug[] = [
   {
     name: "txn-own-writes-unread",
-    bug: "a transaction does not see what it has written itself",
+    bug: "a transaction does not see its own writes",
     file: "txn.ts",
     from: "else if (writes.has(key)) op[2] = writes.get(key);",
     to: "",
@@ -24,17 +24,18 @@ export const txnBugs: readonly Bug[] = [
   },
   {
     name: "txn-clock-stands",
-    bug: "the Lamport clock does not follow what is heard",
+    bug: "the Lamport clock ignores the timestamps that the node receives",
     file: "txn.ts",
     from: "clock = Math.max(clock, time[0]);",
     to: "",
-    // So few transactions meet that the right script passes as serializable.
+    // At this rate conflicts are so rare that the correct solution is
+    // serializable.
     flags: "-w txn-rw-register --node-count 3 --rate 2 --time-limit 40 " +
       "--consistency-models strong-session-serializable -- --interval 1",
   },
   {
     name: "txn-gap-merged",
-    bug: "a batch is merged though the one before was lost",
+    bug: "a batch is merged although the previous batch was lost",
     file: "txn.ts",
     from: "if (since > link.received) return reportGap(link, serial);",
     to: "",
@@ -42,7 +43,8 @@ export const txnBugs: readonly Bug[] = [
   },
   {
     name: "txn-any-incarnation",
-    bug: "the changes of a restarted node continue those from before its kill",
+    bug:
+      "changes from different incarnations of a node are treated as one sequence",
     file: "txn.ts",
     from: "if (since > link.received) return reportGap(link, serial);",
     to: "const all = links.get(src)!.map(({ received }) => received); " +
@@ -59,7 +61,7 @@ export const txnBugs: readonly Bug[] = [
   },
   {
     name: "txn-clock-restarts",
-    bug: "a restarted node's clock is behind that of its last life",
+    bug: "a restarted node's clock is behind that of its previous incarnation",
     file: "txn.ts",
     from: "clock = Math.max(clock, start * TICKS_PER_START);",
     to: "void start;",
@@ -67,7 +69,7 @@ export const txnBugs: readonly Bug[] = [
   },
   {
     name: "txn-last-arrival-wins",
-    bug: "of two writes the one that came last stays, on each node another",
+    bug: "each node keeps the write that arrives last, so the nodes diverge",
     file: "txn.ts",
     from: "if (old && !isAfter(time, old.time)) return;",
     to: "if (old?.time[1] === time[1] && !isAfter(time, old.time)) return;",
@@ -75,7 +77,7 @@ export const txnBugs: readonly Bug[] = [
   },
   {
     name: "txn-torn-batches",
-    bug: "one write of each batch is left out",
+    bug: "one write of each batch is skipped",
     file: "txn.ts",
     from: "for (const [key, value, time] of writes) write(key, value, time);",
     to: "for (const it of writes.slice(1)) write(...it);",
@@ -83,18 +85,18 @@ export const txnBugs: readonly Bug[] = [
   },
   {
     name: "txn-stores-nothing",
-    bug: "every read finds nothing",
+    bug: "writes are never stored",
     file: "txn.ts",
     from: "for (const [key, value] of writes) write(key, value, time);",
     to: "",
-    // fly.io's 6c, but for its rate.
+    // This is fly.io's challenge 6c with a lower rate.
     flags: "-w txn-rw-register --node-count 2 --rate 100 --time-limit 20 " +
       "--concurrency 2n --consistency-models read-committed " +
       "--availability total --nemesis partition",
   },
   {
     name: "txn-own-writes-late",
-    bug: "a transaction's writes are stored 100 ms after its answer",
+    bug: "a transaction's writes are stored 100 ms after its reply",
     file: "txn.ts",
     from: "for (const [key, value] of writes) write(key, value, time);",
     to:
@@ -103,7 +105,7 @@ export const txnBugs: readonly Bug[] = [
   },
   {
     name: "txn-halves",
-    bug: "the first write of a batch is seen 100 ms before the others",
+    bug: "the first write of a batch becomes visible 100 ms before the others",
     file: "txn.ts",
     from: "for (const [key, value, time] of writes) write(key, value, time);",
     to: "for (const it of writes.splice(0, 1)) write(...it); " +
@@ -112,7 +114,7 @@ export const txnBugs: readonly Bug[] = [
   },
   {
     name: "txn-last-lost",
-    bug: "a lost batch is noticed only when another follows",
+    bug: "a lost batch is detected only when another batch follows",
     file: "txn.ts",
     from: "if (isChosen) sendProgress(poll, currentLink(peer));",
     to: "",

@@ -11,7 +11,7 @@ const ids = `-w unique-ids --node-count 3 --rate 100 ${all}`;
 export const idsBugs: readonly Bug[] = [
   {
     name: "ids-without-incarnation",
-    bug: "a restarted node counts from the beginning",
+    bug: "a restarted node repeats its earlier IDs",
     file: "unique_ids.ts",
     from: "node.incarnation",
     to: "node.id",
@@ -19,7 +19,7 @@ export const idsBugs: readonly Bug[] = [
   },
   {
     name: "ids-without-node",
-    bug: "two nodes may count alike",
+    bug: "IDs omit the node, so two nodes can generate the same ID",
     file: "unique_ids.ts",
     from: "id: `${node.incarnation}-${++count}`,",
     to: "id: `${++count}`,",

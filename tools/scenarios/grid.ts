@@ -1,5 +1,5 @@
 /**
- * Settings under which scripts are measured, and what they come to.
+ * Defines the settings under which solutions are measured, and aggregates the results.
  *
  * @module
  */
@@ -15,11 +15,11 @@ import { type Subject } from "../subjects.ts";
 import { type SeedJob, type Verdict } from "../../workbench/search/verdict.ts";
 import { type Times } from "../../workbench/search/run_figures.ts";
 
-/** What a cluster has to bear. */
+/** One combination of latency, cluster size and fault. */
 export interface Setting {
-  /** Mean of a message between servers, in ms. */
+  /** The mean latency between servers, in ms. */
   readonly latency: number;
-  /** How latencies are spread around the mean. */
+  /** The latency distribution. */
   readonly spread: Spread;
   readonly nodes: number;
   readonly fault: Fault;
@@ -27,7 +27,7 @@ export interface Setting {
 
 export type Spread = "constant" | "uniform" | "exponential";
 
-/** The faults by name, each as flags. */
+/** The flags of each fault scenario. */
 const flagsOfFaults = {
   "none": "",
   "loss": "--p-loss 0.1",
@@ -40,7 +40,7 @@ const flagsOfFaults = {
 export type Fault = keyof typeof flagsOfFaults;
 export const faults = Object.keys(flagsOfFaults) as readonly Fault[];
 
-/** What holds where nothing else is said. */
+/** The baseline setting. */
 export const usual: Setting = {
   latency: 100,
   spread: "constant",
@@ -48,26 +48,28 @@ export const usual: Setting = {
   fault: "none",
 };
 
-/** A share below this is told. */
+/** The fraction of answered operations below which a result is flagged. */
 export const ENOUGH = 0.99;
 
-/** A latency in words. */
+/** Formats a latency. */
 export const ms = (value: number) => `${value.toLocaleString("en")} ms`;
 
-/** Operations a second, how long, s, and the mean time between faults, s. */
+/** The number of operations per second. */
 export const RATE = 50;
+/** The duration of a run, in seconds. */
 export const TIME_LIMIT = 20;
+/** The mean time between faults, in seconds. */
 export const NEMESIS_INTERVAL = 4;
 
-/** Which values each axis has. */
+/** The values to measure along each axis. */
 export interface Grid {
   readonly latencies: readonly number[];
   readonly spreads: readonly Spread[];
   readonly sizes: readonly number[];
   readonly faults: readonly Fault[];
-  /** At which latencies the faults are injected. */
+  /** The latencies at which each fault is measured. */
   readonly faultLatencies: readonly number[];
-  /** In which sizes all faults are injected. */
+  /** The cluster sizes at which the combination of all faults is measured. */
   readonly faultSizes: readonly number[];
 }
 
@@ -83,9 +85,12 @@ export const whole: Grid = {
 const key = ({ latency, spread, nodes, fault }: Setting) =>
   `${latency} ${spread} ${nodes} ${fault}`;
 
-/** All settings of a grid: three planes through the usual one, each once. */
+/**
+ * Returns the distinct settings of a grid. Each varies at most two axes from
+ * the baseline.
+ */
 export function settingsOf(grid: Grid): Setting[] {
-  const all = [
+  const settings = [
     ...grid.spreads.flatMap((spread) =>
       grid.latencies.map((latency) => ({ ...usual, latency, spread }))
     ),
@@ -101,10 +106,12 @@ export function settingsOf(grid: Grid): Setting[] {
       }))
       : [],
   ];
-  return [...new Map(all.map((it) => [key(it), it])).values()];
+  return [
+    ...new Map(settings.map((setting) => [key(setting), setting])).values(),
+  ];
 }
 
-/** A script under a setting, as a command line has it. */
+/** Returns the run of a solution under a setting. */
 export function runOf(subject: Subject, setting: Setting): SimulatedRun {
   const { latency, spread, nodes, fault } = setting;
   const { flags, nodeArguments = [] } = subject;
@@ -118,71 +125,76 @@ export function runOf(subject: Subject, setting: Setting): SimulatedRun {
   ]);
 }
 
-/** What a script came to under a setting, over some seeds. Times in ms. */
+/**
+ * A solution's results under one setting, aggregated over several seeds. Times
+ * are in ms.
+ */
 export interface Figures {
   readonly seeds: number;
-  /** In how many of them the promise was broken. */
+  /** The number of invalid runs. */
   readonly broken: number;
-  /** In how many too little happened to tell. */
+  /** The number of runs with an unknown verdict. */
   readonly unknown: number;
   /** The anomalies found. */
   readonly kinds: readonly string[];
-  /** The share that ended ok in the worst seed: what they all can promise. */
+  /** The fraction of operations that ended with `ok` in the worst run. */
   readonly ok: number;
-  /** The share that was answered; the mean. */
+  /** The mean fraction of operations that were answered. */
   readonly answered: number;
-  /** Between servers, services included, for each operation; the mean. */
+  /**
+   * The mean number of messages per operation between servers, including
+   * services.
+   */
   readonly messages: number;
   /**
-   * The middle of the seeds' medians, the highest of their other times. Absent
-   * if no operation ended ok.
+   * The median of the runs' medians and the maximum of their other quantiles. Absent if no operation ended with `ok`.
    */
   readonly latency?: Times;
   readonly stable?: Times;
-  /** Repeats the first seed that broke a promise. */
+  /** The command that reproduces the first invalid run. */
   readonly example?: string;
 }
 
 const mean = (values: readonly number[]) =>
-  values.reduce((sum, it) => sum + it, 0) / values.length;
+  values.reduce((sum, value) => sum + value, 0) / values.length;
 
-function together(
+function combineTimes(
   times: readonly (Times | undefined)[],
 ): Times | undefined {
-  const all = times.filter((it) => it !== undefined);
-  if (all.length === 0) return undefined;
+  const present = times.filter((entry) => entry !== undefined);
+  if (present.length === 0) return undefined;
   return {
-    median: median(all.map((latency) => latency.median)),
-    p99: Math.max(...all.map(({ p99 }) => p99)),
-    max: Math.max(...all.map(({ max }) => max)),
+    median: median(present.map((latency) => latency.median)),
+    p99: Math.max(...present.map(({ p99 }) => p99)),
+    max: Math.max(...present.map(({ max }) => max)),
   };
 }
 
-/** @throws {Error} a run has no figures: it broke off */
+/** Aggregates runs. Throws if a run was aborted and has no figures. */
 function figuresOf(
   ended: readonly (readonly [SimulatedRun, Verdict])[],
 ): Figures {
   const verdicts = ended.map(([, verdict]) => verdict);
-  const all = ended.map(([run, { figures, explanation }]) => {
+  const perRun = ended.map(([run, { figures, explanation }]) => {
     if (figures !== undefined) return figures;
     throw new Error(`${commandFor(run)}\n${explanation.join("\n")}`);
   });
   const broken = ended.filter(([, { valid }]) => valid === false);
   return {
-    seeds: all.length,
+    seeds: perRun.length,
     broken: broken.length,
     unknown: verdicts.filter(({ valid }) => valid === "unknown").length,
     kinds: [...new Set(broken.flatMap(([, { kinds }]) => kinds))].toSorted(),
-    ok: Math.min(...all.map((it) => it.ok)),
-    answered: mean(all.map((it) => it.answered)),
-    messages: mean(all.map((it) => it.messages)),
-    latency: together(all.map(({ latency }) => latency)),
-    stable: together(all.map(({ stable }) => stable)),
+    ok: Math.min(...perRun.map((run) => run.ok)),
+    answered: mean(perRun.map((run) => run.answered)),
+    messages: mean(perRun.map((run) => run.messages)),
+    latency: combineTimes(perRun.map(({ latency }) => latency)),
+    stable: combineTimes(perRun.map(({ stable }) => stable)),
     ...(broken.length > 0 && { example: commandOnPage(broken[0][0]) }),
   };
 }
 
-/** A script's figures under all settings that were run. */
+/** A solution's figures for every setting that was run. */
 export class Measured {
   readonly #cells = new Map<string, readonly [Setting, Figures]>();
 
@@ -190,7 +202,10 @@ export class Measured {
     this.#cells.set(key(setting), [setting, figures]);
   }
 
-  /** Undefined if that was not run. What is left out is as usual. */
+  /**
+   * Returns the figures for a setting, if it was run. Omitted fields default to
+   * the baseline.
+   */
   get(setting: Partial<Setting>): Figures | undefined {
     return this.#cells.get(key({ ...usual, ...setting }))?.[1];
   }
@@ -201,9 +216,9 @@ export class Measured {
 }
 
 /**
- * Runs all scripts under all settings.
+ * Runs every solution under every setting.
  *
- * @param ended told of each run
+ * @param ended called after each run
  */
 export async function measure<S extends Subject>(
   subjects: readonly S[],
@@ -230,7 +245,9 @@ export async function measure<S extends Subject>(
       }
     }
   }
-  const measured = new Map(subjects.map((it) => [it, new Measured()]));
+  const measured = new Map(
+    subjects.map((subject) => [subject, new Measured()]),
+  );
   let verdicts: [SimulatedRun, Verdict][] = [];
   for await (const [{ subject, setting, run }, verdict] of pool.all(jobs())) {
     ended(verdict.valid === false);

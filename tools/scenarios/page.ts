@@ -1,5 +1,5 @@
 /**
- * docs/data/scenarios.md.
+ * Renders docs/data/scenarios.md.
  *
  * @module
  */
@@ -19,7 +19,7 @@ import { type Times } from "../../workbench/search/run_figures.ts";
 import { type Subject } from "../subjects.ts";
 import { measuredAt } from "../measured_at.ts";
 
-/** Of a page, beside its figures. */
+/** The parameters of a measurement, which the page cites. */
 export interface About {
   readonly grid: Grid;
   readonly seeds: number;
@@ -28,25 +28,29 @@ export interface About {
 
 type Rows = ReadonlyMap<Subject, Measured>;
 
-const n = (value: number, digits = 0) =>
+const formatNumber = (value: number, digits = 0) =>
   value.toLocaleString("en", {
     maximumFractionDigits: digits,
     minimumFractionDigits: digits,
   });
 
-const percent = (share: number) => `${n(Math.floor(1000 * share) / 10, 1)}%`;
+const percent = (share: number) =>
+  `${formatNumber(Math.floor(1000 * share) / 10, 1)}%`;
 
 const code = (name: string) => `\`${name}\``;
 
-/** `3 of 6` seeds, if a promise was broken. */
+/** Formats the number of invalid runs, such as `3 of 6`, if there are any. */
 const verdict = ({ broken, seeds }: Figures) =>
   broken > 0 ? ` **✗ ${broken} of ${seeds}**` : "";
 
-/** A row for each spread of latencies, or one if they are all the same. */
+/**
+ * Renders a table with a row per solution and latency distribution. A solution
+ * whose rows are identical gets one row.
+ */
 function bySpread(
   rows: Rows,
   { latencies, spreads }: Grid,
-  cell: (it: Figures | undefined) => string,
+  cell: (figures: Figures | undefined) => string,
 ): string {
   return markdown(
     ["solution", "distribution", ...latencies.map(ms)],
@@ -64,21 +68,26 @@ function bySpread(
   );
 }
 
-const span = (it: Times | undefined) =>
-  it === undefined ? "-" : `${n(it.median)} / ${n(it.p99)}`;
+const span = (times: Times | undefined) =>
+  times === undefined
+    ? "-"
+    : `${formatNumber(times.median)} / ${formatNumber(times.p99)}`;
 
 function latencyTable(rows: Rows, grid: Grid): string {
-  const cell = (it: Figures | undefined) =>
-    it === undefined ? "-" : span(it.latency) +
-      (it.answered < ENOUGH ? `, ${percent(it.answered)}` : "") + verdict(it);
+  const cell = (figures: Figures | undefined) =>
+    figures === undefined ? "-" : span(figures.latency) +
+      (figures.answered < ENOUGH ? `, ${percent(figures.answered)}` : "") +
+      verdict(figures);
   return bySpread(rows, grid, cell);
 }
 
 function sizeTable(rows: Rows, { sizes, faultSizes }: Grid): string {
-  const cell = (it: Figures | undefined) =>
-    it === undefined ? "-" : `${n(it.messages, 1)}${verdict(it)}`;
+  const cell = (figures: Figures | undefined) =>
+    figures === undefined
+      ? "-"
+      : `${formatNumber(figures.messages, 1)}${verdict(figures)}`;
   return markdown(
-    ["solution", "faults", ...sizes.map((it) => `${it}`)],
+    ["solution", "faults", ...sizes.map((size) => `${size}`)],
     [...rows].flatMap(([{ name }, measured]) => [
       [
         code(name),
@@ -95,12 +104,12 @@ function sizeTable(rows: Rows, { sizes, faultSizes }: Grid): string {
 }
 
 function availabilityTable(rows: Rows, { faults }: Grid): string {
-  const cell = (it: Figures | undefined) =>
-    it === undefined
+  const cell = (figures: Figures | undefined) =>
+    figures === undefined
       ? "-"
-      : it.ok === 1
+      : figures.ok === 1
       ? "total"
-      : `${Math.floor(100 * it.ok) / 100}`;
+      : `${Math.floor(100 * figures.ok) / 100}`;
   return markdown(
     ["solution", ...faults],
     [...rows].map(([{ name }, measured]) => [
@@ -110,10 +119,15 @@ function availabilityTable(rows: Rows, { faults }: Grid): string {
   );
 }
 
-/** One seed of each script that broke a promise, and how to see it again. */
+/**
+ * Lists a command that reproduces one invalid run for each solution that had
+ * any.
+ */
 function examples(rows: Rows): string {
   const lines = [...rows].flatMap(([{ name }, measured]) => {
-    const broken = measured.all().find(([, it]) => it.example !== undefined);
+    const broken = measured.all().find(([, figures]) =>
+      figures.example !== undefined
+    );
     if (broken === undefined) return [];
     const [{ latency, nodes, fault }, { kinds, example }] = broken;
     return [
@@ -125,7 +139,7 @@ function examples(rows: Rows): string {
   return lines.join("\n") || "# none";
 }
 
-/** The page. Its pictures are in `pictures/scenarios/`. */
+/** Renders the page, which links to the charts in `pictures/scenarios/`. */
 export function pageOf(rows: Rows, about: About): string {
   const { grid, seeds, base } = about;
   return `# Scenarios

@@ -1,5 +1,5 @@
 /**
- * Pictures of scenarios, as SVG.
+ * Draws the charts of the scenarios page as SVG.
  *
  * @module
  */
@@ -13,14 +13,14 @@ import {
   type Measured,
 } from "./grid.ts";
 
-/** What is drawn: a name for each script, and its figures. */
+/** The data to draw: the name and the figures of each solution. */
 export type Drawn = readonly (readonly [name: string, measured: Measured])[];
 
 const ink = { text: "#24292f", quiet: "#6e7781", line: "#d8dee4" };
 const paper = "#ffffff";
 const colors = { main: "#0b5cad", other: "#c77700", wrong: "#cf222e" };
 const FONT = "system-ui, -apple-system, 'Segoe UI', Helvetica, sans-serif";
-/** The one type scale, in px. */
+/** The font sizes, in px. */
 const size = { title: 16, name: 12, small: 11 };
 
 const WIDTH = 960;
@@ -32,7 +32,7 @@ const render = (height: number, option: EChartsCoreOption): string =>
     ...option,
   }) + "\n";
 
-interface Word {
+interface Label {
   readonly text: string;
   readonly x: number;
   readonly y: number;
@@ -42,7 +42,7 @@ interface Word {
   readonly align?: "left" | "center" | "right";
 }
 
-const word = ({ text, x, y, color, fontSize, bold, align }: Word) => ({
+const textElement = ({ text, x, y, color, fontSize, bold, align }: Label) => ({
   type: "text" as const,
   x,
   y,
@@ -56,9 +56,9 @@ const word = ({ text, x, y, color, fontSize, bold, align }: Word) => ({
   },
 });
 
-/** A line of a panel. */
+/** A data series in a panel. */
 interface Line {
-  /** For the key above the panels. */
+  /** The name in the legend. */
   readonly name: string;
   readonly color: string;
   readonly type: "solid" | "dotted";
@@ -68,12 +68,12 @@ interface Line {
 
 interface Panels {
   readonly title: string;
-  /** What goes up, and what goes to the right. */
+  /** The subtitle, which describes the axes. */
   readonly about: string;
   readonly x: {
     readonly name: string;
     readonly values: readonly number[];
-    /** Which of them are written below. */
+    /** The values that get an axis label. */
     readonly shown: readonly number[];
   };
   readonly y: {
@@ -82,11 +82,13 @@ interface Panels {
     show(value: number): string;
   };
   readonly lines: readonly Line[];
-  /** A grey line to compare with. */
+  /** A gray reference line. */
   readonly guide: Omit<Line, "values" | "type" | "color" | "width"> & {
     at(x: number): number | undefined;
   };
-  /** What is said of a place on the first line, in the colour of what is wrong. */
+  /**
+   * Returns the warning label for a point on the first line, if it needs one.
+   */
   mark(measured: Measured, x: number): string | undefined;
   readonly markName: string;
 }
@@ -96,7 +98,7 @@ const PANEL = { width: 188, height: 112, gapX: 40, gapY: 56 };
 const LEFT = 62;
 const TOP = 154;
 
-/** One small panel a script, all on the same axes. */
+/** Draws one small panel for each solution, all with the same axes. */
 function drawPanels(drawn: Drawn, panels: Panels): string {
   const { title, about, x, y, lines, guide, mark, markName } = panels;
   const rows = Math.ceil(drawn.length / COLUMNS);
@@ -123,7 +125,7 @@ function drawPanels(drawn: Drawn, panels: Panels): string {
           lineDash: type === "dotted" ? [2, 3] : [],
         },
       },
-      word({ text: name, x: start + 28, y: 82, color }),
+      textElement({ text: name, x: start + 28, y: 82, color }),
     ];
   });
   const clamp = (value: number | undefined) =>
@@ -132,14 +134,25 @@ function drawPanels(drawn: Drawn, panels: Panels): string {
     values.map((value, n) => [x.values[n], value]);
   return render(TOP + rows * (PANEL.height + PANEL.gapY) + 4, {
     graphic: [
-      word({ text: title, x: LEFT, y: 30, fontSize: size.title, bold: true }),
+      textElement({
+        text: title,
+        x: LEFT,
+        y: 30,
+        fontSize: size.title,
+        bold: true,
+      }),
       ...keys,
-      word({ text: about, x: LEFT, y: 54, color: ink.quiet }),
-      word({ text: `○  ${markName}`, x: LEFT, y: 104, color: colors.wrong }),
+      textElement({ text: about, x: LEFT, y: 54, color: ink.quiet }),
+      textElement({
+        text: `○  ${markName}`,
+        x: LEFT,
+        y: 104,
+        color: colors.wrong,
+      }),
       ...drawn.flatMap(([name], i) => {
         const { left, top } = place(i);
         return [
-          word({
+          textElement({
             text: name,
             x: left,
             y: top - 12,
@@ -147,7 +160,7 @@ function drawPanels(drawn: Drawn, panels: Panels): string {
             fontSize: size.name,
           }),
           ...(i + COLUMNS >= drawn.length
-            ? [word({
+            ? [textElement({
               text: x.name,
               x: left + PANEL.width,
               color: ink.quiet,
@@ -248,21 +261,25 @@ function drawPanels(drawn: Drawn, panels: Panels): string {
   });
 }
 
-const percent = (share: number) => `${Math.floor(100 * share)} %`;
+const percent = (share: number) => `${Math.floor(100 * share)}%`;
 
-const unanswered = (it: Figures | undefined) =>
-  it !== undefined && it.answered < ENOUGH ? percent(it.answered) : undefined;
+const unanswered = (figures: Figures | undefined) =>
+  figures !== undefined && figures.answered < ENOUGH
+    ? percent(figures.answered)
+    : undefined;
 
-/** How long operations take, by the network's latency. */
+/** Draws operation latency against network latency. */
 export function drawLatency(drawn: Drawn, grid: Grid): string {
   const { latencies } = grid;
   return drawPanels(drawn, {
-    title: "Operation latency by network latency",
-    about: "y axis: time; x axis: mean latency between servers",
+    title: "Operation latency as network latency grows",
+    about: "y axis: operation latency; x axis: mean latency between servers",
     x: {
-      name: "mean latency, ms",
+      name: "mean latency (ms)",
       values: latencies,
-      shown: latencies.filter((it) => Number.isInteger(Math.log10(it))),
+      shown: latencies.filter((latency) =>
+        Number.isInteger(Math.log10(latency))
+      ),
     },
     y: {
       min: 1,
@@ -280,49 +297,49 @@ export function drawLatency(drawn: Drawn, grid: Grid): string {
         color: colors.main,
         type: "solid",
         width: 2,
-        values: (it) =>
-          latencies.map((at) => it.get({ latency: at })?.latency?.median),
+        values: (measured) =>
+          latencies.map((at) => measured.get({ latency: at })?.latency?.median),
       },
       {
         name: "99th percentile",
         color: colors.main,
         type: "dotted",
         width: 1.5,
-        values: (it) =>
-          latencies.map((at) => it.get({ latency: at })?.latency?.p99),
+        values: (measured) =>
+          latencies.map((at) => measured.get({ latency: at })?.latency?.p99),
       },
       {
-        name: "the same, exponential latencies",
+        name: "p99 with exponential latency",
         color: colors.other,
         type: "dotted",
         width: 1.5,
-        values: (it) =>
+        values: (measured) =>
           latencies.map((at) =>
-            it.get({ latency: at, spread: "exponential" })?.latency?.p99
+            measured.get({ latency: at, spread: "exponential" })?.latency?.p99
           ),
       },
       {
-        name: "median stable latency",
+        name: "median time to reach all nodes",
         color: "#2da44e",
         type: "solid",
         width: 1.5,
-        values: (it) =>
-          latencies.map((at) => it.get({ latency: at })?.stable?.median),
+        values: (measured) =>
+          latencies.map((at) => measured.get({ latency: at })?.stable?.median),
       },
     ],
     guide: { name: "two hops", at: (latency) => 2 * latency },
     mark: (measured, latency) => unanswered(measured.get({ latency })),
-    markName: "percentage answered, if below 99%",
+    markName: "percentage of operations answered, if below 99%",
   });
 }
 
-/** What operations cost, by the cluster's size. */
+/** Draws messages per operation against cluster size. */
 export function drawSize(drawn: Drawn, grid: Grid): string {
   const { sizes } = grid;
   return drawPanels(drawn, {
-    title: "Messages per operation by cluster size",
-    about: "y axis: messages per operation; x axis: " +
-      "nodes in the cluster",
+    title: "Message cost as the cluster grows",
+    about:
+      "y axis: messages per operation between servers; x axis: number of nodes",
     x: { name: "nodes", values: sizes, shown: sizes },
     y: {
       min: 0.1,
@@ -335,27 +352,30 @@ export function drawSize(drawn: Drawn, grid: Grid): string {
         color: colors.main,
         type: "solid",
         width: 2,
-        values: (it) => sizes.map((nodes) => it.get({ nodes })?.messages),
+        values: (measured) =>
+          sizes.map((nodes) => measured.get({ nodes })?.messages),
       },
       {
         name: "all faults",
         color: colors.other,
         type: "dotted",
         width: 1.5,
-        values: (it) =>
-          sizes.map((nodes) => it.get({ nodes, fault: "all" })?.messages),
+        values: (measured) =>
+          sizes.map((nodes) => measured.get({ nodes, fault: "all" })?.messages),
       },
     ],
     guide: {
-      name: "one to each other node",
+      name: "one message to each peer",
       at: (nodes) => nodes - 1 || undefined,
     },
     mark: (measured, nodes) => unanswered(measured.get({ nodes })),
-    markName: "percentage answered, if below 99%",
+    markName: "percentage of operations answered, if below 99%",
   });
 }
 
-/** From all to half: light to dark. */
+/**
+ * Returns a cell's color, from light for 100% answered to dark for 50% or less.
+ */
 function shade(answered: number): string {
   const depth = Math.min(1, Math.max(0, (1 - answered) / 0.5));
   const mix = (from: number, to: number) =>
@@ -363,7 +383,10 @@ function shade(answered: number): string {
   return `rgb(${mix(240, 11)},${mix(246, 92)},${mix(252, 173)})`;
 }
 
-/** Which share is answered, and where checks fail, under which faults. */
+/**
+ * Draws the percentage of operations answered under each fault and outlines the
+ * cells with invalid runs.
+ */
 export function drawFaults(drawn: Drawn, grid: Grid): string {
   const ROW = 26;
   const LABELS = 232;
@@ -378,23 +401,23 @@ export function drawFaults(drawn: Drawn, grid: Grid): string {
     row: number,
     fault: Fault,
     latency: number,
-    it: Figures,
+    figures: Figures,
   ) => {
     const x = left(faults.indexOf(fault), faultLatencies.indexOf(latency));
     const y = top + row * ROW;
-    const isDark = it.answered < 0.85;
+    const isDark = figures.answered < 0.85;
     return [
       {
         type: "rect" as const,
         silent: true,
         shape: { x, y, width: width - 2, height: ROW - 2, r: 2 },
         style: {
-          fill: shade(it.answered),
-          ...(it.broken > 0 && { stroke: colors.wrong, lineWidth: 2 }),
+          fill: shade(figures.answered),
+          ...(figures.broken > 0 && { stroke: colors.wrong, lineWidth: 2 }),
         },
       },
-      word({
-        text: `${Math.floor(100 * it.answered + 1e-9)}`,
+      textElement({
+        text: `${Math.floor(100 * figures.answered + 1e-9)}`,
         x: x + (width - 2) / 2,
         y: y + ROW / 2 - 1,
         align: "center",
@@ -404,27 +427,27 @@ export function drawFaults(drawn: Drawn, grid: Grid): string {
   };
   return render(top + drawn.length * ROW + 26, {
     graphic: [
-      word({
+      textElement({
         text: "Availability under faults",
         x: 26,
         y: 30,
         bold: true,
         fontSize: size.title,
       }),
-      word({
-        text: "percentage of operations answered, rounded down; 5 nodes",
+      textElement({
+        text: "percentage of operations answered, rounded down, with 5 nodes",
         x: 26,
         y: 58,
         color: ink.quiet,
       }),
-      word({
-        text: "▢ framed: checks failed",
+      textElement({
+        text: "▢ outlined: at least one invalid run",
         x: 470,
         y: 58,
         color: colors.wrong,
       }),
       ...faults.flatMap((fault, n) => [
-        word({
+        textElement({
           text: fault,
           x: left(n, 0),
           y: 88,
@@ -432,7 +455,7 @@ export function drawFaults(drawn: Drawn, grid: Grid): string {
           fontSize: size.name,
         }),
         ...faultLatencies.map((latency, m) =>
-          word({
+          textElement({
             text: latency.toLocaleString("en"),
             x: left(n, m) + (width - 2) / 2,
             y: 108,
@@ -441,9 +464,9 @@ export function drawFaults(drawn: Drawn, grid: Grid): string {
           })
         ),
       ]),
-      word({ text: "latency, ms", x: 26, y: 108, color: ink.quiet }),
+      textElement({ text: "latency (ms)", x: 26, y: 108, color: ink.quiet }),
       ...drawn.flatMap(([name, measured], row) => [
-        word({
+        textElement({
           text: name,
           x: 26,
           y: top + row * ROW + ROW / 2 - 1,
@@ -451,8 +474,10 @@ export function drawFaults(drawn: Drawn, grid: Grid): string {
         }),
         ...faults.flatMap((fault) =>
           faultLatencies.flatMap((latency) => {
-            const it = measured.get({ fault, latency });
-            return it === undefined ? [] : cell(row, fault, latency, it);
+            const figures = measured.get({ fault, latency });
+            return figures === undefined
+              ? []
+              : cell(row, fault, latency, figures);
           })
         ),
       ]),

@@ -1,47 +1,50 @@
 /**
- * The scripts that scenarios look at. A new script is a new row.
+ * The solutions that the scenarios measure. Each entry becomes a row in the tables.
  *
  * @module
  */
 import { type Subject } from "../subjects.ts";
 
-/** A script on the workload that it is for. */
-const on = (workload: string, program: string, flags = ""): Subject => ({
+/** Creates an entry that runs a program under a workload. */
+const solution = (workload: string, program: string, flags = ""): Subject => ({
   name: `${program.replace(/.*\//, "")}`,
   flags: `-w ${workload} --program ${program} ${flags}`.trim(),
 });
 
-/** The same with arguments for the node. */
-const told = (subject: Subject, ...nodeArguments: string[]): Subject => ({
+/** Returns a copy of an entry with arguments for the node program. */
+const withArguments = (
+  subject: Subject,
+  ...nodeArguments: string[]
+): Subject => ({
   ...subject,
   name: [subject.name, ...nodeArguments].join(" "),
   nodeArguments,
 });
 
-const broadcast = on("broadcast", "broadcast.ts");
-const linKv = on("lin-kv", "beyond/lin_kv.ts", "--disk");
+const broadcast = solution("broadcast", "broadcast.ts");
+const linKv = solution("lin-kv", "beyond/lin_kv.ts", "--disk");
 const CONVERGENCE = "--check-convergence";
 
 export const scripts: readonly Subject[] = [
-  on("echo", "echo.ts"),
-  on("unique-ids", "unique_ids.ts"),
+  solution("echo", "echo.ts"),
+  solution("unique-ids", "unique_ids.ts"),
   broadcast,
-  told(broadcast, "--max-wait", "0"),
-  told(broadcast, "--max-wait", "1000"),
-  told(broadcast, "--durable"),
+  withArguments(broadcast, "--max-wait", "0"),
+  withArguments(broadcast, "--max-wait", "1000"),
+  withArguments(broadcast, "--durable"),
   ...["g-counter", "pn-counter"].map((workload) => ({
-    ...on(workload, "counter.ts", CONVERGENCE),
+    ...solution(workload, "counter.ts", CONVERGENCE),
     name: `counter.ts, ${workload}`,
   })),
-  on("kafka", "kafka.ts", CONVERGENCE),
-  on(
+  solution("kafka", "kafka.ts", CONVERGENCE),
+  solution(
     "txn-rw-register",
     "txn.ts",
     `${CONVERGENCE} --consistency-models ` +
       "causal-cerone,strong-session-read-committed",
   ),
-  on("g-set", "beyond/g_set.ts"),
+  solution("g-set", "beyond/g_set.ts"),
   linKv,
-  told(linKv, "--election-timeout", "4000"),
-  on("txn-list-append", "beyond/list_append.ts", CONVERGENCE),
+  withArguments(linKv, "--election-timeout", "4000"),
+  solution("txn-list-append", "beyond/list_append.ts", CONVERGENCE),
 ];
