@@ -25,12 +25,12 @@ const network = "--p-loss 0.05 --p-duplicate 0.05 --latency 20 " +
 
 const faults = {
   "partition, pause": "--nemesis partition,pause",
-  "partition, pause, kill, but for what only victims knew":
+  "partition, pause, kill (except elements that only killed nodes had)":
     "--nemesis partition,pause,kill --forgive-victims",
 };
 
 for (const [name, flags] of Object.entries(faults)) {
-  Deno.test(`g_set: what was added is on all nodes after ${name}`, async () => {
+  Deno.test(`g_set: added elements reach every node after ${name}`, async () => {
     for (let seed = 0; seed < tries(20); seed++) {
       const result = await run(
         seed,
@@ -42,7 +42,7 @@ for (const [name, flags] of Object.entries(faults)) {
   });
 }
 
-Deno.test("g_set: who is cut off is served all the same", async () => {
+Deno.test("g_set: a partitioned node still serves its clients", async () => {
   for (let seed = 0; seed < tries(10); seed++) {
     const result = await run(
       seed,
@@ -55,7 +55,7 @@ Deno.test("g_set: who is cut off is served all the same", async () => {
 
 const state = message("state", { elements: array(json) });
 
-Deno.test("g_set: states make the same set in any order, however often each comes", async () => {
+Deno.test("g_set: merging states gives the same set despite reordering and duplication", async () => {
   const elements = fc.array(fc.constantFrom(0, "0", null, "a", { a: 1 }));
   const arrivals = fc.array(elements, { minLength: 1, maxLength: 5 }).chain(
     (states) =>
@@ -69,14 +69,14 @@ Deno.test("g_set: states make the same set in any order, however often each come
   await fc.assert(
     fc.asyncProperty(arrivals, async (orders) => {
       const sets = await Promise.all(orders.map(async (states) => {
-        const it = new TestCluster(gSet, { nodes: 2 });
-        await it.ready();
+        const cluster = new TestCluster(gSet, { nodes: 2 });
+        await cluster.ready();
         for (const elements of states) {
-          it.send("n1", "n0", state({ elements }).body);
-          await it.pass(1);
+          cluster.send("n1", "n0", state({ elements }).body);
+          await cluster.pass(1);
         }
-        const { value } = await it.call("n0", workloads["g-set"].read());
-        return value?.map((it) => JSON.stringify(it)).sort();
+        const { value } = await cluster.call("n0", workloads["g-set"].read());
+        return value?.map((element) => JSON.stringify(element)).sort();
       }));
       assert.deepEqual(sets[0], sets[1]);
     }),
@@ -84,31 +84,36 @@ Deno.test("g_set: states make the same set in any order, however often each come
   );
 });
 
-/** A set whose nodes tell each other something else than their union. */
-const twin =
-  (hear: (set: Set<unknown>, elements: readonly unknown[]) => void, last = 0) =>
-  (node: Node): void => {
-    const set = new Set<unknown>();
-    node.on(state, ({ elements }) => hear(set, elements));
-    node.onInit(() => {
-      node.every(500, () => {
-        const elements = [...set].slice(-last);
-        node.send(node.pick(node.peers), state({ elements }));
-      });
+/**
+ * Creates a set node with a custom merge function. If `last` is positive, the
+ * node gossips only that many of its newest elements.
+ */
+const twin = (
+  merge: (set: Set<unknown>, elements: readonly unknown[]) => void,
+  last = 0,
+) =>
+(node: Node): void => {
+  const set = new Set<unknown>();
+  node.on(state, ({ elements }) => merge(set, elements));
+  node.onInit(() => {
+    node.every(500, () => {
+      const elements = [...set].slice(-last);
+      node.send(node.pick(node.peers), state({ elements }));
     });
-    node.serve("g-set", {
-      add({ element }) {
-        set.add(element);
-        return { type: "add_ok" };
-      },
-      read: () => ({ type: "read_ok", value: [...set] }),
-    });
-  };
+  });
+  node.serve("g-set", {
+    add({ element }) {
+      set.add(element);
+      return { type: "add_ok" };
+    },
+    read: () => ({ type: "read_ok", value: [...set] }),
+  });
+};
 
 const union = (set: Set<unknown>, elements: readonly unknown[]) =>
-  elements.forEach((it) => set.add(it));
+  elements.forEach((element) => set.add(element));
 
-Deno.test("g_set: a set that takes the newest state for its own is caught, and one that tells its newest elements once", async () => {
+Deno.test("g_set: the checker catches a node that overwrites its state or gossips only its newest elements", async () => {
   const replaced = twin((set, elements) => {
     set.clear();
     union(set, elements);

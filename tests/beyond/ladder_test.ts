@@ -1,6 +1,6 @@
 /**
- * The claims of docs/data/ladder.md, on a small scale: `deno task ladder` writes the
- * page, with a thousand seeds each.
+ * Checks the claims of docs/data/ladder.md with a few seeds. `deno task ladder`
+ * generates that page from a thousand seeds per claim.
  */
 import assert from "node:assert/strict";
 import listAppend from "../../beyond/list_append.ts";
@@ -16,7 +16,7 @@ const page = Deno.readTextFileSync(
 
 for (const claim of claims) {
   const { rung, workload, keeps, breaks } = claim;
-  Deno.test(`ladder: ${rung}, ${workload}: ${keeps} holds under all faults`, async () => {
+  Deno.test(`ladder: ${rung}, ${workload}: satisfies ${keeps} under all faults`, async () => {
     for (const seed of triedOf(["test/1", "test/2"])) {
       const run = runOf(claim, keeps, seed);
       const { valid, explanation } = await simulate(run, listAppend);
@@ -25,7 +25,7 @@ for (const claim of claims) {
   });
 
   if (breaks === undefined) continue;
-  Deno.test(`ladder: ${rung}, ${workload}: the page's seed shows that it is not ${breaks}`, async () => {
+  Deno.test(`ladder: ${rung}, ${workload}: the documented seed violates ${breaks}`, async () => {
     const title = `### ${rung} is weaker than ${breaks} (${workload})`;
     const [, section = ""] = page.split(`${title}\n`);
     const [, command = ""] = /\n```sh\n(.*)\n```/.exec(section) ?? [];
@@ -35,24 +35,24 @@ for (const claim of claims) {
     assert.deepEqual(
       run,
       runOf(claim, breaks, run.seed),
-      "stale: write it anew",
+      "the page is out of date; run `deno task ladder`",
     );
     const result = await simulate(run, listAppend);
     assert.equal(result.valid, false);
-    assert.ok(kindsOf(result).includes(anomaly), `${anomaly} is not there`);
+    assert.ok(kindsOf(result).includes(anomaly), `${anomaly} was not found`);
   });
 }
 
-Deno.test("ladder: a node that is cut off from all answers where theory allows it", async () => {
+Deno.test("ladder: an isolated node stays available if its consistency model allows it", async () => {
   for (const claim of claims) {
     const share = await answered(claim, true);
-    const isOfLists = claim.workload === "txn-list-append";
+    const isListAppend = claim.workload === "txn-list-append";
     const expected = claim.rung === "strict-serializable"
       ? 0
-      : claim.rung === "causal" && isOfLists ||
+      : claim.rung === "causal" && isListAppend ||
           claim.keeps === "serializable" ||
           claim.rung === "snapshot-isolation"
-      ? 0.5 // reads, from the node's own copy
+      ? 0.5 // Only reads succeed, because they use the node's local copy.
       : 1;
     assert.equal(share, expected, `${claim.rung}, ${claim.workload}`);
   }

@@ -22,7 +22,7 @@ const scans = [
   Symbol.iterator,
 ] as const;
 
-/** Counts the steps of some work as the total length of the arrays it scans. */
+/** Runs `work` and returns the total length of the arrays that it scans. */
 async function countSteps(work: () => Promise<void>): Promise<number> {
   const prototype: object = Array.prototype;
   const originals = scans.map((name) => Reflect.get(prototype, name));
@@ -41,7 +41,10 @@ async function countSteps(work: () => Promise<void>): Promise<number> {
   return steps;
 }
 
-/** Writes at n1 while n2 cannot hear n0, on whose write they all depend. */
+/**
+ * Builds a backlog at n2 by writing at n1 while n2 is missing a write from n0
+ * that those writes depend on.
+ */
 async function buildBacklog(model: string, f: string, size: number) {
   const cluster = await start(model);
   const run = (id: string, op: unknown[]) =>

@@ -2,18 +2,21 @@ import assert from "node:assert/strict";
 import listAppend from "../../beyond/list_append.ts";
 import { type Answer, TestCluster } from "../../workbench/testing.ts";
 
-/** Nodes that all have settled in, and what transactions read there. */
-async function cluster(consistency: string) {
-  const it = new TestCluster(listAppend, {
+/**
+ * Starts a three-node cluster and returns it with a function that runs a
+ * transaction on a node.
+ */
+async function startCluster(consistency: string) {
+  const cluster = new TestCluster(listAppend, {
     nodes: 3,
     latency: 5,
     args: ["--consistency", consistency],
   });
-  await it.ready();
-  await it.pass(500);
+  await cluster.ready();
+  await cluster.pass(500);
   const run = (id: string, ...txn: readonly (readonly unknown[])[]) =>
-    it.request(id, { type: "txn", txn });
-  return { it, run };
+    cluster.request(id, { type: "txn", txn });
+  return { cluster, run };
 }
 
 const values = ({ replies: [reply] }: Answer) => {
@@ -21,38 +24,42 @@ const values = ({ replies: [reply] }: Answer) => {
   return reply.txn.map(([, , value]) => value);
 };
 
-const lower = ["read-uncommitted", "read-committed", "monotonic-atomic-view"];
+const weakModels = [
+  "read-uncommitted",
+  "read-committed",
+  "monotonic-atomic-view",
+];
 
-for (const model of [...lower, "causal"]) {
-  Deno.test(`list_append: ${model}, a node that is cut off from all answers at once`, async () => {
-    const { it, run } = await cluster(model);
-    it.partition(["n0"], ["n1", "n2", "lin-kv"]);
+for (const model of [...weakModels, "causal"]) {
+  Deno.test(`list_append: ${model}, an isolated node replies immediately`, async () => {
+    const { cluster, run } = await startCluster(model);
+    cluster.partition(["n0"], ["n1", "n2", "lin-kv"]);
     const answer = run("n0", ["w", "x", 1], ["r", "x", null]);
-    await it.pass(1);
+    await cluster.pass(1);
     assert.deepEqual(values(answer), [1, 1]);
-    it.heal();
-    await it.pass(5000);
+    cluster.heal();
+    await cluster.pass(5000);
     const others = run("n2", ["r", "x", null]);
-    await it.pass(1);
+    await cluster.pass(1);
     assert.deepEqual(values(others), [1]);
   });
 }
 
-for (const model of lower) {
-  Deno.test(`list_append: ${model}, a list shows appends of two sides in one order, once these hear each other`, async () => {
-    const { it, run } = await cluster(model);
-    it.partition(["n0"], ["n1", "n2"]);
+for (const model of weakModels) {
+  Deno.test(`list_append: ${model}, appends on both sides of a partition converge to one order after it heals`, async () => {
+    const { cluster, run } = await startCluster(model);
+    cluster.partition(["n0"], ["n1", "n2"]);
     const answers = [
       run("n0", ["append", "x", 1], ["r", "x", null]),
       run("n1", ["append", "x", 2], ["r", "x", null]),
     ];
-    await it.pass(1000);
-    // Whose is the first nobody knows yet.
+    await cluster.pass(1000);
+    // The order of the two appends is still undecided, so neither is visible.
     assert.deepEqual(answers.map(values), [[1, null], [2, null]]);
-    it.heal();
-    await it.pass(5000);
-    const reads = it.ids.map((id) => run(id, ["r", "x", null]));
-    await it.pass(1);
+    cluster.heal();
+    await cluster.pass(5000);
+    const reads = cluster.ids.map((id) => run(id, ["r", "x", null]));
+    await cluster.pass(1);
     const [[list], ...others] = reads.map(values);
     assert.deepEqual([...list].sort(), [1, 2]);
     for (const other of others) assert.deepEqual(other, [list]);
@@ -62,77 +69,80 @@ for (const model of lower) {
 for (
   const model of ["snapshot-isolation", "serializable", "strict-serializable"]
 ) {
-  Deno.test(`list_append: ${model}, what was acknowledged survives the kill of all nodes`, async () => {
-    const { it, run } = await cluster(model);
-    const written = it.ids.map((id) =>
+  Deno.test(`list_append: ${model}, acknowledged writes survive a restart of all nodes`, async () => {
+    const { cluster, run } = await startCluster(model);
+    const written = cluster.ids.map((id) =>
       run(id, ["append", "x", id], ["w", id, 1])
     );
-    await it.pass(500);
+    await cluster.pass(500);
     written.forEach(values);
-    for (const id of it.ids) it.kill(id);
-    for (const id of it.ids) it.start(id);
-    await it.pass(2000);
+    for (const id of cluster.ids) cluster.kill(id);
+    for (const id of cluster.ids) cluster.start(id);
+    await cluster.pass(2000);
     const read = run("n1", ["r", "x", null], ["r", "n0", null]);
-    await it.pass(500);
+    await cluster.pass(500);
     const [list, register] = values(read);
-    assert.deepEqual([...list].sort(), it.ids);
+    assert.deepEqual([...list].sort(), cluster.ids);
     assert.equal(register, 1);
   });
 }
 
-Deno.test("list_append: of two transactions on one snapshot that write the same, the later one runs on a newer snapshot", async () => {
-  const { it, run } = await cluster("snapshot-isolation");
+Deno.test("list_append: after a write conflict, the later transaction is retried on a newer snapshot", async () => {
+  const { cluster, run } = await startCluster("snapshot-isolation");
   const both = ["n0", "n1"].map((id) =>
     run(id, ["r", "x", null], ["append", "x", id])
   );
-  await it.pass(500);
+  await cluster.pass(500);
   const seen = both.map((answer) => values(answer)[0]);
-  assert.ok(seen.includes(null), "one is the first");
-  assert.ok(seen.some(Array.isArray), "the other has seen it");
+  assert.ok(seen.includes(null), "the first transaction reads no list");
+  assert.ok(seen.some(Array.isArray), "the second reads the first's append");
 });
 
-Deno.test("list_append: snapshots allow write skew, a serial order does not", async () => {
+Deno.test("list_append: snapshot isolation allows write skew, but serializability does not", async () => {
   for (const model of ["snapshot-isolation", "serializable"]) {
-    const { it, run } = await cluster(model);
+    const { cluster, run } = await startCluster(model);
     const both = [
       run("n0", ["r", "x", null], ["w", "y", 1]),
       run("n1", ["r", "y", null], ["w", "x", 1]),
     ];
-    await it.pass(500);
+    await cluster.pass(500);
     const seen = both.map((answer) => values(answer)[0]);
-    const isSkewed = seen.every((it) => it === null);
+    const isSkewed = seen.every((value) => value === null);
     assert.equal(isSkewed, model === "snapshot-isolation", `${seen}`);
   }
 });
 
-for (const model of lower) {
-  Deno.test(`list_append: ${model}, whoever shows an append has said what the others wait for`, async () => {
-    const { it, run } = await cluster(model);
-    // What n1 hears of n0 and n2 lets it show all, before it has said anything.
+for (const model of weakModels) {
+  Deno.test(`list_append: ${model}, a node without writes does not keep its peers from exposing appends`, async () => {
+    const { cluster, run } = await startCluster(model);
+    // Messages from n0 and n2 let n1 expose every append before it has sent
+    // anything. The other two nodes still need to hear from n1.
     for (let element = 1; element <= 40; element++) {
       run(element % 2 === 0 ? "n2" : "n0", ["append", "x", element]);
-      await it.pass(element % 3);
+      await cluster.pass(element % 3);
     }
-    await it.pass(10_000);
-    const [first, ...reads] = it.ids.map((id) => run(id, ["r", "x", null]));
-    await it.pass(1);
+    await cluster.pass(10_000);
+    const [first, ...reads] = cluster.ids.map((id) =>
+      run(id, ["r", "x", null])
+    );
+    await cluster.pass(1);
     assert.equal(values(first)[0].length, 40);
     for (const read of reads) assert.deepEqual(values(read), values(first));
   });
 }
 
-for (const model of [...lower, "causal"]) {
-  Deno.test(`list_append: ${model}, whoever was cut off for long has all soon after`, async () => {
-    const { it, run } = await cluster(model);
-    it.partition(["n0"], ["n1"], ["n2"]);
-    const written = it.ids.map((id) => run(id, ["w", id, 1]));
-    await it.pass(20_000);
+for (const model of [...weakModels, "causal"]) {
+  Deno.test(`list_append: ${model}, nodes catch up soon after a long partition heals`, async () => {
+    const { cluster, run } = await startCluster(model);
+    cluster.partition(["n0"], ["n1"], ["n2"]);
+    const written = cluster.ids.map((id) => run(id, ["w", id, 1]));
+    await cluster.pass(20_000);
     written.forEach(values);
-    it.heal();
-    await it.pass(1100);
-    const keys = it.ids.map((id) => ["r", id, null]);
-    const reads = it.ids.map((id) => run(id, ...keys));
-    await it.pass(1);
+    cluster.heal();
+    await cluster.pass(1100);
+    const keys = cluster.ids.map((id) => ["r", id, null]);
+    const reads = cluster.ids.map((id) => run(id, ...keys));
+    await cluster.pass(1);
     for (const read of reads) assert.deepEqual(values(read), [1, 1, 1]);
   });
 }

@@ -1,7 +1,7 @@
 /**
- * One-line bugs in Raft that clients hardly ever see, and who notices them: the
- * properties after every event, a restart between two votes, a golden trace.
- * Those that clients see are among the mutants (docs/data/mutants.md).
+ * Plants one-line Raft bugs that clients rarely observe and checks that each is
+ * detected by the invariants, a targeted scenario or a golden trace. Bugs that
+ * clients do observe are covered by the mutants (docs/data/mutants.md).
  */
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
@@ -16,16 +16,18 @@ const root = fileURLToPath(new URL("../..", import.meta.url));
 
 type LinKv = typeof linKv;
 
-/** A copy of the project's scripts, and its lin_kv.ts. */
+/**
+ * A temporary copy of the sources and the `lin_kv.ts` program loaded from it.
+ */
 interface Copy {
   readonly folder: string;
   readonly program: LinKv;
 }
 
-/** What is wrong; undefined: nothing was noticed. */
-type Judge = (copy: Copy) => Promise<string | undefined>;
+/** A check that returns a description of the bug it found, or undefined. */
+type Detector = (copy: Copy) => Promise<string | undefined>;
 
-const watched = (flags: string): Judge => async ({ program }) => {
+const checkInvariants = (flags: string): Detector => async ({ program }) => {
   for (let seed = 1; seed <= 40; seed++) {
     const run = await runOf(program, `${seed}`, flags);
     if (kindsOf(run).includes("invariant-raft")) {
@@ -35,20 +37,23 @@ const watched = (flags: string): Judge => async ({ program }) => {
   return undefined;
 };
 
-/** The properties after every event of runs with elections without an end. */
-const elections = watched(
+/** Checks the invariants after every event of runs with constant elections. */
+const elections = checkInvariants(
   "--node-count 5 --rate 50 --time-limit 10 --latency 60 --p-duplicate 0.05 " +
     "--latency-dist exponential --nemesis partition,kill " +
     "--nemesis-interval 0.2 -- --election-timeout 60",
 );
-/** The same, and old snapshots come late. */
-const snapshots = watched(
+/** Checks the invariants in runs where old snapshots arrive late. */
+const snapshots = checkInvariants(
   "--node-count 5 --rate 100 --time-limit 10 --latency 60 --p-loss 0.05 " +
     "--p-duplicate 0.1 --latency-dist exponential --nemesis partition,kill " +
     "--nemesis-interval 0.3 -- --election-timeout 100 --snapshot-every 5",
 );
-/** A server that has voted is killed as soon as it has said so, and asked again. */
-const askedTwice: Judge = async ({ program }) => {
+/**
+ * Kills a server right after it grants a vote, then requests a second vote in
+ * the same term.
+ */
+const askedTwice: Detector = async ({ program }) => {
   const cluster = new TestCluster((node) => program(node), {
     nodes: 3,
     latency: 10,
@@ -59,7 +64,7 @@ const askedTwice: Judge = async ({ program }) => {
   const granted: string[] = [];
   cluster.isLost = (_, dest, { type, granted: isGranted }) => {
     if (type === "voted" && isGranted === true) granted.push(dest);
-    return true; // the test alone speaks with n0
+    return true; // Drop all traffic, so that only the test talks to n0.
   };
   await cluster.pass(50);
   const ask = (candidate: string) =>
@@ -84,8 +89,11 @@ const askedTwice: Judge = async ({ program }) => {
 const remove = (id: string): string =>
   JSON.stringify({ type: "remove_member", node_id: id });
 
-/** A leader whose own term has nothing committed is asked to remove a server. */
-const changedEarly: Judge = async ({ program }) => {
+/**
+ * Asks a leader to remove a server before it has committed an entry in its
+ * term.
+ */
+const changedEarly: Detector = async ({ program }) => {
   const cluster = new TestCluster((node) => program(node), {
     nodes: 3,
     latency: 10,
@@ -109,8 +117,8 @@ const changedEarly: Judge = async ({ program }) => {
   return found;
 };
 
-/** A cluster that has a leader. */
-async function led(
+/** Starts a cluster and waits until it has a leader. */
+async function startWithLeader(
   program: LinKv,
   nodes: number,
 ): Promise<{ cluster: TestCluster; leader: string; others: string[] }> {
@@ -127,13 +135,17 @@ async function led(
     return false;
   };
   await cluster.pass(4000);
-  return { cluster, leader, others: cluster.ids.filter((it) => it !== leader) };
+  return { cluster, leader, others: cluster.ids.filter((id) => id !== leader) };
 }
 
-/** A leader is asked to remove two servers at once. */
-const changedTwice: Judge = async ({ program }) => {
-  // Without these two the leader's round is confirmed as early.
-  const { cluster, leader, others: [, , one, two] } = await led(program, 5);
+/** Asks a leader to remove two servers concurrently. */
+const changedTwice: Detector = async ({ program }) => {
+  // Remove the last two followers, because the leader can confirm its
+  // leadership just as quickly without them.
+  const { cluster, leader, others: [, , one, two] } = await startWithLeader(
+    program,
+    5,
+  );
   const answers = [one, two].map((id) => cluster.request(leader, remove(id)));
   await cluster.pass(500);
   const types = answers.map(({ replies: [reply] }) => reply?.type);
@@ -141,21 +153,29 @@ const changedTwice: Judge = async ({ program }) => {
   return types.includes("error") ? undefined : "two changes at a time";
 };
 
-/** A leader stands still while it removes a server, and another is elected. */
-const changedLate: Judge = async ({ program }) => {
-  const { cluster, leader, others: [one] } = await led(program, 3);
+/**
+ * Pauses a leader during a membership change until another leader is elected.
+ */
+const changedLate: Detector = async ({ program }) => {
+  const { cluster, leader, others: [one] } = await startWithLeader(program, 3);
   cluster.request(leader, remove(one));
-  await cluster.pass(15); // the answers to its round are under way
+  await cluster.pass(15); // The replies to its heartbeats are now in flight.
   cluster.pause(leader);
   await cluster.pass(4000);
   cluster.resume(leader);
   await cluster.pass(1000);
-  return undefined; // the cluster's invariants have seen it all
+  return undefined; // The cluster throws if an invariant is violated.
 };
 
-/** Two of four are removed, and all are killed: the other two need nobody else. */
-const restarted: Judge = async ({ program }) => {
-  const { cluster, leader, others: [one, two, three] } = await led(program, 4);
+/**
+ * Removes two of four servers and kills all four. After a restart, the two
+ * remaining members must form a quorum.
+ */
+const restarted: Detector = async ({ program }) => {
+  const { cluster, leader, others: [one, two, three] } = await startWithLeader(
+    program,
+    4,
+  );
   for (const id of [one, two]) {
     cluster.request(leader, remove(id));
     await cluster.pass(500);
@@ -173,14 +193,14 @@ const restarted: Judge = async ({ program }) => {
   return replies[0]?.value === 2 ? undefined : `${replies[0]?.text}`;
 };
 
-const traced = (file: string): Judge => async ({ folder }) => {
+const compareTrace = (file: string): Detector => async ({ folder }) => {
   const text = await Deno.readTextFile(`${root}/tests/golden/${file}`);
   const played = await play(text.replace(
     /^cluster (\S+)/m,
     (_, path) => `cluster ${folder}/${path}`,
   ));
   const isSame = played.replace(`${folder}/`, "") === text;
-  return isSame ? undefined : `${file} is another`;
+  return isSame ? undefined : `the trace differs from ${file}`;
 };
 
 interface Bug {
@@ -188,12 +208,12 @@ interface Bug {
   readonly file: string;
   readonly from: string;
   readonly to: string;
-  readonly noticed: Judge;
+  readonly noticed: Detector;
 }
 
 const bugs: readonly Bug[] = [
   {
-    name: "a vote is told before it is on the disk",
+    name: "a vote is sent before it is persisted",
     file: "lib/blocks/raft.ts",
     from: `    return this.#whenSaved(() =>
       this.#node.send(from, voted({ term: this.#log.term, pre, granted }))
@@ -205,7 +225,7 @@ const bugs: readonly Bug[] = [
     noticed: askedTwice,
   },
   {
-    name: "a restarted server does not know whom it has voted for",
+    name: "a restarted server forgets its vote",
     file: "lib/blocks/raft_log.ts",
     from: "[this.#term, this.#vote, this.#lives] = [term, vote, lives + 1];",
     to:
@@ -213,7 +233,7 @@ const bugs: readonly Bug[] = [
     noticed: askedTwice,
   },
   {
-    name: "a server votes for everyone who asks in a term",
+    name: "a server votes for several candidates in one term",
     file: "lib/blocks/raft.ts",
     from: "(vote === undefined || vote === from);",
     to: "(vote === undefined || vote !== this.#node.id);",
@@ -225,31 +245,32 @@ const bugs: readonly Bug[] = [
     from:
       "if (index <= this.#commit || this.#log.termAt(index) !== this.#log.term) {",
     to: "if (index <= this.#commit) {",
-    noticed: traced("raft_figure8.txt"),
+    noticed: compareTrace("raft_figure8.txt"),
   },
   {
-    name: "an old append cuts off entries that came after it",
+    name: "a delayed append truncates newer entries",
     file: "lib/blocks/raft.ts",
     from: "const same = fresh.findIndex((entry, i) =>",
     to: "const same = fresh.findIndex((entry, i) => true ||",
     noticed: elections,
   },
   {
-    name: "entries are taken behind one that the leader does not have",
+    name:
+      "entries are accepted after an entry that conflicts with the leader's",
     file: "lib/blocks/raft.ts",
     from: "if (skipped === 0 && log.termAt(index) !== prev[1]) {",
     to: "if (skipped === 0 && log.termAt(index) === undefined) {",
     noticed: elections,
   },
   {
-    name: "a pre-vote passes for a vote",
+    name: "a pre-vote is counted as a vote",
     file: "lib/blocks/raft.ts",
     from: 'if (this.#role !== "candidate" || pre !== this.#isPreVote) return;',
     to: 'if (this.#role !== "candidate") return;',
     noticed: elections,
   },
   {
-    name: "an old snapshot takes the place of a newer log",
+    name: "an old snapshot replaces a newer log",
     file: "lib/blocks/raft.ts",
     from: "if (index > this.#commit) {\n      this.#log.install",
     to: "if (index > 0) {\n      this.#log.install",
@@ -270,7 +291,7 @@ const bugs: readonly Bug[] = [
     noticed: changedEarly,
   },
   {
-    name: "two changes of the members are made at a time",
+    name: "two membership changes run concurrently",
     file: "lib/blocks/raft.ts",
     from:
       "if (this.#change !== undefined || this.#log.changedAt > this.#commit)",
@@ -278,7 +299,7 @@ const bugs: readonly Bug[] = [
     noticed: changedTwice,
   },
   {
-    name: "a change of the members goes on after its leader was deposed",
+    name: "a membership change continues after its leader is deposed",
     file: "lib/blocks/raft.ts",
     from: "if (leadership !== this.#leadership) throw noLeader();",
     to: `if (leadership !== this.#leadership) {
@@ -287,15 +308,18 @@ const bugs: readonly Bug[] = [
     noticed: changedLate,
   },
   {
-    name: "a leader that was removed goes on",
+    name: "a removed leader does not step down",
     file: "lib/blocks/raft.ts",
     from: "(4.2.2).\n    this.#follow(this.#log.term);",
     to: "(4.2.2).",
-    noticed: traced("raft_members.txt"),
+    noticed: compareTrace("raft_members.txt"),
   },
 ];
 
-/** Plants a bug, if there is one, in a copy of what lin_kv.ts needs. */
+/**
+ * Copies the sources that `lin_kv.ts` needs and plants `bug` in the copy, if
+ * given.
+ */
 async function copyOf(bug?: Bug): Promise<Copy> {
   const folder = await Deno.makeTempDir({ prefix: "raft-" });
   for (const name of ["lib", "beyond"]) {
@@ -304,7 +328,11 @@ async function copyOf(bug?: Bug): Promise<Copy> {
   if (bug !== undefined) {
     const path = `${folder}/${bug.file}`;
     const parts = (await Deno.readTextFile(path)).split(bug.from);
-    assert.equal(parts.length, 2, `${bug.file} has it once: ${bug.from}`);
+    assert.equal(
+      parts.length,
+      2,
+      `${bug.file} must contain exactly one: ${bug.from}`,
+    );
     await Deno.writeTextFile(path, parts.join(bug.to));
   }
   const { default: program }: { default: LinKv } = await import(
@@ -319,10 +347,13 @@ function isViolation(error: unknown): boolean {
   return error instanceof Object && "kind" in error && error.kind === "raft";
 }
 
-async function judge(judge: Judge, bug?: Bug): Promise<string | undefined> {
+async function detect(
+  detector: Detector,
+  bug?: Bug,
+): Promise<string | undefined> {
   const copy = await copyOf(bug);
   try {
-    return await judge(copy);
+    return await detector(copy);
   } catch (error) {
     if (isViolation(error)) return `${error}`;
     throw error;
@@ -332,15 +363,21 @@ async function judge(judge: Judge, bug?: Bug): Promise<string | undefined> {
 }
 
 for (const bug of bugs) {
-  Deno.test(`raft: it is noticed when ${bug.name}`, async () => {
-    assert.notEqual(await judge(bug.noticed, bug), undefined);
+  Deno.test(`raft: a bug is detected when ${bug.name}`, async () => {
+    assert.notEqual(await detect(bug.noticed, bug), undefined);
   });
 }
 
-Deno.test("raft: those who notice that have nothing to say of what is right", async () => {
-  const all = [askedTwice, changedEarly, changedTwice, changedLate, restarted];
-  const traces = ["raft_figure8.txt", "raft_members.txt"].map(traced);
-  for (const noticed of [...all, ...traces]) {
-    assert.equal(await judge(noticed), undefined);
+Deno.test("raft: the detectors report nothing for the correct implementation", async () => {
+  const scenarios = [
+    askedTwice,
+    changedEarly,
+    changedTwice,
+    changedLate,
+    restarted,
+  ];
+  const traces = ["raft_figure8.txt", "raft_members.txt"].map(compareTrace);
+  for (const detector of [...scenarios, ...traces]) {
+    assert.equal(await detect(detector), undefined);
   }
 });

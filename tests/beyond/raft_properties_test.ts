@@ -1,6 +1,7 @@
 /**
- * The properties of Raft's Figure 3, looked at after every event of runs under
- * all faults, and not only through what clients see.
+ * Checks the safety properties from Figure 3 of the Raft paper after every
+ * event of runs under all faults. The checks inspect the servers' state as well
+ * as the clients' history.
  */
 import assert from "node:assert/strict";
 import linKv from "../../beyond/lin_kv.ts";
@@ -37,7 +38,7 @@ for (
     ],
   ]
 ) {
-  Deno.test(`raft: its properties hold after every event: ${name}`, async () => {
+  Deno.test(`raft: the safety properties hold after every event: ${name}`, async () => {
     for (let seed = 1; seed <= tries(6); seed++) {
       const { valid, explanation, notes } = await runOf(
         linKv,

@@ -32,7 +32,7 @@ const echoing = (change: (payload: unknown) => unknown): Program => (node) =>
     echo: (body) => ({ type: "echo_ok", echo: change(body.echo) }),
   });
 
-/** Answers each request with what the one before asked. */
+/** Replies to each request with the payload of the previous request. */
 function late(node: Node): void {
   let last: unknown = "";
   node.serve("echo", {
@@ -62,20 +62,20 @@ const idFlags = "-w unique-ids --rate 500 --nemesis kill --nemesis-interval 2";
 
 // ------------------------------------------------------- sets of elements
 
-/** How a set keeps its elements, and tells the others. */
+/** A strategy for sending a new element to the other nodes. */
 type Spread = (node: Node, elements: unknown[], element: unknown) => void;
 
-const news = message("element", { element: json });
+const elementMessage = message("element", { element: json });
 
-/** The same node for `broadcast` and `g-set`. */
-const gathering = (
+/** Creates a set node for the `broadcast` or `g-set` workload. */
+const setNode = (
   workload: "broadcast" | "g-set",
   spread: Spread,
-  show: (elements: unknown[], node: Node) => unknown[] = (all) => all,
+  show: (elements: unknown[], node: Node) => unknown[] = (stored) => stored,
 ): Program =>
 (node) => {
   const elements: unknown[] = [];
-  node.on(news, ({ element }): void => {
+  node.on(elementMessage, ({ element }): void => {
     elements.push(element);
   });
   const add = (element: unknown) => {
@@ -102,39 +102,42 @@ const gathering = (
   }
 };
 
-const tellOnce: Spread = (node, _, element) => {
-  for (const peer of node.peers) node.send(peer, news({ element }));
+const sendToPeers: Spread = (node, _, element) => {
+  for (const peer of node.peers) node.send(peer, elementMessage({ element }));
 };
 
-const keepToOneself: Spread = () => {};
+const keepLocal: Spread = () => {};
 
-/** Nobody ever tells the first node. */
-const forgetTheFirst: Spread = (node, _, element) => {
+/** Sends the element to every peer except the first node. */
+const skipFirstNode: Spread = (node, _, element) => {
   for (const peer of node.peers) {
-    if (peer !== node.ids[0]) node.send(peer, news({ element }));
+    if (peer !== node.ids[0]) node.send(peer, elementMessage({ element }));
   }
 };
 
-/** Shows what may come next. */
-const foresee = (elements: unknown[]) => [
+/** Returns the elements plus a value that no client has sent yet. */
+const withPhantom = (elements: unknown[]) => [
   ...distinct(elements),
-  10 + elements.reduce((max: number, it) => Math.max(max, Number(it)), 0),
+  10 +
+  elements.reduce((max: number, element) => Math.max(max, Number(element)), 0),
 ];
 
 const distinct = (elements: readonly unknown[]) => [...new Set(elements)];
 
-const whole = message("all", { all: array(json) });
+const fullState = message("all", { all: array(json) });
 
-/** Sends the whole set now and then: slow, and right. */
+/**
+ * Implements a slow but correct set by gossiping the full state periodically.
+ */
 function gSet(node: Node): void {
   const elements = new Set<unknown>();
-  node.on(whole, ({ all }) => {
+  node.on(fullState, ({ all }) => {
     for (const element of all) elements.add(element);
   });
   node.onInit(() => {
     node.every(500, () => {
       for (const peer of node.peers) {
-        node.send(peer, whole({ all: [...elements] }));
+        node.send(peer, fullState({ all: [...elements] }));
       }
     });
   });
@@ -147,17 +150,20 @@ function gSet(node: Node): void {
   });
 }
 
-/** Adds elements, shows them, and forgets the older ones. */
+/** Returns only the 20 newest elements. */
 const shortMemory = (elements: unknown[]) => distinct(elements).slice(-20);
 
 // ---------------------------------------------------------------- counters
 
 const added = message("delta", { delta: integer }, {});
 
-/** Keeps a sum, and tells the others of each add. */
+/**
+ * Creates a counter node that keeps a local sum and passes each delta to
+ * `replicate`.
+ */
 const counting = (
   workload: "g-counter" | "pn-counter",
-  tell: (node: Node, delta: number) => void,
+  replicate: (node: Node, delta: number) => void,
   apply: (sum: number, delta: number) => number = (sum, delta) => sum + delta,
 ): Program =>
 (node) => {
@@ -169,7 +175,7 @@ const counting = (
   node.serve(workload, {
     add({ delta }) {
       sum = apply(sum, delta);
-      tell(node, delta);
+      replicate(node, delta);
       return { type: "add_ok" };
     },
     read: () => ({ type: "read_ok", value: sum }),
@@ -180,16 +186,19 @@ const sendOnce = (node: Node, delta: number) => {
   for (const peer of node.peers) node.send(peer, added({ delta }));
 };
 
-/** Again until there is an answer: also when only the answer was lost. */
+/**
+ * Retries until acknowledged, so a lost reply causes the delta to be applied
+ * twice.
+ */
 const sendAgain = (node: Node, delta: number) => {
   for (const peer of node.peers) {
     node.retry(peer, added({ delta })).catch(() => {});
   }
 };
 
-const sendNobody = () => {};
+const sendNothing = () => {};
 
-/** One sum for all, in a store whose reads may be stale. */
+/** Keeps one shared sum in seq-kv, whose reads may be stale. */
 function sharedSum(node: Node): void {
   node.serve("g-counter", {
     async add({ delta }) {
@@ -204,7 +213,7 @@ function sharedSum(node: Node): void {
 }
 
 const loss = "--p-loss 0.1";
-const cut = "--nemesis partition --nemesis-interval 2";
+const partitions = "--nemesis partition --nemesis-interval 2";
 
 export const brokenNodes: readonly BrokenNode[] = [
   {
@@ -248,14 +257,14 @@ export const brokenNodes: readonly BrokenNode[] = [
   },
   {
     name: "a value told once, into a partition",
-    flags: `-w broadcast --rate 20 ${cut}`,
+    flags: `-w broadcast --rate 20 ${partitions}`,
     broken: forgetful,
     twin: broadcast,
   },
   {
     name: "a value told nobody",
     flags: "-w broadcast --rate 20",
-    broken: gathering("broadcast", keepToOneself),
+    broken: setNode("broadcast", keepLocal),
     twin: broadcast,
   },
   {
@@ -267,37 +276,37 @@ export const brokenNodes: readonly BrokenNode[] = [
   {
     name: "a node that nobody tells",
     flags: "-w broadcast --rate 20",
-    broken: gathering("broadcast", forgetTheFirst),
+    broken: setNode("broadcast", skipFirstNode),
     twin: forgetful,
   },
   {
     name: "a value that nobody sent",
     flags: "-w broadcast --rate 20",
-    broken: gathering("broadcast", tellOnce, foresee),
+    broken: setNode("broadcast", sendToPeers, withPhantom),
     twin: forgetful,
   },
   {
     name: "a set that nobody tells one node of",
     flags: "-w g-set --rate 20",
-    broken: gathering("g-set", forgetTheFirst),
-    twin: gathering("g-set", tellOnce),
+    broken: setNode("g-set", skipFirstNode),
+    twin: setNode("g-set", sendToPeers),
   },
   {
     name: "values that are forgotten after a while",
     flags: "-w broadcast --rate 20",
-    broken: gathering("broadcast", tellOnce, shortMemory),
+    broken: setNode("broadcast", sendToPeers, shortMemory),
     twin: broadcast,
   },
   {
     name: "a set that each node keeps to itself",
-    flags: `-w g-set --rate 20 ${cut}`,
-    broken: gathering("g-set", keepToOneself),
+    flags: `-w g-set --rate 20 ${partitions}`,
+    broken: setNode("g-set", keepLocal),
     twin: gSet,
   },
   {
     name: "a set with repetitions",
     flags: "-w g-set --rate 20 --p-duplicate 0.2",
-    broken: gathering("g-set", tellOnce),
+    broken: setNode("g-set", sendToPeers),
     twin: gSet,
   },
   {
@@ -308,7 +317,7 @@ export const brokenNodes: readonly BrokenNode[] = [
   },
   {
     name: "a counter that tells once, into a partition",
-    flags: `-w g-counter --rate 20 ${cut}`,
+    flags: `-w g-counter --rate 20 ${partitions}`,
     broken: counting("g-counter", sendOnce),
     twin: counter,
   },
@@ -321,7 +330,7 @@ export const brokenNodes: readonly BrokenNode[] = [
   {
     name: "a counter that tells nobody",
     flags: "-w g-counter --rate 100",
-    broken: counting("g-counter", sendNobody),
+    broken: counting("g-counter", sendNothing),
     twin: counter,
   },
   {

@@ -9,7 +9,10 @@ import { simulate } from "../../workbench/run/run.ts";
 import { tries } from "../support/tries.ts";
 import { brokenNodes } from "./basic_nodes.ts";
 
-/** The number of seeds. The twin must pass all, and the broken node fail one. */
+/**
+ * The number of seeds. The twin must pass with every seed, and the broken node
+ * must fail with at least one.
+ */
 const SEEDS = 5;
 
 function run(program: Program, flags: string, seed: number) {
@@ -65,7 +68,7 @@ const trueCauses: Readonly<Partial<Record<string, string>>> = {
 };
 
 for (const { name, flags, broken, twin } of brokenNodes) {
-  Deno.test(`broken: ${name}, is caught`, async () => {
+  Deno.test(`the broken node is caught: ${name}`, async () => {
     for (let seed = 0; seed < SEEDS; seed++) {
       const { valid, workload } = await run(broken, flags, seed);
       const findings = (workload.findings ?? [])
@@ -81,7 +84,7 @@ for (const { name, flags, broken, twin } of brokenNodes) {
     assert.fail(`No seed produced a finding of type ${expectedTypes[name]}.`);
   });
 
-  Deno.test(`correct: the twin of ${name}, passes`, async () => {
+  Deno.test(`the correct twin passes: ${name}`, async () => {
     for (let seed = 0; seed < tries(SEEDS); seed++) {
       const { valid, explanation } = await run(twin, flags, seed);
       assert.equal(valid, true, explanation.join("\n"));

@@ -22,7 +22,7 @@ export interface BrokenNode {
   readonly anomaly: string;
   readonly program: Program;
   readonly flags?: string;
-  /** Whether Maelstrom's documentation allows it. */
+  /** Whether Maelstrom's documentation allows the anomaly. */
   readonly isAllowed?: boolean;
 }
 
@@ -207,10 +207,10 @@ export const brokenNodes: Record<string, BrokenNode> = {
   "one node shows nothing of the others": {
     anomaly: "unseen-at-node",
     program: node((logs, node) => {
-      const own = new Set<unknown>();
+      const sent = new Set<unknown>();
       return {
         append(key, message) {
-          own.add(`${key} ${message}`);
+          sent.add(`${key} ${message}`);
           return logs.append(key, message);
         },
         read: (key, from) =>

@@ -1,6 +1,6 @@
 /**
- * Kafka nodes on logs in lin-kv, with some of what they do replaced: wrong in
- * one way each.
+ * Builds Kafka nodes that store their logs in lin-kv. A test replaces
+ * individual operations to introduce a bug.
  *
  * @module
  */
@@ -8,20 +8,20 @@ import { type Node, type Program } from "../../lib/maelstrom.ts";
 
 export type Pair = [offset: number, message: unknown];
 
-/** What a node does for its clients. */
+/** The storage operations behind a Kafka node. */
 export interface Logs {
-  /** The new message's offset. */
+  /** Appends a message and returns its offset. */
   append(key: string, message: unknown): Promise<number>;
-  /** Messages from an offset on, so many at most. */
-  read(key: string, from: number, most?: number): Promise<Pair[]>;
+  /** Returns up to `limit` messages, starting at offset `from`. */
+  read(key: string, from: number, limit?: number): Promise<Pair[]>;
   commit(key: string, offset: number): Promise<void>;
   committed(key: string): Promise<number | undefined>;
 }
 
-/** Most messages of one key in the answer to a poll. */
+/** The maximum number of messages per key in a poll reply. */
 export const PAGE = 512;
 
-/** Logs in lin-kv, each in one piece: slow, and right. */
+/** Stores each log as a single lin-kv value, which is slow but correct. */
 function inLinKv({ linKv }: Node): Logs {
   const readLog = async (key: string): Promise<unknown[]> => {
     const log = await linKv.readOr(`log ${key}`, []);
@@ -36,9 +36,9 @@ function inLinKv({ linKv }: Node): Logs {
       );
       return Array.isArray(log) ? log.length - 1 : 0;
     },
-    async read(key, from, most = PAGE) {
+    async read(key, from, limit = PAGE) {
       const log = await readLog(key);
-      return log.slice(from, from + most).map((msg, i) => [from + i, msg]);
+      return log.slice(from, from + limit).map((msg, i) => [from + i, msg]);
     },
     async commit(key, offset) {
       const name = `committed ${key}`;
@@ -52,9 +52,10 @@ function inLinKv({ linKv }: Node): Logs {
 }
 
 /**
- * A node on such logs, with some of what they do replaced.
- *
- * @param empty what a poll answers for a key without messages
+ * * Creates a Kafka node whose operations are overridden by the result of
+ * `change`.
+ * *
+ * * @param empty The value that a poll returns for a key without messages.
  */
 export function node(
   change: (logs: Logs, node: Node) => Partial<Logs>,
@@ -65,7 +66,9 @@ export function node(
     const logs = { ...base, ...change(base, node) };
     const present = <T>(entries: (readonly [string, T | undefined])[]) =>
       Object.fromEntries(
-        entries.flatMap(([key, it]) => it === undefined ? [] : [[key, it]]),
+        entries.flatMap(([key, value]) =>
+          value === undefined ? [] : [[key, value]]
+        ),
       );
     node.serve("kafka", {
       async send({ key, msg }) {
@@ -96,7 +99,7 @@ export function node(
   };
 }
 
-/** One in 20 acknowledged messages is never written. */
+/** A node that loses one in 20 acknowledged messages. */
 export const forgetsMessages = node((logs, node) => ({
   append: (key, message) =>
     logs.append(key, node.random() < 0.05 ? null : message),

@@ -1,6 +1,6 @@
 /**
- * Correct Kafka nodes, which must pass, and broken ones, which must be reported
- * with the right anomaly.
+ * Checks that correct Kafka nodes pass and that broken nodes are reported with
+ * the expected anomaly.
  *
  * @module
  */
@@ -21,14 +21,15 @@ import { node, type Pair } from "./kafka_nodes.ts";
 const wording = await loadWording(import.meta.url);
 
 function run(program: Program, flags = "") {
-  const all = "-w kafka --bin - --seed broken --node-count 2 --concurrency 2n" +
+  const args =
+    "-w kafka --bin - --seed broken --node-count 2 --concurrency 2n" +
     ` --rate 100 --time-limit 8 --latency 2 ${flags}`;
-  return simulate(parseTestOptions(all.trim().split(" ")), program);
+  return simulate(parseTestOptions(args.trim().split(" ")), program);
 }
 
-// ----------------------------------------------------------------------- sound
+// --------------------------------------------------------------------- correct
 
-const sound: Record<string, Program> = {
+const correctNodes: Record<string, Program> = {
   "kafka.ts": kafka,
   "logs in lin-kv": node(() => ({})),
   "sparse and huge offsets": node((logs) => ({
@@ -48,8 +49,8 @@ const sound: Record<string, Program> = {
   "offsets that are counted over all keys": node((logs) => ({
     append: (key, message) => logs.append("", [key, message]),
     async read(key, from) {
-      const all = await logs.read("", from, Infinity);
-      return all.flatMap(([offset, entry]): Pair[] =>
+      const entries = await logs.read("", from, Infinity);
+      return entries.flatMap(([offset, entry]): Pair[] =>
         Array.isArray(entry) && entry[0] === key ? [[offset, entry[1]]] : []
       );
     },
@@ -58,11 +59,11 @@ const sound: Record<string, Program> = {
     const old = new Map<string, Promise<Pair[]>>();
     return {
       async read(key, from) {
-        const all = old.getOrInsertComputed(key, () => {
+        const cached = old.getOrInsertComputed(key, () => {
           node.after(500, () => void old.delete(key));
           return logs.read(key, 0, Infinity);
         });
-        return (await all).filter(([offset]) => offset >= from);
+        return (await cached).filter(([offset]) => offset >= from);
       },
     };
   }),
@@ -91,7 +92,7 @@ const sound: Record<string, Program> = {
   })),
 };
 
-for (const [name, program] of Object.entries(sound)) {
+for (const [name, program] of Object.entries(correctNodes)) {
   Deno.test(`kafka: ${name}, partitions: valid`, async () => {
     const flags = "--nemesis partition --nemesis-interval 3";
     const { valid, explanation, stats } = await run(program, flags);
@@ -101,7 +102,7 @@ for (const [name, program] of Object.entries(sound)) {
 }
 
 Deno.test("kafka: the final phase is long enough to poll a long log one message at a time", async () => {
-  const program = sound["polls of one message"];
+  const program = correctNodes["polls of one message"];
   const { valid, explanation } = await run(program, long);
   assert.equal(valid, true, explanation.join("\n"));
 });
@@ -150,7 +151,7 @@ for (const [cause, program] of Object.entries(beginnerBugs)) {
   });
 }
 
-Deno.test("kafka: polls that skip only sometimes are not called off by one", async () => {
+Deno.test("kafka: polls that skip only sometimes are not diagnosed as off by one", async () => {
   const { program } = brokenNodes["polls return the newest messages only"];
   const { workload } = await run(program, "--time-limit 3");
   assert.equal(findingTypes(workload)[0], "poll-skip");

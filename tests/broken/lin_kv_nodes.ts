@@ -14,15 +14,18 @@ import {
 } from "../../lib/maelstrom.ts";
 import { proxy } from "../support/lin_kv_proxy.ts";
 
-const setting = message("set", { key: string, value: json });
+const setMessage = message("set", { key: string, value: json });
 
-/** A store of the node's own; the handlers work on it. */
+/**
+ * Creates a node that serves requests from a local store and passes each write
+ * to `spread`.
+ */
 function local(
   spread: (node: Node, key: string, value: unknown) => void,
 ): Program {
   return (node) => {
     const store = new Map<string, unknown>();
-    node.on(setting, ({ key, value }): void => {
+    node.on(setMessage, ({ key, value }): void => {
       store.set(key, value);
     });
     const set = (key: string, value: unknown) => {
@@ -57,7 +60,7 @@ export const brokenNodes: Record<string, Program> = {
   ),
   "split brain: each node has a store of its own": local(() => {}),
   "asynchronous replication": local((node, key, value) => {
-    for (const peer of node.peers) node.send(peer, setting({ key, value }));
+    for (const peer of node.peers) node.send(peer, setMessage({ key, value }));
   }),
   "a cache of what was read": (node) => {
     const cache = new Map<string, unknown>();
@@ -117,31 +120,37 @@ export const brokenNodes: Record<string, Program> = {
   },
 };
 
-const getting = message("get", { key: string }, { value: json });
-const putting = message("put", { key: string, value: json }, {});
+const getMessage = message("get", { key: string }, { value: json });
+const putMessage = message("put", { key: string, value: json }, {});
 
-/** The first node keeps all data, in memory. */
+/**
+ * Creates a store that keeps all data in the first node's memory. `answer` is
+ * the reply to a read of a missing key.
+ */
 export function oneMemory(answer: "error 20" | "null"): Program {
   return (node) => {
     const store = new Map<string, unknown>();
-    node.on(getting, ({ key }) => ({
+    node.on(getMessage, ({ key }) => ({
       type: "get_ok",
       value: store.get(key) ?? null,
     }));
-    node.on(putting, ({ key, value }) => {
+    node.on(putMessage, ({ key, value }) => {
       store.set(key, value);
       return { type: "put_ok" };
     });
     node.serve("lin-kv", {
       read: async ({ key }) => {
-        const reply = await node.rpc(node.ids[0], getting({ key: `${key}` }));
+        const reply = await node.rpc(
+          node.ids[0],
+          getMessage({ key: `${key}` }),
+        );
         if (reply.value === null && answer === "error 20") {
           throw new RpcError(ErrorCode.keyDoesNotExist, "no such key");
         }
         return { type: "read_ok", value: reply.value };
       },
       write: async ({ key, value }) => {
-        await node.rpc(node.ids[0], putting({ key: `${key}`, value }));
+        await node.rpc(node.ids[0], putMessage({ key: `${key}`, value }));
         return { type: "write_ok" };
       },
       cas: () => {

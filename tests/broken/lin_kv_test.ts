@@ -1,6 +1,6 @@
 /**
- * Nodes of a key-value store that are not linearizable, each in its own way,
- * and one that is.
+ * Checks that non-linearizable key-value nodes are caught and that a
+ * linearizable node passes.
  */
 import assert from "node:assert/strict";
 import { type Program } from "../../lib/maelstrom.ts";
@@ -50,7 +50,7 @@ for (const [name, program] of Object.entries(brokenNodes)) {
 }
 
 for (const answer of ["error 20", "null"] as const) {
-  Deno.test(`lin-kv: a store that forgets at a kill is caught by its ${answer}`, async () => {
+  Deno.test(`lin-kv: a store that loses its data on a kill is caught when reads return ${answer}`, async () => {
     const forgetful = oneMemory(answer);
     const flags = ["--nemesis-interval", "0.3", "--nemesis"];
     const result = await run(forgetful, "forgets", ...flags, "kill");
@@ -70,7 +70,7 @@ for (const flags of ["", "--nemesis partition,pause,kill", "--p-loss 0.1"]) {
       const result = await run(
         proxy((node) => node.linKv),
         seed,
-        ...flags.split(" ").filter((it) => it !== ""),
+        ...flags.split(" ").filter((flag) => flag !== ""),
       );
       assert.equal(result.valid, true, result.explanation.join("\n"));
       assert.ok(result.stats.details?.okCount, "nothing succeeded");

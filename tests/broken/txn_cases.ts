@@ -13,7 +13,7 @@ export interface BrokenNode {
   readonly anomaly: string;
   /** A weak model that the anomaly rules out. */
   readonly breaks: string;
-  /** A strong one that the node satisfies all the same. */
+  /** A strong model that the node still satisfies. */
   readonly keeps?: string;
   readonly flags?: string;
 }
@@ -50,7 +50,8 @@ const byWorkload: Readonly<Record<Workload, readonly BrokenNode[]>> = {
       node: nodes.torn,
       anomaly: "G0",
       breaks: "read-uncommitted",
-      // Only a write after a read of the same key shows an order of writes.
+      // The write order is only observable when a transaction reads a key and
+      // then writes it.
       flags: "--time-limit 3 --max-txn-length 8",
     },
     { node: nodes.torn, anomaly: "G1b", breaks: "read-committed" },
@@ -64,7 +65,7 @@ const byWorkload: Readonly<Record<Workload, readonly BrokenNode[]>> = {
   ],
 };
 
-const both: readonly BrokenNode[] = [
+const commonNodes: readonly BrokenNode[] = [
   {
     node: nodes.dirtyReads,
     anomaly: "G1a",
@@ -112,5 +113,5 @@ const both: readonly BrokenNode[] = [
 ];
 
 export function brokenNodesOf(workload: Workload): BrokenNode[] {
-  return [...both, ...byWorkload[workload]];
+  return [...commonNodes, ...byWorkload[workload]];
 }

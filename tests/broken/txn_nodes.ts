@@ -1,7 +1,7 @@
 /**
- * Nodes that run transactions on registers or lists, wrong in one way each,
- * and one that is right. The wrong ones are clients of a database that the
- * whole cluster shares; what is wrong is how they use it.
+ * Transactional nodes for registers and lists. `oneRegister` is correct, and
+ * every other node has one bug. Most of the broken nodes misuse an in-memory
+ * database that the whole cluster shares.
  *
  * @module
  */
@@ -37,7 +37,7 @@ function serve(
   }));
 }
 
-/** Does one micro-operation, and returns it as it is to be answered. */
+/** Applies a micro-operation and returns it in the form used in the reply. */
 function perform(state: Map<unknown, unknown>, [f, key, value]: Mop): Mop {
   const old = state.get(key) ?? null;
   if (f === "r") return [f, key, old];
@@ -55,7 +55,7 @@ const written = (txn: readonly Mop[]) =>
 
 const pause = (node: Node) => node.sleep(10 * node.random());
 
-/** Runs tasks one after the other. */
+/** A mutex that runs tasks sequentially. */
 class Lock {
   #last: Promise<unknown> = Promise.resolve();
 
@@ -66,7 +66,7 @@ class Lock {
   }
 }
 
-/** All state in one key of lin-kv, replaced as a whole: right. */
+/** Creates a correct node that keeps the whole database in one lin-kv key. */
 export function oneRegister(): Program {
   return (node) =>
     serve(node, async (txn) => {
@@ -80,7 +80,7 @@ export function oneRegister(): Program {
     });
 }
 
-/** Each node has a state of its own, of which the others never hear. */
+/** Creates nodes that never replicate their local state. */
 export function isolated(): Program {
   return (node) => {
     const state = new Map<unknown, unknown>();
@@ -88,7 +88,10 @@ export function isolated(): Program {
   };
 }
 
-/** Each micro-operation is done at once, in the open, with pauses between. */
+/**
+ * Creates nodes that apply micro-operations without isolation and pause between
+ * them.
+ */
 export function torn(): Program {
   const state = new Map<unknown, unknown>();
   return (node) =>
@@ -102,7 +105,10 @@ export function torn(): Program {
     });
 }
 
-/** Transactions run one by one, but each key's final value shows at once. */
+/**
+ * Creates nodes that serialize writing transactions but publish their writes
+ * one key at a time.
+ */
 export function fractured(): Program {
   const state = new Map<unknown, unknown>();
   const lock = new Lock();
@@ -122,7 +128,10 @@ export function fractured(): Program {
     });
 }
 
-/** Everybody sees a transaction at once, but some are undone afterwards. */
+/**
+ * Creates nodes that expose writes immediately and then roll some transactions
+ * back.
+ */
 export function dirtyReads(): Program {
   const state = new Map<unknown, unknown>();
   return (node) =>
@@ -141,38 +150,44 @@ export function dirtyReads(): Program {
     });
 }
 
-/** Reads a snapshot and later replaces whatever is there by then. */
+/**
+ * Creates nodes that read from a snapshot and commit without checking for
+ * conflicts.
+ */
 export function lostUpdates(): Program {
   const state = new Map<unknown, unknown>();
   return (node) =>
     serve(node, async (txn) => {
-      const mine = new Map(state);
-      const result = performAll(mine, txn);
+      const localState = new Map(state);
+      const result = performAll(localState, txn);
       await pause(node);
-      for (const key of written(txn)) state.set(key, mine.get(key));
+      for (const key of written(txn)) state.set(key, localState.get(key));
       return result;
     });
 }
 
-/** Snapshot isolation: of two that write a key, the first to commit wins. */
+/**
+ * Creates nodes that provide snapshot isolation, where the first committer wins
+ * a write conflict.
+ */
 export function writeSkew(): Program {
   const state = new Map<unknown, unknown>();
   return (node) =>
     serve(node, async (txn) => {
       const snapshot = new Map(state);
-      const mine = new Map(state);
-      const result = performAll(mine, txn);
+      const localState = new Map(state);
+      const result = performAll(localState, txn);
       await pause(node);
       const keys = written(txn);
       if ([...keys].some((key) => state.get(key) !== snapshot.get(key))) {
         throw new RpcError(ErrorCode.txnConflict, "another one was first");
       }
-      for (const key of keys) state.set(key, mine.get(key));
+      for (const key of keys) state.set(key, localState.get(key));
       return result;
     });
 }
 
-/** Transactions do not see their own writes. */
+/** Creates nodes whose transactions do not see their own writes. */
 export function forgetful(): Program {
   const state = new Map<unknown, unknown>();
   return (node) =>
@@ -190,9 +205,9 @@ export function forgetful(): Program {
 }
 
 /**
- * Transactions that write are right, those that only read see an older state.
- *
- * @param isMonotonic whether a node goes back to a state before one it showed
+ * * Creates nodes whose read-only transactions see an old state.
+ * *
+ * * @param isMonotonic Whether each node's reads only move forward in time.
  */
 function stale(isMonotonic: boolean): Program {
   const states: State[] = [new Map()];
@@ -207,33 +222,34 @@ function stale(isMonotonic: boolean): Program {
         return Promise.resolve(result);
       }
       const age = Math.floor(10 * node.random());
-      const place = Math.max(isMonotonic ? seen : 0, last - age);
-      seen = Math.max(seen, place);
-      return Promise.resolve(performAll(new Map(states[place]), txn));
+      const version = Math.max(isMonotonic ? seen : 0, last - age);
+      seen = Math.max(seen, version);
+      return Promise.resolve(performAll(new Map(states[version]), txn));
     });
   };
 }
 
-/** Nodes show an older state than others, but never go back. */
+/** Creates nodes whose reads are stale but monotonic. */
 export const laggingReplicas = (): Program => stale(true);
 
-/** Nodes show now a newer, now an older state. */
+/** Creates nodes whose reads jump between newer and older states. */
 export const jumpingReplicas = (): Program => stale(false);
 
-/** Of two copies, each shows the writes of the other only a while later. */
+/** Creates replicas that see each other's writes only after a delay. */
 export function longForks(): Program {
   const copies = new Map<string, Map<unknown, unknown>>();
   return (node) => {
-    const mine = new Map<unknown, unknown>();
-    node.onInit(() => void copies.set(node.id, mine));
+    const localState = new Map<unknown, unknown>();
+    node.onInit(() => void copies.set(node.id, localState));
     serve(node, (txn) => {
-      // Each node writes keys of its own, so that writes never conflict.
-      const place = node.ids.indexOf(node.id);
-      const isMine = ([, key]: Mop) => Number(key) % node.ids.length === place;
+      // Each node writes a separate set of keys, so writes never conflict.
+      const nodeIndex = node.ids.indexOf(node.id);
+      const isMine = ([, key]: Mop) =>
+        Number(key) % node.ids.length === nodeIndex;
       if (!txn.every((mop) => mop[0] === "r" || isMine(mop))) {
         throw new RpcError(ErrorCode.txnConflict, "not my key");
       }
-      const result = performAll(mine, txn);
+      const result = performAll(localState, txn);
       const writes = txn.filter(([f]) => f !== "r");
       for (const [id, copy] of copies) {
         if (id !== node.id) node.after(50, () => void performAll(copy, writes));
@@ -243,7 +259,9 @@ export function longForks(): Program {
   };
 }
 
-/** An append is done twice when the node thinks that the first was lost. */
+/**
+ * Creates nodes that sometimes apply writes twice, as an unsafe retry would.
+ */
 export function eagerRetries(): Program {
   const state = new Map<unknown, unknown>();
   return (node) =>
@@ -255,7 +273,7 @@ export function eagerRetries(): Program {
     });
 }
 
-/** Answers reads of lists with something else. */
+/** Creates nodes that return a number for every read of a list. */
 export function scalars(): Program {
   return (node) =>
     serve(node, (txn) =>

@@ -68,8 +68,8 @@ for (const workload of ["txn-list-append", "txn-rw-register"] as const) {
     const result = await run(
       nodes.oneRegister(),
       workload,
-      // No duplication: when a cas that was done arrives again, and only the
-      // second answer comes through, the node would do the transaction twice.
+      // Duplication is off. If a successful cas were delivered twice and only
+      // the second reply arrived, the node would apply the transaction twice.
       "--rate 50 --time-limit 20 --latency 5 --p-loss 0.02 " +
         "--nemesis partition,kill,pause --nemesis-interval 3",
     );

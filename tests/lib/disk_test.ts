@@ -12,8 +12,8 @@ import { loadWording } from "../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** Files in memory, which tests read and change. */
-class Memory implements Disk {
+/** An in-memory disk whose files the tests can inspect and modify. */
+class MemoryDisk implements Disk {
   readonly files = new Map<string, Uint8Array>();
   readonly done: string[] = [];
 
@@ -50,8 +50,8 @@ const options = { file: "log", owner: "n1", version: 1, record: json };
 const open = (disk: Disk, changed: Partial<typeof options> = {}) =>
   new DiskLog(disk, { ...options, ...changed }).open();
 
-async function written(...records: unknown[]): Promise<Memory> {
-  const disk = new Memory();
+async function diskWith(...records: unknown[]): Promise<MemoryDisk> {
+  const disk = new MemoryDisk();
   const log = new DiskLog(disk, options);
   await log.open();
   log.append(records);
@@ -60,32 +60,32 @@ async function written(...records: unknown[]): Promise<Memory> {
   return disk;
 }
 
-Deno.test("disk log: what was appended is found in its order", async () => {
+Deno.test("disk log: appended records are read back in order", async () => {
   const records = [1, "two\nlines", { three: [3] }, 12345678901234567890n];
-  const disk = await written(...records);
+  const disk = await diskWith(...records);
   assert.deepEqual(await open(disk), { records, isDamaged: false });
 });
 
-Deno.test("disk log: wherever a write is interrupted, the records before are found", async () => {
-  const { log } = await written("a", "b", "c");
+Deno.test("disk log: an interrupted write preserves the earlier records", async () => {
+  const { log } = await diskWith("a", "b", "c");
   const header = log.indexOf(10) + 1;
   for (let size = header; size <= log.length; size++) {
-    const disk = new Memory();
+    const disk = new MemoryDisk();
     disk.log = log.slice(0, size);
     const { records, isDamaged } = await open(disk);
     assert.equal(isDamaged, false);
     assert.deepEqual(records, ["a", "b", "c"].slice(0, records.length));
     const again = await open(disk);
-    assert.deepEqual(again.records, records); // what was cut is gone
+    assert.deepEqual(again.records, records); // The partial record is gone.
   }
 });
 
-Deno.test("disk log: any flipped bit is noticed", async () => {
+Deno.test("disk log: any flipped bit is detected", async () => {
   const records = ["a", "bb", "ccc"];
-  const { log } = await written(...records);
+  const { log } = await diskWith(...records);
   const bits = fc.integer({ min: 0, max: 8 * log.length - 1 });
   await fc.assert(fc.asyncProperty(bits, async (bit) => {
-    const disk = new Memory();
+    const disk = new MemoryDisk();
     disk.log = log.slice();
     disk.log[bit >> 3] ^= 1 << (bit & 7);
     const before = disk.log.slice();
@@ -98,21 +98,21 @@ Deno.test("disk log: any flipped bit is noticed", async () => {
       return;
     }
     assert.equal(found.isDamaged, true);
-    // A flipped newline takes the line before with it.
+    // A corrupted newline also invalidates the preceding record.
     const left = found.records.length;
     assert.ok(left === 1 || left === 2);
     assert.deepEqual(found.records, records.slice(0, left));
   }));
 });
 
-Deno.test("disk log: a damage before other records is an error", async (t) => {
-  const disk = await written("a", "b", "c");
+Deno.test("disk log: damage before the last record is an error", async (t) => {
+  const disk = await diskWith("a", "b", "c");
   disk.log = new TextEncoder().encode(disk.text.replace('"b"', '"x"'));
   await wording.rejects(t, open(disk), DiskError);
 });
 
-Deno.test("disk log: another node's, another version's, or no log at all is refused, and left as it is", async (t) => {
-  const disk = await written("a");
+Deno.test("disk log: a file with the wrong owner, version or format is rejected and left unchanged", async (t) => {
+  const disk = await diskWith("a");
   const before = disk.log.slice();
   await wording.rejects(t, open(disk, { owner: "n2" }), DiskError);
   await wording.rejects(t, open(disk, { version: 2 }), DiskError);
@@ -124,20 +124,20 @@ Deno.test("disk log: another node's, another version's, or no log at all is refu
   assert.equal(disk.text, "hello\n");
 });
 
-Deno.test("disk log: records of another shape are refused", async (t) => {
-  const disk = await written(1);
+Deno.test("disk log: records of the wrong shape are rejected", async (t) => {
+  const disk = await diskWith(1);
   const log = new DiskLog(disk, { ...options, record: string });
   await wording.rejects(t, log.open(), DiskError);
 });
 
-Deno.test("disk log: those who wait for one sync share the next", async () => {
-  const disk = await written();
+Deno.test("disk log: calls to sync during a sync share the next one", async () => {
+  const disk = await diskWith();
   const log = new DiskLog(disk, options);
   await log.open();
   disk.done.length = 0;
   log.append([1]);
   const first = log.sync();
-  await Promise.resolve(); // it is under way
+  await Promise.resolve(); // The first sync is now in progress.
   log.append([2]);
   const second = log.sync();
   log.append([3]);
@@ -146,8 +146,8 @@ Deno.test("disk log: those who wait for one sync share the next", async () => {
   assert.deepEqual(disk.done, ["append", "append", "append", "sync", "sync"]);
 });
 
-Deno.test("disk log: what is appended while it is rewritten comes behind the new records", async () => {
-  const disk = await written("old");
+Deno.test("disk log: records appended during a rewrite follow the rewritten records", async () => {
+  const disk = await diskWith("old");
   const log = new DiskLog(disk, options);
   await log.open();
   log.append(["older"]);
@@ -164,8 +164,8 @@ Deno.test("disk log: what is appended while it is rewritten comes behind the new
   assert.equal(log.length, disk.log.length);
 });
 
-Deno.test("disk log: what a second rewrite leaves out is gone", async () => {
-  const disk = await written("old");
+Deno.test("disk log: a second rewrite replaces the first rewrite and the appends since then", async () => {
+  const disk = await diskWith("old");
   const log = new DiskLog(disk, options);
   await log.open();
   log.rewrite(["a"]);
@@ -175,8 +175,8 @@ Deno.test("disk log: what a second rewrite leaves out is gone", async () => {
   assert.deepEqual((await open(disk)).records, ["c", "d"]);
 });
 
-Deno.test("disk log: what is appended while it is rewritten is synced, too", async () => {
-  const disk = await written("old");
+Deno.test("disk log: records appended during a rewrite are synced", async () => {
+  const disk = await diskWith("old");
   const log = new DiskLog(disk, options);
   await log.open();
   disk.done.length = 0;
@@ -186,14 +186,14 @@ Deno.test("disk log: what is appended while it is rewritten is synced, too", asy
   assert.deepEqual(disk.done, ["replace", "append", "sync"]);
 });
 
-Deno.test("disk log: every life is told of a damage until one has made up for it", async () => {
-  const disk = await written("a", "b");
+Deno.test("disk log: damage is reported on every open until the log is repaired", async () => {
+  const disk = await diskWith("a", "b");
   disk.log = new TextEncoder().encode(disk.text.replace('"b"', '"x"'));
-  for (let life = 0; life < 3; life++) {
+  for (let incarnation = 0; incarnation < 3; incarnation++) {
     const log = new DiskLog(disk, options);
     assert.deepEqual(await log.open(), { records: ["a"], isDamaged: true });
-    if (life === 1) await log.rewrite(["a"]); // to be shorter, say
-    if (life === 2) await log.repair(["a", "b"]);
+    if (incarnation === 1) await log.rewrite(["a"]); // A compaction is not a repair.
+    if (incarnation === 2) await log.repair(["a", "b"]);
   }
   const records = ["a", "b"];
   assert.deepEqual(await open(disk), { records, isDamaged: false });

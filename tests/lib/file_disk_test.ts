@@ -8,8 +8,8 @@ const wording = await loadWording(import.meta.url);
 const script = new URL("../nodes/durable_set.ts", import.meta.url).pathname;
 const decoder = new TextDecoder();
 
-/** One life of a node, as a process that the end of its input ends. */
-class Life {
+/** A node process, which exits when its stdin is closed. */
+class NodeProcess {
   readonly #child: Deno.ChildProcess;
   readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
   readonly #reader: ReadableStreamDefaultReader<Uint8Array>;
@@ -36,10 +36,10 @@ class Life {
     const msg_id = ++this.#lastId;
     const message = { src: "c1", dest: "n0", body: { ...body, msg_id } };
     this.#writer.write(new TextEncoder().encode(JSON.stringify(message) + "\n"))
-      .catch(() => {}); // it is gone
+      .catch(() => {}); // The process has already exited.
   }
 
-  /** What it has printed once a word is in it, or nothing more comes. */
+  /** Reads stdout until it contains `word` or ends, and returns the text. */
   async until(word: string): Promise<string> {
     let text = "";
     while (!text.includes(word)) {
@@ -59,25 +59,27 @@ class Life {
   }
 }
 
-/** A folder in which a node has kept one element, and what it is given to see. */
+/**
+ * Runs `work` with a temporary folder in which a node has stored one element.
+ */
 async function withElement(work: (folder: string) => Promise<void>) {
   const folder = await Deno.makeTempDir();
   try {
     await Deno.mkdir(`${folder}/data`);
-    const life = new Life(folder);
-    life.ask({ type: "add", element: "kept" });
-    await life.until("add_ok");
-    await life.end("SIGKILL");
+    const node = new NodeProcess(folder);
+    node.ask({ type: "add", element: "kept" });
+    await node.until("add_ok");
+    await node.end("SIGKILL");
     await work(folder);
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
 }
 
-const set = (folder: string, id = "n0") =>
+const readSetFile = (folder: string, id = "n0") =>
   Deno.readTextFile(`${folder}/data/${id}/set`);
 
-/** A log as another version of its program would have begun it. */
+/** Returns `log` with a different version number in its header. */
 function asVersion(version: number, log: string): string {
   const [header, ...records] = log.split("\n");
   const [length, , json] = header.split(" ");
@@ -86,83 +88,89 @@ function asVersion(version: number, log: string): string {
   return [`${length} ${sum} ${other}`, ...records].join("\n");
 }
 
-/** The node says so on one line, ends, acknowledges nothing, changes nothing. */
-async function refuses(
+/**
+ * Asserts that the node exits with a one-line error, acknowledges nothing and
+ * leaves its file unchanged.
+ */
+async function assertStartFails(
   t: Deno.TestContext,
   folder: string,
-  options?: ConstructorParameters<typeof Life>[1],
+  options?: ConstructorParameters<typeof NodeProcess>[1],
 ) {
-  const before = await set(folder, options?.id).catch(() => "none");
-  const life = new Life(folder, options);
-  life.ask({ type: "add", element: "new" });
-  const { code, out, err } = await life.end();
+  const before = await readSetFile(folder, options?.id).catch(() => "none");
+  const node = new NodeProcess(folder, options);
+  node.ask({ type: "add", element: "new" });
+  const { code, out, err } = await node.end();
   assert.equal(code, 1, err);
   assert.doesNotMatch(out, /_ok/);
   assertMentions(err, "--data-dir");
   wording.assert(t, err);
   assert.equal(err.split("\n").length, 1, err);
-  assert.equal(await set(folder, options?.id).catch(() => "none"), before);
+  assert.equal(
+    await readSetFile(folder, options?.id).catch(() => "none"),
+    before,
+  );
 }
 
-Deno.test("file disk: what a node has acknowledged outlives SIGKILL", () =>
+Deno.test("file disk: an acknowledged element survives SIGKILL", () =>
   withElement(async (folder) => {
-    const life = new Life(folder);
-    life.ask({ type: "read" });
-    assert.match(await life.until("read_ok"), /"value":\["kept"\]/);
-    assert.equal((await life.end()).code, 0);
+    const node = new NodeProcess(folder);
+    node.ask({ type: "read" });
+    assert.match(await node.until("read_ok"), /"value":\["kept"\]/);
+    assert.equal((await node.end()).code, 0);
   }));
 
-Deno.test("file disk: another node's folder, another version's, and a damaged one are refused and left as they are", (t) =>
+Deno.test("file disk: a damaged log or one with the wrong owner or version is rejected and left unchanged", (t) =>
   withElement(async (folder) => {
     await Deno.rename(`${folder}/data/n0`, `${folder}/data/n1`);
-    await refuses(t, folder, { id: "n1" });
+    await assertStartFails(t, folder, { id: "n1" });
     await Deno.rename(`${folder}/data/n1`, `${folder}/data/n0`);
-    const good = await set(folder);
+    const good = await readSetFile(folder);
     const path = `${folder}/data/n0/set`;
     await Deno.writeTextFile(path, good.replace("owner", "Owner"));
-    await refuses(t, folder);
+    await assertStartFails(t, folder);
     await Deno.writeTextFile(path, asVersion(2, good));
-    await refuses(t, folder);
+    await assertStartFails(t, folder);
     await Deno.writeTextFile(path, "hello\n");
-    await refuses(t, folder);
+    await assertStartFails(t, folder);
   }));
 
-Deno.test("file disk: a folder that is missing, a file, or not the script's to use is refused", (t) =>
+Deno.test("file disk: --data-dir must name an existing folder that the program may access", (t) =>
   withElement(async (folder) => {
     const named = (name: string) => ({ args: ["--data-dir", name] });
     for (const name of ["data/none", "data/n0/set", "/tmp"]) {
-      await refuses(t, folder, named(name));
+      await assertStartFails(t, folder, named(name));
     }
-    const life = new Life(folder, { args: ["--data-dir"] });
-    const { code, err } = await life.end();
+    const node = new NodeProcess(folder, { args: ["--data-dir"] });
+    const { code, err } = await node.end();
     assert.equal(code, 1);
     wording.assert(t, err);
   }));
 
 Deno.test("file disk: a folder that another process uses is refused", (t) =>
   withElement(async (folder) => {
-    const first = new Life(folder);
+    const first = new NodeProcess(folder);
     await first.until("init_ok");
-    await refuses(t, folder);
+    await assertStartFails(t, folder);
     assert.equal((await first.end()).code, 0);
   }));
 
-Deno.test("file disk: a node whose disk is full ends before it acknowledges what has no room", () =>
+Deno.test("file disk: a node with a full disk exits without acknowledging the write", () =>
   withElement(async (folder) => {
-    const life = new Life(folder, { limit: "8" });
-    life.ask({ type: "add", element: "x".repeat(20_000) });
-    const { code, out, err } = await life.end();
+    const node = new NodeProcess(folder, { limit: "8" });
+    node.ask({ type: "add", element: "x".repeat(20_000) });
+    const { code, out, err } = await node.end();
     assert.equal(code, 1);
     assert.doesNotMatch(out, /add_ok/);
     assertMentions(err, "n0", "--data-dir", "set");
-    const again = new Life(folder);
+    const again = new NodeProcess(folder);
     again.ask({ type: "read" });
     assert.match(await again.until("read_ok"), /"value":\["kept"\]/);
     await again.end();
   }));
 
 for (const script of ["echo", "counter"]) {
-  Deno.test(`file disk: to ${script}.ts, which has no disk, --data-dir is unknown`, async (t) => {
+  Deno.test(`file disk: ${script}.ts uses no disk and rejects --data-dir`, async (t) => {
     const { code, stderr } = await new Deno.Command(
       new URL(`../../${script}.ts`, import.meta.url).pathname,
       { args: ["--data-dir", "data"], stdin: "null" },

@@ -1,4 +1,4 @@
-/** A number comes back with the same decimal value, or is refused. */
+/** Checks that a JSON number either keeps its decimal value or is rejected. */
 import fc from "fast-check";
 import assert from "node:assert/strict";
 import echo from "../../echo.ts";

@@ -14,7 +14,10 @@ import { loadWording } from "../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** A node whose handler of `ask` does what a test wants of a service. */
+/**
+ * Creates a node that handles an `ask` message by calling `ask` and replying
+ * with its result or error.
+ */
 function asking(ask: (node: Node) => Promise<unknown>) {
   return (node: Node) => {
     node.on(message("ask", {}, {}), () => {
@@ -34,46 +37,49 @@ interface Answer extends Body {
   readonly took: number;
 }
 
-/** What a node gets from a service, in how many ms. */
-async function answerOf(
+/** Runs `ask` on a node and returns its result with the elapsed time in ms. */
+async function runOnNode(
   ask: (node: Node) => Promise<unknown>,
-  set: (lab: TestCluster) => void = () => {},
+  configure: (cluster: TestCluster) => void = () => {},
   latency = 10,
 ): Promise<Answer> {
-  const lab = new TestCluster(asking(ask), { nodes: 1, latency });
-  await lab.ready();
+  const cluster = new TestCluster(asking(ask), { nodes: 1, latency });
+  await cluster.ready();
   const write = { type: "write", key: "n", value: 7 };
-  await lab.request("lin-kv", write).first();
-  set(lab);
-  const start = lab.now();
-  const reply = await lab.request("n0", { type: "ask" }).first();
+  await cluster.request("lin-kv", write).first();
+  configure(cluster);
+  const start = cluster.now();
+  const reply = await cluster.request("n0", { type: "ask" }).first();
   assert.ok(reply, "no answer in 5 s");
-  return { ...reply, took: lab.now() - start };
+  return { ...reply, took: cluster.now() - start };
 }
 
-/** Cuts the first replies of lin-kv. */
-const loses = (count: number) => (lab: TestCluster) => {
-  lab.isLost = (src) => src === "lin-kv" && count-- > 0;
+/** Drops the first `count` replies from lin-kv. */
+const dropReplies = (count: number) => (cluster: TestCluster) => {
+  cluster.isLost = (src) => src === "lin-kv" && count-- > 0;
 };
 const retry = { retry: true };
 
-Deno.test("kv: without retry a lost answer is a timeout", async () => {
-  const { code } = await answerOf(({ linKv }) => linKv.read("n"), loses(1));
+Deno.test("kv: without retry, a lost reply causes a timeout", async () => {
+  const { code } = await runOnNode(
+    ({ linKv }) => linKv.read("n"),
+    dropReplies(1),
+  );
   assert.equal(code, ErrorCode.timeout);
 });
 
-Deno.test("kv: with retry the next try goes out when an answer usually has come", async () => {
-  const answer = await answerOf(
+Deno.test("kv: with retry, a request is resent after the usual reply time", async () => {
+  const answer = await runOnNode(
     ({ linKv }) => linKv.read("n", integer, retry),
-    loses(1),
+    dropReplies(1),
   );
   assert.equal(answer.value, 7);
   assert.ok(answer.took <= 130, `${answer.took} ms`);
 });
 
-Deno.test("kv: retry learns how long answers take, a little from each", async () => {
+Deno.test("kv: the retry delay adapts gradually to the measured reply time", async () => {
   let before = 0, after = 0;
-  await answerOf(async ({ linKv }) => {
+  await runOnNode(async ({ linKv }) => {
     before = linKv.usualDelay;
     for (let i = 0; i < 40; i++) await linKv.read("n", integer, retry);
     after = linKv.usualDelay;
@@ -81,56 +87,57 @@ Deno.test("kv: retry learns how long answers take, a little from each", async ()
   assert.ok(before === 100 && after > 60 && after < 62, `${before}, ${after}`);
 });
 
-Deno.test("kv: a slow service is asked more often, and its first answer counts", async () => {
-  const lab = new TestCluster(
+Deno.test("kv: requests to a slow service are resent, and the first reply is used", async () => {
+  const cluster = new TestCluster(
     asking(({ linKv }) => linKv.read("n", integer, retry)),
     {
       nodes: 1,
       latency: 500,
     },
   );
-  await lab.ready();
-  await lab.request("lin-kv", { type: "write", key: "n", value: 7 }).first();
-  const before = lab.journal.stats(0).servers.sendCount;
-  const start = lab.now();
-  const reply = await lab.request("n0", { type: "ask" }).first();
+  await cluster.ready();
+  await cluster.request("lin-kv", { type: "write", key: "n", value: 7 })
+    .first();
+  const before = cluster.journal.stats(0).servers.sendCount;
+  const start = cluster.now();
+  const reply = await cluster.request("n0", { type: "ask" }).first();
   assert.equal(reply?.value, 7);
-  assert.equal(lab.now() - start, 1000);
+  assert.equal(cluster.now() - start, 1000);
   assert.ok(
-    lab.journal.stats(0).servers.sendCount - before <= 20,
-    `${lab.journal.stats(0).servers.sendCount - before}`,
+    cluster.journal.stats(0).servers.sendCount - before <= 20,
+    `${cluster.journal.stats(0).servers.sendCount - before}`,
   );
 });
 
 Deno.test("kv: a dead service costs 35 requests in 10 s, then one a second", async () => {
   const sent: number[] = [];
-  const lab = new TestCluster(
+  const cluster = new TestCluster(
     asking(({ linKv }) => linKv.read("n", integer, retry)),
     {
       nodes: 1,
     },
   );
-  lab.isLost = (_src, dest) => {
-    if (dest === "lin-kv") sent.push(lab.now());
+  cluster.isLost = (_src, dest) => {
+    if (dest === "lin-kv") sent.push(cluster.now());
     return true;
   };
-  await lab.ready();
-  lab.request("n0", { type: "ask" });
-  await lab.pass(10_000);
+  await cluster.ready();
+  cluster.request("n0", { type: "ask" });
+  await cluster.pass(10_000);
   assert.ok(sent.length <= 35, `${sent.length}`);
   const before = sent.length;
-  await lab.pass(100_000);
+  await cluster.pass(100_000);
   const rest = sent.length - before;
   assert.ok(rest >= 95 && rest <= 105, `${rest}`);
 });
 
-Deno.test("kv: a signal ends the retry of a service that is silent", async () => {
-  const answer = await answerOf((node) => {
+Deno.test("kv: an abort signal stops retries to an unresponsive service", async () => {
+  const answer = await runOnNode((node) => {
     const controller = new AbortController();
     node.after(300, () => controller.abort(new Error("enough")));
     const { signal } = controller;
     return node.linKv.read("n", integer, { retry: true, signal });
-  }, loses(Infinity));
+  }, dropReplies(Infinity));
   assert.match(`${answer.error}`, /enough/);
   assert.equal(answer.took, 300);
 });
@@ -142,22 +149,22 @@ const missing: readonly [string, number, (kv: KV) => Promise<unknown>][] = [
 ];
 for (const [name, code, ask] of missing) {
   Deno.test(`kv: retry ends with a definite error: ${name}`, async () => {
-    const answer = await answerOf(({ linKv }) => ask(linKv));
+    const answer = await runOnNode(({ linKv }) => ask(linKv));
     assert.equal(answer.code, code, `${answer.error}`);
     assert.equal(answer.took, 20);
   });
 }
 
-Deno.test("kv: a compare-and-set that is tried again meets its own effect", async () => {
-  const { code } = await answerOf(
+Deno.test("kv: a retried compare-and-set fails if its first attempt took effect", async () => {
+  const { code } = await runOnNode(
     ({ linKv }) => linKv.cas("n", 7, 8, retry),
-    loses(1),
+    dropReplies(1),
   );
   assert.equal(code, ErrorCode.preconditionFailed);
 });
 
-Deno.test("kv: update never tries its compare-and-set again", async () => {
-  const answer = await answerOf(async ({ linKv }) => {
+Deno.test("kv: update never retries an indeterminate compare-and-set", async () => {
+  const answer = await runOnNode(async ({ linKv }) => {
     const options: { retry: boolean; timeout: number } = {
       retry: true,
       timeout: 500,
@@ -166,25 +173,25 @@ Deno.test("kv: update never tries its compare-and-set again", async () => {
     const error = await update.catch((error) => error);
     assert.ok(isCode(error, ErrorCode.timeout), `${error}`);
     return linKv.read("n");
-  }, (lab) => {
+  }, (cluster) => {
     let replies = 0;
-    lab.isLost = (src) => src === "lin-kv" && ++replies === 2;
+    cluster.isLost = (src) => src === "lin-kv" && ++replies === 2;
   });
   assert.equal(answer.value, 8, `${answer.error}`);
 });
 
-Deno.test("kv: a value of another shape is an error that names key and value", async (t) => {
+Deno.test("kv: the error for a value of the wrong shape names the key and the value", async (t) => {
   const write = (node: Node) => node.linKv.write("sum", { n: [2n ** 60n] });
   const errors = new Set<unknown>();
-  for (const with_ of [{}, retry]) {
-    const read = await answerOf(async (node) => {
+  for (const options of [{}, retry]) {
+    const read = await runOnNode(async (node) => {
       await write(node);
-      return node.linKv.read("sum", integer, with_);
+      return node.linKv.read("sum", integer, options);
     });
     errors.add(read.error);
-    const readOr = await answerOf(async (node) => {
+    const readOr = await runOnNode(async (node) => {
       await write(node);
-      return node.linKv.readOr("sum", 0, integer, with_);
+      return node.linKv.readOr("sum", 0, integer, options);
     });
     errors.add(readOr.error);
   }
@@ -194,8 +201,8 @@ Deno.test("kv: a value of another shape is an error that names key and value", a
   wording.assert(t, error);
 });
 
-Deno.test("kv: a key that does not exist has its default, of any type", async () => {
-  const answer = await answerOf(async ({ linKv }) => {
+Deno.test("kv: readOr returns a default of any type for a missing key", async () => {
+  const answer = await runOnNode(async ({ linKv }) => {
     const none: number | undefined = await linKv.readOr(
       "none",
       undefined,
@@ -207,14 +214,14 @@ Deno.test("kv: a key that does not exist has its default, of any type", async ()
   assert.deepEqual(answer.value, [true, 7]);
 });
 
-Deno.test("lib: timestamps are asked for until one is told", async () => {
-  const answer = await answerOf(async (node) => {
+Deno.test("lib: timestamp requests are retried until a reply arrives", async () => {
+  const answer = await runOnNode(async (node) => {
     const stamps = [];
     for (let i = 0; i < 3; i++) stamps.push(await node.timestamp());
     return stamps;
-  }, (lab) => {
+  }, (cluster) => {
     let left = 2;
-    lab.isLost = (src) => src === "lin-tso" && left-- > 0;
+    cluster.isLost = (src) => src === "lin-tso" && left-- > 0;
   });
   const [a, b, c] = answer.value as number[];
   assert.ok(a < b && b < c, `${answer.value}`);

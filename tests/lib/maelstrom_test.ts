@@ -37,7 +37,9 @@ interface Run {
   readonly bodies: readonly Body[];
 }
 
-/** Runs a node on this input, in pieces, until it exits. */
+/**
+ * Writes the input to a node process chunk by chunk and waits for it to exit.
+ */
 async function pipe(...input: readonly (string | Uint8Array)[]): Promise<Run> {
   const child = new Deno.Command(Deno.execPath(), {
     args: ["run", "--no-config", "--cached-only", PROBE],
@@ -69,7 +71,7 @@ const request = (body: Record<string, unknown>) =>
 
 const withInit = (...lines: string[]) => pipe([INIT, ...lines, ""].join("\n"));
 
-Deno.test("lib: answers, and exits with 0 at the end of input", async () => {
+Deno.test("lib: a node replies and exits with 0 at the end of input", async () => {
   const { code, bodies } = await withInit(request({ type: "echo", echo: 1 }));
   assert.equal(code, 0);
   assert.deepEqual(bodies, [
@@ -78,13 +80,13 @@ Deno.test("lib: answers, and exits with 0 at the end of input", async () => {
   ]);
 });
 
-Deno.test("lib: handlers under way at the end of input still answer", async () => {
+Deno.test("lib: handlers that are running at the end of input still reply", async () => {
   const { code, bodies } = await withInit(request({ type: "slow" }));
   assert.equal(code, 0);
   assert.equal(bodies[1].type, "slow_ok");
 });
 
-Deno.test("lib: a handler that waits for ever does not outlive the input long", async () => {
+Deno.test("lib: a handler that waits forever does not prevent the exit", async () => {
   const { code, bodies } = await withInit(
     request({ type: "insist" }),
     request({ type: "slow" }),
@@ -93,7 +95,7 @@ Deno.test("lib: a handler that waits for ever does not outlive the input long", 
   assert.ok(bodies.some(({ type }) => type === "slow_ok"));
 });
 
-Deno.test("lib: much said at once arrives whole and in order", async () => {
+Deno.test("lib: a burst of messages arrives complete and in order", async () => {
   const text = "ż".repeat(1000);
   const { code, bodies } = await withInit(
     request({ type: "repeat", text, times: 5000 }),
@@ -106,7 +108,7 @@ Deno.test("lib: much said at once arrives whole and in order", async () => {
   assert.ok(bodies.slice(1).every((body) => body.text === text));
 });
 
-Deno.test("lib: lines that are no messages are reported and skipped", async (t) => {
+Deno.test("lib: lines that are not messages are reported and skipped", async (t) => {
   const { code, err, bodies } = await withInit(
     "Hello, world!" + "x".repeat(1000),
     '{"src":"c1","dest":"n0"}',
@@ -123,7 +125,7 @@ Deno.test("lib: lines that are no messages are reported and skipped", async (t) 
   assert.deepEqual(bodies[1].echo, "alive");
 });
 
-Deno.test("lib: errors say what went wrong, with the protocol's codes", async () => {
+Deno.test("lib: error replies carry a description and the protocol's error code", async () => {
   const { code, err, bodies } = await pipe(
     [
       request({ type: "echo", echo: 1 }),
@@ -151,7 +153,7 @@ Deno.test("lib: errors say what went wrong, with the protocol's codes", async ()
   assert.ok(bodies.slice(2).every(({ in_reply_to }) => in_reply_to));
 });
 
-Deno.test("lib: what asks for no reply gets none, and no error either", async () => {
+Deno.test("lib: a message without a msg_id gets no reply, not even an error", async () => {
   const { bodies } = await withInit(
     '{"src":"n1","dest":"n0","body":{"type":"unknown"}}',
     '{"src":"n1","dest":"n0","body":{"type":"echo_ok","in_reply_to":99}}',
@@ -160,7 +162,7 @@ Deno.test("lib: what asks for no reply gets none, and no error either", async ()
   assert.equal(bodies.length, 1);
 });
 
-Deno.test("lib: integers beyond 2^53 come back as they were", async () => {
+Deno.test("lib: integers beyond 2^53 are echoed exactly", async () => {
   const { lines } = await withInit(
     '{"src":"c1","dest":"n0","body":{"type":"echo","msg_id":2,' +
       '"echo":[12345678901234567890,-9007199254740993,1.5e300]}}',
@@ -171,7 +173,7 @@ Deno.test("lib: integers beyond 2^53 come back as they were", async () => {
   );
 });
 
-Deno.test("lib: what could not be written as it was read is refused", async (t) => {
+Deno.test("lib: JSON that cannot be serialized back unchanged is rejected", async (t) => {
   const deep = (depth: number) => "[".repeat(depth) + "]".repeat(depth);
   const echo = (json: string, id: number) =>
     `{"src":"c1","dest":"n0","body":{"type":"echo","msg_id":${id},"echo":${json}}}`;
@@ -180,7 +182,7 @@ Deno.test("lib: what could not be written as it was read is refused", async (t) 
     echo(deep(100_000), 3),
     echo("1e999", 4),
     echo('{"x":[-1e999]}', 5),
-    echo(`[${deep(100_000)},12345678901234567890]`, 6), // for a slow parser
+    echo(`[${deep(100_000)},12345678901234567890]`, 6), // Forces the slow parser.
     `{"src":"c1","dest":"n0","body":{"type":"throw","msg_id":7,"x":${
       deep(100_000)
     }}}`,
@@ -210,7 +212,7 @@ Deno.test("lib: what could not be written as it was read is refused", async (t) 
   wording.assert(t, skipped);
 });
 
-Deno.test("lib: sums are exact, and bigints only where numbers are not", () => {
+Deno.test("lib: exactSum returns a bigint only outside the safe integer range", () => {
   const max = Number.MAX_SAFE_INTEGER;
   assert.equal(exactSum([]), 0);
   assert.equal(exactSum([1, -3]), -2);
@@ -220,7 +222,7 @@ Deno.test("lib: sums are exact, and bigints only where numbers are not", () => {
   assert.equal(exactSum([-max, -max, -max]), -3n * BigInt(max));
 });
 
-Deno.test("lib: equal values have one text, and others have others", () => {
+Deno.test("lib: canonicalJson gives the same text only for equal values", () => {
   const texts = [
     '{"b":[1,{"y":null,"x":"1"}],"a":12345678901234567890}',
     '{"b":[1,{"y":null,"x":1}],"a":12345678901234567890}',
@@ -240,7 +242,7 @@ Deno.test("lib: equal values have one text, and others have others", () => {
   assert.equal(new Set(texts).size, texts.length);
 });
 
-Deno.test("lib: integers are exact, or they are none", () => {
+Deno.test("lib: the integer shapes accept only exact integers", () => {
   for (const n of [0, -0, -1, 2 ** 53 - 1]) {
     assert.ok(integer.test(n) && bigInteger.test(n));
   }
@@ -250,13 +252,13 @@ Deno.test("lib: integers are exact, or they are none", () => {
   assert.ok(!integer.test(2n ** 53n) && bigInteger.test(2n ** 53n));
 });
 
-Deno.test("lib: an error of another copy of the library is an error of the protocol", async () => {
+Deno.test("lib: an RpcError from another copy of the library is recognized", async () => {
   const folder = await Deno.makeTempDir();
   try {
     await Deno.mkdir(`${folder}/lib/blocks`, { recursive: true });
-    const files = ["lib/", "lib/blocks/"].flatMap((it) =>
-      [...Deno.readDirSync(path(`../../${it}`))]
-        .filter(({ isFile }) => isFile).map(({ name }) => it + name)
+    const files = ["lib/", "lib/blocks/"].flatMap((directory) =>
+      [...Deno.readDirSync(path(`../../${directory}`))]
+        .filter(({ isFile }) => isFile).map(({ name }) => directory + name)
     );
     for (const file of [...files, "counter.ts"]) {
       await Deno.copyFile(path(`../../${file}`), `${folder}/${file}`);
@@ -264,19 +266,25 @@ Deno.test("lib: an error of another copy of the library is an error of the proto
     const import_ = (file: string) =>
       import(pathToFileURL(`${folder}/${file}`).href);
     const copy = await import_("lib/maelstrom.ts");
-    const [mine, theirs] = [new RpcError(14, "x"), new copy.RpcError(14, "x")];
-    assert.ok(theirs instanceof RpcError && mine instanceof copy.RpcError);
-    assert.ok(isCode(theirs, 14) && copy.isCode(mine, 14));
+    const [ownError, foreignError] = [
+      new RpcError(14, "x"),
+      new copy.RpcError(14, "x"),
+    ];
+    assert.ok(
+      foreignError instanceof RpcError && ownError instanceof copy.RpcError,
+    );
+    assert.ok(isCode(foreignError, 14) && copy.isCode(ownError, 14));
     assert.ok(!(new TypeError("x") instanceof RpcError));
 
     const { node, sent, receive } = harness();
     node.on(message("abort", {}), () => {
-      throw theirs;
+      throw foreignError;
     });
     receive("c1", { type: "abort", msg_id: 1 });
     assert.equal(sent[0].body.code, 14);
 
-    // A timeout of the workbench's node, seen by a program with its own copy.
+    // The simulator's node throws timeouts, which a program with its own copy
+    // of the library must recognize.
     const { default: counter } = await import_("counter.ts");
     for (let seed = 0; seed < 3; seed++) {
       const { valid, explanation } = await simulate(
@@ -307,7 +315,7 @@ Deno.test("lib: an error of another copy of the library is an error of the proto
   }
 });
 
-Deno.test("lib: empty lines, CRLF, and a last line without an end", async () => {
+Deno.test("lib: empty lines, CRLF and an unterminated last line are accepted", async () => {
   const echo = request({ type: "echo", echo: "x" });
   const { bodies, err } = await pipe(
     `\n\r\n${INIT}\r\n \n${echo}\r\n\n${echo}`,
@@ -316,7 +324,7 @@ Deno.test("lib: empty lines, CRLF, and a last line without an end", async () => 
   assert.equal(err, "");
 });
 
-Deno.test("lib: unicode split across chunks, names that need escapes", async () => {
+Deno.test("lib: UTF-8 split across chunks and node names that need escaping are handled", async () => {
   const line = JSON.stringify({
     src: 'c"1\\',
     dest: "n0",
@@ -330,7 +338,7 @@ Deno.test("lib: unicode split across chunks, names that need escapes", async () 
   assert.equal(JSON.parse(lines[1]).dest, 'c"1\\');
 });
 
-Deno.test("lib: a line of 10 MB, and many lines after it", async () => {
+Deno.test("lib: a 10 MB line and the lines after it are all handled", async () => {
   const echo = "y".repeat(10_000_000);
   const many = Array.from(
     { length: 5000 },
@@ -368,7 +376,7 @@ Deno.test("lib: a closed stdout does not end the node", async () => {
 });
 
 Deno.test({
-  name: "lib: full pipes that do not block lose and double no message",
+  name: "lib: full non-blocking pipes neither lose nor duplicate messages",
   ignore: Deno.build.os !== "linux",
   async fn() {
     const child = new Deno.Command(Deno.execPath(), {
@@ -381,16 +389,16 @@ Deno.test({
       ],
       stdin: "piped",
       stdout: "piped",
-      stderr: "piped", // nobody ever reads it
+      stderr: "piped", // This pipe is never read.
     }).spawn();
     const writer = child.stdin.getWriter();
-    const say = (...lines: string[]) =>
+    const writeLines = (...lines: string[]) =>
       writer.write(new TextEncoder().encode([...lines, ""].join("\n")));
     const text = "ż".repeat(1000);
-    await say(INIT, request({ type: "repeat", text, times: 1000 }));
-    await new Promise((resolve) => setTimeout(resolve, 500)); // nobody reads
+    await writeLines(INIT, request({ type: "repeat", text, times: 1000 }));
+    await new Promise((resolve) => setTimeout(resolve, 500)); // Let stdout fill up.
     const output = new Response(child.stdout).text();
-    await say(
+    await writeLines(
       ...Array.from({ length: 500 }, () => request({ type: "throw" })),
       request({ type: "echo", echo: "goes on" }),
     );
@@ -408,7 +416,10 @@ Deno.test({
   },
 });
 
-/** Starts a program with a command line; why it does not start, if so. */
+/**
+ * Starts a program with arguments. Returns the error message if it fails to
+ * start.
+ */
 function start(program: Program, ...args: string[]): string | undefined {
   const node = new Node({
     args,
@@ -426,7 +437,7 @@ function start(program: Program, ...args: string[]): string | undefined {
   }
 }
 
-Deno.test("lib: options come as --name VALUE or --name=VALUE, flags alone", (t) => {
+Deno.test("lib: options are parsed as --name VALUE or --name=VALUE, and flags take no value", (t) => {
   let seen: unknown[] = [];
   const program = (node: Node) => {
     seen = [
@@ -474,7 +485,7 @@ Deno.test("lib: options come as --name VALUE or --name=VALUE, flags alone", (t) 
   }
 });
 
-Deno.test("lib: a choice is one of its words, or the start is refused with all of them", (t) => {
+Deno.test("lib: an invalid choice fails at startup with the list of allowed values", (t) => {
   let seen = "";
   const program = (node: Node) => {
     seen = node.choice("order", ["none", "causal", "total"], "causal");
@@ -503,7 +514,7 @@ Deno.test("lib: a choice is one of its words, or the start is refused with all o
   }
 });
 
-Deno.test("lib: an option that is asked for too late is no option", (t) => {
+Deno.test("lib: declaring an option twice or after startup is an error", (t) => {
   let late: () => number = () => 0;
   const twice = (node: Node) => {
     node.flag("x");
@@ -518,7 +529,7 @@ Deno.test("lib: a handler that would never be called is refused at the start", (
   const x = message("x", {});
   const echo = () => ({ type: "echo_ok", echo: 1 } as const);
   const nothing = () => {};
-  // As a program may come that no compiler has seen.
+  // JSON.parse simulates a program that was not type-checked.
   const typo: "echo" = JSON.parse('"ehco"');
   const missing: { echo: typeof echo } = JSON.parse("{}");
   const wrong: Program[] = [
@@ -541,10 +552,10 @@ Deno.test("lib: a handler that would never be called is refused at the start", (
   for (const program of wrong) wording.assert(t, start(program));
 });
 
-Deno.test("lib: what the cluster is can't be read before the node is told", (t) => {
-  for (const what of ["id", "ids", "peers", "incarnation"] as const) {
-    const early: Program = (node) => void node[what];
-    assertMentions(start(early), `node.${what}`);
+Deno.test("lib: reading cluster information before init is an error", (t) => {
+  for (const property of ["id", "ids", "peers", "incarnation"] as const) {
+    const early: Program = (node) => void node[property];
+    assertMentions(start(early), `node.${property}`);
     wording.assert(t, start(early));
   }
   let later: unknown;
@@ -553,7 +564,7 @@ Deno.test("lib: what the cluster is can't be read before the node is told", (t) 
   assert.equal(later, undefined);
 });
 
-Deno.test("lib: who sends to no name is told why there is none", async (t) => {
+Deno.test("lib: sending to an undefined destination logs an explanation", async (t) => {
   const x = message("x", {}, {});
   for (
     const send of [
@@ -572,7 +583,7 @@ Deno.test("lib: who sends to no name is told why there is none", async (t) => {
   }
 });
 
-Deno.test("lib: a task without a pause is refused, or a node would do nothing else", (t) => {
+Deno.test("lib: a periodic task requires a positive interval", (t) => {
   for (const ms of [0, -1, NaN]) {
     const busy = (node: Node) => void node.every(ms, () => {});
     wording.assert(t, start(busy));
@@ -592,7 +603,7 @@ for (
     ["tests/nodes/unable.ts", "", "TypeError", "unable.ts:"],
   ] as const
 ) {
-  Deno.test(`lib: ${script} ${line} ends with a sentence`, async (t) => {
+  Deno.test(`lib: ${script} ${line} exits with a one-line error`, async (t) => {
     const { code, stderr } = await new Deno.Command(Deno.execPath(), {
       args: [
         "run",
@@ -618,7 +629,7 @@ const ping = message("ping", {}, {
   text: optional(string),
 });
 
-/** A node whose time and network are in the test's hands. */
+/** Creates a node whose clock and network the test controls. */
 function harness({ chance = 0.5, init = true } = {}) {
   const clock = { now: 0 };
   const waits: number[] = [];
@@ -650,7 +661,7 @@ function harness({ chance = 0.5, init = true } = {}) {
   return { node, sent, timers, fire, receive, clock, waits };
 }
 
-Deno.test("lib: clients wait until a node is ready, its peers do not", async () => {
+Deno.test("lib: client requests are held until the node is ready, but peer requests are not", async () => {
   const { node, sent, receive, clock } = harness();
   node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
   const ready = Promise.withResolvers<void>();
@@ -659,32 +670,33 @@ Deno.test("lib: clients wait until a node is ready, its peers do not", async () 
   node.holdRequests(more.promise);
   const echo = (src: string, echo: unknown) =>
     receive(src, { type: "echo", msg_id: 1, echo });
-  const said = () => sent.splice(0).map(({ body }) => body.echo ?? body.code);
+  const takeReplies = () =>
+    sent.splice(0).map(({ body }) => body.echo ?? body.code);
   echo("c1", "too old");
   clock.now = 3000;
   echo("c1", 1);
   echo("n1", "peer");
   echo("c2", 2);
   receive("c3", { type: "init", msg_id: 1 });
-  assert.deepEqual(said(), ["peer", ErrorCode.malformedRequest]);
+  assert.deepEqual(takeReplies(), ["peer", ErrorCode.malformedRequest]);
   ready.resolve();
   await node.sleep(0, AbortSignal.abort()).catch(() => {});
-  assert.deepEqual(said(), []);
+  assert.deepEqual(takeReplies(), []);
   clock.now = 5000;
   more.resolve();
   await node.settled();
-  assert.deepEqual(said(), [1, 2]);
+  assert.deepEqual(takeReplies(), [1, 2]);
   echo("c1", 3);
-  assert.deepEqual(said(), [3]);
+  assert.deepEqual(takeReplies(), [3]);
 });
 
-Deno.test("lib: a client that has given up gets no reply, and no error either", async () => {
+Deno.test("lib: a client that has timed out gets no reply, not even an error", async () => {
   const { node, sent, receive, clock } = harness();
   const work: PromiseWithResolvers<void>[] = [];
   const answer = async () => {
-    const mine = Promise.withResolvers<void>();
-    work.push(mine);
-    await mine.promise;
+    const pending = Promise.withResolvers<void>();
+    work.push(pending);
+    await pending.promise;
     return { type: "slow_ok" } as const;
   };
   node.on(message("slow", {}, {}), answer);
@@ -701,21 +713,21 @@ Deno.test("lib: a client that has given up gets no reply, and no error either", 
   const [held, inTime, peers, failing, failsLate] = work;
   assert.equal(work.length, 5);
   clock.now = 4600;
-  const said = async () => {
+  const takeReplies = async () => {
     await node.sleep(0, AbortSignal.abort()).catch(() => {});
     return sent.splice(0).map(({ body }) => body.in_reply_to);
   };
-  held.resolve(); // it waited for the node to be ready: 4.6 s in all
+  held.resolve(); // This request is 4.6 s old, including the time it was held.
   inTime.resolve();
   failing.reject(new Error("in time"));
-  assert.deepEqual((await said()).sort(), [2, 4]);
+  assert.deepEqual((await takeReplies()).sort(), [2, 4]);
   clock.now = 60_000;
   failsLate.reject(new Error("late"));
   peers.resolve();
-  assert.deepEqual(await said(), [3]);
+  assert.deepEqual(await takeReplies(), [3]);
 });
 
-Deno.test("lib: as many requests as fit wait for a node that never gets ready", async () => {
+Deno.test("lib: a node that never becomes ready rejects requests when its queue is full", async () => {
   const { node, sent, receive } = harness();
   node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
   node.holdRequests(Promise.reject(new Error("broken")));
@@ -746,7 +758,7 @@ Deno.test("lib: requests that come before init_ok are handled after it", async (
   assert.deepEqual(replies.sort(), [["echo_ok", true], ["init_ok", undefined]]);
 });
 
-Deno.test("lib: a late reply shows how long to wait for the next", async () => {
+Deno.test("lib: a late reply lengthens the next timeout for that peer", async () => {
   const { node, sent, fire, receive, clock, waits } = harness();
   const first = node.rpc("n1", ping());
   first.catch(() => {});
@@ -767,11 +779,11 @@ Deno.test("lib: a late reply shows how long to wait for the next", async () => {
   assert.equal(waits.at(-1), 1000, "the network is fast again");
 });
 
-Deno.test("lib: a reply to an earlier life is not for this one", async () => {
+Deno.test("lib: a reply to an earlier incarnation is ignored", async () => {
   const dead = harness({ chance: 0.1 });
   dead.node.rpc("n1", ping()).catch(() => {});
   const living = harness({ chance: 0.2 });
-  const asked = living.node.rpc("n1", ping());
+  const result = living.node.rpc("n1", ping());
   const reply = (of: typeof dead, text: string) =>
     living.receive("n1", {
       type: "ping_ok",
@@ -780,10 +792,10 @@ Deno.test("lib: a reply to an earlier life is not for this one", async () => {
     });
   reply(dead, "old");
   reply(living, "new");
-  assert.equal((await asked).text, "new");
+  assert.equal((await result).text, "new");
 });
 
-Deno.test("lib: an rpc resolves with its reply, once, and keeps nothing", async () => {
+Deno.test("lib: an rpc resolves with the first reply and cancels its timer", async () => {
   const { node, sent, timers, receive } = harness();
   const reply = node.rpc("n1", ping());
   const in_reply_to = sent[0].body.msg_id;
@@ -818,7 +830,7 @@ Deno.test("lib: an rpc rejects with the error's code, a timeout, or an abort", a
   await assert.rejects(called, /enough/);
 });
 
-Deno.test("lib: a reply that is not what the request's type says is an error", async (t) => {
+Deno.test("lib: a reply that does not match the declared shape is an error", async (t) => {
   const ask = message("ask", {}, { total: integer });
   const { node, sent, receive } = harness();
   for (
@@ -829,7 +841,7 @@ Deno.test("lib: a reply that is not what the request's type says is an error", a
       [{ type: "told_ok", total: 1 }, ErrorCode.crash],
     ] as const
   ) {
-    const asked = node.rpc("n1", ask()).then(
+    const result = node.rpc("n1", ask()).then(
       ({ total }) => total,
       (error) => {
         assertMentions(error.message, "n1", "ask", "ask_ok", "total");
@@ -839,11 +851,11 @@ Deno.test("lib: a reply that is not what the request's type says is an error", a
       },
     );
     receive("n1", { ...reply, in_reply_to: sent.at(-1)?.body.msg_id });
-    assert.equal(await asked, expected);
+    assert.equal(await result, expected);
   }
 });
 
-Deno.test("lib: retry goes on after timeouts and stops at a definite error", async () => {
+Deno.test("lib: retry continues after timeouts and stops at a definite error", async () => {
   const { node, sent, fire, receive } = harness();
   const reply = node.retry("n1", ping());
   const settled = reply.catch((error) => error);
@@ -859,7 +871,7 @@ Deno.test("lib: retry goes on after timeouts and stops at a definite error", asy
   assert.ok(isCode(await settled, 14));
 });
 
-Deno.test("lib: clients of the services speak their protocol", async () => {
+Deno.test("lib: the service clients follow the Maelstrom protocol", async () => {
   const { node, sent, receive } = harness();
   const answer = (body: Record<string, unknown>) => {
     const { dest, body: { msg_id } } = sent.at(-1) ?? assert.fail("none sent");

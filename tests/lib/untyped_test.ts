@@ -1,4 +1,7 @@
-/** The lab and `deno run` check no types: slips there work, or are named. */
+/**
+ * The lab and `deno run` do not check types, so a type error must either be
+ * harmless or produce a clear message.
+ */
 import assert from "node:assert/strict";
 import { json, message } from "../../lib/maelstrom.ts";
 import { TestCluster } from "../../workbench/testing.ts";
@@ -6,14 +9,14 @@ import { loadWording } from "../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-Deno.test("untyped: a request that declares no reply takes any", async () => {
+Deno.test("untyped: a request that declares no reply accepts any reply", async () => {
   const news = message("news", { value: json });
   const replies: string[] = [];
   const cluster = new TestCluster((node) => {
-    // @ts-expect-error: it has no reply
+    // @ts-expect-error: the message declares no reply
     node.on(news, () => ({ type: "news_ok" }));
     node.after(1, async () => {
-      // @ts-expect-error: it is no request
+      // @ts-expect-error: rpc requires a message that declares a reply
       replies.push((await node.rpc(node.id, news({ value: 1 }))).type);
     });
   });
@@ -21,21 +24,21 @@ Deno.test("untyped: a request that declares no reply takes any", async () => {
   assert.deepEqual(replies, ["news_ok"]);
 });
 
-Deno.test("untyped: a field that is no shape is named", (t) => {
+Deno.test("untyped: the error for a field that is not a shape names the field", (t) => {
   for (const value of ["number", Number, undefined, { x: json }]) {
     wording.throws(
-      t, // @ts-expect-error: none of them is a shape
+      t, // @ts-expect-error: the value is not a shape
       () => message("news", { value }),
     );
   }
 });
 
-Deno.test("untyped: a message may leave its fields out", () => {
+Deno.test("untyped: a message can be declared without fields", () => {
   // @ts-expect-error: the fields are missing
   assert.deepEqual(message("ping")().body, { type: "ping" });
 });
 
-Deno.test("untyped: a timer called like setTimeout says what comes first", async (t) => {
+Deno.test("untyped: a timer called like setTimeout reports the correct argument order", async (t) => {
   for (const name of ["after", "every"] as const) {
     // @ts-expect-error: the time comes first
     const cluster = new TestCluster((node) => node[name](() => {}, 100));

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Nodes that break the protocol, each in the way that its argument names.
+# A node that violates the protocol in the way that its argument selects.
 read -r _
 case "$1" in
   garbage) echo "Hello, world!"; sleep 60 ;;
@@ -7,7 +7,7 @@ case "$1" in
   extra) echo '{"src":"n0","dest":"n0","body":{"type":"hi"},"ttl":1}'; sleep 60 ;;
   blank) echo; sleep 60 ;;
   odd)
-    # Unusual, but for the receiver to judge.
+    # These bodies are unusual, but only the receiver may reject them.
     for body in null 7 '[1]' '{"in_reply_to":null}' '{"type":1,"msg_id":"x"}'; do
       for dest in n0 c0 lin-kv seq-kv lww-kv lin-tso; do
         echo "{\"src\":\"n0\",\"dest\":\"$dest\",\"body\":$body}"

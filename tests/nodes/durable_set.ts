@@ -1,9 +1,11 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt --allow-read=data --allow-write=data
-/** A set on one node: an element is acknowledged when it is on its disk. */
+/** A single-node set that acknowledges an element once it is on disk. */
 import { DiskLog, json, type Node, run } from "../../lib/maelstrom.ts";
 
 export default function durableSet(node: Node): void {
-  /** A broken twin: acknowledges what may still be lost. */
+  /**
+   * Enables a deliberate bug that acknowledges elements before they are synced.
+   */
   const isHasty = node.flag("hasty");
   const disk = node.disk();
   const elements: unknown[] = [];

@@ -1,4 +1,6 @@
-/** A broadcast that tells the others once: what is lost stays lost. */
+/**
+ * A broadcast node that sends each value once and never recovers from a loss.
+ */
 import { json, message, type Node, run } from "../../lib/maelstrom.ts";
 
 const value = message("value", { message: json });

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Nodes that write lines in unusual ways, each as its argument says.
+# A node that writes lines in the unusual way that its argument selects.
 say() { printf '{"src":"n0","dest":"n0","body":{"type":"%s"}}\n' "$1"; }
 case "$1" in
   pieces)

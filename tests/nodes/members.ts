@@ -1,8 +1,8 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * A store with members. The first node decides who they are, and keeps what each
- * of them has; it does so also when it is no member itself. Nodes that are none
- * answer no client.
+ * A sharded store with dynamic membership. The first node tracks the members
+ * and holds every member's shard, even after it is removed itself. Removed
+ * nodes reject client requests.
  */
 import {
   ErrorCode,
@@ -14,31 +14,31 @@ import {
   string,
 } from "../../lib/maelstrom.ts";
 
-const asking = message(
+const askMessage = message(
   "ask",
   { what: string, key: string, value: json, from: json },
   { value: json },
 );
-const adding = message("add_member", { node_id: string }, {});
-const removing = message("remove_member", { node_id: string }, {});
+const addMember = message("add_member", { node_id: string }, {});
+const removeMember = message("remove_member", { node_id: string }, {});
 
-/** What is stored, and at whom. */
+/** The stored entries, grouped by the member that owns them. */
 class Shards {
   #members: readonly string[];
-  #of = new Map<string, Map<string, unknown>>();
+  #byMember = new Map<string, Map<string, unknown>>();
 
   constructor(ids: readonly string[], readonly handsOver: boolean) {
     this.#members = ids;
   }
 
-  /** What the member has to which a key belongs. */
+  /** Returns the shard of the member that owns `key`. */
   at(key: string): Map<string, unknown> {
     const home = this.#members[Number(key) % this.#members.length];
-    return this.#of.getOrInsertComputed(home, () => new Map());
+    return this.#byMember.getOrInsertComputed(home, () => new Map());
   }
 
   get values(): unknown[] {
-    return [...this.#of.values()].flatMap((it) => [...it.values()]);
+    return [...this.#byMember.values()].flatMap((shard) => [...shard.values()]);
   }
 
   has(id: string): boolean {
@@ -46,11 +46,11 @@ class Shards {
   }
 
   change(members: readonly string[]): void {
-    const [before, left] = [this.#of, members];
+    const [before, remaining] = [this.#byMember, members];
     this.#members = members;
-    this.#of = new Map();
+    this.#byMember = new Map();
     for (const [owner, entries] of before) {
-      if (!this.handsOver && !left.includes(owner)) continue;
+      if (!this.handsOver && !remaining.includes(owner)) continue;
       for (const [key, value] of entries) this.at(key).set(key, value);
     }
   }
@@ -64,12 +64,15 @@ class Shards {
     if (this.#members.length === 1) {
       throw new RpcError(ErrorCode.preconditionFailed, "it is the only one");
     }
-    this.change(this.#members.filter((it) => it !== id));
+    this.change(this.#members.filter((member) => member !== id));
   }
 }
 
 /**
- * @param handsOver whether what a member has outlives its removal
+ * * Creates the store's program for a workload.
+ * *
+ * * @param handsOver Whether a removed member's data moves to the other
+ * members.
  */
 export const members = (
   workload: "lin-kv" | "g-set",
@@ -82,7 +85,7 @@ export const members = (
     shards = new Shards(node.ids, handsOver);
   });
 
-  node.on(asking, ({ what, key, value, from }, { src }) => {
+  node.on(askMessage, ({ what, key, value, from }, { src }) => {
     if (!shards.has(src)) {
       throw new RpcError(ErrorCode.notAMember, `${src} was removed`);
     }
@@ -97,14 +100,14 @@ export const members = (
     if (what !== "read") shard.set(key, value);
     return { type: "ask_ok", value: shard.get(key) };
   });
-  node.on(adding, async ({ node_id }) => {
+  node.on(addMember, async ({ node_id }) => {
     if (node.id === first()) shards.add(node_id);
-    else await node.rpc(first(), adding({ node_id }));
+    else await node.rpc(first(), addMember({ node_id }));
     return { type: "add_member_ok" };
   });
-  node.on(removing, async ({ node_id }) => {
+  node.on(removeMember, async ({ node_id }) => {
     if (node.id === first()) shards.remove(node_id);
-    else await node.rpc(first(), removing({ node_id }));
+    else await node.rpc(first(), removeMember({ node_id }));
     return { type: "remove_member_ok" };
   });
 
@@ -114,7 +117,7 @@ export const members = (
     value: unknown = null,
     from: unknown = null,
   ) => {
-    const request = asking({ what, key: `${key}`, value, from });
+    const request = askMessage({ what, key: `${key}`, value, from });
     return (await node.rpc(first(), request)).value;
   };
   if (workload === "g-set") {

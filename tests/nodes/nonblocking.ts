@@ -1,6 +1,7 @@
 /**
- * The probe, on a stdout and stderr that do not block: what a node finds that
- * shares them with someone who has made them so. Linux only, needs --allow-ffi.
+ * Runs the probe node with non-blocking stdout and stderr, as happens when
+ * another process that shares them sets O_NONBLOCK. Requires Linux and
+ * --allow-ffi.
  */
 import { run } from "../../lib/maelstrom.ts";
 import probe from "./probe.ts";

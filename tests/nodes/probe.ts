@@ -1,4 +1,4 @@
-/** A node that does what messages of its own tell it, for tests of the library. */
+/** A node for testing the library. Each message type triggers one behavior. */
 import {
   integer,
   json,
@@ -37,8 +37,8 @@ export default function probe(node: Node): void {
     Promise.reject(new TypeError("nobody waits for this"));
     return { type: "stray_ok" };
   });
-  node.on(ask, async ({ question: it }, { src }) => {
-    const answer = await node.rpc(src, question({ question: it }));
+  node.on(ask, async ({ question: payload }, { src }) => {
+    const answer = await node.rpc(src, question({ question: payload }));
     return { type: "ask_ok", answer: answer.answer };
   });
   node.on(message("insist", {}), async (_body, { src }) => {

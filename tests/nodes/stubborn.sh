@@ -1,6 +1,6 @@
 #!/bin/sh
-# A node that ends only by SIGKILL. After its init it writes its process id into
-# the file that it is given, then hears nothing more.
+# A node that only SIGKILL can stop. After init, it writes its process ID to the
+# file named by its argument and stops reading input.
 trap '' HUP INT TERM
 read -r _
 echo $$ >"$1"

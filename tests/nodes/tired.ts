@@ -1,4 +1,7 @@
-/** Gives out unique ids for ten seconds, and then refuses to: safe, and stuck. */
+/**
+ * Generates unique IDs for ten seconds and then rejects every request, which
+ * violates liveness but not safety.
+ */
 import { ErrorCode, type Node, RpcError } from "../../lib/maelstrom.ts";
 
 export default function tired(node: Node): void {

@@ -1,4 +1,4 @@
-/** A program with a bug in what it does first. */
+/** A program that throws during setup. */
 import { type Node, run } from "../../lib/maelstrom.ts";
 
 export default function unable(node: Node): void {

@@ -1,25 +1,25 @@
 /**
- * A node as a WebAssembly module, put together by hand, so that there is one on
- * machines without any compiler. It has a few hundred bytes, and starts at once.
- *
- * The numbers are those of https://webassembly.github.io/spec/core/binary/.
- *
- * @module
+ * * Assembles a node as a WebAssembly module, so that the tests need no
+ * compiler. The module is a few hundred bytes long and starts instantly.
+ * *
+ * * The encoding follows https://webassembly.github.io/spec/core/binary/.
+ * *
+ * * @module
  */
 
-/** What it does before it ends the line that answers a request. */
+/** The node's behavior just before it finishes writing a reply. */
 export type Habit =
-  /** Repeats the request's text, as echo wants it. */
+  /** Copies the request's `echo` field. */
   | "echo"
-  /** Waits for 10 ms, then adds an `id` by chance. */
+  /** Waits for 10 ms, then adds a random `id`. */
   | "id"
-  /** Waits for input, for ever. */
+  /** Waits for input forever. */
   | "half"
-  /** Sends itself messages without end. */
+  /** Sends itself messages forever. */
   | "flood"
-  /** Never ends, and asks for nothing. */
+  /** Loops forever without a system call. */
   | "spin"
-  /** Gives way to other threads, for ever. */
+  /** Yields to other threads forever. */
   | "yield"
   /** Writes to stderr forever, without a newline. */
   | "log"
@@ -31,11 +31,12 @@ export type Habit =
 
 type Code = readonly number[];
 
-/** Seven bits a byte; the last byte's seventh is a sign. */
+/** Encodes a non-negative integer as signed LEB128. */
 const leb = (n: number): Code =>
   n < 64 ? [n] : [(n & 127) | 128, ...leb(n >> 7)];
 const sized = (bytes: Code): Code => [...leb(bytes.length), ...bytes];
-const ascii = (text: string) => [...text].map((it) => it.charCodeAt(0));
+const ascii = (text: string) =>
+  [...text].map((character) => character.charCodeAt(0));
 const section = (id: number, ...items: Code[]): Code => [
   id,
   ...sized([...leb(items.length), ...items.flat()]),
@@ -46,7 +47,7 @@ const type = ([parameters, results]: readonly number[]): Code => [
   ...sized(Array(parameters).fill(I32)),
   ...sized(Array(results).fill(I32)),
 ];
-/** @param locals beside its parameters */
+/** Encodes a function body with `locals` variables besides its parameters. */
 const body = (locals: number, ...code: Code[]): Code =>
   sized([1, locals, I32, ...code.flat(), END]);
 
@@ -60,14 +61,14 @@ const [NOT, EQUAL, DIFFERENT, ADD, SUBTRACT, AND, OR] = [
   0x71,
   0x72,
 ];
-const is = (n: number): Code => [0x41, ...leb(n)];
+const constant = (n: number): Code => [0x41, ...leb(n)];
 const get = (local: number): Code => [0x20, local];
 const set = (local: number, ...value: Code[]): Code => [
   ...value.flat(),
   0x21,
   local,
 ];
-const next = (local: number) => set(local, get(local), is(1), [ADD]);
+const next = (local: number) => set(local, get(local), constant(1), [ADD]);
 const call = (name: number, ...args: Code[]): Code => [
   ...args.flat(),
   0x10,
@@ -75,7 +76,7 @@ const call = (name: number, ...args: Code[]): Code => [
 ];
 const byteAt = (...at: Code[]): Code => [...at.flat(), 0x2d, 0, 0];
 const store = (at: number, value: Code): Code => [
-  ...is(at),
+  ...constant(at),
   ...value,
   0x36,
   2,
@@ -83,23 +84,29 @@ const store = (at: number, value: Code): Code => [
 ];
 const block = (...code: Code[]): Code => [0x02, 0x40, ...code.flat(), END];
 const loop = (...code: Code[]): Code => [0x03, 0x40, ...code.flat(), END];
-/** To a loop's beginning, or a block's end: the innermost is 0. */
-const go = (out: number): Code => [0x0c, out];
-const goIf = (out: number, ...condition: Code[]): Code => [
+/**
+ * Branches to the start of a loop or the end of a block. Depth 0 is the
+ * innermost.
+ */
+const go = (depth: number): Code => [0x0c, depth];
+const goIf = (depth: number, ...condition: Code[]): Code => [
   ...condition.flat(),
   0x0d,
-  out,
+  depth,
 ];
 
 const MEMORY_SIZE: Code = [0x3f, 0];
 /** Evaluates to the previous number of pages, or -1 if the engine refuses. */
-const grow = (pages: number): Code => [...is(pages), 0x40, 0];
+const grow = (pages: number): Code => [...constant(pages), 0x40, 0];
 const PAGE = 1 << 16;
 const PAGES_PER_MIB = 16;
 
-/** Places in memory. */
+/** Memory addresses. */
 const [PART, COUNT, TIMER, EVENT, TEXTS, LINE] = [0, 8, 16, 64, 96, 2048];
-/** Functions: WASI's, then the module's own. */
+/**
+ * The imported WASI functions, whose indexes precede the module's own
+ * functions.
+ */
 const wasi = [
   "fd_read",
   "fd_write",
@@ -112,29 +119,33 @@ const [READ, WRITE, POLL, RANDOM, YIELD, FIND, PRINT, COPY, START] = Array(9)
 
 export function wasmNode(habit: Habit): Uint8Array<ArrayBuffer> {
   const texts: number[] = [];
-  const keep = (text: string): Code => {
+  const storeText = (text: string): Code => {
     const at = TEXTS + texts.length;
     texts.push(...ascii(text), 0);
-    return is(at);
+    return constant(at);
   };
-  const say = (text: string) => call(PRINT, keep(text), is(text.length));
-  /** Says what follows this text in the request. */
-  const repeat = (before: string) => call(COPY, keep(before));
+  const printText = (text: string) =>
+    call(PRINT, storeText(text), constant(text.length));
+  /** Prints the value that follows `before` in the request. */
+  const repeat = (before: string) => call(COPY, storeText(before));
   const transfer = (how: number, file: number, at: Code, size: Code): Code => [
     ...store(PART, at),
     ...store(PART + 4, size),
-    ...call(how, is(file), is(PART), is(1), is(COUNT)),
+    ...call(how, constant(file), constant(PART), constant(1), constant(COUNT)),
     DROP,
   ];
-  const readByte = (to: Code) => transfer(READ, 0, to, is(1));
+  const readByte = (to: Code) => transfer(READ, 0, to, constant(1));
 
-  /** Where the text at 0 ends in the request. */
+  /**
+   * `find` returns the address just after the first match of `text` in the
+   * request.
+   */
   const [text, at, i] = [0, 1, 2];
   const find = body(
     2,
-    set(at, is(LINE)),
+    set(at, constant(LINE)),
     loop(
-      set(i, is(0)),
+      set(i, constant(0)),
       block(loop(
         block(
           goIf(0, byteAt(get(text), get(i), [ADD])),
@@ -157,13 +168,17 @@ export function wasmNode(habit: Habit): Uint8Array<ArrayBuffer> {
     [CRASH],
   );
   const print = body(0, transfer(WRITE, 1, get(0), get(1)));
-  /** Prints up to a quote, comma or brace. */
+  /**
+   * `copy` prints from the end of a match up to the next quote, comma or brace.
+   */
   const [begin, end] = [0, 1];
-  const isAt = (mark: string) => [...byteAt(get(end)), ...is(ascii(mark)[0])];
+  const isAt = (
+    mark: string,
+  ) => [...byteAt(get(end)), ...constant(ascii(mark)[0])];
   const copy = body(
     1,
     set(begin, call(FIND, get(begin))),
-    set(end, get(begin), is(1), [SUBTRACT]),
+    set(end, get(begin), constant(1), [SUBTRACT]),
     loop(
       next(end),
       goIf(0, isAt('"'), [EQUAL], isAt(","), [EQUAL, OR], isAt("}"), [
@@ -174,41 +189,62 @@ export function wasmNode(habit: Habit): Uint8Array<ArrayBuffer> {
     ),
     call(PRINT, get(begin), [...get(end), ...get(begin), SUBTRACT]),
   );
-  /** One of eight digits. */
+  /** The code that prints a random octal digit. */
   const digit: Code[] = [
-    [...call(RANDOM, is(LINE), is(1)), DROP],
-    [...is(LINE), ...byteAt(is(LINE)), ...is(7), AND, ...is(48), ADD, 0x3a, 0],
+    [...call(RANDOM, constant(LINE), constant(1)), DROP],
+    [
+      ...constant(LINE),
+      ...byteAt(constant(LINE)),
+      ...constant(7),
+      AND,
+      ...constant(48),
+      ADD,
+      0x3a,
+      0,
+    ],
     [0],
-    call(PRINT, is(LINE), is(1)),
+    call(PRINT, constant(LINE), constant(1)),
   ];
   const habits: Readonly<Record<Habit, () => Code[]>> = {
-    echo: () => [say(',"echo":"'), repeat('"echo":"'), say('"')],
+    echo: () => [printText(',"echo":"'), repeat('"echo":"'), printText('"')],
     id: () => [
-      [...call(POLL, is(TIMER), is(EVENT), is(1), is(COUNT)), DROP],
-      say(',"id":"'),
+      [
+        ...call(
+          POLL,
+          constant(TIMER),
+          constant(EVENT),
+          constant(1),
+          constant(COUNT),
+        ),
+        DROP,
+      ],
+      printText(',"id":"'),
       ...Array.from({ length: 12 }, () => digit).flat(),
-      say('"'),
+      printText('"'),
     ],
-    half: () => [loop(readByte(is(LINE)), go(0))],
+    half: () => [loop(readByte(constant(LINE)), go(0))],
     flood: () => [
-      loop(say('}}\n{"src":"n0","dest":"n0","body":{"type":"more"'), go(0)),
+      loop(
+        printText('}}\n{"src":"n0","dest":"n0","body":{"type":"more"'),
+        go(0),
+      ),
     ],
     spin: () => [loop(go(0))],
     yield: () => [loop(call(YIELD), [DROP], go(0))],
     log: () => [
       [...grow(1), DROP],
-      loop(transfer(WRITE, 2, is(PAGE), is(PAGE)), go(0)),
+      loop(transfer(WRITE, 2, constant(PAGE), constant(PAGE)), go(0)),
     ],
     hoard: () => [
       block(
-        goIf(0, MEMORY_SIZE, is(1), [DIFFERENT]),
+        goIf(0, MEMORY_SIZE, constant(1), [DIFFERENT]),
         grow(750 * PAGES_PER_MIB),
         [DROP],
       ),
       ...habits.echo(),
     ],
     leak: () => [
-      loop(goIf(0, grow(64 * PAGES_PER_MIB), is(1), [ADD])),
+      loop(goIf(0, grow(64 * PAGES_PER_MIB), constant(1), [ADD])),
       [CRASH],
     ],
     crash: () => [[CRASH]],
@@ -217,37 +253,37 @@ export function wasmNode(habit: Habit): Uint8Array<ArrayBuffer> {
   const start = body(
     2,
     loop(
-      set(to, is(LINE - 1)),
+      set(to, constant(LINE - 1)),
       loop(
         next(to),
         readByte(get(to)),
-        goIf(0, byteAt(get(to)), is(10), [DIFFERENT]),
+        goIf(0, byteAt(get(to)), constant(10), [DIFFERENT]),
       ),
-      say('{"src":"'),
+      printText('{"src":"'),
       repeat('"dest":"'),
-      say('","dest":"'),
+      printText('","dest":"'),
       repeat('"src":"'),
-      say('","body":{"type":"'),
+      printText('","body":{"type":"'),
       repeat('"type":"'),
-      say('_ok","in_reply_to":'),
+      printText('_ok","in_reply_to":'),
       repeat('"msg_id":'),
       block(goIf(0, get(isInitialized), [NOT]), ...habits[habit]()),
-      say("}}\n"),
-      set(isInitialized, is(1)),
+      printText("}}\n"),
+      set(isInitialized, constant(1)),
       go(0),
     ),
   );
 
-  /** What WASI is asked to wait for: 10 ms, by the clock that never jumps. */
+  /** The WASI subscription for a 10 ms timeout on the monotonic clock. */
   const timer = new DataView(new ArrayBuffer(48));
   timer.setUint32(16, 1, true);
   timer.setBigUint64(24, 10_000_000n, true);
   const data = (
     at: number,
     bytes: Code,
-  ) => [0, ...is(at), END, ...sized(bytes)];
+  ) => [0, ...constant(at), END, ...sized(bytes)];
   const name = (text: string) => sized(ascii(text));
-  /** How many parameters and results functions have. */
+  /** The number of parameters and results of each function type. */
   const types = [[4, 1], [2, 1], [1, 1], [2, 0], [1, 0], [0, 0], [0, 1]];
   return new Uint8Array([
     0,
@@ -261,9 +297,9 @@ export function wasmNode(habit: Habit): Uint8Array<ArrayBuffer> {
     ...section(1, ...types.map(type)),
     ...section(
       2,
-      ...wasi.map((it, i) => [
+      ...wasi.map((functionName, i) => [
         ...name("wasi_snapshot_preview1"),
-        ...name(it),
+        ...name(functionName),
         0,
         i === RANDOM ? 1 : i === YIELD ? 6 : 0,
       ]),

@@ -72,7 +72,7 @@ Deno.test("anti-entropy: a lost bulk transfer is repeated within a second", asyn
   assert.deepEqual(received, [{ count: 500, isBulk: true }]);
 });
 
-Deno.test("anti-entropy: a transfer from a dead peer gives way to another peer", async () => {
+Deno.test("anti-entropy: a transfer from a dead peer is retried with another peer", async () => {
   const { cluster, at, received, all } = await replicas(500, 10);
   cluster.kill("n0");
   at("n2").pull("n0", all);

@@ -11,18 +11,26 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** A node that ran a program's set-up, and time for it to live in. */
-async function lone(program: Program = () => {}): Promise<[Node, TestCluster]> {
+/**
+ * Starts a one-node cluster that runs `program` and returns the node and the
+ * cluster.
+ */
+async function startNode(
+  program: Program = () => {},
+): Promise<[Node, TestCluster]> {
   const nodes: Node[] = [];
-  const it = new TestCluster((node) => {
+  const cluster = new TestCluster((node) => {
     nodes.push(node);
     program(node);
   });
-  await it.pass(1);
-  return [nodes[0], it];
+  await cluster.pass(1);
+  return [nodes[0], cluster];
 }
 
-/** A commit that takes 50 ms, and what it was called with, and when. */
+/**
+ * Creates a group commit that takes 50 ms and records the time and values of
+ * each group.
+ */
 function slowCommit(node: Node, interval = 0) {
   const groups: [time: number, group: readonly string[]][] = [];
   const start = node.now();
@@ -38,54 +46,56 @@ function slowCommit(node: Node, interval = 0) {
   return { groups, commit };
 }
 
-Deno.test("groupCommit: the first value goes at once, what comes meanwhile shares the next group", async () => {
-  const [node, it] = await lone();
+Deno.test("groupCommit: the first value is committed immediately, and values that arrive meanwhile form the next group", async () => {
+  const [node, cluster] = await startNode();
   const { groups, commit } = slowCommit(node);
   const results = ["a", "b", "c"].map(commit);
-  await it.pass(60);
+  await cluster.pass(60);
   results.push(commit("d"));
-  await it.pass(200);
+  await cluster.pass(200);
   assert.deepEqual(groups, [[0, ["a"]], [50, ["b", "c"]], [100, ["d"]]]);
   assert.deepEqual(await Promise.all(results), ["A", "B", "C", "D"]);
 });
 
-Deno.test("groupCommit: a value is done when its own group is, not before and not after", async () => {
-  const [node, it] = await lone();
+Deno.test("groupCommit: a value's promise resolves exactly when its group is committed", async () => {
+  const [node, cluster] = await startNode();
   const { commit } = slowCommit(node);
   const done: string[] = [];
-  for (const value of ["a", "b"]) commit(value).then((it) => done.push(it));
-  await it.pass(49);
+  for (const value of ["a", "b"]) {
+    commit(value).then((result) => done.push(result));
+  }
+  await cluster.pass(49);
   assert.deepEqual(done, []);
-  await it.pass(2);
+  await cluster.pass(2);
   assert.deepEqual(done, ["A"]);
-  await it.pass(50);
+  await cluster.pass(50);
   assert.deepEqual(done, ["A", "B"]);
 });
 
-Deno.test("groupCommit: commits begin no less than the interval apart", async () => {
-  const [node, it] = await lone();
+Deno.test("groupCommit: commits start at least one interval apart", async () => {
+  const [node, cluster] = await startNode();
   const { groups, commit } = slowCommit(node, 80);
   commit("a");
-  await it.pass(60);
-  commit("b"); // nothing is under way, but the interval is
-  await it.pass(10);
+  await cluster.pass(60);
+  commit("b"); // No commit is in flight, but the interval has not elapsed.
+  await cluster.pass(10);
   commit("c");
-  await it.pass(1000);
-  commit("d"); // long idle: at once
-  await it.pass(1);
+  await cluster.pass(1000);
+  commit("d"); // After an idle period, the commit starts immediately.
+  await cluster.pass(1);
   assert.deepEqual(groups, [[0, ["a"]], [80, ["b", "c"]], [1070, ["d"]]]);
 });
 
-Deno.test("groupCommit: an error reaches all of its group and nobody else", async () => {
-  const [node, it] = await lone();
+Deno.test("groupCommit: an error rejects every value in its group and no others", async () => {
+  const [node, cluster] = await startNode();
   const commit = groupCommit(node, 10, async (group: readonly string[]) => {
     if (group.includes("bad")) throw new Error("no");
     await node.sleep(1);
   });
   const results = Promise.allSettled(["a", "b", "bad"].map(commit));
-  await it.pass(15);
+  await cluster.pass(15);
   const last = commit("c");
-  await it.pass(15);
+  await cluster.pass(15);
   assert.deepEqual(
     (await results).map(({ status }) => status),
     ["fulfilled", "rejected", "rejected"],
@@ -93,63 +103,69 @@ Deno.test("groupCommit: an error reaches all of its group and nobody else", asyn
   assert.equal(await last, undefined);
 });
 
-Deno.test("groupCommit: a commit that throws before it waits is an error like another", async () => {
-  const [node, it] = await lone();
+Deno.test("groupCommit: a synchronous throw rejects the group", async () => {
+  const [node, cluster] = await startNode();
   const commit = groupCommit(node, 10, (_: readonly string[]) => {
     throw new Error("no");
   });
   const results = Promise.allSettled([commit("a"), commit("b")]);
-  await it.pass(30);
+  await cluster.pass(30);
   for (const { status } of await results) assert.equal(status, "rejected");
 });
 
-Deno.test("groupCommit: results that don't match the values are an error, not a mix-up", async (t) => {
-  const [node, it] = await lone();
+Deno.test("groupCommit: a commit that returns the wrong number of results is an error", async (t) => {
+  const [node, cluster] = await startNode();
   const commit = groupCommit(
     node,
     10,
     (_: readonly string[]) => Promise.resolve([1, 2]),
   );
   const result = wording.rejects(t, commit("a"));
-  await it.pass(30);
+  await cluster.pass(30);
   await result;
 });
 
-Deno.test("groupCommit: when too many wait, the next is refused and the others are not", async () => {
-  const [node, it] = await lone();
+Deno.test("groupCommit: a full queue rejects new values and still commits the queued values", async () => {
+  const [node, cluster] = await startNode();
   const { groups, commit } = slowCommit(node);
   const results = Array.from({ length: 100_001 }, () => commit("a"));
   await assert.rejects(
     commit("one too many"),
     (error) => isCode(error, ErrorCode.temporarilyUnavailable),
   );
-  await it.pass(200);
+  await cluster.pass(200);
   await Promise.all(results);
   assert.deepEqual(groups.map(([, { length }]) => length), [1, 100_000]);
 });
 
-Deno.test("incarnation: begins with the node's id, and no life of a node has another's", async () => {
+Deno.test("incarnation: starts with the node ID and is unique across restarts", async () => {
   const names: string[] = [];
-  const it = new TestCluster((node) => {
+  const cluster = new TestCluster((node) => {
     assert.throws(() => node.incarnation, /node\.incarnation/);
     node.onInit(() => {
       assert.ok(node.incarnation.startsWith(`${node.id}.`));
       names.push(node.incarnation);
     });
   }, { nodes: 3 });
-  await it.pass(1);
-  for (let life = 2; life <= 20; life++) {
-    for (const id of it.ids) {
-      it.kill(id);
-      it.start(id);
+  await cluster.pass(1);
+  for (let incarnation = 2; incarnation <= 20; incarnation++) {
+    for (const id of cluster.ids) {
+      cluster.kill(id);
+      cluster.start(id);
     }
-    await it.pass(1);
+    await cluster.pass(1);
   }
   assert.equal(new Set(names).size, 60);
 });
 
-/** Values that are committed when the test says so, and each one's place. */
-function held(node: Node, options: { patience?: number; window?: number }) {
+/**
+ * Creates a group commit that the test completes manually. `begun` records each
+ * commit's value and window slot.
+ */
+function manualCommit(
+  node: Node,
+  options: { patience?: number; window?: number },
+) {
   const begun: [value: string, place: number][] = [];
   const ends = new Map<string, () => void>();
   const commit = groupCommit(node, 0, ([value]: readonly string[], place) => {
@@ -161,40 +177,43 @@ function held(node: Node, options: { patience?: number; window?: number }) {
   return { begun, commit, end: (value: string) => ends.get(value)?.() };
 }
 
-Deno.test("groupCommit: a commit that takes longer than the patience does not hold up the next", async () => {
-  const [node, it] = await lone();
-  const { begun, commit, end } = held(node, { patience: 50 });
+Deno.test("groupCommit: a commit that exceeds the `patience` timeout does not block the next commit", async () => {
+  const [node, cluster] = await startNode();
+  const { begun, commit, end } = manualCommit(node, { patience: 50 });
   const done: string[] = [];
   commit("a").then(() => done.push("a"));
-  await it.pass(10);
+  await cluster.pass(10);
   commit("b").then(() => done.push("b"));
-  await it.pass(39);
+  await cluster.pass(39);
   assert.deepEqual(begun, [["a", 0]]);
-  await it.pass(2);
+  await cluster.pass(2);
   assert.deepEqual(begun, [["a", 0], ["b", 1]]);
   end("b");
-  await it.pass(1);
+  await cluster.pass(1);
   assert.deepEqual(done, ["b"]);
   end("a");
-  await it.pass(1);
+  await cluster.pass(1);
   assert.deepEqual(done, ["b", "a"]);
 });
 
-Deno.test("groupCommit: no more commits than the window has are under way, and places are used again", async () => {
-  const [node, it] = await lone();
-  const { begun, commit, end } = held(node, { patience: 10, window: 2 });
+Deno.test("groupCommit: the window limits the commits in flight, and its slots are reused", async () => {
+  const [node, cluster] = await startNode();
+  const { begun, commit, end } = manualCommit(node, {
+    patience: 10,
+    window: 2,
+  });
   for (const value of ["a", "b", "c"]) {
     commit(value);
-    await it.pass(100);
+    await cluster.pass(100);
   }
   assert.deepEqual(begun, [["a", 0], ["b", 1]]);
   end("a");
-  await it.pass(100);
+  await cluster.pass(100);
   assert.deepEqual(begun, [["a", 0], ["b", 1], ["c", 0]]);
 });
 
-Deno.test("groupCommit: a commit that throws before it waits gives its place back", async () => {
-  const [node, it] = await lone();
+Deno.test("groupCommit: a commit that throws synchronously releases its slot", async () => {
+  const [node, cluster] = await startNode();
   const places: number[] = [];
   const commit = groupCommit(node, 0, (_: readonly string[], place) => {
     places.push(place);
@@ -202,7 +221,7 @@ Deno.test("groupCommit: a commit that throws before it waits gives its place bac
   }, { patience: 10 });
   for (const value of ["a", "b", "c"]) {
     const refused = assert.rejects(commit(value), /no/);
-    await it.pass(100);
+    await cluster.pass(100);
     await refused;
   }
   assert.deepEqual(places, [0, 0, 0]);

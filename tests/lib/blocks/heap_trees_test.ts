@@ -3,29 +3,34 @@ import fc from "fast-check";
 import { HeapTrees } from "../../../lib/maelstrom.ts";
 import { TestCluster } from "../../../workbench/testing.ts";
 
-/** What the nodes of a cluster have for trees, by index. */
-async function cluster(nodes: number, fanOut: number): Promise<HeapTrees[]> {
-  const all: HeapTrees[] = [];
-  const lab = new TestCluster((node) => {
+/**
+ * Starts a cluster and returns each node's `HeapTrees`, ordered by node index.
+ */
+async function createTrees(
+  nodes: number,
+  fanOut: number,
+): Promise<HeapTrees[]> {
+  const byNode: HeapTrees[] = [];
+  const cluster = new TestCluster((node) => {
     const trees = new HeapTrees(node, fanOut);
     node.onInit(() => {
-      all[trees.self] = trees;
+      byNode[trees.self] = trees;
     });
   }, { nodes });
-  await lab.ready();
-  return all;
+  await cluster.ready();
+  return byNode;
 }
 
 const indexOf = (id: string) => Number(id.slice(1));
 
-/** How many hops each node is away from a tree's root. */
-function depths(all: readonly HeapTrees[], tree: number): number[] {
+/** Returns each node's distance in hops from the root of a tree. */
+function depths(byNode: readonly HeapTrees[], tree: number): number[] {
   const depths: number[] = [];
   const visit = (node: number, depth: number) => {
     assert.equal(depths[node], undefined, `n${node} is reached twice`);
     depths[node] = depth;
-    for (const child of all[node].children(tree)) {
-      assert.equal(all[indexOf(child)].parent(tree), `n${node}`);
+    for (const child of byNode[node].children(tree)) {
+      assert.equal(byNode[indexOf(child)].parent(tree), `n${node}`);
       visit(indexOf(child), depth + 1);
     }
   };
@@ -33,17 +38,17 @@ function depths(all: readonly HeapTrees[], tree: number): number[] {
   return depths;
 }
 
-Deno.test("heap trees: each tree reaches every node once, no deeper than a heap", async () => {
+Deno.test("heap trees: each tree reaches every node once and has the depth of a heap", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.integer({ min: 1, max: 30 }),
       fc.integer({ min: 1, max: 40 }),
       async (nodes, fanOut) => {
-        const all = await cluster(nodes, fanOut);
+        const byNode = await createTrees(nodes, fanOut);
         for (let tree = 0; tree < nodes; tree++) {
-          assert.equal(all[tree].parent(tree), undefined);
-          const reached = depths(all, tree);
-          assert.equal(reached.filter((it) => it >= 0).length, nodes);
+          assert.equal(byNode[tree].parent(tree), undefined);
+          const reached = depths(byNode, tree);
+          assert.equal(reached.filter((hops) => hops >= 0).length, nodes);
           let depth = 0;
           for (let size = 1; size < nodes; size += fanOut ** depth) depth++;
           assert.equal(Math.max(...reached), depth);
@@ -54,33 +59,37 @@ Deno.test("heap trees: each tree reaches every node once, no deeper than a heap"
   );
 });
 
-Deno.test("heap trees: a disjoint tree has other inner nodes, and another root than oneself", async () => {
+Deno.test("heap trees: a disjoint tree shares no inner nodes and is not rooted at the caller", async () => {
   for (const [nodes, fanOut] of [[25, 24], [25, 4], [9, 2], [100, 24]]) {
-    const all = await cluster(nodes, fanOut);
+    const byNode = await createTrees(nodes, fanOut);
     const inner = (tree: number) =>
-      all.filter((it) => it.children(tree).length > 0).map((it) => it.self);
+      byNode.filter((trees) => trees.children(tree).length > 0).map((trees) =>
+        trees.self
+      );
     for (const tree of [0, 1, nodes - 1]) {
       for (
-        const { self, disjoint } of all.map((it) => ({
-          self: it.self,
-          disjoint: it.disjoint(tree),
+        const { self, disjoint } of byNode.map((trees) => ({
+          self: trees.self,
+          disjoint: trees.disjoint(tree),
         }))
       ) {
         assert.notEqual(disjoint, self);
-        const both = inner(tree).filter((it) => inner(disjoint).includes(it));
+        const both = inner(tree).filter((index) =>
+          inner(disjoint).includes(index)
+        );
         assert.deepEqual(both, [], `${nodes}/${fanOut}: ${tree}, ${disjoint}`);
       }
     }
   }
 });
 
-Deno.test("heap trees: where all trees share inner nodes, another root is found", async () => {
-  const all = await cluster(3, 1);
-  assert.deepEqual(all.map((it) => it.disjoint(0)), [2, 2, 0]);
+Deno.test("heap trees: if all trees share inner nodes, a tree with another root is chosen", async () => {
+  const byNode = await createTrees(3, 1);
+  assert.deepEqual(byNode.map((trees) => trees.disjoint(0)), [2, 2, 0]);
 });
 
-Deno.test("heap trees: an index in a message is one of a node that there is", async () => {
-  const [{ index }] = await cluster(3, 2);
+Deno.test("heap trees: the index schema accepts only the indexes of existing nodes", async () => {
+  const [{ index }] = await createTrees(3, 2);
   for (const good of [0, 2]) assert(index.test(good), `${good}`);
   for (const bad of [3, -1, 0.5, "0", null, 2n ** 60n]) {
     assert(!index.test(bad), `${bad}`);

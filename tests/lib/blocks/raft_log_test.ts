@@ -1,4 +1,4 @@
-/** What a server of Raft makes of what it finds on its disk. */
+/** Tests how a Raft server recovers from the files on its disk. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { type Disk, integer } from "../../../lib/maelstrom.ts";
@@ -16,7 +16,7 @@ const perfect = {
   pCorrupt: 0,
   wipe: false,
 };
-/** Whose time passes at once. */
+/** A clock whose timers fire immediately. */
 const clock = {
   after: (_: number, callback: () => void) => queueMicrotask(callback),
 };
@@ -41,8 +41,11 @@ async function filesOf(disk: Disk): Promise<Files> {
   return files;
 }
 
-/** What a server leaves that has voted, and has so many entries. */
-async function left(entries: number): Promise<Files> {
+/**
+ * Returns the files of a server that has voted and stored `entries` log
+ * entries.
+ */
+async function savedFiles(entries: number): Promise<Files> {
   const disk = await diskWith({});
   const log = new RaftLog(integer);
   await log.open(disk, "n0");
@@ -53,16 +56,16 @@ async function left(entries: number): Promise<Files> {
 }
 
 /**
- * Asserts that every start is refused because of one file and changes nothing.
- * Returns the message.
+ * Asserts that opening the log fails repeatedly because of the file `culprit`
+ * and leaves the disk unchanged. Returns the error message.
  */
-async function refuses(
+async function assertOpenFails(
   files: Files,
   culprit: "ballot" | "log",
 ): Promise<string> {
   const disk = await diskWith(files);
   let message = "";
-  for (let life = 0; life < 2; life++) {
+  for (let attempt = 0; attempt < 2; attempt++) {
     await assert.rejects(
       new RaftLog(integer).open(disk, "n0"),
       (error: Error) => {
@@ -76,66 +79,72 @@ async function refuses(
   return message;
 }
 
-Deno.test("raft log: any flipped bit of a ballot, and any end that is missing, is refused in the same words", async (t) => {
-  const { ballot, log } = await left(2);
+Deno.test("raft log: a corrupted or truncated ballot always fails with the same message", async (t) => {
+  const { ballot, log } = await savedFiles(2);
   const messages = new Set<string>();
   for (let bit = 0; bit < 8 * ballot.length; bit++) {
-    const rotten = ballot.slice();
-    rotten[bit >> 3] ^= 1 << (bit & 7);
-    messages.add(await refuses({ ballot: rotten, log }, "ballot"));
+    const corrupted = ballot.slice();
+    corrupted[bit >> 3] ^= 1 << (bit & 7);
+    messages.add(await assertOpenFails({ ballot: corrupted, log }, "ballot"));
   }
   for (let length = 0; length < ballot.length; length++) {
     messages.add(
-      await refuses({ ballot: ballot.slice(0, length), log }, "ballot"),
+      await assertOpenFails({ ballot: ballot.slice(0, length), log }, "ballot"),
     );
   }
   wording.assert(t, [...messages].join("\n"));
 });
 
-Deno.test("raft log: of a log that is damaged before other entries nobody is told to do without", async (t) => {
-  const { ballot, log } = await left(3);
+Deno.test("raft log: damage before the last entry fails without advice to discard the log", async (t) => {
+  const { ballot, log } = await savedFiles(3);
   const text = new TextDecoder().decode(log);
   for (const [old, other] of [["owner", "Owner"], ['"index":2', '"index":9']]) {
-    const rotten = new TextEncoder().encode(text.replace(old, other));
-    wording.assert(t, await refuses({ ballot, log: rotten }, "log"));
+    const corrupted = new TextEncoder().encode(text.replace(old, other));
+    wording.assert(t, await assertOpenFails({ ballot, log: corrupted }, "log"));
   }
-  wording.assert(t, await refuses({ ballot, log: new Uint8Array() }, "log"));
+  wording.assert(
+    t,
+    await assertOpenFails({ ballot, log: new Uint8Array() }, "log"),
+  );
 });
 
-Deno.test("raft log: without its ballot a log is refused, also one without entries", async (t) => {
+Deno.test("raft log: a log without a ballot is rejected even if it has no entries", async (t) => {
   for (const entries of [0, 3]) {
-    const { log } = await left(entries);
-    wording.assert(t, await refuses({ log }, "ballot"));
+    const { log } = await savedFiles(entries);
+    wording.assert(t, await assertOpenFails({ log }, "ballot"));
   }
 });
 
-Deno.test("raft log: without its log a ballot with a term is refused", async (t) => {
-  const { ballot } = await left(3);
-  wording.assert(t, await refuses({ ballot }, "log"));
+Deno.test("raft log: a ballot with a term is rejected if the log is missing", async (t) => {
+  const { ballot } = await savedFiles(3);
+  wording.assert(t, await assertOpenFails({ ballot }, "log"));
 });
 
-Deno.test("raft log: a ballot and its log without entries, of one who has voted, are taken", async () => {
+Deno.test("raft log: a ballot with a vote is accepted with a log that has no entries", async () => {
   const log = new RaftLog(integer);
-  assert.equal(await log.open(await diskWith(await left(0)), "n0"), false);
+  assert.equal(
+    await log.open(await diskWith(await savedFiles(0)), "n0"),
+    false,
+  );
   assert.deepEqual([log.term, log.vote, log.lives], [3, "n1", 2]);
 });
 
-Deno.test("raft log: whenever a server dies, it starts again with what it may have told", async () => {
-  const lives = fc.array(fc.nat(8), { minLength: 1, maxLength: 6 });
+Deno.test("raft log: a saved term survives a crash at any point", async () => {
+  const lifetimes = fc.array(fc.nat(8), { minLength: 1, maxLength: 6 });
   const seen = { withoutLog: 0, withoutTerm: 0, withTerm: 0 };
   await fc.assert(
-    fc.asyncProperty(lives, fc.string(), async (lives, seed) => {
+    fc.asyncProperty(lifetimes, fc.string(), async (lifetimes, seed) => {
       const machine = new SimulatedDisk(new Random(seed), perfect);
-      /** The term that was saved, or may have been. */
+      /** The latest term whose save completed before a crash. */
       let saved = 0;
       let term = 0;
-      for (const steps of [...lives, Infinity]) {
+      for (const steps of [...lifetimes, Infinity]) {
         const due: (() => void)[] = [];
         const disk = machine.open({
           after: (_, callback) => void due.push(callback),
         });
         let isAlive = true;
-        const live = async () => {
+        const runServer = async () => {
           const { ballot, log: entries } = await filesOf(disk);
           if (ballot && !entries) seen.withoutLog++;
           const log = new RaftLog(integer);
@@ -144,11 +153,11 @@ Deno.test("raft log: whenever a server dies, it starts again with what it may ha
           seen[log.term > 0 ? "withTerm" : "withoutTerm"]++;
           log.cast(++term, "n0");
           log.put(log.last[0] + 1, [{ term, command: 1 }]);
-          const mine = term;
+          const castTerm = term;
           await log.saved();
-          if (isAlive) saved = mine;
+          if (isAlive) saved = castTerm;
         };
-        const life = live();
+        const running = runServer();
         for (let step = 0; step < Math.min(steps, 20); step++) {
           for (let i = 0; i < 20; i++) await Promise.resolve();
           due.shift()?.();
@@ -156,8 +165,8 @@ Deno.test("raft log: whenever a server dies, it starts again with what it may ha
         for (let i = 0; i < 20; i++) await Promise.resolve();
         isAlive = false;
         machine.crash();
-        // One that has died in the middle waits for its disk for ever.
-        await Promise.race([life, Promise.resolve()]);
+        // A server that crashed during a disk operation waits forever.
+        await Promise.race([running, Promise.resolve()]);
       }
       assert.equal(saved, term);
     }),

@@ -60,7 +60,7 @@ class Servers {
     return raft;
   }
 
-  /** Waits for a leader, and returns its name followed by those of the others. */
+  /** Waits for a leader and returns all node IDs, with the leader first. */
   async elect(): Promise<string[]> {
     const { cluster } = this;
     const deadline = cluster.now() + 60_000;

@@ -9,11 +9,14 @@ import {
 
 type Store = Pick<Raft<unknown, unknown>, "isLeader" | "log" | "members">;
 
-/** Nodes of lin_kv.ts, and the Raft of each one's present life. */
+/**
+ * A cluster of `lin_kv.ts` nodes that exposes each node's current Raft
+ * instance.
+ */
 class Stores {
   readonly rafts = new Map<string, Store>();
   readonly cluster: TestCluster;
-  /** The first to be elected. */
+  /** The first leader that was elected. */
   leader = "";
 
   constructor(options: TestClusterOptions) {
@@ -29,7 +32,7 @@ class Stores {
     });
   }
 
-  static async led(options: TestClusterOptions): Promise<Stores> {
+  static async withLeader(options: TestClusterOptions): Promise<Stores> {
     const stores = new Stores(options);
     while (stores.leader === "") {
       await stores.cluster.pass(1000);
@@ -42,7 +45,7 @@ class Stores {
     return this.rafts.entries().find(([, { isLeader }]) => isLeader)?.[0];
   }
 
-  /** Who does not lead at first. */
+  /** The followers of the first leader. */
   get others(): string[] {
     return this.cluster.ids.filter((id) => id !== this.leader);
   }
@@ -61,7 +64,10 @@ class Stores {
     return this.request(id, "write", { key: 1, value }).first();
   }
 
-  /** Asks every node again and again. @returns after how many ms one has written */
+  /**
+   * Sends writes to every node until one succeeds. Returns the elapsed time in
+   * ms.
+   */
   async firstWrite(): Promise<number> {
     const { cluster } = this;
     const start = cluster.now();
@@ -80,37 +86,40 @@ class Stores {
   }
 }
 
-Deno.test("raft: a round of an earlier life confirms no read, though its answer has this term", async () => {
+Deno.test("raft: a reply to an earlier incarnation's heartbeat does not confirm a read in the current term", async () => {
   const cluster = new TestCluster((node) => linKv(node), {
     nodes: 3,
     latency: 10,
     seed: "golden",
     args: ["--data-dir", "data"],
   });
-  // Only n1 can be elected: the others' requests for votes are lost.
+  // Only n1 can be elected, because all other vote requests are dropped.
   cluster.isLost = (src, _, { type }) => type === "vote" && src !== "n1";
   await cluster.pass(1500);
   cluster.kill("n1");
   cluster.start("n1");
   await cluster.pass(5000);
-  // n0 hears only now what n1 said in its first life, and term 1.
+  // n0 receives a delayed message that n1's first incarnation sent in term 1.
   const late = { term: 1, round: 50, prev: [0, 0], entries: [], commit: 0 };
   cluster.send("n1", "n0", JSON.stringify({ type: "append", ...late }));
   await cluster.pass(50);
   cluster.partition(["n1"], ["n0", "n2"]);
-  const asked = JSON.stringify({ type: "read", key: "x" });
-  const answer = cluster.request("n1", asked);
+  const read = JSON.stringify({ type: "read", key: "x" });
+  const answer = cluster.request("n1", read);
   await cluster.pass(500);
   assert.deepEqual(answer.replies, []);
 });
 
-Deno.test("raft: who was deposed while it changed the members changes nothing", async () => {
+Deno.test("raft: a leader that is deposed during a membership change abandons the change", async () => {
   for (let seed = 1; seed <= 5; seed++) {
-    const stores = await Stores.led({ nodes: 3, seed: `change/${seed}` });
+    const stores = await Stores.withLeader({
+      nodes: 3,
+      seed: `change/${seed}`,
+    });
     const { cluster, leader: old, others: [one, two] } = stores;
     await stores.write(old, "before");
     const change = stores.request(old, "remove_member", { node_id: two });
-    await cluster.pass(6); // a round has begun, and its answers are under way
+    await cluster.pass(6); // The replies to a heartbeat round are in flight.
     cluster.pause(old);
     await cluster.pass(4000);
     const next = [one, two].find((id) => stores.raft(id).isLeader);
@@ -126,19 +135,19 @@ Deno.test("raft: who was deposed while it changed the members changes nothing", 
   }
 });
 
-Deno.test("raft: whose removal is not committed may be the only one that can lead", async () => {
+Deno.test("raft: a server whose removal is uncommitted can lead if no other server can", async () => {
   const disk = { diskLatency: 10 };
-  const stores = await Stores.led({ nodes: 2, latency: 1, disk });
+  const stores = await Stores.withLeader({ nodes: 2, latency: 1, disk });
   const { cluster, leader, others: [other] } = stores;
   stores.request(leader, "remove_member", { node_id: other });
   while (stores.raft(other).members.length === 2) await cluster.pass(0.2);
-  cluster.kill(leader); // its own disk does not have the change
+  cluster.kill(leader); // The change has not reached the leader's disk.
   cluster.start(leader);
   assert.ok(await stores.firstWrite() < 10_000);
 });
 
-Deno.test("raft: who has forgotten its log gets all of it again, and counts", async () => {
-  const stores = await Stores.led({ nodes: 3, args: [] });
+Deno.test("raft: a server that lost its log catches up and counts toward the quorum", async () => {
+  const stores = await Stores.withLeader({ nodes: 3, args: [] });
   const { cluster, leader, others: [one, two] } = stores;
   for (let i = 0; i < 5; i++) await stores.write(leader, i);
   cluster.kill(one);
@@ -149,11 +158,15 @@ Deno.test("raft: who has forgotten its log gets all of it again, and counts", as
   assert.equal((await stores.write(leader, "more"))?.type, "write_ok");
 });
 
-Deno.test("raft: whose log has lost its last record gets it again, and counts", async () => {
+Deno.test("raft: a server that lost its last record catches up and counts toward the quorum", async () => {
   let tried = 0;
   for (let seed = 1; seed <= 30; seed++) {
     const disk = { pCorrupt: 1, diskLatency: 1 };
-    const stores = await Stores.led({ nodes: 3, seed: `rot/${seed}`, disk });
+    const stores = await Stores.withLeader({
+      nodes: 3,
+      seed: `rot/${seed}`,
+      disk,
+    });
     const { cluster, leader, others: [one, two] } = stores;
     for (let i = 0; i < 5; i++) await stores.write(leader, i);
     await cluster.pass(1000);
@@ -171,9 +184,9 @@ Deno.test("raft: whose log has lost its last record gets it again, and counts", 
   assert.ok(tried > 0);
 });
 
-Deno.test("raft: after a minute without a majority the next write comes soon", async () => {
+Deno.test("raft: writes resume quickly after a minute without a majority", async () => {
   for (let seed = 1; seed <= 10; seed++) {
-    const stores = await Stores.led({ nodes: 3, seed: `apart/${seed}` });
+    const stores = await Stores.withLeader({ nodes: 3, seed: `apart/${seed}` });
     const { cluster } = stores;
     cluster.partition(...cluster.ids.map((id) => [id]));
     await cluster.pass(60_000);
@@ -190,8 +203,8 @@ for (
     [", in the other direction", (toLeader: boolean) => !toLeader],
   ] as const
 ) {
-  Deno.test(`raft: who lacks its link to the leader alone is served${name}`, async () => {
-    const stores = await Stores.led({ nodes: 3 });
+  Deno.test(`raft: a follower serves clients when only its link to the leader is down${name}`, async () => {
+    const stores = await Stores.withLeader({ nodes: 3 });
     const { cluster, leader, others: [one] } = stores;
     await stores.write(one, 0);
     cluster.isLost = (src, dest) =>
@@ -207,8 +220,8 @@ for (
   });
 }
 
-Deno.test("raft: a late copy of a removal does not remove who was added again", async () => {
-  const stores = await Stores.led({ nodes: 3 });
+Deno.test("raft: a delayed duplicate of a removal does not remove a member that was added again", async () => {
+  const stores = await Stores.withLeader({ nodes: 3 });
   const { cluster, others: [one, two] } = stores;
   const change = (type: string) =>
     stores.request(one, type, { node_id: two }).first();
@@ -223,9 +236,13 @@ Deno.test("raft: a late copy of a removal does not remove who was added again", 
   assert.equal((await stores.write(two, 1))?.type, "write_ok");
 });
 
-Deno.test("raft: changes of the members that overlap are all answered", async () => {
+Deno.test("raft: overlapping membership changes all get a reply", async () => {
   for (let ms = 0; ms < 40; ms += 2) {
-    const stores = await Stores.led({ nodes: 5, latency: 10, seed: `${ms}` });
+    const stores = await Stores.withLeader({
+      nodes: 5,
+      latency: 10,
+      seed: `${ms}`,
+    });
     const { cluster, leader, others: [one] } = stores;
     const first = stores.request(leader, "remove_member", { node_id: leader });
     await cluster.pass(ms);

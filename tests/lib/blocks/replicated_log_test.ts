@@ -11,52 +11,58 @@ import {
 import { TestCluster } from "../../../workbench/testing.ts";
 
 const LATENCY = 10;
-const asked = message("ask", {}, { value: json });
+const askMessage = message("ask", {}, { value: json });
 
-/** Nodes whose state is all that was in the log; each entry has an effect once. */
-function cluster(nodes = 3, latency = LATENCY) {
+/**
+ * Creates a cluster whose nodes collect the distinct words in the log. `ask`
+ * runs a function on a node.
+ */
+function createCluster(nodes = 3, latency = LATENCY) {
   type Log = ReplicatedLog<string[]>;
-  type What = (log: Log, applied: readonly string[]) => unknown;
-  const next = new Map<string, What>();
+  type Action = (log: Log, applied: readonly string[]) => unknown;
+  const next = new Map<string, Action>();
   const program = (node: Node) => {
     const applied: string[] = [];
     const log: Log = new ReplicatedLog(node, "log", {
       shape: array(string),
       apply(words) {
-        const news = words.filter((word) => !applied.includes(word));
-        applied.push(...news);
-        return news;
+        const newWords = words.filter((word) => !applied.includes(word));
+        applied.push(...newWords);
+        return newWords;
       },
       merge: (entries) => entries.flat(),
     });
-    node.on(asked, async () => {
+    node.on(askMessage, async () => {
       const value = await next.get(node.id)?.(log, applied);
       return { type: "ask_ok", value: value ?? "nothing" };
     });
   };
-  const lab = new TestCluster(program, { nodes, latency });
-  /** Clients wait until a node has recovered, its peers do not. */
-  const ask = async (node: string, what: What, src?: string) => {
-    next.set(node, what);
-    return (await lab.request(node, { type: "ask" }, src).first())?.value;
+  const cluster = new TestCluster(program, { nodes, latency });
+  /**
+   * Runs `action` on a node. Pass a peer as `src` to run it during recovery,
+   * when client requests are held.
+   */
+  const ask = async (node: string, action: Action, src?: string) => {
+    next.set(node, action);
+    return (await cluster.request(node, { type: "ask" }, src).first())?.value;
   };
   const state = (node: string) => ask(node, (_, applied) => applied);
   const get = async (key: string) =>
-    (await lab.request("lin-kv", { type: "read", key }).first())?.value;
-  return { lab, ask, state, get };
+    (await cluster.request("lin-kv", { type: "read", key }).first())?.value;
+  return { cluster, ask, state, get };
 }
 
 const words = (count: number, prefix = "") =>
   Array.from({ length: count }, (_, i) => `${prefix}${i}`);
 
-const proposeAll = (log: ReplicatedLog<string[]>, all: readonly string[]) =>
-  Promise.all(all.map((word) => log.propose([word])));
+const proposeAll = (log: ReplicatedLog<string[]>, entries: readonly string[]) =>
+  Promise.all(entries.map((word) => log.propose([word])));
 
-Deno.test("replicated log: all that is proposed at once on three nodes is applied in one order", async () => {
-  const { lab, ask, state } = cluster();
-  await lab.ready();
+Deno.test("replicated log: concurrent proposals on three nodes are applied in one order", async () => {
+  const { cluster, ask, state } = createCluster();
+  await cluster.ready();
   await Promise.all(
-    lab.ids.map((id) =>
+    cluster.ids.map((id) =>
       ask(id, (log) =>
         Promise.all(
           words(20, `${id}/`).map(async (word) => {
@@ -65,15 +71,15 @@ Deno.test("replicated log: all that is proposed at once on three nodes is applie
         ))
     ),
   );
-  await lab.pass(3000);
-  const states = await Promise.all(lab.ids.map(state)) as string[][];
+  await cluster.pass(3000);
+  const states = await Promise.all(cluster.ids.map(state)) as string[][];
   assert.equal(states[0].length, 60);
   for (const other of states) assert.deepEqual(other, states[0]);
 });
 
-Deno.test("replicated log: a proposal that was overtaken says so, and what was chosen is applied", async () => {
-  const { lab, ask, state } = cluster();
-  await lab.ready();
+Deno.test("replicated log: a losing proposal is reported as not chosen, and the winner is applied", async () => {
+  const { cluster, ask, state } = createCluster();
+  await cluster.ready();
   const first = await ask("n0", (log) => log.propose(["mine"]));
   assert.deepEqual(first, { slot: 0, isChosen: true });
   const second = await ask("n1", (log) => log.propose(["too late"]));
@@ -81,213 +87,221 @@ Deno.test("replicated log: a proposal that was overtaken says so, and what was c
   assert.deepEqual(await state("n1"), ["mine"]);
 });
 
-Deno.test("replicated log: a proposal whose answer was lost is known for one's own", async () => {
-  const { lab, ask } = cluster();
-  await lab.ready();
+Deno.test("replicated log: a node recognizes its own proposal after the reply is lost", async () => {
+  const { cluster, ask } = createCluster();
+  await cluster.ready();
   let left = 1;
-  lab.isLost = (src) => src === "lin-kv" && left-- > 0;
+  cluster.isLost = (src) => src === "lin-kv" && left-- > 0;
   const result = await ask("n0", (log) => log.propose(["mine"]));
   assert.deepEqual(result, { slot: 0, isChosen: true });
 });
 
-Deno.test("replicated log: the entry of an earlier life is not taken for one's own", async () => {
-  const { lab, ask, state } = cluster();
+Deno.test("replicated log: an earlier incarnation's entry is not mistaken for the current proposal", async () => {
+  const { cluster, ask, state } = createCluster();
   const late: Body[] = [];
-  lab.isLost = (_src, _dest, body) =>
+  cluster.isLost = (_src, _dest, body) =>
     body.type === "cas" && late.push(body) > 0;
-  await lab.ready();
+  await cluster.ready();
   ask("n0", (log) => log.propose(["same"]));
-  while (late.length === 0) await lab.pass(1);
-  lab.isLost = undefined;
-  lab.kill("n0");
-  await lab.start("n0").first();
-  await lab.pass(5 * LATENCY);
+  while (late.length === 0) await cluster.pass(1);
+  cluster.isLost = undefined;
+  cluster.kill("n0");
+  await cluster.start("n0").first();
+  await cluster.pass(5 * LATENCY);
   const result = ask("n0", (log) => log.propose(["same"]));
-  lab.request("lin-kv", late[0]);
+  cluster.request("lin-kv", late[0]);
   assert.deepEqual(await result, { slot: 0, isChosen: false });
   assert.deepEqual(await state("n0"), ["same"]);
 });
 
-Deno.test("replicated log: what is learned out of order waits for what is before it, which is asked for", async () => {
-  const { lab, ask, state } = cluster();
-  await lab.ready();
+Deno.test("replicated log: entries learned out of order wait until the gap is fetched", async () => {
+  const { cluster, ask, state } = createCluster();
+  await cluster.ready();
   await ask("n0", (log) => proposeAll(log, ["a", "b", "c"]));
   await ask("n1", (log) => log.learn(2, ["c"]));
   await ask("n1", (log) => log.learn(1, ["b"]));
   assert.deepEqual(await state("n1"), []);
-  await lab.pass(100 + 2 * LATENCY);
+  await cluster.pass(100 + 2 * LATENCY);
   assert.deepEqual(await state("n1"), ["a", "b", "c"]);
 });
 
-Deno.test("replicated log: what comes in time is not asked for", async () => {
-  const { lab, ask, state } = cluster();
-  await lab.ready();
+Deno.test("replicated log: a gap that closes quickly is not fetched", async () => {
+  const { cluster, ask, state } = createCluster();
+  await cluster.ready();
   await ask("n0", (log) => proposeAll(log, ["a", "b"]));
   const reads = () =>
-    lab.journal.events.filter(({ packet }) =>
+    cluster.journal.events.filter(({ packet }) =>
       packet.src === "n1" && packet.body.type === "read"
     ).length;
   const before = reads();
   await ask("n1", (log) => log.learn(1, ["b"]));
   await ask("n1", (log) => log.learn(0, ["a"]));
-  await lab.pass(500);
+  await cluster.pass(500);
   assert.equal(reads(), before);
   assert.deepEqual(await state("n1"), ["a", "b"]);
 });
 
-Deno.test("replicated log: who is told nothing finds out within two seconds", async () => {
-  const { lab, ask, state } = cluster();
-  await lab.ready();
+Deno.test("replicated log: a node that gets no notification finds new entries within two seconds", async () => {
+  const { cluster, ask, state } = createCluster();
+  await cluster.ready();
   await ask("n0", (log) => log.propose(["a"]));
   assert.deepEqual(await state("n2"), []);
-  await lab.pass(2500);
+  await cluster.pass(2500);
   assert.deepEqual(await state("n2"), ["a"]);
-  await ask("n2", (log) => log.learn(0, ["a"])); // it knows that
+  await ask("n2", (log) => log.learn(0, ["a"])); // n2 already has this slot.
   await ask("n0", (log) => log.propose(["b"]));
-  await lab.pass(2500);
+  await cluster.pass(2500);
   assert.deepEqual(await state("n2"), ["a", "b"]);
 });
 
-Deno.test("replicated log: segments hold their slots, merged, also of a thousand proposals at once", async () => {
-  const { lab, ask, get } = cluster();
-  await lab.ready();
-  const all = words(1000);
-  await ask("n0", (log) => proposeAll(log, all));
+Deno.test("replicated log: segments contain their merged slots after 1,000 concurrent proposals", async () => {
+  const { cluster, ask, get } = createCluster();
+  await cluster.ready();
+  const entries = words(1000);
+  await ask("n0", (log) => proposeAll(log, entries));
   for (let i = 0; i < 6; i++) {
     assert.deepEqual(
       await get(`log/segment/${i}`),
-      all.slice(128 * i, 128 * (i + 1)),
+      entries.slice(128 * i, 128 * (i + 1)),
       `segment ${i}`,
     );
   }
 });
 
-Deno.test("replicated log: no slot is written while the segment before the last is not durable", async () => {
-  const { lab, ask, get } = cluster();
-  await lab.ready();
-  lab.isLost = (_src, _dest, { key }) => key === "log/segment/0";
+Deno.test("replicated log: no slot is written until the second-to-last segment is durable", async () => {
+  const { cluster, ask, get } = createCluster();
+  await cluster.ready();
+  cluster.isLost = (_src, _dest, { key }) => key === "log/segment/0";
   ask("n0", (log) => proposeAll(log, words(400)));
-  await lab.pass(5000);
+  await cluster.pass(5000);
   assert.notEqual(await get("log/255"), undefined);
   assert.equal(await get("log/256"), undefined);
-  lab.isLost = undefined;
-  await lab.pass(5000);
+  cluster.isLost = undefined;
+  await cluster.pass(5000);
   assert.notEqual(await get("log/399"), undefined);
 });
 
-Deno.test("replicated log: a segment that its writer owed when it died is written by the next", async () => {
-  const { lab, ask, get } = cluster();
-  await lab.ready();
-  lab.isLost = (_src, _dest, { key }) => key === "log/segment/0";
+Deno.test("replicated log: the next writer stores a segment that a killed writer left unwritten", async () => {
+  const { cluster, ask, get } = createCluster();
+  await cluster.ready();
+  cluster.isLost = (_src, _dest, { key }) => key === "log/segment/0";
   await ask("n0", (log) => proposeAll(log, words(200)));
-  lab.kill("n0");
-  await lab.pass(2500);
+  cluster.kill("n0");
+  await cluster.pass(2500);
   const proposed = ask("n1", (log) => proposeAll(log, words(200, "n1/")));
-  await lab.pass(2500);
+  await cluster.pass(2500);
   assert.equal(await get("log/256"), undefined);
-  lab.isLost = undefined;
+  cluster.isLost = undefined;
   await proposed;
   assert.deepEqual(await get("log/segment/0"), words(128));
 });
 
 for (const slots of [0, 1, 127, 128, 129, 255, 256, 257, 1000]) {
-  Deno.test(`replicated log: a restart applies all of ${slots} slots in 7 round trips, and goes on`, async () => {
-    const { lab, ask, state } = cluster();
-    await lab.ready();
-    const all = words(slots);
-    await ask("n0", (log) => proposeAll(log, all));
-    lab.kill(...lab.ids);
-    const before = lab.now();
-    await lab.start("n1").first();
+  Deno.test(`replicated log: a restarted node applies ${slots} slots in 7 round trips and can propose again`, async () => {
+    const { cluster, ask, state } = createCluster();
+    await cluster.ready();
+    const entries = words(slots);
+    await ask("n0", (log) => proposeAll(log, entries));
+    cluster.kill(...cluster.ids);
+    const before = cluster.now();
+    await cluster.start("n1").first();
     const proposed = await ask("n1", (log) => log.propose(["next"]));
     assert.deepEqual(proposed, { slot: slots, isChosen: true });
-    assert.ok(lab.now() - before <= 8 * 2 * LATENCY, `${lab.now() - before}`);
-    assert.deepEqual(await state("n1"), [...all, "next"]);
+    assert.ok(
+      cluster.now() - before <= 8 * 2 * LATENCY,
+      `${cluster.now() - before}`,
+    );
+    assert.deepEqual(await state("n1"), [...entries, "next"]);
   });
 }
 
-Deno.test("replicated log: what is told while a node recovers is applied once, in its place", async () => {
-  const { lab, ask, state } = cluster();
-  await lab.ready();
-  const all = words(300);
-  await ask("n0", (log) => proposeAll(log, all));
-  lab.kill("n1");
-  lab.start("n1");
+Deno.test("replicated log: entries learned during recovery are applied once and in order", async () => {
+  const { cluster, ask, state } = createCluster();
+  await cluster.ready();
+  const entries = words(300);
+  await ask("n0", (log) => proposeAll(log, entries));
+  cluster.kill("n1");
+  cluster.start("n1");
   for (const slot of [0, 5, 299]) {
-    const tell = (log: ReplicatedLog<string[]>) => log.learn(slot, [all[slot]]);
-    await ask("n1", tell, "n0");
-    await lab.pass(1);
+    const notify = (log: ReplicatedLog<string[]>) =>
+      log.learn(slot, [entries[slot]]);
+    await ask("n1", notify, "n0");
+    await cluster.pass(1);
   }
-  await lab.pass(1000);
-  assert.deepEqual(await state("n1"), all);
+  await cluster.pass(1000);
+  assert.deepEqual(await state("n1"), entries);
   await ask("n0", (log) => log.propose(["next"]));
-  await lab.pass(2500);
-  assert.deepEqual(await state("n1"), [...all, "next"]);
+  await cluster.pass(2500);
+  assert.deepEqual(await state("n1"), [...entries, "next"]);
 });
 
-Deno.test("replicated log: old messages that come during a restart do not pass for the end of the log", async () => {
-  const { lab, ask, state } = cluster();
-  await lab.ready();
-  const all = words(20);
-  await ask("n0", (log) => proposeAll(log, all));
+Deno.test("replicated log: old notifications during a restart are not mistaken for the end of the log", async () => {
+  const { cluster, ask, state } = createCluster();
+  await cluster.ready();
+  const entries = words(20);
+  await ask("n0", (log) => proposeAll(log, entries));
   for (let early = 0; early <= 10 * LATENCY; early += LATENCY / 2) {
     for (let late = early; late <= 10 * LATENCY; late += LATENCY / 2) {
-      lab.kill("n1");
-      lab.start("n1");
-      await lab.pass(early);
-      await ask("n1", (log) => log.learn(3, [all[3]]), "n0");
-      await lab.pass(late - early);
-      await ask("n1", (log) => log.learn(9, [all[9]]), "n0");
-      assert.deepEqual(await state("n1"), all, `after ${early} and ${late} ms`);
+      cluster.kill("n1");
+      cluster.start("n1");
+      await cluster.pass(early);
+      await ask("n1", (log) => log.learn(3, [entries[3]]), "n0");
+      await cluster.pass(late - early);
+      await ask("n1", (log) => log.learn(9, [entries[9]]), "n0");
+      assert.deepEqual(
+        await state("n1"),
+        entries,
+        `after ${early} and ${late} ms`,
+      );
     }
   }
 });
 
-Deno.test("replicated log: what a restarted node is reading already is not asked for again when it is told of a later slot", async () => {
-  const { lab, ask, state } = cluster(3, 40);
-  await lab.ready();
-  const all = words(20);
-  await ask("n0", (log) => proposeAll(log, all));
-  lab.kill("n1");
-  const before = lab.journal.events.length;
-  lab.start("n1");
-  await lab.pass(100);
-  await ask("n1", (log) => log.learn(19, [all[19]]), "n0");
-  assert.deepEqual(await state("n1"), all);
-  const reads = lab.journal.events.slice(before).filter((
+Deno.test("replicated log: learning a later slot during recovery does not repeat reads in flight", async () => {
+  const { cluster, ask, state } = createCluster(3, 40);
+  await cluster.ready();
+  const entries = words(20);
+  await ask("n0", (log) => proposeAll(log, entries));
+  cluster.kill("n1");
+  const before = cluster.journal.events.length;
+  cluster.start("n1");
+  await cluster.pass(100);
+  await ask("n1", (log) => log.learn(19, [entries[19]]), "n0");
+  assert.deepEqual(await state("n1"), entries);
+  const reads = cluster.journal.events.slice(before).filter((
     { type, packet: { src, body } },
   ) => type === "send" && src === "n1" && body.type === "read")
     .map(({ packet }) => `${packet.body.key}`);
-  for (const [i] of all.entries()) {
+  for (const [i] of entries.entries()) {
     assert.equal(reads.filter((key) => key === `log/${i}`).length, 1, `${i}`);
   }
 });
 
-Deno.test("replicated log: who has caught up has all that was chosen before, whatever was under way or known", async () => {
-  const { lab, ask, state } = cluster();
-  await lab.ready();
-  const all = words(20);
-  const caughtUp = async (what: (log: ReplicatedLog<string[]>) => void) => {
+Deno.test("replicated log: catchUp applies every earlier entry, even with gaps or a catch-up in flight", async () => {
+  const { cluster, ask, state } = createCluster();
+  await cluster.ready();
+  const entries = words(20);
+  const caughtUp = async (action: (log: ReplicatedLog<string[]>) => void) => {
     await ask("n1", (log) => {
-      what(log);
+      action(log);
       return log.catchUp();
     });
     return state("n1");
   };
-  await ask("n0", (log) => proposeAll(log, all.slice(0, 10)));
+  await ask("n0", (log) => proposeAll(log, entries.slice(0, 10)));
   assert.deepEqual(
-    await caughtUp((log) => log.learn(3, [all[3]])),
-    all.slice(0, 10),
+    await caughtUp((log) => log.learn(3, [entries[3]])),
+    entries.slice(0, 10),
   );
   ask("n1", (log) => log.catchUp()); // finds nothing new after 2 * LATENCY
-  await lab.pass(1.5 * LATENCY);
-  await ask("n0", (log) => proposeAll(log, all.slice(10)), "n1");
-  assert.deepEqual(await caughtUp(() => {}), all);
+  await cluster.pass(1.5 * LATENCY);
+  await ask("n0", (log) => proposeAll(log, entries.slice(10)), "n1");
+  assert.deepEqual(await caughtUp(() => {}), entries);
 });
 
-Deno.test("replicated log: who catches up while it recovers has all segments, too", async () => {
+Deno.test("replicated log: catchUp during recovery includes all segments", async () => {
   const found: number[] = [];
-  const lab = new TestCluster((node) => {
+  const cluster = new TestCluster((node) => {
     const applied: string[] = [];
     const log = new ReplicatedLog<string[]>(node, "log", {
       shape: array(string),
@@ -303,16 +317,16 @@ Deno.test("replicated log: who catches up while it recovers has all segments, to
       if (found.length === 1) await proposeAll(log, words(300));
     });
   }, { latency: LATENCY });
-  await lab.ready();
-  lab.kill("n0");
-  await lab.start("n0").first();
+  await cluster.ready();
+  cluster.kill("n0");
+  await cluster.start("n0").first();
   assert.deepEqual(found, [0, 300]);
 });
 
-Deno.test("replicated log: a node that can't apply a segment says so, and serves nobody", async () => {
+Deno.test("replicated log: a node that cannot apply a segment logs the error and serves no clients", async () => {
   const logged: string[] = [];
   let isBroken = false;
-  const lab = new TestCluster((node) => {
+  const cluster = new TestCluster((node) => {
     const log = new ReplicatedLog<string[]>(node, "log", {
       shape: array(string),
       apply(words) {
@@ -321,52 +335,52 @@ Deno.test("replicated log: a node that can't apply a segment says so, and serves
       },
       merge: (entries) => entries.flat(),
     });
-    node.on(asked, async () => {
+    node.on(askMessage, async () => {
       await proposeAll(log, words(300));
       return { type: "ask_ok", value: null };
     });
   }, { latency: LATENCY, log: (text) => logged.push(text) });
-  await lab.call("n0", asked());
-  lab.kill("n0");
+  await cluster.call("n0", askMessage());
+  cluster.kill("n0");
   isBroken = true;
-  lab.start("n0");
-  const { replies } = lab.request("n0", { type: "ask" });
-  await lab.pass(3000);
+  cluster.start("n0");
+  const { replies } = cluster.request("n0", { type: "ask" });
+  await cluster.pass(3000);
   assert.deepEqual(replies, []);
   assert.match(logged.join(), /Error: no room/);
 });
 
-Deno.test("replicated log: what is proposed while a node recovers goes behind all that was there", async () => {
-  const { lab, ask } = cluster();
-  await lab.ready();
+Deno.test("replicated log: a proposal during recovery follows all existing entries", async () => {
+  const { cluster, ask } = createCluster();
+  await cluster.ready();
   await ask("n0", (log) => proposeAll(log, words(300)));
-  lab.kill("n1");
-  lab.start("n1");
+  cluster.kill("n1");
+  cluster.start("n1");
   const proposed = await ask("n1", (log) => log.propose(["next"]), "n0");
   assert.deepEqual(proposed, { slot: 300, isChosen: true });
 });
 
-Deno.test("replicated log: what is no entry in the store is skipped by all", async () => {
-  const { lab, ask, state } = cluster();
-  await lab.ready();
+Deno.test("replicated log: every node skips a stored value that is not a valid entry", async () => {
+  const { cluster, ask, state } = createCluster();
+  await cluster.ready();
   const write = { type: "write", key: "log/1", value: { not: "an entry" } };
-  await lab.request("lin-kv", write).first();
+  await cluster.request("lin-kv", write).first();
   const results = await ask("n0", (log) => proposeAll(log, ["a", "b", "c"]));
   assert.deepEqual(
-    (results as { isChosen: boolean }[]).map((it) => it.isChosen),
+    (results as { isChosen: boolean }[]).map((result) => result.isChosen),
     [true, false, true],
   );
-  await lab.pass(2500);
-  for (const id of lab.ids) assert.deepEqual(await state(id), ["a", "c"]);
+  await cluster.pass(2500);
+  for (const id of cluster.ids) assert.deepEqual(await state(id), ["a", "c"]);
 });
 
 for (const missed of [0, 1, 2, 3, 100, 1000]) {
-  Deno.test(`replicated log: catching up on ${missed} slots takes at most twice as many reads, or one`, async () => {
-    const { lab, ask } = cluster(2, 1);
-    await lab.ready();
+  Deno.test(`replicated log: catching up on ${missed} slots takes at most two reads per slot, or one if none was missed`, async () => {
+    const { cluster, ask } = createCluster(2, 1);
+    await cluster.ready();
     await ask("n0", (log) => proposeAll(log, words(missed)));
     let reads = 0;
-    lab.isLost = (src, _dest, { type }) => {
+    cluster.isLost = (src, _dest, { type }) => {
       if (src === "n1" && type === "read") reads++;
       return false;
     };

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { RoundTrip } from "../../../lib/maelstrom.ts";
 
-Deno.test("round trip: before any answer the initial wait holds", () => {
+Deno.test("round trip: the initial timeout applies until the first reply", () => {
   assert.equal(new RoundTrip().timeout, 1000);
   assert.equal(new RoundTrip({ initial: 1115 }).timeout, 1115);
 });
 
-Deno.test("round trip: estimates are those of RFC 6298, section 2", () => {
+Deno.test("round trip: estimates follow RFC 6298, section 2", () => {
   const trip = new RoundTrip({ min: 0 });
   trip.answered(100); // smoothed 100, deviation 50
   assert.deepEqual([trip.smoothed, trip.timeout], [100, 300]);
@@ -14,7 +14,7 @@ Deno.test("round trip: estimates are those of RFC 6298, section 2", () => {
   assert.deepEqual([trip.smoothed, trip.timeout], [110, 110 + 4 * 57.5]);
 });
 
-Deno.test("round trip: steady answers leave the granularity, and the minimum", () => {
+Deno.test("round trip: with steady replies, the granularity and the minimum bound the timeout", () => {
   const trip = new RoundTrip({ granularity: 115 });
   const quick = new RoundTrip();
   for (let i = 0; i < 100; i++) {
@@ -25,7 +25,7 @@ Deno.test("round trip: steady answers leave the granularity, and the minimum", (
   assert.equal(quick.timeout, 200);
 });
 
-Deno.test("round trip: each loss in a row doubles the wait, up to the longest", () => {
+Deno.test("round trip: each consecutive loss doubles the timeout, up to the maximum", () => {
   const trip = new RoundTrip({ max: 2000 });
   trip.answered(100);
   const waits = [1, 2, 3, 4].map(() => {
@@ -39,7 +39,7 @@ Deno.test("round trip: each loss in a row doubles the wait, up to the longest", 
   assert(trip.timeout < 300);
 });
 
-Deno.test("round trip: an answer to what was asked twice measures nothing, and ends the backoff (Karn)", () => {
+Deno.test("round trip: a reply to a retransmission ends the backoff but is not sampled (Karn's algorithm)", () => {
   const trip = new RoundTrip();
   trip.answered(100);
   trip.expired();
@@ -47,7 +47,7 @@ Deno.test("round trip: an answer to what was asked twice measures nothing, and e
   assert.deepEqual([trip.smoothed, trip.timeout], [100, 300]);
 });
 
-Deno.test("round trip: a clock that jumped spoils no estimate", () => {
+Deno.test("round trip: samples are clamped after a clock jump", () => {
   const trip = new RoundTrip({ max: 2000 });
   trip.answered(-5000);
   assert.equal(trip.smoothed, 0);

@@ -10,75 +10,82 @@ import {
 } from "../../../lib/maelstrom.ts";
 
 const sequences = (...runs: Run<string>[]) => {
-  const it = new Sequences<string>();
-  it.add(runs);
-  return it;
+  const replica = new Sequences<string>();
+  replica.add(runs);
+  return replica;
 };
 
-Deno.test("sequences: appended values are numbered from 0, each origin for itself", () => {
-  const it = new Sequences<string>();
-  const numbers = [it.append("a", "x"), it.append("b", "y")];
-  assert.deepEqual([...numbers, it.append("a", "z")], [0, 0, 1]);
-  assert.deepEqual(it.pick("a", [1, 7, 0]), [["a", 1, ["z"]], ["a", 0, ["x"]]]);
-  assert.deepEqual(it.pick("a", [0, 1]), [["a", 0, ["x", "z"]]]);
-  assert.deepEqual(it.versions(), { a: [0, 2], b: [0, 1] });
+Deno.test("sequences: appended values are numbered from 0 for each origin", () => {
+  const replica = new Sequences<string>();
+  const numbers = [replica.append("a", "x"), replica.append("b", "y")];
+  assert.deepEqual([...numbers, replica.append("a", "z")], [0, 0, 1]);
+  assert.deepEqual(replica.pick("a", [1, 7, 0]), [["a", 1, ["z"]], ["a", 0, [
+    "x",
+  ]]]);
+  assert.deepEqual(replica.pick("a", [0, 1]), [["a", 0, ["x", "z"]]]);
+  assert.deepEqual(replica.versions(), { a: [0, 2], b: [0, 1] });
 });
 
-Deno.test("sequences: what is added twice is new once, and the first value stays", () => {
-  const it = sequences(["a", 0, ["x", "y"]]);
-  assert.deepEqual(it.add([["a", 1, ["other", "z"]]]), [["a", 2, ["z"]]]);
-  assert.deepEqual(it.pick("a", [1]), [["a", 1, ["y"]]]);
+Deno.test("sequences: add ignores known positions and keeps their first value", () => {
+  const replica = sequences(["a", 0, ["x", "y"]]);
+  assert.deepEqual(replica.add([["a", 1, ["other", "z"]]]), [["a", 2, ["z"]]]);
+  assert.deepEqual(replica.pick("a", [1]), [["a", 1, ["y"]]]);
 });
 
-Deno.test("sequences: a value that overtook others leaves a hole until they are here", () => {
-  const it = sequences(["a", 2, ["z"]]);
-  assert.deepEqual(it.versions(), { a: [2, 3] });
-  assert.equal(it.hasHole("a"), true);
-  it.add([["a", 0, ["x"]]]);
-  assert.deepEqual(it.versions(), { a: [0, 1, 2, 3] });
-  assert.equal(it.hasHole("a"), true);
-  it.add([["a", 1, ["y"]]]);
-  assert.deepEqual(it.versions(), { a: [0, 3] });
-  assert.equal(it.hasHole("a"), false);
-  assert.equal(it.hasHole("unknown"), false);
+Deno.test("sequences: an out-of-order value leaves a hole until the earlier values arrive", () => {
+  const replica = sequences(["a", 2, ["z"]]);
+  assert.deepEqual(replica.versions(), { a: [2, 3] });
+  assert.equal(replica.hasHole("a"), true);
+  replica.add([["a", 0, ["x"]]]);
+  assert.deepEqual(replica.versions(), { a: [0, 1, 2, 3] });
+  assert.equal(replica.hasHole("a"), true);
+  replica.add([["a", 1, ["y"]]]);
+  assert.deepEqual(replica.versions(), { a: [0, 3] });
+  assert.equal(replica.hasHole("a"), false);
+  assert.equal(replica.hasHole("unknown"), false);
 });
 
-Deno.test("sequences: what is missing stops at the limit, lower numbers first", () => {
-  const it = sequences(["a", 0, ["0", "1", "2", "3"]], ["b", 5, ["5", "6"]]);
-  const theirs = { a: [1, 2] };
-  assert.deepEqual(it.missing(theirs), [
+Deno.test("sequences: missing returns the lowest numbers first, up to the limit", () => {
+  const replica = sequences(["a", 0, ["0", "1", "2", "3"]], ["b", 5, [
+    "5",
+    "6",
+  ]]);
+  const peerVersions = { a: [1, 2] };
+  assert.deepEqual(replica.missing(peerVersions), [
     ["a", 0, ["0"]],
     ["a", 2, ["2", "3"]],
     ["b", 5, ["5", "6"]],
   ]);
-  assert.deepEqual(it.missing(theirs, { limit: 2 }), [
+  assert.deepEqual(replica.missing(peerVersions, { limit: 2 }), [
     ["a", 0, ["0"]],
     ["a", 2, ["2"]],
   ]);
 });
 
-Deno.test("sequences: what is missing may be limited to an earlier snapshot", () => {
-  const it = sequences(["a", 0, ["0"]]);
-  const among = it.versions();
-  it.add([["a", 1, ["1"]], ["b", 0, ["new"]]]);
-  assert.deepEqual(it.missing({}, { among }), [["a", 0, ["0"]]]);
-  assert.deepEqual(it.missing({}, { among: { a: [0, 9] } }), [
+Deno.test("sequences: missing can be restricted to an earlier version vector", () => {
+  const replica = sequences(["a", 0, ["0"]]);
+  const among = replica.versions();
+  replica.add([["a", 1, ["1"]], ["b", 0, ["new"]]]);
+  assert.deepEqual(replica.missing({}, { among }), [["a", 0, ["0"]]]);
+  assert.deepEqual(replica.missing({}, { among: { a: [0, 9] } }), [
     ["a", 0, ["0", "1"]],
-  ], "none but what is here");
+  ], "only stored values are returned");
 });
 
 Deno.test("sequences: origins may have any name", () => {
   const names = ["__proto__", "constructor", "toString", ""];
-  const it = sequences(...names.map((name): Run<string> => [name, 0, [name]]));
-  const read: unknown = JSON.parse(JSON.stringify(it.versions()));
+  const replica = sequences(
+    ...names.map((name): Run<string> => [name, 0, [name]]),
+  );
+  const read: unknown = JSON.parse(JSON.stringify(replica.versions()));
   assert(versionVector.test(read));
-  assert.deepEqual(it.missing(read), []);
-  assert.equal(it.lacks(read), false);
-  assert.equal(it.missing({}).length, names.length);
+  assert.deepEqual(replica.missing(read), []);
+  assert.equal(replica.lacks(read), false);
+  assert.equal(replica.missing({}).length, names.length);
   assert.equal(new Sequences().lacks(read), true);
 });
 
-Deno.test("sequences: a run that follows on the last one joins it", () => {
+Deno.test("sequences: appendRun merges a run that continues the previous run", () => {
   const runs: Run<string>[] = [];
   appendRun(runs, "a", 3, ["x"]);
   appendRun(runs, "a", 4, ["y"]);
@@ -91,7 +98,7 @@ Deno.test("sequences: a run that follows on the last one joins it", () => {
   ]);
 });
 
-Deno.test("sequences: vectors and runs in messages are those that a replica can have", () => {
+Deno.test("sequences: the message schemas reject invalid version vectors and runs", () => {
   for (const ranges of [[], [0, 1], [3, 5, 7, 9]]) {
     assert(versionVector.test({ a: ranges }), `${ranges}`);
   }
@@ -104,7 +111,7 @@ Deno.test("sequences: vectors and runs in messages are those that a replica can 
   assert(!runsOf(json).test([["a", 2 ** 53, [1]]]));
 });
 
-/** Which of the first numbers of two origins a replica has. */
+/** Generates the runs that a replica holds from two origins. */
 const someRuns = fc.array(
   fc.tuple(fc.constantFrom("a", "b"), fc.nat(8), fc.nat(4)),
   { maxLength: 6 },
@@ -116,28 +123,33 @@ const someRuns = fc.array(
   ])
 );
 
-const all = (runs: readonly Run<string>[]) =>
+const valuesOf = (runs: readonly Run<string>[]) =>
   runs.flatMap(([, , values]) => values).toSorted();
 
-Deno.test("sequences: replicas that exchange what is missing become equal, a few values at a time", () => {
+Deno.test("sequences: replicas converge by exchanging missing values in small batches", () => {
   fc.assert(fc.property(someRuns, someRuns, fc.integer({ min: 1, max: 5 }), (
     one,
     other,
     limit,
   ) => {
     const [a, b] = [sequences(...one), sequences(...other)];
-    const union = [...new Set([...all(one), ...all(other)])].toSorted();
+    const union = [...new Set([...valuesOf(one), ...valuesOf(other)])]
+      .toSorted();
     assert.equal(
       b.lacks(a.versions()),
-      union.length > new Set(all(other)).size,
+      union.length > new Set(valuesOf(other)).size,
     );
     for (let i = 0; i < 50 && b.lacks(a.versions()); i++) {
       const runs = a.missing(b.versions(), { limit });
-      assert(all(runs).length <= limit);
-      assert.deepEqual(all(b.add(runs)), all(runs), "all of it is new");
+      assert(valuesOf(runs).length <= limit);
+      assert.deepEqual(
+        valuesOf(b.add(runs)),
+        valuesOf(runs),
+        "every value is new",
+      );
     }
     a.add(b.missing(a.versions()));
-    assert.deepEqual(all(a.missing({})), union);
-    assert.deepEqual(all(b.missing({})), union);
+    assert.deepEqual(valuesOf(a.missing({})), union);
+    assert.deepEqual(valuesOf(b.missing({})), union);
   }));
 });

@@ -11,7 +11,9 @@ import { TestCluster } from "../../../workbench/testing.ts";
 const say = message("say", { word: string }, { place: json });
 const hear = message("hear", {}, { words: json });
 
-/** Nodes that put words into one order; who says one hears its place. */
+/**
+ * Orders words with a state machine and replies to `say` with the word's index.
+ */
 function program(node: Node): void {
   const words: string[] = [];
   const machine = new StateMachine(node, "words", {
@@ -24,8 +26,8 @@ function program(node: Node): void {
   node.on(hear, () => ({ type: "hear_ok", words }));
 }
 
-Deno.test("state machine: each command has its own result, once, on every node, whoever is killed or cut off", async () => {
-  const lab = new TestCluster(program, {
+Deno.test("state machine: every node applies each command once, despite kills and partitions", async () => {
+  const cluster = new TestCluster(program, {
     nodes: 3,
     latency: 10,
     latencyDist: "exponential",
@@ -33,26 +35,26 @@ Deno.test("state machine: each command has its own result, once, on every node, 
     pDuplicate: 0.05,
     seed: "words",
   });
-  await lab.ready();
-  const said: [string, ReturnType<typeof lab.request>][] = [];
+  await cluster.ready();
+  const requests: [string, ReturnType<typeof cluster.request>][] = [];
   for (let i = 0; i < 300; i++) {
-    const id = lab.random.pick(lab.ids);
-    said.push([`${i}`, lab.request(id, say({ word: `${i}` }).body)]);
-    if (i === 50) lab.partition(["n0"], ["n1", "n2"]);
-    if (i === 150) lab.heal();
-    if (i === 200) lab.kill("n0"); // the owner
-    if (i === 250) lab.start("n0");
-    await lab.pass(20);
+    const id = cluster.random.pick(cluster.ids);
+    requests.push([`${i}`, cluster.request(id, say({ word: `${i}` }).body)]);
+    if (i === 50) cluster.partition(["n0"], ["n1", "n2"]);
+    if (i === 150) cluster.heal();
+    if (i === 200) cluster.kill("n0"); // the owner
+    if (i === 250) cluster.start("n0");
+    await cluster.pass(20);
   }
-  await lab.pass(10_000);
-  const all = await Promise.all(
-    lab.ids.map(async (id) => (await lab.call(id, hear())).words),
+  await cluster.pass(10_000);
+  const states = await Promise.all(
+    cluster.ids.map(async (id) => (await cluster.call(id, hear())).words),
   );
-  const [words] = all;
+  const [words] = states;
   assert(Array.isArray(words));
-  for (const other of all) assert.deepEqual(other, words);
+  for (const other of states) assert.deepEqual(other, words);
   assert.equal(new Set(words).size, words.length);
-  const answered = said.filter(([, { replies }]) =>
+  const answered = requests.filter(([, { replies }]) =>
     replies[0]?.type === "say_ok"
   );
   assert(answered.length > 200, `${answered.length}`);
@@ -61,9 +63,9 @@ Deno.test("state machine: each command has its own result, once, on every node, 
   }
 });
 
-Deno.test("state machine: what a node submits as it starts is carried out in each of its lives", async () => {
+Deno.test("state machine: commands submitted at startup are applied in every incarnation", async () => {
   const places: number[][] = [];
-  const lab = new TestCluster((node) => {
+  const cluster = new TestCluster((node) => {
     const words: string[] = [];
     const machine = new StateMachine(node, "words", {
       command: string,
@@ -79,13 +81,13 @@ Deno.test("state machine: what a node submits as it starts is carried out in eac
       return { type: "say_ok", place: await machine.submit(word) };
     });
   }, { latency: 10 });
-  for (const life of [0, 1, 2]) {
-    await lab.start("n0").first();
+  for (const incarnation of [0, 1, 2]) {
+    await cluster.start("n0").first();
     assert.equal(
-      (await lab.call("n0", say({ word: "d" }))).place,
-      4 * life + 3,
+      (await cluster.call("n0", say({ word: "d" }))).place,
+      4 * incarnation + 3,
     );
-    lab.kill("n0");
+    cluster.kill("n0");
   }
   assert.deepEqual(places, [[0, 1, 2], [4, 5, 6], [8, 9, 10]]);
 });

@@ -17,7 +17,7 @@ function program(node: Node): void {
     kv: node.linKv,
     name: "log",
     value: string,
-    apply: (some) => values.push(...some),
+    apply: (batch) => values.push(...batch),
   });
   node.on(append, async ({ value }) => {
     await log.append(value);
@@ -29,7 +29,7 @@ function program(node: Node): void {
   });
 }
 
-class Lab extends TestCluster {
+class LogCluster extends TestCluster {
   constructor(nodes = 1) {
     super(program, { nodes, latency: 10 });
   }
@@ -50,52 +50,52 @@ class Lab extends TestCluster {
   }
 }
 
-Deno.test("write-ahead log: a restarted node applies what it had, in order, and goes on behind it", async () => {
-  const lab = new Lab();
-  await lab.append("a");
-  await lab.append("b", "c");
-  lab.restart();
-  assert.deepEqual(await lab.read(), ["a", "b", "c"]);
-  await lab.append("d");
-  lab.restart();
-  assert.deepEqual(await lab.read(), ["a", "b", "c", "d"]);
+Deno.test("write-ahead log: a restarted node replays its log in order and appends after it", async () => {
+  const cluster = new LogCluster();
+  await cluster.append("a");
+  await cluster.append("b", "c");
+  cluster.restart();
+  assert.deepEqual(await cluster.read(), ["a", "b", "c"]);
+  await cluster.append("d");
+  cluster.restart();
+  assert.deepEqual(await cluster.read(), ["a", "b", "c", "d"]);
 });
 
 Deno.test("write-ahead log: nothing is applied before it is written", async () => {
-  const lab = new Lab();
-  await lab.ready();
-  lab.isLost = (_, dest) => dest === "lin-kv";
-  const appended = lab.append("a").catch((error) => `${error}`);
-  await lab.pass(1_000);
-  assert.deepEqual(await lab.read(), []);
-  lab.isLost = () => false;
+  const cluster = new LogCluster();
+  await cluster.ready();
+  cluster.isLost = (_, dest) => dest === "lin-kv";
+  const appended = cluster.append("a").catch((error) => `${error}`);
+  await cluster.pass(1_000);
+  assert.deepEqual(await cluster.read(), []);
+  cluster.isLost = () => false;
   await appended;
-  assert.deepEqual(await lab.read(), ["a"]);
+  assert.deepEqual(await cluster.read(), ["a"]);
 });
 
-Deno.test("write-ahead log: what comes while a slot is written shares the next one", async () => {
-  const lab = new Lab();
-  await lab.append("a", "b", "c", "d");
-  const writes = lab.journal.events.filter(({ type, packet }) =>
+Deno.test("write-ahead log: values appended during a write share the next slot", async () => {
+  const cluster = new LogCluster();
+  await cluster.append("a", "b", "c", "d");
+  const writes = cluster.journal.events.filter(({ type, packet }) =>
     type === "send" && packet.body.type === "cas"
   );
   assert.equal(writes.length, 2);
 });
 
-Deno.test("write-ahead log: a slot that an earlier life's late write has taken is applied and passed over", async () => {
-  const lab = new Lab();
-  await lab.append("a");
+Deno.test("write-ahead log: a late write by an earlier incarnation is applied, and the next slot is used", async () => {
+  const cluster = new LogCluster();
+  await cluster.append("a");
   const value = { by: "n0.an-earlier-life", values: ["late"] };
-  await lab.request("lin-kv", { type: "write", key: "log/n0/1", value })
+  await cluster.request("lin-kv", { type: "write", key: "log/n0/1", value })
     .first();
-  await lab.append("b");
-  assert.deepEqual(await lab.read(), ["a", "late", "b"]);
-  lab.restart();
-  assert.deepEqual(await lab.read(), ["a", "late", "b"]);
+  await cluster.append("b");
+  assert.deepEqual(await cluster.read(), ["a", "late", "b"]);
+  cluster.restart();
+  assert.deepEqual(await cluster.read(), ["a", "late", "b"]);
 });
 
-Deno.test("write-ahead log: each node has a log of its own", async () => {
-  const lab = new Lab(2);
-  await lab.append("a");
-  assert.deepEqual(await lab.read("n1"), []);
+Deno.test("write-ahead log: each node has a separate log", async () => {
+  const cluster = new LogCluster(2);
+  await cluster.append("a");
+  assert.deepEqual(await cluster.read("n1"), []);
 });

@@ -1,5 +1,5 @@
-// A node that answers echo, and logs what its clocks show of each tenth of a
-// second that it sleeps, in ms: by the date, and by the clock that nobody sets.
+// An echo node that repeatedly sleeps for 100 ms and logs the elapsed time in
+// ms, measured by both the wall clock and the monotonic clock.
 package main
 
 import (
@@ -24,17 +24,17 @@ func main() {
 	go watch()
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
-		var asked struct {
+		var request struct {
 			Src, Dest string
 			Body      map[string]any
 		}
-		if err := json.Unmarshal(lines.Bytes(), &asked); err != nil {
+		if err := json.Unmarshal(lines.Bytes(), &request); err != nil {
 			panic(err)
 		}
-		asked.Body["in_reply_to"] = asked.Body["msg_id"]
-		asked.Body["type"] = asked.Body["type"].(string) + "_ok"
+		request.Body["in_reply_to"] = request.Body["msg_id"]
+		request.Body["type"] = request.Body["type"].(string) + "_ok"
 		json.NewEncoder(os.Stdout).Encode(map[string]any{
-			"src": asked.Dest, "dest": asked.Src, "body": asked.Body,
+			"src": request.Dest, "dest": request.Src, "body": request.Body,
 		})
 	}
 }

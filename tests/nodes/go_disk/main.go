@@ -1,6 +1,6 @@
-// A node of a set that keeps its elements in a file. Its flag says how: "hasty"
-// never syncs, "rename" writes a new file each time and gives it the old one's
-// name, "careless" does so without a sync of the folder.
+// A set node that stores its elements in a file. The -how flag selects the
+// method: "hasty" never syncs, "rename" replaces the file atomically on every
+// add, and "careless" replaces it without syncing the directory.
 package main
 
 import (
@@ -31,7 +31,8 @@ func must(err error) {
 	}
 }
 
-// The whole lines of the file: a kill may have cut the last one off.
+// read parses the complete lines of the file. A kill may have truncated the
+// last line.
 func read(path string) []any {
 	elements := []any{}
 	file, err := os.Open(path)
@@ -80,16 +81,16 @@ func main() {
 	var file *os.File
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
-		var asked message
-		must(json.Unmarshal(lines.Bytes(), &asked))
-		reply := map[string]any{"in_reply_to": asked.Body["msg_id"]}
-		switch asked.Body["type"] {
+		var request message
+		must(json.Unmarshal(lines.Bytes(), &request))
+		reply := map[string]any{"in_reply_to": request.Body["msg_id"]}
+		switch request.Body["type"] {
 		case "init":
-			own := filepath.Join(*folder, asked.Dest)
+			own := filepath.Join(*folder, request.Dest)
 			must(os.MkdirAll(own, 0o755))
 			path = filepath.Join(own, "set")
 			elements = read(path)
-			// What was cut off would run into the next line.
+			// Rewrite the file, so that a truncated line does not merge with the next.
 			write(path+".new", elements, true)
 			must(os.Rename(path+".new", path))
 			syncFolder(own)
@@ -97,7 +98,7 @@ func main() {
 			file, err = os.OpenFile(path, os.O_APPEND|os.O_WRONLY, 0o644)
 			must(err)
 		case "add":
-			elements = append(elements, asked.Body["element"])
+			elements = append(elements, request.Body["element"])
 			switch *how {
 			case "rename", "careless":
 				write(path+".new", elements, true)
@@ -106,7 +107,7 @@ func main() {
 					syncFolder(filepath.Dir(path))
 				}
 			default:
-				_, err := fmt.Fprintln(file, asked.Body["element"])
+				_, err := fmt.Fprintln(file, request.Body["element"])
 				must(err)
 				if *how != "hasty" {
 					must(file.Sync())
@@ -115,8 +116,8 @@ func main() {
 		case "read":
 			reply["value"] = elements
 		}
-		reply["type"] = asked.Body["type"].(string) + "_ok"
-		line, err := json.Marshal(message{asked.Dest, asked.Src, reply})
+		reply["type"] = request.Body["type"].(string) + "_ok"
+		line, err := json.Marshal(message{request.Dest, request.Src, reply})
 		must(err)
 		fmt.Println(string(line))
 	}

@@ -1,5 +1,5 @@
-// A node that answers echo and unique-ids, or panics when it is first asked for
-// anything, if it has an argument.
+// A node for the echo and unique-ids workloads. If it is given an argument, it
+// panics on the first request after init.
 package main
 
 import (
@@ -37,11 +37,11 @@ func main() {
 	}()
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
-		var asked message
-		if err := json.Unmarshal(lines.Bytes(), &asked); err != nil {
+		var request message
+		if err := json.Unmarshal(lines.Bytes(), &request); err != nil {
 			log.Fatal(err)
 		}
-		body := asked.Body
+		body := request.Body
 		if body["type"] != "init" && len(os.Args) > 1 {
 			var none map[string]int
 			none["x"] = 1
@@ -52,7 +52,7 @@ func main() {
 		}
 		body["in_reply_to"] = body["msg_id"]
 		body["type"] = body["type"].(string) + "_ok"
-		line, _ := json.Marshal(message{asked.Dest, asked.Src, body})
+		line, _ := json.Marshal(message{request.Dest, request.Src, body})
 		fmt.Println(string(line))
 	}
 }

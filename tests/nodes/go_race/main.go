@@ -1,5 +1,5 @@
-// A set with a race: what is added while the ticker saves is lost. Each Gosched
-// stands for a channel or a lock, where other goroutines have their turn.
+// A set node with a race that loses elements added during a save. Each Gosched
+// call simulates a channel or lock operation that lets other goroutines run.
 package main
 
 import (
@@ -27,29 +27,29 @@ func save() {
 	}
 }
 
-func handle(asked message) {
+func handle(request message) {
 	reply := map[string]any{
-		"type":        asked.Body["type"].(string) + "_ok",
-		"in_reply_to": asked.Body["msg_id"],
+		"type":        request.Body["type"].(string) + "_ok",
+		"in_reply_to": request.Body["msg_id"],
 	}
-	switch asked.Body["type"] {
+	switch request.Body["type"] {
 	case "add":
 		runtime.Gosched()
-		fresh = append(fresh, asked.Body["element"])
+		fresh = append(fresh, request.Body["element"])
 	case "read":
 		reply["value"] = append(saved[:len(saved):len(saved)], fresh...)
 	}
-	json.NewEncoder(os.Stdout).Encode(message{asked.Dest, asked.Src, reply})
+	json.NewEncoder(os.Stdout).Encode(message{request.Dest, request.Src, reply})
 }
 
 func main() {
 	go save()
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
-		var asked message
-		if err := json.Unmarshal(lines.Bytes(), &asked); err != nil {
+		var request message
+		if err := json.Unmarshal(lines.Bytes(), &request); err != nil {
 			panic(err)
 		}
-		go handle(asked)
+		go handle(request)
 	}
 }
