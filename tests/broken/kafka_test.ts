@@ -42,11 +42,11 @@ const correctNodes: Record<string, Program> = {
   "polls of one message": node((logs) => ({
     read: async (key, from) => (await logs.read(key, from)).slice(0, 1),
   })),
-  "null where there are no messages": node(() => ({}), null),
+  "polls that return null for a key without messages": node(() => ({}), null),
   "polls of three messages": node((logs) => ({
     read: async (key, from) => (await logs.read(key, from)).slice(0, 3),
   })),
-  "offsets that are counted over all keys": node((logs) => ({
+  "one offset sequence for all keys": node((logs) => ({
     append: (key, message) => logs.append("", [key, message]),
     async read(key, from) {
       const entries = await logs.read("", from, Infinity);
@@ -67,7 +67,7 @@ const correctNodes: Record<string, Program> = {
       },
     };
   }),
-  "commits in seq-kv, which only grow": node((_, { seqKv }) => ({
+  "monotonic commits in seq-kv": node((_, { seqKv }) => ({
     async commit(key, offset) {
       await seqKv.update(key, (old) => Math.max(Number(old), offset), -1);
     },
@@ -76,7 +76,7 @@ const correctNodes: Record<string, Program> = {
       return offset === undefined ? undefined : Number(offset);
     },
   })),
-  "commits in seq-kv, where the last one counts": node((_, { seqKv }) => ({
+  "last-write-wins commits in seq-kv": node((_, { seqKv }) => ({
     commit: (key, offset) => seqKv.write(key, offset),
     async committed(key) {
       const offset = await seqKv.readOr(key, undefined);

@@ -75,7 +75,7 @@ function rejectsUntil(end: number): Program {
     });
 }
 
-/** Acknowledges every transaction and stores nothing. */
+/** A node that acknowledges every transaction and stores nothing. */
 const storesNothing: Program = (node) =>
   node.serve("txn-rw-register", {
     txn: ({ txn }) => ({ type: "txn_ok", txn }),

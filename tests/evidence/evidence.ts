@@ -16,7 +16,7 @@ import {
 /** The facts that support a statement, and the events that they refer to. */
 export interface Evidence {
   readonly facts: readonly Fact[];
-  /** The faults, and both ends of each operation. */
+  /** The faults, and the invocation and completion of each operation. */
   readonly events: readonly Op[];
   readonly messages: readonly Message[];
 }
@@ -39,7 +39,9 @@ export function collectEvidence(
   return { facts, events: [...events, ...answered], messages };
 }
 
-/** Returns both ends of the operation that a reply to a client belongs to. */
+/**
+ * Returns the invocation and completion of the operation that a reply answers.
+ */
 function answeredBy(reply: Message, recorded: Recorded): Op[] {
   if (!reply.dest.startsWith("c")) return [];
   const request = recorded.messages?.values().find(({ src, dest, body }) =>

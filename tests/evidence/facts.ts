@@ -145,7 +145,11 @@ function refuteAbsence(
   return counterexample && `a counterexample is ${format(counterexample)}`;
 }
 
-/** @param times the times of the message that `after` and `until` apply to */
+/**
+ * * Returns whether a message matches a pattern.
+ * *
+ * * @param times the times of the message that `after` and `until` apply to
+ */
 function matches(
   message: Message,
   times: readonly number[],

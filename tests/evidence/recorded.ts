@@ -53,7 +53,9 @@ export function isFault({ process }: Op): boolean {
   return typeof process !== "number";
 }
 
-/** Returns an event and the other end of its operation, as far as they exist. */
+/**
+ * Returns the invocation and completion of an event's operation, if recorded.
+ */
 export function bothEnds(recorded: Recorded, index: number): Op[] {
   return [recorded.history[index], recorded.counterparts.get(index)]
     .filter((event) => event !== undefined);

@@ -148,7 +148,7 @@ function checkSummary(
     })),
   ];
   const words = wordsOf(sentence);
-  // A finding without events, such as a crash, reports something else.
+  // A finding without events, such as a crash, has nothing to verify against.
   if (facts.length === 0) return under("name", misnamedClients(words));
   return checkWords(words, facts, recorded);
 }
@@ -241,7 +241,7 @@ function under(rule: Rule, reasons: readonly string[]): Violation[] {
   return reasons.map((reason) => [rule, reason]);
 }
 
-/** Returns our own words in a sentence, without values, code and quotations. */
+/** Returns the prose of a sentence, without values, code and quotations. */
 function wordsOf(sentence: Sentence): string {
   return sentence
     .map((part) => typeof part === "string" ? part : "_")

@@ -49,7 +49,9 @@ const absence = fact("never-sent", "never-delivered");
 const partitionDrop: Requirement = ({ facts }) =>
   facts.some((fact) => fact.kind === "dropped" && fact.reason === "cut off");
 
-/** An operation without a completion is as indeterminate as an `info`. */
+/**
+ * Requires an indeterminate operation, which has an `info` completion or none.
+ */
 const unfinished: Requirement = ({ events }) =>
   events.filter(({ type }) => type === "invoke").length >
     events.filter((event) => !isFault(event) && event.type !== "invoke").length;

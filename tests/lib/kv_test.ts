@@ -144,8 +144,8 @@ Deno.test("kv: an abort signal stops retries to an unresponsive service", async 
 
 const missing: readonly [string, number, (kv: KV) => Promise<unknown>][] = [
   ["no such key", 20, (kv) => kv.read("none", integer, retry)],
-  ["another value", 22, (kv) => kv.cas("n", 1, 2, retry)],
-  ["nothing to set", 20, (kv) => kv.cas("none", 1, 2, retry)],
+  ["value mismatch", 22, (kv) => kv.cas("n", 1, 2, retry)],
+  ["cas on a missing key", 20, (kv) => kv.cas("none", 1, 2, retry)],
 ];
 for (const [name, code, ask] of missing) {
   Deno.test(`kv: retry ends with a definite error: ${name}`, async () => {

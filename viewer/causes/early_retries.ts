@@ -1,5 +1,5 @@
 /**
- * Counts the requests that a node repeated while the reply was still to come.
+ * Counts the requests that a node retried before the reply arrived.
  *
  * This runs for valid runs too, so it scans the bodies instead of parsing them.
  *
@@ -23,7 +23,10 @@ export interface EarlyRetries {
   readonly roundTrip: number;
 }
 
-/** Returns undefined if there are few early retries, or the journal is sampled. */
+/**
+ * Counts the early retries of a run. Returns undefined if there are few or if
+ * the journal is sampled.
+ */
 export function findEarlyRetries(messages: Messages): EarlyRetries | undefined {
   const { count: length, names, from, to, bodies, sent, ended } = messages;
   if (messages.sampling !== 1) return undefined;

@@ -30,7 +30,8 @@ export function requestsDuring(
 }
 
 /**
- * Returns undefined if the journal is incomplete.
+ * Finds the node that chose an operation's result. Returns undefined if the
+ * journal is incomplete.
  *
  * @param result the result, which another node's reply would have to contain
  * @param isFor returns whether a request may have been sent for the operation

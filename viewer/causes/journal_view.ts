@@ -184,7 +184,7 @@ export class JournalView {
 const isBefore = ({ sent }: Message, time: number): boolean =>
   sent < time - ROUNDING;
 
-/** Returns those of some messages that were sent in a closed interval. */
+/** Filters messages to those that were sent in a closed interval. */
 export function sentDuring(
   messages: readonly Message[],
   start: number,

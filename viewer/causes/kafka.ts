@@ -80,7 +80,10 @@ function assignmentOf(run: RunDocument, send: Send): Issue | undefined {
   return issueOf(run, send.operation, send.offset, isFor);
 }
 
-/** Two sends got the same offset from different nodes, or from a racy store. */
+/**
+ * Explains two sends that got the same offset from different nodes or from a
+ * race in a store.
+ */
 function sameOffset(
   run: RunDocument,
   { type }: Finding,
@@ -137,8 +140,8 @@ function assignedAlone(
 }
 
 /**
- * A node restarted and assigned offsets that it had assigned before, and one of
- * those went to a send of the finding.
+ * Detects that a node restarted and reused an offset for one of the finding's
+ * sends.
  */
 function logReset(
   run: RunDocument,
@@ -186,7 +189,9 @@ function resetBefore(run: RunDocument, send: Send): Cause | undefined {
   };
 }
 
-/** The timeline involves several nodes that could not know of each other. */
+/**
+ * Detects that the timeline involves several nodes that never exchanged data.
+ */
 function notReplicated(run: RunDocument, finding: Finding): Cause | undefined {
   if (!DIVERGENCE_TYPES.has(finding.type)) return undefined;
   const indices = finding.steps.flatMap(({ operation }) => operation ?? []);
@@ -227,7 +232,7 @@ function appendedTwice(
   };
 }
 
-/** The node stored the message under the keys of two offsets. */
+/** Detects that the node stored one message under the keys of two offsets. */
 function storedTwice(run: RunDocument, send: Send): Cause | undefined {
   const updates = StoreLog.of(run).during(send.operation).filter((request) =>
     isUpdate(request) && request.value === send.message &&

@@ -18,7 +18,7 @@ export function killsOf(
   );
 }
 
-/** Returns the kill because of which a node was down at some time. */
+/** Returns the kill that kept a node down at a given time. */
 export function killAt(
   run: RunDocument,
   node: string,

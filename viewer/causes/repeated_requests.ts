@@ -17,7 +17,8 @@ export interface RepeatedRequest {
 }
 
 /**
- * Prefers a request whose replies differ.
+ * Finds a request that was answered more than once, preferably with different
+ * replies.
  *
  * @param requests the requests that one node sent for one operation
  */

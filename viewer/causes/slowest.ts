@@ -27,7 +27,10 @@ import { originStep } from "./values/timeline.ts";
 /** The number of hops that the timeline shows before the last one. */
 const MAX_EARLIER_HOPS = 3;
 
-/** Returns undefined unless the messages show how a value reached every node. */
+/**
+ * Describes the slowest value. Returns undefined unless the messages show how
+ * it reached every node.
+ */
 export function slowestStory(run: RunDocument): Finding | undefined {
   const { values = [], words = [] } = ValuesNow.of(run)?.spread ?? {};
   const { messages: columns } = run;

@@ -52,7 +52,7 @@ export function explainAnomaly(run: RunDocument, finding: Finding): Finding {
   };
 }
 
-/** The nodes never communicate, and each is correct on its own. */
+/** Detects nodes that never communicate but are each correct in isolation. */
 function localStateOnly(
   run: RunDocument,
   operations: readonly Operation[],
@@ -87,8 +87,8 @@ function localStateOnly(
 }
 
 /**
- * A `lin-kv` read returned the value that a weaker store had served to its node,
- * although that value had been replaced before the read began.
+ * Detects a `lin-kv` read that returned a stale value from a weaker store. The
+ * value must have been replaced before the read began.
  */
 function staleStore(
   run: RunDocument,

@@ -59,7 +59,7 @@ export function explainDuplicateId(
   return { ...finding, cause, steps: inOrder(steps) };
 }
 
-/** Two nodes chose the same ID without any information from elsewhere. */
+/** Detects that two nodes chose the same ID without coordination. */
 function independent(
   run: RunDocument,
   first: Issue,

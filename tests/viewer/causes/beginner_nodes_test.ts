@@ -1,4 +1,6 @@
-/** The causes that are named for common mistakes in counters, IDs and stores. */
+/**
+ * Tests the causes reported for common mistakes in counters, IDs and stores.
+ */
 import assert from "node:assert/strict";
 import { type Program } from "../../../lib/maelstrom.ts";
 import { loadWording } from "../../support/wording.ts";

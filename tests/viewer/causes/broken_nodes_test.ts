@@ -1,4 +1,4 @@
-/** The causes that are named for buggy nodes, and those that must not be. */
+/** Tests that the right cause, or no cause, is reported for each buggy node. */
 import assert from "node:assert/strict";
 import { formatFindings } from "../../../checkers/findings/text.ts";
 import tellAll from "../../../lessons/broadcast/1_tell_all.ts";

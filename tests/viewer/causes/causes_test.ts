@@ -1,4 +1,7 @@
-/** The cause that is named for a lesson's program is the one that the lesson teaches. */
+/**
+ * Tests that the cause reported for a lesson's program matches what the lesson
+ * teaches.
+ */
 import assert from "node:assert/strict";
 import { wordsOf } from "../../../lessons/lesson.ts";
 import { lessons } from "../../../lessons/lessons.ts";

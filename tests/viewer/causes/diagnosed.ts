@@ -1,4 +1,4 @@
-/** Simulates a program, and verifies the findings of the run's report. */
+/** Simulates a program and verifies the findings in the run's report. */
 import assert from "node:assert/strict";
 import { type Finding } from "../../../checkers/findings/finding.ts";
 import { formatFindings } from "../../../checkers/findings/text.ts";
@@ -25,7 +25,11 @@ export interface Diagnosed {
   readonly verify: (findings: readonly Finding[]) => void;
 }
 
-/** @param flags the flags of `simulate`, without `--program` */
+/**
+ * * Simulates a program and returns its verified diagnosis.
+ * *
+ * * @param flags the flags of `simulate`, without `--program`
+ */
 export async function diagnosed(
   program: Program,
   flags: string,

@@ -1,4 +1,6 @@
-/** Requests that are repeated while their reply is still to come. */
+/**
+ * Tests the detection of requests that are retried before their reply arrives.
+ */
 import assert from "node:assert/strict";
 import broadcast from "../../../broadcast.ts";
 import untilHeard from "../../../lessons/broadcast/2_until_heard.ts";

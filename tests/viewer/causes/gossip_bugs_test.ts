@@ -1,4 +1,6 @@
-/** The causes that are named for common mistakes in broadcast and g-set nodes. */
+/**
+ * Tests the causes reported for common mistakes in broadcast and g-set nodes.
+ */
 import assert from "node:assert/strict";
 import { type Program } from "../../../lib/maelstrom.ts";
 import { loadWording } from "../../support/wording.ts";

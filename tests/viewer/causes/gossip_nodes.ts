@@ -1,4 +1,7 @@
-/** Two correct broadcast programs, with parts that a test replaces by mistakes. */
+/**
+ * Two correct broadcast programs whose parts a test can replace to introduce a
+ * bug.
+ */
 import {
   array,
   integer,

@@ -1,4 +1,4 @@
-/** The timelines and causes of lost values, and of the slowest value. */
+/** Tests the timelines and causes of lost values and of the slowest value. */
 import assert from "node:assert/strict";
 import broadcast from "../../../broadcast.ts";
 import { type Finding } from "../../../checkers/findings/finding.ts";
@@ -35,7 +35,7 @@ function allFindings(run: RunDocument): Finding[] {
   }));
 }
 
-Deno.test("lost values: a partition is blamed by the messages that it dropped", async (t) => {
+Deno.test("lost values: a partition is blamed based on the messages that it dropped", async (t) => {
   const { run, text, verify } = await diagnosed(tellAll, PARTITIONS);
   const findings = allFindings(run);
   assert(findings.length > 1);
@@ -95,7 +95,7 @@ Deno.test("lost values: a message that finds its recipient down is not a deliver
   wording.assert(t, text);
 });
 
-Deno.test("lost values: a headline counts nodes that are too many to name", async (t) => {
+Deno.test("lost values: a headline gives a count when there are too many nodes to list", async (t) => {
   const { text } = await diagnosed(
     tellAll,
     "-w broadcast --node-count 25 --rate 10 --time-limit 1 --p-loss 0.7 --seed 1",

@@ -1,4 +1,4 @@
-/** The summary of a run: its verdict, cost and conditions. */
+/** Tests the summary of a run's verdict, cost and conditions. */
 import assert from "node:assert/strict";
 import {
   bestOf,
@@ -16,7 +16,9 @@ import { told as lostValueRun } from "../lost_value_run.ts";
 
 const wording = await loadWording(import.meta.url);
 
-/** Returns a figure whose display name is useless for looking it up. */
+/**
+ * Returns a figure with a meaningless display name, so lookups must use its ID.
+ */
 function figure(id: Figure["id"], value: number): Figure {
   return { id, name: "", value, unit: "ms", beside: [] };
 }

@@ -37,7 +37,10 @@ function addStep(add: Add): Step {
   return outcomeStep(add, say`${clientOf(add)} added ${token(add.value)}.`);
 }
 
-/** The node got no message from any other, and returned the sum of its own adds. */
+/**
+ * Explains a read by a node that received no peer messages and returned the sum
+ * of its own adds.
+ */
 function notReplicated(wrong: WrongRead): Explanation | undefined {
   const { run, node, adds, result } = wrong;
   const acknowledged = adds.filter(isAcknowledged);
@@ -66,7 +69,10 @@ function notReplicated(wrong: WrongRead): Explanation | undefined {
   };
 }
 
-/** The result lacks exactly the adds that the node knew of when it was killed. */
+/**
+ * Explains a read that lacks exactly the adds that its node had when it was
+ * killed.
+ */
 function forgotten(wrong: WrongRead): Explanation | undefined {
   const { run, node, adds, end, read } = wrong;
   const kill = killsOf(run, node, -Infinity, end).at(-1);
@@ -112,8 +118,9 @@ interface Forward {
 }
 
 /**
- * Returns undefined unless the requests of other nodes to the reading node
- * correspond one to one to their adds, and contain the amounts.
+ * Pairs the adds at other nodes with their requests to the reading node.
+ * Returns undefined unless they correspond one to one and the requests contain
+ * the amounts.
  */
 function forwardsTo(wrong: WrongRead): Forward[] | undefined {
   const { run, node, adds } = wrong;

@@ -30,7 +30,9 @@ import {
   type WrongRead,
 } from "./wrong_read.ts";
 
-/** All occurrences of one kind of defect, explained by one of them. */
+/**
+ * All occurrences of one kind of defect, with one occurrence as the example.
+ */
 interface Defect extends Explanation {
   /** The amount by which the occurrences together lowered the read. */
   readonly value: number;
@@ -233,7 +235,10 @@ function unretriedAdds({ omissions }: Ledger): Defect | undefined {
   };
 }
 
-/** The only writer of a key sent two values, and the older one was stored last. */
+/**
+ * Detects that a key's only writer sent two values and the older value was
+ * stored last.
+ */
 function overtakenWrites(
   { run }: WrongRead,
   reads: readonly StoreRequest[],
@@ -246,7 +251,7 @@ function overtakenWrites(
       node === older?.node && type === "write"
     );
     if (older === undefined || !isOwnKey) return [];
-    // A retry belongs where its value was first sent.
+    // A retry is ordered by the time at which its value was first sent.
     const firsts = new Map<unknown, StoreRequest>();
     for (
       const write of writes.toSorted((a, b) => a.request.id - b.request.id)
@@ -276,7 +281,10 @@ function overtakenWrites(
   };
 }
 
-/** Several nodes write the totals of their own adds to the same key. */
+/**
+ * Detects that several nodes write the totals of their own adds to the same
+ * key.
+ */
 function overwrittenTotals(
   { run, adds, result }: WrongRead,
   read: StoreRequest,
@@ -313,7 +321,10 @@ function overwrittenTotals(
   };
 }
 
-/** The node answered with the last value that it had exchanged with the store. */
+/**
+ * Detects that the node replied with the last value that it had read from or
+ * written to the store.
+ */
 function staleCopy(wrong: WrongRead): Explanation | undefined {
   const { run, read, node, result, end } = wrong;
   const { requests, updates } = StoreLog.of(run);

@@ -37,13 +37,16 @@ export interface Ledger {
   readonly omissions: readonly Omission[];
 }
 
-/** The number of a node's latest adds or reads among which a match is sought. */
+/**
+ * The number of a node's latest adds or reads that are searched for a match.
+ */
 const MAX_CANDIDATES = 100;
 
 /**
- * Returns undefined unless every update of the keys matches an add.
- *
- * @param locations the keys that make up the counter
+ * * Builds the ledger of a counter. Returns undefined unless every update of
+ * its keys matches an add.
+ * *
+ * * @param locations the keys that make up the counter
  */
 export function ledgerOf(
   { run, adds, end }: WrongRead,
@@ -182,7 +185,7 @@ class Matcher {
     const candidates = this.#candidates(request, delta);
     const unapplied = candidates.filter((add) => !this.#applied.has(add));
     return unapplied.find((add) => isInProgress(add, request)) ??
-      // A node may go on working after its client has given up.
+      // A node may keep working on a request after its client has timed out.
       unapplied.findLast((add) => !isAcknowledged(add)) ??
       candidates.findLast((add) => isInProgress(add, request)) ??
       unapplied.at(-1) ??

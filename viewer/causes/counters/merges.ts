@@ -37,13 +37,13 @@ interface Merge {
   readonly isPerNode: boolean;
 }
 
-/** The course of one node under a hypothesis. */
+/** The predicted behavior of one node under a hypothesis. */
 interface Replay {
   /** The predicted result of each read request. */
   readonly reads: ReadonlyMap<Message, number>;
   /** The deliveries that were merged, including duplicates. */
   readonly merged: readonly Message[];
-  /** The first merge that replaced a count with a recent add in it. */
+  /** The first merge that overwrote a count that included a recent add. */
   readonly loss?: { readonly add: Message; readonly message: Message };
 }
 
@@ -51,7 +51,7 @@ interface Replay {
 const MIN_MATCHES = 0.9;
 /** The number of distinct results below which a rule may match by chance. */
 const MIN_RESULTS = 3;
-/** The number of messages in which fields are looked for. */
+/** The number of messages that are searched for candidate fields. */
 const SAMPLE_SIZE = 50;
 
 /** Explains a read by the rule that predicts it and most other reads. */
@@ -128,7 +128,8 @@ function replay(
       for (const [name, count] of received) {
         counts.set(name, RULES[rule](counts.get(name) ?? 0, count));
       }
-      // An equal total that lacks the add must contain others, which are lost.
+      // A total that is equal but lacks the add must include other adds, which
+      // the merge loses.
       const isReplaced = isPerNode
         ? (counts.get(ownName) ?? 0) !== own
         : counts.get(ownName) === body[field];
@@ -171,7 +172,10 @@ function predictedShare(run: RunDocument, merge: Merge): number {
   return results.size < MIN_RESULTS ? 0 : matches.length / reads.length;
 }
 
-/** Merging with max or by assignment discarded adds. */
+/**
+ * Explains a read by adds that were discarded in a merge by maximum or
+ * assignment.
+ */
 function overwritten(wrong: WrongRead, merge: Merge): Explanation | undefined {
   const { run, node, end, read } = wrong;
   const { rule, field, isPerNode } = merge;
@@ -211,7 +215,10 @@ function overwritten(wrong: WrongRead, merge: Merge): Explanation | undefined {
   };
 }
 
-/** The node added up all that it received, which is more than the others' adds. */
+/**
+ * Explains a read by a node that summed every number it received and so counted
+ * adds repeatedly.
+ */
 function countedAgain(
   wrong: WrongRead,
   merge: Merge,

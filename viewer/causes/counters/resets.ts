@@ -9,7 +9,7 @@ import { shown, storeStep } from "../store_steps.ts";
 import { amountOf } from "./ledger.ts";
 import { type Explanation, type WrongRead } from "./wrong_read.ts";
 
-/** The read lacks exactly the sums that writes of 0 replaced. */
+/** Explains a read that lacks exactly the sums that were overwritten with 0. */
 export function explainByReset(wrong: WrongRead): Explanation | undefined {
   const resets = StoreLog.of(wrong.run).updates
     .filter(({ type, value, previous, reply }) =>

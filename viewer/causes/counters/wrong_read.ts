@@ -86,7 +86,10 @@ function finalRanges(adds: readonly Add[]): readonly Range[] {
   );
 }
 
-/** Returns the range of a read before the end, which may be arbitrarily stale. */
+/**
+ * Returns the acceptable range of a non-final read, which may be arbitrarily
+ * stale.
+ */
 function boundsOf(adds: readonly Add[]): Range {
   return [
     total(adds.filter(({ value }) => value < 0)),

@@ -1,5 +1,5 @@
 /**
- * Determines what the IDs of a node are a function of.
+ * Determines which input a node derives its IDs from.
  *
  * @module
  */
@@ -55,7 +55,11 @@ function idOf({ operation }: Issue): string {
   return JSON.stringify(operation.result);
 }
 
-/** @param issues all IDs that the node issued, in order */
+/**
+ * * Finds the input that determines a node's IDs.
+ * *
+ * * @param issues all IDs that the node issued, in order
+ */
 export function determiningInput(
   run: RunDocument,
   node: string,
@@ -119,7 +123,7 @@ function advancesEvery(tick: number, issues: readonly Issue[]): boolean {
   const numbers = issues.map(({ operation }) => numberIn(operation.result));
   let earliest = -Infinity;
   let latest = Infinity;
-  // Each ID confines the time at which the clock had the first ID's number.
+  // Each ID bounds the time at which the clock showed the first ID's number.
   for (const [i, { start, end }] of issues.entries()) {
     const elapsed = (numbers[i] - numbers[0]) * tick;
     earliest = Math.max(earliest, start - elapsed - tick);
@@ -129,9 +133,11 @@ function advancesEvery(tick: number, issues: readonly Issue[]): boolean {
     earliest <= latest + CLOCK_SLACK;
 }
 
-/** The share of steps down above which a sequence is not a counter or a clock. */
+/**
+ * The share of decreases above which a sequence is not a counter or a clock.
+ */
 const MIN_DESCENTS = 0.3;
-/** The number of IDs below which their order says nothing. */
+/** The minimum number of IDs for their order to be significant. */
 const MIN_IDS = 15;
 
 /** Describes IDs that look like random draws, which no journal can prove. */

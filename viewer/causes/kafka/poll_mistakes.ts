@@ -118,7 +118,7 @@ export function pollMistake(
     : undefined;
 }
 
-/** Returns the acknowledged sends from the requested offset on. */
+/** Returns the acknowledged sends at or after the requested offset. */
 function dueEntries({ log, requested }: Poll): Entry[] {
   return log.filter(({ offset }) => offset >= requested);
 }
@@ -143,7 +143,7 @@ function returnsNewest(poll: Poll): boolean {
     );
 }
 
-/** A poll returned a record that belongs to the log of another key. */
+/** Detects a poll that returned a record from the log of another key. */
 function otherKey(run: RunDocument, poll: Poll): Cause | undefined {
   const entries = [...logsOf(run).values()].flat();
   const byOffset = new Map(entries.map((entry) => [entry.offset, entry]));
@@ -166,7 +166,9 @@ function otherKey(run: RunDocument, poll: Poll): Cause | undefined {
   return undefined;
 }
 
-/** Polls return nothing at all, or nothing beyond one offset in any log. */
+/**
+ * Detects polls that return nothing at all, or nothing beyond a fixed offset.
+ */
 function pollsStop(
   run: RunDocument,
   finding: Finding,

@@ -41,7 +41,10 @@ export function summarize({ draft }: Bug): string {
 /** Returns the type of a message, formatted as code. */
 export const typeOf = ({ type }: Message): string => `\`${type}\``;
 
-/** Names a sender or recipient. The network's IDs of clients mean nothing to users. */
+/**
+ * Returns a display name for a sender or recipient, hiding the internal IDs of
+ * clients.
+ */
 export const nameOf = (id: string): string => isClient(id) ? "its client" : id;
 
 /** Formats a count as `once` or `3 times`. */

@@ -207,7 +207,10 @@ function isPassedOn(earlier: Message, reply: Message): boolean {
       text !== "" && `${reply.body.text}`.includes(text);
 }
 
-/** Follows the first pending request to each recipient. */
+/**
+ * Traces the first pending request to each recipient and returns the preferred
+ * root.
+ */
 function preferredRoot(
   traffic: Traffic,
   pending: readonly Message[],

@@ -53,7 +53,10 @@ export function findBugs(
   return [...specific, ...general, ...findIgnoredTypes(traffic, namedTypes)];
 }
 
-/** Removes bugs of the same type about the same messages, as a log and a reply show. */
+/**
+ * Removes duplicate bugs, which arise when both a log and a reply reveal the
+ * same problem.
+ */
 function withoutRepeats(bugs: readonly Bug[]): Bug[] {
   const groups = Map.groupBy(
     bugs,

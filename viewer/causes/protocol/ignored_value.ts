@@ -1,5 +1,5 @@
 /**
- * Values that reached a node in a message and never showed in its reads.
+ * Detects values that were delivered to a node but never appeared in its reads.
  *
  * @module
  */

@@ -1,6 +1,7 @@
 /**
- * Messages that keep each other going: errors in reply to errors, and messages
- * that nodes forward in a circle.
+ * Detects message loops: errors sent in reply to errors, and messages that
+ * nodes
+ * forward in a cycle.
  *
  * @module
  */
@@ -10,11 +11,17 @@ import { sentFact } from "../steps.ts";
 import { type Bug, largestFirst, sendingStep, times, typeOf } from "./bug.ts";
 import { contentOf, type Traffic } from "./traffic.ts";
 
-/** The number of hops that a loop has beyond two visits to every node. */
+/**
+ * The number of hops, beyond two visits to every node, that makes a chain a
+ * loop.
+ */
 const EXTRA_HOPS = 10;
 /** The longest time between a delivery and its forwarding, in ms. */
 const FORWARDING_TIME = 5;
-/** The number of copies per second on one link that no timer would send. */
+/**
+ * The rate of copies per second on one link that is too high to come from a
+ * timer.
+ */
 const STORM_RATE = 500;
 /** The number of hops that a timeline shows. */
 const SHOWN_HOPS = 3;

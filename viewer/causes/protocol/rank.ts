@@ -64,7 +64,7 @@ export function withProtocolBugs(
     run.findings.some((finding) => isRelevant(traffic, bug, finding, failures))
   );
   const [first] = run.findings;
-  // Without a proven anomaly, the bug behind requests that never work leads.
+  // If no anomaly is proven, a bug that makes requests always fail goes first.
   const decisive = run.valid === "unknown"
     ? run.findings.filter((finding) =>
       finding === first || finding.type === "never-ok"

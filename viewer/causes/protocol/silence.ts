@@ -23,7 +23,9 @@ import { ignoredValue } from "./ignored_value.ts";
 import { misaddressed } from "./misaddressed.ts";
 import { contentOf, isRequest, type Traffic } from "./traffic.ts";
 
-/** The number of times a request must be repeated to count as retried in vain. */
+/**
+ * The number of attempts after which the retries of a request count as futile.
+ */
 const MANY_ATTEMPTS = 5;
 
 const ADVICE =
@@ -73,7 +75,10 @@ const lastReplyStep = (reply: Message): Step =>
     say`${reply.to} received ${describeReply(reply)} from ${reply.from}.`,
   );
 
-/** Finds the types of message between nodes that were never answered, to ill effect. */
+/**
+ * Finds the types of peer message that were never answered, where that caused
+ * harm.
+ */
 export function findIgnoredTypes(
   traffic: Traffic,
   except: ReadonlySet<string>,

@@ -36,7 +36,7 @@ export function findStalls(
   ].filter((bug) => bug !== undefined);
 }
 
-/** Returns the messages that a node received after one and that expect a reply. */
+/** Returns the requests that a node received after a given message. */
 const requestsAfter = (traffic: Traffic, message: Message): Message[] =>
   traffic.deliveriesTo(message.to)
     .filter((later) => later.ended > message.ended && isRequest(later));

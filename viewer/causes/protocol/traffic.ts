@@ -80,7 +80,10 @@ export class Traffic {
     );
   }
 
-  /** Returns the last deliveries up to a time, and before a message at that time. */
+  /**
+   * Returns a node's last deliveries up to a time. Simultaneous deliveries
+   * count only if they precede the given message.
+   */
   lastDeliveries(
     node: string,
     time: number,

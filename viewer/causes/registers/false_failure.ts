@@ -31,7 +31,10 @@ interface Update {
   readonly value: unknown;
 }
 
-/** An operation observed the value of an update that was reported as failed. */
+/**
+ * Detects that an operation observed the value of an update that was reported
+ * as failed.
+ */
 export function falseFailure(
   run: RunDocument,
   operation: Operation,

@@ -63,7 +63,7 @@ function ifTruthy(handler: Handler): Handler {
     values.get(request.key) ? handler(values, request) : MISSING;
 }
 
-/** Returns a handler that uses another one for missing keys. */
+/** Returns a handler that delegates to `fallback` for missing keys. */
 function unlessMissing(handler: Handler, fallback: Handler): Handler {
   return (values, request) =>
     (values.has(request.key) ? handler : fallback)(values, request);

@@ -22,8 +22,9 @@ import {
 } from "../steps.ts";
 
 /**
- * A node answered a read with the last value that it had received, although the
- * sender had since sent a newer one, which `witness` had already read or written.
+ * Detects that a node answered a read with the last value that it had received,
+ * although the sender had since sent a newer value that `witness` had already
+ * read or written.
  */
 export function outdatedCopy(
   run: RunDocument,

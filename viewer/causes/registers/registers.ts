@@ -47,7 +47,11 @@ function endOf({ start, end = start }: Operation): number {
   return end;
 }
 
-/** @param operations the operations of a finding, in order of completion */
+/**
+ * * Yields the candidate explanations of a finding.
+ * *
+ * * @param operations the operations of the finding, in order of completion
+ */
 function* explanations(
   run: RunDocument,
   last: Operation,

@@ -27,7 +27,10 @@ interface Exchange {
 /** The number of replies below which a model may match by chance. */
 const MIN_REPLIES = 10;
 
-/** Returns the mistake of a node that made a reply for `key` wrong by `end`. */
+/**
+ * Returns the handler mistake that caused a wrong reply for `key` no later than
+ * `end`.
+ */
 export function handlerMistake(
   run: RunDocument,
   node: string,

@@ -24,7 +24,10 @@ import {
 import { storeFacts, StoreLog } from "../store_requests.ts";
 import { shown, storeStep } from "../store_steps.ts";
 
-/** A node answered without coordination, before an update had reached it. */
+/**
+ * Detects that a node replied without coordination before an update had reached
+ * it.
+ */
 export function staleReplica(
   run: RunDocument,
   operation: Operation,
@@ -112,7 +115,10 @@ function fateBy({ ended, isDropped }: Message, time: number): string {
   return isDropped ? "had been dropped" : "arrived only as it replied";
 }
 
-/** A node acknowledged a `cas` although its recipient refused every equal one. */
+/**
+ * Detects that a node acknowledged a `cas` although every matching request that
+ * it forwarded was rejected.
+ */
 export function ignoredRefusal(
   run: RunDocument,
   operation: Operation,
@@ -145,7 +151,10 @@ export function ignoredRefusal(
   };
 }
 
-/** A node implemented a `cas` with a `write`, which replaced another value. */
+/**
+ * Detects that a node implemented a `cas` with a `write` that replaced another
+ * value.
+ */
 export function nonAtomicCas(
   run: RunDocument,
   operation: Operation,

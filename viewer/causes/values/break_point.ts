@@ -22,7 +22,9 @@ export interface Pattern<Sample> {
 /** The number of samples on each side below which a match may be chance. */
 const MIN_SAMPLES = 3;
 
-/** Returns the first pattern that matches every lost sample and no kept one. */
+/**
+ * Returns the first pattern that matches every lost sample and no other sample.
+ */
 export function separating<Sample, Candidate extends Pattern<Sample>>(
   patterns: readonly Candidate[],
   lost: readonly Sample[],

@@ -95,7 +95,10 @@ export function allProven(
   return facts.every((fact) => fact !== undefined) ? facts : undefined;
 }
 
-/** The source has a reliable disk, but restarted without an acknowledged value. */
+/**
+ * Detects that the source restarted without an acknowledged value despite a
+ * reliable disk.
+ */
 function notStored(trace: Trace): Cause | undefined {
   const { run, value, origin, source } = trace;
   const gap = gapsOf(trace, "killed").find(({ node }) => node === source);
@@ -127,7 +130,7 @@ function firstKill({ run, source, origin }: Trace): number {
   )?.start ?? Infinity;
 }
 
-/** No node has the value, and each one that had it lost it in a kill. */
+/** Detects that every node that had the value lost it in a kill. */
 function noCopyLeft(trace: Trace): Cause | undefined {
   const { run, value, gaps } = trace;
   const isEverywhereLost = gaps.length === run.nodes.length &&
@@ -246,7 +249,7 @@ function describeLoss(messages: readonly Message[]): string {
     : `${be} dropped by an injected fault`;
 }
 
-/** Every message that carried the value to some nodes was lost. */
+/** Detects that every message that carried the value to some nodes was lost. */
 function notRepeated(trace: Trace): Cause | undefined {
   const { run, value } = trace;
   const gaps = gapsOf(trace, "dropped");
@@ -304,7 +307,10 @@ function tooLate(trace: Trace): Cause | undefined {
   };
 }
 
-/** The source sent nothing at all, so the encoding of values does not matter. */
+/**
+ * Detects that the source sent no messages, which holds for any encoding of
+ * values.
+ */
 function sentNothing(trace: Trace): Cause | undefined {
   const { run, value, origin, source } = trace;
   const silence = neverCommunicated(run);
@@ -333,7 +339,7 @@ function sentNothing(trace: Trace): Cause | undefined {
   };
 }
 
-/** The value went one hop from the source, and no further. */
+/** Detects that the value traveled only one hop from the source. */
 function notForwarded(trace: Trace): Cause | undefined {
   const { run, value, source, messages } = trace;
   if (messages.some(({ from }) => from !== source)) return undefined;
@@ -378,7 +384,10 @@ function notSent(trace: Trace): Cause | undefined {
   };
 }
 
-/** A node replaced the last stored collection that contained the value. */
+/**
+ * Detects that a node overwrote the last stored collection that contained the
+ * value.
+ */
 function overwrittenInStore({ run, value }: Trace): Cause | undefined {
   const { updates } = StoreLog.of(run);
   const contains = (stored: unknown): boolean =>

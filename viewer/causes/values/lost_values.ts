@@ -75,7 +75,7 @@ function breakPointOf(trace: Trace, kind: Gap["kind"]): BreakPoint | undefined {
   }
 }
 
-/** Finds the node that had the value and passed over a recipient. */
+/** Finds the node that had the value and skipped a recipient. */
 function omission(trace: Trace): BreakPoint | undefined {
   return skipped(trace) ?? neighborOmitted(trace);
 }

@@ -47,7 +47,10 @@ function routesOf(run: RunDocument): Graph {
   );
 }
 
-/** Explains a gap at a node to which no chain of used links leads. */
+/**
+ * Explains a gap at a node that is unreachable over the links that the nodes
+ * used.
+ */
 export function noRoute(trace: Trace): BreakPoint | undefined {
   const { run, value, source, messages } = trace;
   if (messages.length === 0 || hasKills(run)) return undefined;

@@ -23,7 +23,7 @@ import { gapsOf, type Trace } from "./trace.ts";
 /** A value that a client gave to a node, and the node's messages to one peer. */
 interface Sample {
   readonly isSent: boolean;
-  /** A batch that awaited its reply when the value came, and that reply. */
+  /** A batch that was in flight when the value arrived, and the reply to it. */
   readonly pending?: readonly [request: Message, reply: Message];
   /** Whether the value was the first or last one between two messages. */
   readonly isFirst: boolean;
@@ -58,7 +58,7 @@ const PATTERNS: readonly SkipPattern[] = [{
 const GENERAL_ADVICE =
   "Check how the node chooses the values and recipients of a message.";
 
-/** Explains a gap at a peer to which the source went on sending other values. */
+/** Explains a gap at a peer to which the source kept sending other values. */
 export function skipped(trace: Trace): BreakPoint | undefined {
   const { run, value, origin, source } = trace;
   if (origin.type !== "ok" || hasKills(run)) return undefined;
@@ -129,7 +129,7 @@ function pendingSteps(
   ];
 }
 
-/** Returns the exchange that was in progress when a client's value came. */
+/** Returns the exchange that was in progress when a client's value arrived. */
 function pendingAt(
   run: RunDocument,
   link: readonly Message[],

@@ -40,7 +40,9 @@ type Reason =
   | { readonly kind: "killed"; readonly kill: Fault; readonly proof: Fact }
   /** The node returned the value and later did not, with no kill in between. */
   | { readonly kind: "discarded"; readonly seen: Read; readonly missed: Read }
-  /** The node received the value, from a client or in `message`, in vain. */
+  /**
+   * The node received the value, from a client or in `message`, but ignored it.
+   */
   | { readonly kind: "ignored"; readonly message?: Message }
   /** Each message with the value was dropped, or arrived while it was down. */
   | { readonly kind: "dropped"; readonly messages: readonly Message[] }
@@ -60,7 +62,9 @@ export function gapsOf<Kind extends Gap["kind"]>(
   return gaps.filter((gap): gap is GapOf<Kind> => gap.kind === kind);
 }
 
-/** Returns undefined unless a client gave the value to a node. */
+/**
+ * Traces a value through a run. Returns undefined if no client sent the value.
+ */
 export function traceOf(
   run: RunDocument,
   value: string | number,
@@ -107,7 +111,11 @@ interface Possession {
   readonly proof: Fact;
 }
 
-/** @param reads the node's reads, of which `last` lacks the value */
+/**
+ * * Determines why a node lacks the value.
+ * *
+ * * @param reads the node's reads, of which `last` lacks the value
+ */
 function reasonOf(trace: Trace, reads: readonly Read[], last: Read): Reason {
   const { run, value, origin, source, messages } = trace;
   const { node } = last;

@@ -50,9 +50,9 @@ const LOSS_TYPES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Adds what the journal shows about a finding's writes. That is the cause if the
- * finding is about the loss or the exposure of the very write, and otherwise a
- * remark, because something else may have led to the anomaly.
+ * Adds what the journal shows about a finding's writes. It becomes the cause if
+ * the finding is about the loss or exposure of that same write. Otherwise it
+ * becomes a remark, because something else may have led to the anomaly.
  */
 export function explainWrites(run: RunDocument, finding: Finding): Finding {
   const { type, subject } = finding;

@@ -36,13 +36,19 @@ function copiesOf(run: RunDocument, write: Write, peer: string): Message[] {
     );
 }
 
-/** Returns the nodes of a finding's operations, except that of a write. */
+/**
+ * Returns the nodes of a finding's operations, except the node that made
+ * `write`.
+ */
 function peersOf(run: RunDocument, write: Write, finding: Finding): string[] {
   const nodes = operationsOf(run, finding).flatMap(({ node }) => node ?? []);
   return distinctNodes(nodes).filter((node) => node !== write.operation.node);
 }
 
-/** Every recognizable copy of a write to a node of the finding was dropped. */
+/**
+ * Detects that every recognizable copy of a write to one of the finding's nodes
+ * was dropped.
+ */
 export function droppedCopy(
   run: RunDocument,
   write: Write,
@@ -66,7 +72,9 @@ export function droppedCopy(
   return undefined;
 }
 
-/** Two nodes each wrote a key before they received the other's write. */
+/**
+ * Detects that two nodes each wrote a key before receiving the other's write.
+ */
 export function crossedCopies(
   run: RunDocument,
   write: Write,
@@ -108,7 +116,9 @@ export function crossedCopies(
   return undefined;
 }
 
-/** A write was replicated without a later write of its transaction. */
+/**
+ * Detects that a write was replicated without a later write of its transaction.
+ */
 export function splitCopies(
   run: RunDocument,
   write: Write,
@@ -141,7 +151,10 @@ export function splitCopies(
   return undefined;
 }
 
-/** A node answered an operation of the finding while a write was in flight to it. */
+/**
+ * Detects that a node answered one of the finding's operations while a write
+ * was in flight to it.
+ */
 export function lateCopy(
   run: RunDocument,
   write: Write,

@@ -45,7 +45,10 @@ function attemptsOf(run: RunDocument, write: Write): StoreRequest[] {
   );
 }
 
-/** An acknowledged write's compare-and-set failed, and nothing else stored it. */
+/**
+ * Detects an acknowledged write whose compare-and-set failed and that was never
+ * stored.
+ */
 export function rejectedWrite(
   run: RunDocument,
   write: Write,
@@ -72,7 +75,10 @@ export function rejectedWrite(
   };
 }
 
-/** A plain write, based on an earlier read, erased a stored write. */
+/**
+ * Detects that an unconditional write, based on an earlier read, erased a
+ * stored write.
+ */
 export function overwrittenWrite(
   run: RunDocument,
   write: Write,
@@ -114,7 +120,10 @@ export function overwrittenWrite(
   };
 }
 
-/** A write reached the store although its transaction failed or replaced it. */
+/**
+ * Detects a write that reached the store although its transaction failed or
+ * replaced it.
+ */
 export function uncommittedWrite(
   run: RunDocument,
   write: Write,
@@ -136,7 +145,10 @@ export function uncommittedWrite(
   };
 }
 
-/** A weak store served an operation of the finding a value without the write. */
+/**
+ * Detects that a weakly consistent store served a stale value to one of the
+ * finding's operations.
+ */
 export function staleRead(
   run: RunDocument,
   write: Write,
@@ -164,7 +176,7 @@ export function staleRead(
   };
 }
 
-/** A transaction's key was stored separately from the other keys that it used. */
+/** Detects that a transaction's keys were stored separately from each other. */
 export function separateKeys(
   run: RunDocument,
   write: Write,

@@ -52,7 +52,9 @@ function storeGossip(node: Node, values: Set<unknown>): void {
   node.on(gossip, ({ value }) => void values.add(value));
 }
 
-/** Builds a node that gets every message but `init` without the library's help. */
+/**
+ * Builds a node that handles every message except `init` without the library.
+ */
 function raw(
   setUp: (node: Node) => (src: string, body: Body) => void,
 ): Program {
@@ -236,7 +238,7 @@ export const skipsOneRequest = raw((node) => {
   };
 });
 
-/** Is correct, but needs every peer to be reachable. */
+/** Replicates correctly, but only while every peer is reachable. */
 export const needsAllPeers = broadcaster(askPeers, (node, values) => {
   node.on(relay, ({ value }) => {
     values.add(value);

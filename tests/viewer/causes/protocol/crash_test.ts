@@ -1,4 +1,4 @@
-/** The deliveries that are shown for a node that crashed. */
+/** Tests which deliveries are shown for a node that crashed. */
 import assert from "node:assert/strict";
 import { completeFindings } from "../../../../checkers/findings/finding.ts";
 import { token } from "../../../../checkers/findings/sentence.ts";

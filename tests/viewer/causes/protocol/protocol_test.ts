@@ -1,4 +1,6 @@
-/** Beginners' bugs are named first, and only when they are relevant. */
+/**
+ * Tests that protocol bugs are reported first, but only when they are relevant.
+ */
 import assert from "node:assert/strict";
 import { formatFindings } from "../../../../checkers/findings/text.ts";
 import { type Program } from "../../../../lib/maelstrom.ts";

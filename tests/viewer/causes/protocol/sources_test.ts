@@ -1,4 +1,7 @@
-/** Problems outside the journal reach stored runs and the output of a search. */
+/**
+ * Tests that problems from the nodes' logs appear in stored runs and in the
+ * output of a seed search.
+ */
 import assert from "node:assert/strict";
 import { replay } from "../../../../workbench/run/run.ts";
 import { parseRun } from "../../../../workbench/run/run_flags.ts";

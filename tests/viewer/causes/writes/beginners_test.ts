@@ -1,4 +1,4 @@
-/** The diagnoses of beginners' Kafka and transaction programs. */
+/** Tests the diagnoses of typical bugs in Kafka and transaction programs. */
 import assert from "node:assert/strict";
 import { type Program } from "../../../../lib/maelstrom.ts";
 import { loadWording } from "../../../support/wording.ts";
