@@ -108,7 +108,7 @@ const ADVICE: ReadonlyMap<unknown, string> = new Map([
   ],
   [
     ErrorCode.preconditionFailed,
-    "A `cas` fails when the key has another value than expected. Catch this error, read the key again and retry.",
+    "A `cas` fails when the key does not have the expected value. Catch this error, read the key again and retry.",
   ],
 ]);
 

@@ -199,7 +199,7 @@ function retrySteps(trace: Trace): Step[] {
   if (attempts > 1) {
     steps.push(sentStep(
       last,
-      say`${from} sent it to ${to} for the last time, again in vain.`,
+      say`${from} sent it to ${to} for the last time, again without success.`,
       ...lossFacts(trace.run, last),
     ));
   }
