@@ -18,7 +18,7 @@ import { parseRun } from "../workbench/run/run_flags.ts";
 import { LiveDocument } from "../workbench/store/live_document.ts";
 import { simulate } from "../workbench/run/run.ts";
 import { catalog } from "../lab/site/lab_page.ts";
-import { answer, openPage } from "./page.ts";
+import { openPage, pollPage } from "./page.ts";
 import { atLeast, atMost, noTarget, type Row } from "./row.ts";
 
 const area = "lab";
@@ -103,7 +103,7 @@ async function open(browser: Browser, address: URL): Promise<Page> {
 
 /** Returns the time from navigation to the first drawing of the ring, in ms. */
 const firstPicture = (page: Page): Promise<number> =>
-  answer(page, "globalThis.drawnAt");
+  pollPage(page, "globalThis.drawnAt");
 
 /** Returns the time from pressing Ctrl-Enter to the next verdict, in ms. */
 async function timeToRerun(page: Page): Promise<number> {
@@ -128,7 +128,7 @@ async function timeToRerun(page: Page): Promise<number> {
       })()`),
     );
     await page.keyboard.press("ControlOrMeta+Enter");
-    times.push(await answer(page, "globalThis.seenAt") - begun);
+    times.push(await pollPage(page, "globalThis.seenAt") - begun);
     await page.waitForTimeout(800);
   }
   return median(times);

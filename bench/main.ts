@@ -29,7 +29,7 @@ export const syntax: Command = {
   description: "Runs the benchmarks, and compares each figure with its target.",
   flags: {},
   hidden: commandFlags,
-  takesWords: true,
+  takesPositionals: true,
 };
 
 /**

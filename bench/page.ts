@@ -12,7 +12,7 @@ export const openPage = (browser: Browser): Promise<Page> =>
  * Evaluates an expression until it has a value. The page's content security
  * policy rules out Playwright's `waitForFunction`.
  */
-export async function answer(page: Page, question: string): Promise<number> {
+export async function pollPage(page: Page, question: string): Promise<number> {
   for (;;) {
     const value = Number(await page.evaluate(question));
     if (value > 0) return value;

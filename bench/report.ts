@@ -13,10 +13,10 @@ import {
   launch,
   skipped,
 } from "../tests/support/browser/chromium.ts";
-import { keep } from "../tests/support/browser/reports.ts";
+import { simulateAndStore } from "../tests/support/browser/reports.ts";
 import echo from "../echo.ts";
 import flood from "./nodes/flood.ts";
-import { answer, openPage } from "./page.ts";
+import { openPage, pollPage } from "./page.ts";
 import { atLeast, atMost, noTarget, type Row } from "./row.ts";
 
 const area = "report";
@@ -42,7 +42,7 @@ async function firstPicture(browser: Browser, file: string): Promise<number> {
     };
     requestAnimationFrame(look);`);
   await page.goto(`file://${file}`);
-  const ms = await answer(page, "globalThis.drawn");
+  const ms = await pollPage(page, "globalThis.drawn");
   await page.close();
   return ms;
 }
@@ -61,9 +61,12 @@ async function longestPause(browser: Browser, file: string): Promise<number> {
       }
     }).observe({ type: "longtask" });`);
   await page.goto(`file://${file}`);
-  await answer(page, "document.querySelector('.tab svg, .tab canvas') ? 1 : 0");
+  await pollPage(
+    page,
+    "document.querySelector('.tab svg, .tab canvas') ? 1 : 0",
+  );
   await page.waitForTimeout(1000);
-  const ms = await answer(page, "globalThis.longest");
+  const ms = await pollPage(page, "globalThis.longest");
   await page.close();
   return ms;
 }
@@ -111,7 +114,10 @@ async function* inBrowser(
   const page = await openPage(browser);
   await page.goto(`file://${file}`);
   // The workload's panel is drawn shortly after the diagram.
-  await answer(page, "document.querySelector('.tab svg, .tab canvas') ? 1 : 0");
+  await pollPage(
+    page,
+    "document.querySelector('.tab svg, .tab canvas') ? 1 : 0",
+  );
   // Clear the highlight and zoom out, so that every message is drawn.
   for (const key of ["Escape", "Escape", "0"]) await page.keyboard.press(key);
   const session = await page.context().newCDPSession(page);
@@ -218,7 +224,7 @@ function* costs(): Generator<Row> {
 }
 
 export async function* rows(): AsyncGenerator<Row> {
-  using short = await keep(flood, run3d(22));
+  using short = await simulateAndStore(flood, run3d(22));
   const file = await short.report();
   const { messages } = await readStoredRun(short.folder);
   const count = (messages?.count ?? 0).toLocaleString("en");
@@ -242,7 +248,7 @@ export async function* rows(): AsyncGenerator<Row> {
       unit: "ms",
       peer: "no noticeable delay",
     });
-    using busy = await keep(
+    using busy = await simulateAndStore(
       echo,
       "-w echo --node-count 3 --rate 1000 --time-limit 11",
     );
@@ -255,7 +261,7 @@ export async function* rows(): AsyncGenerator<Row> {
       unit: "ms",
       peer: "no noticeable delay",
     });
-    using long = await keep(flood, run3d(98));
+    using long = await simulateAndStore(flood, run3d(98));
     const run = await readStoredRun(long.folder);
     const { count: all = 0, sampling = 0 } = run.messages ?? {};
     if (sampling !== 1) throw new Error(`the report kept only ${all} messages`);

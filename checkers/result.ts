@@ -9,7 +9,7 @@
  * @module
  */
 
-import { bothNames } from "./findings/anomaly_names.ts";
+import { formatAnomalyName } from "./findings/anomaly_names.ts";
 import { type Draft, type Finding } from "./findings/finding.ts";
 import { findingsOf } from "./findings/from_prose.ts";
 import { reported, type Story } from "./findings/stories.ts";
@@ -292,15 +292,17 @@ export function asMaelstrom(results: readonly CheckResult[]): MaelstromVerdict {
   };
 }
 
-export const wordOf = (valid: Validity): "valid" | "invalid" | "unknown" =>
+export const verdictName = (valid: Validity): "valid" | "invalid" | "unknown" =>
   valid === "unknown" ? valid : valid ? "valid" : "invalid";
 
 /** Formats Maelstrom's verdict as a sentence. */
-export function tellMaelstroms({ valid, ignores }: MaelstromVerdict): string {
+export function formatMaelstromVerdict(
+  { valid, ignores }: MaelstromVerdict,
+): string {
   const caveat = ignores.length > 0
     ? ` (it does not check ${ignores.join(" or ")})`
     : "";
-  return `Maelstrom would report ${wordOf(valid)}${caveat}.`;
+  return `Maelstrom would report ${verdictName(valid)}${caveat}.`;
 }
 
 /**
@@ -320,7 +322,7 @@ export function explainedTypes(result: CheckResult): string[] {
   const findings = findingsOf(result);
   const explained = types.flatMap((type) => {
     const finding = findings.find((finding) => finding.type === type);
-    return finding ? [bothNames(finding.called ?? type, type)] : [];
+    return finding ? [formatAnomalyName(finding.called ?? type, type)] : [];
   });
   return explained.length > 0 ? explained : types;
 }
@@ -355,7 +357,7 @@ const UNWRITTEN: ReadonlySet<string> = new Set<keyof CheckResult>([
 ]);
 
 /** Returns a result as it is stored, with its details at the top level. */
-export function written(result: CheckResult): Record<string, unknown> {
+export function toStoredResult(result: CheckResult): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries<unknown>({ ...result })
       .filter(([key]) => !UNWRITTEN.has(key))

@@ -12,7 +12,7 @@ import {
   open,
   skipped,
 } from "../tests/support/browser/chromium.ts";
-import { keep } from "../tests/support/browser/reports.ts";
+import { simulateAndStore } from "../tests/support/browser/reports.ts";
 import { Site } from "../tests/support/browser/site.ts";
 import listAppend from "../beyond/list_append.ts";
 import broadcast from "../broadcast.ts";
@@ -79,7 +79,7 @@ if (CHROMIUM === undefined) {
 Deno.mkdirSync(folder, { recursive: true });
 const browser = await launch();
 for (const [name, { program, flags, act }] of Object.entries(pictures)) {
-  using run = await keep(program, flags);
+  using run = await simulateAndStore(program, flags);
   await using shown = await open(browser, await run.report());
   const { page } = shown;
   await page.setViewportSize(SIZE);
@@ -110,7 +110,7 @@ async function captureAnomalies(): Promise<void> {
   const example =
     /\(\.\.\/pictures\/(ladder_.*)\.png\)\s+```sh\n.* simulate (.*)\n/g;
   for (const [, name, flags] of text.matchAll(example)) {
-    using run = await keep(listAppend, flags);
+    using run = await simulateAndStore(listAppend, flags);
     await using report = await open(browser, await run.report());
     await report.page.setViewportSize(SIZE);
     await report.page.getByRole("tab").first().click(); // the workload-specific tab

@@ -17,12 +17,12 @@ export interface Lesson {
   readonly title: string;
   readonly themes: readonly Theme[];
   /** A one-sentence summary of what the lesson teaches. */
-  readonly about: string;
+  readonly summary: string;
   /** The trade-off that the solution makes, especially during a partition. */
-  readonly givesUp: string;
+  readonly tradeOff: string;
   readonly steps: readonly Step[];
   /** The exercise that follows the last step. */
-  readonly own: Exercise;
+  readonly exercise: Exercise;
 }
 
 /** An incomplete starter program for the learner to finish. */
@@ -97,7 +97,7 @@ export const seedOf = (claim: Claim): string =>
   "fails" in claim ? claim.seed : `${claim.seed}/1`;
 
 /** Returns the arguments for `simulate` that reproduce a claim's run. */
-export const wordsOf = (step: Step, claim: Claim): string[] => [
+export const claimArguments = (step: Step, claim: Claim): string[] => [
   "--program",
   claim.program ?? step.program,
   "--seed",

@@ -145,7 +145,7 @@ export class CommandLine {
  * Formats a startup error as one line. For a bug, the line includes the source
  * location.
  */
-export function whyNot(error: unknown): string {
+export function formatStartupError(error: unknown): string {
   if (error instanceof UsageError) return error.message;
   const stack = error instanceof Error ? error.stack : undefined;
   const [, place] = /\n\s+(at .*)/.exec(stack ?? "") ?? [];

@@ -6,9 +6,9 @@
  */
 import {
   CommandLine,
+  formatStartupError,
   type OptionRange,
   UsageError,
-  whyNot,
 } from "./command_line.ts";
 import { type Disk, DiskError } from "./disk.ts";
 import { ErrorCode, RpcError } from "./errors.ts";
@@ -24,7 +24,7 @@ import {
   type ReplyTo,
   type RequestType,
 } from "./messages.ts";
-import { handled, outgoing, outgoingRequest } from "./older.ts";
+import { outgoing, outgoingRequest, resolveMessageType } from "./older.ts";
 import { Retry } from "./retry.ts";
 import { type RetryOptions, type RpcClient, type RpcOptions } from "./rpc.ts";
 import { type Runtime, type Timer } from "./runtime.ts";
@@ -224,7 +224,9 @@ export class Node implements RpcClient {
       program(this);
       this.#commandLine.end();
     } catch (error) {
-      throw new Error(`can't start: ${whyNot(error)}`, { cause: error });
+      throw new Error(`can't start: ${formatStartupError(error)}`, {
+        cause: error,
+      });
     } finally {
       this.#isSettingUp = false;
     }
@@ -488,7 +490,7 @@ export class Node implements RpcClient {
     type: MessageType<string, unknown> | string,
     ...[shape, last]: [unknown, Handler["handle"]?]
   ): void {
-    const { type: name, request } = handled(type, shape);
+    const { type: name, request } = resolveMessageType(type, shape);
     if (typeof type === "string") this.#handlers.delete(name);
     const handle = last ?? shape as Handler["handle"];
     this.#addHandler(name, { shape: request, handle });

@@ -46,7 +46,7 @@ function isBody(message: Outgoing | Body): message is Body {
 }
 
 /** Returns the type name and the shape that were passed to `node.on`. */
-export function handled(
+export function resolveMessageType(
   type: MessageType<string, unknown> | string,
   shape: unknown,
 ): Pick<MessageType<string, unknown>, "type" | "request"> {

@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { formatFindings } from "../checkers/findings/text.ts";
-import { ownFlags } from "../workbench/cli/commands/check/options.ts";
+import { modelFlags } from "../workbench/cli/commands/check/options.ts";
 import {
   ErrorCode,
   errorName,
@@ -40,7 +40,7 @@ import { Random } from "../workbench/cluster/clock/random.ts";
 import { codeOf } from "./support/page_code.ts";
 import { check, readHistory } from "../checkers/mod.ts";
 import { challenges } from "../workbench/workloads/challenges.ts";
-import { SeedsHere } from "./support/seeds.ts";
+import { InProcessSeeds } from "./support/seeds.ts";
 import { shortHash } from "../workbench/search/verdict.ts";
 import { replay, runTest, simulate } from "../workbench/run/run.ts";
 import { mutants } from "../tools/mutants/list.ts";
@@ -337,7 +337,7 @@ Deno.test("docs: the simulation tutorial quotes the real hashes and findings", a
   assert.equal(repeated.length, 2);
   for (const flags of repeated) {
     const run = parseSimulateOptions(flags);
-    const verdict = await new SeedsHere().run({ run, want: "hash" });
+    const verdict = await new InProcessSeeds().run({ run, want: "hash" });
     assert.equal(shortHash(verdict), run.journalHash, flags.join(" "));
   }
   const [, search] = shown;
@@ -674,7 +674,7 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     ]),
     "help",
     ...workloadFlags.flatMap(({ name, flag }) => [name, flag.alias]),
-    ...Object.keys(ownFlags), // models
+    ...Object.keys(modelFlags), // models
     "data-dir",
     "allow-read",
     "allow-write", // disks

@@ -5,11 +5,11 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import {
   type Claim,
+  claimArguments,
   type Figures,
   type Lesson,
   seedOf,
   type Step,
-  wordsOf,
 } from "../lessons/lesson.ts";
 import { lessons } from "../lessons/lessons.ts";
 import { type Program } from "../lib/maelstrom.ts";
@@ -56,7 +56,7 @@ async function verifyClaim(step: Step, claim: Claim): Promise<void> {
   const { default: program }: { default: Program } = await import(
     `file://${root}${claim.program ?? step.program}`
   );
-  const run = parseRun(wordsOf(step, claim));
+  const run = parseRun(claimArguments(step, claim));
   const shown = await simulate(run, program);
   if ("fails" in claim) {
     const kinds = kindsOf(shown);
@@ -144,7 +144,7 @@ for (const [index, [{ id }, step]] of steps.entries()) {
       })),
       step.claims.map((claim, i) => ({
         text: `${i + 1} **${claim.trial}.** ${claim.title}. `,
-        commands: [normalize(wordsOf(step, claim))],
+        commands: [normalize(claimArguments(step, claim))],
       })),
     );
   });
@@ -188,7 +188,7 @@ function checkLink(step: Step, { label, target }: Link): void {
     const flags = label.slice(1, -1).split(/\s+/);
     for (const flag of flags) assert.match(flag, /^--[\w-]+=/);
     // These flags go first because the claim's flags may end in `-- ARGS`.
-    parseRun([...flags, ...wordsOf(step, step.claims[0])]);
+    parseRun([...flags, ...claimArguments(step, step.claims[0])]);
   } else if (target.startsWith("#")) {
     const [, number] = /^#run-(\d+)$/.exec(target) ?? [];
     assert.ok(step.claims[Number(number) - 1], "no such run");

@@ -66,12 +66,12 @@ export interface Claim {
   /**
    * The strongest model that the setting satisfies, as the checkers name it.
    */
-  readonly keeps: string;
+  readonly satisfiedModel: string;
   /**
    * The next stronger model, which the setting violates. Undefined for the
    * strongest model.
    */
-  readonly breaks?: string;
+  readonly violatedModel?: string;
 }
 
 /**
@@ -93,8 +93,8 @@ export const claims: readonly Claim[] = workloads.flatMap((workload) =>
     return {
       workload,
       rung,
-      keeps: models[place][1],
-      breaks: models[place + 1]?.[1],
+      satisfiedModel: models[place][1],
+      violatedModel: models[place + 1]?.[1],
     };
   })
 );
@@ -239,15 +239,24 @@ function proofTable(
   workload: Workload,
 ) {
   const rows = [...found].filter(([claim]) => claim.workload === workload)
-    .map(([{ rung, keeps, breaks }, { valid, seeds, tried, rejected }]) => {
-      const passed = valid === seeds ? `${seeds}` : `**${valid} of ${seeds}**`;
-      const violation = breaks === undefined
-        ? "-"
-        : rejected === undefined
-        ? `**none of ${tried} seeds rejected**`
-        : `${breaks}: ${rejected.verdict.kinds[0]}, seed ${tried}`;
-      return `| ${rung} | ${keeps} | ${passed} | ${violation} |`;
-    });
+    .map(
+      (
+        [
+          { rung, satisfiedModel, violatedModel },
+          { valid, seeds, tried, rejected },
+        ],
+      ) => {
+        const passed = valid === seeds
+          ? `${seeds}`
+          : `**${valid} of ${seeds}**`;
+        const violation = violatedModel === undefined
+          ? "-"
+          : rejected === undefined
+          ? `**none of ${tried} seeds rejected**`
+          : `${violatedModel}: ${rejected.verdict.kinds[0]}, seed ${tried}`;
+        return `| ${rung} | ${satisfiedModel} | ${passed} | ${violation} |`;
+      },
+    );
   return [
     "| setting | checked against | valid seeds | violation of the next model |",
     "| --- | --- | --: | --- |",
@@ -256,9 +265,11 @@ function proofTable(
 }
 
 function examples(found: ReadonlyMap<Claim, ClaimResult>): string {
-  return [...found].flatMap(([{ rung, workload, breaks }, { rejected }]) =>
+  return [...found].flatMap((
+    [{ rung, workload, violatedModel }, { rejected }],
+  ) =>
     rejected === undefined ? [] : [
-      `### ${rung} is weaker than ${breaks} (${workload})`,
+      `### ${rung} is weaker than ${violatedModel} (${workload})`,
       "",
       `![Anomaly: ${
         rejected.verdict.kinds[0]
@@ -343,7 +354,7 @@ async function ladder(
   const jobsOf = function* (): Generator<Job> {
     for (const claim of claims) {
       for (let i = 1; i <= seeds; i++) {
-        const run = runOf(claim, claim.keeps, `${base}/${i}`);
+        const run = runOf(claim, claim.satisfiedModel, `${base}/${i}`);
         yield { claim, isRejected: false, run };
       }
     }
@@ -357,11 +368,11 @@ async function ladder(
   }
   progress.stop();
   for (const [claim, result] of found) {
-    const { breaks } = claim;
-    if (breaks === undefined) continue;
+    const { violatedModel } = claim;
+    if (violatedModel === undefined) continue;
     const tries = function* (): Generator<SeedJob> {
       while (result.rejected === undefined && result.tried < seeds) {
-        yield { run: runOf(claim, breaks, `${base}/${++result.tried}`) };
+        yield { run: runOf(claim, violatedModel, `${base}/${++result.tried}`) };
       }
     };
     const rejected: [number, SimulatedRun, Verdict][] = [];
@@ -381,8 +392,10 @@ async function ladder(
     args: ["fmt", "--quiet", path.pathname],
   }).output();
   console.log("written to docs/data/ladder.md");
-  return [...found].every(([{ breaks }, { valid, seeds, rejected }]) =>
-    valid === seeds && (breaks === undefined || rejected !== undefined)
+  return [...found].every((
+    [{ violatedModel }, { valid, seeds, rejected }],
+  ) =>
+    valid === seeds && (violatedModel === undefined || rejected !== undefined)
   );
 }
 

@@ -223,7 +223,7 @@ const isClean = ({ valid, unknown, seeds }: Count): boolean =>
  * @param clean whether each cell passed its initial seeds, easiest first
  * @param prove runs many more seeds for a cell and returns whether they pass
  */
-export async function holding(
+export async function countPassingCells(
   clean: readonly boolean[],
   prove: (index: number) => Promise<boolean>,
 ): Promise<number> {
@@ -362,7 +362,7 @@ async function limits(
       const few = Math.max(1, Math.round(seeds / costOf(cell)));
       clean.push(isClean(await run(cell, few)));
     }
-    const count = await holding(
+    const count = await countPassingCells(
       clean,
       async (index) =>
         costOf(row[index]) <= MAX_COST &&

@@ -33,7 +33,7 @@ export const syntax: Command = {
   description:
     "Plants one-line bugs and searches for a seed that detects each bug.",
   flags: commandFlags,
-  takesWords: true,
+  takesPositionals: true,
 };
 
 /** Parses the arguments. Throws a `UsageError` if they are invalid. */
@@ -185,7 +185,7 @@ export function entriesOf(page: string): Map<string, string> {
  * Returns the page with the new results and without the entries of removed
  * mutants.
  */
-export function updated(
+export function updatePage(
   page: string,
   found: readonly (Catch | TestCatch)[],
 ): string {
@@ -224,7 +224,7 @@ async function main(signal: AbortSignal): Promise<number> {
   }
   if (update) {
     const page = await Deno.readTextFile(PAGE);
-    await Deno.writeTextFile(PAGE, updated(page, results));
+    await Deno.writeTextFile(PAGE, updatePage(page, results));
   }
   say(`\n${results.filter(isCaught).length} of ${chosen.length} caught`);
   const simulated = results.filter((result) => "seeds" in result);

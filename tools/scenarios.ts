@@ -9,10 +9,10 @@ import { runCommand } from "../workbench/cli/command.ts";
 import { Arguments, type Command, usage } from "../workbench/run/arguments.ts";
 import { onlyFlag, seedPrefixFlag } from "./table_flags.ts";
 import { Progress } from "../workbench/cli/terminal/progress.ts";
-import { measure, settingsOf, whole } from "./scenarios/grid.ts";
-import { type About, pageOf } from "./scenarios/page.ts";
+import { fullGrid, measure, settingsOf } from "./scenarios/grid.ts";
+import { type MeasurementOptions, pageOf } from "./scenarios/page.ts";
 import { drawFaults, drawLatency, drawSize } from "./scenarios/pictures.ts";
-import { scripts } from "./scenarios/scripts.ts";
+import { solutions } from "./scenarios/scripts.ts";
 import { SeedPool } from "../workbench/search/seed_pool.ts";
 import { type Seeds } from "../workbench/search/seeds.ts";
 import { named, programsOf, type Subject } from "./subjects.ts";
@@ -56,7 +56,7 @@ export interface Scenarios {
  */
 export async function scenarios(
   chosen: readonly Subject[],
-  about: About,
+  about: MeasurementOptions,
   pool: Seeds,
   ended?: (failed: boolean) => void,
 ): Promise<Scenarios> {
@@ -93,14 +93,14 @@ if (import.meta.main) {
   const help = () => usage(syntax);
   await runCommand("scenarios", help, async (signal) => {
     const { only, seeds, seed: base } = parseScenariosOptions(Deno.args);
-    const chosen = named(only ?? "", scripts);
+    const chosen = named(only ?? "", solutions);
     await using pool = new SeedPool({
       programs: programsOf(chosen),
       timeout: 300,
       signal,
     });
-    const about = { grid: whole, seeds, base };
-    const runs = chosen.length * settingsOf(whole).length * seeds;
+    const about = { grid: fullGrid, seeds, base };
+    const runs = chosen.length * settingsOf(fullGrid).length * seeds;
     const progress = new Progress(runs);
     const result = await scenarios(
       chosen,

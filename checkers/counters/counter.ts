@@ -17,7 +17,7 @@ import { say, type Sentence, token } from "../findings/sentence.ts";
 import { describedDraft } from "../findings/build.ts";
 import { type Draft } from "../findings/finding.ts";
 import { reported } from "../findings/stories.ts";
-import { counted, drawn, eventName } from "../findings/words.ts";
+import { counted, displayValue, eventName } from "../findings/words.ts";
 import { type History, type Op, pairs } from "../history.ts";
 import { compare, integerOf, isInteger } from "../util/integers.ts";
 import { stringifyJson } from "../util/json.ts";
@@ -196,7 +196,7 @@ function explainFinalRead(
 }
 
 function finalReadHeadline(value: unknown, { acceptable }: Sums): Sentence {
-  const count = drawn(value);
+  const count = displayValue(value);
   if (!isInteger(value)) {
     return say`The final count is not an integer: ${count}`;
   }
@@ -240,7 +240,7 @@ function findDivergence(
  * Checks whether final reads differ while indeterminate adds could explain it. If
  * so, the workload repeats them and marks the second round as `again`.
  */
-export function isCounterLanding(history: History): boolean {
+export function mayHavePendingAdds(history: History): boolean {
   const reads = history.filter(({ f, type, final }) =>
     f === "read" && type === "ok" && final === true
   );

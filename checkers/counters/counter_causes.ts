@@ -13,9 +13,9 @@ import {
   changedTypeCause,
   operationSteps,
 } from "../findings/value_findings.ts";
-import { drawn } from "../findings/words.ts";
+import { displayValue } from "../findings/words.ts";
 import { type History, type Op, type Pair, pairs } from "../history.ts";
-import { saysTimeout } from "../run/failures.ts";
+import { mentionsTimeout } from "../run/failures.ts";
 import { compare, isInteger } from "../util/integers.ts";
 
 /** The maximum number of adds, and of reads, in a timeline. */
@@ -93,7 +93,11 @@ export function explainWrongRead(
 /** Returns the step for the completion of a read. */
 export function readStep(read: Op): Step {
   const value = read.value ?? null;
-  return clientStep(read, say`read ${drawn(value)}`, observed(read, value));
+  return clientStep(
+    read,
+    say`read ${displayValue(value)}`,
+    observed(read, value),
+  );
 }
 
 function changedType(
@@ -178,7 +182,7 @@ function failedAdds(wrong: WrongRead): Description | undefined {
   const { read, adds, allows } = wrong;
   const failed = begunBefore(read, adds).filter(hasFailed);
   const timedOut = failed.filter(({ complete }) =>
-    complete !== undefined && saysTimeout(complete)
+    complete !== undefined && mentionsTimeout(complete)
   );
   const candidates = [timedOut, failed].flatMap((group) => [
     ...group.toReversed().map((add) => [add]),

@@ -21,7 +21,7 @@ import { describedDraft, textDraft } from "../findings/build.ts";
 import { inHistoryOrder } from "../findings/steps.ts";
 import { reported } from "../findings/stories.ts";
 import { say, token } from "../findings/sentence.ts";
-import { counted, drawn, eventName } from "../findings/words.ts";
+import { counted, displayValue, eventName } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
 
@@ -444,7 +444,9 @@ function notIntegers(events: readonly Op[]): CheckResult {
       operations,
     }],
     ...reported([describedDraft(type, {
-      headline: say`A read returned ${drawn(value)}, which is not an integer`,
+      headline: say`A read returned ${
+        displayValue(value)
+      }, which is not an integer`,
       subject: token(value),
       steps: [readStep(first)],
     }, text)]),

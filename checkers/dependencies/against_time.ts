@@ -18,7 +18,7 @@ const TIME_LABELS = Rel.process | Rel.realtime;
  * @param edges the dependencies, including session or real-time edges if the
  * model requires that order
  */
-export function findAgainstTime(
+export function findTimeContradictions(
   { ops, invocations }: {
     readonly ops: readonly Op[];
     readonly invocations: readonly Op[];

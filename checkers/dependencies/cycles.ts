@@ -115,7 +115,7 @@ export function findCycles(
  * Returns the name of a cycle whose real-time edges link only transactions that
  * share a key.
  */
-export const ofKeys = (type: string): string =>
+export const toKeyRealtimeType = (type: string): string =>
   type.replace(/-realtime$/, "-key-realtime");
 
 /**

@@ -7,14 +7,19 @@ import { type Op, who } from "../history.ts";
 import { type Anomalies, type Instance } from "../findings/anomalies.ts";
 import { type CycleStep } from "../result.ts";
 import { brief, show } from "../findings/words.ts";
-import { findAgainstTime } from "./against_time.ts";
-import { type Cycle, findCycles, ofKeys, type RelName } from "./cycles.ts";
+import { findTimeContradictions } from "./against_time.ts";
+import {
+  type Cycle,
+  findCycles,
+  type RelName,
+  toKeyRealtimeType,
+} from "./cycles.ts";
 import { type EdgeList, Graph } from "./graph.ts";
 
 /** The reason for one dependency of a cycle. */
 export interface Reason {
   /** Formats the reason, given the names of the two transactions. */
-  readonly words: (before: string, after: string) => string;
+  readonly format: (before: string, after: string) => string;
   readonly [detail: string]: unknown;
 }
 
@@ -49,9 +54,9 @@ export function addCycles(
     isTimeOfKeys,
   );
   const isLong = cycles.length > 0 && cycles[0].steps.length > 2;
-  const pairs = isLong ? findAgainstTime(txns, edges) : [];
+  const pairs = isLong ? findTimeContradictions(txns, edges) : [];
   for (const { type, steps } of [...pairs, ...cycles]) {
-    const name = isTimeOfKeys ? ofKeys(type) : type;
+    const name = isTimeOfKeys ? toKeyRealtimeType(type) : type;
     anomalies.add(name, () => describe(txns, { type: name, steps }, reason));
   }
   return { isEmpty: edges.length === 0, isIncomplete };
@@ -80,9 +85,9 @@ export function describe(
   const details = steps.map(({ from, to, rel }) => {
     const before = names.get(from) ?? "";
     const after = names.get(to) ?? "";
-    const { words, ...detail } = timeReason(txns, from, to, rel) ??
+    const { format, ...detail } = timeReason(txns, from, to, rel) ??
       reason(from, to, rel);
-    const why = words(before, after);
+    const why = format(before, after);
     return { type: rel, before, after, ...detail, why };
   });
   const cycle = steps.map(({ from }) => brief(txns.ops[from]));
@@ -172,7 +177,7 @@ export function timeReason(
     const { process } = ops[before];
     return {
       process,
-      words: (a, b) => `client ${process} ran ${a} before ${b}`,
+      format: (a, b) => `client ${process} ran ${a} before ${b}`,
     };
   }
   if (rel !== "realtime") return undefined;
@@ -182,7 +187,7 @@ export function timeReason(
   return {
     end: end.index,
     begin: begin.index,
-    words: (a, b) =>
+    format: (a, b) =>
       `${a} ended (op ${end.index})${ms > 0 ? ` ${ms.toFixed(3)} ms` : ""} ` +
       `before ${b} began (op ${begin.index})`,
   };

@@ -24,7 +24,7 @@ interface Keyed extends Timeline {
  * @param label the label of the new edges
  * @param isVertex 1 for each transaction that committed or may have committed
  */
-export function addRealtimeOfKeys(
+export function addKeyRealtimeOrder(
   { count, status, events, start, key, keys }: Keyed,
   edges: EdgeList,
   label: number,

@@ -6,7 +6,7 @@
 import { components, type Graph } from "./graph.ts";
 
 /** An edge of a path, with its label. */
-export interface WayStep {
+export interface PathStep {
   readonly from: number;
   readonly to: number;
   readonly label: number;
@@ -26,15 +26,15 @@ const MAX_COMPONENTS = 1000;
  */
 export function shortCycles(
   graph: Graph,
-  isSimpler: (a: readonly WayStep[], b: readonly WayStep[]) => boolean = (
+  isSimpler: (a: readonly PathStep[], b: readonly PathStep[]) => boolean = (
     a,
     b,
   ) => a.length < b.length,
-): (readonly WayStep[])[] {
+): (readonly PathStep[])[] {
   const { of, sizes } = components(graph, 1);
   const tries = new Int32Array(sizes.length);
-  const best = new Map<number, WayStep[]>();
-  const paths = new Ways(graph);
+  const best = new Map<number, PathStep[]>();
+  const paths = new PathFinder(graph);
   for (let v = 0; v < graph.size; v++) {
     const c = of[v];
     if (sizes[c] < 2 || tries[c]++ >= TRIES) continue;
@@ -49,7 +49,7 @@ export function shortCycles(
 }
 
 /** Finds shortest paths by breadth-first search. */
-export class Ways {
+export class PathFinder {
   readonly #cameBy: Int32Array;
   readonly #cameFrom: Int32Array;
 
@@ -68,7 +68,7 @@ export class Ways {
     from: number,
     target: number,
     isAllowed: (vertex: number, label: number) => boolean = () => true,
-  ): WayStep[] | undefined {
+  ): PathStep[] | undefined {
     const { start, to, mask } = this.graph;
     const queue = [from];
     for (const v of queue) {
@@ -81,7 +81,7 @@ export class Ways {
       }
       if (this.#cameBy[target] >= 0) break;
     }
-    const steps: WayStep[] = [];
+    const steps: PathStep[] = [];
     if (this.#cameBy[target] >= 0) {
       let w = target;
       do {

@@ -138,7 +138,7 @@ export class Anomalies {
   }
 
   /** Removes all anomalies of the matching types. */
-  forget(isForgotten: (type: string) => boolean): void {
+  remove(isForgotten: (type: string) => boolean): void {
     for (const type of [...this.counts.keys()].filter(isForgotten)) {
       this.counts.delete(type);
       this.#shown.delete(type);

@@ -521,7 +521,7 @@ export function anomalyName(type: string): AnomalyName | undefined {
  *
  * @param resultType the type to append, or an empty string for none
  */
-export function bothNames(type: string, resultType = type): string {
+export function formatAnomalyName(type: string, resultType = type): string {
   const name = anomalyName(type)?.name;
   if (name === undefined) return resultType;
   const isSame = resultType === "" || name.replaceAll(" ", "-") === resultType;

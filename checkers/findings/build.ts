@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { anomalyName, bothNames } from "./anomaly_names.ts";
+import { anomalyName, formatAnomalyName } from "./anomaly_names.ts";
 import { type History, type Op, type Pair, who } from "../history.ts";
 import { type Instance, operationsOf } from "./instance.ts";
 import { describeOperation, operationAt } from "./operation_words.ts";
 import { type Focus } from "./transaction_words.ts";
-import { capital, drawn, nameOf } from "./words.ts";
+import { capital, displayValue, nameOf } from "./words.ts";
 import { eventStep } from "./steps.ts";
 import { abortedReadCause } from "./timeouts.ts";
 import { type Description, type Draft, type Step } from "./finding.ts";
@@ -129,7 +129,7 @@ export function meaningOf(
   const known = anomalyName(type);
   if (known === undefined) return undefined;
   const { meaning } = known;
-  return say`${capital(bothNames(type, resultType))}: ${
+  return say`${capital(formatAnomalyName(type, resultType))}: ${
     meaning.charAt(0).toLowerCase()
   }${meaning.slice(1)}`;
 }
@@ -159,8 +159,8 @@ function headlineOf(
   last: Op | undefined,
 ): Sentence {
   const parts: Readonly<Record<string, Sentence | undefined>> = {
-    value: value === undefined ? undefined : [drawn(value)],
-    other: other === undefined ? undefined : [drawn(other)],
+    value: value === undefined ? undefined : [displayValue(value)],
+    other: other === undefined ? undefined : [displayValue(other)],
     key: key === undefined ? undefined : [nameOf(key)],
     who: last && [capital(who(last))],
   };

@@ -5,7 +5,7 @@
  */
 import { type History, type Op } from "../history.ts";
 import { type Validity } from "../result.ts";
-import { codeOf, isRefused, saysTimeout } from "../run/failures.ts";
+import { codeOf, isRefused, mentionsTimeout } from "../run/failures.ts";
 import { eventFact } from "./facts.ts";
 import { type Cause } from "./finding.ts";
 import { operationAt } from "./operation_words.ts";
@@ -40,9 +40,9 @@ export function failedWriteCause(
       facts,
     };
   }
-  if (recheck === undefined || !saysTimeout(writer)) return undefined;
+  if (recheck === undefined || !mentionsTimeout(writer)) return undefined;
   const indeterminate = history.map((event): Op =>
-    event.type === "fail" && saysTimeout(event)
+    event.type === "fail" && mentionsTimeout(event)
       ? { ...event, type: "info" }
       : event
   );

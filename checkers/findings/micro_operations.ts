@@ -8,7 +8,7 @@ import { type Op } from "../history.ts";
 import { sameJson } from "../util/json.ts";
 import { type Fact } from "./facts.ts";
 import { say, type Sentence, token } from "./sentence.ts";
-import { drawn, nameOf } from "./words.ts";
+import { displayValue, nameOf } from "./words.ts";
 
 /** A read, write or append of a transaction. */
 export interface MicroOperation {
@@ -64,7 +64,7 @@ export function readClause(event: Op, key: unknown): Clause {
     .filter((result, i, all) => i === 0 || !sameJson(result, all[i - 1]))
     .slice(0, MAX_RESULTS);
   const values = results.flatMap((result, i) =>
-    i === 0 ? [drawn(result)] : [" and then ", drawn(result)]
+    i === 0 ? [displayValue(result)] : [" and then ", displayValue(result)]
   );
   return {
     text: say`read ${values} from ${nameOf(key)}`,

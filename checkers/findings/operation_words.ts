@@ -5,7 +5,7 @@
  * @module
  */
 import { ErrorCode } from "../../lib/errors.ts";
-import { codeOf, isRefused, saysTimeout } from "../run/failures.ts";
+import { codeOf, isRefused, mentionsTimeout } from "../run/failures.ts";
 import { type History, type Op, type Pair, who } from "../history.ts";
 import { valueAtKey } from "../util/keyed.ts";
 import { countLeading } from "../util/count_leading.ts";
@@ -16,7 +16,7 @@ import {
   type Focus,
   isTransaction,
 } from "./transaction_words.ts";
-import { capital, drawn, isNothing, nameOf } from "./words.ts";
+import { capital, displayValue, isNothing, nameOf } from "./words.ts";
 
 /**
  * Returns the operation to which an event belongs.
@@ -53,7 +53,7 @@ export function describeOperation(operation: Pair, focus: Focus): Sentence {
 export function outcome({ complete }: Pair): string {
   if (complete?.type === "ok" || isMissingKey(complete)) return "";
   if (complete?.type !== "fail") return ", with an unknown outcome";
-  if (saysTimeout(complete)) {
+  if (mentionsTimeout(complete)) {
     return ", which timed out and is recorded as failed";
   }
   return isRefused(complete) ? ", which was refused" : ", which failed";
@@ -92,7 +92,7 @@ export function describeAction(
   const { sumAfter } = complete;
   return sumAfter === undefined
     ? phrase
-    : say`${phrase} and got the sum ${drawn(sumAfter)}`;
+    : say`${phrase} and got the sum ${displayValue(sumAfter)}`;
 }
 
 /** The maximum number of micro-operations listed for an attempted transaction. */
@@ -111,7 +111,7 @@ function describeRequests(
       if (f === "poll") return say`poll`;
       if (f === "r") return say`read ${nameOf(key)}`;
       const verb = f === "w" ? "write" : `${f}`;
-      return say`${verb} ${drawn(value)} to ${nameOf(key)}`;
+      return say`${verb} ${displayValue(value)} to ${nameOf(key)}`;
     },
   );
   return and(
@@ -135,7 +135,7 @@ function regular(
   past: string,
   object: (input: unknown, focus: Focus) => Sentence = (
     input,
-  ) => [drawn(input)],
+  ) => [displayValue(input)],
 ): Verb {
   return {
     attempt: (input, focus) => say`${infinitive} ${object(input, focus)}`,
@@ -148,7 +148,7 @@ function removal(infinitive: string, past: string): Verb {
   return {
     attempt: () => say`${infinitive} a value`,
     success: (_, output) =>
-      say`${past} ${isNothing(output) ? "nothing" : drawn(output)}`,
+      say`${past} ${isNothing(output) ? "nothing" : displayValue(output)}`,
   };
 }
 
@@ -188,45 +188,45 @@ const verbs: ReadonlyMap<string, Verb> = new Map(Object.entries<Verb>({
     attempt: () => say`drain the queue`,
     success: (_, output) =>
       say`drained the queue and got ${
-        isNothing(output) ? "nothing" : drawn(output)
+        isNothing(output) ? "nothing" : displayValue(output)
       }`,
   },
   generate: {
     attempt: () => say`generate an ID`,
-    success: (_, output) => say`got the ID ${drawn(output)}`,
+    success: (_, output) => say`got the ID ${displayValue(output)}`,
   },
   echo: {
-    attempt: (input) => say`echo ${drawn(input)}`,
+    attempt: (input) => say`echo ${displayValue(input)}`,
     success: (input, output) =>
       isNothing(output)
-        ? say`sent ${drawn(input)}`
-        : say`sent ${drawn(input)} and got ${drawn(output)}`,
+        ? say`sent ${displayValue(input)}`
+        : say`sent ${displayValue(input)} and got ${displayValue(output)}`,
   },
 }));
 
 /** Returns the verb for a function, or a generic one if the function is unknown. */
 function verbOf(f: string): Verb {
   const request = (input: unknown): Sentence =>
-    isNothing(input) ? say`${f}` : say`${f} ${drawn(input)}`;
+    isNothing(input) ? say`${f}` : say`${f} ${displayValue(input)}`;
   return verbs.get(f) ?? {
     attempt: (input) => say`run ${request(input)}`,
     success: (input, output) =>
       isNothing(output) || sameJson(output, input ?? null)
         ? say`ran ${request(input)}`
-        : say`got ${drawn(output)} from ${request(input)}`,
+        : say`got ${displayValue(output)} from ${request(input)}`,
   };
 }
 
 function describeChange(input: unknown): Sentence {
   return Array.isArray(input) && input.length === 2
-    ? say`${drawn(input[0])} to ${drawn(input[1])}`
-    : say`${drawn(input)}`;
+    ? say`${displayValue(input[0])} to ${displayValue(input[1])}`
+    : say`${displayValue(input)}`;
 }
 
 function describeTransfer(input: unknown): Sentence {
-  if (!isTransfer(input)) return say`${drawn(input)}`;
+  if (!isTransfer(input)) return say`${displayValue(input)}`;
   const { amount, from, to } = input;
-  return say`${drawn(amount)} from ${String(from)} to ${String(to)}`;
+  return say`${displayValue(amount)} from ${String(from)} to ${String(to)}`;
 }
 
 interface Transfer {
@@ -244,12 +244,12 @@ function describeRead(answer: unknown, values: readonly unknown[]): Sentence {
   if (isNothing(answer)) return say`found nothing`;
   const isWhole = values.some((value) => sameJson(value, answer));
   if (!Array.isArray(answer) || isWhole || values.length === 0) {
-    return say`read ${drawn(answer)}`;
+    return say`read ${displayValue(answer)}`;
   }
   const isThere = (value: unknown) =>
     answer.some((element) => sameJson(element, value));
-  const shown = values.filter(isThere).map(drawn);
-  const missed = values.filter((value) => !isThere(value)).map(drawn);
+  const shown = values.filter(isThere).map(displayValue);
+  const missed = values.filter((value) => !isThere(value)).map(displayValue);
   if (missed.length === 0) return say`saw ${list(shown)}`;
   return shown.length === 0
     ? say`did not see ${list(missed, "or")}`

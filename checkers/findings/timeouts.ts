@@ -4,13 +4,13 @@
  * @module
  */
 import { type Op, type Pair } from "../history.ts";
-import { saysTimeout } from "../run/failures.ts";
+import { mentionsTimeout } from "../run/failures.ts";
 import { eventFact } from "./facts.ts";
 import { type Cause } from "./finding.ts";
 import { say } from "./sentence.ts";
 
 const isFailedTimeout = (event: Op | undefined): event is Op =>
-  event?.type === "fail" && saysTimeout(event);
+  event?.type === "fail" && mentionsTimeout(event);
 
 /**
  * Returns the cause if every one of the operations timed out and was recorded as

@@ -5,7 +5,7 @@
  */
 import { sameJson } from "../util/json.ts";
 import { and, list, say, type Sentence } from "./sentence.ts";
-import { drawn, isNothing, nameOf } from "./words.ts";
+import { displayValue, isNothing, nameOf } from "./words.ts";
 
 /** The keys and values that a finding is about. Long lists are reduced to them. */
 export interface Focus {
@@ -66,7 +66,9 @@ function part(some: readonly MicroOperation[], focus: Focus): Sentence {
   const values = list(some.map(([, , value]) => {
     if (f === "r" && isNothing(value)) return "nothing";
     // Once a send is acknowledged, it has an offset.
-    return drawn(f === "send" && Array.isArray(value) ? value[1] : value);
+    return displayValue(
+      f === "send" && Array.isArray(value) ? value[1] : value,
+    );
   }));
   switch (f) {
     case "r":
@@ -97,13 +99,15 @@ function polled(answer: unknown, { key, values }: Focus): Sentence {
       : []
   );
   if (messages.length === 0) return say`polled nothing`;
-  if (messages.length <= PARTS) return say`polled ${list(messages.map(drawn))}`;
+  if (messages.length <= PARTS) {
+    return say`polled ${list(messages.map(displayValue))}`;
+  }
   const isThere = (value: unknown) =>
     messages.some((item) => sameJson(item, value));
   const shown = values.filter(isThere);
-  if (shown.length > 0) return say`polled ${list(shown.map(drawn))}`;
+  if (shown.length > 0) return say`polled ${list(shown.map(displayValue))}`;
   const missed = values.length === 0
     ? []
-    : say`, but not ${list(values.slice(0, PARTS).map(drawn), "or")}`;
+    : say`, but not ${list(values.slice(0, PARTS).map(displayValue), "or")}`;
   return say`polled ${messages.length} messages${missed}`;
 }

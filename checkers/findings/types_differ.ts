@@ -16,7 +16,7 @@ import { findingsOf } from "./from_prose.ts";
 import { describeOperation } from "./operation_words.ts";
 import { say, token } from "./sentence.ts";
 import { reported } from "./stories.ts";
-import { capital, counted, drawn } from "./words.ts";
+import { capital, counted, displayValue } from "./words.ts";
 
 /**
  * Adds a finding about a value that changed its type, unless the result is
@@ -121,15 +121,17 @@ function describeChange(
   );
   const observed: Fact = { kind: "observed", operation: complete.index, value };
   const readStep: Step = {
-    ...eventStep(complete, say`${reader} got ${drawn(value)}.`),
+    ...eventStep(complete, say`${reader} got ${displayValue(value)}.`),
     facts: [eventFact(complete), observed],
   };
   const draft = describedDraft(
     "types-differ",
     {
-      headline: say`A value changed its ${aspect}: ${drawn(write.value)} (${
-        typeOf(write.value)
-      }) was read as ${drawn(value)} (${typeOf(value)})`,
+      headline: say`A value changed its ${aspect}: ${
+        displayValue(write.value)
+      } (${typeOf(write.value)}) was read as ${displayValue(value)} (${
+        typeOf(value)
+      })`,
       cause: {
         type: "changed-types",
         text:

@@ -72,7 +72,7 @@ export const capital = (text: string): string =>
 const MAX_TOKEN_LENGTH = 60;
 
 /** Returns a value for display. A long one is shortened. */
-export function drawn(value: unknown): Token | string {
+export function displayValue(value: unknown): Token | string {
   const isLong = typeof value === "object" && value !== null &&
     stringifyJson(value).length > MAX_TOKEN_LENGTH;
   return isLong ? show(value) : token(abridgeData(value));

@@ -3,12 +3,17 @@
  *
  * @module
  */
-import { HistoryError, MAX_LENGTH, type Reader, tooLong } from "./format.ts";
+import {
+  HistoryError,
+  MAX_LENGTH,
+  type Reader,
+  throwTooLong,
+} from "./format.ts";
 
 /** ANSI color codes, which appear in logs that were copied from a terminal. */
 const ANSI_COLOR = /\p{Cc}\[[\d;]*m/gu;
 
-export class ByLine implements Reader {
+export class LineReader implements Reader {
   #line = 0;
   /**
    * The chunks of the current line, which are joined when its newline arrives.
@@ -36,7 +41,7 @@ export class ByLine implements Reader {
     if (begin === text.length) return;
     this.#pieces.push(text.slice(begin));
     this.#length += text.length - begin;
-    if (this.#length > MAX_LENGTH) tooLong("the line", this.#line + 1);
+    if (this.#length > MAX_LENGTH) throwTooLong("the line", this.#line + 1);
   }
 
   end(): void {
@@ -59,7 +64,7 @@ export class ByLine implements Reader {
   #finish(): void {
     const [first] = this.#pieces;
     let text = this.#pieces.length === 1 ? first : this.#pieces.join("");
-    if (text.length > MAX_LENGTH) tooLong("the line", this.#line + 1);
+    if (text.length > MAX_LENGTH) throwTooLong("the line", this.#line + 1);
     this.#pieces = [];
     this.#length = 0;
     this.#line++;

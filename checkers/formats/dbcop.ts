@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { joined } from "./bytes.ts";
+import { concatBytes } from "./bytes.ts";
 import { type BinaryFormat, HistoryError } from "./format.ts";
 import { type Step, Transactions } from "./transactions.ts";
 
@@ -35,7 +35,7 @@ export const dbcop: BinaryFormat = {
     return {
       add: (bytes) => void pieces.push(bytes),
       end: () => {
-        read(joined(pieces), transactions);
+        read(concatBytes(pieces), transactions);
         transactions.end();
       },
       get notes() {

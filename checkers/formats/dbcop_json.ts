@@ -12,9 +12,9 @@ import {
   MAX_LENGTH,
   show,
   type TextFormat,
-  tooLong,
+  throwTooLong,
 } from "./format.ts";
-import { valueIn } from "./json/json_text.ts";
+import { parseValue } from "./json/json_text.ts";
 import { type Step, Transactions } from "./transactions.ts";
 
 export const dbcopJson: TextFormat = {
@@ -38,10 +38,12 @@ export const dbcopJson: TextFormat = {
       add: (text) => {
         pieces.push(text);
         length += text.length;
-        if (length > 4 * MAX_LENGTH) tooLong("the file", 1, 4 * MAX_LENGTH);
+        if (length > 4 * MAX_LENGTH) {
+          throwTooLong("the file", 1, 4 * MAX_LENGTH);
+        }
       },
       end: () => {
-        read(valueIn(pieces.join("")), transactions);
+        read(parseValue(pieces.join("")), transactions);
         transactions.end();
       },
       get notes() {

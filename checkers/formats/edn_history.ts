@@ -17,7 +17,7 @@ import {
   quoted,
   type Reader,
   type TextFormat,
-  tooLong,
+  throwTooLong,
 } from "./format.ts";
 
 export const edn: TextFormat = {
@@ -55,7 +55,7 @@ export class EdnEvents implements Reader {
   add(text: string): void {
     this.#text += text;
     if (this.#text.length >= this.#retryLength) this.#read(false);
-    if (this.#text.length > MAX_LENGTH) tooLong("the event", this.#line);
+    if (this.#text.length > MAX_LENGTH) throwTooLong("the event", this.#line);
   }
 
   end(): void {

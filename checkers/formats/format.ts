@@ -125,7 +125,7 @@ export const MAX_LENGTH = 1 << 26;
  * Throws the error for a line, an event or a file that exceeds its length
  * limit.
  */
-export function tooLong(
+export function throwTooLong(
   subject: string,
   line: number,
   limit = MAX_LENGTH,

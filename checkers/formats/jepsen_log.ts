@@ -8,7 +8,7 @@
  * @module
  */
 import { counted } from "../findings/words.ts";
-import { ByLine } from "./by_line.ts";
+import { LineReader } from "./by_line.ts";
 import { EdnError, EdnLimitError, EdnReader } from "./edn.ts";
 import {
   type Emit,
@@ -44,7 +44,7 @@ INFO  jepsen.util - 1\t:info\t:read\t:timed-out
   matches: (head) =>
     !/^[\s[(]*\{/.test(head) &&
     head.split("\n").some((line) =>
-      loggedIn(line) !== undefined || SETUP.test(line)
+      parseLogLine(line) !== undefined || SETUP.test(line)
     ),
   areLinesOrdered: true,
   reader: (emit) => new JepsenLog(emit),
@@ -54,7 +54,7 @@ INFO  jepsen.util - 1\t:info\t:read\t:timed-out
 const SETUP = /(\bINFO\b|\d{4}-\d\d-\d\d \d\d:\d\d:\d\d).*\bjepsen\./;
 
 class JepsenLog implements Reader {
-  readonly #lines = new ByLine((text, line) => this.#parseLine(text, line));
+  readonly #lines = new LineReader((text, line) => this.#parseLine(text, line));
   /** The time of the first event, in ms since 1970. */
   #begin: number | undefined;
   /** The numbers of the ignored lines that resemble operations. */
@@ -82,9 +82,9 @@ class JepsenLog implements Reader {
   }
 
   #parseLine(text: string, line: number): void {
-    const found = loggedIn(text);
+    const found = parseLogLine(text);
     if (found === undefined) return this.#skipLine(text, line);
-    const fields = columnsIn(found.columns, line);
+    const fields = parseColumns(found.columns, line);
     const { time } = found;
     if (Number.isNaN(time)) return this.emit(fields, line);
     // Use relative times, because ns since 1970 exceed the safe integer range.
@@ -97,7 +97,7 @@ class JepsenLog implements Reader {
     const at = text.search(LOGGER);
     const message = text.slice(Math.max(at, 0));
     if (at >= 0 && /\s:(?:invoke|ok|fail|info)\b/.test(message)) {
-      columnsIn(message, line);
+      parseColumns(message, line);
     }
     if (at >= 0 || RESEMBLES_OPERATION.test(message)) {
       this.#ignoredLines.push(line);
@@ -117,7 +117,7 @@ const jepsenText: TextFormat = {
 `,
   matches: (head) => /^\s*:?\w+[ \t]+:(invoke|info)[ \t]+:/.test(head),
   reader: (emit) =>
-    new ByLine((text, line) => emit(columnsIn(text, line), line)),
+    new LineReader((text, line) => emit(parseColumns(text, line), line)),
 };
 
 export { jepsenLog, jepsenText };
@@ -126,7 +126,7 @@ export { jepsenLog, jepsenText };
  * Extracts the columns of an event from a log line, with its timestamp in ms
  * since 1970. The timestamp is NaN if the line has none.
  */
-export function loggedIn(
+export function parseLogLine(
   line: string,
 ): { readonly columns: string; readonly time: number } | undefined {
   const logger = LOGGER.exec(line);
@@ -143,7 +143,7 @@ export function loggedIn(
  * Parses the columns of an event, and throws a `HistoryError` if they are
  * malformed.
  */
-export function columnsIn(text: string, line: number): Fields {
+export function parseColumns(text: string, line: number): Fields {
   const [, process, type, f, rest = "nil"] = COLUMNS.exec(text.trim()) ?? [];
   if (f === undefined) {
     throw new HistoryError(

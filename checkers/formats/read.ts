@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { iteratorOf, joined } from "./bytes.ts";
+import { concatBytes, iteratorOf } from "./bytes.ts";
 import { csv } from "./csv/csv.ts";
 import { edn } from "./edn_history.ts";
 import {
@@ -25,7 +25,7 @@ import { jsonArray } from "./json/json_array.ts";
 import { kv } from "./kv.ts";
 import { transactionLines } from "./transaction_lines.ts";
 import { jsonl } from "./json/jsonl.ts";
-import { textOf } from "./text.ts";
+import { decodeText } from "./text.ts";
 
 export { type FormatInfo, HistoryError } from "./format.ts";
 
@@ -115,7 +115,7 @@ export async function readRecords(
     started.reader.add(text);
     return started;
   };
-  for await (const chunk of textOf(bytes)) {
+  for await (const chunk of decodeText(bytes)) {
     if (reading !== undefined) reading.reader.add(chunk);
     else if ((text += chunk).length >= TEXT_PROBE_LENGTH) reading = start();
   }
@@ -170,7 +170,7 @@ async function peek(
     first.push(value);
     length += value.length;
   }
-  const head = joined(first);
+  const head = concatBytes(first);
   async function* allBytes() {
     try {
       yield head;

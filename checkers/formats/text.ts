@@ -44,7 +44,7 @@ const byteOrderMarks:
  * identify the type of file.
  * @throws {HistoryError} if the file is binary or its encoding is invalid
  */
-export async function* textOf(
+export async function* decodeText(
   chunks: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<string> {
   let decoder: TextDecoder | undefined;

@@ -10,7 +10,7 @@
  *
  * @module
  */
-import { ByLine } from "./by_line.ts";
+import { LineReader } from "./by_line.ts";
 import {
   type Emit,
   HistoryError,
@@ -39,7 +39,7 @@ const STEP =
 
 class TransactionLines implements Reader {
   readonly #transactions: Transactions;
-  readonly #lines = new ByLine((text, line) => this.#parseLine(text, line));
+  readonly #lines = new LineReader((text, line) => this.#parseLine(text, line));
 
   constructor(emit: Emit) {
     this.#transactions = new Transactions(emit);

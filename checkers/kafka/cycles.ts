@@ -50,7 +50,7 @@ export function findKafkaCycles(
     return {
       key: logs.keys[key],
       value: logs.values[m],
-      words: (a, b) =>
+      format: (a, b) =>
         `${a} sent ${format.message(m)} to ${format.key(key)}, which ${b} ` +
         "polled",
     };

@@ -14,7 +14,7 @@ import {
 } from "../findings/finding.ts";
 import { list, say, type Sentence, token } from "../findings/sentence.ts";
 import { withoutType } from "../findings/types_differ.ts";
-import { capital, drawn, nameOf, times } from "../findings/words.ts";
+import { capital, displayValue, nameOf, times } from "../findings/words.ts";
 import { type History, who } from "../history.ts";
 import { canonicalJson } from "../util/json.ts";
 import {
@@ -351,8 +351,8 @@ export class Describer {
     return nameOf(this.logs.keys[this.logs.keyOf.at(message)]);
   }
 
-  #value(message: number): ReturnType<typeof drawn> {
-    return drawn(this.logs.values[message]);
+  #value(message: number): ReturnType<typeof displayValue> {
+    return displayValue(this.logs.values[message]);
   }
 }
 

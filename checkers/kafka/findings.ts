@@ -6,7 +6,7 @@
 import { type Anomalies } from "../findings/anomalies.ts";
 import { describedDraft } from "../findings/build.ts";
 import { describeCycle } from "../findings/cycle_words.ts";
-import { bothNames } from "../findings/anomaly_names.ts";
+import { formatAnomalyName } from "../findings/anomaly_names.ts";
 import { type Draft } from "../findings/finding.ts";
 import { type Instance, operationsOf } from "../findings/instance.ts";
 import { say } from "../findings/sentence.ts";
@@ -79,7 +79,7 @@ function findingOf(
   const { steps = [] } = description;
   return {
     ...describedDraft(type, description, paragraph),
-    meaning: say`${capital(bothNames(type))}: ${meanings[type]}.`,
+    meaning: say`${capital(formatAnomalyName(type))}: ${meanings[type]}.`,
     operations: [
       ...operationsOf(instance),
       ...steps.flatMap(({ operation }) => operation ?? []),

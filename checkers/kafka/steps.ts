@@ -7,7 +7,7 @@ import { eventFact, type Fact } from "../findings/facts.ts";
 import { type Step } from "../findings/finding.ts";
 import { outcome } from "../findings/operation_words.ts";
 import { and, say, type Sentence } from "../findings/sentence.ts";
-import { capital, drawn, nameOf } from "../findings/words.ts";
+import { capital, displayValue, nameOf } from "../findings/words.ts";
 import { who } from "../history.ts";
 import { type Integer } from "../util/integers.ts";
 import { assigns, type Call, type Logs, NONE } from "./logs.ts";
@@ -39,7 +39,7 @@ export function sendSteps(logs: Logs, message: number): Step[] {
   const key = nameOf(logs.keys[logs.keyOf.at(message)]);
   const offset = logs.acknowledgedOffset(message);
   const result = offset === undefined ? "" : ` and got offset ${offset}`;
-  const value = drawn(logs.values[message]);
+  const value = displayValue(logs.values[message]);
   return [callStep(call, say`${verb} ${value} to ${key}${result}`)];
 }
 
@@ -52,7 +52,7 @@ export function pollStep(
   const messages = entries.map((entry) => logs.messageAt.at(entry));
   const key = logs.keys[logs.keyOf.at(messages[0])];
   const records = entries.map((entry, i) =>
-    say`${drawn(logs.values[messages[i]])} at offset ${`${
+    say`${displayValue(logs.values[messages[i]])} at offset ${`${
       logs.offsetAt[entry]
     }`}`
   );

@@ -20,7 +20,7 @@ import { decide, type Decision, type Part } from "./parts.ts";
 import {
   decideFromAnyStart,
   type Inferred,
-  notesOfStarts,
+  initialValueNotes,
   type Traces,
 } from "./starts.ts";
 
@@ -84,7 +84,7 @@ function report(
     decisions,
   );
   const byKey = parts.map(({ key }, i) => ({ key, decision: explained[i] }));
-  const notes = notesOfStarts(parts, stringifyJson);
+  const notes = initialValueNotes(parts, stringifyJson);
   return {
     ...resultOf(explained, byKey, isKeyed ? parts.length : undefined),
     ...(notes.length > 0 && { notes }),

@@ -8,7 +8,7 @@ import { parseJson, stringifyJson } from "../util/json.ts";
 import { type Op, who } from "../history.ts";
 import { type Evidence, type Validity } from "../result.ts";
 import { seconds } from "../findings/words.ts";
-import { FIRST, linearize } from "./search/linearize.ts";
+import { linearize, SHORT_SEARCH_CONFIGURATIONS } from "./search/linearize.ts";
 import { type HistoryModel, type Model, type Shortcut } from "./model.ts";
 import {
   describeState,
@@ -54,7 +54,7 @@ const LONG_ORDER_LENGTH = 1000;
 const SHORT_ORDER_LENGTH = 30;
 
 /** The number of configurations that each part gets in the first round. */
-const FIRST_ROUND_CONFIGURATIONS = 5 * FIRST;
+const FIRST_ROUND_CONFIGURATIONS = 5 * SHORT_SEARCH_CONFIGURATIONS;
 
 /**
  * The estimated cost of an indeterminate operation, relative to a completed

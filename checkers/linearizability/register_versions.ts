@@ -15,7 +15,7 @@ import { reported } from "../findings/stories.ts";
 import { capital, eventName, shorten } from "../findings/words.ts";
 
 /** The field of an `ok` event that holds the version. */
-export const TOLD_VERSION = "toldVersion";
+export const VERSION_FIELD = "toldVersion";
 
 /** An operation that returned a version. */
 interface Versioned {
@@ -32,7 +32,7 @@ interface Versioned {
  * (`ambiguous-version`). Gaps between versions are allowed.
  *
  * @param history a history whose `ok` events may have a version number in the
- * {@linkcode TOLD_VERSION} field
+ * {@linkcode VERSION_FIELD} field
  */
 export function checkVersions(history: History, isKeyed: boolean): CheckResult {
   const anomalies = new Anomalies(history);
@@ -122,7 +122,7 @@ function describeVersions(
 }
 
 function versionedIn(op: Op): Versioned | undefined {
-  const { type, f, [TOLD_VERSION]: version, value } = op;
+  const { type, f, [VERSION_FIELD]: version, value } = op;
   if (type !== "ok") return undefined;
   if (typeof version !== "number" && typeof version !== "bigint") {
     return undefined;

@@ -30,7 +30,7 @@ import {
   type Decided,
   decideFromAnyStart,
   type Inferred,
-  notesOfStarts,
+  initialValueNotes,
 } from "./starts.ts";
 import { type Limits } from "./search/search.ts";
 import { clauseOf, indicesOf, timelineOf } from "./explain/subject.ts";
@@ -193,7 +193,7 @@ function report(
     draftsFor("forgotten", forgotten, false),
   );
   const open = anomalyOf("undecided", refused, "unknown");
-  const notes = notesOfStarts(parts);
+  const notes = initialValueNotes(parts);
   return combine(
     ...(notes.length === 0 ? [] : [{ valid: true, notes }]),
     withStricterFindings(

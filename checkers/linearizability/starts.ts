@@ -169,7 +169,7 @@ function observedStarts<Operation>(
 }
 
 /** Returns a note that lists the inferred initial values, if there are any. */
-export function notesOfStarts<Operation>(
+export function initialValueNotes<Operation>(
   parts: readonly Part<Operation, string>[],
   show: (init: string) => string = String,
 ): string[] {

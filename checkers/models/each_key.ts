@@ -15,7 +15,7 @@ import { nameOf } from "../findings/words.ts";
 import { type Judge } from "./definition.ts";
 
 /** Returns a judge that treats each key as an independent object. */
-export function ofEachKey<F extends Flags>(judge: Judge<F>): Judge<F> {
+export function perKey<F extends Flags>(judge: Judge<F>): Judge<F> {
   return {
     ...judge,
     check: (history, options) =>

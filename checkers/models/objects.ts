@@ -35,7 +35,7 @@ import { type History } from "../history.ts";
 import { type CheckResult, combine } from "../result.ts";
 import {
   checkVersions,
-  TOLD_VERSION,
+  VERSION_FIELD,
 } from "../linearizability/register_versions.ts";
 import { initial } from "./initial_flag.ts";
 import { checkFromInitial } from "./initial_values.ts";
@@ -53,7 +53,7 @@ function checkRegisters(
       checkLinearizableRegisters(history, { isKeyed, initial, isProbe }),
     fromObserved: () => inferRegisters(history, isKeyed),
   });
-  const hasVersions = history.some((op) => TOLD_VERSION in op);
+  const hasVersions = history.some((op) => VERSION_FIELD in op);
   return hasVersions
     ? combine(result, checkVersions(history, isKeyed))
     : result;

@@ -20,7 +20,7 @@ import { list, number, optional, toggle } from "../util/flags.ts";
 import { type History } from "../history.ts";
 import { type CheckResult } from "../result.ts";
 import { counterStarts } from "./counter_starts.ts";
-import { checkEachKey, ofEachKey } from "./each_key.ts";
+import { checkEachKey, perKey } from "./each_key.ts";
 import { initial } from "./initial_flag.ts";
 import { checkFromInitial } from "./initial_values.ts";
 import { type Judge, judge } from "./definition.ts";
@@ -101,7 +101,7 @@ const monotonic = judge({
   check: checkMonotonic,
 });
 
-const set = ofEachKey(judge({
+const set = perKey(judge({
   name: "set",
   about:
     "the last read contains every added element and no others; earlier reads " +
@@ -110,7 +110,7 @@ const set = ofEachKey(judge({
   check: checkSet,
 }));
 
-const setFull = ofEachKey(judge({
+const setFull = perKey(judge({
   name: "set-full",
   aliases: ["g-set"],
   about:
@@ -126,7 +126,7 @@ const setFull = ofEachKey(judge({
     checkSetFull(history, { add: "add", linearizable }),
 }));
 
-const queue = ofEachKey(judge({
+const queue = perKey(judge({
   name: "queue",
   about:
     "only enqueued messages are dequeued, at most once and in any order; " +
@@ -135,7 +135,7 @@ const queue = ofEachKey(judge({
   check: checkQueue,
 }));
 
-const totalQueue = ofEachKey(judge({
+const totalQueue = perKey(judge({
   name: "total-queue",
   about:
     "every enqueued message is dequeued at least once, and no other message is; " +

@@ -9,7 +9,7 @@ import { type History, isOpType, NEMESIS, type Op } from "../history.ts";
 import { canonicalJson } from "../util/json.ts";
 import { isPair } from "../util/keyed.ts";
 import { attachTable, NONE } from "../util/operation_table.ts";
-import { TOLD_VERSION } from "../linearizability/register_versions.ts";
+import { VERSION_FIELD } from "../linearizability/register_versions.ts";
 import { type Operation } from "./operation.ts";
 import { type Recording } from "./records/interpret.ts";
 import { type Parts } from "./records/parts.ts";
@@ -96,7 +96,7 @@ function withObservations(
   { outcome, version, sum }: Operation,
 ): Op {
   if (outcome !== "ok") return completion;
-  if (version !== undefined) return { ...completion, [TOLD_VERSION]: version };
+  if (version !== undefined) return { ...completion, [VERSION_FIELD]: version };
   return sum === undefined ? completion : { ...completion, [SUM]: sum };
 }
 

@@ -24,7 +24,7 @@ import {
   differsOnlyInType,
   operationSteps,
 } from "../findings/value_findings.ts";
-import { counted, drawn, eventName, times } from "../findings/words.ts";
+import { counted, displayValue, eventName, times } from "../findings/words.ts";
 import { canonicalJson, stringifyJson } from "../util/json.ts";
 import { type History, type Op, type Pair, pairs } from "../history.ts";
 
@@ -308,7 +308,9 @@ function describeLoss(
   if (converted !== undefined && taken.length === 0) {
     const [dequeue] = converted.taken;
     return {
-      headline: say`${drawn(value)} came back as ${drawn(converted.value)}`,
+      headline: say`${displayValue(value)} came back as ${
+        displayValue(converted.value)
+      }`,
       steps: operationSteps(history, [events[0], dequeue]),
       cause: changedTypeCause(converted.value, [
         observed(dequeue, converted.value),
@@ -317,8 +319,8 @@ function describeLoss(
   }
   return {
     headline: taken.length === 0
-      ? say`${drawn(value)} was acknowledged, but no dequeue returned it`
-      : say`${drawn(value)} was acknowledged ${
+      ? say`${displayValue(value)} was acknowledged, but no dequeue returned it`
+      : say`${displayValue(value)} was acknowledged ${
         times(acknowledged.length)
       } but returned only ${times(taken.length)}`,
     steps: operationSteps(history, events),
@@ -355,7 +357,7 @@ function originOf(
         ? `whose enqueue, op ${attempt.index}, failed.`
         : "which no client had tried to enqueue."),
     describe: () => ({
-      headline: say`${drawn(value)} was dequeued, although ${
+      headline: say`${displayValue(value)} was dequeued, although ${
         attempt ? "its enqueue failed" : "no client had tried to enqueue it"
       }`,
     }),
@@ -392,7 +394,7 @@ function addDuplicates(
         `again. It had been enqueued at most ${times(enqueued)} and dequeued ` +
         `${times(before)}.`,
       describe: () => ({
-        headline: say`${drawn(value)} was dequeued ${
+        headline: say`${displayValue(value)} was dequeued ${
           times(before + 1)
         } after being enqueued at most ${times(enqueued)}`,
       }),

@@ -14,7 +14,7 @@ export function codeOf({ error }: Op): number | undefined {
 export const isTimeout = (op: Op): boolean => codeOf(op) === ErrorCode.timeout;
 
 /** Checks whether an error's code or text mentions a timeout. */
-export const saysTimeout = (op: Op): boolean =>
+export const mentionsTimeout = (op: Op): boolean =>
   isTimeout(op) || /time[ds]?[\s_-]*out/i.test(stringifyJson(op.error ?? ""));
 
 /** Checks whether an operation has an error code other than timeout or crash. */
@@ -48,7 +48,7 @@ function kindOf(op: Op): string {
 }
 
 /** Describes an operation's error in one line. */
-export function errorWords(op: Op): string {
+export function describeError(op: Op): string {
   const text = Array.isArray(op.error) ? `${op.error[1] ?? ""}` : "";
   const kind = kindOf(op);
   return text === ""

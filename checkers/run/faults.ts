@@ -181,7 +181,7 @@ const STOP = "kill by itself";
  * Returns the reason why a node exited by itself, if the event records such an
  * exit.
  */
-export const stopOf = ({ f, why }: Op): string | undefined =>
+export const exitReasonOf = ({ f, why }: Op): string | undefined =>
   f === "kill" && typeof why === "string" ? why : undefined;
 
 /** The singular and plural names of the built-in faults. */
@@ -222,7 +222,9 @@ export function countFaults(history: History): string[] {
 }
 
 function kindOfFault(begin: Op): string {
-  return begin.byHand !== true && stopOf(begin) !== undefined ? STOP : begin.f;
+  return begin.byHand !== true && exitReasonOf(begin) !== undefined
+    ? STOP
+    : begin.f;
 }
 
 /** Checks whether a fault killed or paused the node. */
@@ -235,8 +237,8 @@ export function isDown(node: string, { f, begin, only }: FaultPeriod) {
  * Checks whether a manual fault dropped or delayed a message between a node and
  * a client.
  */
-export function isKeptFromClient(op: Op, node?: string): boolean {
-  const { names } = pointOf(op) ?? {};
+export function disruptsClient(op: Op, node?: string): boolean {
+  const { names } = instantFaultOf(op) ?? {};
   return (op.f === "drop" || op.f === "delay") && names !== undefined &&
     (node === undefined || names.includes(node)) && names.some(isClient);
 }
@@ -270,7 +272,7 @@ export function victimsOf(
 ): string[] {
   const { value } = begin;
   if (only !== undefined) return [...only];
-  const point = pointOf(begin);
+  const point = instantFaultOf(begin);
   if (point !== undefined) return [...point.names];
   return typeof value === "string"
     ? [value]
@@ -283,7 +285,7 @@ export function victimsOf(
  * Returns the participants and a description of an instantaneous manual fault,
  * such as a dropped message or a clock change.
  */
-export function pointOf(
+export function instantFaultOf(
   { byHand, f, value }: Op,
 ): { readonly names: readonly string[]; readonly text: string } | undefined {
   if (byHand !== true || typeof value !== "object" || value === null) {
@@ -341,7 +343,7 @@ function describeFaults(
     const { f, begin, end } = period;
     const until = end === undefined ? "the end" : seconds(end);
     const when = `from ${seconds(begin)} to ${until}`;
-    const point = pointOf(begin);
+    const point = instantFaultOf(begin);
     if (point !== undefined) {
       return point.names.some((name) => nodes.includes(name))
         ? [`${point.text} at ${seconds(begin)} (manual)`]
@@ -364,7 +366,7 @@ function describeFaults(
     }
     return nodes.flatMap((node) => {
       if (isDown(node, period)) {
-        const why = stopOf(begin);
+        const why = exitReasonOf(begin);
         if (why !== undefined) {
           return [`${node} stopped by itself (${why}) and was down ${when}`];
         }

@@ -6,7 +6,7 @@
  */
 import { ErrorCode } from "../../lib/errors.ts";
 import { codeOf } from "./failures.ts";
-import { faultPeriods, stopOf } from "./faults.ts";
+import { exitReasonOf, faultPeriods } from "./faults.ts";
 import {
   type History,
   NEMESIS,
@@ -97,7 +97,7 @@ export function aftermathOf(
 function faultFreeSince(history: History): Op | undefined {
   const ends = faultPeriods(history)
     // A node that stops by itself is not an injected fault.
-    .filter(({ begin }) => stopOf(begin) === undefined)
+    .filter(({ begin }) => exitReasonOf(begin) === undefined)
     .map(({ end }) => end);
   return ends.length === 0
     ? history.find(({ process }) => process !== NEMESIS)

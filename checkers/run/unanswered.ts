@@ -11,7 +11,7 @@ import { type Draft, type Step } from "../findings/finding.ts";
 import { list, say, type Sentence } from "../findings/sentence.ts";
 import { capital } from "../findings/words.ts";
 import { type History, type Op, type Pair, pairs, who } from "../history.ts";
-import { codeOf, errorWords } from "./failures.ts";
+import { codeOf, describeError } from "./failures.ts";
 
 /** An operation that completed without success. */
 type Failure = Required<Pair>;
@@ -36,7 +36,7 @@ export const failureStep = (complete: Op): Step =>
   eventStep(
     complete,
     say`The \`${complete.f}\` of ${who(complete)} ended with ${
-      errorWords(complete)
+      describeError(complete)
     }.`,
   );
 

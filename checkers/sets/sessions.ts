@@ -10,13 +10,13 @@
  * @module
  */
 import { type CheckResult, withStricterFindings } from "../result.ts";
-import { isKeptFromClient, victimsOf } from "../run/faults.ts";
+import { disruptsClient, victimsOf } from "../run/faults.ts";
 import { type History, NEMESIS, type Op, who } from "../history.ts";
 import { readStep } from "../counters/counter_causes.ts";
 import { MAX_FINDINGS } from "../findings/anomalies.ts";
 import { describedDraft } from "../findings/build.ts";
 import { type Draft } from "../findings/finding.ts";
-import { capital, drawn, eventName } from "../findings/words.ts";
+import { capital, displayValue, eventName } from "../findings/words.ts";
 import { isInteger } from "../util/integers.ts";
 import { parseJson, stringifyJson } from "../util/json.ts";
 import { say, token } from "../findings/sentence.ts";
@@ -59,7 +59,7 @@ function eachInSession<S>(
         () => ({ node: op.node, state: begin() }),
       );
       visit(op, state);
-    } else if (op.f === "delay" && isKeptFromClient(op)) {
+    } else if (op.f === "delay" && disruptsClient(op)) {
       for (const node of victimsOf({ begin: op })) delays.set(node, op.index);
     } else if (op.f === "kill" && Array.isArray(op.value)) {
       for (const node of op.value) kills.set(node, op.index);
@@ -96,7 +96,7 @@ export function checkSetSessions(
         "session",
         {
           headline: say`${capital(who(op))} missed ${
-            drawn(value)
+            displayValue(value)
           }, which it had ${verb} earlier`,
           subject: token(value),
           steps: [presenceStep(since, value), absenceStep(op, value)],

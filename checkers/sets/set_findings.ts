@@ -23,7 +23,7 @@ import {
   differsOnlyInType,
   operationSteps,
 } from "../findings/value_findings.ts";
-import { drawn, times } from "../findings/words.ts";
+import { displayValue, times } from "../findings/words.ts";
 import { type History, type Op } from "../history.ts";
 import { type Added, keyOf, type SetElements } from "./set_elements.ts";
 
@@ -39,19 +39,19 @@ const ADD_VERBS: Readonly<Partial<Record<string, string>>> = {
 /** Returns the step for the acknowledged add, or the read, that had a value. */
 export function presenceStep(event: Op, value: unknown): Step {
   if (event.f === "read") {
-    const predicate = say`read a set that contains ${drawn(value)}`;
+    const predicate = say`read a set that contains ${displayValue(value)}`;
     return clientStep(event, predicate, observed(event, value));
   }
   const verb = ADD_VERBS[event.f] ?? "added";
   return clientStep(
     event,
-    say`${verb} ${drawn(value)}, which was acknowledged`,
+    say`${verb} ${displayValue(value)}, which was acknowledged`,
   );
 }
 
 /** Returns the step for the completion of a read that lacks a value. */
 export function absenceStep(read: Op, value: unknown): Step {
-  const predicate = say`read a set without ${drawn(value)}`;
+  const predicate = say`read a set without ${displayValue(value)}`;
   return clientStep(read, predicate, missed(read, value));
 }
 
@@ -63,7 +63,9 @@ export function partialReadStep(
 ): Step {
   return clientStep(
     read,
-    say`read a set with ${drawn(present)} but without ${drawn(absent)}`,
+    say`read a set with ${displayValue(present)} but without ${
+      displayValue(absent)
+    }`,
     observed(read, present),
     missed(read, absent),
   );
@@ -112,7 +114,7 @@ export class SetFindings {
     const state = known.f === "read" ? "read earlier" : "acknowledged";
     return {
       headline: say`${
-        drawn(value)
+        displayValue(value)
       } was ${state} but is missing from the last read`,
       ...this.#absence(absence),
     };
@@ -126,7 +128,7 @@ export class SetFindings {
       : `The final read on ${read.node}`;
     const amount = count === 1 ? "" : `${count} values, including `;
     return {
-      headline: say`${subject} lacks ${amount}${drawn(value)}`,
+      headline: say`${subject} lacks ${amount}${displayValue(value)}`,
       ...this.#absence(absence),
     };
   }
@@ -135,7 +137,7 @@ export class SetFindings {
   stale(absence: Absence): Description {
     return {
       headline: say`A read missed ${
-        drawn(absence.value)
+        displayValue(absence.value)
       }, which was in the set before the read began`,
       ...this.#absence(absence),
     };
@@ -147,11 +149,15 @@ export class SetFindings {
     const fact = observed(read, value);
     const isAddedOnce = added?.attempts === 1 && added.first.index < read.index;
     return {
-      headline: say`${drawn(value)} appears ${times(count)} in one read`,
+      headline: say`${displayValue(value)} appears ${times(count)} in one read`,
       subject: token(value),
       steps: inHistoryOrder([
         ...isAddedOnce ? operationSteps(this.history, [added.first]) : [],
-        clientStep(read, say`read ${count} copies of ${drawn(value)}`, fact),
+        clientStep(
+          read,
+          say`read ${count} copies of ${displayValue(value)}`,
+          fact,
+        ),
       ]),
       ...(isAddedOnce && {
         cause: {
@@ -177,7 +183,7 @@ export class SetFindings {
     return {
       headline: say`A read returned ${
         Array.isArray(value) ? "the element " : ""
-      }${drawn(value)}, which no client had tried to add`,
+      }${displayValue(value)}, which no client had tried to add`,
       subject: token(value),
       steps: inHistoryOrder([
         ...operationSteps(this.history, [(added ?? original)?.first]),
@@ -192,7 +198,9 @@ export class SetFindings {
     const add = operationAt(this.history, first.index);
     const cause = add && timeoutCause([add]);
     return {
-      headline: say`A read returned ${drawn(value)}, whose ${first.f} failed`,
+      headline: say`A read returned ${
+        displayValue(value)
+      }, whose ${first.f} failed`,
       subject: token(value),
       steps: inHistoryOrder([
         ...operationSteps(this.history, [first]),
@@ -237,7 +245,9 @@ export class SetFindings {
     if (converted !== undefined && this.#isConversion(converted, read)) {
       return {
         subject,
-        headline: say`${drawn(value)} came back as ${drawn(converted)}`,
+        headline: say`${displayValue(value)} came back as ${
+          displayValue(converted)
+        }`,
         cause: changedTypeCause(converted, [
           observed(read, converted),
           missed(read, value),
@@ -254,9 +264,9 @@ export class SetFindings {
     if (wrapper !== undefined) {
       return {
         subject,
-        headline: say`A read has the element ${drawn(wrapper)} in place of ${
-          drawn(value)
-        }`,
+        headline: say`A read has the element ${
+          displayValue(wrapper)
+        } in place of ${displayValue(value)}`,
         cause: nestedCause(wrapper, [
           observed(read, wrapper),
           missed(read, value),

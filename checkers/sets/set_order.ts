@@ -25,7 +25,7 @@ import {
 import { partialReadStep, presenceStep } from "./set_findings.ts";
 import { say } from "../findings/sentence.ts";
 import { clientStep, inHistoryOrder } from "../findings/steps.ts";
-import { drawn, eventName } from "../findings/words.ts";
+import { displayValue, eventName } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type Op } from "../history.ts";
 
@@ -117,7 +117,7 @@ export function addReversals(
           ...first.end ? [presenceStep(first.end, first.value)] : [],
           clientStep(
             shown.begin,
-            say`began to ${shown.begin.f} ${drawn(shown.value)}`,
+            say`began to ${shown.begin.f} ${displayValue(shown.value)}`,
           ),
           partialReadStep(read.complete, shown.value, first.value),
         ]),

@@ -20,7 +20,7 @@ import {
 import { operationAt, outcome } from "../findings/operation_words.ts";
 import { and, say, type Sentence, token } from "../findings/sentence.ts";
 import { withoutType } from "../findings/types_differ.ts";
-import { capital, drawn, nameOf } from "../findings/words.ts";
+import { capital, displayValue, nameOf } from "../findings/words.ts";
 import { type History, type Op, type Pair, who } from "../history.ts";
 import { canonicalJson, sameJson } from "../util/json.ts";
 
@@ -79,8 +79,8 @@ export function transactionStep(
     .filter(({ f }) => isOk || f !== "r")
     .map(({ f, key, value }) =>
       f === "r"
-        ? say`read ${drawn(value)} from ${nameOf(key)}`
-        : writeClause(invoke, end, key, [drawn(value)]).text
+        ? say`read ${displayValue(value)} from ${nameOf(key)}`
+        : writeClause(invoke, end, key, [displayValue(value)]).text
     );
   const omitted = clauses.length - MAX_CLAUSES;
   const shown = omitted > 0
@@ -113,7 +113,7 @@ function keyHeadline(type: string, instance: Instance): Sentence {
       return say`A list of ${key} contains a failed append, followed by a successful one`;
     case "lost-update":
       return say`Several transactions read ${
-        drawn(instance.value)
+        displayValue(instance.value)
       } from ${key}, and each then updated it`;
     case "missing-your-writes":
     case "non-monotonic-reads":
@@ -196,12 +196,12 @@ function describeRead(
 }
 
 function expectationRemark({ value, expected, element }: Instance): Sentence {
-  const returned = say`The read returned ${drawn(value)}`;
+  const returned = say`The read returned ${displayValue(value)}`;
   if (expected === undefined) {
     return say`${returned}, which lacks its own append of ${token(element)}.`;
   }
   return say`${returned}, but the transaction's earlier reads and writes require ${
-    drawn(expected)
+    displayValue(expected)
   }.`;
 }
 

@@ -5,7 +5,7 @@
  */
 import { type Anomalies } from "../findings/anomalies.ts";
 import { describedDraft } from "../findings/build.ts";
-import { bothNames } from "../findings/anomaly_names.ts";
+import { formatAnomalyName } from "../findings/anomaly_names.ts";
 import { type Recheck } from "../findings/failed_writes.ts";
 import { type Draft } from "../findings/finding.ts";
 import { operationsOf } from "../findings/instance.ts";
@@ -14,7 +14,7 @@ import { capital } from "../findings/words.ts";
 import { type History } from "../history.ts";
 import { definitionOf } from "./definitions.ts";
 import { describeAnomaly } from "./descriptions.ts";
-import { invisible } from "./visibility.ts";
+import { visibilityAnomalies } from "./visibility.ts";
 
 /**
  * The maximum number of anomaly types that get a finding. The rest are only
@@ -42,7 +42,7 @@ const UNORDERED: ReadonlySet<string> = new Set([
 /** Checks whether an anomaly is inferred from the order of versions. */
 function dependsOnOrder(type: string): boolean {
   return /^(G0|G1c|G2|G-|causality)/.test(type) ||
-    Object.hasOwn(invisible, type);
+    Object.hasOwn(visibilityAnomalies, type);
 }
 
 /** The circumstances in which anomalies were found. */
@@ -86,7 +86,9 @@ export function anomalyFindings(
         ...(type === explained.at(-1) ? conclusion : []),
       ),
       meaning: forbidden(
-        say`${capital(bothNames(called, type))}: ${definitionOf(called)}.`,
+        say`${capital(formatAnomalyName(called, type))}: ${
+          definitionOf(called)
+        }.`,
         models,
       ),
       operations: operationsOf(instance),

@@ -13,7 +13,7 @@ import { type CheckResult } from "../result.ts";
 import { sameJson, stringifyJson } from "../util/json.ts";
 import { transactionStep } from "./descriptions.ts";
 import { isZeroValue } from "./register/versions.ts";
-import { named } from "./result.ts";
+import { anomalyFields } from "./result.ts";
 
 /** The minimum number of missed writes that a slow store cannot explain. */
 const MIN_MISSED_WRITES = 50;
@@ -92,7 +92,7 @@ export function checkNothingStored(history: History): CheckResult {
       valid: true,
       ignores: ["whether anything is stored at all"],
     },
-    ...named([{
+    ...anomalyFields([{
       type: "nothing-stored",
       count: missed.length,
       explanation: [explanation],

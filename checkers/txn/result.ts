@@ -16,7 +16,7 @@ import {
   addProcessOrder,
   addRealtimeOrder,
 } from "../dependencies/order_of_time.ts";
-import { addRealtimeOfKeys } from "../dependencies/order_of_keys.ts";
+import { addKeyRealtimeOrder } from "../dependencies/order_of_keys.ts";
 import { type Doubts } from "../dependencies/explain_cycles.ts";
 import { type Anomaly, type CheckResult } from "../result.ts";
 import { type Recheck } from "../findings/failed_writes.ts";
@@ -47,15 +47,15 @@ export function addTimeOrders(
 ): void {
   if (prohibited.has("G0-realtime")) {
     addRealtimeOrder(txns, edges, Rel.realtime, isVertex);
-  } else if (asksTimeOfKeys(prohibited)) {
-    addRealtimeOfKeys(txns, edges, Rel.realtime, isVertex);
+  } else if (requiresKeyRealtime(prohibited)) {
+    addKeyRealtimeOrder(txns, edges, Rel.realtime, isVertex);
   } else if (prohibited.has("G0-process")) {
     addProcessOrder(txns, edges, Rel.process, isVertex);
   }
 }
 
 /** Checks whether real time orders only transactions that share a key. */
-export const asksTimeOfKeys = (prohibited: ReadonlySet<string>): boolean =>
+export const requiresKeyRealtime = (prohibited: ReadonlySet<string>): boolean =>
   prohibited.has("G0-key-realtime") && !prohibited.has("G0-realtime");
 
 /** Returns the anomalies that any of the requested models forbids. */
@@ -162,7 +162,7 @@ export function verdict(
         ignores: [...new Set(ignores)],
       },
     }),
-    ...named(
+    ...anomalyFields(
       [
         ...anomalies.found(violations),
         ...unknown.map((type) => ({ type, count: 1 })),
@@ -197,7 +197,7 @@ export function verdict(
  * Returns the result fields that list anomalies, including the fields of Elle's
  * format.
  */
-export function named(
+export function anomalyFields(
   anomalies: readonly Anomaly[],
   details: Readonly<Record<string, unknown>> = {},
 ): Pick<CheckResult, "anomalies" | "details" | "forms"> {

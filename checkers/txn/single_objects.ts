@@ -43,7 +43,7 @@ const interpretations: Readonly<Record<string, Interpretation>> = {
  * The anomalies that this module reports, each with the property that Elle
  * ignores.
  */
-export const disorders: Readonly<Record<string, string>> = {
+export const singleObjectAnomalies: Readonly<Record<string, string>> = {
   "realtime-order-violation": "the real-time order of each key",
   "program-order-violation": "the program order of individual reads and writes",
 };
@@ -54,7 +54,7 @@ export const disorders: Readonly<Record<string, string>> = {
  *
  * @param judge returns the anomalies of transactions under a model
  */
-export function findDisorder(
+export function findSingleObjectAnomalies(
   txns: Transactions,
   model: string,
   anomalies: Anomalies,

@@ -25,7 +25,7 @@ import { brief, show } from "../findings/words.ts";
 import { NIL, type Transactions } from "./transactions.ts";
 
 /** The visibility anomalies, each with the property that Maelstrom ignores. */
-export const invisible: Readonly<Record<string, string>> = {
+export const visibilityAnomalies: Readonly<Record<string, string>> = {
   "fractured-read": "partially observed transactions",
   "observed-transaction-vanishes": "observed transactions that vanish",
   "causality-violation": "effects that are seen without their causes",
@@ -37,7 +37,7 @@ export const invisible: Readonly<Record<string, string>> = {
  * Checks whether an anomaly must be searched for. That is unnecessary if `other`,
  * which always accompanies it, is forbidden too.
  */
-export function asks(
+export function needsSearch(
   prohibited: ReadonlySet<string>,
   type: string,
   other: string,
@@ -75,16 +75,16 @@ interface Session {
 /**
  * Adds the visibility anomalies that the model forbids.
  *
- * @param prohibited the forbidden anomalies, as for {@linkcode asks}
+ * @param prohibited the forbidden anomalies, as for {@linkcode needsSearch}
  */
-export function findInvisible(
+export function findVisibilityAnomalies(
   txns: Transactions,
   versions: Versions,
   prohibited: ReadonlySet<string>,
   anomalies: Anomalies,
 ): void {
   const isNeeded = (type: string, other: string) =>
-    asks(prohibited, type, other);
+    needsSearch(prohibited, type, other);
   const ofSession = "G-single-item-process";
   const search = new Search(txns, versions, anomalies);
   search.run({

@@ -10,7 +10,7 @@
  *
  * @param prefix the text that precedes a name when it is typed, such as `--`
  */
-export function meant(
+export function didYouMean(
   name: string,
   names: readonly string[],
   prefix = "",

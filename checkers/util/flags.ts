@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { meant } from "./closest.ts";
+import { didYouMean } from "./closest.ts";
 
 /** An error in the command line. The message explains what is wrong. */
 export class UsageError extends Error {
@@ -249,7 +249,7 @@ export function oneOf<T extends string>(
       if (found !== undefined) return found;
       throw new UsageError(
         `--${name} requires one of ${names.join(", ")}, got "${text}"` +
-          meant(text, names),
+          didYouMean(text, names),
       );
     },
     write: (value) => value,
@@ -274,7 +274,7 @@ export function someOf<T extends string>(
           `--${name} requires one or more of ${
             names.join(",")
           }, got "${item}"` +
-            meant(item, names),
+            didYouMean(item, names),
         );
       }),
     write: (value) => value.join(),

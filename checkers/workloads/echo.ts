@@ -17,9 +17,9 @@ import {
   changedTypeCause,
   differsOnlyInType,
 } from "../findings/value_findings.ts";
-import { drawn } from "../findings/words.ts";
-import { codeOf, errorWords, isTimeout } from "../run/failures.ts";
-import { faultPeriods, isDown, isKeptFromClient } from "../run/faults.ts";
+import { displayValue } from "../findings/words.ts";
+import { codeOf, describeError, isTimeout } from "../run/failures.ts";
+import { disruptsClient, faultPeriods, isDown } from "../run/faults.ts";
 
 /** A request and its completion. */
 interface Exchange {
@@ -37,7 +37,7 @@ export function checkEcho(history: History): CheckResult {
   const wasDown = ({ node, index }: Op, complete: Op) =>
     node !== undefined &&
     faults.some((fault) =>
-      (isDown(node, fault) || isKeptFromClient(fault.begin, node)) &&
+      (isDown(node, fault) || disruptsClient(fault.begin, node)) &&
       fault.begin.index < complete.index &&
       index < (fault.end?.index ?? Infinity)
     );
@@ -81,14 +81,14 @@ function draftOf(history: History, exchange: Exchange): Draft {
   const isOk = complete.type === "ok";
   const result = isOk
     ? stringifyJson(complete.value ?? null)
-    : errorWords(complete);
-  const shownResult = isOk ? drawn(complete.value ?? null) : result;
+    : describeError(complete);
+  const shownResult = isOk ? displayValue(complete.value ?? null) : result;
   return describedDraft(
     "wrong",
     {
       subject: token(invoke.value),
       steps: [
-        clientStep(invoke, say`sent ${drawn(invoke.value)}`),
+        clientStep(invoke, say`sent ${displayValue(invoke.value)}`),
         clientStep(
           complete,
           say`${isOk ? "received" : "recorded this result:"} ${shownResult}`,
@@ -104,7 +104,7 @@ function draftOf(history: History, exchange: Exchange): Draft {
 }
 
 function describeFailure({ invoke, complete }: Exchange): Description {
-  const request = say`The request to echo ${drawn(invoke.value)}`;
+  const request = say`The request to echo ${displayValue(invoke.value)}`;
   if (isTimeout(complete)) {
     return { headline: say`${request} ended in a timeout` };
   }
@@ -129,7 +129,7 @@ function describeReply(
       sameJson(fields[name], sent)
     );
     return {
-      headline: say`The reply to ${drawn(sent)} has no \`echo\` field`,
+      headline: say`The reply to ${displayValue(sent)} has no \`echo\` field`,
       ...(field !== undefined && {
         cause: {
           type: "wrong-field",
@@ -141,7 +141,9 @@ function describeReply(
     };
   }
   const { echo } = fields;
-  const headline = say`${drawn(sent)} came back as ${drawn(echo)}`;
+  const headline = say`${displayValue(sent)} came back as ${
+    displayValue(echo)
+  }`;
   const fact = observed(complete, echo);
   if (differsOnlyInType(echo, sent)) {
     return { headline, cause: changedTypeCause(echo, [fact]) };

@@ -12,7 +12,7 @@ import { type Cause, type Draft } from "../findings/finding.ts";
 import { say, token } from "../findings/sentence.ts";
 import { describedDraft, stepsOf } from "../findings/build.ts";
 import { reported } from "../findings/stories.ts";
-import { drawn, eventName, times } from "../findings/words.ts";
+import { displayValue, eventName, times } from "../findings/words.ts";
 import { canonicalJson } from "../util/json.ts";
 
 /** The maximum number of occurrences of one ID that a finding lists. */
@@ -85,7 +85,7 @@ function duplicateDraft(
     ...describedDraft(
       "duplicated",
       {
-        headline: say`The ID ${drawn(value)} was generated ${
+        headline: say`The ID ${displayValue(value)} was generated ${
           times(group.length)
         }`,
         subject: token(value),

@@ -15,16 +15,16 @@ import {
   findStep,
   type Place,
   placeIn,
+  planForEditing,
+  planForStarter,
   planOfClaim,
-  planOfOwn,
-  planToMend,
 } from "../run/routes.ts";
 import {
   isSamePlan,
   type Plan,
   programOf,
-  turned,
   type View,
+  withFlags,
 } from "../run/plan.ts";
 import { Cluster } from "./cluster/cluster.tsx";
 import { Command } from "./cluster/command.tsx";
@@ -32,15 +32,15 @@ import { Compare } from "./compare/compare.tsx";
 import { Controls, nextSeed } from "./cluster/controls.tsx";
 import { Frame, type Screen } from "./frame.tsx";
 import { Hunt } from "./hunt/hunt.tsx";
-import { Contents, LessonWords } from "./lesson/lesson.tsx";
-import { ProgramWords } from "./editor/program.tsx";
-import { claimOf, useProgress } from "./lesson/progress.ts";
+import { LessonList, LessonStep } from "./lesson/lesson.tsx";
+import { ProgramPanel } from "./editor/program.tsx";
+import { claimAddress, useProgress } from "./lesson/progress.ts";
 import { Start } from "./start.tsx";
 import { type Lab, useLab } from "./use_lab.ts";
 
 function App({ catalog }: { readonly catalog: Catalog }) {
   const lab = useLab(catalog);
-  const { place, trouble, progress } = lab;
+  const { place, error, progress } = lab;
   const [hasKeys, showKeys] = useState(false);
   useEffect(() => {
     const press = (event: KeyboardEvent) => {
@@ -60,7 +60,7 @@ function App({ catalog }: { readonly catalog: Catalog }) {
             `Running … ${progress.toFixed(1)} s`}
         </span>
       </Frame>
-      {trouble !== "" && <p class="trouble" role="alert">{trouble}</p>}
+      {error !== "" && <p class="trouble" role="alert">{error}</p>}
       {place?.screen === "start"
         ? <Start />
         : place?.screen === "lessons"
@@ -91,7 +91,7 @@ function screenOf(place: Place | undefined): Screen {
     : "lessons";
 }
 
-const Lessons = () => <Contents progress={useProgress()} />;
+const Lessons = () => <LessonList progress={useProgress()} />;
 
 interface PlannedProps {
   readonly lab: Lab;
@@ -173,7 +173,7 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
         : isLesson
         ? <LessonSide lab={lab} catalog={catalog} plan={plan} />
         : (
-          <ProgramWords
+          <ProgramPanel
             programs={lab.programs}
             plan={plan}
             change={change}
@@ -181,8 +181,8 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
             thrown={shown?.outcome?.thrown}
             isRunning={lab.progress !== undefined}
             log={shown?.outcome?.log ?? []}
-            run={lab.again}
-            takeFile={lab.takeFile}
+            run={lab.rerun}
+            takeFile={lab.loadModuleFile}
           />
         )}
       {run && shown
@@ -295,11 +295,11 @@ function LessonSide({ lab, catalog, plan }: PlannedProps) {
   const isCurrent = outcome !== undefined && last !== undefined &&
     isSamePlan(last, plan);
   useEffect(() => {
-    if (isCurrent && shown >= 0) progress.add(claimOf(lesson, shown));
+    if (isCurrent && shown >= 0) progress.add(claimAddress(lesson, shown));
   }, [isCurrent, lesson, shown]);
   if (found === undefined) return null;
   return (
-    <LessonWords
+    <LessonStep
       catalog={catalog}
       found={found}
       shown={shown}
@@ -313,14 +313,15 @@ function LessonSide({ lab, catalog, plan }: PlannedProps) {
       read={() =>
         lab.visit({
           screen: "plan",
-          plan: planToMend(
+          plan: planForEditing(
             found,
             plan,
             isCurrent && outcome.document?.valid === false,
           ),
         })}
-      turn={(flags) => lab.change((plan) => turned(plan, flags))}
-      write={() => lab.visit({ screen: "plan", plan: planOfOwn(found.lesson) })}
+      turn={(flags) => lab.change((plan) => withFlags(plan, flags))}
+      write={() =>
+        lab.visit({ screen: "plan", plan: planForStarter(found.lesson) })}
     />
   );
 }

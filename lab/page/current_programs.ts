@@ -4,7 +4,7 @@
  * @module
  */
 import { useEffect, useState } from "preact/hooks";
-import { changesOf } from "../../viewer/ui/changes.ts";
+import { createPoller } from "../../viewer/ui/changes.ts";
 import { type Catalog } from "../run/catalog.ts";
 
 type Programs = Catalog["programs"];
@@ -17,11 +17,11 @@ export const isInLab =
   document.querySelector<HTMLMetaElement>('meta[name="host"]')?.content ===
     "lab";
 
-export function useProgramsNow(catalog: Catalog): Programs {
+export function useCurrentPrograms(catalog: Catalog): Programs {
   const [programs, setPrograms] = useState(catalog.programs);
   useEffect(() => {
     if (!isInLab) return;
-    const changed = changesOf<Programs>("programs");
+    const changed = createPoller<Programs>("programs");
     let timer: ReturnType<typeof setTimeout> | undefined;
     let isUnmounted = false;
     const poll = async () => {

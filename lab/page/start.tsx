@@ -5,13 +5,13 @@
  */
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { say, token } from "../../checkers/findings/sentence.ts";
-import { Clock } from "../../viewer/playback/controls.tsx";
+import { PlaybackControls } from "../../viewer/playback/controls.tsx";
 import { Player } from "../../viewer/playback/player.ts";
 import { Ring } from "../../viewer/ring/ring.tsx";
-import { Said } from "../../viewer/report/sentence.tsx";
+import { SentenceText } from "../../viewer/report/sentence.tsx";
 import { type Target } from "../../viewer/ring/moment.ts";
 import { LiveCluster } from "../run/live_cluster.ts";
-import { wordsFor } from "../run/live_caption.ts";
+import { liveCaption } from "../run/live_caption.ts";
 import { hasMouse } from "./has_mouse.ts";
 
 /** Virtual ms per real ms. At this speed a message takes about a second. */
@@ -66,7 +66,7 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
     touch(true);
     if (target.kind === "node") live.toggleNode(target.node);
     else if (target.kind === "link") live.toggleLink(target.link);
-    else live.lose(target.message);
+    else live.drop(target.message);
     player.seek(live.now);
   }, [live, player]);
   const deed = useMemo(() => (target: Target) => describeAction(live, target), [
@@ -79,7 +79,7 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
     return time;
   }, [live, player]);
   const click = hasMouse() ? "Click" : "Tap";
-  const { state, title, next, button, mood } = wordsFor(live, click);
+  const { state, title, next, button, mood } = liveCaption(live, click);
   const { latest } = live;
   // Once the link to the lesson has appeared, keep it after the cluster
   // recovers.
@@ -96,7 +96,7 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
               <button
                 type="button"
                 class="do"
-                onClick={() => live.compares = true}
+                onClick={() => live.isGossipOn = true}
               >
                 Turn on gossip
               </button>
@@ -115,7 +115,7 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
         </div>
         <p class="just rest">
           {latest && (
-            <Said
+            <SentenceText
               text={say`${latest.node} just received ${
                 token(latest.value)
               } and is sending it to its peers.`}
@@ -145,14 +145,14 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
           now={now}
           watch={player.watch.bind(player)}
           label={`Five nodes and the messages between them. ${title}.`}
-          deed={deed}
+          describeClick={deed}
           act={act}
           invite={isTouched
             ? undefined
             : { node: "n1", says: `${click.toLowerCase()} me` }}
           mood={mood}
         />
-        <Clock shape={live.shape()} player={player} step={step} />
+        <PlaybackControls shape={live.shape()} player={player} step={step} />
         <p class="terms">
           The ring around a node shows its values.{" "}
           <span class="part all">Green: on every node.</span>{" "}

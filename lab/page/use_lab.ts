@@ -14,7 +14,7 @@ import { messageOf } from "../../lib/errors.ts";
 import { Player } from "../../viewer/playback/player.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Catalog } from "../run/catalog.ts";
-import { type Deed } from "../run/fault_actions.ts";
+import { type FaultAction } from "../run/fault_actions.ts";
 import { Hunter } from "../run/failure_search.ts";
 import { firstPlan, momentOfLesson, type Place } from "../run/routes.ts";
 import { type Plan, planFor, programOf, runOf, withStep } from "../run/plan.ts";
@@ -25,9 +25,9 @@ import {
   type ProgramSource,
 } from "../run/protocol.ts";
 import { withProgram } from "../run/program_defaults.ts";
-import { moduleIn, useDroppedFile } from "./editor/module_file.tsx";
+import { compileModuleFile, useDroppedFile } from "./editor/module_file.tsx";
 import { play } from "./cluster/play.ts";
-import { useProgramsNow } from "./current_programs.ts";
+import { useCurrentPrograms } from "./current_programs.ts";
 import { useAddress } from "./use_address.ts";
 import { JobCancelled, JobFailed, Runner } from "./worker.ts";
 import { WorkerPool } from "./hunt/worker_pool.ts";
@@ -59,7 +59,7 @@ export interface Lab {
   /** The current place, which is undefined until the URL has been parsed. */
   readonly place: Place | undefined;
   /** The error from reading the URL or a file, or an empty string. */
-  readonly trouble: string;
+  readonly error: string;
   readonly shown: Shown | undefined;
   /** The virtual time that the run in progress has reached, in seconds. */
   readonly progress: number | undefined;
@@ -76,7 +76,7 @@ export interface Lab {
   /** Navigates to a plan and pauses it at `time`, in ms. */
   visitAt(plan: Plan, time: number | undefined): void;
   /** Injects a fault at the playhead. */
-  act(deed: Deed): void;
+  act(deed: FaultAction): void;
   /**
    * Opens a run that a hunt found. If `from` is given, it must still be the
    * current plan.
@@ -84,9 +84,9 @@ export interface Lab {
   openFound(run: SimulatedRun, from?: Plan): void;
   sourceOf(plan: Plan): ProgramSource;
   /** Loads a WebAssembly file as the node program. */
-  takeFile(file: File): void;
+  loadModuleFile(file: File): void;
   /** Reruns the current plan. */
-  again(): void;
+  rerun(): void;
 }
 
 export function useLab(catalog: Catalog): Lab {
@@ -96,7 +96,7 @@ export function useLab(catalog: Catalog): Lab {
   const [progress, setProgress] = useState<number>();
   const [moment, setMoment] = useState<{ readonly time: number }>();
   const player = useMemo(() => new Player(), []);
-  const programs = useProgramsNow(catalog);
+  const programs = useCurrentPrograms(catalog);
   const runner = useMemo(() => new Runner(), []);
   useEffect(() => {
     const timer = setTimeout(() => runner.warm(), WARM_UP);
@@ -197,7 +197,7 @@ export function useLab(catalog: Catalog): Lab {
   }, []);
   const takeFile = useCallback(async (file: File) => {
     try {
-      const module = await moduleIn(file);
+      const module = await compileModuleFile(file);
       setCompiled((before) => ({ ...before, [file.name]: module }));
       const plan = last.current ?? firstPlan("play");
       const run = withProgram(plan.run, { path: file.name, text: "" });
@@ -210,7 +210,7 @@ export function useLab(catalog: Catalog): Lab {
   useDroppedFile(takeFile);
   return {
     place,
-    trouble,
+    error: trouble,
     shown,
     progress,
     player,
@@ -220,7 +220,7 @@ export function useLab(catalog: Catalog): Lab {
     change,
     visit,
     sourceOf,
-    takeFile,
+    loadModuleFile: takeFile,
     visitAt: useCallback((to, time) => {
       next.current = time;
       visit({ screen: "plan", plan: to });
@@ -237,7 +237,7 @@ export function useLab(catalog: Catalog): Lab {
           : plan
       );
     }, [change]),
-    again: useCallback(() => {
+    rerun: useCallback(() => {
       if (last.current) perform(last.current);
     }, [perform]),
   };

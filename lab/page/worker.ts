@@ -22,7 +22,7 @@ export class JobFailed extends Error {
     /**
      * Whether the failure is specific to this seed, as with a run that hangs.
      */
-    readonly isOfSeed = false,
+    readonly isSeedSpecific = false,
   ) {
     super(failure.message);
   }
@@ -35,7 +35,7 @@ export class JobCancelled extends Error {
 
 export interface WorkerOptions {
   /** The inactivity timeout, in ms. @default 4000 */
-  readonly patience?: number;
+  readonly timeout?: number;
   /** Called with the virtual time that the run has reached, in ms. */
   readonly progressed?: (time: number) => void;
 }
@@ -172,8 +172,8 @@ export class Runner {
     clearTimeout(this.#timer);
     // The worker's startup time does not count toward the timeout.
     if (!this.#isReady) return;
-    const { patience = TIMEOUT } = this.#current?.options ?? {};
-    this.#timer = setTimeout(() => this.#onTimeout(patience), patience);
+    const { timeout: timeout = TIMEOUT } = this.#current?.options ?? {};
+    this.#timer = setTimeout(() => this.#onTimeout(timeout), timeout);
   }
 
   #onTimeout(timeout: number): void {
@@ -181,7 +181,7 @@ export class Runner {
     if (current === undefined) return;
     this.#stop();
     const { job, time, last, options } = current;
-    if (job.tellFrom !== undefined) {
+    if (job.reportDeliveriesFrom !== undefined) {
       return this.#settle(({ reject }) =>
         reject(new JobFailed({ message: timeoutMessage(timeout, last) }, true))
       );
@@ -189,10 +189,11 @@ export class Runner {
     // Runs are deterministic, so repeat this run to find where it hangs. This
     // time the worker reports every delivery after its last progress report.
     this.#current = undefined;
-    this.run({ ...job, want: undefined, tellFrom: time }, options).then(
-      current.resolve,
-      current.reject,
-    );
+    this.run({ ...job, want: undefined, reportDeliveriesFrom: time }, options)
+      .then(
+        current.resolve,
+        current.reject,
+      );
   }
 }
 

@@ -17,7 +17,7 @@ import { Search, type SearchOptions } from "./search.ts";
 import { type Shrinking } from "./shrinking.ts";
 
 /** A pool that runs seeds in parallel, such as {@linkcode WorkerPool}. */
-export interface Runs extends Seeds {
+export interface SeedRunnerPool extends Seeds {
   /** The number of seeds that run concurrently. */
   readonly size: number;
   /**
@@ -37,13 +37,13 @@ export class Hunter {
   chosen: number | undefined;
   /** The state of the latest attempt to shrink a run. */
   shrinking: Shrinking | undefined;
-  #searchPool: Runs | undefined;
-  #shrinkPool: Runs | undefined;
+  #searchPool: SeedRunnerPool | undefined;
+  #shrinkPool: SeedRunnerPool | undefined;
   readonly #watchers = new Set<() => void>();
 
   /** @param now returns the real time, in ms */
   constructor(
-    private readonly runsOf: (source: ProgramSource) => Runs,
+    private readonly runsOf: (source: ProgramSource) => SeedRunnerPool,
     private readonly now = () => performance.now(),
   ) {}
 
@@ -84,7 +84,7 @@ export class Hunter {
       await Promise.all(Array.from({ length: runs.size }, lane));
     } catch (error) {
       // Errors are expected after the search has been stopped.
-      if (!search.isOver) search.trouble = messageOf(error);
+      if (!search.isOver) search.error = messageOf(error);
     }
     search.isOver = true;
     search.running.clear();
@@ -140,7 +140,7 @@ export class Hunter {
       const verdict = await runs.run({ run: from });
       if (verdict.valid === true) {
         const trouble = "This run now passes, so there is nothing to shrink.";
-        publish({ isOver: true, trouble });
+        publish({ isOver: true, error: trouble });
         return undefined;
       }
       found.push({ run: from, verdict });
@@ -155,7 +155,7 @@ export class Hunter {
       publish({ isOver: true, hash: shortHash(last) });
       return this.#shrinkPool === runs ? smallest : undefined;
     } catch (error) {
-      publish({ isOver: true, trouble: messageOf(error) });
+      publish({ isOver: true, error: messageOf(error) });
       return undefined;
     } finally {
       runs.close();

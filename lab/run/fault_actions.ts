@@ -11,14 +11,14 @@ import { linkKey, States } from "../../viewer/ring/state.ts";
 import { type FaultStep } from "../../workbench/cluster/nemeses/fault_script.ts";
 
 /** A fault step without its time. */
-export type Deed = FaultStep extends infer S
+export type FaultAction = FaultStep extends infer S
   ? S extends FaultStep ? Omit<S, "at"> : never
   : never;
 
 /** An available action and its label. */
 export interface Offer {
-  readonly says: string;
-  readonly deed: Deed;
+  readonly label: string;
+  readonly action: FaultAction;
 }
 
 /** The size of a clock jump and of a message delay, in ms. */
@@ -27,7 +27,7 @@ const [JUMP, DELAY] = [1000, 500];
 /**
  * Returns the actions available for a target at a given time. The first action is the default, which a click performs.
  */
-export function offersOf(
+export function availableActions(
   run: RunDocument,
   time: number,
   target: Target,
@@ -37,30 +37,33 @@ export function offersOf(
     const { link } = target;
     const [a, b] = link;
     return cuts.get(linkKey(a, b))?.byHand
-      ? [{ says: `heal ${a} – ${b}`, deed: { do: "heal", link } }]
-      : [{ says: `cut ${a} – ${b}`, deed: { do: "cut", link } }];
+      ? [{ label: `heal ${a} – ${b}`, action: { do: "heal", link } }]
+      : [{ label: `cut ${a} – ${b}`, action: { do: "cut", link } }];
   }
   if (target.kind === "message") return offersOfMessage(run, target.message);
   const { node } = target;
   const { is = "up" } = nodes.get(node) ?? {};
   if (is === "down") {
-    return [{ says: `restart ${node}`, deed: { do: "start", node } }];
+    return [{ label: `restart ${node}`, action: { do: "start", node } }];
   }
-  const kill: Offer = { says: `kill ${node}`, deed: { do: "kill", node } };
+  const kill: Offer = { label: `kill ${node}`, action: { do: "kill", node } };
   const resume: Offer = {
-    says: `resume ${node}`,
-    deed: { do: "resume", node },
+    label: `resume ${node}`,
+    action: { do: "resume", node },
   };
-  const pause: Offer = { says: `pause ${node}`, deed: { do: "pause", node } };
+  const pause: Offer = {
+    label: `pause ${node}`,
+    action: { do: "pause", node },
+  };
   return [
     ...is === "paused" ? [resume, kill] : [kill, pause],
     {
-      says: `set its clock ${JUMP / 1000} s forward`,
-      deed: { do: "skew", node, by: JUMP },
+      label: `set its clock ${JUMP / 1000} s forward`,
+      action: { do: "skew", node, by: JUMP },
     },
     {
-      says: `set its clock ${JUMP / 1000} s back`,
-      deed: { do: "skew", node, by: -JUMP },
+      label: `set its clock ${JUMP / 1000} s back`,
+      action: { do: "skew", node, by: -JUMP },
     },
   ];
 }
@@ -74,7 +77,7 @@ export const menuOf = (
   time: number,
   target: Target,
 ): Offer[] => [
-  ...offersOf(run, time, target),
+  ...availableActions(run, time, target),
   ...target.kind === "link" ? offersOnLink(run, time, target.link) : [],
 ];
 
@@ -88,9 +91,9 @@ function offersOnLink(
   ) => lost === undefined && link.includes(from) && link.includes(to));
   if (message === undefined) return [];
   const { id, to, token = "message" } = message;
-  return offersOfMessage(run, id).map(({ says, deed }) => ({
-    says: `${token} to ${to}: ${says}`,
-    deed,
+  return offersOfMessage(run, id).map(({ label, action }) => ({
+    label: `${token} to ${to}: ${label}`,
+    action,
   }));
 }
 
@@ -101,19 +104,19 @@ function offersOfMessage({ messages }: RunDocument, at: number): Offer[] {
   const { names, from, to } = messages;
   const isOfClient = [from, to].some((column) => isClient(names[column[at]]));
   return [
-    { says: "drop it", deed: { do: "drop", message } },
+    { label: "drop it", action: { do: "drop", message } },
     {
-      says: `delay it by ${DELAY} ms`,
-      deed: { do: "delay", message, by: DELAY },
+      label: `delay it by ${DELAY} ms`,
+      action: { do: "delay", message, by: DELAY },
     },
     ...isOfClient ? [] : [
-      { says: "duplicate it", deed: { do: "duplicate", message } } as const,
+      { label: "duplicate it", action: { do: "duplicate", message } } as const,
     ],
   ];
 }
 
 /** Describes a fault step in the past tense, such as `killed n4`. */
-export function told(step: FaultStep): string {
+export function describeFaultStep(step: FaultStep): string {
   switch (step.do) {
     case "kill":
       return `killed ${step.node}`;

@@ -8,7 +8,7 @@
  * Splits a page at the position of its list of runs. The list follows the last
  * code sample of the introduction, or the whole introduction if it has none.
  */
-export function partedAtTrials(html: string): readonly [string, string] {
+export function splitAtRunList(html: string): readonly [string, string] {
   const [introduction] = html.split("<h2", 1);
   const program = introduction.lastIndexOf('<pre class="program">');
   const at = program >= 0
@@ -22,17 +22,20 @@ export function partedAtTrials(html: string): readonly [string, string] {
  *
  * @param claim the claim's zero-based index
  */
-export function momentTold(html: string, claim: number): number | undefined {
+export function firstMentionedTime(
+  html: string,
+  claim: number,
+): number | undefined {
   const [, time] =
     new RegExp(`href="#at=([\\d.]+)&amp;claim=${claim + 1}"`).exec(html) ?? [];
-  return time === undefined ? undefined : momentOf(time);
+  return time === undefined ? undefined : parseRoundedTime(time);
 }
 
 /**
  * Converts a rounded time in seconds to the latest time in ms that rounds to it,
  * so that an event described as "at 4.31 s" has already happened.
  */
-export function momentOf(seconds: string): number {
+export function parseRoundedTime(seconds: string): number {
   const { length } = seconds.split(".")[1] ?? "";
   const half = 500 / 10 ** length;
   return Number(seconds) * 1000 + half * 0.99;

@@ -11,7 +11,7 @@ import {
 } from "../../checkers/findings/sentence.ts";
 import { type LiveCluster } from "./live_cluster.ts";
 
-export interface LiveWords {
+export interface LiveCaption {
   /** The condition of the cluster that the caption describes. */
   readonly state:
     | "healthy"
@@ -39,8 +39,8 @@ const toText = (sentence: Sentence): string => plain(sentence);
  * *
  * * @param click `Click`, or `Tap` on a device without a mouse
  */
-export function wordsFor(live: LiveCluster, click: string): LiveWords {
-  const { down, cuts, lacking, compares } = live;
+export function liveCaption(live: LiveCluster, click: string): LiveCaption {
+  const { down, cuts, lacking, isGossipOn } = live;
   const [[node, count] = ["", 0]] = lacking;
   const sum = lacking.reduce((sum, [, count]) => sum + count, 0);
   const mood = sum > 0 ? "bad" : undefined;
@@ -65,7 +65,7 @@ export function wordsFor(live: LiveCluster, click: string): LiveWords {
     };
   }
   const values = counted(sum, "value");
-  if (sum > 0 && compares) {
+  if (sum > 0 && isGossipOn) {
     return {
       state: "catching-up",
       title: `${node} is asking its peers for the values it missed`,
@@ -86,7 +86,7 @@ export function wordsFor(live: LiveCluster, click: string): LiveWords {
       mood,
     };
   }
-  if (compares) {
+  if (isGossipOn) {
     return {
       state: "converged",
       title: "Every node has caught up through gossip",

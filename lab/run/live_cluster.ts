@@ -12,7 +12,7 @@ import {
   type NodeNow,
   type Slot,
 } from "../../viewer/ring/moment.ts";
-import { type Shape, type Trouble } from "../../viewer/playback/shape.ts";
+import { type FaultRange, type Shape } from "../../viewer/playback/shape.ts";
 import { type JournalEvent } from "../../workbench/cluster/network/journal.ts";
 import { type Random } from "../../workbench/cluster/clock/random.ts";
 import { TestCluster } from "../../workbench/testing.ts";
@@ -93,7 +93,7 @@ export class LiveCluster {
    * Whether nodes exchange digests. While this is false, all digests are
    * dropped.
    */
-  compares = false;
+  isGossipOn = false;
 
   constructor() {
     this.#cluster = new TestCluster(compareNotes, {
@@ -105,7 +105,7 @@ export class LiveCluster {
     });
     this.#random = this.#cluster.random.fork("clients");
     this.#cluster.isLost = (_src, _dest, { type }) =>
-      type === "digest" && !this.compares;
+      type === "digest" && !this.isGossipOn;
   }
 
   /** The virtual time since the cluster started. */
@@ -191,12 +191,12 @@ export class LiveCluster {
   }
 
   /** Drops a message that is in flight. */
-  lose(id: number): void {
-    this.#cluster.network.touch({
+  drop(id: number): void {
+    this.#cluster.network.injectMessageFault({
       message: id,
       act: "drop",
       done: () => {},
-      inVain: () => {},
+      skipped: () => {},
     });
   }
 
@@ -223,10 +223,10 @@ export class LiveCluster {
     const [, last] = this.#steps.at(-1) ?? [0, 0];
     return {
       caption: "Values missing from running nodes",
-      brief: "Values missing",
+      shortCaption: "Values missing",
       steps: this.#steps,
       mood: last === 0 ? "good" : "bad",
-      trouble: this.#faultPeriods.map((period): Trouble => ({
+      faults: this.#faultPeriods.map((period): FaultRange => ({
         start: Math.max(start, period.start),
         end: period.end ?? this.now,
         byHand: true,
@@ -290,7 +290,7 @@ export class LiveCluster {
     for (const { id, from, to, sent, lost } of this.#flights.values()) {
       const isCut = this.#cuts.has([from, to].toSorted().join());
       if (isCut && lost === undefined && this.now >= sent + LATENCY / 2) {
-        this.lose(id);
+        this.drop(id);
       }
     }
   }
@@ -364,7 +364,7 @@ export class LiveCluster {
       flight.values.includes(value)
     );
     // Gossip cannot recover a value that every node has lost.
-    const isGone = this.compares && known.size === 0;
+    const isGone = this.isGossipOn && known.size === 0;
     // Allow a short time for the first node to send the value to its peers.
     return isInFlight || isGone || this.now < soon ? "none" : "lacks";
   }

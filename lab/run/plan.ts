@@ -4,16 +4,16 @@
  * @module
  */
 import { relative } from "pathe";
-import { type Claim, type Step, wordsOf } from "../../lessons/lesson.ts";
+import { type Claim, claimArguments, type Step } from "../../lessons/lesson.ts";
 import { parseRun, wordsFor } from "../../workbench/run/run_flags.ts";
 import {
   type FaultStep,
   formatFaultScript,
   parseFaultScript,
 } from "../../workbench/cluster/nemeses/fault_script.ts";
-import { through } from "../../viewer/run/streams.ts";
+import { pipeBytes } from "../../viewer/run/streams.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
-import { isSame } from "./search.ts";
+import { isSameRun } from "./search.ts";
 
 /** A run with the user's edits and manual faults. */
 export interface Plan {
@@ -59,7 +59,7 @@ export const planFor = (plan: Plan, run: SimulatedRun): Plan => ({
  * faults.
  */
 export const isSamePlan = (a: Plan, b: Plan): boolean =>
-  isSame(runOf(a), runOf(b)) &&
+  isSameRun(runOf(a), runOf(b)) &&
   JSON.stringify(a.edits) === JSON.stringify(b.edits);
 
 /** Returns a copy of the plan with an additional manual fault. */
@@ -83,8 +83,12 @@ export const planOf = (words: readonly string[]): Plan => ({
 });
 
 /** Creates the plan that demonstrates a lesson's claim. */
-export const ofClaim = (step: Step, claim: Claim, lesson?: string): Plan => ({
-  ...planOf(wordsOf(step, claim)),
+export const planForClaim = (
+  step: Step,
+  claim: Claim,
+  lesson?: string,
+): Plan => ({
+  ...planOf(claimArguments(step, claim)),
   lesson,
 });
 
@@ -93,7 +97,7 @@ export const ofClaim = (step: Step, claim: Claim, lesson?: string): Plan => ({
  *
  * @throws {UsageError} if a flag or value is invalid
  */
-export function turned(plan: Plan, flags: URLSearchParams): Plan {
+export function withFlags(plan: Plan, flags: URLSearchParams): Plan {
   const words = wordsFor(plan.run);
   const end = words.indexOf("--");
   const [current, rest] = end < 0
@@ -161,7 +165,7 @@ function editsIn(value: unknown): Record<string, string> {
 }
 
 async function deflated(text: string): Promise<string> {
-  const bytes = await through(
+  const bytes = await pipeBytes(
     new CompressionStream("deflate"),
     new TextEncoder().encode(text),
   );
@@ -176,7 +180,7 @@ async function deflated(text: string): Promise<string> {
 async function inflated(text: string): Promise<string> {
   try {
     const binary = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
-    const bytes = await through(
+    const bytes = await pipeBytes(
       new DecompressionStream("deflate"),
       Uint8Array.from(binary, (character) => character.charCodeAt(0)),
     );

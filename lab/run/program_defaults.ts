@@ -6,7 +6,7 @@
 import { resolve } from "pathe";
 import { camel } from "../../checkers/util/flags.ts";
 import { lessons } from "../../lessons/lessons.ts";
-import { wordsOf } from "../../lessons/lesson.ts";
+import { claimArguments } from "../../lessons/lesson.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { parseRun } from "../../workbench/run/run_flags.ts";
 import { knownWorkload } from "../../workbench/workloads/by_name.ts";
@@ -19,7 +19,7 @@ import { programOf } from "./plan.ts";
 /**
  * A program's path, relative to the project root, and its current source code.
  */
-export interface Written {
+export interface ProgramFile {
   readonly path: string;
   readonly text: string;
 }
@@ -28,12 +28,12 @@ export interface Written {
  * Returns the workload that a program serves, according to its source or its
  * lesson.
  */
-export function workloadOf({ path, text }: Written): string | undefined {
+export function workloadOf({ path, text }: ProgramFile): string | undefined {
   const [, served = ""] = /\bserve\(\s*["'`]([\w-]+)["'`]/.exec(text) ?? [];
   if (knownWorkload(served) !== undefined) return served;
   const step = lessons.flatMap(({ steps }) => steps)
     .find(({ program }) => program === path);
-  return step && parseRun(wordsOf(step, step.claims[0])).workload;
+  return step && parseRun(claimArguments(step, step.claims[0])).workload;
 }
 
 /** Switches a run to another workload, with that workload's default flags. */
@@ -73,7 +73,10 @@ export function withFaults(
  * Switches a run to another program and its workload, and clears the program's
  * arguments.
  */
-export function withProgram(run: SimulatedRun, program: Written): SimulatedRun {
+export function withProgram(
+  run: SimulatedRun,
+  program: ProgramFile,
+): SimulatedRun {
   const workload = workloadOf(program) ?? run.workload;
   const same = workload === run.workload ? run : withWorkload(run, workload);
   return { ...same, program: resolve(program.path), args: [] };

@@ -33,7 +33,7 @@ export interface Job {
    * The virtual time, in ms, from which the worker reports each delivery in
    * advance.
    */
-  readonly tellFrom?: number;
+  readonly reportDeliveriesFrom?: number;
 }
 
 /** A message from the page to a worker. */
@@ -88,7 +88,7 @@ export type Answer =
    */
   | { readonly id: number; readonly kind: "judging"; readonly time: number }
   /**
-   * A message is about to be delivered to a node. See {@linkcode Job.tellFrom}.
+   * A message is about to be delivered to a node. See {@linkcode Job.reportDeliveriesFrom}.
    */
   | {
     readonly id: number;

@@ -12,7 +12,11 @@ import { dirname, join, relative } from "pathe";
  * @param from the current path, relative to the project root
  * @param to the new path
  */
-export function moved(text: string, from: string, to: string): string {
+export function relocateImports(
+  text: string,
+  from: string,
+  to: string,
+): string {
   return text.replaceAll(
     // Match up to the statement's first quote, which always opens the
     // specifier.

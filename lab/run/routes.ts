@@ -10,12 +10,12 @@ import {
   runArguments,
 } from "../../workbench/workloads/challenges.ts";
 import { type Catalog } from "./catalog.ts";
-import { momentTold } from "./lesson_text.ts";
+import { firstMentionedTime } from "./lesson_text.ts";
 import {
   addressOf,
   isSamePlan,
-  ofClaim,
   type Plan,
+  planForClaim,
   planIn,
   planOf,
   type View,
@@ -27,7 +27,7 @@ export type Place =
   | { readonly screen: "plan"; readonly plan: Plan };
 
 /** A lesson step, found by an address such as `broadcast/1_tell_all`. */
-export interface Found {
+export interface FoundStep {
   readonly lesson: Lesson;
   readonly step: Step;
   /** The step's index in its lesson. */
@@ -38,7 +38,7 @@ export interface Found {
  * Looks up a lesson step. An address without a step names the lesson's first
  * step.
  */
-export function findStep(address: string): Found | undefined {
+export function findStep(address: string): FoundStep | undefined {
   const [id, name] = address.split("/");
   const lesson = lessons.find((lesson) => lesson.id === id);
   const at = lesson?.steps.findIndex((step) =>
@@ -104,14 +104,14 @@ export async function placeIn(hash: string, before?: Plan): Promise<Place> {
 }
 
 /** Returns the plan that demonstrates a claim next to its lesson's text. */
-export const planOfClaim = ({ lesson, step }: Found, claim: Claim): Plan =>
-  ofClaim(step, claim, addressOfStep(lesson, step));
+export const planOfClaim = ({ lesson, step }: FoundStep, claim: Claim): Plan =>
+  planForClaim(step, claim, addressOfStep(lesson, step));
 
 /**
  * Returns the plan for editing a lesson's program. Unless the current run already fails, it switches to the first trial that fails, so that the learner has a bug to fix.
  */
-export function planToMend(
-  found: Found,
+export function planForEditing(
+  found: FoundStep,
   plan: Plan,
   hasFailed: boolean,
 ): Plan {
@@ -131,13 +131,13 @@ const VISIBLE_LATENCY = 20;
 /**
  * Returns the plan that runs a lesson's starter program under its challenge.
  */
-export function planOfOwn({ own }: Lesson): Plan {
-  const challenge = challenges.find(({ id }) => id === own.challenge);
-  if (challenge === undefined) throw new TypeError(`no ${own.challenge}`);
+export function planForStarter({ exercise }: Lesson): Plan {
+  const challenge = challenges.find(({ id }) => id === exercise.challenge);
+  if (challenge === undefined) throw new TypeError(`no ${exercise.challenge}`);
   const { run, ...plan } = planOf([
     ...runArguments(challenge, "short"),
     "--program",
-    own.program,
+    exercise.program,
     "--seed",
     "mine",
   ]);
@@ -165,7 +165,7 @@ export function momentOfLesson(
 ): number | undefined {
   const claim = claimShown(plan);
   const found = claim < 0 ? undefined : findStep(plan.lesson ?? "");
-  return found && momentTold(pages[found.step.text] ?? "", claim);
+  return found && firstMentionedTime(pages[found.step.text] ?? "", claim);
 }
 
 /**

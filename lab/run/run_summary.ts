@@ -7,7 +7,10 @@ import { counted } from "../../checkers/findings/words.ts";
 import { list, plain } from "../../checkers/findings/sentence.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
 import { lostValues } from "../../viewer/causes/about.ts";
-import { mishapsOf, verdictOf } from "../../viewer/report/summary.ts";
+import {
+  describeConstantFaults,
+  verdictOf,
+} from "../../viewer/report/summary.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 
 /** Returns the number of lost values, or else the headline of the first finding. */
@@ -29,11 +32,13 @@ export const spanOf = (run: RunDocument): string =>
     : "In the whole run";
 
 /** Describes the load, such as `5 nodes, 10 requests per second`. */
-export const loadOf = ({ nodeIds, rate }: SimulatedRun): string =>
+export const describeLoad = ({ nodeIds, rate }: SimulatedRun): string =>
   `${counted(nodeIds.length, "node")}, ${counted(rate, "request")} per second`;
 
 /** Describes the latency, such as `20 ms latency`. */
-export const distanceOf = ({ latency, latencyDist }: SimulatedRun): string =>
+export const describeLatency = (
+  { latency, latencyDist }: SimulatedRun,
+): string =>
   latency === 0
     ? "no latency"
     : `${latency} ms ${latencyDist === "constant" ? "" : "mean "}latency`;
@@ -47,7 +52,7 @@ const faults: Readonly<Record<string, string>> = {
 };
 
 /** Describes fault kinds, such as `network partitions, node pauses`. */
-export const troubleIn = (nemesis: readonly string[]): string =>
+export const describeFaultKinds = (nemesis: readonly string[]): string =>
   nemesis.map((kind) => faults[kind] ?? kind).join(", ");
 
 /**
@@ -65,7 +70,7 @@ const unseen: Readonly<Record<string, readonly [f: RegExp, says: string]>> = {
 /**
  * Returns a note such as `No partition occurred in this run` if requested faults never occurred, because a passing verdict then proves nothing about them. Returns `undefined` if all of them occurred or the run did not pass.
  */
-export function troubleMissing(
+export function missingFaultsNote(
   { nemesis }: SimulatedRun,
   { valid, faults }: Pick<RunDocument, "valid" | "faults">,
 ): string | undefined {
@@ -87,8 +92,8 @@ export function troubleMissing(
 export function troubleOf(run: SimulatedRun): string {
   const { nemesis } = run;
   const parts = [
-    ...nemesis.length > 0 ? [troubleIn(nemesis)] : [],
-    ...mishapsOf(run),
+    ...nemesis.length > 0 ? [describeFaultKinds(nemesis)] : [],
+    ...describeConstantFaults(run),
   ];
   return parts.length === 0 ? "no faults" : parts.join(", ");
 }

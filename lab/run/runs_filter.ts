@@ -21,7 +21,7 @@ export function kindOf({ state, valid }: ListedRun): Kind {
   return valid === true ? "valid" : valid === false ? "invalid" : "unknown";
 }
 
-export interface Search {
+export interface RunFilter {
   /** Space-separated words, each of which must occur in the run's details. */
   readonly text: string;
   readonly kind: Kind | "all";
@@ -29,9 +29,9 @@ export interface Search {
 }
 
 /** Returns the runs that match a filter, in their original order. */
-export function shown(
+export function filterRuns(
   runs: readonly ListedRun[],
-  { text, kind, workload }: Search,
+  { text, kind, workload }: RunFilter,
 ): ListedRun[] {
   const words = text.toLowerCase().split(/\s+/).filter((word) => word !== "");
   return runs.filter((run) => {

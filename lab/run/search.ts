@@ -39,7 +39,7 @@ export class Search {
   /** The elapsed time, in ms. */
   took = 0;
   /** The error that prevents every seed from running, or an empty string. */
-  trouble = "";
+  error = "";
   #next = 0;
 
   constructor(private readonly options: SearchOptions) {
@@ -62,12 +62,12 @@ export class Search {
   }
 
   /** Returns the index of a run, if it belongs to this search. */
-  placeOf(run: SimulatedRun): number | undefined {
+  indexOf(run: SimulatedRun): number | undefined {
     const base = `${this.run.seed}/`;
     if (!run.seed.startsWith(base)) return undefined;
     const at = Number(run.seed.slice(base.length)) - 1;
     const isIndex = Number.isInteger(at) && at >= 0 && at < this.count;
-    return isIndex && isSame(run, this.seedOf(at)) ? at : undefined;
+    return isIndex && isSameRun(run, this.seedOf(at)) ? at : undefined;
   }
 
   /**
@@ -104,7 +104,7 @@ export class Search {
  * Returns whether two runs have identical settings, and thus identical
  * journals.
  */
-export const isSame = (a: SimulatedRun, b: SimulatedRun): boolean =>
+export const isSameRun = (a: SimulatedRun, b: SimulatedRun): boolean =>
   JSON.stringify(Object.entries(a).toSorted()) ===
     JSON.stringify(Object.entries(b).toSorted());
 
@@ -117,7 +117,7 @@ function insert(list: number[], n: number): void {
 }
 
 /** Returns a short label for a verdict, such as `passed` or `lost, stale`. */
-export const wordOf = ({ valid, kinds }: Verdict): string =>
+export const verdictLabel = ({ valid, kinds }: Verdict): string =>
   valid === true
     ? "passed"
     : kinds.join(", ") || (valid === false ? "failed" : "unknown");

@@ -22,7 +22,7 @@ export interface Shrinking {
   /** The journal hash of the smallest run, set when shrinking finishes. */
   readonly hash?: string;
   /** The reason that the run could not be shrunk. */
-  readonly trouble?: string;
+  readonly error?: string;
 }
 
 /** The size of a run. */
@@ -48,7 +48,7 @@ export function sizeOf({ run, verdict }: Failure): Size {
   };
 }
 
-export function sizeInWords(failure: Failure): string {
+export function formatSize(failure: Failure): string {
   const { nodes, time, operations, faults, steps } = sizeOf(failure);
   return [
     counted(nodes, "node"),
@@ -60,7 +60,7 @@ export function sizeInWords(failure: Failure): string {
 }
 
 /** Describes what shrank, such as `5 nodes became 2, 10 s became 0.3 s`. */
-export function madeSmaller(before: Failure, after: Failure): string {
+export function describeReduction(before: Failure, after: Failure): string {
   const [was, is] = [sizeOf(before), sizeOf(after)];
   const counts: readonly (readonly [number, number, string])[] = [
     [was.nodes, is.nodes, "nodes"],
@@ -77,7 +77,10 @@ export function madeSmaller(before: Failure, after: Failure): string {
 }
 
 /** Describes what one shrinking step removed. */
-export function changeOf(before: SimulatedRun, after: SimulatedRun): string {
+export function describeShrinkStep(
+  before: SimulatedRun,
+  after: SimulatedRun,
+): string {
   const gone = before.nemesis.filter((kind) => !after.nemesis.includes(kind));
   const differs = (key: keyof SimulatedRun) =>
     JSON.stringify(before[key]) !== JSON.stringify(after[key]);

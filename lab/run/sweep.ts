@@ -5,12 +5,12 @@
  */
 import { median, type Validity } from "../../checkers/result.ts";
 import { type Measured } from "../../workbench/store/figures.ts";
-import { numbered } from "../../workbench/run/run_flags.ts";
+import { numberedNodeIds } from "../../workbench/run/run_flags.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Verdict } from "../../workbench/search/verdict.ts";
 
 /** A setting that can be swept. */
-export interface Dial {
+export interface SweepSetting {
   readonly name: string;
   /** The default values, separated by commas. */
   readonly values: string;
@@ -28,11 +28,11 @@ export function withNodes(
   count: number,
 ): Pick<SimulatedRun, "nodeIds" | "concurrency"> {
   const each = Math.max(1, Math.round(concurrency / nodeIds.length));
-  return { nodeIds: numbered(count), concurrency: each * count };
+  return { nodeIds: numberedNodeIds(count), concurrency: each * count };
 }
 
 /** Creates a setting that is passed to the program as an argument. */
-const argument = (flag: string, values: string): Dial => ({
+const argument = (flag: string, values: string): SweepSetting => ({
   name: `the program's ${flag}`,
   values,
   option: flag.slice("--".length),
@@ -45,7 +45,7 @@ const argument = (flag: string, values: string): Dial => ({
   },
 });
 
-export const dials: readonly Dial[] = [
+export const sweepSettings: readonly SweepSetting[] = [
   argument("--max-wait", "0, 115, 200, 300, 500, 800, 1300"),
   {
     name: "latency (ms)",
@@ -73,8 +73,8 @@ export const dials: readonly Dial[] = [
  * Returns the settings that apply to a program, judging by the options that its
  * source mentions.
  */
-export const dialsFor = (text: string): Dial[] =>
-  dials.filter(({ option = "" }) => text.includes(option));
+export const sweepSettingsFor = (text: string): SweepSetting[] =>
+  sweepSettings.filter(({ option = "" }) => text.includes(option));
 
 /** The results for one value. Each figure is the median over several seeds. */
 export interface Point {
@@ -114,7 +114,7 @@ export function valuesIn(text: string): number[] {
  */
 export async function* sweep(
   run: SimulatedRun,
-  dial: Dial,
+  dial: SweepSetting,
   values: string,
   measure: (run: SimulatedRun) => Promise<{
     readonly verdict: Verdict;

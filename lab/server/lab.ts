@@ -15,7 +15,7 @@ import { bundle, isBundled } from "../../workbench/store/bundle.ts";
 import { authorOf } from "../../workbench/store/run_folder.ts";
 import { openInBrowser } from "./browser.ts";
 import { listen, type Listening } from "./listen.ts";
-import { type Handler, labOf } from "./server.ts";
+import { createLabHandler, type Handler } from "./server.ts";
 
 const MAX_PORT = 65535;
 const PORT_RANGE = `a port number from 0 to ${MAX_PORT}`;
@@ -35,7 +35,7 @@ const syntax: Command = {
   description:
     "Serves the lessons, live clusters and stored runs to a browser.",
   flags,
-  takesWords: true,
+  takesPositionals: true,
 };
 
 export const command: CommandModule = { syntax, run: labCommand };
@@ -76,7 +76,7 @@ export async function labCommand(
   signal.throwIfAborted(); // stderr may have been closed
   let handler: Handler | undefined;
   const server = await listenOn(port, signal, (request) => {
-    handler ??= labOf(store, server.port);
+    handler ??= createLabHandler(store, server.port);
     return handler(request);
   });
   const address = `http://127.0.0.1:${server.port}/`;

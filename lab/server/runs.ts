@@ -8,7 +8,7 @@ import { lstat, readdir, readFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
 import { type ListedRun } from "../../viewer/run/listing.ts";
-import { mishapsOf } from "../../viewer/report/summary.ts";
+import { describeConstantFaults } from "../../viewer/report/summary.ts";
 import { forgivenIn } from "../../workbench/store/figures.ts";
 import { type Finding } from "../../checkers/findings/finding.ts";
 import {
@@ -23,16 +23,16 @@ import {
   readJepsenSetup,
 } from "../../workbench/store/jepsen_run.ts";
 import {
-  complaints,
+  findFailedChecks,
+  formatFailedCheck,
   msgsPerOp,
   stableLatencies,
-  tell,
 } from "../../workbench/store/maelstrom_results.ts";
 import { numberOf, validityOf } from "../../workbench/store/read_edn.ts";
 import {
   authorOf,
   dateOf,
-  isUnderWay,
+  isInProgress,
 } from "../../workbench/store/run_folder.ts";
 
 /**
@@ -169,7 +169,7 @@ async function readRun(
       return name.date === undefined ? undefined : {
         ...name,
         author: "workbench",
-        state: isUnderWay(folder) ? "under way" : "damaged",
+        state: isInProgress(folder) ? "under way" : "damaged",
         told: "The run's folder contains no run files.",
       };
     }
@@ -190,7 +190,7 @@ async function readWorkbenchRun(folder: string): Promise<RunSummary> {
   const author = "workbench";
   const results = await lstat(`${folder}/results.json`).catch(() => undefined);
   if (results === undefined) {
-    return isUnderWay(folder)
+    return isInProgress(folder)
       ? { author, state: "under way", told: "The run is still in progress." }
       : {
         author,
@@ -220,7 +220,7 @@ async function readWorkbenchRun(folder: string): Promise<RunSummary> {
     nodes: Array.isArray(nodeIds) ? nodeIds.length : undefined,
     nemesis: Array.isArray(nemesis) ? nemesis.join(", ") : undefined,
     faults: Array.isArray(nemesis) ? nemesis.map(String) : undefined,
-    mishaps: mishapsOf({
+    mishaps: describeConstantFaults({
       pLoss: numberOf(options.pLoss),
       pDuplicate: numberOf(options.pDuplicate),
       clockSkew: numberOf(options.clockSkew),
@@ -301,8 +301,8 @@ function readJepsenRun(folder: string): RunSummary {
     median: numberOf(stable["0.5"]),
     max: numberOf(stable["1"]),
     ...summarize(
-      complaints(results).map((complaint) => ({
-        headline: [oneLine(tell(complaint))],
+      findFailedChecks(results).map((complaint) => ({
+        headline: [oneLine(formatFailedCheck(complaint))],
       })),
     ),
   };

@@ -17,13 +17,13 @@ import { type Listing } from "../../viewer/run/listing.ts";
 import { removeRun } from "../../workbench/cli/commands/clean.ts";
 import { bundle } from "../../workbench/store/bundle.ts";
 import { readStoredRun } from "../../workbench/store/stored_run.ts";
-import { keepReport, render } from "../../workbench/store/write_report.ts";
+import { render, saveReport } from "../../workbench/store/write_report.ts";
 import { REPORT } from "../../workbench/store/run_folder.ts";
 import {
+  currentPrograms,
   playgroundPage,
   playgroundPolicy,
   playgroundStyle,
-  programsNow,
 } from "../site/lab_page.ts";
 import { Runs } from "./runs.ts";
 import { signatureOf } from "./signature.ts";
@@ -90,7 +90,7 @@ class HttpError extends Error {
  * @param store the absolute path of the store
  * @param port the port that the server listens on
  */
-export function labOf(store: string, port: number): Handler {
+export function createLabHandler(store: string, port: number): Handler {
   const runs = new Runs(store);
   const token = randomBytes(32).toString("base64url");
   const hosts = ["127.0.0.1", "localhost", "[::1]"].map((host) =>
@@ -285,7 +285,7 @@ function playground(request: Request, name: string): Response {
     return pageResponse("text/javascript", bundle("editor"));
   }
   if (name === "app.css") return pageResponse("text/css", playgroundStyle());
-  if (name === "programs") return tagged(request, programsNow());
+  if (name === "programs") return tagged(request, currentPrograms());
   throw new HttpError(404, `There is nothing at /playground/${name}.`);
 }
 
@@ -389,7 +389,7 @@ async function report(folder: string, method: string): Promise<Response> {
   }
   try {
     // Never write through a symbolic link.
-    if (stored === undefined || stored.isFile()) keepReport(folder, html);
+    if (stored === undefined || stored.isFile()) saveReport(folder, html);
   } catch {
     // The report can still be served from a read-only store.
   }

@@ -7,7 +7,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type Catalog } from "../run/catalog.ts";
 import { calledAs } from "../../workbench/run/called_as.ts";
-import { bundle, inert } from "../../workbench/store/bundle.ts";
+import { bundle, escapeInlineScript } from "../../workbench/store/bundle.ts";
 import { glossaryIn, withGlossary } from "./glossary.ts";
 import { lessonHtml } from "./lesson_html.ts";
 import { programsIn, ReadFiles } from "./program_files.ts";
@@ -75,7 +75,9 @@ export function playgroundPage(host: PlaygroundHost): string {
 <body>
 <div id="page"><p class="loading">Loading the lab …</p></div>
 <noscript>The lab requires JavaScript, because it runs clusters in this page.</noscript>
-<script type="text/plain" id="worker">${inert(bundle("worker"))}</script>
+<script type="text/plain" id="worker">${
+    escapeInlineScript(bundle("worker"))
+  }</script>
 <script type="application/json" id="catalog">${
     JSON.stringify(catalog()).replaceAll("<", "\\u003c")
   }</script>
@@ -125,7 +127,7 @@ const files = new ReadFiles();
  * Returns the current source of the programs in {@linkcode catalog} and in
  * `mine/`.
  */
-export const programsNow = (): Catalog["programs"] =>
+export const currentPrograms = (): Catalog["programs"] =>
   read([
     ...programs(),
     ...programsIn(`${root}mine`).map((path) => path.slice(root.length)),

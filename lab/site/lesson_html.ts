@@ -24,8 +24,8 @@ export function lessonHtml(markdown: string): string {
       "<details><summary>Command line</summary>$1</details>",
     );
 
-  return withMoments(
-    withCode(withValues(withRunLinks(withoutDocLinks(html)))),
+  return linkTimes(
+    formatCodeBlocks(withValues(withRunLinks(withoutDocLinks(html)))),
   );
 }
 
@@ -61,7 +61,7 @@ const withoutDocLinks = (html: string): string =>
  * Highlights code blocks and wraps each line in an element, so that long lines
  * can wrap with a hanging indent.
  */
-export const withCode = (html: string): string =>
+export const formatCodeBlocks = (html: string): string =>
   html.replaceAll(
     /<pre><code(?: class="language-(\w+)")?>(.*?)\n?<\/code><\/pre>/gs,
     (_, language: string | undefined, code: string) => {
@@ -93,7 +93,7 @@ const highlight = (line: string): string =>
  * Turns times such as "3.28 s" into links to that moment of the run that the
  * page linked to most recently.
  */
-export function withMoments(html: string): string {
+export function linkTimes(html: string): string {
   let claim = 1;
   // Leave code, existing links and tags unchanged.
   const parts = html.split(

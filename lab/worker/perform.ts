@@ -21,7 +21,7 @@ import {
   type Simulation,
 } from "../../workbench/run/simulation.ts";
 import { RunError } from "../../workbench/cluster/nodes/node_host.ts";
-import { isOwnFile } from "../../workbench/cluster/own_file.ts";
+import { isModulePath } from "../../workbench/cluster/own_file.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Workload } from "../../workbench/workloads/workload.ts";
 import { workloadSpecs } from "../../workbench/workloads/mod.ts";
@@ -49,7 +49,7 @@ export interface Listener {
    * Called before a message is delivered to a node. `what` is the message's
    * text.
    */
-  comes(time: number, node: string, what: string): void;
+  delivering(time: number, node: string, what: string): void;
 }
 
 /** The interval between progress reports, in ms. */
@@ -62,7 +62,12 @@ const PROGRESS = 100;
  * @throws {RunError} if the lab does not support the run's settings
  */
 export async function perform(job: Job, listener: Listener): Promise<Outcome> {
-  const { run, source, want, tellFrom = Infinity } = job;
+  const {
+    run,
+    source,
+    want,
+    reportDeliveriesFrom: reportDeliveriesFrom = Infinity,
+  } = job;
   const workload = workloadOf(run);
   // The guard is never lifted, because a program's callbacks can outlive its
   // run.
@@ -80,8 +85,8 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
     sha?.update(encoder.encode(journalLine(event)));
     time = event.time;
     const { type, packet } = event;
-    if (type === "recv" && time >= tellFrom) {
-      listener.comes(time, packet.dest, packet.line);
+    if (type === "recv" && time >= reportDeliveriesFrom) {
+      listener.delivering(time, packet.dest, packet.line);
     }
     if (clock() - lastReport < PROGRESS) return;
     lastReport = clock();
@@ -182,7 +187,7 @@ function thrownIn({ findings, logged = [] }: Simulation): Failure | undefined {
 function workloadOf(
   { workload, nemesis, latencyDist }: SimulatedRun,
 ): Workload {
-  const customFile = [workload, latencyDist, ...nemesis].find(isOwnFile);
+  const customFile = [workload, latencyDist, ...nemesis].find(isModulePath);
   if (customFile === undefined) return workloadSpecs[workload];
   throw new RunError(
     `${customFile} is a custom module, which only the command line can load. The lab ` +

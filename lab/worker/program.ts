@@ -9,7 +9,7 @@ import { transform } from "sucrase";
 import { messageOf } from "../../lib/errors.ts";
 import { type Program } from "../../lib/maelstrom.ts";
 import { type Failure, type ProgramSource } from "../run/protocol.ts";
-import { syntaxFlaw, wantedNames } from "./syntax.ts";
+import { findSyntaxError, importedNames } from "./syntax.ts";
 
 /**
  * The error for a program that cannot be loaded. Its message is shown to the
@@ -165,7 +165,7 @@ class Modules {
       checkSyntax(code, file, engineMessage);
     }
     for (const [file, code] of this.#codes) {
-      for (const { name, specifier, line } of wantedNames(code)) {
+      for (const { name, specifier, line } of importedNames(code)) {
         const target = this.#resolve(specifier, [file], line);
         const names = this.#namesOf(target);
         if (names.has(name)) continue;
@@ -322,7 +322,7 @@ function importsIn(code: string, file: string) {
  * unexpected token
  */
 function checkSyntax(code: string, file: string, engineMessage: string): void {
-  const flaw = syntaxFlaw(code);
+  const flaw = findSyntaxError(code);
   if (flaw === undefined) return;
   const { message, line, column } = flaw;
   const text = /^Unexpected token/.test(message) ? engineMessage : message;

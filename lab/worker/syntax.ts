@@ -6,7 +6,7 @@
 import { parse, type Program, type SourceLocation } from "acorn";
 
 /** A syntax error. */
-export interface Flaw {
+export interface SyntaxProblem {
   readonly message: string;
   /** The line number, starting at 1. */
   readonly line: number;
@@ -17,7 +17,7 @@ export interface Flaw {
 /**
  * Returns the first syntax error, or `undefined` if the code is a valid module.
  */
-export function syntaxFlaw(code: string): Flaw | undefined {
+export function findSyntaxError(code: string): SyntaxProblem | undefined {
   try {
     parseModule(code);
     return undefined;
@@ -30,14 +30,14 @@ export function syntaxFlaw(code: string): Flaw | undefined {
 }
 
 /** A name that a module imports from another module. */
-export interface Wanted {
+export interface ImportedName {
   readonly name: string;
   readonly specifier: string;
   readonly line: number;
 }
 
 /** Returns the names that a module imports or re-exports. */
-export function wantedNames(code: string): Wanted[] {
+export function importedNames(code: string): ImportedName[] {
   return parseModule(code).body.flatMap((statement) => {
     const names = statement.type === "ImportDeclaration"
       ? statement.specifiers.flatMap((specifier) =>

@@ -20,7 +20,8 @@ addEventListener("message", async ({ data }: MessageEvent<Request>) => {
     const outcome = await perform(job, {
       progressed: (time) => post({ id, kind: "progress", time }),
       judging: (time) => post({ id, kind: "judging", time }),
-      comes: (time, node, what) => post({ id, kind: "next", time, node, what }),
+      delivering: (time, node, what) =>
+        post({ id, kind: "next", time, node, what }),
     });
     post({ id, kind: "done", outcome });
   } catch (error) {

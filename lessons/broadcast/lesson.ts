@@ -16,11 +16,12 @@ export const broadcast: Lesson = {
   challenge: "3",
   title: "Broadcast",
   themes: ["partial failures", "latencies", "consistency models"],
-  about: "Deliver every value to every node over an unreliable network, then " +
+  summary:
+    "Deliver every value to every node over an unreliable network, then " +
     "minimize the number of messages.",
-  givesUp: "Reads can be stale. Every node replies immediately, but values " +
+  tradeOff: "Reads can be stale. Every node replies immediately, but values " +
     "from the other side of a partition arrive only after it heals.",
-  own: {
+  exercise: {
     program: "lessons/broadcast/your_own.ts",
     challenge: "3c",
   },

@@ -10,11 +10,11 @@ export const counter: Lesson = {
   challenge: "4",
   title: "Counter",
   themes: ["consistency models", "partial failures"],
-  about: "Learn what a consistency model guarantees and how to count each " +
+  summary: "Learn what a consistency model guarantees and how to count each " +
     "update exactly once when replies can be lost.",
-  givesUp: "Reads can be stale, because nodes serve them from memory. " +
+  tradeOff: "Reads can be stale, because nodes serve them from memory. " +
     "Additions wait while a node cannot reach the store.",
-  own: {
+  exercise: {
     program: "lessons/counter/your_own.ts",
     challenge: "4",
   },

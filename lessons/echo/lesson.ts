@@ -10,12 +10,12 @@ export const echo: Lesson = {
   challenge: "1",
   title: "Echo",
   themes: ["partial failures", "latencies"],
-  about: "Learn how requests and replies work, what a timeout means, and " +
+  summary: "Learn how requests and replies work, what a timeout means, and " +
     "what it costs to depend on another node.",
-  givesUp:
+  tradeOff:
     "None. A node that depends on no other node stays available during " +
     "a partition.",
-  own: {
+  exercise: {
     program: "lessons/echo/your_own.ts",
     challenge: "1",
   },

@@ -16,12 +16,13 @@ export const kafka: Lesson = {
   challenge: "5",
   title: "Kafka-style log",
   themes: ["partial failures", "latencies", "consistency models"],
-  about: "Make nodes agree on a single order of messages despite crashes and " +
+  summary:
+    "Make nodes agree on a single order of messages despite crashes and " +
     "partitions.",
-  givesUp: "Sends wait while a node cannot reach the store, because no node " +
+  tradeOff: "Sends wait while a node cannot reach the store, because no node " +
     "can decide the order alone. Polls can be stale, because nodes " +
     "serve them from memory.",
-  own: {
+  exercise: {
     program: "lessons/kafka/your_own.ts",
     challenge: "5b",
   },

@@ -10,12 +10,12 @@ export const txn: Lesson = {
   challenge: "6",
   title: "Transactions",
   themes: ["consistency models", "partial failures"],
-  about: "Find out which guarantees transactions can offer when every node " +
+  summary: "Find out which guarantees transactions can offer when every node " +
     "must reply immediately, even during a partition.",
-  givesUp: "Concurrent transactions can conflict (lost updates and write " +
+  tradeOff: "Concurrent transactions can conflict (lost updates and write " +
     "skew), so two nodes may both sell the last seat. A killed node " +
     "loses the writes that it has not sent yet.",
-  own: {
+  exercise: {
     program: "lessons/txn/your_own.ts",
     challenge: "6c",
   },

@@ -10,12 +10,12 @@ export const uniqueIds: Lesson = {
   challenge: "2",
   title: "Unique IDs",
   themes: ["partial failures", "consistency models"],
-  about: "Generate IDs that stay unique despite restarts and clock jumps, " +
+  summary: "Generate IDs that stay unique despite restarts and clock jumps, " +
     "and see what coordination costs.",
-  givesUp:
+  tradeOff:
     "IDs are not ordered. In return, every node can generate IDs on its " +
     "own, even during a partition.",
-  own: {
+  exercise: {
     program: "lessons/unique_ids/your_own.ts",
     challenge: "2",
   },

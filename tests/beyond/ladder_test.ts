@@ -15,18 +15,18 @@ const page = Deno.readTextFileSync(
 );
 
 for (const claim of claims) {
-  const { rung, workload, keeps, breaks } = claim;
-  Deno.test(`ladder: ${rung}, ${workload}: satisfies ${keeps} under all faults`, async () => {
+  const { rung, workload, satisfiedModel, violatedModel } = claim;
+  Deno.test(`ladder: ${rung}, ${workload}: satisfies ${satisfiedModel} under all faults`, async () => {
     for (const seed of triedOf(["test/1", "test/2"])) {
-      const run = runOf(claim, keeps, seed);
+      const run = runOf(claim, satisfiedModel, seed);
       const { valid, explanation } = await simulate(run, listAppend);
       assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
     }
   });
 
-  if (breaks === undefined) continue;
-  Deno.test(`ladder: ${rung}, ${workload}: the documented seed violates ${breaks}`, async () => {
-    const title = `### ${rung} is weaker than ${breaks} (${workload})`;
+  if (violatedModel === undefined) continue;
+  Deno.test(`ladder: ${rung}, ${workload}: the documented seed violates ${violatedModel}`, async () => {
+    const title = `### ${rung} is weaker than ${violatedModel} (${workload})`;
     const [, section = ""] = page.split(`${title}\n`);
     const [, command = ""] = /\n```sh\n(.*)\n```/.exec(section) ?? [];
     const [, anomaly] = /!\[Anomaly: (\S+)\]/.exec(section) ?? [];
@@ -34,7 +34,7 @@ for (const claim of claims) {
     const run = parseRun(words);
     assert.deepEqual(
       run,
-      runOf(claim, breaks, run.seed),
+      runOf(claim, violatedModel, run.seed),
       "the page is out of date; run `deno task ladder`",
     );
     const result = await simulate(run, listAppend);
@@ -50,7 +50,7 @@ Deno.test("ladder: an isolated node stays available if its consistency model all
     const expected = claim.rung === "strict-serializable"
       ? 0
       : claim.rung === "causal" && isListAppend ||
-          claim.keeps === "serializable" ||
+          claim.satisfiedModel === "serializable" ||
           claim.rung === "snapshot-isolation"
       ? 0.5 // Only reads succeed, because they use the node's local copy.
       : 1;

@@ -208,7 +208,7 @@ interface Bug {
   readonly file: string;
   readonly from: string;
   readonly to: string;
-  readonly noticed: Detector;
+  readonly detector: Detector;
 }
 
 const bugs: readonly Bug[] = [
@@ -222,7 +222,7 @@ const bugs: readonly Bug[] = [
       from,
       voted({ term: this.#log.term, pre, granted }),
     );`,
-    noticed: askedTwice,
+    detector: askedTwice,
   },
   {
     name: "a restarted server forgets its vote",
@@ -230,14 +230,14 @@ const bugs: readonly Bug[] = [
     from: "[this.#term, this.#vote, this.#lives] = [term, vote, lives + 1];",
     to:
       "[this.#term, this.#vote, this.#lives] = [term, vote && undefined, lives + 1];",
-    noticed: askedTwice,
+    detector: askedTwice,
   },
   {
     name: "a server votes for several candidates in one term",
     file: "lib/blocks/raft.ts",
     from: "(vote === undefined || vote === from);",
     to: "(vote === undefined || vote !== this.#node.id);",
-    noticed: elections,
+    detector: elections,
   },
   {
     name: "an entry of an earlier term is committed by counting (Figure 8)",
@@ -245,14 +245,14 @@ const bugs: readonly Bug[] = [
     from:
       "if (index <= this.#commit || this.#log.termAt(index) !== this.#log.term) {",
     to: "if (index <= this.#commit) {",
-    noticed: compareTrace("raft_figure8.txt"),
+    detector: compareTrace("raft_figure8.txt"),
   },
   {
     name: "a delayed append truncates newer entries",
     file: "lib/blocks/raft.ts",
     from: "const same = fresh.findIndex((entry, i) =>",
     to: "const same = fresh.findIndex((entry, i) => true ||",
-    noticed: elections,
+    detector: elections,
   },
   {
     name:
@@ -260,35 +260,35 @@ const bugs: readonly Bug[] = [
     file: "lib/blocks/raft.ts",
     from: "if (skipped === 0 && log.termAt(index) !== prev[1]) {",
     to: "if (skipped === 0 && log.termAt(index) === undefined) {",
-    noticed: elections,
+    detector: elections,
   },
   {
     name: "a pre-vote is counted as a vote",
     file: "lib/blocks/raft.ts",
     from: 'if (this.#role !== "candidate" || pre !== this.#isPreVote) return;',
     to: 'if (this.#role !== "candidate") return;',
-    noticed: elections,
+    detector: elections,
   },
   {
     name: "an old snapshot replaces a newer log",
     file: "lib/blocks/raft.ts",
     from: "if (index > this.#commit) {\n      this.#log.install",
     to: "if (index > 0) {\n      this.#log.install",
-    noticed: snapshots,
+    detector: snapshots,
   },
   {
     name: "a restart forgets the members that are in the snapshot",
     file: "lib/blocks/raft_log.ts",
     from: "(last && this.at(last)?.members) || this.#snapshot?.members;",
     to: "(last && this.at(last)?.members) || undefined;",
-    noticed: restarted,
+    detector: restarted,
   },
   {
     name: "members change before an entry of the leader's term is committed",
     file: "lib/blocks/raft.ts",
     from: "await this.confirm(); // This also",
     to: "if (!this.isLeader) throw noLeader(); // This also",
-    noticed: changedEarly,
+    detector: changedEarly,
   },
   {
     name: "two membership changes run concurrently",
@@ -296,7 +296,7 @@ const bugs: readonly Bug[] = [
     from:
       "if (this.#change !== undefined || this.#log.changedAt > this.#commit)",
     to: "if (this.#log.changedAt < 0)",
-    noticed: changedTwice,
+    detector: changedTwice,
   },
   {
     name: "a membership change continues after its leader is deposed",
@@ -305,14 +305,14 @@ const bugs: readonly Bug[] = [
     to: `if (leadership !== this.#leadership) {
       Object.assign(leadership, { term: this.#log.term });
     }`,
-    noticed: changedLate,
+    detector: changedLate,
   },
   {
     name: "a removed leader does not step down",
     file: "lib/blocks/raft.ts",
     from: "(4.2.2).\n    this.#follow(this.#log.term);",
     to: "(4.2.2).",
-    noticed: compareTrace("raft_members.txt"),
+    detector: compareTrace("raft_members.txt"),
   },
 ];
 
@@ -364,7 +364,7 @@ async function detect(
 
 for (const bug of bugs) {
   Deno.test(`raft: a bug is detected when ${bug.name}`, async () => {
-    assert.notEqual(await detect(bug.noticed, bug), undefined);
+    assert.notEqual(await detect(bug.detector, bug), undefined);
   });
 }
 

@@ -7,7 +7,8 @@ import { ErrorCode, type Program, RpcError } from "../../lib/maelstrom.ts";
 import { forgetsMessages, node, PAGE, type Pair } from "./kafka_nodes.ts";
 
 /** Flags that make the logs longer than a page. */
-export const long = "--key-count 2 --max-writes-per-key 5000 --rate 200 " +
+export const longLogFlags =
+  "--key-count 2 --max-writes-per-key 5000 --rate 200 " +
   "--time-limit 15";
 
 export const localCommits = node(() => {
@@ -160,7 +161,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
       read: async (key, from) =>
         (await logs.read(key, from)).filter(([offset]) => offset !== 37),
     })),
-    flags: long,
+    flags: longLogFlags,
   },
   "the last message of a full page is not in it": {
     anomaly: "int-poll-skip",
@@ -172,7 +173,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
         return [...pairs.slice(0, -1), ...next.slice(0, 1)];
       },
     })),
-    flags: long,
+    flags: longLogFlags,
   },
   "who is more than a page behind gets the newest page": {
     anomaly: "start-skip",
@@ -183,7 +184,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
         return [...pairs, ...next].slice(-PAGE);
       },
     })),
-    flags: long,
+    flags: longLogFlags,
   },
   "who is more than a page behind gets nothing": {
     anomaly: "unseen-at-node",
@@ -193,7 +194,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
         return pairs.length < PAGE ? pairs : [];
       },
     })),
-    flags: long,
+    flags: longLogFlags,
   },
   "a log shrinks: in the end its newest messages are gone": {
     anomaly: "unseen-at-node",

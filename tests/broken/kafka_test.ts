@@ -15,7 +15,7 @@ import {
   findingTypes,
 } from "../support/findings.ts";
 import { loadWording } from "../support/wording.ts";
-import { brokenNodes, localCommits, long } from "./kafka_cases.ts";
+import { brokenNodes, localCommits, longLogFlags } from "./kafka_cases.ts";
 import { node, type Pair } from "./kafka_nodes.ts";
 
 const wording = await loadWording(import.meta.url);
@@ -103,7 +103,7 @@ for (const [name, program] of Object.entries(correctNodes)) {
 
 Deno.test("kafka: the final phase is long enough to poll a long log one message at a time", async () => {
   const program = correctNodes["polls of one message"];
-  const { valid, explanation } = await run(program, long);
+  const { valid, explanation } = await run(program, longLogFlags);
   assert.equal(valid, true, explanation.join("\n"));
 });
 

@@ -127,7 +127,7 @@ const putMessage = message("put", { key: string, value: json }, {});
  * Creates a store that keeps all data in the first node's memory. `answer` is
  * the reply to a read of a missing key.
  */
-export function oneMemory(answer: "error 20" | "null"): Program {
+export function singleNodeStore(answer: "error 20" | "null"): Program {
   return (node) => {
     const store = new Map<string, unknown>();
     node.on(getMessage, ({ key }) => ({

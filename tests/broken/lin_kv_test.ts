@@ -7,7 +7,7 @@ import { type Program } from "../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { simulate } from "../../workbench/run/run.ts";
 import { proxy } from "../support/lin_kv_proxy.ts";
-import { brokenNodes, oneMemory } from "./lin_kv_nodes.ts";
+import { brokenNodes, singleNodeStore } from "./lin_kv_nodes.ts";
 
 function run(program: Program, seed: string, ...flags: string[]) {
   return simulate(
@@ -51,7 +51,7 @@ for (const [name, program] of Object.entries(brokenNodes)) {
 
 for (const answer of ["error 20", "null"] as const) {
   Deno.test(`lin-kv: a store that loses its data on a kill is caught when reads return ${answer}`, async () => {
-    const forgetful = oneMemory(answer);
+    const forgetful = singleNodeStore(answer);
     const flags = ["--nemesis-interval", "0.3", "--nemesis"];
     const result = await run(forgetful, "forgets", ...flags, "kill");
     assert.equal(result.workload.valid, false);

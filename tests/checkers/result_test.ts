@@ -5,9 +5,9 @@ import {
   asMaelstrom,
   type CheckResult,
   combine,
-  tellMaelstroms,
+  formatMaelstromVerdict,
+  toStoredResult,
   withStricterFindings,
-  written,
 } from "../../checkers/result.ts";
 import { checkConvergence } from "../../checkers/txn/register/convergence.ts";
 import { checkSetFull } from "../../checkers/sets/set_full.ts";
@@ -87,7 +87,7 @@ Deno.test("results: details are stored at the top level, without internal fields
     explanation: [],
   } as const;
   assert.equal(
-    JSON.stringify(written(result)),
+    JSON.stringify(toStoredResult(result)),
     '{"valid":true,"count":3,"errors":[],"explanation":[]}',
   );
 });
@@ -137,7 +137,9 @@ Deno.test("as Maelstrom: all ignored properties are listed", (t) => {
   const twice = withIgnored(once, anomaly("session", "y"), "sessions");
   const verdict = asMaelstrom([twice]);
   assert.deepEqual(verdict, { valid: true, ignores: ["phantoms", "sessions"] });
-  const texts = [verdict, { valid: false, ignores: [] }].map(tellMaelstroms);
+  const texts = [verdict, { valid: false, ignores: [] }].map(
+    formatMaelstromVerdict,
+  );
   wording.assert(t, texts.join("\n"));
 });
 

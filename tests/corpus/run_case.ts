@@ -81,7 +81,10 @@ async function complete(
     },
   });
   const { history, journal } = simulation;
-  const result = { ...simulation, ...live.tell(options, simulation, history) };
+  const result = {
+    ...simulation,
+    ...live.diagnoseResult(options, simulation, history),
+  };
   return {
     options,
     result,

@@ -118,7 +118,7 @@ export const brokenNodeCases: readonly RunCase[] = [
     brokenNodeCase(
       caseName("lin-kv", `forgets after a kill and replies ${reply}`),
       `${LIN_KV_FLAGS} --seed forgets --nemesis kill --nemesis-interval 0.3`,
-      () => linKv.oneMemory(reply),
+      () => linKv.singleNodeStore(reply),
     )
   ),
   ...transactionalCases("txn-list-append"),

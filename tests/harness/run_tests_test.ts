@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { shared } from "../support/runner/run_tests.ts";
+import { groupByThread } from "../support/runner/run_tests.ts";
 
 const main = fileURLToPath(
   new URL("../support/runner/run_tests.ts", import.meta.url),
@@ -9,7 +9,7 @@ const main = fileURLToPath(
 Deno.test("run_tests: each file is assigned to one thread, and browser tests run first", () => {
   const paths = Array.from({ length: 50 }, (_, i) => `tests/a${i}_test.ts`);
   const all = [...paths, "tests/the_page_test.ts"];
-  const threads = shared(all);
+  const threads = groupByThread(all);
   assert.deepEqual(threads[0], ["tests/the_page_test.ts"]);
   assert.ok(threads.length < 10);
   assert.deepEqual(threads.flat().toSorted(), all.toSorted());

@@ -8,7 +8,7 @@
  */
 
 /** The node's behavior just before it finishes writing a reply. */
-export type Habit =
+export type Behavior =
   /** Copies the request's `echo` field. */
   | "echo"
   /** Waits for 10 ms, then adds a random `id`. */
@@ -117,7 +117,7 @@ const wasi = [
 const [READ, WRITE, POLL, RANDOM, YIELD, FIND, PRINT, COPY, START] = Array(9)
   .keys();
 
-export function wasmNode(habit: Habit): Uint8Array<ArrayBuffer> {
+export function wasmNode(habit: Behavior): Uint8Array<ArrayBuffer> {
   const texts: number[] = [];
   const storeText = (text: string): Code => {
     const at = TEXTS + texts.length;
@@ -205,7 +205,7 @@ export function wasmNode(habit: Habit): Uint8Array<ArrayBuffer> {
     [0],
     call(PRINT, constant(LINE), constant(1)),
   ];
-  const habits: Readonly<Record<Habit, () => Code[]>> = {
+  const habits: Readonly<Record<Behavior, () => Code[]>> = {
     echo: () => [printText(',"echo":"'), repeat('"echo":"'), printText('"')],
     id: () => [
       [

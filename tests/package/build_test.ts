@@ -286,11 +286,11 @@ if (HAS_NPM && TRIES_ALL) {
       await using shown = await show(
         new URL(`http://127.0.0.1:${server.addr.port}/`),
       );
-      const { page, complaints } = shown;
+      const { page, problems } = shown;
       await page.waitForFunction('document.querySelector("pre").textContent');
       const text = await page.textContent("pre");
       assert.deepEqual(text?.split("\n"), await inDeno());
-      assert.deepEqual(complaints, []);
+      assert.deepEqual(problems, []);
     },
   );
 

@@ -8,7 +8,7 @@ import { ErrorCode } from "../../lib/maelstrom.ts";
 import { type CheckResult } from "../../checkers/result.ts";
 import { linesOf } from "../../checkers/util/lines.ts";
 import { type TestResult } from "../../workbench/store/test_result.ts";
-import { Desk } from "../support/check_command.ts";
+import { CheckFolder } from "../support/check_command.ts";
 import { storedOptions } from "../../workbench/store/stored_formats.ts";
 import { readStoredRun } from "../../workbench/store/stored_run.ts";
 
@@ -125,7 +125,7 @@ for (const { of, name, operations, messages } of runs) {
     assert.equal(run.operations.length, operations);
     assert.equal(run.messages?.count, messages);
 
-    using desk = new Desk();
+    using desk = new CheckFolder();
     const { code, out } = await desk.check(folder, "--no-report");
     assert.equal(code, 0, out);
     const resultsIn = (folder: string): TestResult =>
@@ -162,7 +162,7 @@ Deno.test("released: a history truncated by a kill is not treated as complete", 
       notes.join(),
       /history is truncated: it has \d+ of 21 operations/,
     );
-    using desk = new Desk();
+    using desk = new CheckFolder();
     const { code, err } = await desk.check(folder, "--no-report");
     assert.equal(code, 2);
     assert.match(err, /history is truncated: it has \d+ of 21 operations/);

@@ -10,7 +10,7 @@ const main = fileURLToPath(
 );
 
 /** A temporary folder in which the command runs. */
-export class Desk implements Disposable {
+export class CheckFolder implements Disposable {
   readonly path = Deno.makeTempDirSync();
 
   write(name: string, ...lines: readonly string[]): this {

@@ -31,7 +31,7 @@ export function readText(
 }
 
 /** Returns the error message for a file that cannot be read. */
-export async function faultOf(text: string | Uint8Array): Promise<string> {
+export async function readErrorOf(text: string | Uint8Array): Promise<string> {
   try {
     await readText(text);
   } catch (error) {
@@ -42,7 +42,7 @@ export async function faultOf(text: string | Uint8Array): Promise<string> {
 }
 
 /** Summarizes each event in one line. */
-export const told = (history: History): string[] =>
+export const summarizeEvents = (history: History): string[] =>
   history.map(({ process, type, f, value }) =>
     `${process} ${type} ${f} ${JSON.stringify(value)}`
   );

@@ -44,7 +44,7 @@ export function importsOf(path: string): string[] {
 }
 
 /** Returns the transitive imports of a module, including type imports. */
-export function needsOf(path: string): Set<string> {
+export function transitiveImportsOf(path: string): Set<string> {
   const found = new Set([path]);
   for (const name of found) {
     if (name.endsWith(".ts")) importsOf(name).forEach((it) => found.add(it));

@@ -10,7 +10,7 @@ import { perform } from "../../workbench/search/seed_worker.ts";
 import { inOrder, type SeedRunner } from "../../workbench/search/seeds.ts";
 import { type SeedJob, type Verdict } from "../../workbench/search/verdict.ts";
 
-export class SeedsHere implements SeedRunner, AsyncDisposable {
+export class InProcessSeeds implements SeedRunner, AsyncDisposable {
   readonly size = 1;
 
   async run(job: SeedJob): Promise<Verdict> {

@@ -22,11 +22,11 @@ export async function withStore(
 /**
  * The folder name of a run that began at 03:00. Its process ID cannot exist.
  */
-export const OURS = "echo/2026-11-25T030000.000Z-999999999";
+export const WORKBENCH_RUN = "echo/2026-11-25T030000.000Z-999999999";
 
 /** Returns the files of a valid echo run, as the workbench stores them. */
-export const ours = (
-  folder = OURS,
+export const workbenchRunFiles = (
+  folder = WORKBENCH_RUN,
   results: Readonly<Record<string, unknown>> = {},
 ): Record<string, string> => ({
   [`${folder}/test.json`]: JSON.stringify({
@@ -69,7 +69,7 @@ export const MAELSTROMS = "broadcast/20240106T150751.664+0530";
  * Returns the files of a broadcast run with a lost value, as Maelstrom stores
  * them.
  */
-export const maelstroms = (): Record<string, string> => ({
+export const maelstromRunFiles = (): Record<string, string> => ({
   [`${MAELSTROMS}/results.edn`]: `{:perf {:valid? true},
  :stats {:valid? true, :count 3},
  :net {:servers {:send-count 5, :msgs-per-op 5/3}, :valid? true},

@@ -1,11 +1,11 @@
 /** Tests of how the limits tool chooses the cells that get many seeds. */
 import assert from "node:assert/strict";
-import { holding } from "../../tools/limits.ts";
+import { countPassingCells } from "../../tools/limits.ts";
 
 /** Returns the number of passing cells and the indexes that got many seeds. */
 async function row(clean: readonly boolean[], provable: readonly boolean[]) {
   const tried: number[] = [];
-  const count = await holding(clean, (index) => {
+  const count = await countPassingCells(clean, (index) => {
     tried.push(index);
     return Promise.resolve(provable[index]);
   });

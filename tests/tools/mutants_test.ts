@@ -1,5 +1,10 @@
 import assert from "node:assert/strict";
-import { type Catch, entriesOf, hunt, updated } from "../../tools/mutants.ts";
+import {
+  type Catch,
+  entriesOf,
+  hunt,
+  updatePage,
+} from "../../tools/mutants.ts";
 import { checkerBugs } from "../../tools/mutants/checkers.ts";
 import { allMutants, mutants } from "../../tools/mutants/list.ts";
 import { mutate } from "../../tools/mutants/planting.ts";
@@ -107,7 +112,7 @@ Deno.test("mutants: an update replaces rerun entries, adds new entries and drops
     seeds: 5,
     falseAlarms: 0,
   }));
-  const text = updated(page, found);
+  const text = updatePage(page, found);
   const entries = entriesOf(text);
   assert.deepEqual([...entries.keys()], [first.name, second.name, third.name]);
   assert.match(`${entries.get(third.name)}`, /kept\n/);

@@ -5,14 +5,14 @@ import { type Op } from "../../checkers/history.ts";
 import { figuresOfRun } from "../../workbench/search/run_figures.ts";
 import { scenarios } from "../../tools/scenarios.ts";
 import {
+  fullGrid,
   type Grid,
   runOf,
   settingsOf,
-  whole,
 } from "../../tools/scenarios/grid.ts";
-import { scripts } from "../../tools/scenarios/scripts.ts";
+import { solutions } from "../../tools/scenarios/scripts.ts";
 import { type Subject } from "../../tools/subjects.ts";
-import { SeedsHere } from "../support/seeds.ts";
+import { InProcessSeeds } from "../support/seeds.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -31,7 +31,7 @@ async function run() {
     flags: `-w broadcast --program ${root}tests/nodes/forgetful.ts`,
   };
   const about = { grid: tiny, seeds: 1, base: "test" };
-  return await scenarios([script], about, new SeedsHere());
+  return await scenarios([script], about, new InProcessSeeds());
 }
 
 Deno.test("scenarios: a small grid produces a page and charts", async () => {
@@ -50,9 +50,12 @@ Deno.test("scenarios: a small grid produces a page and charts", async () => {
 });
 
 Deno.test("scenarios: each solution has a unique name and valid flags", () => {
-  assert.equal(new Set(scripts.map(({ name }) => name)).size, scripts.length);
-  for (const script of scripts) {
-    for (const setting of settingsOf(whole)) runOf(script, setting);
+  assert.equal(
+    new Set(solutions.map(({ name }) => name)).size,
+    solutions.length,
+  );
+  for (const script of solutions) {
+    for (const setting of settingsOf(fullGrid)) runOf(script, setting);
   }
 });
 

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { parseSimulateOptions } from "../../workbench/cli/commands/simulate/options.ts";
 import { soak } from "../../tools/soak.ts";
 import { type Subject } from "../../tools/subjects.ts";
-import { printed, SeedsHere } from "../support/seeds.ts";
+import { InProcessSeeds, printed } from "../support/seeds.ts";
 import { assertMentions } from "../support/mentions.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -11,7 +11,7 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
 /** Runs a soak and returns its output and exit code. */
 const output = (subject: Subject, seeds: number) =>
   printed(() =>
-    soak({ seeds, base: "test", subjects: [subject] }, new SeedsHere())
+    soak({ seeds, base: "test", subjects: [subject] }, new InProcessSeeds())
   );
 
 Deno.test("soak: a correct solution passes", async () => {

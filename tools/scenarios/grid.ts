@@ -41,7 +41,7 @@ export type Fault = keyof typeof flagsOfFaults;
 export const faults = Object.keys(flagsOfFaults) as readonly Fault[];
 
 /** The baseline setting. */
-export const usual: Setting = {
+export const baseline: Setting = {
   latency: 100,
   spread: "constant",
   nodes: 5,
@@ -49,7 +49,7 @@ export const usual: Setting = {
 };
 
 /** The fraction of answered operations below which a result is flagged. */
-export const ENOUGH = 0.99;
+export const MIN_ANSWERED = 0.99;
 
 /** Formats a latency. */
 export const ms = (value: number) => `${value.toLocaleString("en")} ms`;
@@ -73,7 +73,7 @@ export interface Grid {
   readonly faultSizes: readonly number[];
 }
 
-export const whole: Grid = {
+export const fullGrid: Grid = {
   latencies: [1, 10, 30, 100, 300, 1000],
   spreads: ["constant", "exponential"],
   sizes: [1, 3, 5, 10, 25, 50],
@@ -92,15 +92,15 @@ const key = ({ latency, spread, nodes, fault }: Setting) =>
 export function settingsOf(grid: Grid): Setting[] {
   const settings = [
     ...grid.spreads.flatMap((spread) =>
-      grid.latencies.map((latency) => ({ ...usual, latency, spread }))
+      grid.latencies.map((latency) => ({ ...baseline, latency, spread }))
     ),
-    ...grid.sizes.map((nodes) => ({ ...usual, nodes })),
+    ...grid.sizes.map((nodes) => ({ ...baseline, nodes })),
     ...grid.faultLatencies.flatMap((latency) =>
-      grid.faults.map((fault) => ({ ...usual, latency, fault }))
+      grid.faults.map((fault) => ({ ...baseline, latency, fault }))
     ),
     ...grid.faults.includes("all")
       ? grid.faultSizes.map((nodes) => ({
-        ...usual,
+        ...baseline,
         nodes,
         fault: "all" as const,
       }))
@@ -207,7 +207,7 @@ export class Measured {
    * the baseline.
    */
   get(setting: Partial<Setting>): Figures | undefined {
-    return this.#cells.get(key({ ...usual, ...setting }))?.[1];
+    return this.#cells.get(key({ ...baseline, ...setting }))?.[1];
   }
 
   all(): readonly (readonly [Setting, Figures])[] {

@@ -6,11 +6,11 @@
 import { type EChartsCoreOption } from "echarts";
 import { svgOf } from "../../workbench/store/svg.ts";
 import {
-  ENOUGH,
   type Fault,
   type Figures,
   type Grid,
   type Measured,
+  MIN_ANSWERED,
 } from "./grid.ts";
 
 /** The data to draw: the name and the figures of each solution. */
@@ -264,7 +264,7 @@ function drawPanels(drawn: Drawn, panels: Panels): string {
 const percent = (share: number) => `${Math.floor(100 * share)}%`;
 
 const unanswered = (figures: Figures | undefined) =>
-  figures !== undefined && figures.answered < ENOUGH
+  figures !== undefined && figures.answered < MIN_ANSWERED
     ? percent(figures.answered)
     : undefined;
 

@@ -25,7 +25,7 @@ const broadcast = solution("broadcast", "broadcast.ts");
 const linKv = solution("lin-kv", "beyond/lin_kv.ts", "--disk");
 const CONVERGENCE = "--check-convergence";
 
-export const scripts: readonly Subject[] = [
+export const solutions: readonly Subject[] = [
   solution("echo", "echo.ts"),
   solution("unique-ids", "unique_ids.ts"),
   broadcast,

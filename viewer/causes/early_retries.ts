@@ -87,7 +87,7 @@ function replyTimesOf(messages: Messages): Float64Array {
 }
 
 /** Returns a note about early retries, or undefined if there are few. */
-export function tellEarlyRetries(
+export function describeEarlyRetries(
   messages: Messages,
   operationCount: number,
 ): string | undefined {

@@ -21,12 +21,12 @@ import { pollMistake } from "./kafka/poll_mistakes.ts";
 import { withRequestedOffset } from "./kafka/polls.ts";
 import { type Send, sendOf } from "./kafka/sends.ts";
 import { killsOf, wasKilled } from "./kills.ts";
-import { distinctNodes, named } from "./named.ts";
+import { distinctNodes, formatNodes } from "./named.ts";
 import { repeatedRequest } from "./repeated_requests.ts";
 import { faultFact, operationsOf, outcomeFact, sentFact } from "./steps.ts";
 import { raceInStore } from "./store_races.ts";
 import { isUpdate, storeFacts, StoreLog } from "./store_requests.ts";
-import { shown } from "./store_steps.ts";
+import { formatStoredValue } from "./store_steps.ts";
 import { explainWrites } from "./writes/explain.ts";
 
 /** Anomalies that follow if nodes do not know of each other's operations. */
@@ -126,7 +126,7 @@ function assignedAlone(
   if (silence === undefined && absences.length < issues.length) {
     return undefined;
   }
-  const assigned = say`${named(nodes)} each assigned offset ${
+  const assigned = say`${formatNodes(nodes)} each assigned offset ${
     token(first.offset)
   } of ${nameOf(first.key)}`;
   return {
@@ -203,7 +203,7 @@ function notReplicated(run: RunDocument, finding: Finding): Cause | undefined {
     type: "no-replication",
     text:
       say`The nodes never sent any message to each other or to a store, so ${
-        named(nodes)
+        formatNodes(nodes)
       } knew only of their own operations.`,
     lesson: "kafka/1_each_its_own",
     facts: [silence, ...operations.map(outcomeFact)],
@@ -254,8 +254,8 @@ function storedTwice(run: RunDocument, send: Send): Cause | undefined {
       type: "done-twice",
       text: say`${first.node} stored ${
         token(send.message)
-      } in ${first.store} under both ${shown(first.key)} and ${
-        shown(second.key)
+      } in ${first.store} under both ${formatStoredValue(first.key)} and ${
+        formatStoredValue(second.key)
       }.${reason}`,
       lesson: "kafka/3_a_key_for_each_message",
       facts: [

@@ -5,7 +5,7 @@ import { list, plain } from "../../checkers/findings/sentence.ts";
 const MAX_NAMES = 5;
 
 /** Formats nodes as `n1`, `n1 and n2` or `23 nodes`. */
-export function named(nodes: readonly string[]): string {
+export function formatNodes(nodes: readonly string[]): string {
   return nodes.length > MAX_NAMES
     ? `${nodes.length} nodes`
     : plain(list(nodes));

@@ -32,14 +32,15 @@ const MAX_EARLIER_HOPS = 3;
  * it reached every node.
  */
 export function slowestStory(run: RunDocument): Finding | undefined {
-  const { values = [], words = [] } = ValuesNow.of(run)?.spread ?? {};
+  const { values = [], valuesByMessage: valuesByMessage = [] } =
+    ValuesNow.of(run)?.spread ?? {};
   const { messages: columns } = run;
   const traced = values.filter(isTraced);
   if (traced.length === 0 || columns?.sampling !== 1) return undefined;
   const spread = traced.reduce((a, b) => slowest(a) >= slowest(b) ? a : b);
   const row = values.indexOf(spread);
   const origin = run.operations[spread.operation];
-  const messages = words.flatMap((rows, position) =>
+  const messages = valuesByMessage.flatMap((rows, position) =>
     rows?.includes(row) ? [new Message(columns, position)] : []
   );
   const firstDeliveries = new Map<string, Message>();

@@ -19,7 +19,7 @@ import {
 } from "../run/document.ts";
 import { operationPositions } from "../run/references.ts";
 import { type Message } from "./journal_view.ts";
-import { distinctNodes, named } from "./named.ts";
+import { distinctNodes, formatNodes } from "./named.ts";
 
 /** Returns the fact that a message was sent, with any further conditions. */
 export function sentFact(message: Message, pattern?: MessagePattern): Fact {
@@ -98,7 +98,7 @@ export function droppedStep(
 export function describeDrop(group: readonly Message[]): string {
   const [{ from, fate }] = group;
   const noun = group.length === 1 ? "message" : "messages";
-  const recipients = named(distinctNodes(group.map(({ to }) => to)));
+  const recipients = formatNodes(distinctNodes(group.map(({ to }) => to)));
   const subject = `${noun} from ${from} to ${recipients}`;
   switch (fate) {
     case "cut off":

@@ -9,7 +9,7 @@ import { say } from "../../checkers/findings/sentence.ts";
 import { type Operation, type RunDocument } from "../run/document.ts";
 import { outcomeFact } from "./steps.ts";
 import { storeFacts, StoreLog, type StoreRequest } from "./store_requests.ts";
-import { shown } from "./store_steps.ts";
+import { formatStoredValue } from "./store_steps.ts";
 
 /** A read of a key, and the next request of the same node to update it. */
 interface ReadModifyWrite {
@@ -74,9 +74,9 @@ function causeOf(a: ReadModifyWrite, b: ReadModifyWrite): Cause | undefined {
   const readers = a.read.node === b.read.node
     ? `Two requests on ${a.read.node}`
     : `${a.read.node} and ${b.read.node}`;
-  const both = say`${readers} both read ${shown(value)} from the key ${
-    shown(key)
-  } of ${store}`;
+  const both = say`${readers} both read ${
+    formatStoredValue(value)
+  } from the key ${formatStoredValue(key)} of ${store}`;
   const facts = [
     ...storeFacts(a.read, a.update, b.read, b.update),
     outcomeFact(a.operation),

@@ -9,13 +9,13 @@ import {
   type Sentence,
   type Token,
 } from "../../checkers/findings/sentence.ts";
-import { drawn } from "../../checkers/findings/words.ts";
+import { displayValue } from "../../checkers/findings/words.ts";
 import { sentFact, sentStep } from "./steps.ts";
 import { type StoreRequest } from "./store_requests.ts";
 
 /** Returns a stored value for display. */
-export function shown(value: unknown): Token | string {
-  return value === undefined ? "no value" : drawn(value);
+export function formatStoredValue(value: unknown): Token | string {
+  return value === undefined ? "no value" : displayValue(value);
 }
 
 /** Returns the step in which a store executed a request and replied. */
@@ -26,8 +26,8 @@ export function storeStep(executed: StoreRequest): Step {
 
 function describe(executed: StoreRequest): Sentence {
   const { store, node, type, isOk } = executed;
-  const key = shown(executed.key);
-  const value = shown(executed.value);
+  const key = formatStoredValue(executed.key);
+  const value = formatStoredValue(executed.value);
   if (type === "read") {
     return say`${store} returned ${value} for ${key} to ${node}.`;
   }
@@ -35,6 +35,6 @@ function describe(executed: StoreRequest): Sentence {
   return type === "write"
     ? say`${store} ${verb} ${node}'s write of ${value} to ${key}.`
     : say`${store} ${verb} ${node}'s compare-and-set of ${key} from ${
-      shown(executed.from)
+      formatStoredValue(executed.from)
     } to ${value}.`;
 }

@@ -17,7 +17,7 @@ import { distinctNodes } from "./named.ts";
 import { type RepeatedRequest, repeatedRequest } from "./repeated_requests.ts";
 import { faultFact, operationsOf, outcomeFact } from "./steps.ts";
 import { storeFacts, StoreLog } from "./store_requests.ts";
-import { shown } from "./store_steps.ts";
+import { formatStoredValue } from "./store_steps.ts";
 import { explainWrites } from "./writes/explain.ts";
 
 /** Adds a cause to a finding, or a remark if a transaction may have run twice. */
@@ -107,9 +107,9 @@ function staleStore(
     return {
       type: "old-answer",
       text: say`${node} passed on a stale read from ${store}, which returned ${
-        shown(read.value)
+        formatStoredValue(read.value)
       } for ${nameOf(key)} after ${previous.node} had stored ${
-        shown(previous.value)
+        formatStoredValue(previous.value)
       }. Only lin-kv guarantees the latest value.`,
       facts: [outcomeFact(operation), ...storeFacts(previous, read)],
     };

@@ -10,7 +10,7 @@ import { neverDelivered, serversOf } from "./absence.ts";
 import { describeScatter, determiningInput, numberIn } from "./ids/inputs.ts";
 import { type Issue, issueOf } from "./issuer.ts";
 import { killsOf, wasKilled } from "./kills.ts";
-import { distinctNodes, named } from "./named.ts";
+import { distinctNodes, formatNodes } from "./named.ts";
 import { isSet } from "./setting.ts";
 import { faultFact, faultStep, inOrder, operationsOf } from "./steps.ts";
 import { raceInStore } from "./store_races.ts";
@@ -74,7 +74,7 @@ function independent(
   return absence && {
     type: "same-everywhere",
     text: say`${
-      named(nodes)
+      formatNodes(nodes)
     } generated the same ID independently, without any message from another node. Make the node's name a distinct part of each ID.`,
     lesson: "unique_ids/2_name_and_count",
     facts: [absence, ...first.facts, ...second.facts],

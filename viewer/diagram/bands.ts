@@ -69,7 +69,7 @@ export function sideOf({ unheard }: Fault): ReadonlyMap<string, number> {
  * Describes which senders a partition blocks for a node. Returns undefined if
  * it blocks none.
  */
-export function cutOffAt(
+export function describeBlockedSenders(
   { unheard }: Fault,
   node: string | undefined,
 ): string | undefined {
@@ -78,7 +78,7 @@ export function cutOffAt(
 }
 
 /** Returns a node's incarnations, each from a start to the next kill. */
-export function livesOf(
+export function incarnationsOf(
   { faults, duration }: RunDocument,
   node: string,
 ): Span[] {

@@ -11,20 +11,14 @@ import {
   useState,
 } from "preact/hooks";
 import { rowsOf } from "./bands.ts";
-import {
-  type Frame,
-  gutterOf,
-  leastHeight,
-  scrollRoom,
-  timeAt,
-} from "./frame.ts";
-import { BAND_ROW, BANDS_TOP, hit, type Scene } from "./scene.ts";
+import { type Frame, gutterOf, maxScroll, minHeight, timeAt } from "./frame.ts";
+import { BAND_ROW, BANDS_TOP, hitTest, type Scene } from "./scene.ts";
 import { pan, pinch, type View, zoom } from "./view.ts";
 import { nameOf } from "./selection_text.ts";
 import { blank, useSize } from "../ui/canvas.ts";
-import { useColours } from "../ui/colors.ts";
+import { useColors } from "../ui/colors.ts";
 import { draw } from "./draw.ts";
-import { type Looks } from "./draw_context.ts";
+import { type DisplayState } from "./draw_context.ts";
 import { type Playhead } from "../playback/playhead.ts";
 import { Overlay } from "./overlay.tsx";
 import { type Actions } from "../report/actions.ts";
@@ -42,7 +36,7 @@ export function Diagram(
      */
     readonly scroll: number;
     readonly setScroll: (scroll: number) => void;
-    readonly looks: Omit<Looks, "colors">;
+    readonly looks: Omit<DisplayState, "colors">;
     readonly actions: Actions;
     readonly playhead?: Playhead;
   },
@@ -51,7 +45,7 @@ export function Diagram(
   const bar = useRef<HTMLDivElement>(null);
   const size = useSize(ref);
   const [hint, setHint] = useState<Hint>();
-  const colors = useColours();
+  const colors = useColors();
   const { lanes, bands, run } = scene;
   const unscrolled: Frame = {
     ...size,
@@ -60,7 +54,7 @@ export function Diagram(
     view,
     scroll: 0,
   };
-  const room = scrollRoom(lanes, unscrolled);
+  const room = maxScroll(lanes, unscrolled);
   const frame = { ...unscrolled, scroll: Math.min(room, Math.max(0, scroll)) };
   useEffect(() => {
     if (size.width > 0 && scroll > room) setScroll(room);
@@ -93,19 +87,19 @@ export function Diagram(
       scrollsPage: playhead !== undefined,
       frame: () => latest.current.frame,
       duration: run.duration,
-      look: actions.look,
+      look: actions.setView,
       scroll: (to) => setScroll(Math.min(latest.current.room, Math.max(0, to))),
       choose(x, y) {
         const { frame, looks } = latest.current;
         if (playhead && y < BANDS_TOP && x >= frame.left) {
           playhead.seek(timeAt(frame, x));
-        } else actions.select(hit(scene, frame, x, y, looks));
+        } else actions.select(hitTest(scene, frame, x, y, looks));
       },
       point(x, y) {
         const { frame, looks } = latest.current;
         const found = x === undefined || y === undefined
           ? undefined
-          : hit(scene, frame, x, y, looks);
+          : hitTest(scene, frame, x, y, looks);
         canvas.style.cursor = found ? "pointer" : "";
         setHint(
           found && x !== undefined && y !== undefined
@@ -123,7 +117,7 @@ export function Diagram(
       class="diagram"
       style={{
         touchAction: room > 0 ? undefined : "pan-y",
-        "--all-lanes": `${leastHeight(lanes, frame.top)}px`,
+        "--all-lanes": `${minHeight(lanes, frame.top)}px`,
       }}
     >
       <canvas
@@ -179,8 +173,8 @@ function paint(
   { scene, frame, looks, colors }: {
     readonly scene: Scene;
     readonly frame: Frame;
-    readonly looks: Omit<Looks, "colors">;
-    readonly colors: Looks["colors"];
+    readonly looks: Omit<DisplayState, "colors">;
+    readonly colors: DisplayState["colors"];
   },
 ): void {
   const context = blank(canvas, frame.width, frame.height);

@@ -5,29 +5,34 @@
  */
 import { timeTicks } from "../ui/ticks.ts";
 import { type Frame, projection, xOf } from "./frame.ts";
-import { fitted, Labels } from "./labels.ts";
+import { Labels, truncateToWidth } from "./labels.ts";
 import { BANDS_TOP, type Scene } from "./scene.ts";
 import { seconds } from "./view.ts";
 import { drawBands, drawFaults } from "./draw_faults.ts";
 import { drawMessages } from "./messages/draw_messages.ts";
 import { drawOperations } from "./operations/draw_operations.ts";
 import { drawLanes, drawNames } from "./draw_lanes.ts";
-import { FONT, type Looks, type Picture, type Words } from "./draw_context.ts";
+import {
+  type DisplayState,
+  type DrawContext,
+  FONT,
+  type Label,
+} from "./draw_context.ts";
 
 export function draw(
   canvas: CanvasRenderingContext2D,
   scene: Scene,
   frame: Frame,
-  looks: Looks,
+  looks: DisplayState,
 ): void {
   const { width, height, left, top } = frame;
-  const words: Words[] = [];
-  const picture: Picture = {
+  const words: Label[] = [];
+  const picture: DrawContext = {
     canvas,
     scene,
     frame,
     looks,
-    words,
+    labels: words,
     colors: looks.colors,
     place: projection(scene.lanes, frame),
   };
@@ -54,7 +59,7 @@ export function draw(
   }
 }
 
-function drawTimes({ canvas, frame, colors }: Picture): void {
+function drawTimes({ canvas, frame, colors }: DrawContext): void {
   const { width, height, left, top, view } = frame;
   const { times, step } = timeTicks(view, width - left);
   canvas.fillStyle = colors.soft;
@@ -78,14 +83,16 @@ function drawTimes({ canvas, frame, colors }: Picture): void {
 const MAX_LABELS = 250;
 
 /** Draws the labels in order of priority, omitting those that do not fit. */
-function drawLabels({ canvas, frame, words, colors }: Picture): void {
+function drawLabels(
+  { canvas, frame, labels: words, colors }: DrawContext,
+): void {
   const labels = new Labels();
   const { left, width } = frame;
   canvas.textAlign = "left";
   const widthOf = (text: string) => canvas.measureText(text).width;
   words.sort((a, b) => b.weight - a.weight);
   for (const label of words.slice(0, MAX_LABELS)) {
-    const text = fitted(label.text, label.width, widthOf);
+    const text = truncateToWidth(label.text, label.width, widthOf);
     if (text === undefined) continue;
     const wide = widthOf(text) + 4;
     const box = labels.place(

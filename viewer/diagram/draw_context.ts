@@ -1,15 +1,15 @@
 /** Types and helpers shared by the functions that draw the diagram. @module */
 import { type Frame, type Projection } from "./frame.ts";
 import { type Scene, type Selection } from "./scene.ts";
-import { type Lit } from "./messages/causality.ts";
-import { type Colours } from "../ui/colors.ts";
+import { type Highlight } from "./messages/causality.ts";
+import { type Colors } from "../ui/colors.ts";
 
 export const FONT = "12px system-ui, sans-serif";
 
 /**
  * A label that is drawn at the first of its candidate positions that is free.
  */
-export interface Words {
+export interface Label {
   readonly text: string;
   /** The priority. Labels with higher weights are placed first. */
   readonly weight: number;
@@ -21,10 +21,10 @@ export interface Words {
 }
 
 /** Display state that is not part of the scene, such as the selection. */
-export interface Looks {
-  readonly colors: Colours;
+export interface DisplayState {
+  readonly colors: Colors;
   readonly selection?: Selection;
-  readonly light?: Lit;
+  readonly light?: Highlight;
   /**
    * 1 for each message that passes the filter. If absent, all messages are
    * shown.
@@ -34,19 +34,19 @@ export interface Looks {
   readonly wrong: ReadonlySet<number>;
 }
 
-export interface Picture {
+export interface DrawContext {
   readonly canvas: CanvasRenderingContext2D;
   readonly scene: Scene;
   readonly frame: Frame;
   readonly place: Projection;
-  readonly looks: Looks;
-  readonly colors: Colours;
+  readonly looks: DisplayState;
+  readonly colors: Colors;
   /**
    * Labels collected while the shapes are drawn, to be drawn on top of them.
    */
-  readonly words: Words[];
+  readonly labels: Label[];
 }
 
 /** Returns whether any point within `around` pixels of `y` is visible. */
-export const isInSight = ({ frame }: Picture, y: number, around: number) =>
+export const isVisible = ({ frame }: DrawContext, y: number, around: number) =>
   y + around > frame.top && y - around < frame.height;

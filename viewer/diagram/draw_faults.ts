@@ -2,16 +2,18 @@
  * Draws faults as shaded areas on the lanes and as labeled bands above them.
  * @module
  */
-import { cutOffAt, sideOf } from "./bands.ts";
+import { describeBlockedSenders, sideOf } from "./bands.ts";
 import { xOf } from "./frame.ts";
-import { fitted } from "./labels.ts";
+import { truncateToWidth } from "./labels.ts";
 import { BAND_ROW, BANDS_TOP } from "./scene.ts";
-import { coloursOfFault } from "../ui/colors.ts";
-import { isInSight, type Picture } from "./draw_context.ts";
+import { faultColors } from "../ui/colors.ts";
+import { type DrawContext, isVisible } from "./draw_context.ts";
 import { hatch } from "../ui/pen.ts";
 
 /** Draws the labeled band of each fault. */
-export function drawBands({ canvas, scene, frame, colors, looks }: Picture) {
+export function drawBands(
+  { canvas, scene, frame, colors, looks }: DrawContext,
+) {
   canvas.textAlign = "left";
   const { selection } = looks;
   for (const { fault, row, start, end, label } of scene.bands) {
@@ -21,7 +23,7 @@ export function drawBands({ canvas, scene, frame, colors, looks }: Picture) {
     const y = BANDS_TOP + row * BAND_ROW;
     const isSelected = selection?.kind === "fault" && selection.at === fault;
     const width = Math.max(2, x2 - x1 - 1);
-    const [color, wash] = coloursOfFault(scene.run.faults[fault], colors);
+    const [color, wash] = faultColors(scene.run.faults[fault], colors);
     canvas.fillStyle = isSelected ? color : wash;
     canvas.fillRect(x1, y, width, BAND_ROW - 2);
     canvas.fillStyle = color;
@@ -29,7 +31,7 @@ export function drawBands({ canvas, scene, frame, colors, looks }: Picture) {
     if (scene.run.faults[fault].byHand) {
       drawDashedEdge(canvas, x1, x1 + width, y + BAND_ROW - 4);
     }
-    const text = fitted(
+    const text = truncateToWidth(
       label,
       width - 10,
       (candidate) => canvas.measureText(candidate).width,
@@ -56,8 +58,8 @@ function drawDashedEdge(
  * Shades the lanes that each fault affects. Both color and pattern show the
  * kind of fault.
  */
-export function drawFaults(picture: Picture): void {
-  const { canvas, scene, frame, place, looks, colors, words } = picture;
+export function drawFaults(picture: DrawContext): void {
+  const { canvas, scene, frame, place, looks, colors, labels } = picture;
   const { run, lanes } = scene;
   const { scale, ys } = place;
   run.faults.forEach((fault, i) => {
@@ -70,10 +72,10 @@ export function drawFaults(picture: Picture): void {
     const { selection } = looks;
     const isSelected = selection?.kind === "fault" && selection.at === i;
     const sides = sideOf(fault);
-    const [color, wash] = coloursOfFault(fault, colors);
+    const [color, wash] = faultColors(fault, colors);
     for (const node of fault.nodes) {
       const lane = lanes.byId.get(node);
-      if (lane === undefined || !isInSight(picture, ys[lane], scale)) continue;
+      if (lane === undefined || !isVisible(picture, ys[lane], scale)) continue;
       const [y, tall] = [ys[lane] - scale / 2 + 1, scale - 2];
       canvas.fillStyle = wash;
       canvas.globalAlpha = isSelected ? 1 : 0.7;
@@ -99,11 +101,11 @@ export function drawFaults(picture: Picture): void {
       } else if (fault.kind === "pause") {
         stripes(picture, color, x1, x2, y, tall);
       } else if (fault.kind === "partition") {
-        const text = cutOffAt(fault, node);
+        const text = describeBlockedSenders(fault, node);
         // The band's label lists the sides. A ring of majorities has no sides,
         // so label each of its lanes instead.
         if (text !== undefined && (isSelected || sides.size === 0)) {
-          words.push({
+          labels.push({
             text,
             weight: isSelected ? 7 : 1,
             color,
@@ -139,7 +141,7 @@ function diamond(
 }
 
 function stripes(
-  { canvas }: Picture,
+  { canvas }: DrawContext,
   color: string,
   x1: number,
   x2: number,

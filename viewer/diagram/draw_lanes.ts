@@ -2,31 +2,31 @@
  * Draws the lanes and their names, with one line segment per incarnation.
  * @module
  */
-import { livesOf } from "./bands.ts";
+import { incarnationsOf } from "./bands.ts";
 import { xOf } from "./frame.ts";
-import { fitted } from "./labels.ts";
-import { isInSight, type Picture } from "./draw_context.ts";
+import { truncateToWidth } from "./labels.ts";
+import { type DrawContext, isVisible } from "./draw_context.ts";
 
-export function drawLanes(picture: Picture): void {
-  const { canvas, scene, frame, place, looks, colors, words } = picture;
+export function drawLanes(picture: DrawContext): void {
+  const { canvas, scene, frame, place, looks, colors, labels } = picture;
   const { run, lanes, events } = scene;
   const { left, width } = frame;
   const clamp = (time: number) =>
     Math.min(width + 1, Math.max(left - 1, xOf(frame, time)));
   lanes.all.forEach(({ kind, name }, i) => {
     const y = Math.round(place.ys[i]);
-    if (!isInSight(picture, y, 40)) return;
+    if (!isVisible(picture, y, 40)) return;
     canvas.fillStyle = kind === "node" ? colors.soft : colors.line;
     canvas.globalAlpha = looks.light ? 0.5 : 0.9;
     const lives = kind === "node"
-      ? livesOf(run, name)
+      ? incarnationsOf(run, name)
       : [{ start: 0, end: run.duration }];
     lives.forEach(({ start, end }, life) => {
       const [x1, x2] = [clamp(start), clamp(end)];
       canvas.fillRect(x1, y, x2 - x1, 1);
       if (life === 0 || xOf(frame, start) < left - 40) return;
       canvas.fillRect(xOf(frame, start) - 1, y - 5, 2, 11);
-      words.push({
+      labels.push({
         text: `incarnation ${life + 1}`,
         weight: 5,
         color: colors.soft,
@@ -49,7 +49,7 @@ export function drawLanes(picture: Picture): void {
 /** The minimum vertical distance between readable names, in pixels. */
 const NAME_HEIGHT = 13;
 
-export function drawNames(picture: Picture): void {
+export function drawNames(picture: DrawContext): void {
   const { canvas, scene: { lanes }, frame, place, colors } = picture;
   canvas.textAlign = "right";
   const names = lanes.all.map(({ kind, name }, i) => ({
@@ -69,7 +69,7 @@ export function drawNames(picture: Picture): void {
       continue;
     }
     canvas.fillStyle = kind === "node" ? colors.ink : colors.soft;
-    const text = fitted(
+    const text = truncateToWidth(
       name,
       frame.left - 14,
       (candidate) => canvas.measureText(candidate).width,

@@ -33,13 +33,13 @@ function laneScale(lanes: Lanes, { height, top }: Frame): number {
 }
 
 /** Returns the maximum vertical scroll offset, in pixels. */
-export function scrollRoom(lanes: Lanes, frame: Frame): number {
+export function maxScroll(lanes: Lanes, frame: Frame): number {
   const high = lanes.height * laneScale(lanes, frame) + frame.top + HEAD + FOOT;
   return Math.max(0, Math.ceil(high - frame.height));
 }
 
 /** Returns the minimum height at which all lanes are visible, in pixels. */
-export const leastHeight = ({ height }: Lanes, top: number): number =>
+export const minHeight = ({ height }: Lanes, top: number): number =>
   Math.ceil(height * MIN_LANE_HEIGHT + top + HEAD + FOOT);
 
 /**

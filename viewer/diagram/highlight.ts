@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { cone, type Lit } from "./messages/causality.ts";
+import { cone, type Highlight } from "./messages/causality.ts";
 import { type Scene, type Selection } from "./scene.ts";
 import { spreadOf } from "./messages/spread.ts";
 
@@ -11,18 +11,18 @@ import { spreadOf } from "./messages/spread.ts";
  * The highlight mode: everything, the causal cone of the selection, or the
  * spread of a value.
  */
-export type Lighting = "all" | "cone" | "value";
+export type HighlightMode = "all" | "cone" | "value";
 
 /**
  * Returns the highlighted messages and lanes, or undefined if nothing is
  * dimmed.
  */
-export function litBy(
-  lighting: Lighting,
+export function computeHighlight(
+  lighting: HighlightMode,
   scene: Scene,
   selection: Selection | undefined,
   subject: string | number | undefined,
-): Lit | undefined {
+): Highlight | undefined {
   const { events } = scene;
   if (events === undefined || lighting === "all") return undefined;
   if (lighting === "value") {

@@ -47,7 +47,7 @@ const overlap = (a: Box, b: Box) =>
  * Truncates text with an ellipsis to fit a width. Returns undefined if no
  * character fits.
  */
-export function fitted(
+export function truncateToWidth(
   text: string,
   width: number,
   widthOf: (text: string) => number,

@@ -33,12 +33,12 @@ export interface Lanes {
 }
 
 /** With more lanes than this, clients share their node's lane. */
-export const MOST_LANES = 60;
+export const MAX_LANES = 60;
 
 export function lanesOf(run: RunDocument): Lanes {
   const { nodes, clients, services } = run;
   const count = nodes.length + clients.length + services.length;
-  const isMerged = count > MOST_LANES;
+  const isMerged = count > MAX_LANES;
   const known = new Set(nodes);
   const clientsAt = (isHere: (node: string) => boolean) =>
     clients.flatMap(({ node }, i) => isHere(node) ? [i] : []);

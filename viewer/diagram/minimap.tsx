@@ -8,7 +8,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { type Scene } from "./scene.ts";
 import { type View, whole, zoom } from "./view.ts";
 import { blank, MARGIN, useSize } from "../ui/canvas.ts";
-import { coloursOfFault, useColours } from "../ui/colors.ts";
+import { faultColors, useColors } from "../ui/colors.ts";
 
 export function Minimap({ scene, view, look, wrong }: {
   readonly scene: Scene;
@@ -18,7 +18,7 @@ export function Minimap({ scene, view, look, wrong }: {
 }) {
   const ref = useRef<HTMLCanvasElement>(null);
   const { width } = useSize(ref);
-  const colors = useColours();
+  const colors = useColors();
   const { run } = scene;
   const fullView = whole(run.duration);
   const xOf = (time: number) =>
@@ -40,7 +40,7 @@ export function Minimap({ scene, view, look, wrong }: {
     context.fillText("whole run", MARGIN - 10, height / 2 + 4);
     for (const fault of run.faults) {
       const { start, end = run.duration } = fault;
-      [, context.fillStyle] = coloursOfFault(fault, colors);
+      [, context.fillStyle] = faultColors(fault, colors);
       context.fillRect(
         xOf(start),
         0,

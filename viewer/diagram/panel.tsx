@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { fates, type RunDocument, tellFate } from "../run/document.ts";
+import { fateLabel, fates, type RunDocument } from "../run/document.ts";
 import { effectsOf } from "./messages/causality.ts";
 import { exchangeOf } from "./messages/exchange.ts";
 import { type Scene, type Selection } from "./scene.ts";
-import { cutOffAt } from "./bands.ts";
+import { describeBlockedSenders } from "./bands.ts";
 import { lostMessages } from "./messages/lost_messages.ts";
 import { Traffic } from "./messages/traffic.ts";
 import { nameOf } from "./selection_text.ts";
@@ -78,7 +78,7 @@ function Message({ scene, at, actions }: {
         <dl>
           <dt>sent</dt>
           <dd>{seconds(sent[at])}</dd>
-          <dt>{tellFate(fates[fate[at]])}</dt>
+          <dt>{fateLabel(fates[fate[at]])}</dt>
           <dd>
             {Number.isNaN(ended[at])
               ? ""
@@ -94,7 +94,7 @@ function Message({ scene, at, actions }: {
               class="link"
               onClick={() => actions.select({ kind: "fault", at: i })}
             >
-              {cutOffAt(scene.run.faults[i], names[to[at]])}
+              {describeBlockedSenders(scene.run.faults[i], names[to[at]])}
             </button>
           </p>
         ))}

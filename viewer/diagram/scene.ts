@@ -5,11 +5,11 @@
  */
 import { type RunDocument } from "../run/document.ts";
 import { type Band, bandsOf } from "./bands.ts";
-import { type Lit } from "./messages/causality.ts";
+import { type Highlight } from "./messages/causality.ts";
 import { type Events } from "./messages/traffic.ts";
 import { type Frame, projection, timeAt } from "./frame.ts";
 import { type Lanes, lanesOf } from "./lanes.ts";
-import { lateOf } from "./messages/late.ts";
+import { findLateMessages } from "./messages/late.ts";
 import { distanceTo, lineOf } from "./messages/lines.ts";
 import { MessageIndex } from "./messages/message_index.ts";
 import { OperationIndex } from "./operations/operation_index.ts";
@@ -46,7 +46,7 @@ export function sceneOf(run: RunDocument): Scene {
     lanes,
     bands: bandsOf(run),
     operations: new OperationIndex(run, lanes),
-    late: () => late ??= lateOf(run),
+    late: () => late ??= findLateMessages(run),
   };
   if (messages === undefined) return scene;
   const index = new MessageIndex(messages, lanes);
@@ -76,12 +76,15 @@ export const [BANDS_TOP, BAND_ROW] = [24, 17];
 const HIT_RADIUS = 6;
 
 /** Returns the item at or near a screen position. */
-export function hit(
+export function hitTest(
   { run, lanes, bands, index, operations }: Scene,
   frame: Frame,
   x: number,
   y: number,
-  { light, shown }: { readonly light?: Lit; readonly shown?: Uint8Array } = {},
+  { light, shown }: {
+    readonly light?: Highlight;
+    readonly shown?: Uint8Array;
+  } = {},
 ): Selection | undefined {
   if (x < frame.left) return undefined;
   const time = timeAt(frame, x);
@@ -102,7 +105,7 @@ export function hit(
   if (found >= 0) return { kind: "operation", at: found };
   if (index !== undefined) {
     let [best, distance] = [-1, HIT_RADIUS];
-    const { lit, dimmed } = index.inSight(frame.view, {
+    const { lit, dimmed } = index.visibleMessages(frame.view, {
       light: light?.messages,
       shown,
       most: MAX_LINES,

@@ -4,15 +4,15 @@
  * @module
  */
 import { type RunDocument } from "../run/document.ts";
-import { type Lighting } from "./highlight.ts";
+import { type HighlightMode } from "./highlight.ts";
 import { type Selection } from "./scene.ts";
 import { type View, zoom } from "./view.ts";
 
 /** The visible time range, the selection and the highlight mode. */
-export interface Place {
+export interface DiagramState {
   readonly view: View;
   readonly selection?: Selection;
-  readonly lighting: Lighting;
+  readonly lighting: HighlightMode;
   /** The index of the finding that is shown. */
   readonly finding: number;
 }
@@ -24,7 +24,7 @@ const kinds = ["message", "operation", "fault"] as const;
  * Returns the URL fragment. Times are in seconds, precise to a thousandth of
  * the visible range.
  */
-export function addressOf(place: Place): string {
+export function formatFragment(place: DiagramState): string {
   const { view: { start, end }, selection, lighting, finding } = place;
   const digits = Math.max(0, Math.ceil(6 - Math.log10(end - start)));
   const time = (ms: number) =>
@@ -37,7 +37,10 @@ export function addressOf(place: Place): string {
 }
 
 /** Parses a URL fragment. Returns undefined if it has no valid time range. */
-export function placeOf(address: string, run: RunDocument): Place | undefined {
+export function parseFragment(
+  address: string,
+  run: RunDocument,
+): DiagramState | undefined {
   const parts = new URLSearchParams(address.replace(/^#/, ""));
   const [, from, to] = /^(-?[\d.]+)-(-?[\d.]+)$/.exec(parts.get("t") ?? "") ??
     [];

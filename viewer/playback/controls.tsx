@@ -7,7 +7,7 @@ import { useEffect, useMemo } from "preact/hooks";
 import { type Shape } from "./shape.ts";
 import { type Player } from "./player.ts";
 import { usePlayhead } from "./playhead_now.ts";
-import { Strip } from "./scrubber.tsx";
+import { Scrubber } from "./scrubber.tsx";
 
 /** The limits of the playback speed. */
 const [SLOWEST, FASTEST] = [1 / 16, 64];
@@ -22,7 +22,7 @@ const prefersReducedMotion = () =>
 
 const isPlayingNow = ({ isPlaying }: Player) => isPlaying;
 
-export function Clock({ shape, player, step }: {
+export function PlaybackControls({ shape, player, step }: {
   readonly shape: Shape;
   readonly player: Player;
   /** Returns the time of the next or previous event. */
@@ -111,7 +111,7 @@ export function Clock({ shape, player, step }: {
       >
         ›
       </button>
-      <Strip shape={shape} player={player} />
+      <Scrubber shape={shape} player={player} />
     </div>
   );
 }

@@ -8,7 +8,7 @@ import { type RunDocument } from "../run/document.ts";
 import { isClient } from "../run/recording.ts";
 import { lowerBound } from "../diagram/operations/spans.ts";
 import { Recorded } from "../ring/recorded.ts";
-import { type Stretch } from "./step_function.ts";
+import { type TimeRange } from "./step_function.ts";
 import { ValuesNow } from "../ring/values_now.ts";
 
 /** The real time that a typical message takes to cross the screen, in ms. */
@@ -26,7 +26,7 @@ export class Pace {
   readonly #ends: Float64Array;
 
   /** @param fold A time range that playback skips. */
-  constructor(run: RunDocument, private readonly fold?: Stretch) {
+  constructor(run: RunDocument, private readonly fold?: TimeRange) {
     const { flight } = Recorded.of(run);
     const periods = busyPeriods(run, flight);
     this.#starts = Float64Array.from(periods, ([start]) => start);
@@ -58,7 +58,7 @@ function busyPeriods(run: RunDocument, flight: number): [number, number][] {
   if (messages === undefined) return [];
   const { count, names, from, to, sent, ended } = messages;
   const values = ValuesNow.of(run);
-  const knowsWords = values?.spread.words !== undefined;
+  const knowsWords = values?.spread.valuesByMessage !== undefined;
   const isOutside = names.map(isClient);
   // With a single node, requests and replies are animated one after the other.
   const isAlone = run.nodes.length === 1;
@@ -67,7 +67,7 @@ function busyPeriods(run: RunDocument, flight: number): [number, number][] {
   for (let i = 0; i < count; i++) {
     const isOfClient = isOutside[from[i]] || isOutside[to[i]];
     // Do not slow down for messages that carry only known values.
-    if (knowsWords && values.newsOf(i).length === 0) continue;
+    if (knowsWords && values.newValuesIn(i).length === 0) continue;
     if (isOfClient && values !== undefined && isOutside[to[i]]) continue;
     const start = sent[i] - (isOfClient ? before : 0);
     const end = Math.max(

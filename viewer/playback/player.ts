@@ -14,14 +14,14 @@ const RESTART_DELAY = 4000;
 const LONGEST_FRAME = 60;
 
 /** Anything that can be played, such as a run. */
-export interface Played {
+export interface Playable {
   readonly duration: number;
   /** Returns the virtual time after `passed` ms of playback from `time`. */
   after(time: number, passed: number): number;
 }
 
 export class Player implements Playhead {
-  #played: Played = { duration: 0, after: (time) => time };
+  #played: Playable = { duration: 0, after: (time) => time };
   #time = 0;
   #speed = 1;
   #isPlaying = false;
@@ -50,7 +50,7 @@ export class Player implements Playhead {
   }
 
   /** Loads another run and seeks to a time. */
-  load(played: Played, time = this.#time): void {
+  load(played: Playable, time = this.#time): void {
     this.#played = played;
     this.#first = time;
     this.seek(time);

@@ -8,7 +8,7 @@ import { moment } from "../ui/scale.ts";
 import { ticks } from "../ui/ticks.ts";
 import { scaleOf, type Shape } from "./shape.ts";
 import { blank, useSize } from "../ui/canvas.ts";
-import { type Colours, useColours } from "../ui/colors.ts";
+import { type Colors, useColors } from "../ui/colors.ts";
 import { FONT, hatch, write } from "../ui/pen.ts";
 import { type Player } from "./player.ts";
 import { usePlayhead } from "./playhead_now.ts";
@@ -23,14 +23,14 @@ const NARROW = 420;
 /** The minimum range of the y axis, so that small counts look small. */
 const MIN_Y_RANGE = 4;
 
-export function Strip({ shape, player }: {
+export function Scrubber({ shape, player }: {
   readonly shape: Shape;
   readonly player: Player;
 }) {
   const ref = useRef<HTMLDivElement>(null);
   const canvas = useRef<HTMLCanvasElement>(null);
   const { width, height } = useSize(ref);
-  const colors = useColours(ref, shape.mood);
+  const colors = useColors(ref, shape.mood);
   const scale = useMemo(() => scaleOf(shape), [shape]);
   const time = usePlayhead(player, timeOf);
   useEffect(() => {
@@ -103,7 +103,7 @@ const countAt = ({ steps }: Shape, time: number): number =>
 
 interface StripPicture {
   readonly shape: Shape;
-  readonly colors: Colours;
+  readonly colors: Colors;
   readonly width: number;
   readonly height: number;
 }
@@ -114,13 +114,22 @@ const isWide = ({ width }: StripPicture): boolean => width > NARROW;
 
 function draw(pen: Pen, picture: StripPicture, side: CaptionSide): void {
   const { shape, colors, width, height } = picture;
-  const { steps, mood, trouble, fold, caption, brief, start, end } = shape;
+  const {
+    steps,
+    mood,
+    faults,
+    fold,
+    caption,
+    shortCaption,
+    start,
+    end,
+  } = shape;
   const scale = scaleOf(shape);
   const x = (time: number) => scale.at(time) * width;
   const bottom = height - BOTTOM;
   const max = steps.reduce((max, [, n]) => Math.max(max, n), MIN_Y_RANGE);
   const y = (count: number) => bottom - count / max * (bottom - TOP - 2);
-  for (const { start, end, byHand } of trouble) {
+  for (const { start, end, byHand } of faults) {
     const [left, right] = [x(start), x(end)];
     pen.fillStyle = byHand ? colors.hand : hatch(pen, colors.hatch);
     pen.globalAlpha = byHand ? 0.18 : 1;
@@ -148,7 +157,7 @@ function draw(pen: Pen, picture: StripPicture, side: CaptionSide): void {
   pen.globalAlpha = 1;
   if (fold) drawFold(pen, picture, x(fold.start), x(fold.end));
   const small = { size: 12, color: colors.soft };
-  write(pen, isWide(picture) ? caption : brief, {
+  write(pen, isWide(picture) ? caption : shortCaption, {
     x: side === "right" ? width : 0,
     y: CAPTION_Y,
   }, { ...small, align: side });

@@ -9,7 +9,12 @@ import { idsOf } from "../workloads/ids.ts";
 import { readsOfSums } from "../workloads/counters.ts";
 import { type RunDocument } from "../run/document.ts";
 import { Recorded } from "../ring/recorded.ts";
-import { joined, overlap, type Step, type Stretch } from "./step_function.ts";
+import {
+  mergeRanges,
+  overlap,
+  type Step,
+  type TimeRange,
+} from "./step_function.ts";
 import { missedWrites, unreadMessages } from "./unseen.ts";
 import { ValuesNow } from "../ring/values_now.ts";
 
@@ -20,25 +25,25 @@ export interface Shape {
   /** The name of the plotted quantity, such as `Values missing from a node`. */
   readonly caption: string;
   /** A shorter caption for narrow screens, such as `Missing values`. */
-  readonly brief: string;
+  readonly shortCaption: string;
   /** The points of the curve, in ascending order of time. */
   readonly steps: readonly Step[];
   /** The color scheme for the verdict. Absent if the verdict is unknown. */
   readonly mood?: "good" | "bad";
   /** The time ranges of the faults. */
-  readonly trouble: readonly Trouble[];
+  readonly faults: readonly FaultRange[];
   readonly start: number;
   readonly end: number;
   /** An idle time range that the scrubber collapses. */
-  readonly fold?: Stretch;
+  readonly fold?: TimeRange;
 }
 
-export interface Trouble extends Stretch {
+export interface FaultRange extends TimeRange {
   /** Whether the fault was injected manually. */
   readonly byHand: boolean;
 }
 
-type Curve = Pick<Shape, "caption" | "brief" | "steps">;
+type Curve = Pick<Shape, "caption" | "shortCaption" | "steps">;
 
 /** The curve of each workload. Other workloads plot requests per second. */
 const curves: Readonly<Record<string, (run: RunDocument) => Curve>> = {
@@ -63,7 +68,7 @@ export function shapeOf(run: RunDocument): Shape {
   return {
     ...count(run),
     mood: valid === true ? "good" : valid === false ? "bad" : undefined,
-    trouble: faults.map(({ start, end = duration, byHand = false }) => ({
+    faults: faults.map(({ start, end = duration, byHand = false }) => ({
       start,
       end,
       byHand,
@@ -80,32 +85,34 @@ const GRACE_LATENCIES = 2;
 function missingValues(run: RunDocument): Curve {
   const grace = GRACE_LATENCIES * Recorded.of(run).flight;
   const { spread, forgotten = [] } = ValuesNow.of(run) ?? {};
-  const stretches = (spread?.values ?? []).flatMap((value, row): Stretch[] => {
-    const { start, had, onlyRead, fate, missedBy } = value;
-    if (fate === "refused") return [];
-    if (fate === "lost" || fate === "missing") {
-      // A node that lost the value in a kill was not missing it before the
-      // kill.
-      const since = value.lackedBy.map((node) =>
-        forgotten[node]?.get(row)?.at(-1)?.start ?? start + grace
-      );
-      const from = since.length === 0 ? start + grace : Math.min(...since);
-      return [{ start: from, end: Infinity }];
-    }
-    const arrivals = had.filter((at, node) => at >= 0 && !onlyRead.has(node));
-    const missed = missedBy === undefined
-      ? start
-      : run.operations[missedBy].start;
-    const end = Math.max(missed, ...arrivals);
-    // A node that was killed can miss the value a second time.
-    const again = forgotten.flatMap((gaps) => gaps.get(row) ?? []).filter((
-      gap,
-    ) => gap.start > end);
-    return [{ start: start + grace, end }, ...joined(again)];
-  });
+  const stretches = (spread?.values ?? []).flatMap(
+    (value, row): TimeRange[] => {
+      const { start, had, onlyRead, fate, missedBy } = value;
+      if (fate === "refused") return [];
+      if (fate === "lost" || fate === "missing") {
+        // A node that lost the value in a kill was not missing it before the
+        // kill.
+        const since = value.lackedBy.map((node) =>
+          forgotten[node]?.get(row)?.at(-1)?.start ?? start + grace
+        );
+        const from = since.length === 0 ? start + grace : Math.min(...since);
+        return [{ start: from, end: Infinity }];
+      }
+      const arrivals = had.filter((at, node) => at >= 0 && !onlyRead.has(node));
+      const missed = missedBy === undefined
+        ? start
+        : run.operations[missedBy].start;
+      const end = Math.max(missed, ...arrivals);
+      // A node that was killed can miss the value a second time.
+      const again = forgotten.flatMap((gaps) => gaps.get(row) ?? []).filter((
+        gap,
+      ) => gap.start > end);
+      return [{ start: start + grace, end }, ...mergeRanges(again)];
+    },
+  );
   return {
     caption: "Values missing from a node",
-    brief: "Missing values",
+    shortCaption: "Missing values",
     steps: overlap(stretches),
   };
 }
@@ -120,7 +127,7 @@ function sumErrors(run: RunDocument): Curve {
   }
   return {
     caption: "Largest error in a read",
-    brief: "Read error",
+    shortCaption: "Read error",
     steps,
   };
 }
@@ -131,7 +138,7 @@ function duplicateIds(run: RunDocument): Curve {
   ).toSorted((a, b) => a - b);
   return {
     caption: "Duplicate IDs",
-    brief: "Duplicate IDs",
+    shortCaption: "Duplicate IDs",
     steps: [[0, 0], ...times.map((at, i): Step => [at, i + 1])],
   };
 }
@@ -139,7 +146,7 @@ function duplicateIds(run: RunDocument): Curve {
 function messagesUnread(run: RunDocument): Curve {
   return {
     caption: "Messages not yet polled",
-    brief: "Unread messages",
+    shortCaption: "Unread messages",
     steps: overlap(unreadMessages(run)),
   };
 }
@@ -147,7 +154,7 @@ function messagesUnread(run: RunDocument): Curve {
 function writesUnseen(run: RunDocument): Curve {
   return {
     caption: "Writes missed by later reads",
-    brief: "Missed writes",
+    shortCaption: "Missed writes",
     steps: missedWrites(run),
   };
 }
@@ -160,7 +167,7 @@ function requests({ operations, duration }: RunDocument): Curve {
   const rates = ratesOf(buckets, operations.map(({ start }) => start));
   return {
     caption: "Requests per second",
-    brief: "Requests per second",
+    shortCaption: "Requests per second",
     steps: rates.map((rate, i): Step => [i * buckets.width, rate]),
   };
 }
@@ -179,7 +186,7 @@ function longestIdleRange({ operations, faults, duration }: RunDocument) {
     start,
     end,
   ]).toSorted((a, b) => a - b);
-  let longest: Stretch = { start: 0, end: 0 };
+  let longest: TimeRange = { start: 0, end: 0 };
   for (const [i, start] of times.entries()) {
     const end = times[i + 1] ?? duration;
     if (end - start > longest.end - longest.start) longest = { start, end };

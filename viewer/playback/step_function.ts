@@ -3,7 +3,7 @@
 /** A count that applies from the given time (in ms) until the next step. */
 export type Step = readonly [at: number, count: number];
 
-export interface Stretch {
+export interface TimeRange {
   readonly start: number;
   readonly end: number;
 }
@@ -12,7 +12,7 @@ export interface Stretch {
  * Counts the time ranges that are active at each time. A range may end at
  * Infinity.
  */
-export function overlap(stretches: readonly Stretch[]): Step[] {
+export function overlap(stretches: readonly TimeRange[]): Step[] {
   const edges = stretches.flatMap(({ start, end }) =>
     end > start ? [[start, 1] as const, [end, -1] as const] : []
   ).toSorted(([a], [b]) => a - b);
@@ -28,8 +28,8 @@ export function overlap(stretches: readonly Stretch[]): Step[] {
 }
 
 /** Merges overlapping time ranges. */
-export function joined(stretches: readonly Stretch[]): Stretch[] {
-  const merged: Stretch[] = [];
+export function mergeRanges(stretches: readonly TimeRange[]): TimeRange[] {
+  const merged: TimeRange[] = [];
   for (const range of stretches.toSorted((a, b) => a.start - b.start)) {
     const last = merged.at(-1);
     if (last === undefined || range.start > last.end) merged.push(range);

@@ -8,15 +8,15 @@ import { countLeading } from "../../checkers/util/count_leading.ts";
 import { canonicalJson } from "../../checkers/util/json.ts";
 import { logsOf } from "../workloads/kafka.ts";
 import { type RunDocument } from "../run/document.ts";
-import { type Step, type Stretch } from "./step_function.ts";
+import { type Step, type TimeRange } from "./step_function.ts";
 
 /**
  * Returns, for each log message, the time range from its acknowledgment to its
  * first poll.
  */
-export const unreadMessages = (run: RunDocument): Stretch[] =>
+export const unreadMessages = (run: RunDocument): TimeRange[] =>
   logsOf(run).flatMap(({ rows }) =>
-    rows.flatMap(({ sent, polls }): Stretch[] => {
+    rows.flatMap(({ sent, polls }): TimeRange[] => {
       const start = sent === undefined ? undefined : run.operations[sent].end;
       if (start === undefined) return [];
       const read = polls.map((at) => run.operations[at].end ?? Infinity);
@@ -24,7 +24,7 @@ export const unreadMessages = (run: RunDocument): Stretch[] =>
     })
   );
 
-interface Write extends Stretch {
+interface Write extends TimeRange {
   readonly value: string;
 }
 

@@ -8,7 +8,7 @@ import { type Inputs, useLayoutEffect, useState } from "preact/hooks";
 import uPlot from "uplot";
 import { seconds, type View } from "../diagram/view.ts";
 import { MARGIN } from "../ui/canvas.ts";
-import { type Colours, coloursOf } from "../ui/colors.ts";
+import { type Colors, colorsOf } from "../ui/colors.ts";
 import { onThemeChange } from "../ui/theme.ts";
 import { timeTicks } from "../ui/ticks.ts";
 
@@ -29,7 +29,7 @@ export interface Chart {
  */
 export function useChart(
   ref: RefObject<HTMLElement>,
-  describe: (colors: Colours) => Chart,
+  describe: (colors: Colors) => Chart,
   inputs: Inputs,
 ): uPlot | undefined {
   const [plot, setPlot] = useState<uPlot>();
@@ -42,7 +42,7 @@ export function useChart(
       const width = matchMedia("print").matches
         ? Math.min(PRINT_WIDTH, element.clientWidth)
         : element.clientWidth;
-      const { options, data } = describe(coloursOf(document.body));
+      const { options, data } = describe(colorsOf(document.body));
       current = new uPlot({ ...options, width }, data, element);
       setPlot(current);
     };
@@ -65,7 +65,7 @@ export function useChart(
 }
 
 /** Returns the vertical axis, with grid lines. */
-export function valueAxis(colors: Colours): uPlot.Axis {
+export function valueAxis(colors: Colors): uPlot.Axis {
   return {
     font: FONT,
     stroke: colors.soft,
@@ -77,7 +77,7 @@ export function valueAxis(colors: Colours): uPlot.Axis {
 }
 
 /** Returns the horizontal axis, labeled in seconds. */
-export function timeAxis(view: View, colors: Colours): uPlot.Axis {
+export function timeAxis(view: View, colors: Colors): uPlot.Axis {
   const ticksOf = (plot: uPlot) => timeTicks(view, plot.width - MARGIN);
   return {
     ...valueAxis(colors),

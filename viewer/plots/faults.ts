@@ -6,7 +6,7 @@
  */
 import type uPlot from "uplot";
 import { type Fault, type RunDocument } from "../run/document.ts";
-import { type Colours, coloursOfFault } from "../ui/colors.ts";
+import { type Colors, faultColors } from "../ui/colors.ts";
 import { faultKinds, type Strip, stripOf } from "./legend.tsx";
 
 /** The height of each strip, in CSS pixels. */
@@ -18,7 +18,7 @@ export const stripsHeight = (faults: readonly Fault[]): number =>
 export function drawFaults(
   plot: uPlot,
   { faults, duration }: RunDocument,
-  colors: Colours,
+  colors: Colors,
 ): void {
   const { ctx: canvas, bbox } = plot;
   const ratio = devicePixelRatio;
@@ -28,7 +28,7 @@ export function drawFaults(
     const x = plot.valToPos(start, "x", true);
     return {
       kind: stripOf(fault),
-      colors: coloursOfFault(fault, colors),
+      colors: faultColors(fault, colors),
       x,
       width: Math.max(ratio, plot.valToPos(end, "x", true) - x),
     };

@@ -21,7 +21,7 @@ import { count, duration } from "../ui/number_format.ts";
 import { FaultLegend, Legend, LineSwatch, ShapeSwatch } from "./legend.tsx";
 import {
   lineStyle,
-  outcomeWords,
+  outcomeLabels,
   pointStyle,
   shapeOf,
   trace,
@@ -88,7 +88,7 @@ export function Latency(props: TabProps) {
     return true;
   };
   const summary = chosen.map(({ f, type, operations }) =>
-    `${count(operations.length)} ${f} ${outcomeWords[type]}`
+    `${count(operations.length)} ${f} ${outcomeLabels[type]}`
   ).join(", ");
   return (
     <div class="charts">
@@ -107,7 +107,7 @@ export function Latency(props: TabProps) {
         {chosen.map(({ f, type, operations }) => (
           <li key={`${f} ${type}`}>
             <ShapeSwatch kind={kinds.indexOf(f)} outcome={type} /> {f}{" "}
-            {outcomeWords[type]} <b>{count(operations.length)}</b>
+            {outcomeLabels[type]} <b>{count(operations.length)}</b>
           </li>
         ))}
         {raw.hasNamed && (

@@ -6,7 +6,7 @@
  * @module
  */
 import { type Outcome } from "./latency.ts";
-import { type Colours } from "../ui/colors.ts";
+import { type Colors } from "../ui/colors.ts";
 
 type Point = readonly [x: number, y: number];
 
@@ -31,13 +31,13 @@ export const shapeOf = (kind: number): readonly Point[] =>
   shapes[kind % shapes.length];
 
 /** The color of each outcome. */
-export const outcomeColors: Readonly<Record<Outcome, keyof Colours>> = {
+export const outcomeColors: Readonly<Record<Outcome, keyof Colors>> = {
   ok: "ink",
   info: "amber",
   fail: "soft",
 };
 
-export const outcomeWords: Readonly<Record<Outcome, string>> = {
+export const outcomeLabels: Readonly<Record<Outcome, string>> = {
   ok: "ok",
   info: "indeterminate",
   fail: "failed",
@@ -58,7 +58,7 @@ export function filledPart(
 
 /** The style of a line. */
 export interface LineStyle {
-  readonly color: keyof Colours;
+  readonly color: keyof Colors;
   readonly width: number;
   /** The lengths of dashes and gaps, in pixels. */
   readonly dash: readonly number[];
@@ -79,7 +79,7 @@ export const lineStyle = (n: number): LineStyle =>
 
 /** The style of the points in a scatter plot. */
 export interface PointStyle {
-  readonly color: keyof Colours;
+  readonly color: keyof Colors;
   /** The opacity, from 0 to 1. @default 1 */
   readonly opacity?: number;
   /** Adds a point at (x, y), in device pixels, to the paths. */

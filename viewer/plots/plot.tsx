@@ -6,7 +6,7 @@
 import { useEffect, useRef } from "preact/hooks";
 import type uPlot from "uplot";
 import { type View, whole, zoom } from "../diagram/view.ts";
-import { type Colours } from "../ui/colors.ts";
+import { type Colors } from "../ui/colors.ts";
 import { type TabProps } from "../report/actions.ts";
 import { type Chart, timeAxis, useChart, valueAxis } from "./chart.ts";
 import { drawFaults, stripsHeight } from "./faults.ts";
@@ -77,7 +77,7 @@ export function Plot(props: PlotProps) {
 
 type Latest = { readonly current: PlotProps };
 
-function optionsOf(latest: Latest, colors: Colours): Chart["options"] {
+function optionsOf(latest: Latest, colors: Colors): Chart["options"] {
   const { run, columns, height, isLog, text } = latest.current;
   const { start, end } = whole(run.duration);
   return {
@@ -123,7 +123,7 @@ function optionsOf(latest: Latest, colors: Colours): Chart["options"] {
  */
 const PART = 100;
 
-function seriesOf({ style }: Column, colors: Colours): uPlot.Series {
+function seriesOf({ style }: Column, colors: Colors): uPlot.Series {
   const stroke = colors[style.color];
   if ("dash" in style) {
     return {
@@ -208,7 +208,7 @@ function handlePointer(plot: uPlot, latest: Latest): () => void {
           start: Math.min(...ends),
           end: Math.max(...ends),
         };
-        return actions.look(zoom(stretch, 1, stretch.start, run.duration));
+        return actions.setView(zoom(stretch, 1, stretch.start, run.duration));
       }
       const value = plot.posToVal(event.offsetY, "y");
       const perPixel = {
@@ -219,7 +219,7 @@ function handlePointer(plot: uPlot, latest: Latest): () => void {
       const half = (view.end - view.start) / 2;
       const center = timeAt(from);
       const around = { start: center - half, end: center + half };
-      actions.look(zoom(around, 1, center, run.duration));
+      actions.setView(zoom(around, 1, center, run.duration));
     };
     over.addEventListener("pointermove", move);
     over.addEventListener("pointerup", end);

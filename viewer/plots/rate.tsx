@@ -15,7 +15,7 @@ import {
   type LineStyle,
   lineStyle,
   outcomeColors,
-  outcomeWords,
+  outcomeLabels,
   pointStyle,
 } from "./marks.ts";
 import { type Column, Plot } from "./plot.tsx";
@@ -37,7 +37,7 @@ export function Rate(props: TabProps) {
     return groups.map(({ f, type, operations }, i): Series => {
       const kind = kinds.indexOf(f);
       return {
-        name: `${f} ${outcomeWords[type]}`,
+        name: `${f} ${outcomeLabels[type]}`,
         count: operations.length,
         values: ratesOfGroup(run.operations, groups[i], buckets),
         style: { ...lineStyle(kind), color: outcomeColors[type] },

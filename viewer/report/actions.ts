@@ -9,7 +9,7 @@ import { type View } from "../diagram/view.ts";
 
 /** Actions with which components control the diagram. */
 export interface Actions {
-  look(view: View): void;
+  setView(view: View): void;
   select(selection: Selection | undefined): void;
   /** Selects an item and brings it into view. */
   show(selection: Selection): void;

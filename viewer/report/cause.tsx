@@ -4,19 +4,19 @@
  * @module
  */
 import { type Cause } from "../../checkers/findings/finding.ts";
-import { Said } from "./sentence.tsx";
+import { SentenceText } from "./sentence.tsx";
 
 /**
  * Renders a cause. The lesson is a link only in the lab, because a standalone
  * report has no lessons.
  */
-export function Why({ cause: { type, text, lesson }, isInLab }: {
+export function CauseText({ cause: { type, text, lesson }, isInLab }: {
   readonly cause: Cause;
   readonly isInLab: boolean;
 }) {
   return (
     <p class="cause" data-cause={type} data-lesson={lesson}>
-      <Said text={text} /> {lesson !== undefined && (isInLab
+      <SentenceText text={text} /> {lesson !== undefined && (isInLab
         ? (
           <a class="link" href={`#lesson/${lesson}`}>
             Open the related lesson.

@@ -21,28 +21,28 @@ import { type Target } from "../ring/moment.ts";
 import { Recorded } from "../ring/recorded.ts";
 import { shapeOf } from "../playback/shape.ts";
 import { ValuesNow } from "../ring/values_now.ts";
-import { wayOf } from "../workloads/values/route.ts";
+import { routeOf } from "../workloads/values/route.ts";
 import { findingAbout, lostValues } from "../causes/about.ts";
 import { slowestStory } from "../causes/slowest.ts";
 import {
   bestOf,
+  describeConditions,
   factsOf,
+  headlineWithoutFindings,
   type Limit,
-  termsOf,
   tokensOf,
   verdictOf,
-  whatHolds,
   whyForgiven,
 } from "./summary.ts";
 import { type Actions } from "./actions.ts";
-import { Why } from "./cause.tsx";
+import { CauseText } from "./cause.tsx";
 import { pictures, type WorkloadPicture } from "../workloads/mod.tsx";
-import { Clock } from "../playback/controls.tsx";
+import { PlaybackControls } from "../playback/controls.tsx";
 import { type Player } from "../playback/player.ts";
 import { Ring } from "../ring/ring.tsx";
-import { headlineClass, Said, TokenButton } from "./sentence.tsx";
+import { headlineClass, SentenceText, TokenButton } from "./sentence.tsx";
 import { type ShownStep, Steps } from "./story.tsx";
-import { WayOfValue } from "../workloads/values/route.tsx";
+import { RouteDiagram } from "../workloads/values/route.tsx";
 import { FindingDetails, hasDetails } from "./finding_details.tsx";
 import { whole } from "../diagram/view.ts";
 import { requestsOf } from "../workloads/requests.ts";
@@ -82,7 +82,7 @@ export function RunScreen(props: RunScreenProps) {
   const story = finding ?? slowest;
   const shape = useMemo(() => shapeOf(run), [run]);
   const value = subject ?? story?.subject?.value;
-  const route = useMemo(() => wayOf(run, value), [run, value]);
+  const route = useMemo(() => routeOf(run, value), [run, value]);
   const recorded = useMemo(() => Recorded.of(run), [run]);
   const now = useCallback(
     () => recorded.at(player.time, subject),
@@ -129,7 +129,9 @@ export function RunScreen(props: RunScreenProps) {
           data-finding={finding?.type}
           data-subject={subjectOf(finding)}
         >
-          {finding ? <Said text={finding.headline} /> : whatHolds(run)}
+          {finding
+            ? <SentenceText text={finding.headline} />
+            : headlineWithoutFindings(run)}
         </h1>
         {story && (
           <FindingStory
@@ -160,14 +162,14 @@ export function RunScreen(props: RunScreenProps) {
             now={now}
             watch={watch}
             act={act}
-            deed={describeClick}
+            describeClick={describeClick}
             label={`${run.nodes.length} nodes and the messages between them. The timeline beside this diagram describes the same events.`}
             mood={shape.mood}
           />
         )}
         {route
           ? (
-            <WayOfValue
+            <RouteDiagram
               way={route}
               player={player}
               height={ROUTE_HEIGHT}
@@ -187,13 +189,13 @@ export function RunScreen(props: RunScreenProps) {
               <Requests run={run} requests={requests} show={show} />
             </section>
           )}
-        <Clock
+        <PlaybackControls
           shape={shape}
           player={player}
           step={(time, direction) => step(moments, time, direction)}
         />
         <div class="terms">
-          <span>{unbroken(termsOf(run))}</span>
+          <span>{unbroken(describeConditions(run))}</span>
           <span>
             {story?.subject && route && (
               <button
@@ -320,7 +322,7 @@ function FindingStory(
     <>
       {!isFinding && (
         <h2 class="slowest">
-          <Said text={finding.headline} />
+          <SentenceText text={finding.headline} />
         </h2>
       )}
       <Steps
@@ -339,15 +341,15 @@ function FindingStory(
           }
         }}
       />
-      {cause && <Why cause={cause} isInLab={isInLab} />}
+      {cause && <CauseText cause={cause} isInLab={isInLab} />}
       {remarks.map((remark, i) => (
         <p key={i} class="cause">
-          <Said text={remark} />
+          <SentenceText text={remark} />
         </p>
       ))}
       {meaning && (
         <p class="meaning grey">
-          <Said text={meaning} />
+          <SentenceText text={meaning} />
         </p>
       )}
       {others.length > 0 && (

@@ -10,7 +10,7 @@ import { unbroken } from "../ui/number_format.ts";
 const textOf = (value: unknown): string =>
   typeof value === "string" ? value : stringifyJson(value);
 
-export function Said({ text }: { readonly text: Sentence }) {
+export function SentenceText({ text }: { readonly text: Sentence }) {
   return text.map((part, i) =>
     typeof part === "string"
       ? <Words key={i} text={part} />

@@ -10,7 +10,7 @@ import { plain } from "../../checkers/findings/sentence.ts";
 import { moment } from "../ui/scale.ts";
 import { type Player } from "../playback/player.ts";
 import { usePlayhead } from "../playback/playhead_now.ts";
-import { Said } from "./sentence.tsx";
+import { SentenceText } from "./sentence.tsx";
 
 /**
  * The tolerance in ms for histories and journals rounding their times
@@ -62,7 +62,7 @@ export function Steps({ steps, player, choose }: {
             >
               <span class="when">{moment(step.at)}</span>
               <span>
-                <Said text={step.text} />
+                <SentenceText text={step.text} />
               </span>
             </button>
           </li>

@@ -15,7 +15,7 @@ import {
   type Standard,
 } from "../run/document.ts";
 import { ValuesNow } from "../ring/values_now.ts";
-import { longWords } from "../ring/token_text.ts";
+import { explainAbbreviation } from "../ring/token_text.ts";
 import { lostValues } from "../causes/about.ts";
 
 const TRANSACTIONS = "The transactions satisfy the checked consistency models";
@@ -35,12 +35,12 @@ const GUARANTEES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Returns the headline of a run that has no findings. */
-export function whatHolds(
+export function headlineWithoutFindings(
   { workload, forgiven, valid = "unknown" }:
     & Pick<RunDocument, "workload" | "forgiven">
     & Partial<Pick<RunDocument, "valid">>,
 ): string {
-  if (valid !== true) return wordsOf(valid);
+  if (valid !== true) return verdictLabel(valid);
   if (forgiven) {
     const total = counted(forgiven.of, "value");
     return `The loss of ${forgiven.count} of ${total} was forgiven`;
@@ -57,7 +57,7 @@ export function whyForgiven({ forgiven }: RunDocument): string | undefined {
 }
 
 /** Returns a verdict in one word. */
-export function wordsOf(valid: Validity): string {
+export function verdictLabel(valid: Validity): string {
   if (valid === true) return "Passed";
   return valid === false ? "Failed" : "Unknown";
 }
@@ -65,7 +65,7 @@ export function wordsOf(valid: Validity): string {
 /** Returns the verdict that appears above the cluster: `Failed: 15 values lost`. */
 export function verdictOf(run: RunDocument): string {
   const { valid, findings, forgiven } = run;
-  const verdict = wordsOf(valid);
+  const verdict = verdictLabel(valid);
   if (valid === true && forgiven) {
     return `${verdict}, ${forgiven.count}\u00a0excused`;
   }
@@ -80,7 +80,7 @@ export function verdictOf(run: RunDocument): string {
 /** Explains the labels of a run's tokens, if they abbreviate the values. */
 export function tokensOf(run: RunDocument): string | undefined {
   const values = ValuesNow.of(run)?.spread.values ?? [];
-  return longWords(values.map(({ value }) => value));
+  return explainAbbreviation(values.map(({ value }) => value));
 }
 
 /** A measurement in words, with the limits that apply to it. */
@@ -207,7 +207,9 @@ const FAULT_NAMES: ReadonlyMap<Fault["kind"], string> = new Map([
 ]);
 
 /** Returns the conditions of a run: `5 nodes, 10 requests per second`. */
-export function termsOf({ nodes, settings, faults }: RunDocument): string {
+export function describeConditions(
+  { nodes, settings, faults }: RunDocument,
+): string {
   const setting = new Map(settings.map(({ name, value }) => [name, value]));
   const rate = setting.get("rate");
   const latency = setting.get("latency");
@@ -225,7 +227,7 @@ export function termsOf({ nodes, settings, faults }: RunDocument): string {
     ...FAULT_NAMES.entries()
       .filter(([kind]) => injected.some((fault) => fault.kind === kind))
       .map(([, name]) => name),
-    ...mishapsOf({
+    ...describeConstantFaults({
       pLoss: Number(setting.get("p-loss")),
       pDuplicate: Number(setting.get("p-duplicate")),
       clockSkew: Number(setting.get("clock-skew")),
@@ -241,7 +243,7 @@ interface ConstantFaults {
 }
 
 /** Names the faults that last for a whole run, such as `2% message loss`. */
-export function mishapsOf(
+export function describeConstantFaults(
   { pLoss = 0, pDuplicate = 0, clockSkew = 0 }: ConstantFaults,
 ): string[] {
   return [

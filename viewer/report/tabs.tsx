@@ -25,7 +25,7 @@ interface Tab {
   /** Whether the tab is too long to print. */
   readonly isLong?: boolean;
   /** Whether the content manages its own spacing. */
-  readonly isOwn?: boolean;
+  readonly hasOwnSpacing?: boolean;
   readonly Content: (props: TabProps) => ComponentChildren;
 }
 
@@ -58,9 +58,9 @@ export function Tabs({ first = 0, ...props }: TabProps & {
     list.current?.querySelectorAll<HTMLElement>("[role=tab]")[to]?.focus();
   };
   if (isPrinting) {
-    return tabs.map(({ name, isLong, isOwn, Content }) =>
+    return tabs.map(({ name, isLong, hasOwnSpacing, Content }) =>
       !isLong && (
-        <section key={name} class={isOwn ? "tab" : "tab stack"}>
+        <section key={name} class={hasOwnSpacing ? "tab" : "tab stack"}>
           <h2>{name}</h2>
           <Content {...props} />
         </section>
@@ -92,10 +92,10 @@ export function Tabs({ first = 0, ...props }: TabProps & {
           </button>
         ))}
       </div>
-      {tabs.map(({ name, isOwn, Content }, i) => (
+      {tabs.map(({ name, hasOwnSpacing, Content }, i) => (
         <div
           key={name}
-          class={isOwn ? "tab" : "tab stack"}
+          class={hasOwnSpacing ? "tab" : "tab stack"}
           role="tabpanel"
           id={`panel-${i}`}
           aria-labelledby={`tab-${i}`}
@@ -144,7 +144,7 @@ function tabsOf({ workload, operations, messages, findings }: RunDocument) {
     : undefined;
   const tabs: Tab[] = [
     ...picture
-      ? [{ name: picture.title, isOwn: true, Content: picture.Picture }]
+      ? [{ name: picture.title, hasOwnSpacing: true, Content: picture.Picture }]
       : [],
     { name: "Latency", Content: Latency },
     { name: "Rate", Content: Rate },

@@ -15,14 +15,18 @@ import {
 } from "preact/hooks";
 import { namedIn } from "../tables/rows.ts";
 import { type RunDocument } from "../run/document.ts";
-import { type Lighting, litBy } from "../diagram/highlight.ts";
+import { computeHighlight, type HighlightMode } from "../diagram/highlight.ts";
 import { operationOf, timesOf, windowOf } from "../diagram/initial_view.ts";
-import { addressOf, type Place, placeOf } from "../diagram/url_fragment.ts";
+import {
+  type DiagramState,
+  formatFragment,
+  parseFragment,
+} from "../diagram/url_fragment.ts";
 import { type Scene, sceneOf, type Selection } from "../diagram/scene.ts";
 import { alongChain, alongLane } from "../diagram/messages/steps.ts";
 import { around, pan, type View, whole, zoom } from "../diagram/view.ts";
 import { Diagram } from "../diagram/diagram.tsx";
-import { shownBy } from "../diagram/messages/filter.ts";
+import { filterMessages } from "../diagram/messages/filter.ts";
 import { Keys } from "./keys.tsx";
 import { Minimap } from "../diagram/minimap.tsx";
 import { OneOf } from "../ui/choice.tsx";
@@ -71,13 +75,13 @@ export function Report({ run, host }: {
   // The selection affects the highlight only in the cone mode.
   const chosen = lighting === "cone" ? selection : undefined;
   const light = useMemo(
-    () => litBy(lighting, scene, chosen, subject),
+    () => computeHighlight(lighting, scene, chosen, subject),
     [scene, chosen, lighting, subject],
   );
-  const shown = useMemo(() => shownBy(filter, run), [filter, run]);
+  const shown = useMemo(() => filterMessages(filter, run), [filter, run]);
   const wrong = useMemo(() => namedIn(run), [run]);
   const actions = useMemo((): Actions => ({
-    look: (view) => go({ view }),
+    setView: (view) => go({ view }),
     select: (selection) => go({ selection }),
     show(selection) {
       go({ selection, view: around(timesOf(run, selection), run.duration) });
@@ -122,7 +126,7 @@ export function Report({ run, host }: {
       const { duration } = run;
       const middle = (view.start + view.end) / 2;
       const step = (view.end - view.start) * 0.2;
-      const toggle = (mode: Lighting) =>
+      const toggle = (mode: HighlightMode) =>
         go({ lighting: lighting === mode ? "all" : mode });
       const follow = (next: typeof alongChain, direction: -1 | 1) => {
         const found = selection && next(scene, selection, direction);
@@ -240,7 +244,7 @@ export function Report({ run, host }: {
             onInput={(event) => setFilter(event.currentTarget.value)}
           />
         </label>
-        <OneOf<Lighting>
+        <OneOf<HighlightMode>
           label="Highlight"
           now={lighting}
           choose={(lighting) => go({ lighting })}
@@ -292,7 +296,7 @@ export function Report({ run, host }: {
         />
         {panel}
       </div>
-      <Minimap scene={scene} view={view} look={actions.look} wrong={wrong} />
+      <Minimap scene={scene} view={view} look={actions.setView} wrong={wrong} />
     </>
   );
   const keys = hasKeys && <Keys close={() => showKeys(false)} />;
@@ -333,19 +337,19 @@ export function Report({ run, host }: {
  */
 function usePlace(scene: Scene, hasAddress: boolean) {
   const { run } = scene;
-  const [place, setPlace] = useState<Place>(() =>
-    (hasAddress ? placeOf(location.hash, run) : undefined) ??
+  const [place, setPlace] = useState<DiagramState>(() =>
+    (hasAddress ? parseFragment(location.hash, run) : undefined) ??
       placeOfFinding(scene, 0)
   );
   /** The latest state, including changes that have not been rendered yet. */
   const latest = useRef(place);
-  const go = useCallback((change: Partial<Place>) => {
+  const go = useCallback((change: Partial<DiagramState>) => {
     latest.current = { ...latest.current, ...change };
     setPlace(latest.current);
   }, []);
   useEffect(() => {
     if (!hasAddress) return;
-    const open = () => go(placeOf(location.hash, run) ?? {});
+    const open = () => go(parseFragment(location.hash, run) ?? {});
     addEventListener("hashchange", open);
     return () => removeEventListener("hashchange", open);
   }, [run, go, hasAddress]);
@@ -354,7 +358,7 @@ function usePlace(scene: Scene, hasAddress: boolean) {
   useEffect(() => {
     // Leave the URL unchanged until the user changes the view.
     if (!hasAddress || settled === first.current) return;
-    history.replaceState(null, "", addressOf(settled));
+    history.replaceState(null, "", formatFragment(settled));
   }, [settled, hasAddress]);
   return [place, go, latest] as const;
 }
@@ -375,7 +379,7 @@ function useSettled<T>(value: T, ms: number): T {
  * Returns the state that shows a finding: its time range, its operation and its
  * value's spread.
  */
-const placeOfFinding = (scene: Scene, finding: number): Place => ({
+const placeOfFinding = (scene: Scene, finding: number): DiagramState => ({
   finding,
   view: windowOf(scene, finding),
   selection: operationOf(scene.run, finding),

@@ -6,11 +6,11 @@
  */
 import {
   between,
+  clamp,
   endsOfLink,
   type Layout,
   type Point,
   pointOf,
-  within,
 } from "./layout.ts";
 import {
   type LinkNow,
@@ -21,14 +21,14 @@ import {
   type Target,
 } from "./moment.ts";
 import { linkKey } from "./state.ts";
-import { type Colours } from "../ui/colors.ts";
+import { type Colors } from "../ui/colors.ts";
 import { FONT, write } from "../ui/pen.ts";
 import { type Pen, stamp } from "./stamp.ts";
 
 export interface RingPicture {
   readonly moment: Moment;
   readonly layout: Layout;
-  readonly colors: Colours;
+  readonly colors: Colors;
   /** The target under the pointer, with a description of what a click does. */
   readonly over?: { readonly target: Target; readonly says: string };
   /** A node that the user is prompted to click, with the prompt's text. */
@@ -226,9 +226,9 @@ function drawNode(
 ): void {
   const spot = layout.spots.get(name);
   if (spot === undefined) return;
-  const { radius, rim: outside, thick } = layout;
+  const { radius, rim: outside, rimThickness } = layout;
   const isOver = over?.target.kind === "node" && over.target.node === name;
-  const y = outside + thick + 4;
+  const y = outside + rimThickness + 4;
   stamp(pen, colors, spot, {
     key: JSON.stringify(["node", name, is, byHand, isOver, y, radius]),
     // A long name extends beyond its circle.
@@ -241,7 +241,7 @@ function drawNode(
     ? Math.ceil(rim * RIM_STEPS) / RIM_STEPS
     : rim;
   stamp(pen, colors, spot, {
-    key: JSON.stringify(["rim", shown, outside, thick]),
+    key: JSON.stringify(["rim", shown, outside, rimThickness]),
     reach: () => ({ x: y, y }),
     draw: (pen) => drawRim(pen, layout, colors, shown),
   });
@@ -259,7 +259,7 @@ function drawBadge(
   const side = Math.sin(spot.angle) < -0.1 ? -1 : 1;
   const [x, y] = [spot.x, spot.y + side * radius];
   drawToken(pen, colors, badge.token, { x, y }, size, "news");
-  write(pen, badge.says, { x, y: y + side * (size + 7) }, {
+  write(pen, badge.label, { x, y: y + side * (size + 7) }, {
     size: Math.min(13, size),
     weight: 400,
     color: colors.soft,
@@ -280,11 +280,11 @@ const MIDDLE: Point = { x: 0, y: 0 };
 function drawCircle(
   pen: Pen,
   layout: Layout,
-  colors: Colours,
+  colors: Colors,
   { name, is, byHand }: Omit<NodeNow, "rim">,
   isOver: boolean,
 ): void {
-  const { radius, thick } = layout;
+  const { radius, rimThickness } = layout;
   const textStyle = { size: Math.max(9, radius * 0.56), weight: 650 };
   // Only the number fits in a small circle.
   const label = radius < 13 ? name.replace(/^n(?=\d)/, "") : name;
@@ -321,7 +321,7 @@ function drawCircle(
   pen.fillStyle = colors.ink;
   pen.fill();
   write(pen, label, MIDDLE, { ...textStyle, color: colors.stage });
-  if (isOver) circle(pen, MIDDLE, layout.rim + thick + 2, colors.ink, 2);
+  if (isOver) circle(pen, MIDDLE, layout.rim + rimThickness + 2, colors.ink, 2);
 }
 
 /**
@@ -339,8 +339,8 @@ const TOP = -Math.PI / 2;
  */
 function drawRim(
   pen: Pen,
-  { rim: radius, thick }: Layout,
-  colors: Colours,
+  { rim: radius, rimThickness }: Layout,
+  colors: Colors,
   rim: Rim,
 ): void {
   const arc = (from: number, to: number, color: string, width: number) => {
@@ -355,14 +355,14 @@ function drawRim(
    * background.
    */
   const edged = (from: number, to: number) => {
-    arc(from, to, colors["on-news"], thick + 2);
-    arc(from, to, colors.news, thick);
+    arc(from, to, colors["on-news"], rimThickness + 2);
+    arc(from, to, colors.news, rimThickness);
   };
   if (typeof rim === "number") {
     circle(pen, MIDDLE, radius, colors.wire, 1);
     if (rim <= 0) return;
     const end = TOP + 2 * Math.PI * rim;
-    if (rim > NEARLY_ALL) arc(TOP, end, colors.good, thick);
+    if (rim > NEARLY_ALL) arc(TOP, end, colors.good, rimThickness);
     else edged(TOP, end);
     return;
   }
@@ -380,7 +380,7 @@ function drawRim(
     const from = TOP + i * turn + gap / 2;
     const to = from + turn - gap;
     if (slot === "has") edged(from, to);
-    else if (slot === "all") arc(from, to, colors.good, thick);
+    else if (slot === "all") arc(from, to, colors.good, rimThickness);
     else if (slot === "lacks") arc(from, to, colors.bad, 3);
   }
 }
@@ -431,7 +431,7 @@ type TokenStyle = "news" | "question" | "lost";
 /** Draws a value as a token. A lost value is red and struck through. */
 function drawToken(
   pen: Pen,
-  colors: Colours,
+  colors: Colors,
   text: string,
   at: Point,
   size: number,
@@ -481,7 +481,7 @@ function drawInvitation(
 ): void {
   const spot = invite && layout.spots.get(invite.node);
   if (invite === undefined || spot === undefined || over) return;
-  circle(pen, spot, layout.rim + layout.thick + 7, colors.hand, 2);
+  circle(pen, spot, layout.rim + layout.rimThickness + 7, colors.hand, 2);
   const y = Math.max(11, spot.y - layout.rim - 32);
   write(pen, invite.says, { x: spot.x, y }, {
     size: 15,
@@ -498,8 +498,8 @@ function drawHint(pen: Pen, { moment, layout, colors, over }: RingPicture) {
   if (at === undefined) return;
   pen.font = `600 13px ${FONT}`;
   const wide = pen.measureText(over.says).width + 18;
-  const x = within(at.x, wide / 2, layout.width - wide / 2);
-  const y = within(at.y, 13, layout.height - 13);
+  const x = clamp(at.x, wide / 2, layout.width - wide / 2);
+  const y = clamp(at.y, 13, layout.height - 13);
   pen.beginPath();
   pen.roundRect(x - wide / 2, y - 13, wide, 26, 5);
   pen.fillStyle = colors.hand;

@@ -41,7 +41,7 @@ const WAIT_FACTOR = 8;
 const SAMPLE = 5000;
 
 /** Returns the median latency of messages between servers, in ms. */
-export function flightOf(messages: Messages | undefined): number {
+export function medianLatency(messages: Messages | undefined): number {
   if (messages === undefined) return 0;
   const { count, names, from, to, sent, ended, fate } = messages;
   const server = names.map((name) => !isClient(name));
@@ -91,7 +91,7 @@ export class Flights {
       Float64Array.from(this.#copies, ({ message }) => sent[message]),
       Float64Array.from(this.#copies, ({ at }) => at),
     );
-    this.#usual = Math.max(flightOf(messages), 1);
+    this.#usual = Math.max(medianLatency(messages), 1);
   }
 
   /**

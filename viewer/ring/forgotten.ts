@@ -6,10 +6,10 @@
  */
 import { type Spread } from "../workloads/values/values.ts";
 import { ARRIVED, type RunDocument } from "../run/document.ts";
-import { type Stretch } from "../playback/step_function.ts";
+import { type TimeRange } from "../playback/step_function.ts";
 
 /** The periods without a value, indexed by node and then by value. */
-export type Forgotten = readonly ReadonlyMap<number, readonly Stretch[]>[];
+export type Forgotten = readonly ReadonlyMap<number, readonly TimeRange[]>[];
 
 /**
  * Computes the periods. A node that has a value at the end without receiving it
@@ -17,7 +17,7 @@ export type Forgotten = readonly ReadonlyMap<number, readonly Stretch[]>[];
  */
 export function forgottenBy(run: RunDocument, spread: Spread): Forgotten {
   return run.nodes.map((name, node) => {
-    const gaps = new Map<number, Stretch[]>();
+    const gaps = new Map<number, TimeRange[]>();
     const kills = run.faults.filter(({ kind, nodes }) =>
       kind === "kill" && nodes.includes(name)
     );
@@ -45,13 +45,13 @@ export function forgottenBy(run: RunDocument, spread: Spread): Forgotten {
 /** Returns the values that arrived at a node, in order of time. */
 function arrivalsAt(
   { messages }: RunDocument,
-  { words = [] }: Spread,
+  { valuesByMessage: valuesByMessage = [] }: Spread,
   name: string,
 ) {
   if (messages === undefined) return [];
   const { names, to, ended, fate } = messages;
   const id = names.indexOf(name);
-  return words.flatMap((rows, i) =>
+  return valuesByMessage.flatMap((rows, i) =>
     rows && to[i] === id && fate[i] === ARRIVED ? [{ at: ended[i], rows }] : []
   ).toSorted((a, b) => a.at - b.at);
 }

@@ -6,9 +6,9 @@
 import { distanceTo } from "../diagram/messages/lines.ts";
 import {
   type LinkNow,
+  MAX_DETAILED_NODES,
   type MessageNow,
   type Moment,
-  MOST_WHOLE,
   type Target,
 } from "./moment.ts";
 
@@ -34,7 +34,7 @@ export interface Layout {
   /** The radius of the center line of a node's rim. */
   readonly rim: number;
   /** The thickness of the rim. */
-  readonly thick: number;
+  readonly rimThickness: number;
   /** The font size of tokens. */
   readonly size: number;
 }
@@ -52,7 +52,7 @@ export function layoutOf(
   height: number,
 ): Layout {
   const count = nodes.length;
-  const isCrowd = count > MOST_WHOLE;
+  const isCrowd = count > MAX_DETAILED_NODES;
   const isLow = height < COMPACT_HEIGHT;
   const edge = isLow ? 27 : 40;
   const baseRadius = Math.max(
@@ -110,7 +110,7 @@ export function layoutOf(
     spots,
     radius,
     rim: radius + Math.max(isCrowd ? 5 : 7, radius * 0.26),
-    thick: Math.max(isCrowd ? 4 : 5, radius * 0.19),
+    rimThickness: Math.max(isCrowd ? 4 : 5, radius * 0.19),
     size: isCrowd ? 11 : Math.max(10.5, baseRadius * 0.43),
   };
 }
@@ -201,8 +201,8 @@ function clientOf(
   ];
   // Leave room for slightly more than half of a two-digit token.
   const [wide, high] = [size * 1.35, size];
-  const inX = within(x + right, wide, width - wide) - x;
-  const inY = within(y + down, high, height - high) - y;
+  const inX = clamp(x + right, wide, width - wide) - x;
+  const inY = clamp(y + down, high, height - high) - y;
   const otherOffset = (offset: number) =>
     Math.sqrt(distance ** 2 - offset ** 2);
   const [dx, dy] = inY !== down
@@ -211,13 +211,13 @@ function clientOf(
     ? [inX, down > 0 ? otherOffset(inX) : -otherOffset(inX)]
     : [right, down];
   return {
-    x: within(x + dx, wide, width - wide),
-    y: within(y + dy, high, height - high),
+    x: clamp(x + dx, wide, width - wide),
+    y: clamp(y + dy, high, height - high),
   };
 }
 
 /** Clamps a number to a range. */
-export const within = (value: number, min: number, max: number): number =>
+export const clamp = (value: number, min: number, max: number): number =>
   Math.max(min, Math.min(max, value));
 
 /**

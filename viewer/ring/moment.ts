@@ -25,7 +25,7 @@ export type Rim = readonly Slot[] | number;
 /** A value shown beside a node, with a label such as `last ID`. */
 export interface Badge {
   readonly token: string;
-  readonly says: string;
+  readonly label: string;
 }
 
 export interface NodeNow {
@@ -86,6 +86,6 @@ export type Target =
 /**
  * The maximum number of nodes for which all links and value slots are drawn.
  */
-export const MOST_WHOLE = 9;
+export const MAX_DETAILED_NODES = 9;
 /** The maximum number of values for which a rim has individual slots. */
-export const MOST_SLOTS = 64;
+export const MAX_SLOTS = 64;

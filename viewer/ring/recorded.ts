@@ -6,18 +6,18 @@
 import { type RunDocument } from "../run/document.ts";
 import { isClient } from "../run/recording.ts";
 import { Spans } from "../diagram/operations/spans.ts";
-import { badgesOf } from "./badges.ts";
-import { type Flight, flightOf, Flights } from "./flights.ts";
+import { createBadgeLookup } from "./badges.ts";
+import { type Flight, Flights, medianLatency } from "./flights.ts";
 import {
   type Badge,
   type LinkNow,
+  MAX_DETAILED_NODES,
   type MessageNow,
   type Moment,
-  MOST_WHOLE,
   type NodeNow,
 } from "./moment.ts";
 import { linkKey, States } from "./state.ts";
-import { broughtBy, shortOf } from "./token_text.ts";
+import { payloadOf, tokenText } from "./token_text.ts";
 import { ValuesNow } from "./values_now.ts";
 
 /**
@@ -56,11 +56,11 @@ export class Recorded {
   /** The messages to and from clients, indexed by display time. */
   readonly #clients?: { readonly all: Int32Array; readonly spans: Spans };
   readonly #tokens = new Map<number, string | undefined>();
-  #badgeOf?: ReturnType<typeof badgesOf>;
+  #badgeOf?: ReturnType<typeof createBadgeLookup>;
 
   private constructor(readonly run: RunDocument) {
     const { nodes, messages } = run;
-    const usual = flightOf(messages);
+    const usual = medianLatency(messages);
     const isAlone = nodes.length === 1;
     this.#clientShare = isAlone ? 1 : CLIENT_FLIGHT_SHARE;
     this.flight = isAlone
@@ -75,7 +75,7 @@ export class Recorded {
       : usual > 0
       ? Math.max(LEAST_FLIGHT, usual)
       : NO_FLIGHT;
-    this.#links = nodes.length > MOST_WHOLE
+    this.#links = nodes.length > MAX_DETAILED_NODES
       ? []
       : nodes.flatMap((a, i) => nodes.slice(i + 1).map((b) => [a, b] as const));
     if (messages === undefined) return;
@@ -169,8 +169,8 @@ export class Recorded {
 
   #badgeAt(node: string, time: number): Badge | undefined {
     const { length } = this.run.nodes;
-    if (length > MOST_WHOLE) return undefined;
-    this.#badgeOf ??= badgesOf(this.run);
+    if (length > MAX_DETAILED_NODES) return undefined;
+    this.#badgeOf ??= createBadgeLookup(this.run);
     // With a single node, a request is displayed as arriving later than it
     // does.
     return this.#badgeOf(node, length === 1 ? time - this.flight : time);
@@ -226,17 +226,17 @@ export class Recorded {
     values: ValuesNow | undefined,
     follow: number,
   ): string | undefined {
-    if (values === undefined || values.spread.words === undefined) {
+    if (values === undefined || values.spread.valuesByMessage === undefined) {
       return this.#tokens.getOrInsertComputed(
         message,
-        () => shortOf(broughtBy(this.run.messages?.bodies[message] ?? "")),
+        () => tokenText(payloadOf(this.run.messages?.bodies[message] ?? "")),
       );
     }
-    const text = (row: number) => shortOf(values.spread.values[row].value);
+    const text = (row: number) => tokenText(values.spread.values[row].value);
     if (follow >= 0) {
-      return values.says(message, follow) ? text(follow) : undefined;
+      return values.carries(message, follow) ? text(follow) : undefined;
     }
-    const newValues = values.newsOf(message);
+    const newValues = values.newValuesIn(message);
     return newValues.length > 1
       ? `+${newValues.length}`
       : newValues.length === 1

@@ -8,7 +8,7 @@ import { useEffect, useMemo, useRef } from "preact/hooks";
 import { between, layoutOf, type Point, targetAt } from "./layout.ts";
 import { type Moment, type Target } from "./moment.ts";
 import { blank, useSize } from "../ui/canvas.ts";
-import { useColours } from "../ui/colors.ts";
+import { useColors } from "../ui/colors.ts";
 import { drawRing, type RingPicture } from "./draw_ring.ts";
 
 export interface RingProps {
@@ -22,7 +22,7 @@ export interface RingProps {
    * Describes what a click does, such as `kill n2`. Returns undefined if the
    * target is not clickable.
    */
-  readonly deed?: (target: Target) => string | undefined;
+  readonly describeClick?: (target: Target) => string | undefined;
   readonly act?: (target: Target) => void;
   /**
    * Opens the context menu, after a right click, a long press or the `m` key.
@@ -41,11 +41,11 @@ const LONG_PRESS = 500;
 const MAX_NODES_WITH_FREE_CORNERS = 5;
 
 export function Ring(props: RingProps) {
-  const { now, watch, label, deed, act, menu, invite, mood } = props;
+  const { now, watch, label, describeClick, act, menu, invite, mood } = props;
   const container = useRef<HTMLDivElement>(null);
   const canvas = useRef<HTMLCanvasElement>(null);
   const { width, height } = useSize(container);
-  const colors = useColours(container, mood);
+  const colors = useColors(container, mood);
   const { nodes, services, links } = now();
   const names = [...nodes.map(({ name }) => name), "", ...services ?? []];
   const layout = useMemo(() => layoutOf({ nodes, services }, width, height), [
@@ -62,13 +62,13 @@ export function Ring(props: RingProps) {
       const pen = blank(canvas.current, width, height);
       if (pen === undefined) return;
       const target = pointed.current;
-      const says = target && deed?.(target);
+      const says = target && describeClick?.(target);
       const over = target && says !== undefined ? { target, says } : undefined;
       drawRing(pen, { moment: now(), layout, colors, over, invite });
     };
     paint.current();
     return watch(() => paint.current());
-  }, [now, watch, layout, colors, deed, invite, width, height]);
+  }, [now, watch, layout, colors, describeClick, invite, width, height]);
 
   const point = (target: Target | undefined) => {
     pointed.current = target;
@@ -77,7 +77,7 @@ export function Ring(props: RingProps) {
   };
   const targetUnder = ({ offsetX: x, offsetY: y }: MouseEvent) => {
     const target = targetAt(layout, now(), { x, y });
-    return target && deed?.(target) !== undefined ? target : undefined;
+    return target && describeClick?.(target) !== undefined ? target : undefined;
   };
   const openMenu = (target: Target, at: Point) => {
     clearTimeout(pressed.current);
@@ -86,7 +86,7 @@ export function Ring(props: RingProps) {
 
   /** Renders a button that makes a node or link accessible by keyboard. */
   const button = (target: Target, at: Point) => {
-    const description = deed?.(target);
+    const description = describeClick?.(target);
     return description !== undefined && (
       <button
         key={JSON.stringify(target)}

@@ -4,14 +4,14 @@
  * @module
  */
 import { type Point } from "./layout.ts";
-import { type Colours } from "../ui/colors.ts";
+import { type Colors } from "../ui/colors.ts";
 
 export type Pen = CanvasRenderingContext2D | OffscreenCanvasRenderingContext2D;
 
 /** The cache is cleared when it reaches this number of images. */
 const MAX_CACHED_IMAGES = 500;
 
-const cache = new WeakMap<Colours, Map<string, OffscreenCanvas>>();
+const cache = new WeakMap<Colors, Map<string, OffscreenCanvas>>();
 
 export interface Stamp {
   /** The cache key. It must cover every input except the colors. */
@@ -25,7 +25,7 @@ export interface Stamp {
 /** Draws a cached image centered on a point. */
 export function stamp(
   pen: Pen,
-  colors: Colours,
+  colors: Colors,
   { x, y }: Point,
   { key, reach, draw }: Stamp,
 ): void {

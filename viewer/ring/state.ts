@@ -10,7 +10,7 @@ import { lowerBound } from "../diagram/operations/spans.ts";
 export interface NodeState {
   readonly is: "up" | "down" | "paused";
   /** The node's incarnation, counted from 1. */
-  readonly life: number;
+  readonly incarnation: number;
   /** Whether the node was killed or paused manually. */
   readonly byHand: boolean;
 }
@@ -18,7 +18,7 @@ export interface NodeState {
 /** A link that is partitioned in at least one direction. */
 export interface Cut {
   /** The endpoints that cannot receive from the other endpoint. */
-  readonly deaf: readonly string[];
+  readonly blockedReceivers: readonly string[];
   /**
    * Whether the partition is manual, in which case it must be healed manually.
    */
@@ -35,7 +35,7 @@ export interface ClusterState {
 export const linkKey = (a: string, b: string): string =>
   a < b ? `${a} ${b}` : `${b} ${a}`;
 
-const UP: NodeState = { is: "up", life: 1, byHand: false };
+const UP: NodeState = { is: "up", incarnation: 1, byHand: false };
 
 /**
  * The states of a cluster over time. The state changes whenever a fault begins
@@ -84,7 +84,7 @@ function stateAt({ nodes: ids, faults }: RunDocument, time: number) {
     if (!isActive(fault, time)) {
       if (kind !== "kill") continue;
       for (const id of fault.nodes) {
-        change(id, { life: (nodes.get(id) ?? UP).life + 1 });
+        change(id, { incarnation: (nodes.get(id) ?? UP).incarnation + 1 });
       }
       continue;
     }
@@ -101,8 +101,8 @@ function stateAt({ nodes: ids, faults }: RunDocument, time: number) {
         // link.
         const before = cuts.get(key);
         const isByHand = byHand || (before?.byHand ?? false);
-        const deaf = [...new Set([...before?.deaf ?? [], to])];
-        cuts.set(key, { deaf, byHand: isByHand });
+        const deaf = [...new Set([...before?.blockedReceivers ?? [], to])];
+        cuts.set(key, { blockedReceivers: deaf, byHand: isByHand });
       }
     }
   }

@@ -30,7 +30,7 @@ const [LONGEST, END] = [8, 4];
  *
  * @returns undefined if the value is neither a string nor a number
  */
-export function shortOf(value: unknown): string | undefined {
+export function tokenText(value: unknown): string | undefined {
   if (typeof value !== "string" && typeof value !== "number") return undefined;
   const word = `${value}`.trim().split(/\s/).at(-1) ?? "";
   return word.length <= LONGEST ? word : `…${word.slice(-END)}`;
@@ -40,9 +40,13 @@ export function shortOf(value: unknown): string | undefined {
  * Returns an example that explains the abbreviation, if any value is
  * abbreviated.
  */
-export function longWords(values: readonly unknown[]): string | undefined {
-  const long = values.find((value) => shortOf(value)?.startsWith("…"));
-  return long === undefined ? undefined : `${shortOf(long)} stands for ${long}`;
+export function explainAbbreviation(
+  values: readonly unknown[],
+): string | undefined {
+  const long = values.find((value) => tokenText(value)?.startsWith("…"));
+  return long === undefined
+    ? undefined
+    : `${tokenText(long)} stands for ${long}`;
 }
 
 /**
@@ -50,7 +54,7 @@ export function longWords(values: readonly unknown[]): string | undefined {
  *
  * @param body The JSON body, which may be truncated.
  */
-export function broughtBy(body: string): string | number | undefined {
+export function payloadOf(body: string): string | number | undefined {
   let parsed: unknown;
   try {
     parsed = JSON.parse(body);

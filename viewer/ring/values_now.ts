@@ -8,9 +8,14 @@ import { type Spread, spreadOfValues } from "../workloads/values/values.ts";
 import { ARRIVED, type RunDocument, UNDER_WAY } from "../run/document.ts";
 import { lowerBound } from "../diagram/operations/spans.ts";
 import { type Forgotten, forgottenBy } from "./forgotten.ts";
-import { flightOf, LOST_AT } from "./flights.ts";
-import { type Stretch } from "../playback/step_function.ts";
-import { MOST_SLOTS, MOST_WHOLE, type Rim, type Slot } from "./moment.ts";
+import { LOST_AT, medianLatency } from "./flights.ts";
+import { type TimeRange } from "../playback/step_function.ts";
+import {
+  MAX_DETAILED_NODES,
+  MAX_SLOTS,
+  type Rim,
+  type Slot,
+} from "./moment.ts";
 
 /** The workloads and models in which every value must reach all nodes. */
 const SETS: ReadonlySet<string> = new Set(
@@ -71,7 +76,7 @@ export class ValuesNow {
 
   #missedIn(): Float64Array {
     const { nodes, messages } = this.run;
-    const { values, words = [] } = this.spread;
+    const { values, valuesByMessage: valuesByMessage = [] } = this.spread;
     const missed = new Float64Array(values.length * nodes.length).fill(
       Infinity,
     );
@@ -79,13 +84,13 @@ export class ValuesNow {
       const i = row * nodes.length + node;
       missed[i] = Math.min(missed[i], at);
     };
-    const usual = flightOf(messages);
+    const usual = medianLatency(messages);
     for (const [row, { start, lackedBy }] of values.entries()) {
       for (const node of lackedBy) miss(row, node, start + LOST_AT * usual);
     }
     if (messages === undefined) return missed;
     const { names, to, fate, sent, ended } = messages;
-    for (const [i, rows = []] of words.entries()) {
+    for (const [i, rows = []] of valuesByMessage.entries()) {
       if (fate[i] === ARRIVED || fate[i] === UNDER_WAY) continue;
       const node = this.#nodeOf.get(names[to[i]]);
       if (node === undefined) continue;
@@ -106,11 +111,11 @@ export class ValuesNow {
   /**
    * Returns the periods in which a node has a value. A kill can end a period.
    */
-  known(row: number, node: number): Stretch[] {
+  known(row: number, node: number): TimeRange[] {
     const first = this.spread.values[row].had[node];
     if (Number.isNaN(first)) return [];
     const name = this.run.nodes[node];
-    const known: Stretch[] = [];
+    const known: TimeRange[] = [];
     let start = first;
     for (const gap of this.forgotten[node].get(row) ?? []) {
       const kill = this.run.faults.find((fault) =>
@@ -132,9 +137,9 @@ export class ValuesNow {
    * Returns the values in a message that its receiver did not have when it was
    * sent.
    */
-  newsOf(message: number): number[] {
+  newValuesIn(message: number): number[] {
     const { messages } = this.run;
-    const words = this.spread.words?.[message];
+    const words = this.spread.valuesByMessage?.[message];
     if (messages === undefined || words === undefined) return [];
     const node = this.#nodeOf.get(messages.names[messages.to[message]]);
     if (node === undefined) return [...words];
@@ -145,8 +150,8 @@ export class ValuesNow {
   }
 
   /** Returns whether a message contains a value. */
-  says(message: number, row: number): boolean {
-    return this.spread.words?.[message]?.includes(row) ?? false;
+  carries(message: number, row: number): boolean {
+    return this.spread.valuesByMessage?.[message]?.includes(row) ?? false;
   }
 
   /**
@@ -195,7 +200,7 @@ export class ValuesNow {
 
   /** Whether the run is small enough for each value to have its own slot. */
   get hasSlots(): boolean {
-    return this.run.nodes.length <= MOST_WHOLE &&
-      this.spread.values.length <= MOST_SLOTS;
+    return this.run.nodes.length <= MAX_DETAILED_NODES &&
+      this.spread.values.length <= MAX_SLOTS;
   }
 }

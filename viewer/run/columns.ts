@@ -62,6 +62,7 @@ export class ColumnReader {
 }
 
 /** Zigzag-encodes an integer, mapping negative numbers to odd numbers. */
-export const fold = (value: number) => value < 0 ? -2 * value - 1 : 2 * value;
-export const unfold = (value: number) =>
+export const zigzagEncode = (value: number) =>
+  value < 0 ? -2 * value - 1 : 2 * value;
+export const zigzagDecode = (value: number) =>
   value % 2 === 1 ? -(value + 1) / 2 : value / 2;

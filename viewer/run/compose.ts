@@ -17,21 +17,25 @@ import {
   type Setting,
 } from "./document.ts";
 import {
+  exitReasonOf,
   faultPeriods,
-  pointOf,
-  stopOf,
+  instantFaultOf,
   victimsOf,
 } from "../../checkers/run/faults.ts";
 import { type Evidence, type Validity } from "../../checkers/result.ts";
 import { type LoggedProblem } from "../../checkers/run/logged.ts";
 import { type History } from "../../checkers/history.ts";
-import { tellEarlyRetries } from "../causes/early_retries.ts";
+import { describeEarlyRetries } from "../causes/early_retries.ts";
 import { diagnose } from "../causes/diagnose.ts";
 import { isClient, shortened } from "./recording.ts";
-import { deafnessOf, sidesOf, type Unheard } from "./sides.ts";
+import {
+  type BlockedSenders,
+  describeOneWayPartition,
+  sidesOf,
+} from "./sides.ts";
 
 /** The results and recordings of a run. */
-export interface RunRemains {
+export interface RunResults {
   readonly workload: string;
   readonly valid: Validity;
   readonly forgiven?: Forgiven;
@@ -60,14 +64,14 @@ export interface RunRemains {
 }
 
 /** Builds the document of a run, with the diagnosis of its findings. */
-export function compose(results: RunRemains): RunDocument {
+export function compose(results: RunResults): RunDocument {
   const run = composeUndiagnosed(results);
   const { findings, notes } = diagnose(run, results.logged);
   return { ...run, findings, notes: [...new Set([...notes, ...run.notes])] };
 }
 
 /** Builds the document of a run, with the findings of its verdict. */
-export function composeUndiagnosed(results: RunRemains): RunDocument {
+export function composeUndiagnosed(results: RunResults): RunDocument {
   const { history, messages, findings } = results;
   const operations = operationsOf(history);
   const omitted = omitResults(operations);
@@ -99,7 +103,7 @@ export function composeUndiagnosed(results: RunRemains): RunDocument {
       ...results.notes,
       ...messages === undefined
         ? []
-        : [tellEarlyRetries(messages, operations.length)]
+        : [describeEarlyRetries(messages, operations.length)]
           .filter((note) => note !== undefined),
       ...omitted === 0 ? [] : [
         `The results are too large to include in full, so this report omits ` +
@@ -354,7 +358,7 @@ const faultsOf = (history: History): Fault[] =>
     const byHand = begin.byHand === true;
     const kind = (byHand ? manualKinds : kinds).get(f) ?? "other";
     const victims = victimsOf(period);
-    const why = stopOf(begin);
+    const why = exitReasonOf(begin);
     const unheard = kind !== "partition"
       ? undefined
       : byHand
@@ -375,18 +379,18 @@ const faultsOf = (history: History): Fault[] =>
       end: end && end.time / 1e6,
       nodes,
       unheard,
-      label: pointOf(begin)?.text ??
+      label: instantFaultOf(begin)?.text ??
         (unheard === undefined
           ? nodes.join(", ") + (period.isUnsure ? " (uncertain)" : "") +
             (why === undefined ? "" : `: ${why}`)
           : f === "start-one-way"
-          ? deafnessOf(unheard)
+          ? describeOneWayPartition(unheard)
           : describePartition(unheard)),
     };
   });
 
 /** Returns a symmetric partition between two nodes. */
-const mutualPartition = ([a, b]: readonly string[]): Unheard => ({
+const mutualPartition = ([a, b]: readonly string[]): BlockedSenders => ({
   [a]: [b],
   [b]: [a],
 });
@@ -404,7 +408,7 @@ function grudgeOf(value: unknown): Record<string, string[]> {
  * Describes a partition by its sides (`n1 | n0, n2`) or, for a ring of
  * majorities, by how many nodes each can reach.
  */
-function describePartition(unheard: Unheard): string {
+function describePartition(unheard: BlockedSenders): string {
   const ids = Object.keys(unheard);
   return sidesOf(unheard)?.map((side) => side.join(", ")).join(" | ") ??
     `each node reaches only ${

@@ -196,7 +196,7 @@ const FATE_LABELS: Partial<Record<Fate, string>> = {
 };
 
 /** Returns the display name of a message's outcome. */
-export const tellFate = (fate: Fate): string => FATE_LABELS[fate] ?? fate;
+export const fateLabel = (fate: Fate): string => FATE_LABELS[fate] ?? fate;
 
 /** The indexes of the outcomes, as stored in {@linkcode Messages.fate}. */
 export const [

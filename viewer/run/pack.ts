@@ -6,8 +6,13 @@
  *
  * @module
  */
-import { through } from "./streams.ts";
-import { ColumnReader, ColumnWriter, fold, unfold } from "./columns.ts";
+import { pipeBytes } from "./streams.ts";
+import {
+  ColumnReader,
+  ColumnWriter,
+  zigzagDecode,
+  zigzagEncode,
+} from "./columns.ts";
 import { type Messages, type Operation, type RunDocument } from "./document.ts";
 
 /** The message data that is not stored in columns. */
@@ -112,7 +117,7 @@ export async function pack(run: RunDocument): Promise<string> {
     columns.bytes(),
     new TextEncoder().encode(bodies),
   ]);
-  return (await through(new CompressionStream("gzip"), bytes)).toBase64();
+  return (await pipeBytes(new CompressionStream("gzip"), bytes)).toBase64();
 }
 
 /**
@@ -123,7 +128,7 @@ export async function pack(run: RunDocument): Promise<string> {
  */
 export async function unpack(text: string): Promise<RunDocument> {
   if (text === "") throw new TypeError("the page contains no run data");
-  const bytes = await through(
+  const bytes = await pipeBytes(
     new DecompressionStream("gzip"),
     Uint8Array.fromBase64(text),
   );
@@ -207,12 +212,12 @@ function writeMessages(columns: ColumnWriter, messages: Messages): string {
   const { from, to, type, sent, ended, fate } = messages;
   for (const column of [from, to, type, fate]) columns.write(column);
   columns.write(
-    sent.map((at, i) => fold(micros(at) - micros(sent[i - 1] ?? 0))),
+    sent.map((at, i) => zigzagEncode(micros(at) - micros(sent[i - 1] ?? 0))),
   );
   // Zero means that the end time is unknown.
   columns.write(
     ended.map((at, i) =>
-      Number.isNaN(at) ? 0 : 1 + fold(micros(at) - micros(sent[i]))
+      Number.isNaN(at) ? 0 : 1 + zigzagEncode(micros(at) - micros(sent[i]))
     ),
   );
   const { same, rest } = compressPrefixes(
@@ -236,9 +241,11 @@ function readMessages(
   const [sent, ended] = [large(), large()];
   let micros = 0;
   for (let i = 0; i < count; i++) {
-    micros += unfold(sent[i]);
+    micros += zigzagDecode(sent[i]);
     sent[i] = micros / 1000;
-    ended[i] = ended[i] === 0 ? NaN : (micros + unfold(ended[i] - 1)) / 1000;
+    ended[i] = ended[i] === 0
+      ? NaN
+      : (micros + zigzagDecode(ended[i] - 1)) / 1000;
   }
   const [same, lengths] = [large(), large()];
   let bodies: readonly string[] | undefined;

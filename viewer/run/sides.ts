@@ -1,7 +1,7 @@
 /** Describes partitions and finds their sides. @module */
 
 /** For each node, the senders from which it cannot receive. */
-export type Unheard = Readonly<Record<string, readonly string[]>>;
+export type BlockedSenders = Readonly<Record<string, readonly string[]>>;
 
 /** A list of more nodes than this is replaced by a count. */
 const MAX_NAMES = 8;
@@ -12,7 +12,7 @@ export const namesOf = (ids: readonly string[], separator = " "): string =>
   ids.length > MAX_NAMES ? `${ids.length} nodes` : ids.join(separator);
 
 /** Describes a one-way partition: `n0, n2 cannot receive from n1`. */
-export function deafnessOf(unheard: Unheard): string {
+export function describeOneWayPartition(unheard: BlockedSenders): string {
   const groups = new Map<
     string,
     [receivers: string[], senders: readonly string[]]
@@ -39,7 +39,7 @@ export function deafnessOf(unheard: Unheard): string {
  * @returns undefined if there are no disjoint groups, as in a ring of
  * majorities or a one-way partition
  */
-export function sidesOf(unheard: Unheard): string[][] | undefined {
+export function sidesOf(unheard: BlockedSenders): string[][] | undefined {
   const ids = Object.keys(unheard);
   const isMutual = ids.every((id) =>
     unheard[id].every((other) => unheard[other]?.includes(id))

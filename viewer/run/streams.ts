@@ -5,7 +5,7 @@
  *
  * @throws {TypeError} if the stream rejects the input
  */
-export async function through(
+export async function pipeBytes(
   stream: GenericTransform,
   bytes: Uint8Array<ArrayBuffer>,
 ): Promise<Uint8Array> {

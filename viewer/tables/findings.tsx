@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Said } from "../report/sentence.tsx";
+import { SentenceText } from "../report/sentence.tsx";
 import { FindingDetails } from "../report/finding_details.tsx";
 import { type TabProps } from "../report/actions.ts";
 
@@ -13,11 +13,11 @@ export function FindingList({ run, actions }: TabProps) {
       {run.findings.map((finding) => (
         <li key={finding.id} data-finding={finding.type}>
           <b class="wrong">
-            <Said text={finding.headline} />
+            <SentenceText text={finding.headline} />
           </b>
           {finding.cause && (
             <p>
-              <Said text={finding.cause.text} />
+              <SentenceText text={finding.cause.text} />
             </p>
           )}
           <FindingDetails finding={finding} run={run} actions={actions} />

@@ -4,7 +4,7 @@
  * @module
  */
 import { truncate } from "../../checkers/util/truncate.ts";
-import { fates, tellFate } from "../run/document.ts";
+import { fateLabel, fates } from "../run/document.ts";
 import { lowerBound } from "../diagram/operations/spans.ts";
 import { type TabProps } from "../report/actions.ts";
 import { duration } from "../ui/number_format.ts";
@@ -51,7 +51,7 @@ export function MessageTable(
                     </button>
                   </td>
                   <td>
-                    {tellFate(fates[fate[at]])}
+                    {fateLabel(fates[fate[at]])}
                     {!Number.isNaN(took) && `, after ${duration(took)}`}
                   </td>
                   <td>

@@ -4,7 +4,7 @@
  * Returns a function that fetches the resource. That function returns undefined
  * if the resource is unchanged or the server replies with an error.
  */
-export function changesOf<T>(url: string): () => Promise<T | undefined> {
+export function createPoller<T>(url: string): () => Promise<T | undefined> {
   let tag = "";
   return async () => {
     const response = await fetch(url, {

@@ -28,15 +28,15 @@ const NAMES = [
   "luck-wash",
 ] as const;
 
-export type Colours = Readonly<Record<typeof NAMES[number], string>>;
+export type Colors = Readonly<Record<typeof NAMES[number], string>>;
 
 /**
  * Returns a fault's line color and background color, which differ for manual
  * and random faults.
  */
-export const coloursOfFault = (
+export const faultColors = (
   { byHand }: Pick<Fault, "byHand">,
-  colors: Colours,
+  colors: Colors,
 ): readonly [color: string, wash: string] =>
   byHand
     ? [colors.hand, colors["hand-wash"]]
@@ -49,13 +49,13 @@ export const coloursOfFault = (
  * colors.
  * @param mood The color scheme. The colors are read again when it changes.
  */
-export function useColours(
+export function useColors(
   ref?: RefObject<HTMLElement>,
   mood?: string,
-): Colours {
-  const [colors, set] = useState(() => coloursOf(document.body));
+): Colors {
+  const [colors, set] = useState(() => colorsOf(document.body));
   useEffect(() => {
-    const read = () => set(coloursOf(ref?.current ?? document.body));
+    const read = () => set(colorsOf(ref?.current ?? document.body));
     if (ref !== undefined) read();
     return onThemeChange(read);
   }, [ref, mood]);
@@ -63,7 +63,7 @@ export function useColours(
 }
 
 /** Returns an element's current colors. This forces a layout. */
-export const coloursOf = (element: Element): Colours =>
+export const colorsOf = (element: Element): Colors =>
   variablesOf(element, NAMES);
 
 /** Resolves CSS variables to their current colors. */

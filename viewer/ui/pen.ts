@@ -6,7 +6,7 @@ import { type Pen } from "../ring/stamp.ts";
 export const FONT =
   'system-ui, "Segoe UI", Roboto, "Helvetica Neue", sans-serif';
 
-export interface Type {
+export interface TextStyle {
   readonly size: number;
   readonly color: string;
   readonly weight?: number;
@@ -20,7 +20,7 @@ export function write(
   pen: Pen,
   text: string,
   { x, y }: Point,
-  { size, color, weight = 400, align = "center", behind }: Type,
+  { size, color, weight = 400, align = "center", behind }: TextStyle,
 ): void {
   pen.font = `${weight} ${size}px ${FONT}`;
   pen.textAlign = align;

@@ -129,7 +129,7 @@ function integer(value: unknown): number | undefined {
 }
 
 /** Describes how a read compares with the possible sums. */
-export function inWords(read: SumRead): string {
+export function describeRead(read: SumRead): string {
   const { sum, lowest, highest, verdict, off, isFinal } = read;
   if (sum === undefined) return "not an integer";
   const possible = lowest === highest ? `${lowest}` : `${lowest} to ${highest}`;

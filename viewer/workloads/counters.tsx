@@ -6,10 +6,10 @@
  */
 import { useCallback, useMemo } from "preact/hooks";
 import { duration, moment } from "../ui/scale.ts";
-import { inWords, readsOfSums, type SumRead } from "./counters.ts";
+import { describeRead, readsOfSums, type SumRead } from "./counters.ts";
 import { type TabProps } from "../report/actions.ts";
-import { Behind } from "./parts/data_table.tsx";
-import { Go } from "./parts/operation_link.tsx";
+import { DataTable } from "./parts/data_table.tsx";
+import { OperationLink } from "./parts/operation_link.tsx";
 import { dot, type Field, Plot } from "./parts/plot.tsx";
 import { useSpan } from "./parts/span.tsx";
 
@@ -116,11 +116,12 @@ export function Counters({ run, view, actions }: TabProps) {
         <ul class="sentences">
           {wrong.slice(0, MAX_DESCRIBED).map((read) => (
             <li key={read.operation}>
-              <Go to={read.operation} actions={actions}>
+              <OperationLink to={read.operation} actions={actions}>
                 {read.isFinal ? "Final read" : "Read"} on {read.node} at{" "}
                 {moment(read.end)}
-              </Go>
-              : <span class="token">{String(read.sum)}</span>, {inWords(read)}
+              </OperationLink>
+              : <span class="token">{String(read.sum)}</span>,{" "}
+              {describeRead(read)}
             </li>
           ))}
           {wrong.length > MAX_DESCRIBED && (
@@ -147,23 +148,23 @@ export function Counters({ run, view, actions }: TabProps) {
         invoked by its end) <span class="key diamond" /> final{" "}
         <span class="wrong">✗ wrong</span>
       </p>
-      <Behind
+      <DataTable
         columns={["end", "latency", "node", "sum", "possible", "assessment"]}
         count={reads.length}
         row={(i) => {
           const read = reads[i];
           const { sum, lowest, highest, isFinal, verdict } = read;
           return [
-            <Go key="at" to={read.operation} actions={actions}>
+            <OperationLink key="at" to={read.operation} actions={actions}>
               {moment(read.end)}
-            </Go>,
+            </OperationLink>,
             duration(read.end - read.start),
             read.node + (isFinal ? ", final" : ""),
             <span key="sum" class={verdict === "wrong" ? "wrong" : ""}>
               {String(sum)}
             </span>,
             lowest === highest ? lowest : `${lowest} to ${highest}`,
-            inWords(read),
+            describeRead(read),
           ];
         }}
       />

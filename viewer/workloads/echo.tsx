@@ -10,7 +10,7 @@ import { truncate } from "../../checkers/util/truncate.ts";
 import { type Echo, echoesOf, wrongFirst } from "./echo.ts";
 import { duration, moment } from "../ui/scale.ts";
 import { type TabProps } from "../report/actions.ts";
-import { Go, Pages } from "./parts/operation_link.tsx";
+import { OperationLink, Pages } from "./parts/operation_link.tsx";
 
 const MAX_PAYLOAD_LENGTH = 80;
 
@@ -72,9 +72,9 @@ export function Echoes({ run, actions }: TabProps) {
           {echoes.slice(first, first + PAGE_SIZE).map((echo) => (
             <tr key={echo.operation}>
               <td>
-                <Go to={echo.operation} actions={actions}>
+                <OperationLink to={echo.operation} actions={actions}>
                   {moment(echo.start)}
-                </Go>
+                </OperationLink>
               </td>
               <td>{echo.node}</td>
               <td>

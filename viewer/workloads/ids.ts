@@ -6,7 +6,7 @@
 import { canonicalJson } from "../../checkers/util/json.ts";
 import { type RunDocument } from "../run/document.ts";
 
-export interface GivenIds {
+export interface IssuedIds {
   /**
    * Parallel arrays with the time, node position and operation position of each
    * issued ID.
@@ -31,7 +31,7 @@ export interface DuplicateId {
   readonly nodes: readonly string[];
 }
 
-export function idsOf({ operations, nodes }: RunDocument): GivenIds {
+export function idsOf({ operations, nodes }: RunDocument): IssuedIds {
   const first = new Map<string, number>();
   const repeated = new Map<string, number[]>();
   const answered: number[] = [];

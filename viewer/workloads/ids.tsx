@@ -6,12 +6,12 @@
  */
 import { useCallback, useMemo, useState } from "preact/hooks";
 import { truncate } from "../../checkers/util/truncate.ts";
-import { type DuplicateId, type GivenIds, idsOf } from "./ids.ts";
+import { type DuplicateId, idsOf, type IssuedIds } from "./ids.ts";
 import { moment } from "../ui/scale.ts";
 import { whole } from "../diagram/view.ts";
 import { type TabProps } from "../report/actions.ts";
-import { Behind } from "./parts/data_table.tsx";
-import { Go, Pages } from "./parts/operation_link.tsx";
+import { DataTable } from "./parts/data_table.tsx";
+import { OperationLink, Pages } from "./parts/operation_link.tsx";
 import { dot, type Field, Plot } from "./parts/plot.tsx";
 
 const MAX_ID_LENGTH = 48;
@@ -141,13 +141,15 @@ export function Ids({ run, actions }: TabProps) {
           />
         </>
       )}
-      <Behind
+      <DataTable
         columns={["time", "node", "ID"]}
         count={ids.operations.length}
         row={(i) => {
           const at = ids.operations[i];
           return [
-            <Go key="at" to={at} actions={actions}>{moment(ids.times[i])}</Go>,
+            <OperationLink key="at" to={at} actions={actions}>
+              {moment(ids.times[i])}
+            </OperationLink>,
             run.operations[at].node,
             <code key="id">
               {formatId(JSON.stringify(run.operations[at].result))}
@@ -172,9 +174,9 @@ function Sentence({ duplicate, run, actions }: {
         <span key={at}>
           {i > 0 && ", "}
           {duplicate.nodes[i]} at{" "}
-          <Go to={at} actions={actions}>
+          <OperationLink to={at} actions={actions}>
             {moment(run.operations[at].end ?? 0)}
-          </Go>
+          </OperationLink>
         </span>
       ))}
       {duplicate.operations.length > shown.length && " …"}
@@ -186,7 +188,7 @@ function Sentence({ duplicate, run, actions }: {
  * Counts, for each node, the IDs that it issued in the time range of each bar.
  */
 function columnsOf(
-  { times, nodes }: GivenIds,
+  { times, nodes }: IssuedIds,
   count: number,
   { x, left, right }: Field,
 ): Uint32Array[] {

@@ -28,7 +28,7 @@ export interface LogRow {
    */
   readonly commits: readonly number[];
   /** The operations to which a node reported this offset as committed. */
-  readonly told: readonly number[];
+  readonly reportedCommits: readonly number[];
   /** Short descriptions of the row's problems. */
   readonly wrong: readonly string[];
   /** The number of unused offsets between the previous row and this row. */
@@ -219,7 +219,7 @@ class LogBuilder {
         sent: known.at,
         polls,
         commits: at(this.#commits, offset),
-        told: at(this.told, offset),
+        reportedCommits: at(this.told, offset),
         wrong: [...wrong],
         gap: i === 0 ? gap : 0,
       }));

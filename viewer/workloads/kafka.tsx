@@ -260,14 +260,14 @@ function Strip({ row, span, run, actions }: {
   readonly actions: Actions;
 }) {
   const { operations } = run;
-  const { sent, polls, commits, told } = row;
+  const { sent, polls, commits, reportedCommits } = row;
   const { start, end } = span;
   const x = (time: number) => `${100 * (time - start) / (end - start)}%`;
   const commit = new Set(commits);
   const marks = [
     ...sent === undefined ? [] : [{ kind: "send", at: sent }],
     ...polls.map((at) => ({ kind: commit.has(at) ? "commit" : "poll", at })),
-    ...told.map((at) => ({ kind: "told", at })),
+    ...reportedCommits.map((at) => ({ kind: "told", at })),
   ];
   return (
     <svg height="18" aria-hidden="true">

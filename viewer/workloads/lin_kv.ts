@@ -25,7 +25,7 @@ export interface Register {
    * The value after the longest valid order, or an empty string if the object
    * is not a register.
    */
-  readonly left: string;
+  readonly finalValue: string;
 }
 
 /**
@@ -53,8 +53,8 @@ export function registersOf(run: RunDocument): Register[] {
     (found.indexOf(key) + 1) || Infinity;
   return [...byKey].map(([key, operations]) => {
     const failure = failures.get(key);
-    const left = failure ? valueAfter(run, hasKeys, failure.order) : "";
-    return { key, operations, failure, left };
+    const finalValue = failure ? valueAfter(run, hasKeys, failure.order) : "";
+    return { key, operations, failure, finalValue };
   }).sort((a, b) =>
     (rank(a.key) === rank(b.key) ? 0 : rank(a.key) - rank(b.key)) ||
     (a.key ?? "").localeCompare(b.key ?? "", "en", { numeric: true })

@@ -68,7 +68,7 @@ function RegisterView({ register, run, actions }: {
   readonly run: RunDocument;
   readonly actions: Actions;
 }) {
-  const { key, operations, failure, left } = register;
+  const { key, operations, failure, finalValue } = register;
   const name = key === undefined ? "The object" : `Key ${key}`;
   const [from, go] = useState(() => firstShown(register, SHOWN));
   const picture = useMemo(
@@ -107,7 +107,9 @@ function RegisterView({ register, run, actions }: {
         <p class="small grey">
           {failure &&
             `The numbers show the longest valid order (${placed} operations)` +
-              (left === "" ? "" : `, after which the value is ${left}`) +
+              (finalValue === ""
+                ? ""
+                : `, after which the value is ${finalValue}`) +
               ". Hatched operations cannot come next, and dashed ones failed. "}
           Each invocation or completion is one step to the right, so the length
           of a bar does not show its duration.

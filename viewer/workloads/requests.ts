@@ -6,7 +6,11 @@
 import { who } from "../../checkers/history.ts";
 import { operationPositions } from "../run/references.ts";
 import { say, type Sentence } from "../../checkers/findings/sentence.ts";
-import { drawn, isNothing, nameOf } from "../../checkers/findings/words.ts";
+import {
+  displayValue,
+  isNothing,
+  nameOf,
+} from "../../checkers/findings/words.ts";
 import { type Operation, type RunDocument } from "../run/document.ts";
 
 /** Names the client of an operation as findings do. */
@@ -25,23 +29,25 @@ const isMicro = (value: unknown): value is Micro =>
  * Describes an operation with one phrase per part, using its result if it has
  * one.
  */
-export function deedsOf({ f, type, value, result }: Operation): Sentence[] {
+export function describeParts(
+  { f, type, value, result }: Operation,
+): Sentence[] {
   const shown = type === "ok" ? result ?? value : value;
   if (shown === undefined || shown === null) return [[f]];
   if (Array.isArray(shown) && shown.length > 0 && shown.every(isMicro)) {
     const none = type === "ok" ? "empty" : "?";
     return shown.map(([f, key, value]) =>
       say`${VERBS.get(f) ?? f} ${nameOf(key)}: ${
-        isNothing(value) ? none : drawn(value)
+        isNothing(value) ? none : displayValue(value)
       }`
     );
   }
   const fields = typeof shown === "object" && !Array.isArray(shown)
     ? Object.entries(shown)
     : [];
-  if (fields.length === 0) return [say`${f} ${drawn(shown)}`];
+  if (fields.length === 0) return [say`${f} ${displayValue(shown)}`];
   return fields.map(([key, value], i) =>
-    say`${i === 0 ? `${f} ` : ""}${key}: ${drawn(value)}`
+    say`${i === 0 ? `${f} ` : ""}${key}: ${displayValue(value)}`
   );
 }
 

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { clientName, deedsOf, inColumns } from "./requests.ts";
+import { clientName, describeParts, inColumns } from "./requests.ts";
 import { moment } from "../ui/scale.ts";
 import { type Operation, type RunDocument } from "../run/document.ts";
 import { type Actions } from "../report/actions.ts";
-import { Said } from "../report/sentence.tsx";
+import { SentenceText } from "../report/sentence.tsx";
 
 /**
  * The maximum numbers of requests and of parts per request. The rest are only
@@ -66,19 +66,19 @@ export function Requests({ run, requests, show }: {
 
 function RequestText({ operation }: { readonly operation: Operation }) {
   const { start, end = start, index, completed = index, type } = operation;
-  const parts = deedsOf(operation);
+  const parts = describeParts(operation);
   return (
     <>
       {parts.slice(0, MAX_PARTS).map((part, i) => (
         <span key={i}>
-          <Said text={part} />
+          <SentenceText text={part} />
         </span>
       ))}
       {parts.length > MAX_PARTS && (
         <span>and {parts.length - MAX_PARTS} more</span>
       )}
       <small class="small grey">
-        <Said
+        <SentenceText
           text={[`${moment(end)}, op\u00a0${completed}${outcomes[type]}`]}
         />
       </small>

@@ -6,7 +6,7 @@
  */
 import { RunError } from "../cluster/nodes/node_host.ts";
 import { calledAs } from "../run/called_as.ts";
-import { complaint, wantsHelp } from "../run/arguments.ts";
+import { formatUsageError, wantsHelp } from "../run/arguments.ts";
 import { UsageError } from "../../checkers/util/flags.ts";
 import {
   listenForInterruption,
@@ -57,7 +57,7 @@ export async function runCommand(
 /** Prints an error, and returns the exit code for it. */
 function reportError(name: string, error: unknown): number {
   if (error instanceof UsageError) {
-    warn(complaint(calledAs(name), error));
+    warn(formatUsageError(calledAs(name), error));
     return 2;
   }
   if (error instanceof RunError) {

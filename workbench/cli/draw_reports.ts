@@ -8,7 +8,7 @@ import { relative } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
 import { REPORT } from "../store/run_folder.ts";
 import { warn } from "../cluster/terminal.ts";
-import { endingAtOnce } from "./terminal/interruption.ts";
+import { withoutSignalHandlers } from "./terminal/interruption.ts";
 import { StatusLine } from "./terminal/status_line.ts";
 
 /** A report that has yet to be written. */
@@ -20,14 +20,14 @@ interface PendingReport {
 }
 
 /** A queue of reports to write. */
-export class Pages {
+export class ReportQueue {
   #pending: PendingReport[] = [];
 
   /**
    * Queues the report of a run, and returns its future path, relative to the
    * working directory.
    */
-  want(folder: string, command?: string): string {
+  enqueue(folder: string, command?: string): string {
     const page = relative("", `${folder}/${REPORT}`);
     this.#pending.push({ folder, page, command });
     return page;
@@ -38,18 +38,18 @@ export class Pages {
    * rendering, because the verdict has been printed and `workbench report` can
    * write the report later.
    */
-  async draw(): Promise<void> {
+  async writeAll(): Promise<void> {
     const status = new StatusLine();
     for (const { folder, page, command } of this.#pending.splice(0)) {
       status.draw(`writing ${page}; press Ctrl-C to skip it`);
       try {
-        const save = await endingAtOnce(async () => {
+        const save = await withoutSignalHandlers(async () => {
           // Imported on demand, because most commands write no report.
-          const { drawn, keepReport } = await import(
+          const { renderFolder, saveReport } = await import(
             "../store/write_report.ts"
           );
-          const text = await drawn(folder, { command });
-          return () => keepReport(folder, text);
+          const text = await renderFolder(folder, { command });
+          return () => saveReport(folder, text);
         });
         save(); // signals are deferred again, so the file is complete
         status.erase();

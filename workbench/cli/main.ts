@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { meant } from "../../checkers/util/closest.ts";
+import { didYouMean } from "../../checkers/util/closest.ts";
 import { UsageError } from "../../checkers/util/flags.ts";
 import { acceptedNames, UnknownFlagError, usage } from "../run/arguments.ts";
 import { runCommand } from "./command.ts";
@@ -52,7 +52,7 @@ export function runWorkbench(loadLab: CommandLoader): Promise<never> {
 
 function unknownCommand(name: string): UsageError {
   const names = workbenchCommands.map((entry) => entry.name);
-  const hint = maelstromHints.get(name) ?? meant(name, names);
+  const hint = maelstromHints.get(name) ?? didYouMean(name, names);
   return new UsageError(`unknown command ${name}${hint}`);
 }
 

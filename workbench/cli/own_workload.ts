@@ -4,7 +4,7 @@
  * @module
  */
 import { resolve } from "node:path";
-import { isOwnFile } from "../cluster/own_file.ts";
+import { isModulePath } from "../cluster/own_file.ts";
 import { loadWorkload } from "../workloads/load.ts";
 import { workloadIn } from "../run/run_flags.ts";
 
@@ -14,9 +14,11 @@ import { workloadIn } from "../run/run_flags.ts";
  *
  * @throws {RunError} if the file cannot be loaded
  */
-export async function loadOwnWorkload(args: readonly string[]): Promise<void> {
+export async function loadCustomWorkload(
+  args: readonly string[],
+): Promise<void> {
   const name = workloadIn(args);
-  if (name !== undefined && isOwnFile(name)) {
+  if (name !== undefined && isModulePath(name)) {
     await loadWorkload(resolve(name));
   }
 }

@@ -4,9 +4,9 @@
  * @module
  */
 import { basename, dirname } from "node:path";
-import { wordOf } from "../../checkers/result.ts";
+import { verdictName } from "../../checkers/result.ts";
 import { type TestResult } from "../store/test_result.ts";
-import { Pages } from "./draw_reports.ts";
+import { ReportQueue } from "./draw_reports.ts";
 import { summarizeRun } from "./run_summary.ts";
 import { printResult, type ReportOptions } from "./terminal/output.ts";
 import { formatRun, type RunTextOptions } from "./terminal/run_text.ts";
@@ -22,15 +22,15 @@ export function printRun(
   result: TestResult,
   options: ReportOptions,
   { hint, next, replay }: RunAdvice,
-): Pages {
+): ReportQueue {
   const { storePath, valid, findings } = result;
-  const pages = new Pages();
+  const pages = new ReportQueue();
   const report = options.noReport || storePath === ""
     ? undefined
-    : pages.want(storePath, replay);
+    : pages.enqueue(storePath, replay);
   const name = storePath === "" ? "run" : basename(dirname(storePath));
   printResult(options, {
-    title: `${name}: ${wordOf(valid)}`,
+    title: `${name}: ${verdictName(valid)}`,
     summary: { ...summarizeRun(result, report), hint, next },
     text: formatRun(result, { verbose: options.verbose, hint, report, next }),
     findings,

@@ -4,9 +4,9 @@
  * @module
  */
 import { type Flags, text, toggle } from "../../checkers/util/flags.ts";
-import { rowsOf } from "../run/arguments.ts";
+import { formatFlagRows } from "../run/arguments.ts";
 import { workloadFlags, workloadIn, workloadOf } from "../run/run_flags.ts";
-import { loadOwnWorkload } from "./own_workload.ts";
+import { loadCustomWorkload } from "./own_workload.ts";
 
 /**
  * Jepsen's flags that are accepted but have no effect, each with the reason. An
@@ -41,16 +41,18 @@ export const jepsenFlags: Flags = Object.fromEntries(
  * @throws {UsageError} if the workload does not exist
  */
 export async function workloadHelp(args: readonly string[]): Promise<string> {
-  await loadOwnWorkload(args);
+  await loadCustomWorkload(args);
   const named = workloadIn(args) === undefined ? undefined : workloadOf(args);
   if (named === undefined) {
-    const rows = rowsOf(workloadFlags.map(({ name, flag, workloads }) => [
-      name,
-      { ...flag, help: `${workloads.join(", ")}: ${flag.help}` },
-    ]));
+    const rows = formatFlagRows(
+      workloadFlags.map(({ name, flag, workloads }) => [
+        name,
+        { ...flag, help: `${workloads.join(", ")}: ${flag.help}` },
+      ]),
+    );
     return ["Flags of workloads:", "", ...rows].join("\n");
   }
-  const rows = rowsOf(Object.entries(named.flags ?? {}));
+  const rows = formatFlagRows(Object.entries(named.flags ?? {}));
   if (rows.length === 0) return `${named.name} has no flags of its own.`;
   return [`Flags of ${named.name}:`, "", ...rows].join("\n");
 }

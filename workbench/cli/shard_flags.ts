@@ -6,13 +6,13 @@
 import process from "node:process";
 import { optional, text, UsageError } from "../../checkers/util/flags.ts";
 import { type Arguments } from "../run/arguments.ts";
-import { schedulers, shareOf } from "../search/shards/auto_shard.ts";
+import { detectShard, schedulers } from "../search/shards/auto_shard.ts";
 import { type Shard } from "../search/shards/tally.ts";
 
 /** @throws {UsageError} if no scheduler assigns a shard to this machine */
 function shardOfMachine(): Shard {
   try {
-    const shard = shareOf((name) => process.env[name]);
+    const shard = detectShard((name) => process.env[name]);
     if (shard !== undefined) return shard;
   } catch (error) {
     if (error instanceof RangeError) throw new UsageError(error.message);

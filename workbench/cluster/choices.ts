@@ -5,10 +5,10 @@
  *
  * @module
  */
-import { type Wanted } from "./own_file.ts";
+import { type ExportRequirements } from "./own_file.ts";
 
 /** The rules for a file that provides a choice of type `T`. */
-export interface FileRules<T, Export> extends Wanted<Export> {
+export interface FileRules<T, Export> extends ExportRequirements<Export> {
   /**
    * Converts the file's default export to a choice.
    *

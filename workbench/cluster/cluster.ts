@@ -86,7 +86,7 @@ export class Cluster implements Victim {
 
   #start(id: string): void {
     this.#incarnations.set(id, (this.#incarnations.get(id) ?? 0) + 1);
-    this.network.bringUpAnew(id);
+    this.network.bringUpAfterRestart(id);
     this.hosts.get(id)?.start();
   }
 
@@ -268,7 +268,10 @@ export class Cluster implements Victim {
   /**
    * The steps that would revive the nodes that a fault script killed or paused.
    */
-  get handEnds(): { readonly do: "start" | "resume"; readonly node: string }[] {
+  get recoverySteps(): {
+    readonly do: "start" | "resume";
+    readonly node: string;
+  }[] {
     return [...this.#heldByScript].map((node) => ({
       do: this.#down.has(node) ? "start" : "resume",
       node,

@@ -15,7 +15,7 @@ import { type Random } from "./clock/random.ts";
  * digits are random. Ordinary counters have fewer digits, and timestamps in
  * microseconds have more.
  */
-export function recognisableElements(random: Random): () => number {
+export function recognizableElements(random: Random): () => number {
   let next = 0;
   return () => (FIRST + next++ % COUNT) * 1e9 + random.integer(1e9);
 }
@@ -47,7 +47,7 @@ function* elementsIn(value: unknown): Generator<number> {
 
 /** The interval, in ms, during which a node or service knew an element. */
 interface Holding {
-  readonly who: string;
+  readonly holder: string;
   readonly from: string;
   readonly since: number;
   /** The time at which the node was killed. */
@@ -113,8 +113,8 @@ export class Knowledge {
       get evidence() {
         return host.evidence;
       },
-      get unheard() {
-        return host.unheard;
+      get outputAdvice() {
+        return host.outputAdvice;
       },
     };
   }
@@ -170,7 +170,7 @@ export class Knowledge {
   #learn(who: string, element: number, from: string): void {
     const known = this.#alive.get(who);
     if (known === undefined || known.has(element)) return;
-    const holding: Holding = { who, from, since: this.now() };
+    const holding: Holding = { holder: who, from, since: this.now() };
     known.set(element, holding);
     this.#holdings.getOrInsert(element, []).push(holding);
   }
@@ -203,9 +203,9 @@ export class Knowledge {
       ...others.filter(({ until }) => until !== undefined),
     ];
     const descriptions = holdings.slice(0, MAX_LISTED).map((
-      { who, from, since, until },
+      { holder, from, since, until },
     ) =>
-      `${who} received it from ${from} at ${seconds(since)} and ` +
+      `${holder} received it from ${from} at ${seconds(since)} and ` +
       (until === undefined
         ? "was not killed"
         : `was killed at ${seconds(until)}`)

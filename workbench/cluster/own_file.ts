@@ -6,7 +6,7 @@
  */
 
 /** The requirements for a module's default export. */
-export interface Wanted<T> {
+export interface ExportRequirements<T> {
   /** The flag that names the module, for error messages. */
   readonly flag: string;
   /** A noun for the expected export, such as "function". */
@@ -22,7 +22,7 @@ export interface Wanted<T> {
 }
 
 /** Checks whether a flag's value is a file path rather than a built-in name. */
-export const isOwnFile = (name: string): boolean =>
+export const isModulePath = (name: string): boolean =>
   /[/\\]|\.[cm]?[jt]s$/.test(name);
 
 /**
@@ -35,7 +35,7 @@ export function objectsWith<T>(
   findMissing: (
     fields: Readonly<Record<string, unknown>>,
   ) => string | undefined,
-): Pick<Wanted<T>, "is" | "lacks"> {
+): Pick<ExportRequirements<T>, "is" | "lacks"> {
   const lacks = (value: unknown) =>
     typeof value === "object" && value !== null
       ? findMissing({ ...value })

@@ -8,7 +8,7 @@ import { statSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { RunError } from "./nodes/node_host.ts";
 import { type Choices } from "./choices.ts";
-import { type Wanted } from "./own_file.ts";
+import { type ExportRequirements } from "./own_file.ts";
 
 // Capture the real timers, because a simulation disables them.
 const { setTimeout, clearTimeout } = globalThis;
@@ -26,7 +26,7 @@ export async function loadChoice<T, Export>(
   name: string,
 ): Promise<T> {
   if (choices.find(name) === undefined) {
-    choices.add(name, await loadOwnModule(name, choices.rules));
+    choices.add(name, await loadUserModule(name, choices.rules));
   }
   return choices.get(name);
 }
@@ -39,9 +39,9 @@ export async function loadChoice<T, Export>(
  * @throws {RunError} if the file is missing, cannot be imported or has the
  * wrong export
  */
-export async function loadOwnModule<T>(
+export async function loadUserModule<T>(
   path: string,
-  wanted: Wanted<T>,
+  wanted: ExportRequirements<T>,
   limit: number = IMPORT_TIMEOUT,
 ): Promise<T> {
   const { flag, kind, example } = wanted;

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type ScriptOfFaults } from "./nemeses/fault_script.ts";
+import { type FaultScript } from "./nemeses/fault_script.ts";
 
 /** Everything that determines a run, except for the node program. */
 export interface RunOptions {
@@ -75,7 +75,7 @@ export interface RunOptions {
   /**
    * Scripted faults, which are injected in addition to those of the nemeses.
    */
-  readonly scriptOfFaults: ScriptOfFaults | undefined;
+  readonly scriptOfFaults: FaultScript | undefined;
   /** The expected hash of the journal, if this run is a replay. */
   readonly journalHash: string | undefined;
 }

@@ -1,6 +1,6 @@
 /**
  * Prints text that may come from a node, a history or a file name. All output
- * passes through {@linkcode harmless}, so that such text can neither control a
+ * passes through {@linkcode escapeControls}, so that such text can neither control a
  * terminal nor run a GitHub Actions workflow command.
  *
  * @module
@@ -29,7 +29,7 @@ const escaped = (character: string): string =>
  * Replaces control characters and the markers of workflow commands with `\uXXXX`
  * escapes. JSON text keeps its value, and a second call changes nothing.
  */
-export const harmless = (text: string): string =>
+export const escapeControls = (text: string): string =>
   text.replaceAll(CONTROL, escaped).replaceAll(WORKFLOW_COMMAND, escaped);
 
 /** Truncates every overlong line of a text. */
@@ -61,7 +61,7 @@ export function printTrusted(stream: Stream, text: string): void {
 
 /** Prints a text, escaped and at full length. */
 export function print(stream: Stream, text: string): void {
-  printer(stream, harmless(text));
+  printer(stream, escapeControls(text));
 }
 
 let destination: Stream | "nowhere" = "stdout";

@@ -5,7 +5,7 @@
  */
 // The same function as in node:util, but it also runs in browsers.
 import { parseArgs } from "@pkgjs/parseargs";
-import { meant } from "../../checkers/util/closest.ts";
+import { didYouMean } from "../../checkers/util/closest.ts";
 import { calledAs } from "./called_as.ts";
 import {
   camel,
@@ -36,11 +36,14 @@ export interface Command {
   /** Flags that are accepted but not listed in the help. */
   readonly hidden?: Flags;
   /** Whether it accepts positional arguments. @default false */
-  readonly takesWords?: boolean;
+  readonly takesPositionals?: boolean;
   /** Whether arguments for the node follow a bare `--`. @default false */
   readonly takesNodeArguments?: boolean;
   /** Returns a specific error message for an unknown flag, if there is one. */
-  instead?(name: string, words: readonly string[]): string | undefined;
+  explainUnknownFlag?(
+    name: string,
+    words: readonly string[],
+  ): string | undefined;
 }
 
 /** A flag that the command does not have. Another command may have it. */
@@ -54,7 +57,7 @@ export class UnknownFlagError extends UsageError {
    */
   constructor(rawName: string, known: readonly string[]) {
     const flag = rawName.replace(/^-+/, "");
-    super(`unknown flag ${rawName}${meant(flag, known, "--")}`);
+    super(`unknown flag ${rawName}${didYouMean(flag, known, "--")}`);
     this.flag = flag;
   }
 }
@@ -83,11 +86,15 @@ export class Arguments {
 
   /** @throws {UsageError} for flags that the command does not have */
   constructor(args: readonly string[], command: Command) {
-    const { takesWords, takesNodeArguments, instead } = command;
+    const {
+      takesPositionals,
+      takesNodeArguments,
+      explainUnknownFlag,
+    } = command;
     const flags = { ...command.flags, ...command.hidden, ...helpFlag };
     const names = acceptedNames(flags);
-    refusePasted(args);
-    const commandArguments = [...ownArguments(args)];
+    rejectTypographicCharacters(args);
+    const commandArguments = [...commandArgumentsOf(args)];
     const hasNodeArguments = commandArguments.length < args.length;
     if (hasNodeArguments && !takesNodeArguments) {
       throw new UsageError(
@@ -112,7 +119,7 @@ export class Arguments {
       if (token.kind === "option-terminator") continue;
       if (token.kind === "positional") {
         words.push(token.value);
-        if (takesWords) continue;
+        if (takesPositionals) continue;
         throw new UsageError(
           takesNodeArguments
             ? `unexpected argument "${token.value}"; put the node's ` +
@@ -123,7 +130,7 @@ export class Arguments {
       const { name, rawName, value, inlineValue } = token;
       const key = names.get(name);
       if (key === undefined) {
-        const hint = instead?.(name, words);
+        const hint = explainUnknownFlag?.(name, words);
         throw hint === undefined
           ? new UnknownFlagError(rawName, [...names.keys()])
           : new UsageError(hint);
@@ -197,14 +204,14 @@ export function argumentsFor<F extends Flags>(
 }
 
 /** Returns the arguments before a bare `--`. The rest are for the node. */
-export function ownArguments(args: readonly string[]): readonly string[] {
+export function commandArgumentsOf(args: readonly string[]): readonly string[] {
   const end = args.indexOf("--");
   return end < 0 ? args : args.slice(0, end);
 }
 
 /** Whether a command line asks for help, even if it is otherwise invalid. */
 export function wantsHelp(args: readonly string[]): boolean {
-  const commandArguments = ownArguments(args);
+  const commandArguments = commandArgumentsOf(args);
   return commandArguments.includes("--help") || commandArguments.includes("-h");
 }
 
@@ -215,8 +222,8 @@ export function wantsHelp(args: readonly string[]): boolean {
  *
  * @throws {UsageError}
  */
-export function refusePasted(args: readonly string[]): void {
-  const commandArgumentCount = ownArguments(args).length;
+export function rejectTypographicCharacters(args: readonly string[]): void {
+  const commandArgumentCount = commandArgumentsOf(args).length;
   for (const [i, arg] of args.entries()) {
     const [dashes = ""] = LEADING_DASHES.exec(arg) ?? [];
     // A node's argument may be any text that does not look like a pasted flag.
@@ -262,18 +269,18 @@ export function usage(command: Command): string {
     `Usage: ${calledAs(name)} ${synopsis}`,
     ...description ? ["", ...wrap(plain(description), WIDTH)] : [],
     "",
-    ...rowsOf(Object.entries({ ...flags, ...helpFlag })),
+    ...formatFlagRows(Object.entries({ ...flags, ...helpFlag })),
   ].join("\n");
 }
 
 /** Formats flags as rows of the help. */
-export function rowsOf(
+export function formatFlagRows(
   flags: Iterable<readonly [name: string, flag: Flag<unknown>]>,
 ): string[] {
   return Array.from(flags, ([name, flag]) => {
     const words = plain(helpOf(name, flag));
     const value = plain(defaultOf(flag));
-    return rowOf(
+    return formatHelpRow(
       `${flag.short === undefined ? "      " : "  "}${formatFlag(name, flag)}`,
       value === "" ? words : `${words} (default: ${value})`,
     );
@@ -281,7 +288,7 @@ export function rowsOf(
 }
 
 /** Formats a name and its description as a row of the help. */
-export function rowOf(left: string, text: string): string {
+export function formatHelpRow(left: string, text: string): string {
   const right = wrap(plain(text), WIDTH - COLUMN);
   const [first, ...others] = left.length >= COLUMN ? ["", ...right] : right;
   return [
@@ -304,7 +311,7 @@ function wrap(text: string, width: number): string[] {
 }
 
 /** Formats flags as a Markdown list, with descriptions and defaults. */
-export function listOf(flags: Flags): string {
+export function formatFlagList(flags: Flags): string {
   return Object.entries(flags).map(([name, flag]) => {
     const text = defaultOf(flag);
     const isWords = flag.defaultText !== undefined || /^[\d.]*$/.test(text);
@@ -319,6 +326,9 @@ export function listOf(flags: Flags): string {
 }
 
 /** Formats a usage error, with a pointer to the help. */
-export function complaint(command: string, { message }: UsageError): string {
+export function formatUsageError(
+  command: string,
+  { message }: UsageError,
+): string {
   return `${command}: ${message}\nRun ${command} --help for usage.`;
 }

@@ -7,7 +7,7 @@
 import { type Body } from "../../lib/maelstrom.ts";
 import { Cluster } from "../cluster/cluster.ts";
 import { type History } from "../../checkers/history.ts";
-import { Hand } from "../cluster/nemeses/run_fault_script.ts";
+import { FaultScriptRunner } from "../cluster/nemeses/run_fault_script.ts";
 import { Interpreter } from "./interpreter.ts";
 import { type Broken } from "../cluster/invariants/invariants.ts";
 import { Journal, type JournalSink } from "../cluster/network/journal.ts";
@@ -45,7 +45,7 @@ import { print } from "../cluster/terminal.ts";
 const RECOVERY = 10;
 
 /** The environment of a run: its clock, its nodes and its observers. */
-export interface World {
+export interface RunEnvironment {
   readonly scheduler: Scheduler;
   /** Whether the journal stores messages instead of only counting them. */
   readonly keepJournal: boolean;
@@ -59,14 +59,14 @@ export interface World {
 }
 
 /** The number of operations and faults in a run. */
-export interface Extent {
+export interface RunSize {
   /** The number of operations, excluding the final ones. */
   readonly mainOperations: number;
   readonly faults: number;
 }
 
 /** Everything that was recorded during a run, before it is checked. */
-export interface Outcome extends Extent {
+export interface Outcome extends RunSize {
   readonly history: History;
   readonly journal: Journal;
   readonly spec: WorkloadSpec;
@@ -106,10 +106,10 @@ export class Interrupted extends RunError {
 }
 
 /** Starts the nodes, applies the load and the faults, and stops the nodes. */
-export async function conduct(
+export async function executeRun(
   workload: Workload,
   options: RunOptions,
-  world: World,
+  world: RunEnvironment,
   signal?: AbortSignal,
 ): Promise<Outcome> {
   const { scheduler, keepJournal, journalSinks } = world;
@@ -197,7 +197,11 @@ export async function conduct(
 
   const faultRandom = random.fork("nemesis");
   let cycles: readonly FaultCycle[] = [];
-  const hand = new Hand(options.scriptOfFaults?.steps ?? [], cluster, network);
+  const hand = new FaultScriptRunner(
+    options.scriptOfFaults?.steps ?? [],
+    cluster,
+    network,
+  );
 
   let interpreter: Interpreter | undefined;
   const work = async () => {
@@ -236,7 +240,7 @@ export async function conduct(
       hand,
     );
   };
-  let extent: Extent = { mainOperations: 0, faults: 0 };
+  let extent: RunSize = { mainOperations: 0, faults: 0 };
   let error: RunError | undefined;
   let unheard: string[] = [];
   try {
@@ -249,7 +253,7 @@ export async function conduct(
   } finally {
     signal?.removeEventListener("abort", interrupt);
     for (const cycle of cycles) cycle.close?.(false);
-    unheard = [...hosts.values()].flatMap((host) => host.unheard ?? []);
+    unheard = [...hosts.values()].flatMap((host) => host.outputAdvice ?? []);
     await cluster.stop();
   }
   const history = interpreter?.history ?? [];
@@ -281,13 +285,13 @@ const contextOf = (node: string, rpc: RpcClient): ClientContext => ({
  */
 async function load(
   options: RunOptions,
-  { scheduler, idle = 0 }: World,
+  { scheduler, idle = 0 }: RunEnvironment,
   cycles: readonly FaultCycle[],
   faultRandom: Random,
   interpreter: Interpreter,
   spec: WorkloadSpec,
-  hand: Hand,
-): Promise<Extent> {
+  hand: FaultScriptRunner,
+): Promise<RunSize> {
   let over = false;
   const perform = (operation: FaultOperation, fault: number | undefined) => {
     const mark = fault === undefined ? {} : { fault };

@@ -7,7 +7,7 @@
  */
 import { messageOf } from "../../lib/errors.ts";
 import { type Program } from "../../lib/maelstrom.ts";
-import { conduct } from "./lifecycle.ts";
+import { executeRun } from "./lifecycle.ts";
 import { judge } from "./verdict.ts";
 import { type History } from "../../checkers/history.ts";
 import { type JournalSink } from "../cluster/network/journal.ts";
@@ -48,14 +48,14 @@ export async function runTest(
   signal?: AbortSignal,
   watch?: (history: History) => void,
 ): Promise<TestResult> {
-  const workload = await loadOwn(options);
+  const workload = await loadCustomModules(options);
   const store = Store.make(workload.name);
   const document = await newDocument();
   await using watchdog = new Watchdog();
   const scheduler = new RealScheduler();
   const logBudget = new LogBudget(() => scheduler.now());
   const folder = options.disk ? dataFolder(store) : undefined;
-  const outcome = await conduct(workload, options, {
+  const outcome = await executeRun(workload, options, {
     scheduler,
     watch,
     keepJournal: false,
@@ -78,7 +78,10 @@ export async function runTest(
   scheduler.stop();
   const result = judge(options, outcome, store.path);
   store.finish(options, result, outcome.history);
-  return { ...result, ...document.tell(options, result, outcome.history) };
+  return {
+    ...result,
+    ...document.diagnoseResult(options, result, outcome.history),
+  };
 }
 
 type LiveDocument = import("../store/live_document.ts").LiveDocument;
@@ -118,7 +121,7 @@ export async function simulate(
   program: Program | WebAssembly.Module,
   settings?: SimulationSettings,
 ): Promise<Simulation> {
-  const workload = await loadOwn(options);
+  const workload = await loadCustomModules(options);
   return await simulateLoaded(workload, options, program, settings);
 }
 
@@ -156,7 +159,10 @@ export async function replay(
   const { mainOperations: ___, faults: ____, ...result } = rest;
   store.finish(options, result, history);
   for (const file of logs.values()) file.close();
-  return { ...simulation, ...document.tell(options, result, history) };
+  return {
+    ...simulation,
+    ...document.diagnoseResult(options, result, history),
+  };
 }
 
 /**
@@ -165,7 +171,9 @@ export async function replay(
  * @returns the run's workload
  * @throws {RunError} if a file cannot be loaded
  */
-export async function loadOwn(options: RunOptions): Promise<Workload> {
+export async function loadCustomModules(
+  options: RunOptions,
+): Promise<Workload> {
   await loadChoice(latencies, options.latencyDist);
   checkedLatency(options.latencyDist, options.latency);
   for (const nemesis of options.nemesis) await loadChoice(nemeses, nemesis);

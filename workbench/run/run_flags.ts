@@ -10,15 +10,15 @@ import { truncate } from "../../checkers/util/truncate.ts";
 import { freshSeed, Random } from "../cluster/clock/random.ts";
 import {
   checkNodes,
+  type FaultScript,
   FaultScriptError,
   type FaultStep,
   parseFaultScript,
-  type ScriptOfFaults,
 } from "../cluster/nemeses/fault_script.ts";
 import { latencies } from "../cluster/latencies/by_name.ts";
 import { faults } from "../cluster/nemeses/by_name.ts";
 import { createServices } from "../cluster/network/services.ts";
-import { isOwnFile } from "../cluster/own_file.ts";
+import { isModulePath } from "../cluster/own_file.ts";
 import { type RunOptions, type SimulatedRun } from "../cluster/run_options.ts";
 import { knownWorkload } from "../workloads/by_name.ts";
 import { workloadSpecs } from "../workloads/mod.ts";
@@ -29,7 +29,7 @@ import {
   Arguments,
   argumentsFor,
   type Command,
-  ownArguments,
+  commandArgumentsOf,
 } from "./arguments.ts";
 import {
   type Flag,
@@ -62,23 +62,25 @@ export const workload = {
   "workload": {
     ...names,
     read: (text, name) =>
-      isOwnFile(text) ? resolve(text) : names.read(text, name, names.default),
-    write: shortest,
+      isModulePath(text)
+        ? resolve(text)
+        : names.read(text, name, names.default),
+    write: displayPath,
   } satisfies Flag<string>,
 };
 
 /** Returns the value of `-w`, even if the command line is otherwise invalid. */
 export const workloadIn = (args: readonly string[]): string | undefined =>
-  textIn(args, "workload", "w");
+  flagTextIn(args, "workload", "w");
 
 /** Returns a flag's text, even if the command line is otherwise invalid. */
-export function textIn(
+export function flagTextIn(
   args: readonly string[],
   name: string,
   short?: string,
 ): string | undefined {
   const { values } = parseArgs({
-    args: [...ownArguments(args)],
+    args: [...commandArgumentsOf(args)],
     options: {
       [name]: { type: "string", ...short !== undefined && { short } },
     },
@@ -171,9 +173,11 @@ export function withWorkload(
     ...command,
     flags: { ...command.flags, ...specificFlags },
     hidden: { ...command.hidden, ...ignoredBy(workload) },
-    instead(flag, words) {
+    explainUnknownFlag(flag, words) {
       const foreign = workloadFlagNamed(flag);
-      if (foreign === undefined) return command.instead?.(flag, words);
+      if (foreign === undefined) {
+        return command.explainUnknownFlag?.(flag, words);
+      }
       const { besides } = foreign.flag;
       return `--${flag} is for ${ownersOf(foreign.name)}, not for ${name}` +
         (besides === undefined ? "" : `; ${besides}`);
@@ -250,14 +254,14 @@ const kinds = someOf(faults, {
  * Returns a built-in name unchanged, or a file's path relative to the working
  * directory if the file is inside it.
  */
-export function shortest(name: string): string {
+export function displayPath(name: string): string {
   const path = relative("", name);
-  if (!isOwnFile(name) || path.startsWith("..")) return name;
+  if (!isModulePath(name) || path.startsWith("..")) return name;
   return path.includes("/") ? pathArgument(path) : `./${path}`;
 }
 
 /** Maelstrom's flags, with Maelstrom's defaults. */
-export const maelstroms = {
+export const maelstromRunFlags = {
   "time-limit": number("positive", {
     value: "S",
     help: "duration of the load, in seconds",
@@ -277,16 +281,16 @@ export const maelstroms = {
   "latency-dist": {
     ...distribution,
     read: (text, name) =>
-      isOwnFile(text) ? resolve(text) : distribution.read(text, name, ""),
-    write: shortest,
+      isModulePath(text) ? resolve(text) : distribution.read(text, name, ""),
+    write: displayPath,
   } satisfies Flag<string>,
   "nemesis": {
     ...kinds,
     read: (text, name) =>
       list(text).flatMap((fault) =>
-        isOwnFile(fault) ? [resolve(fault)] : kinds.read(fault, name, [])
+        isModulePath(fault) ? [resolve(fault)] : kinds.read(fault, name, [])
       ),
-    write: (names) => names.map(shortest).join(),
+    write: (names) => names.map(displayPath).join(),
   } satisfies Flag<readonly string[]>,
   "nemesis-interval": number("positive", {
     value: "S",
@@ -317,7 +321,7 @@ export const maelstromVerdictFlag = {
 };
 
 /** Flags that Maelstrom does not have. */
-export const ours = {
+export const workbenchRunFlags = {
   "delivery": oneOf(["maelstrom", "independent"], {
     value: "NAME",
     help: "delivery order: with `maelstrom`, a message waits for earlier " +
@@ -371,7 +375,7 @@ export const ours = {
 };
 
 /** Flags that require virtual time. */
-export const simulated = {
+export const virtualTimeFlags = {
   "clock-skew": number("notNegative", {
     value: "MS",
     help: "make the nodes' clocks drift, and jump by up to this many ms",
@@ -416,7 +420,7 @@ export const simulated = {
     help: "inject only these faults, as in `0,2`, or `none`",
     defaultText: "all",
   }),
-  "script-of-faults": optional<ScriptOfFaults>({
+  "script-of-faults": optional<FaultScript>({
     alias: "fault-script",
     value: "FILE",
     help: "inject the faults in this file, one per line, such as " +
@@ -424,7 +428,7 @@ export const simulated = {
     see: "[fault scripts](simulation.md#fault-scripts)",
     default: { file: "", steps: [] },
     read: (path) => ({ file: resolve(path), steps: readScript(path) }),
-    write: ({ file }) => shortest(file),
+    write: ({ file }) => displayPath(file),
   }),
   "journal-hash": text({
     value: "HASH",
@@ -459,16 +463,16 @@ export function simulatedRun(given: Arguments): SimulatedRun {
 export function runOptions(given: Arguments): RunOptions {
   const settings = given.values({
     ...workload,
-    ...maelstroms,
-    ...ours,
-    ...simulated,
+    ...maelstromRunFlags,
+    ...workbenchRunFlags,
+    ...virtualTimeFlags,
   });
   const { nodeCount, node, nodes, nodesFile, concurrency } = given.values(
     nodeFlags,
   );
   const named = [...nodesFile ?? [], ...nodes ?? [], ...node];
   const nodeIds = nodeCount !== undefined
-    ? numbered(nodeCount)
+    ? numberedNodeIds(nodeCount)
     : nodes === undefined && named.length === 0
     ? DEFAULT_NODES
     : named;
@@ -479,7 +483,7 @@ export function runOptions(given: Arguments): RunOptions {
   const { scriptOfFaults } = settings;
   if (scriptOfFaults !== undefined) {
     const { file, steps } = scriptOfFaults;
-    withScriptName(shortest(file), () => checkNodes(steps, nodeIds));
+    withScriptName(displayPath(file), () => checkNodes(steps, nodeIds));
   }
   const known = knownWorkload(settings.workload);
   // Ignored flags must still have valid values.
@@ -498,7 +502,7 @@ export function runOptions(given: Arguments): RunOptions {
 const DEFAULT_NODES: readonly string[] = ["n1", "n2", "n3", "n4", "n5"];
 
 /** Returns the node names `n0`, `n1`, and so on. */
-export const numbered = (count: number) =>
+export const numberedNodeIds = (count: number) =>
   Array.from({ length: count }, (_, i) => `n${i}`);
 
 /** Returns the shortest command that repeats a simulated run. */
@@ -524,7 +528,7 @@ export function simulateCommandFor(
   extraFlags: readonly string[],
 ): string {
   const words = wordsFor(run);
-  const end = ownArguments(words).length;
+  const end = commandArgumentsOf(words).length;
   return `${calledAs("workbench simulate")} ${
     quoted(words.toSpliced(end, 0, ...extraFlags))
   }`;
@@ -539,9 +543,9 @@ const flags = {
   ...workload,
   ...program,
   ...nodeFlags,
-  ...maelstroms,
-  ...ours,
-  ...simulated,
+  ...maelstromRunFlags,
+  ...workbenchRunFlags,
+  ...virtualTimeFlags,
 };
 
 /** Parses the arguments of a simulated run. @throws {UsageError} */
@@ -569,7 +573,7 @@ function programArgument(absolute: string): string {
 /** @param programFlags the arguments that name the node program */
 function wordsWith(run: RunOptions, programFlags: readonly string[]): string[] {
   const { nodeIds, concurrency, args } = run;
-  const isNumbered = nodeIds.join() === numbered(nodeIds.length).join();
+  const isNumbered = nodeIds.join() === numberedNodeIds(nodeIds.length).join();
   const isDefault = nodeIds.join() === DEFAULT_NODES.join();
   // Some names cannot be written in a comma-separated list.
   const needsNodeFlags = list(nodeIds.join()).length !== nodeIds.length ||
@@ -588,7 +592,11 @@ function wordsWith(run: RunOptions, programFlags: readonly string[]): string[] {
         : { clients: concurrency, each: false },
     }),
     ...(needsNodeFlags ? nodeIds.map((id) => `--node=${id}`) : []),
-    ...argumentsFor({ ...maelstroms, ...ours, ...simulated }, run),
+    ...argumentsFor({
+      ...maelstromRunFlags,
+      ...workbenchRunFlags,
+      ...virtualTimeFlags,
+    }, run),
     ...argumentsFor(knownWorkload(run.workload)?.flags ?? {}, run.own),
     ...(args.length > 0 ? ["--", ...args] : []),
   ];

@@ -12,7 +12,7 @@ import { Random } from "../cluster/clock/random.ts";
 import { VirtualScheduler } from "../cluster/clock/scheduler.ts";
 import { ModuleNode } from "../cluster/wasi/module_node.ts";
 import { SimulatedNode } from "../cluster/nodes/simulated_node.ts";
-import { conduct, type Extent, type Outcome } from "./lifecycle.ts";
+import { executeRun, type Outcome, type RunSize } from "./lifecycle.ts";
 import { Invariants } from "../cluster/invariants/invariants.ts";
 import { judge } from "./verdict.ts";
 import {
@@ -29,7 +29,7 @@ import { MemoryBudget } from "../cluster/wasi/memory_limit.ts";
 
 /** The result of a simulated run, with its journal and history. */
 export interface Simulation
-  extends TestResult, Extent, Pick<Outcome, "inVain"> {
+  extends TestResult, RunSize, Pick<Outcome, "inVain"> {
   readonly journal: Journal;
   readonly history: History;
 }
@@ -88,7 +88,7 @@ export async function simulateLoaded(
     invariants.check();
     onEvent?.(scheduler.now());
   };
-  const outcome = await scheduler.run(conduct(workload, options, {
+  const outcome = await scheduler.run(executeRun(workload, options, {
     scheduler,
     keepJournal,
     idle: program instanceof WebAssembly.Module

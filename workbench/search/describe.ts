@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { tellMaelstroms, wordOf } from "../../checkers/result.ts";
+import { formatMaelstromVerdict, verdictName } from "../../checkers/result.ts";
 import { type Finding } from "../../checkers/findings/finding.ts";
 import {
   formatFindings,
@@ -27,7 +27,7 @@ export const NOT_DETERMINISTIC =
  *
  * @param program the program's file, or the module that was built from it
  */
-export function otherJournal(program: string): string {
+export function explainHashMismatch(program: string): string {
   const reason = program.endsWith(".wasm")
     ? "The flags, the source or the compiler have changed. Omit the hash."
     : "If you changed the program or the flags, omit the hash.\n" +
@@ -64,10 +64,10 @@ export async function describeSeed(
   const replay = commandFor({ ...run, journalHash: rerun && shortHash(rerun) });
   const { valid, kinds, asMaelstrom } = verdict;
   const lines = [
-    `\n${wordOf(valid)}: ${kinds.join(", ")}`,
+    `\n${verdictName(valid)}: ${kinds.join(", ")}`,
     ...formatFindings(findings, options).map(indent),
     ...notes.map((note) => indent(`Note: ${note}`)),
-    ...asMaelstrom ? [tellMaelstroms(asMaelstrom)] : [],
+    ...asMaelstrom ? [formatMaelstromVerdict(asMaelstrom)] : [],
     `replay it:  ${replay}`,
     ...isReproduced ? [] : [NOT_DETERMINISTIC],
   ];

@@ -14,14 +14,14 @@ import { registerHooks, syncBuiltinESMExports } from "node:module";
 import process from "node:process";
 import { Script } from "node:vm";
 import {
-  CHANCE,
+  type Alternative,
   CLOCK,
   type Functions,
   guardedFunction,
   guardFunctions,
   guardWeb,
-  type Instead,
   place,
+  RANDOMNESS,
   refuse,
   replace,
   subtleCrypto,
@@ -35,15 +35,15 @@ const ARGUMENTS = "node.option() or node.flag(), and call run() only " +
 const LOG = "node.log() or console.error()";
 
 /** Patterns of guarded names, each with the alternative to suggest. */
-type Guarded = readonly (readonly [names: RegExp, instead: Instead])[];
+type Guarded = readonly (readonly [names: RegExp, instead: Alternative])[];
 
 const timers: Guarded = [[/^set|^scheduler$/, TIMER]];
 
 const builtIns: Readonly<Record<string, Guarded>> = {
   "node:crypto": [
-    [/^(random|generate|getRandom|pseudoRandom|p?rng$)/, CHANCE],
+    [/^(random|generate|getRandom|pseudoRandom|p?rng$)/, RANDOMNESS],
     // These use random keys, padding or nonces.
-    [/DiffieHellman|ECDH|^(publicEncrypt|sign|createSign|Sign)$/, CHANCE],
+    [/DiffieHellman|ECDH|^(publicEncrypt|sign|createSign|Sign)$/, RANDOMNESS],
     [
       /^(checkPrime|hkdf|pbkdf2|scrypt)$/,
       "the variant whose name ends in Sync",
@@ -85,7 +85,7 @@ const denoApis: Guarded = [
 const builtIn = (name: string): object => process.getBuiltinModule(name) ?? {};
 
 /** Returns a placeholder that throws on any property access or call. */
-function guardedValue(name: string, instead: Instead): object {
+function guardedValue(name: string, instead: Alternative): object {
   return new Proxy(Function, {
     get: () => refuse(name, instead),
     apply: () => refuse(`${name}()`, instead),

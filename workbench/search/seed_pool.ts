@@ -15,7 +15,7 @@ import { MAX_PAGES_PER_MODULE } from "../cluster/wasi/memory_limit.ts";
 import { RunError } from "../cluster/nodes/node_host.ts";
 import { signalGroup, Watchdog } from "../cluster/nodes/watchdog.ts";
 import { afterCpuTime } from "./cpu_time.ts";
-import { type Reach, whyLate } from "./seed_progress.ts";
+import { explainTimeout, type SeedProgress } from "./seed_progress.ts";
 import { inOrder, type SeedRunner } from "./seeds.ts";
 import { type SeedJob, type Unusable, type Verdict } from "./verdict.ts";
 import { WorkerLog } from "./worker_log.ts";
@@ -297,10 +297,12 @@ class SeedProcess {
    * Reads progress reports until the verdict. `value` is undefined if the
    * worker exits first.
    */
-  async #answer(): Promise<{ value?: string; reach?: Reach; silence: number }> {
+  async #answer(): Promise<
+    { value?: string; reach?: SeedProgress; silence: number }
+  > {
     const began = performance.now();
     let reportedAt = began;
-    let reach: Reach | undefined;
+    let reach: SeedProgress | undefined;
     for (;;) {
       const { value } = await this.#lines.next();
       const now = performance.now();
@@ -363,7 +365,7 @@ class SeedProcess {
         `The program's console output exceeded the log limit. ${LOG_LIMIT}`;
     } else if (hasTimedOut) {
       cause = `The run did not end within ${timeout} s. ${
-        whyLate(reach, silence)
+        explainTimeout(reach, silence)
       }`;
     }
     const type = hasTimedOut ? "timeout" : "crash";

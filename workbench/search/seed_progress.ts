@@ -10,7 +10,7 @@ import {
 } from "../cluster/network/journal.ts";
 
 /** A progress report. */
-export interface Reach {
+export interface SeedProgress {
   /** The virtual time, in ms. */
   readonly time: number;
   readonly messages: number;
@@ -34,12 +34,12 @@ const EVENTS_PER_CHECK = 32;
 const STORM_RATIO = 200;
 
 /** Tracks the progress of one run and reports it periodically. */
-export class ReachReporter {
+export class SeedProgressReporter {
   readonly #reach = { time: 0, messages: 0, ofClients: 0, isOver: false };
   #events = 0;
   #reportedAt = now();
 
-  constructor(private readonly report: (reach: Reach) => void) {}
+  constructor(private readonly report: (reach: SeedProgress) => void) {}
 
   readonly onMessage: JournalSink = ({ type, packet }) => {
     if (type !== "send") return;
@@ -67,7 +67,10 @@ export class ReachReporter {
  * @param silence the fraction of the run's real time that passed after that
  * report
  */
-export function whyLate(reach: Reach | undefined, silence: number): string {
+export function explainTimeout(
+  reach: SeedProgress | undefined,
+  silence: number,
+): string {
   const loops = "a node loops without waiting, or computes for longer " +
     "than --seed-timeout.";
   if (reach === undefined) {

@@ -18,17 +18,22 @@ import { RunError } from "../cluster/nodes/node_host.ts";
 import { canSuspend } from "../cluster/wasi/wasi.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
 import { linesOf } from "../../checkers/util/lines.ts";
-import { type Wanted } from "../cluster/own_file.ts";
-import { loadOwnModule } from "../cluster/own_module.ts";
-import { type Reach, ReachReporter } from "./seed_progress.ts";
+import { type ExportRequirements } from "../cluster/own_file.ts";
+import { loadUserModule } from "../cluster/own_module.ts";
+import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
 import { figuresOfRun } from "./run_figures.ts";
-import { loadOwn, replay, simulate, type Simulation } from "../run/run.ts";
+import {
+  loadCustomModules,
+  replay,
+  simulate,
+  type Simulation,
+} from "../run/run.ts";
 import * as machineGuard from "./machine_guard.ts";
 import { LiveDocument } from "../store/live_document.ts";
 import { type TestResult } from "../store/test_result.ts";
 import { trace } from "../store/trace.ts";
 import {
-  brokenOff,
+  abortedVerdict,
   type SeedJob,
   type Unusable,
   type Verdict,
@@ -38,7 +43,7 @@ import {
 // Captured now, because timers are guarded during a simulation.
 const { setImmediate } = globalThis;
 
-const programExport: Wanted<Program> = {
+const programExport: ExportRequirements<Program> = {
   flag: "program",
   kind: "function",
   example: "`export default function (node: Node) { ... }`",
@@ -89,11 +94,11 @@ const whyDenied = (path: string, access: string) =>
 /** Runs a seed with the host's clocks, timers and randomness guarded. */
 export async function perform(
   job: SeedJob,
-  report: (reach: Reach) => void = () => {},
+  report: (reach: SeedProgress) => void = () => {},
 ): Promise<Verdict | Unusable> {
   machineGuard.start();
   try {
-    return await performGuarded(job, new ReachReporter(report));
+    return await performGuarded(job, new SeedProgressReporter(report));
   } finally {
     machineGuard.stop();
   }
@@ -101,16 +106,16 @@ export async function perform(
 
 async function performGuarded(
   { run: options, want, wantsFigures, storePath }: SeedJob,
-  reporter: ReachReporter,
+  reporter: SeedProgressReporter,
 ): Promise<Verdict | Unusable> {
   denied = undefined;
   rejections.length = 0;
   let program: Program | WebAssembly.Module;
   try {
-    await loadOwn(options);
+    await loadCustomModules(options);
     program = options.program.endsWith(".wasm")
       ? compiled(options.program)
-      : await loadOwnModule(options.program, programExport);
+      : await loadUserModule(options.program, programExport);
   } catch (error) {
     const text = messageOf(error);
     detectDenial(text);
@@ -174,7 +179,7 @@ async function performGuarded(
   // A stored run has been diagnosed already.
   const isUndiagnosed = want === "hash" && storePath === undefined;
   const diagnosed = hasFailed && isUndiagnosed
-    ? { ...result, ...document.tell(options, result, history) }
+    ? { ...result, ...document.diagnoseResult(options, result, history) }
     : result;
   const { findings, explanation } = !hasFailed ? result : reported([
     ...diagnosed.findings,
@@ -234,7 +239,7 @@ export async function work(): Promise<void> {
       answer(await perform(JSON.parse(line), (reach) => answer({ reach })));
     } catch (error) {
       const text = error instanceof Error ? error.stack : `${error}`;
-      answer(brokenOff(`${text}`));
+      answer(abortedVerdict(`${text}`));
     }
   }
 }

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { numbered } from "../run/run_flags.ts";
+import { numberedNodeIds } from "../run/run_flags.ts";
 import { type SimulatedRun } from "../cluster/run_options.ts";
 import { type Seeds } from "./seeds.ts";
 import { type Verdict } from "./verdict.ts";
@@ -122,7 +122,7 @@ export class Shrinker {
     await this.#takeWithSeeds(
       [1, 2, 3, 4, 5, 7, 10, 15, 20].filter((n) => n < nodeIds.length)
         .map((n) => ({
-          nodeIds: numbered(n),
+          nodeIds: numberedNodeIds(n),
           concurrency: Number.isInteger(clientsPerNode)
             ? n * clientsPerNode
             : concurrency,

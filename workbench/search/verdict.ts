@@ -85,7 +85,7 @@ export function verdictOf(run: Simulation): Verdict {
 }
 
 /** Returns the verdict for a run that was aborted without a result. */
-export const brokenOff = (why: string): Verdict => ({
+export const abortedVerdict = (why: string): Verdict => ({
   valid: false,
   kinds: ["error"],
   ...reported([textDraft("error", `The run was aborted: ${why}`)]),

@@ -17,11 +17,11 @@ export class MachineAccess extends Error {
 }
 
 /** The alternative to a guarded API, or undefined if there is none. */
-export type Instead = string | undefined;
+export type Alternative = string | undefined;
 
 export const CLOCK = "node.now()";
 export const TIMER = "node.sleep(), node.after() or node.every()";
-export const CHANCE = "node.random() or node.pick()";
+export const RANDOMNESS = "node.random() or node.pick()";
 export const MESSAGES =
   "node.send(), node.rpc() or the clients of the services";
 /** Returns a global that exists only in some engines. */
@@ -36,7 +36,7 @@ export type Functions = readonly (readonly [
   owner: object | undefined,
   title: string,
   names: string,
-  instead: Instead,
+  instead: Alternative,
 ])[];
 
 const functions: Functions = [
@@ -45,7 +45,7 @@ const functions: Functions = [
   [globalThis, "", "Worker MessageChannel prompt alert confirm", undefined],
   [globalThis, "", "close", undefined],
   [Date, "Date.", "now", CLOCK],
-  [Math, "Math.", "random", CHANCE],
+  [Math, "Math.", "random", RANDOMNESS],
   [
     Reflect.get(global("Temporal") ?? {}, "Now"),
     "Temporal.Now.",
@@ -61,7 +61,7 @@ const functions: Functions = [
   [performance, "performance.", "eventLoopUtilization timerify", CLOCK],
   [globalThis, "", "PerformanceObserver", undefined],
   [console, "console.", "time timeEnd timeLog timeStamp", CLOCK],
-  [prototypeOf("Crypto"), "crypto.", "getRandomValues randomUUID", CHANCE],
+  [prototypeOf("Crypto"), "crypto.", "getRandomValues randomUUID", RANDOMNESS],
   [
     AbortSignal,
     "AbortSignal.",
@@ -69,14 +69,14 @@ const functions: Functions = [
     "new AbortController() and " + TIMER,
   ],
   [Atomics, "Atomics.", "wait waitAsync", TIMER],
-  [URL, "URL.", "createObjectURL", CHANCE],
+  [URL, "URL.", "createObjectURL", RANDOMNESS],
 ];
 
 /**
  * Lists the methods of `crypto.subtle`, which complete in real time instead of
  * virtual time.
  */
-export const subtleCrypto = (instead: Instead): Functions => [[
+export const subtleCrypto = (instead: Alternative): Functions => [[
   prototypeOf("SubtleCrypto"),
   "crypto.subtle.",
   Object.getOwnPropertyNames(prototypeOf("SubtleCrypto") ?? {}).join(" "),
@@ -114,7 +114,7 @@ export type Values = readonly (readonly [
   owner: object | undefined,
   title: string,
   names: string,
-  instead: Instead,
+  instead: Alternative,
 ])[];
 
 export const navigatorPrototype = prototypeOf("Navigator") ??
@@ -188,7 +188,7 @@ export const caught = (explanation: readonly string[]): Draft[] =>
  *
  * @throws {MachineAccess} if the guard is active
  */
-export function refuse(name: string, instead: Instead): void {
+export function refuse(name: string, instead: Alternative): void {
   if (refused === undefined) return;
   const text = `${name} is not available in a simulation: ` +
     (instead === undefined ? "it has no replacement" : `use ${instead}`);
@@ -231,7 +231,7 @@ export const place = (key: string | symbol): string =>
 export function guardedFunction<F extends object>(
   real: F,
   name: string,
-  instead: Instead,
+  instead: Alternative,
 ): F {
   /** Guards functions that are properties, such as `process.hrtime.bigint`. */
   const member = (key: string | symbol, value: unknown): unknown =>

@@ -141,5 +141,5 @@ function buildBundle(
  * Escapes code for an inline `<script>` element, in which `</script` and `<!--`
  * would affect HTML parsing even inside a string.
  */
-export const inert = (code: string): string =>
+export const escapeInlineScript = (code: string): string =>
   code.replaceAll("</script", "<\\/script").replaceAll("<!--", "<\\!--");

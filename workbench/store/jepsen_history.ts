@@ -10,7 +10,10 @@
 import { parseEdn } from "../../checkers/formats/edn.ts";
 import { EdnEvents } from "../../checkers/formats/edn_history.ts";
 import { type Fields, HistoryError } from "../../checkers/formats/format.ts";
-import { columnsIn, loggedIn } from "../../checkers/formats/jepsen_log.ts";
+import {
+  parseColumns,
+  parseLogLine,
+} from "../../checkers/formats/jepsen_log.ts";
 import { createReadStream, existsSync } from "node:fs";
 import { isObject } from "../../lib/shapes.ts";
 import { eachLineIn } from "./file_lines.ts";
@@ -191,7 +194,7 @@ function fromFields(fields: Fields): Event | undefined {
 const ms = 1e6;
 
 function fromText(line: string, position: number): Event | undefined {
-  const { process, type, f, value, error } = columnsIn(line, position);
+  const { process, type, f, value, error } = parseColumns(line, position);
   const time = position * ms;
   return eventOf(process, type, f, {
     value: plain(value),
@@ -201,7 +204,7 @@ function fromText(line: string, position: number): Event | undefined {
 }
 
 function fromLog(line: string): Event | undefined {
-  const found = loggedIn(line);
+  const found = parseLogLine(line);
   const event = found && fromText(found.columns, 0);
   return event && { ...event, time: found.time };
 }

@@ -29,11 +29,11 @@ import { RunError } from "../cluster/nodes/node_host.ts";
 import { type History } from "../../checkers/history.ts";
 import { readJepsenHistory } from "./jepsen_history.ts";
 import {
-  type Complaint,
-  complaints,
+  type FailedCheck,
+  findFailedChecks,
+  formatFailedCheck,
   msgsPerOp,
   stableLatencies,
-  tell,
 } from "./maelstrom_results.ts";
 import { type EdnMap, mapOf, numberOf, validityOf } from "./read_edn.ts";
 import { dateOf, filesOf } from "./run_folder.ts";
@@ -53,7 +53,7 @@ export async function readJepsenRun(folder: string): Promise<RunDocument> {
   const { workload, nodes, concurrency, command } = setup;
   const { history, notes } = await readJepsenHistory(folder, setup);
   const results = readJepsenResults(folder);
-  const found = results === undefined ? [] : complaints(results);
+  const found = results === undefined ? [] : findFailedChecks(results);
   const stable = results === undefined ? {} : stableLatencies(results);
   const latencies = latenciesOf(history);
   return compose({
@@ -152,14 +152,14 @@ function readHead(path: string): string {
 }
 
 /** Builds the finding for a part of Jepsen's results that is not valid. */
-function draftOf(complaint: Complaint, history: History): Draft {
+function draftOf(complaint: FailedCheck, history: History): Draft {
   const { lost } = complaint.results;
   const values = new Set(Array.isArray(lost) ? lost : []);
   const writes = history.filter(({ type, f, value }) =>
     type === "invoke" && f !== "read" && values.has(value)
   );
   return {
-    ...textDraft("jepsen", tell(complaint)),
+    ...textDraft("jepsen", formatFailedCheck(complaint)),
     operations: [
       ...new Set([
         ...writes.map(({ index }) => index),

@@ -9,11 +9,11 @@ import { diagnose } from "../../viewer/causes/diagnose.ts";
 import {
   compose,
   composeUndiagnosed,
-  type RunRemains,
+  type RunResults,
 } from "../../viewer/run/compose.ts";
 import { type RunDocument, type Setting } from "../../viewer/run/document.ts";
 import { type NetworkEvent, Recording } from "../../viewer/run/recording.ts";
-import { tellEarlyRetries } from "../../viewer/causes/early_retries.ts";
+import { describeEarlyRetries } from "../../viewer/causes/early_retries.ts";
 import { slowestStory } from "../../viewer/causes/slowest.ts";
 import { plain as plainText } from "../../checkers/findings/sentence.ts";
 import { type Reported, reported } from "../../checkers/findings/stories.ts";
@@ -37,7 +37,7 @@ export class LiveDocument {
    * Returns a result's findings and notes, extended by a diagnosis of the
    * messages.
    */
-  tell(
+  diagnoseResult(
     options: RunOptions,
     result: TestResult,
     history: History,
@@ -59,7 +59,7 @@ export class LiveDocument {
         ...result.notes,
         slowest?.cause &&
         `${plainText(slowest.headline)}. ${plainText(slowest.cause.text)}`,
-        tellEarlyRetries(this.#recording.messages(), result.operations),
+        describeEarlyRetries(this.#recording.messages(), result.operations),
       ].filter((note) => note !== undefined),
     };
   }
@@ -81,7 +81,7 @@ export class LiveDocument {
     options: RunOptions,
     result: TestResult,
     history: History,
-  ): RunRemains {
+  ): RunResults {
     const { stats, availability, workload } = result;
     const { evidence } = combine(workload, availability, stats);
     const recording = this.#recording;

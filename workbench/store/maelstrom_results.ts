@@ -109,7 +109,7 @@ export function summarize(results: string, history = ""): Summary {
     msgsPerOp: msgsPerOp(parsed),
     median: numberOf(latencies["0.5"]),
     max: numberOf(latencies["1"]),
-    explanation: complaints(parsed).map(tell),
+    explanation: findFailedChecks(parsed).map(formatFailedCheck),
   };
 }
 
@@ -143,26 +143,26 @@ function operationLatencies(history: string): EdnMap {
 }
 
 /** An innermost part of Maelstrom's results that is not valid. */
-export interface Complaint {
+export interface FailedCheck {
   /** The keys that lead to the part, such as `workload` or `stats by-f`. */
   readonly path: string;
   readonly results: EdnMap;
 }
 
 /** Finds the innermost parts of the results that are not valid. */
-export function complaints(results: EdnMap, path = ""): Complaint[] {
+export function findFailedChecks(results: EdnMap, path = ""): FailedCheck[] {
   if (results["valid?"] === true) return [];
   const inner = Object.entries(results).flatMap(([key, value]) => {
     const part = mapOf(value);
     return "valid?" in part
-      ? complaints(part, path ? `${path} ${key}` : key)
+      ? findFailedChecks(part, path ? `${path} ${key}` : key)
       : [];
   });
   return inner.length > 0 || path === "" ? inner : [{ path, results }];
 }
 
 /** Formats a complaint for display. */
-export function tell({ path, results }: Complaint): string {
+export function formatFailedCheck({ path, results }: FailedCheck): string {
   const details = Object.entries(results)
     .filter(([key, value]) => key !== "valid?" && !isEmpty(value))
     .map(([key, value]) =>

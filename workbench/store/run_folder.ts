@@ -42,7 +42,7 @@ export function dateOf(name: string): string | undefined {
  *
  * @returns undefined if the folder cannot be locked
  */
-export function holdRun(folder: string): Deno.FsFile | undefined {
+export function lockRun(folder: string): Deno.FsFile | undefined {
   const held = tryLock(folder);
   return held === "taken" ? undefined : held;
 }
@@ -51,7 +51,7 @@ export function holdRun(folder: string): Deno.FsFile | undefined {
  * Checks whether a run is in progress. Without folder locks, it checks the
  * process ID instead.
  */
-export function isUnderWay(folder: string): boolean {
+export function isInProgress(folder: string): boolean {
   const held = tryLock(folder);
   if (held === "taken") return true;
   held?.close();

@@ -20,13 +20,13 @@ import { relative, resolve } from "node:path";
 import process from "node:process";
 import { messageOf } from "../../lib/errors.ts";
 import { abridge } from "../../checkers/findings/abridge.ts";
-import { combine, written } from "../../checkers/result.ts";
+import { combine, toStoredResult } from "../../checkers/result.ts";
 import { toEdn } from "./edn.ts";
 import { type History } from "../../checkers/history.ts";
 import { journalLine, type JournalSink } from "../cluster/network/journal.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
 import { FORMAT } from "./stored_formats.ts";
-import { holdRun } from "./run_folder.ts";
+import { lockRun } from "./run_folder.ts";
 import { type RunOptions } from "../cluster/run_options.ts";
 import { type TestResult } from "./test_result.ts";
 import { warn } from "../cluster/terminal.ts";
@@ -95,7 +95,7 @@ export class Store {
       mkdirSync(path, { recursive: true });
       pointTo(path, `${store}/latest`);
       const made = new Store(path);
-      made.#lock = holdRun(path);
+      made.#lock = lockRun(path);
       return made;
     } catch (error) {
       const none = new Store("");
@@ -141,9 +141,9 @@ export class Store {
     const { stats, availability, workload } = rest;
     const whole = {
       ...rest,
-      stats: written(stats),
-      availability: written(availability),
-      workload: written(workload),
+      stats: toStoredResult(stats),
+      availability: toStoredResult(availability),
+      workload: toStoredResult(workload),
       // The network statistics have no verdict, but Maelstrom's format requires
       // one.
       net: { ...rest.net, valid: true },

@@ -81,7 +81,7 @@ export function storedResults<R>(stored: Stored): R {
  * Truncation happens if the disk was full. Before format 3, which writes the
  * history first, a kill could also cause it.
  */
-export function whyCut(
+export function describeTruncation(
   history: History,
   { operations }: { readonly operations?: number },
 ): string | undefined {

@@ -16,10 +16,10 @@ import { type Anomaly, type Evidence } from "../../checkers/result.ts";
 import { eachLineIn } from "./file_lines.ts";
 import { type Op } from "../../checkers/history.ts";
 import {
+  describeTruncation,
   type Stored,
   storedOptions,
   storedResults,
-  whyCut,
 } from "./stored_formats.ts";
 import { type RunOptions } from "../cluster/run_options.ts";
 import { type TestResult } from "./test_result.ts";
@@ -98,7 +98,7 @@ async function readRun(
     return true;
   });
   if (lost > 0) notes.push(damage("history", lost));
-  const truncation = whyCut(history, result);
+  const truncation = describeTruncation(history, result);
   if (truncation !== undefined) {
     notes.push(`This run is incomplete, because ${truncation}.`);
   }

@@ -6,7 +6,7 @@
 import { faultPeriods } from "../../checkers/run/faults.ts";
 import { type History } from "../../checkers/history.ts";
 import { truncate } from "../../checkers/util/truncate.ts";
-import { tellFate } from "../../viewer/run/document.ts";
+import { fateLabel } from "../../viewer/run/document.ts";
 import {
   involvesClient,
   type Journal,
@@ -90,7 +90,7 @@ function messages(journal: Journal, start: number): Line[] {
 }
 
 const lossSuffix = (loss: Loss | undefined) =>
-  loss === undefined ? "" : `: ${tellFate(loss)}`;
+  loss === undefined ? "" : `: ${fateLabel(loss)}`;
 
 /** Returns a line for the start and the end of each fault. */
 function faults(history: History): Line[] {

@@ -10,9 +10,9 @@ import { plain } from "../../checkers/findings/sentence.ts";
 import { messageOf } from "../../lib/errors.ts";
 import { RunError } from "../cluster/nodes/node_host.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
-import { verdictOf, wordsOf } from "../../viewer/report/summary.ts";
+import { verdictLabel, verdictOf } from "../../viewer/report/summary.ts";
 import { pack } from "../../viewer/run/pack.ts";
-import { bundle, inert } from "./bundle.ts";
+import { bundle, escapeInlineScript } from "./bundle.ts";
 import { REPORT } from "./run_folder.ts";
 import { readStoredRun, type ReportContext } from "./stored_run.ts";
 
@@ -25,7 +25,7 @@ export async function writeReport(
   folder: string,
   context?: ReportContext,
 ): Promise<string> {
-  return keepReport(folder, await drawn(folder, context));
+  return saveReport(folder, await renderFolder(folder, context));
 }
 
 /**
@@ -33,7 +33,7 @@ export async function writeReport(
  *
  * @throws {RunError} if a file cannot be read, or bundling fails
  */
-export const drawn = async (
+export const renderFolder = async (
   folder: string,
   context?: ReportContext,
 ): Promise<string> => render(await readStoredRun(folder, context));
@@ -44,7 +44,7 @@ export const drawn = async (
  *
  * @throws {RunError} if the file cannot be written
  */
-export function keepReport(folder: string, page: string): string {
+export function saveReport(folder: string, page: string): string {
   const path = `${folder}/${REPORT}`;
   const unfinished = `${path}.${process.pid}`;
   try {
@@ -73,12 +73,12 @@ export async function render(run: RunDocument): Promise<string> {
     )
   ).join("");
   const data = await pack(run);
-  const script = inert(bundle("report"));
+  const script = escapeInlineScript(bundle("report"));
   const [finding] = run.findings;
   const verdict = run.valid === true
     ? verdictOf(run)
     : finding === undefined
-    ? wordsOf(run.valid)
+    ? verdictLabel(run.valid)
     : plain(finding.headline);
   return `<!doctype html>
 <html lang="en">

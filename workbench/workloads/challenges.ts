@@ -448,7 +448,7 @@ export interface Comparison {
   /** A description of each missed target. Empty if the variant is solved. */
   readonly missed: readonly string[];
   /** A description of the targets. */
-  readonly asked: string;
+  readonly targetsText: string;
 }
 
 const units = {
@@ -474,8 +474,8 @@ export function compare(
         `less than ${targets[name]}`
       );
     const { msgsPerOp, median, max } = targets;
-    const asked =
+    const targetsText =
       `below ${msgsPerOp} msgs/op, ${median} ms median, ${max} ms max`;
-    return [{ variant, missed, asked }];
+    return [{ variant, missed, targetsText }];
   });
 }

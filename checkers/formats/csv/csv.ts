@@ -24,7 +24,7 @@ import {
   type Reader,
   show,
   type TextFormat,
-  tooLong,
+  throwTooLong,
 } from "../format.ts";
 
 export const csv: TextFormat = {
@@ -76,7 +76,7 @@ class Table implements Reader {
     }
     this.#text += text;
     if (this.#text.length >= this.#retryLength) this.#read(this.#layout, false);
-    if (this.#text.length > MAX_LENGTH) tooLong("the row", this.#line);
+    if (this.#text.length > MAX_LENGTH) throwTooLong("the row", this.#line);
   }
 
   end(): void {

@@ -14,11 +14,11 @@ import {
   quoted,
   type Reader,
   type TextFormat,
-  tooLong,
+  throwTooLong,
 } from "../format.ts";
 import { JsonObjects } from "./json_objects.ts";
-import { eventIn } from "./json_text.ts";
-import { eventsBeginIn, refuseOtherEvents } from "./json_wrapper.ts";
+import { parseEvent } from "./json_text.ts";
+import { findEventArray, refuseOtherEvents } from "./json_wrapper.ts";
 
 /** Descriptions of the tokens that can come next, for error messages. */
 const EXPECTED_TEXT = {
@@ -35,7 +35,7 @@ export const jsonArray: TextFormat = {
 {"type":"ok","f":"txn","value":[["append","x",1],["r","y",[]]],"process":0,"index":1}]
 `,
   matches: (head) =>
-    /^\s*\[\s*(\{\s*["}]|\])/.test(head) || eventsBeginIn(head) !== undefined,
+    /^\s*\[\s*(\{\s*["}]|\])/.test(head) || findEventArray(head) !== undefined,
   reader: (emit) => new JsonArray(emit),
 };
 
@@ -56,7 +56,7 @@ class JsonArray implements Reader {
   constructor(emit: Emit) {
     this.#objects = new JsonObjects(
       (text, line) => {
-        const record = eventIn(text, line);
+        const record = parseEvent(text, line);
         this.#first ??= record;
         emit(record, line);
         this.#expected = "comma-or-]";
@@ -68,7 +68,7 @@ class JsonArray implements Reader {
   add(text: string): void {
     let begin = 0;
     if (this.#expected === "[") {
-      begin = eventsBeginIn(text) ?? 0;
+      begin = findEventArray(text) ?? 0;
       if (begin > 0) this.#around = [text.slice(0, begin), "["];
       this.#objects.line += text.slice(0, begin).split("\n").length - 1;
     }
@@ -77,7 +77,7 @@ class JsonArray implements Reader {
     this.#around.push(text.slice(begin));
     this.#length += text.length - begin;
     if (this.#length > MAX_LENGTH) {
-      tooLong("the text after the events", this.#objects.line);
+      throwTooLong("the text after the events", this.#objects.line);
     }
   }
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { MAX_LENGTH, tooLong } from "../format.ts";
+import { MAX_LENGTH, throwTooLong } from "../format.ts";
 
 export class JsonObjects {
   /** The current line, starting at 1. */
@@ -63,7 +63,7 @@ export class JsonObjects {
     if (this.#depth === 0) return text.length;
     this.#pieces.push(text.slice(from));
     this.#length += text.length - from;
-    if (this.#length > MAX_LENGTH) tooLong("the event", this.begin);
+    if (this.#length > MAX_LENGTH) throwTooLong("the event", this.begin);
     return text.length;
   }
 }

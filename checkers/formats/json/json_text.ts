@@ -13,8 +13,8 @@ import { type Fields, HistoryError, quoted } from "../format.ts";
  * Parses a record, and throws a `HistoryError` unless it is a JSON object
  * without conflicting keys.
  */
-export function eventIn(text: string, line: number): Fields {
-  const value = valueIn(text, line);
+export function parseEvent(text: string, line: number): Fields {
+  const value = parseValue(text, line);
   if (!isObject(value)) {
     throw new HistoryError(
       `${quoted(text)} is not a record. A record is an object such as ` +
@@ -30,7 +30,7 @@ export function eventIn(text: string, line: number): Fields {
  * Parses a value, and throws a `HistoryError` if it is not JSON or is nested
  * too deeply.
  */
-export function valueIn(text: string, line?: number): unknown {
+export function parseValue(text: string, line?: number): unknown {
   try {
     return parseLeniently(text);
   } catch (error) {

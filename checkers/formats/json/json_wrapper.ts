@@ -41,7 +41,7 @@ interface Scan {
  *
  * @param head the start of the file
  */
-export function eventsBeginIn(head: string): number | undefined {
+export function findEventArray(head: string): number | undefined {
   if (!/^\s*\{/.test(head)) return undefined;
   const scan = scanFirstObject(head);
   const chosen = scan.candidates.find(({ first }) => isEvent(first)) ??

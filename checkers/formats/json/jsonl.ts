@@ -10,7 +10,7 @@
  */
 import { isObject } from "../../../lib/shapes.ts";
 import { parseShallow } from "../../util/json.ts";
-import { ByLine } from "../by_line.ts";
+import { LineReader } from "../by_line.ts";
 import { refuseDuplicateKeys } from "./duplicate_keys.ts";
 import {
   type Emit,
@@ -20,8 +20,8 @@ import {
   type TextFormat,
 } from "../format.ts";
 import { JsonObjects } from "./json_objects.ts";
-import { eventIn } from "./json_text.ts";
-import { eventsBeginIn, isEvent } from "./json_wrapper.ts";
+import { parseEvent } from "./json_text.ts";
+import { findEventArray, isEvent } from "./json_wrapper.ts";
 
 export const jsonl: TextFormat = {
   name: "jsonl",
@@ -32,12 +32,12 @@ export const jsonl: TextFormat = {
 {"type":"ok","process":1,"f":"read","value":["x",1]}
 `,
   matches: (head) =>
-    /^\s*\{\s*["}]/.test(head) && eventsBeginIn(head) === undefined,
+    /^\s*\{\s*["}]/.test(head) && findEventArray(head) === undefined,
   reader: (emit: Emit) => new JsonLines(emit),
 };
 
 class JsonLines implements Reader {
-  readonly #lines = new ByLine((text, line) => this.#parseLine(text, line));
+  readonly #lines = new LineReader((text, line) => this.#parseLine(text, line));
   readonly #objects: JsonObjects;
   /**
    * Whether every line so far was exactly one event, which allows a faster
@@ -47,9 +47,11 @@ class JsonLines implements Reader {
 
   constructor(private readonly emit: Emit) {
     this.#objects = new JsonObjects(
-      (text, line) => emit(eventIn(text, line), line),
+      (text, line) => emit(parseEvent(text, line), line),
       (char, rest) => {
-        if (char !== "{" && char !== ",") eventIn(rest(), this.#objects.line);
+        if (char !== "{" && char !== ",") {
+          parseEvent(rest(), this.#objects.line);
+        }
         return true;
       },
     );

@@ -11,7 +11,7 @@ import { say } from "../../findings/sentence.ts";
 import { counted, eventName, shorten } from "../../findings/words.ts";
 import { type Op } from "../../history.ts";
 import { type Validity } from "../../result.ts";
-import { codeOf, isRefused, saysTimeout } from "../../run/failures.ts";
+import { codeOf, isRefused, mentionsTimeout } from "../../run/failures.ts";
 import { canonicalJson, stringifyJson } from "../../util/json.ts";
 import { type Explanation, intervalsOf, type Placeable } from "../part.ts";
 import { type Budget, minimize } from "./budget.ts";
@@ -36,7 +36,7 @@ const LOST_CONNECTION =
 /** Checks whether an operation's error leaves its outcome indeterminate. */
 function hasIndefiniteError({ complete }: Placeable<unknown>): boolean {
   if (complete === undefined || isRefused(complete)) return false;
-  return saysTimeout(complete) || codeOf(complete) === ErrorCode.crash ||
+  return mentionsTimeout(complete) || codeOf(complete) === ErrorCode.crash ||
     LOST_CONNECTION.test(stringifyJson(complete.error ?? ""));
 }
 

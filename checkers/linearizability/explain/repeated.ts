@@ -6,7 +6,7 @@
  */
 import { eventFact } from "../../findings/facts.ts";
 import { say } from "../../findings/sentence.ts";
-import { drawn, times } from "../../findings/words.ts";
+import { displayValue, times } from "../../findings/words.ts";
 import { who } from "../../history.ts";
 import { type Validity } from "../../result.ts";
 import { canonicalJson, sameJson } from "../../util/json.ts";
@@ -74,7 +74,7 @@ export function describeRepeatedAppend<State, Operation>(
   if (repeated === undefined) return undefined;
   const { call, value, count } = repeated;
   return {
-    headline: say`${drawn(value)} was appended once${atKey(key)}, but ${
+    headline: say`${displayValue(value)} was appended once${atKey(key)}, but ${
       who(reader.invoke)
     } read it ${times(count)}`,
     cause: {
@@ -131,7 +131,7 @@ export function describeRepeatedRemoval<State, Operation>(
   }
   const shown = [...adders, ...removers];
   return {
-    headline: say`${drawn(value)} was ${words.added} once${
+    headline: say`${displayValue(value)} was ${words.added} once${
       atKey(key)
     }, but ${words.removed} ${times(removers.length)}`,
     subject: { value },

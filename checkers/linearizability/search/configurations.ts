@@ -128,7 +128,7 @@ export class Configurations {
   }
 
   /** Checks whether a configuration that was added later subsumes this one. */
-  isOutdone(id: number): boolean {
+  isSubsumed(id: number): boolean {
     if (this.#usedWords === 0) return false;
     const draft = this.#scratch ??= this.draft();
     this.read(id, draft);

@@ -10,10 +10,10 @@ import { type Limits, type Linearization, search } from "./search.ts";
 import { ModelTransitions } from "./transitions.ts";
 
 /** The base number of configurations for a short search. */
-export const FIRST = 10_000;
+export const SHORT_SEARCH_CONFIGURATIONS = 10_000;
 
 /** The number of configurations for the search that finds the longest order. */
-const LONGEST_ORDER_CONFIGURATIONS = 5 * FIRST;
+const LONGEST_ORDER_CONFIGURATIONS = 5 * SHORT_SEARCH_CONFIGURATIONS;
 
 /**
  * The default limits of a search, which amount to about a minute or a gigabyte.

@@ -59,7 +59,7 @@ interface Sources {
   readonly lastEnds: readonly number[];
 }
 
-export class Outlook {
+export class Lookahead {
   readonly #transitions: Transitions;
   readonly #timeline: Timeline;
   readonly #lost: number;
@@ -84,9 +84,9 @@ export class Outlook {
     this.#transitions = transitions;
     this.#timeline = timeline;
     this.#lost = transitions.lost;
-    const { operations, ended, unended, ends, isRead } = timeline;
+    const { operations, ended, indeterminate, ends, isRead } = timeline;
     const idsByOperation = new Map<number, number[]>();
-    for (const ids of [ended, unended]) {
+    for (const ids of [ended, indeterminate]) {
       for (const id of ids) {
         idsByOperation.getOrInsertComputed(operations[id], () => []).push(id);
         const result = transitions.result(operations[id]);
@@ -113,9 +113,12 @@ export class Outlook {
    * Returns the lookahead, or undefined if the model has no lost state or
    * lookahead would be too slow.
    */
-  static of(transitions: Transitions, timeline: Timeline): Outlook | undefined {
+  static of(
+    transitions: Transitions,
+    timeline: Timeline,
+  ): Lookahead | undefined {
     if (transitions.lost === IMPOSSIBLE) return undefined;
-    const outlook = new Outlook(transitions, timeline);
+    const outlook = new Lookahead(transitions, timeline);
     return outlook.#anywhere.length > MAX_OPERATIONS ? undefined : outlook;
   }
 

@@ -33,7 +33,7 @@ import { type Validity } from "../../result.ts";
 import { add, has, remove, size } from "./bits.ts";
 import { Configurations, type Draft, NONE } from "./configurations.ts";
 import { type Interval } from "../model.ts";
-import { Outlook } from "./outlook.ts";
+import { Lookahead } from "./outlook.ts";
 import { Timeline } from "./timeline.ts";
 import { IMPOSSIBLE, INITIAL, type Transitions } from "./transitions.ts";
 
@@ -101,7 +101,7 @@ export function search(
 class Search {
   readonly #transitions: Transitions;
   readonly #timeline: Timeline;
-  readonly #outlook: Outlook | undefined;
+  readonly #outlook: Lookahead | undefined;
   readonly #seen: Configurations;
   /**
    * The heads of the lists of open configurations, indexed by level, number of
@@ -137,13 +137,13 @@ class Search {
     this.#transitions = transitions;
     this.#timeline = new Timeline(transitions, intervals);
     this.#outlook = looksAhead
-      ? Outlook.of(transitions, this.#timeline)
+      ? Lookahead.of(transitions, this.#timeline)
       : undefined;
-    const { width, levels, unended, operations } = this.#timeline;
-    this.#seen = new Configurations(width, unended.length);
+    const { width, levels, indeterminate, operations } = this.#timeline;
+    this.#seen = new Configurations(width, indeterminate.length);
     this.#node = this.#seen.draft();
     this.#child = this.#seen.draft();
-    this.#ranks = Math.min(unended.length, MAX_RANK) + 1;
+    this.#ranks = Math.min(indeterminate.length, MAX_RANK) + 1;
     this.#open = new Int32Array(levels * 2 * this.#ranks).fill(NONE);
     this.#openCounts = new Int32Array(levels + 1);
     this.#met = new Int32Array(
@@ -180,7 +180,7 @@ class Search {
    */
   #expand(id: number, isSecond: boolean): void {
     const seen = this.#seen;
-    if (seen.isOutdone(id)) return;
+    if (seen.isSubsumed(id)) return;
     const node = this.#node;
     seen.read(id, node);
     const { level } = node;
@@ -202,9 +202,9 @@ class Search {
       if (has(node.placed, timeline.bits[other])) continue;
       if (!this.#isMet(other, moment) && other !== first) choices.push(other);
     }
-    for (let i = 0; i < timeline.unendedBegun[level]; i++) {
+    for (let i = 0; i < timeline.indeterminateBegun[level]; i++) {
       if (has(node.used, i)) continue;
-      const other = timeline.unended[i];
+      const other = timeline.indeterminate[i];
       if (!this.#isMet(other, moment)) choices.push(other);
     }
     // Push in reverse so that the earliest completion is explored first.
@@ -231,7 +231,7 @@ class Search {
    */
   #unnoticed(id: number): number {
     const [parent, choice] = [this.#seen.parent(id), this.#seen.choice(id)];
-    if (parent === NONE || !this.#timeline.isUnended(choice)) return NONE;
+    if (parent === NONE || !this.#timeline.isIndeterminate(choice)) return NONE;
     return this.#seen.placedTheSame(id, parent)
       ? this.#seen.state(parent)
       : NONE;
@@ -360,7 +360,7 @@ class Search {
       order.push(choice);
       const operation = timeline.operations[choice];
       draft.state = this.#transitions.step(draft.state, operation);
-      const set = timeline.isUnended(choice) ? draft.used : draft.placed;
+      const set = timeline.isIndeterminate(choice) ? draft.used : draft.placed;
       add(set, timeline.bits[choice]);
       settle();
     }

@@ -32,12 +32,12 @@ export class Timeline {
    * The indeterminate intervals in order of invocation. Reads are omitted
    * because they have no effect.
    */
-  readonly unended: Int32Array;
+  readonly indeterminate: Int32Array;
   /**
    * For each level, the number of indeterminate intervals that have been
    * invoked.
    */
-  readonly unendedBegun: Int32Array;
+  readonly indeterminateBegun: Int32Array;
   /**
    * Each interval's bit in `placed` if it completed, or in `used` if it is
    * indeterminate.
@@ -74,14 +74,14 @@ export class Timeline {
       .sort((a, b) => begins[a] - begins[b]);
     const ending = byBegin.filter((id) => ends[id] < Infinity);
     this.ended = ending.toSorted((a, b) => ends[a] - ends[b]);
-    this.unended = byBegin.filter((id) =>
+    this.indeterminate = byBegin.filter((id) =>
       ends[id] === Infinity && this.isRead[id] === 0
     );
     this.bits = new Int32Array(intervals.length);
-    this.unended.forEach((id, bit) => this.bits[id] = bit);
+    this.indeterminate.forEach((id, bit) => this.bits[id] = bit);
 
     const levels = this.ended.length;
-    this.unendedBegun = new Int32Array(levels);
+    this.indeterminateBegun = new Int32Array(levels);
     this.runningFrom = new Int32Array(levels + 1);
     const running: number[] = [];
     const free: number[] = [];
@@ -99,11 +99,12 @@ export class Timeline {
       for (const other of now) running.push(other);
       free.push(this.bits[id]);
       now = now.slice(1);
-      const { length } = this.unended;
+      const { length } = this.indeterminate;
       while (
-        unendedBegun < length && begins[this.unended[unendedBegun]] <= ends[id]
+        unendedBegun < length &&
+        begins[this.indeterminate[unendedBegun]] <= ends[id]
       ) unendedBegun++;
-      this.unendedBegun[level] = unendedBegun;
+      this.indeterminateBegun[level] = unendedBegun;
     });
     this.runningFrom[levels] = running.length;
     this.isTooWide = running.length > MAX_RUNNING;
@@ -115,8 +116,8 @@ export class Timeline {
     return this.ended.length;
   }
 
-  isUnended(interval: number): boolean {
-    return this.unended[this.bits[interval]] === interval;
+  isIndeterminate(interval: number): boolean {
+    return this.indeterminate[this.bits[interval]] === interval;
   }
 
   /** Checks whether an interval is already linearized in a configuration. */

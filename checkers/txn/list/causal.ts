@@ -24,7 +24,7 @@ import { addProcessOrder } from "../../dependencies/order_of_time.ts";
 import { describe, type Reason } from "../../dependencies/explain_cycles.ts";
 import { type ListVersions, NOBODY, UNSEEN } from "./versions.ts";
 import { NIL } from "../transactions.ts";
-import { asks } from "../visibility.ts";
+import { needsSearch } from "../visibility.ts";
 
 /**
  * The maximum number of vertex visits. Each transaction and each append is
@@ -52,12 +52,12 @@ export function findCausality(
   anomalies: Anomalies,
 ): boolean {
   const type = "causality-violation";
-  const includesSessions = asks(
+  const includesSessions = needsSearch(
     prohibited,
     `${type}-process`,
     "G-single-item-process",
   );
-  if (!includesSessions && !asks(prohibited, type, "G-single-item")) {
+  if (!includesSessions && !needsSearch(prohibited, type, "G-single-item")) {
     return false;
   }
   return new Search(lists, anomalies, includesSessions).run() === "too much";
@@ -345,7 +345,7 @@ class Search {
           key: keys[key[r]],
           value: isRw ? (last === NIL ? null : values[last]) : values[v],
           ...(isRw && { "value'": values[v] }),
-          words: isRw
+          format: isRw
             ? (a, b) =>
               `${a} read key ${name} ${
                 last === NIL ? "empty" : `up to ${text(last)}`
@@ -354,6 +354,6 @@ class Search {
         };
       }
     }
-    return { words: (a, b) => `${a} comes before ${b}` };
+    return { format: (a, b) => `${a} comes before ${b}` };
   }
 }

@@ -63,7 +63,7 @@ export interface Choice {
 }
 
 /** Checks whether the model allows reads of writes that were rolled back. */
-export const showsUndone = (prohibited: ReadonlySet<string>): boolean =>
+export const permitsAbortedReads = (prohibited: ReadonlySet<string>): boolean =>
   prohibited.has("G0") && !prohibited.has("G1a");
 
 /**
@@ -97,7 +97,7 @@ export function chooseOrders(
   if (countVotes(lists, seen).isMuch) {
     return { keys: seen.size, isLongestRight: true };
   }
-  lists.forgetUnknown();
+  lists.abortIndeterminate();
   const choices = [...contradictions(lists)];
   const keys = choices.length;
   const longest = choices.map(([k]) => [k, [...lists.orders[k]]] as const);
@@ -151,8 +151,8 @@ export function perhapsUndone(
   types: Iterable<string>,
 ): ReadonlySet<string> {
   const found = [...types].filter((type) => type.startsWith("G0"));
-  const isExcused = found.length === 0 || showsUndone(prohibited);
-  if (isExcused || !lists.forgetUnknown()) return new Set();
+  const isExcused = found.length === 0 || permitsAbortedReads(prohibited);
+  if (isExcused || !lists.abortIndeterminate()) return new Set();
   const { cycles } = findCycles(writeGraph(lists, prohibited));
   return new Set(found).difference(impliedBy(cycles.map(({ type }) => type)));
 }

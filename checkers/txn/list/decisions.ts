@@ -45,7 +45,7 @@ const perKeyGuarantees: ReadonlySet<string> = new Set([
  * Checks whether a model may be violated even though no prohibited anomaly was
  * found.
  */
-export const isOpen = (model: string, anomalies: Anomalies): boolean =>
+export const isUndecided = (model: string, anomalies: Anomalies): boolean =>
   undecidable.has(model) ||
   perKeyGuarantees.has(model) &&
     anomalies.hasAny(prohibitedAnomalies(["causal"]));
@@ -64,7 +64,7 @@ const decided = [
 /**
  * Returns the weakest decidable model that is stronger than the given model.
  */
-export const decidedAbove = (model: string): string | undefined =>
+export const strongerDecidableModel = (model: string): string | undefined =>
   decided.find((candidate) =>
     candidate !== model && weakerThan([candidate]).has(model)
   );

@@ -19,7 +19,10 @@ import {
   type Reason,
 } from "../../dependencies/explain_cycles.ts";
 import { type CheckResult } from "../../result.ts";
-import { disorders, findDisorder } from "../single_objects.ts";
+import {
+  findSingleObjectAnomalies,
+  singleObjectAnomalies,
+} from "../single_objects.ts";
 import { judgeHistory } from "../each_model.ts";
 import { findCausality } from "./causal.ts";
 import {
@@ -28,10 +31,14 @@ import {
   chooseOrders,
   keepCertainOrders,
   perhapsUndone,
-  showsUndone,
+  permitsAbortedReads,
   withChoice,
 } from "./contradictions.ts";
-import { consistentViews, decidedAbove, isOpen } from "./decisions.ts";
+import {
+  consistentViews,
+  isUndecided,
+  strongerDecidableModel,
+} from "./decisions.ts";
 import { checkOrders } from "./orders.ts";
 import { findMissedAppends } from "./own_appends.ts";
 import { checkLists } from "./reads.ts";
@@ -39,20 +46,24 @@ import { decideUnseen } from "./snapshots.ts";
 import { ListVersions, NOBODY, UNSEEN } from "./versions.ts";
 import {
   addTimeOrders,
-  asksTimeOfKeys,
   modelsOf,
   prohibitedBy,
+  requiresKeyRealtime,
   type TxnOptions,
   verdict,
 } from "../result.ts";
 import { hasConsistentView } from "./views.ts";
 import { NIL, type Transactions } from "../transactions.ts";
-import { asks, findInvisible, invisible } from "../visibility.ts";
+import {
+  findVisibilityAnomalies,
+  needsSearch,
+  visibilityAnomalies,
+} from "../visibility.ts";
 
 /** Anomalies that Elle does not look for. */
 const beyondElle = {
-  ...invisible,
-  ...disorders,
+  ...visibilityAnomalies,
+  ...singleObjectAnomalies,
   "missed-own-write": "whether a transaction sees its own appends",
   "reordered-appends": "whether a transaction's own appends are in order",
 };
@@ -93,12 +104,12 @@ class ListAppend {
   check(options: TxnOptions, recheck?: Recheck): CheckResult {
     const { txns } = this.lists;
     const prohibited = prohibitedBy(options);
-    checkLists(this.lists, this.#anomalies, showsUndone(prohibited));
+    checkLists(this.lists, this.#anomalies, permitsAbortedReads(prohibited));
     checkOrders(this.lists, this.#anomalies);
-    if (asks(prohibited, "missed-own-write", "internal")) {
+    if (needsSearch(prohibited, "missed-own-write", "internal")) {
       findMissedAppends(this.lists, this.#anomalies);
     }
-    findInvisible(txns, this.lists, prohibited, this.#anomalies);
+    findVisibilityAnomalies(txns, this.lists, prohibited, this.#anomalies);
     const { edges, doubts, choice } = this.#findCycles(prohibited);
     const isAbandoned = findCausality(this.lists, prohibited, this.#anomalies);
     const { undecided, added } = decideUnseen(
@@ -141,7 +152,7 @@ class ListAppend {
     const isViolated = () => this.#anomalies.hasAny(prohibited);
     if (isViolated()) return [];
     const { txns } = this.lists;
-    findDisorder(
+    findSingleObjectAnomalies(
       txns,
       model,
       this.#anomalies,
@@ -158,8 +169,8 @@ class ListAppend {
         (before, after, rel) => this.#reason(before, after, rel),
       );
       if (hasView === false || (hasView && isDecided)) return [];
-    } else if (!isOpen(name, this.#anomalies)) return [];
-    const stronger = decidedAbove(name);
+    } else if (!isUndecided(name, this.#anomalies)) return [];
+    const stronger = strongerDecidableModel(name);
     const isSatisfied = stronger !== undefined &&
       judge(txns, stronger).result.valid === true;
     return isSatisfied ? [] : [friendly(name)];
@@ -173,7 +184,7 @@ class ListAppend {
     prohibited: ReadonlySet<string>,
   ): { edges: EdgeList; doubts: Doubts; choice?: Choice } {
     const { txns, isPossible } = this.lists;
-    const allowsAbortedReads = showsUndone(prohibited);
+    const allowsAbortedReads = permitsAbortedReads(prohibited);
     if (
       !allowsAbortedReads && this.#anomalies.counts.has("incompatible-order")
     ) {
@@ -188,7 +199,7 @@ class ListAppend {
         this.#anomalies,
         (before, after, rel) => this.#reason(before, after, rel),
         false,
-        asksTimeOfKeys(prohibited),
+        requiresKeyRealtime(prohibited),
       );
       return { edges, doubts };
     };
@@ -198,7 +209,7 @@ class ListAppend {
     }
     const choice = chooseOrders(this.lists, prohibited);
     if (choice === undefined) return found;
-    this.#anomalies.forget((type) => /^G(0|1c|2|-)/.test(type));
+    this.#anomalies.remove((type) => /^G(0|1c|2|-)/.test(type));
     return { ...find(), choice };
   }
 
@@ -251,7 +262,7 @@ class ListAppend {
         return {
           key: keys[k],
           value: values[v],
-          words: (a, b) =>
+          format: (a, b) =>
             `${b} read ${a}'s append of ${text(v)} to key ${name}`,
         };
       }
@@ -273,7 +284,7 @@ class ListAppend {
         }
         return {
           ...detail,
-          words: (a, b) =>
+          format: (a, b) =>
             `${b} appended ${text(v)} to key ${name}${since}, after ${a} ` +
             `appended ${text(previous)}`,
         };
@@ -284,7 +295,7 @@ class ListAppend {
         }
         return {
           ...detail,
-          words: (a, b) =>
+          format: (a, b) =>
             previous === NIL
               ? `${a} read key ${name} empty, and ${b} appended ${text(v)}`
               : `${a} read key ${name} up to ${text(previous)}, without ` +
@@ -292,6 +303,6 @@ class ListAppend {
         };
       }
     }
-    return { words: (a, b) => `${a} comes before ${b}` };
+    return { format: (a, b) => `${a} comes before ${b}` };
   }
 }

@@ -31,7 +31,7 @@ class Check {
   constructor(
     private readonly lists: ListVersions,
     private readonly anomalies: Anomalies,
-    private readonly isUndoneShown: boolean,
+    private readonly allowsAbortedReads: boolean,
   ) {}
 
   run(): void {
@@ -112,14 +112,14 @@ class Check {
   #checkOwnOrder(t: number, m: number, v: number, seenIn: Int32Array): void {
     const { status, ops, values } = this.lists.txns;
     const writer = this.lists.writer[v];
-    let before = this.lists.ownBefore[v];
+    let before = this.lists.previousOwnAppend[v];
     if (before === NIL || seenIn[before] === m) return;
     const isShown = () => this.lists.read(m).includes(before);
     const isUndone = status[writer] === Status.fail ||
-      (this.isUndoneShown && status[writer] === Status.info);
+      (this.allowsAbortedReads && status[writer] === Status.info);
     if (isUndone) {
       while (before !== NIL && !isShown()) {
-        before = this.lists.ownBefore[before];
+        before = this.lists.previousOwnAppend[before];
       }
       if (before === NIL || seenIn[before] === m) return;
     }

@@ -66,7 +66,7 @@ export function decideUnseen(
   const decision = decideOrder(txns, registers, snapshots, known);
   return {
     undecided: decision.undecided,
-    added: decision.tell(anomalies),
+    added: decision.report(anomalies),
   };
 }
 

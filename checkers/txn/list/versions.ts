@@ -20,7 +20,7 @@ export class ListVersions implements Versions {
   /** The transaction that appended each element, whatever its outcome. */
   readonly writer: Int32Array;
   /** The same transaction's previous append to the key, or NIL. */
-  readonly ownBefore: Int32Array;
+  readonly previousOwnAppend: Int32Array;
   /** 1 for elements that are not their transaction's last append to the key. */
   readonly isIntermediate: Uint8Array;
   /** The longest read of each key, or NIL. */
@@ -36,7 +36,7 @@ export class ListVersions implements Versions {
   constructor(readonly txns: Transactions) {
     const { keys, values, status } = txns;
     this.writer = new Int32Array(values.length).fill(NOBODY);
-    this.ownBefore = new Int32Array(values.length).fill(NIL);
+    this.previousOwnAppend = new Int32Array(values.length).fill(NIL);
     this.isIntermediate = new Uint8Array(values.length);
     this.longest = new Int32Array(keys.length).fill(NIL);
     this.place = new Int32Array(values.length).fill(UNSEEN);
@@ -59,7 +59,7 @@ export class ListVersions implements Versions {
         this.writer[v] = t;
         if (lastBy[k] === t) {
           this.isIntermediate[last[k]] = 1;
-          this.ownBefore[v] = last[k];
+          this.previousOwnAppend[v] = last[k];
         }
         lastBy[k] = t;
         last[k] = v;
@@ -140,7 +140,7 @@ export class ListVersions implements Versions {
    *
    * @returns whether the history has any indeterminate transactions
    */
-  forgetUnknown(): boolean {
+  abortIndeterminate(): boolean {
     const { status } = this.txns;
     status.forEach((s, t) => this.isPossible[t] = s === Status.ok ? 1 : 0);
     return status.includes(Status.info);

@@ -90,7 +90,7 @@ export function hasConsistentView(
       const name = stringifyJson(key);
       return {
         key,
-        words: (a: string, b: string) =>
+        format: (a: string, b: string) =>
           `both made unobserved appends to key ${name}, and ${a} is assumed to be ` +
           `first (the order with ${b} first also has such a cycle)`,
       };

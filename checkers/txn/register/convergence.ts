@@ -1,7 +1,7 @@
 import { type History, NEMESIS, type Op, who } from "../../history.ts";
 import { type Anomaly, type CheckResult } from "../../result.ts";
 import { parseJson, stringifyJson } from "../../util/json.ts";
-import { capital, drawn, nameOf } from "../../findings/words.ts";
+import { capital, displayValue, nameOf } from "../../findings/words.ts";
 import { type Draft, type Step } from "../../findings/finding.ts";
 import { say } from "../../findings/sentence.ts";
 import { describedDraft } from "../../findings/build.ts";
@@ -9,7 +9,7 @@ import { eventStep } from "../../findings/steps.ts";
 import { readFact } from "../../findings/micro_operations.ts";
 import { reported } from "../../findings/stories.ts";
 import { isEmptyValue } from "../nothing_stored.ts";
-import { named } from "../result.ts";
+import { anomalyFields } from "../result.ts";
 
 /** The number of keys that an explanation lists. */
 const MAX_LISTED_KEYS = 3;
@@ -24,9 +24,9 @@ interface FinalValue {
 /** The results of one round of final reads. */
 interface Round {
   /** The number of events in the round. */
-  readonly asked: number;
+  readonly eventCount: number;
   /** The number of successful reads. */
-  readonly answered: number;
+  readonly readCount: number;
   /** The distinct values of each key. */
   readonly found: ReadonlyMap<string, readonly FinalValue[]>;
   /** For each divergent key, two values whose difference no late write explains. */
@@ -49,7 +49,7 @@ interface Forgotten {
  *
  * An indeterminate write may still take effect between two final reads. The
  * reads may therefore differ by such a write, unless a client had already
- * observed it. A second round ({@linkcode isLanding}) shows whether those
+ * observed it. A second round ({@linkcode needsSecondRound}) shows whether those
  * writes reach every node.
  *
  * This check is necessary because consistency models restrict which writes are
@@ -72,13 +72,13 @@ export function checkConvergence(history: History): CheckResult {
     valid: true,
     ignores: ["whether the nodes converge"],
   };
-  const isTooFew = first.answered < 2 ||
-    second.asked > 0 && second.answered < 2;
+  const isTooFew = first.readCount < 2 ||
+    second.eventCount > 0 && second.readCount < 2;
   if (isTooFew && divergent.size === 0) {
     return {
       valid: "unknown",
       asMaelstrom,
-      ...named([{ type: "too-few-final-reads", count: 1 }]),
+      ...anomalyFields([{ type: "too-few-final-reads", count: 1 }]),
       ...reported([describedDraft(
         "too-few-final-reads",
         { headline: say`Fewer than two final reads succeeded` },
@@ -111,7 +111,7 @@ export function checkConvergence(history: History): CheckResult {
   return {
     valid: false,
     asMaelstrom,
-    ...named([...divergence, ...losses], {
+    ...anomalyFields([...divergence, ...losses], {
       divergentKeyCount: divergent.size,
       forgottenKeyCount: forgotten.length,
     }),
@@ -127,7 +127,7 @@ export function checkConvergence(history: History): CheckResult {
  * have taken effect between them. If so, the reads must be repeated with the
  * `again` flag set.
  */
-export function isLanding(history: History): boolean {
+export function needsSecondRound(history: History): boolean {
   const { found, divergent } = roundOf(history, false);
   return divergent.size === 0 &&
     [...found.values()].some(({ length }) => length > 1);
@@ -158,7 +158,7 @@ function forgottenFinding(
     steps: [
       eventStep(
         writer,
-        say`${client} wrote ${drawn(value)} to ${nameOf(key)}.`,
+        say`${client} wrote ${displayValue(value)} to ${nameOf(key)}.`,
       ),
       finalReadStep(read, key),
     ].toSorted((a, b) => a.at - b.at),
@@ -168,7 +168,7 @@ function forgottenFinding(
 }
 
 function finalReadStep({ op, value }: FinalValue, key: unknown): Step {
-  const text = say`${capital(who(op))} read ${drawn(value)} from ${
+  const text = say`${capital(who(op))} read ${displayValue(value)} from ${
     nameOf(key)
   }.`;
   return eventStep(op, text);
@@ -200,8 +200,8 @@ function roundOf(history: History, isAgain: boolean): Round {
     }
   }
   return {
-    asked: ops.length,
-    answered: reads.length,
+    eventCount: ops.length,
+    readCount: reads.length,
     found,
     divergent,
   };

@@ -50,7 +50,7 @@ const strong = [
  */
 export interface Decision {
   /** The models that are satisfied. */
-  readonly holding: readonly string[];
+  readonly satisfied: readonly string[];
   /** The models without a verdict, each with the reason. */
   readonly undecided: readonly string[];
   /** Whether `causal-cerone` is satisfied. */
@@ -74,12 +74,12 @@ export function decideModels(
   const prohibited = prohibitedBy(options);
   const isViolated = () => anomalies.hasAny(prohibited);
   const order = decideOrder(txns, registers, prohibited);
-  const holding = new Set(order.holding);
+  const satisfied = new Set(order.satisfied);
   const unsettled = (models: ReadonlySet<string>) =>
-    models.difference(weakerThan([...holding]));
+    models.difference(weakerThan([...satisfied]));
   const requested = weakerThan(modelsOf(options));
   const weak = decideWeak(txns, registers, unsettled(requested), anomalies);
-  for (const model of weak.holding) holding.add(model);
+  for (const model of weak.satisfied) satisfied.add(model);
   const undecided = [...weak.undecided];
   if (!isViolated()) {
     const sessions = decideGuarantees(
@@ -89,11 +89,11 @@ export function decideModels(
       anomalies,
       replaced,
     );
-    for (const model of sessions.holding) holding.add(model);
+    for (const model of sessions.satisfied) satisfied.add(model);
     undecided.push(...sessions.undecided);
   }
   // A violation of a weaker model is more informative, so it takes precedence.
-  const inferred = isViolated() ? [] : order.tell(anomalies);
+  const inferred = isViolated() ? [] : order.report(anomalies);
   undecided.push(...order.undecided);
   if (!isViolated()) {
     const orders = new Map<string, OrderDecision>();
@@ -106,15 +106,15 @@ export function decideModels(
         orders.getOrInsertComputed(
           stronger,
           () => decideOrder(txns, registers, prohibitedAnomalies([stronger])),
-        ).holding.some((satisfied) => weakerThan([satisfied]).has(model));
-      if (isSatisfied) holding.add(model);
+        ).satisfied.some((name) => weakerThan([name]).has(model));
+      if (isSatisfied) satisfied.add(model);
       else undecided.push(friendly(model));
     }
   }
   return {
-    holding: [...holding],
+    satisfied: [...satisfied],
     undecided: [...new Set(undecided)],
-    isCausal: weakerThan([...holding]).has("causal-cerone"),
+    isCausal: weakerThan([...satisfied]).has("causal-cerone"),
     inferred,
   };
 }

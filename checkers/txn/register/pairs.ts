@@ -4,7 +4,7 @@
  * @module
  */
 import { EdgeList, IntList } from "../../dependencies/graph.ts";
-import { type WayStep } from "../../dependencies/shortest_paths.ts";
+import { type PathStep } from "../../dependencies/shortest_paths.ts";
 import { INITIAL } from "./registers.ts";
 
 /** A step of a violation, which explains why `from` must commit before `to`. */
@@ -57,6 +57,6 @@ export class Pairs {
  */
 const MAX_MISSED = 64;
 
-export function stepOf({ from, to, label }: WayStep): WeakStep {
+export function stepOf({ from, to, label }: PathStep): WeakStep {
   return { from, to, kind: kinds[label >> 1 & 3], read: (label >>> 3) - 1 };
 }

@@ -36,7 +36,10 @@ import { type Recheck } from "../../findings/failed_writes.ts";
 import { reported } from "../../findings/stories.ts";
 import { brief, show } from "../../findings/words.ts";
 import { Accesses } from "./accesses.ts";
-import { disorders, findDisorder } from "../single_objects.ts";
+import {
+  findSingleObjectAnomalies,
+  singleObjectAnomalies,
+} from "../single_objects.ts";
 import { decideModels, type Decision } from "./decisions.ts";
 import { judgeHistory } from "../each_model.ts";
 import { findLostUpdates } from "../lost_updates.ts";
@@ -50,15 +53,19 @@ import {
 import { registersOf } from "./registers.ts";
 import {
   addTimeOrders,
-  asksTimeOfKeys,
   modelsOf,
   prohibitedBy,
+  requiresKeyRealtime,
   type TxnOptions,
   verdict,
 } from "../result.ts";
 import { findStaleRead } from "./stale_read.ts";
 import { NIL, type Transactions } from "../transactions.ts";
-import { asks, findInvisible, invisible } from "../visibility.ts";
+import {
+  findVisibilityAnomalies,
+  needsSearch,
+  visibilityAnomalies,
+} from "../visibility.ts";
 import { inferredAnomalies } from "./weak_models.ts";
 
 /**
@@ -72,8 +79,8 @@ const asInferredOrders = (types: readonly string[]) =>
 /** Anomalies that Elle looks for in lists only, or not at all. */
 const beyondElle = {
   ...asInferredOrders(inferredAnomalies),
-  ...invisible,
-  ...disorders,
+  ...visibilityAnomalies,
+  ...singleObjectAnomalies,
   "missed-own-write": "whether a transaction sees its own writes",
   "future-read": "reads of a transaction's own later writes",
   "garbage-read": "reads of values that were never written",
@@ -135,12 +142,12 @@ class RwRegister {
     checkRegisters(
       versions,
       this.#anomalies,
-      asks(prohibited, "missed-own-write", "internal"),
+      needsSearch(prohibited, "missed-own-write", "internal"),
     );
     this.#indexAccesses();
     findLostUpdates(txns, this.#anomalies, (key) => versions.isInitial(key));
     const edges = this.#dependencies();
-    findInvisible(txns, versions, prohibited, this.#anomalies);
+    findVisibilityAnomalies(txns, versions, prohibited, this.#anomalies);
     addTimeOrders(txns, edges, prohibited, versions.happened);
     const dirty = this.#dirtyWriteCycles(edges, prohibited);
     const doubts = addCycles(
@@ -148,13 +155,13 @@ class RwRegister {
       edges,
       this.#anomalies,
       (before, after, rel) => this.#reason(before, after, rel),
-      asks(prohibited, "causality-violation", "G-single-item"),
-      asksTimeOfKeys(prohibited),
+      needsSearch(prohibited, "causality-violation", "G-single-item"),
+      requiresKeyRealtime(prohibited),
     );
     const { undecided, isCausal, inferred } = this.#decide(options, prohibited);
     if (!this.#anomalies.hasAny(prohibited)) {
       const [model] = modelsOf(options);
-      findDisorder(
+      findSingleObjectAnomalies(
         txns,
         model,
         this.#anomalies,
@@ -203,7 +210,7 @@ class RwRegister {
    */
   #decide(options: TxnOptions, prohibited: ReadonlySet<string>): Decision {
     if (this.#anomalies.hasAny(prohibited)) {
-      return { holding: [], undecided: [], isCausal: false, inferred: [] };
+      return { satisfied: [], undecided: [], isCausal: false, inferred: [] };
     }
     const registers = registersOf(
       this.txns,
@@ -222,7 +229,7 @@ class RwRegister {
     const key = this.txns.keys[this.versions.hasNulls.indexOf(1)];
     const why = `null was written to key ${stringifyJson(key)}, so a ` +
       "read of null may return either that write or the initial state";
-    const doubtful = decision.holding.map((model) => `${model} (${why})`);
+    const doubtful = decision.satisfied.map((model) => `${model} (${why})`);
     return { ...decision, undecided: [...undecided, ...doubtful] };
   }
 
@@ -401,12 +408,12 @@ class RwRegister {
       k: number,
       from: number,
       to: number,
-      words: Reason["words"],
+      format: Reason["format"],
     ) => ({
       key: keys[k],
       value: this.versions.value(from),
       ...(rel === "wr" ? {} : { "value'": this.versions.value(to) }),
-      words,
+      format,
     });
     const text = (v: number) => stringifyJson(this.versions.value(v));
     const name = (k: number) => stringifyJson(keys[k]);
@@ -453,6 +460,6 @@ class RwRegister {
         );
       }
     }
-    return { words: (a, b) => `${a} comes before ${b}` };
+    return { format: (a, b) => `${a} comes before ${b}` };
   }
 }

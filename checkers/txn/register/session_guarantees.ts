@@ -206,13 +206,13 @@ export function decideGuarantees(
   anomalies: Anomalies,
   replaced: () => Iterable<Replaced>,
 ): WeakDecision {
-  const holding = new Set<string>();
+  const satisfied = new Set<string>();
   const undecided = new Set<string>();
   const wanted = names.filter((name) => requested.has(name));
-  if (wanted.length === 0) return { holding, undecided };
+  if (wanted.length === 0) return { satisfied, undecided };
   const isClean = !anomalies.hasAny(prohibitedAnomalies(["causal"]));
   if (isClean && isCausal(registers)) {
-    return { holding: new Set(wanted), undecided };
+    return { satisfied: new Set(wanted), undecided };
   }
   for (const name of wanted) {
     const isOpen = name === "monotonic-writes" ||
@@ -229,10 +229,10 @@ export function decideGuarantees(
     }
     // The graph omits aborted and garbage reads, so it proves the guarantee
     // only for a history without such anomalies.
-    if (isDecided.has(name) && isClean) holding.add(name);
+    if (isDecided.has(name) && isClean) satisfied.add(name);
     else undecided.add(name);
   }
-  return { holding, undecided };
+  return { satisfied, undecided };
 }
 
 const isCausal = (registers: Registers) =>

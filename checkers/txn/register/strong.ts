@@ -5,9 +5,9 @@
  * @module
  */
 import { type Anomalies, Status } from "../../findings/anomalies.ts";
-import { ofKeys, Rel } from "../../dependencies/cycles.ts";
+import { Rel, toKeyRealtimeType } from "../../dependencies/cycles.ts";
 import { EdgeList } from "../../dependencies/graph.ts";
-import { addRealtimeOfKeys } from "../../dependencies/order_of_keys.ts";
+import { addKeyRealtimeOrder } from "../../dependencies/order_of_keys.ts";
 import {
   addProcessOrder,
   addRealtimeOrder,
@@ -57,13 +57,13 @@ export interface OrderDecision {
   /**
    * The models that are satisfied. The models that they imply are not listed.
    */
-  readonly holding: readonly string[];
+  readonly satisfied: readonly string[];
   /** The models without a verdict, each with the reason. */
   readonly undecided: readonly string[];
   /**
    * Adds the anomaly that refutes a model, if any, and returns the added types.
    */
-  readonly tell: (anomalies: Anomalies) => readonly string[];
+  readonly report: (anomalies: Anomalies) => readonly string[];
 }
 
 /**
@@ -81,10 +81,12 @@ export function decideOrder(
   known: EdgeList = new EdgeList(),
   budget?: number,
 ): OrderDecision {
-  const holding: string[] = [];
+  const satisfied: string[] = [];
   const undecided: string[] = [];
   const wanted = requirementsOf(prohibited);
-  if (wanted.length === 0) return { holding, undecided, tell: () => [] };
+  if (wanted.length === 0) {
+    return { satisfied, undecided, report: () => [] };
+  }
   const likeliest = likeliestOrder(txns, registers);
   for (const { level, time } of wanted) {
     const model = nameOf(level, time);
@@ -99,7 +101,7 @@ export function decideOrder(
     if (time === "any") {
       const { valid } = decide(problemWith("process"), level, budget);
       if (valid === true) {
-        holding.push(model);
+        satisfied.push(model);
         continue;
       }
     }
@@ -121,21 +123,23 @@ export function decideOrder(
           );
         }
         const proofType = typeOfProof(proof);
-        const type = time === "key-realtime" ? ofKeys(proofType) : proofType;
+        const type = time === "key-realtime"
+          ? toKeyRealtimeType(proofType)
+          : proofType;
         const formatter = new ProofFormatter(txns, registers, numbers);
         anomalies.add(type, () => formatter.instance(type, proof));
         return [type];
       };
-      return { holding, undecided, tell: addViolation };
-    } else holding.push(model);
+      return { satisfied, undecided, report: addViolation };
+    } else satisfied.push(model);
   }
-  return { holding, undecided, tell: () => [] };
+  return { satisfied, undecided, report: () => [] };
 }
 
 const orders = {
   "any": { prefix: "" },
   "process": { prefix: "strong-session-", add: addProcessOrder },
-  "key-realtime": { prefix: "strong-partition-", add: addRealtimeOfKeys },
+  "key-realtime": { prefix: "strong-partition-", add: addKeyRealtimeOrder },
   "realtime": { prefix: "strong-", add: addRealtimeOrder },
 } as const;
 

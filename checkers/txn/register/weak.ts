@@ -31,9 +31,9 @@
 import { countLeading } from "../../util/count_leading.ts";
 import { Graph } from "../../dependencies/graph.ts";
 import {
+  PathFinder,
+  type PathStep,
   shortCycles,
-  Ways,
-  type WayStep,
 } from "../../dependencies/shortest_paths.ts";
 import { inferCausal } from "./causal.ts";
 import { Pairs, stepOf, type WeakStep } from "./pairs.ts";
@@ -46,7 +46,7 @@ export type Level = "monotonic" | "atomic" | "causal";
 /** The verdicts on the requested models. */
 export interface WeakDecision {
   /** The models that are satisfied. */
-  readonly holding: ReadonlySet<string>;
+  readonly satisfied: ReadonlySet<string>;
   /** The models that could not be decided. */
   readonly undecided: ReadonlySet<string>;
 }
@@ -259,12 +259,12 @@ class Writes {
 }
 
 /** Returns a path finder for the graph of `wr` and session edges. */
-export function certainWays(
+export function knownPaths(
   registers: Registers,
   before: Int32Array | undefined,
-): Ways {
+): PathFinder {
   const { edges } = certainPairs(registers, before);
-  return new Ways(Graph.of(registers.count, edges));
+  return new PathFinder(Graph.of(registers.count, edges));
 }
 
 /** Returns the session order and the read-from relation as constraints. */
@@ -295,7 +295,7 @@ function* missedOf(
   { write, read }: Pairs["missed"],
 ): Generator<WeakStep[]> {
   if (read.length === 0) return;
-  const paths = certainWays(registers, before);
+  const paths = knownPaths(registers, before);
   for (let i = 0; i < read.length; i++) {
     const [from, r] = [write.at(i), read.at(i)];
     const reader = transactionOf(registers.readStart, r);
@@ -315,9 +315,9 @@ function* missedOf(
  * Checks whether `a` is shorter than `b`, or equally long with fewer inferred
  * edges.
  */
-function isSimpler(a: readonly WayStep[], b: readonly WayStep[]): boolean {
+function isSimpler(a: readonly PathStep[], b: readonly PathStep[]): boolean {
   if (a.length !== b.length) return a.length < b.length;
-  const inferred = (steps: readonly WayStep[]) =>
+  const inferred = (steps: readonly PathStep[]) =>
     steps.filter((step) => stepOf(step).kind === "ww").length;
   return inferred(a) < inferred(b);
 }

@@ -8,13 +8,13 @@ import { who } from "../../history.ts";
 import { stringifyJson } from "../../util/json.ts";
 import { type Anomalies, type Instance } from "../../findings/anomalies.ts";
 import { describe, type Reason } from "../../dependencies/explain_cycles.ts";
-import { type Ways } from "../../dependencies/shortest_paths.ts";
+import { type PathFinder } from "../../dependencies/shortest_paths.ts";
 import { show } from "../../findings/words.ts";
 import { INITIAL, type Registers } from "./registers.ts";
 import { NIL, transactionOf, type Transactions } from "../transactions.ts";
 import { type WeakStep } from "./pairs.ts";
 import {
-  certainWays,
+  knownPaths,
   type Level,
   violations,
   type WeakDecision,
@@ -84,15 +84,15 @@ export function decideWeak(
   anomalies: Anomalies,
 ): WeakDecision {
   const names = Object.keys(models).filter((name) => requested.has(name));
-  const holding = new Set<string>();
+  const satisfied = new Set<string>();
   const undecided = new Set<string>();
-  if (names.length === 0) return { holding, undecided };
+  if (names.length === 0) return { satisfied, undecided };
   const { before } = registers;
   const implies = (strong: Model, weak: Model) =>
     rank(weak) <= rank(strong) && (strong.hasSessions || !weak.hasSessions);
   const markSatisfied = (strong: Model) => {
     for (const name of names) {
-      if (implies(strong, models[name])) holding.add(name);
+      if (implies(strong, models[name])) satisfied.add(name);
     }
   };
   // Causal consistency is cheap to decide with sessions and is usually
@@ -103,7 +103,7 @@ export function decideWeak(
     : undefined;
   if (strongest?.length === 0) markSatisfied(models.causal);
   for (const name of names) {
-    if (holding.has(name)) continue;
+    if (satisfied.has(name)) continue;
     const model = models[name];
     const found = name === "causal" ? strongest : violations(
       registers,
@@ -120,7 +120,7 @@ export function decideWeak(
       break;
     }
   }
-  return { holding, undecided };
+  return { satisfied, undecided };
 }
 
 const rank = ({ level }: Model) =>
@@ -130,7 +130,7 @@ const relations = { so: "process", wr: "wr", ww: "ww", rw: "rw" } as const;
 
 /** Formats violations as anomaly instances. */
 class ViolationFormatter {
-  #paths?: Ways;
+  #paths?: PathFinder;
 
   constructor(
     private readonly txns: Transactions,
@@ -166,7 +166,7 @@ class ViolationFormatter {
       return {
         key,
         value: shown,
-        words: (a, b) =>
+        format: (a, b) =>
           `${b} read ${stringifyJson(shown)} of key ${name}, which ${a} wrote`,
       };
     }
@@ -177,7 +177,7 @@ class ViolationFormatter {
         key,
         value: null,
         "value'": missed,
-        words: (a, b) =>
+        format: (a, b) =>
           `${a} read the initial state of key ${name}, and ${b} wrote ` +
           missedText,
       };
@@ -189,7 +189,7 @@ class ViolationFormatter {
       value: missed,
       "value'": shown,
       witness: this.#op(witness).index,
-      words: (a, b) =>
+      format: (a, b) =>
         `${this.#name(witness, names)}, which ${sees}, read ` +
         `${stringifyJson(shown)} of key ${name}, which ${b} wrote, and not ` +
         `${missedText}, which ${a} wrote`,
@@ -212,7 +212,7 @@ class ViolationFormatter {
     if (hasSessions && sessionOf[t] === sessionOf[other]) {
       return `client ${this.#op(t).process} ran after ${a}`;
     }
-    this.#paths ??= certainWays(
+    this.#paths ??= knownPaths(
       this.registers,
       hasSessions ? before : undefined,
     );

@@ -20,11 +20,11 @@
  */
 import {
   type Edge,
+  IndexedProblem,
   isWitness,
   type Level,
   type Pair,
   type Problem,
-  Situation,
 } from "./problem.ts";
 import { Sat } from "./sat.ts";
 import { saturate, type Saturation } from "./saturate.ts";
@@ -59,7 +59,7 @@ export function decide(
   level: Level,
   budget = BUDGET,
 ): Decision {
-  const situation = new Situation(problem, level);
+  const situation = new IndexedProblem(problem, level);
   let hint = problem.hint;
   const choices = new Choices(problem.hint);
   let steps = 0;

@@ -82,7 +82,7 @@ export class ProofFormatter {
     const operation = this.#op(from).index;
     const reason = timeReason(this.txns, this.#txn(from), this.#txn(to), rel);
     if (reason !== undefined) {
-      return { operation, kind: rel, why: reason.words(a, b) };
+      return { operation, kind: rel, why: reason.format(a, b) };
     }
     const key = edge.key >= 0 ? edge.key : this.#shared(from, to);
     const value = rel === "rw"

@@ -57,7 +57,7 @@ export interface Problem {
 }
 
 /** A problem with the indexes that the solver needs. */
-export class Situation {
+export class IndexedProblem {
   readonly count: number;
   /** The number of moments to order. */
   readonly moments: number;
@@ -175,7 +175,7 @@ export type Pair = readonly [before: number, after: number];
  * replay is independent of the search that found the order.
  */
 export function isWitness(
-  { problem, isSnapshot, ...indexes }: Situation,
+  { problem, isSnapshot, ...indexes }: IndexedProblem,
   order: Int32Array,
 ): boolean {
   const { count, keyCount, ...registers } = problem.registers;

@@ -14,10 +14,10 @@ import {
 } from "../../dependencies/cycles.ts";
 import {
   type Edge,
+  IndexedProblem,
   type Level,
   type Pair,
   type Problem,
-  Situation,
 } from "./problem.ts";
 
 /** A cycle whose edges may depend on the order of two writers. */
@@ -44,7 +44,7 @@ export interface Proof {
  * solution.
  */
 export function prove(problem: Problem, level: Level): Proof | undefined {
-  return new Prover(new Situation(problem, level)).prove([]);
+  return new Prover(new IndexedProblem(problem, level)).prove([]);
 }
 
 /** Returns all cycles of a proof. Every order contains at least one of them. */
@@ -97,7 +97,7 @@ class Prover {
   readonly #pairs: readonly Pair[];
   readonly #certain: readonly Edge[];
 
-  constructor(private readonly s: Situation) {
+  constructor(private readonly s: IndexedProblem) {
     this.#pairs = this.#writers();
     this.#certain = this.#certainEdges();
   }

@@ -9,9 +9,9 @@
  */
 import { Rel } from "../../dependencies/cycles.ts";
 import { EdgeList, Graph } from "../../dependencies/graph.ts";
-import { Ways } from "../../dependencies/shortest_paths.ts";
+import { PathFinder } from "../../dependencies/shortest_paths.ts";
 import { Clocks } from "./clocks.ts";
-import { type Edge, type Pair, type Situation } from "./problem.ts";
+import { type Edge, type IndexedProblem, type Pair } from "./problem.ts";
 
 /** The inferred orders, or a proof that the problem has no solution. */
 export interface Saturation {
@@ -43,7 +43,7 @@ const MAX_PAIRS = 20_000_000;
 const MAX_PASSES = 50;
 const NONE = -1;
 
-export function saturate(situation: Situation): Saturation {
+export function saturate(situation: IndexedProblem): Saturation {
   return new Saturator(situation).run();
 }
 
@@ -70,10 +70,10 @@ class Saturator {
   #graph: Graph;
   #clocks?: Clocks;
   /** The path finder for the final graph. */
-  #paths?: Ways;
+  #paths?: PathFinder;
   #steps = 0;
 
-  constructor(private readonly s: Situation) {
+  constructor(private readonly s: IndexedProblem) {
     const { keyCount, writeKey } = s.problem.registers;
     const writes = new EdgeList();
     writeKey.forEach((k, w) => writes.push(k, w, 1));
@@ -327,7 +327,7 @@ class Saturator {
    * @param known the number of inferences whose edges may be used
    */
   #path(from: number, to: number, known: number): Edge[] {
-    this.#paths ??= new Ways(this.#graph);
+    this.#paths ??= new PathFinder(this.#graph);
     const way = this.#paths.shortest(
       from,
       to,

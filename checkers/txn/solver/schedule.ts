@@ -21,7 +21,7 @@
 import { Rel } from "../../dependencies/cycles.ts";
 import { EdgeList, Graph, IntList } from "../../dependencies/graph.ts";
 import { INITIAL } from "../register/registers.ts";
-import { type Edge, type Pair, type Situation } from "./problem.ts";
+import { type Edge, type IndexedProblem, type Pair } from "./problem.ts";
 
 /** The result of one scheduling attempt. */
 export interface Schedule {
@@ -48,7 +48,7 @@ const NONE = -1;
  * @param assumed the orders of writer pairs to assume in this attempt
  */
 export function schedule(
-  situation: Situation,
+  situation: IndexedProblem,
   hint: Int32Array,
   assumed: readonly Pair[],
 ): Schedule {
@@ -84,7 +84,7 @@ class Scheduler {
   readonly #reasons: Prerequisite[] = [];
   #reason: Prerequisite = { rel: 0, version: NONE, before: NONE };
 
-  constructor(private readonly s: Situation, assumed: readonly Pair[]) {
+  constructor(private readonly s: IndexedProblem, assumed: readonly Pair[]) {
     const { keyCount } = s.problem.registers;
     this.#current = new Int32Array(keyCount).map((_, k) => s.initialOf(k));
     this.#writing = new Int32Array(keyCount).fill(NONE);

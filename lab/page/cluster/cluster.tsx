@@ -4,7 +4,7 @@
  * @module
  */
 import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
-import { Clock } from "../../../viewer/playback/controls.tsx";
+import { PlaybackControls } from "../../../viewer/playback/controls.tsx";
 import { type Player } from "../../../viewer/playback/player.ts";
 import { Ring } from "../../../viewer/ring/ring.tsx";
 import { unbroken } from "../../../viewer/ui/number_format.ts";
@@ -20,24 +20,27 @@ import {
   whyForgiven,
 } from "../../../viewer/report/summary.ts";
 import {
-  type Deed,
+  availableActions,
+  describeFaultStep,
+  type FaultAction,
   menuOf,
   type Offer,
-  offersOf,
-  told,
 } from "../../run/fault_actions.ts";
 import { type Plan } from "../../run/plan.ts";
 import {
-  distanceOf,
+  describeLatency,
+  describeLoad,
   headlineOf,
-  loadOf,
+  missingFaultsNote,
   spanOf,
-  troubleMissing,
   troubleOf,
 } from "../../run/run_summary.ts";
 import { Menu } from "./menu.tsx";
 import { verdictAttributes } from "../../../viewer/report/verdict_attributes.ts";
-import { headlineClass, Said } from "../../../viewer/report/sentence.tsx";
+import {
+  headlineClass,
+  SentenceText,
+} from "../../../viewer/report/sentence.tsx";
 
 interface Props {
   readonly plan: Plan;
@@ -50,7 +53,7 @@ interface Props {
   /** The reason that the plan cannot run. If set, `run` is the previous run. */
   readonly failure?: string;
   /** Injects a fault. If absent, the panel is read-only. */
-  readonly act?: (deed: Deed) => void;
+  readonly act?: (deed: FaultAction) => void;
   readonly takeBack?: (step: FaultStep) => void;
   readonly openSettings: () => void;
   /** Reruns the plan with the next seed. */
@@ -92,7 +95,8 @@ export function Cluster(props: Props) {
     [player],
   );
   const describeAction = useCallback(
-    (target: Target) => act && offersOf(run, player.time, target)[0]?.says,
+    (target: Target) =>
+      act && availableActions(run, player.time, target)[0]?.label,
     [run, player, act],
   );
   useEffect(() => offer(undefined), [run]);
@@ -117,7 +121,7 @@ export function Cluster(props: Props) {
                 data-fault={fault.do}
                 data-at={fault.at}
               >
-                You {told(fault)} at{" "}
+                You {describeFaultStep(fault)} at{" "}
                 <button
                   type="button"
                   onClick={() => player.show(fault.at)}
@@ -141,12 +145,12 @@ export function Cluster(props: Props) {
       <Ring
         now={now}
         watch={watch}
-        deed={describeAction}
+        describeClick={describeAction}
         label={`${run.nodes.length} nodes and the messages between them.`}
         act={(target) => {
-          const [first] = offersOf(run, player.time, target);
+          const [first] = availableActions(run, player.time, target);
           if (first) {
-            act?.(first.deed);
+            act?.(first.action);
           }
         }}
         menu={(target, at) =>
@@ -162,12 +166,12 @@ export function Cluster(props: Props) {
           }}
         />
       )}
-      <Clock shape={shape} player={player} step={steps} />
+      <PlaybackControls shape={shape} player={player} step={steps} />
       <p class="terms">
         <span>
-          {loadOf(plan.run)},{" "}
+          {describeLoad(plan.run)},{" "}
           <button type="button" class="dial" onClick={openSettings}>
-            {distanceOf(plan.run)}
+            {describeLatency(plan.run)}
           </button>,{" "}
           <button type="button" class="dial" onClick={openSettings}>
             {troubleOf(plan.run)}
@@ -206,7 +210,7 @@ function Verdict({ plan, run, explain }: {
   readonly explain?: () => void;
 }) {
   const headline = useMemo(() => headlineOf(run), [run]);
-  const missing = troubleMissing(plan.run, run);
+  const missing = missingFaultsNote(plan.run, run);
   return (
     <>
       <p
@@ -218,10 +222,10 @@ function Verdict({ plan, run, explain }: {
         {run.findings.length > 0 && explain
           ? (
             <button type="button" title="See how it happened" onClick={explain}>
-              <Said text={[headline]} />
+              <SentenceText text={[headline]} />
             </button>
           )
-          : <Said text={[headline]} />}
+          : <SentenceText text={[headline]} />}
       </p>
       {run.forgiven && <p class="caveat">{whyForgiven(run)}</p>}
       {missing && <p class="caveat">{missing}</p>}

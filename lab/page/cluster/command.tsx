@@ -9,7 +9,7 @@ import { quoted } from "../../../checkers/util/flags.ts";
 import { wordsFor } from "../../../workbench/run/run_flags.ts";
 import { formatFaultScript } from "../../../workbench/cluster/nemeses/fault_script.ts";
 import { shortHash } from "../../../workbench/search/verdict.ts";
-import { moved } from "../../run/relocate_imports.ts";
+import { relocateImports } from "../../run/relocate_imports.ts";
 import { type Plan, programOf, runOf, STEPS_FILE } from "../../run/plan.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
 import { save } from "../download.ts";
@@ -106,7 +106,10 @@ export function CommandLine({ plan, hash }: {
                 type="button"
                 class="link"
                 onClick={() =>
-                  save(basename(path), moved(edited, path, programPath))}
+                  save(
+                    basename(path),
+                    relocateImports(edited, path, programPath),
+                  )}
               >
                 {programPath}
               </button>

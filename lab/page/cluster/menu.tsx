@@ -4,8 +4,8 @@
  * @module
  */
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { within } from "../../../viewer/ring/layout.ts";
-import { type Deed, type Offer } from "../../run/fault_actions.ts";
+import { clamp } from "../../../viewer/ring/layout.ts";
+import { type FaultAction, type Offer } from "../../run/fault_actions.ts";
 
 export function Menu({ offers, x, y, choose }: {
   readonly offers: readonly Offer[];
@@ -18,7 +18,7 @@ export function Menu({ offers, x, y, choose }: {
    * Called with the chosen action, or with `undefined` if the menu is
    * dismissed.
    */
-  readonly choose: (deed: Deed | undefined) => void;
+  readonly choose: (deed: FaultAction | undefined) => void;
 }) {
   const ref = useRef<HTMLUListElement>(null);
   // Keep the menu inside the panel.
@@ -26,10 +26,8 @@ export function Menu({ offers, x, y, choose }: {
     const menu = ref.current;
     const panel = menu?.offsetParent;
     if (!menu || !panel) return;
-    menu.style.left = `${within(x, 0, panel.clientWidth - menu.offsetWidth)}px`;
-    menu.style.top = `${
-      within(y, 0, panel.clientHeight - menu.offsetHeight)
-    }px`;
+    menu.style.left = `${clamp(x, 0, panel.clientWidth - menu.offsetWidth)}px`;
+    menu.style.top = `${clamp(y, 0, panel.clientHeight - menu.offsetHeight)}px`;
   }, [x, y, offers]);
   // Move the focus in a layout effect, so that the next key press reaches the
   // menu.
@@ -65,10 +63,10 @@ export function Menu({ offers, x, y, choose }: {
         if (!isInside) choose(undefined);
       }}
     >
-      {offers.map(({ says, deed }) => (
-        <li key={says} role="none">
-          <button type="button" role="menuitem" onClick={() => choose(deed)}>
-            {says}
+      {offers.map(({ label, action }) => (
+        <li key={label} role="none">
+          <button type="button" role="menuitem" onClick={() => choose(action)}>
+            {label}
           </button>
         </li>
       ))}

@@ -12,7 +12,7 @@ import {
   useState,
 } from "preact/hooks";
 import { messageOf } from "../../../lib/errors.ts";
-import { Clock } from "../../../viewer/playback/controls.tsx";
+import { PlaybackControls } from "../../../viewer/playback/controls.tsx";
 import { type Player } from "../../../viewer/playback/player.ts";
 import { Ring } from "../../../viewer/ring/ring.tsx";
 import { type RunDocument } from "../../../viewer/run/document.ts";
@@ -23,13 +23,18 @@ import { factsOf, verdictOf } from "../../../viewer/report/summary.ts";
 import { isSamePlan, type Plan, programOf, runOf } from "../../run/plan.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
 import {
-  distanceOf,
-  loadOf,
+  describeLatency,
+  describeLoad,
+  missingFaultsNote,
   spanOf,
-  troubleMissing,
   troubleOf,
 } from "../../run/run_summary.ts";
-import { type Dial, dialsFor, type Point, sweep } from "../../run/sweep.ts";
+import {
+  type Point,
+  sweep,
+  type SweepSetting,
+  sweepSettingsFor,
+} from "../../run/sweep.ts";
 import { Frontier } from "./frontier.tsx";
 import { JobCancelled, Runner } from "../worker.ts";
 import { WorkerPool } from "../hunt/worker_pool.ts";
@@ -102,7 +107,7 @@ export function Compare(props: Props) {
         ))}
       </div>
       <section class="cluster one-clock" aria-label="Time">
-        <Clock
+        <PlaybackControls
           shape={shape}
           player={player}
           step={(time, direction) => step(moments, time, direction)}
@@ -127,7 +132,7 @@ function Half({ plan, run, player, isNow }: Side & {
     [player],
   );
   const mood = moodOf(run);
-  const missing = troubleMissing(plan.run, run);
+  const missing = missingFaultsNote(plan.run, run);
   return (
     <section
       class={`cluster ${mood ?? ""}`}
@@ -143,8 +148,8 @@ function Half({ plan, run, player, isNow }: Side & {
       </div>
       <Ring now={now} watch={watch} mood={mood} label={`${verdictOf(run)}.`} />
       <p class="terms">
-        {basename(programOf(plan.run))}: {loadOf(plan.run)},{" "}
-        {distanceOf(plan.run)}, {troubleOf(plan.run)}
+        {basename(programOf(plan.run))}: {describeLoad(plan.run)},{" "}
+        {describeLatency(plan.run)}, {troubleOf(plan.run)}
       </p>
     </section>
   );
@@ -158,8 +163,8 @@ function Sweep({ plan, sourceOf }: {
   readonly sourceOf: Props["sourceOf"];
 }) {
   const { files, main } = sourceOf(plan);
-  const dials = dialsFor(files[main] ?? "");
-  const [dial, setDial] = useState<Dial>(dials[0]);
+  const dials = sweepSettingsFor(files[main] ?? "");
+  const [dial, setDial] = useState<SweepSetting>(dials[0]);
   const [values, setValues] = useState(dials[0].values);
   const [points, setPoints] = useState<readonly Point[]>([]);
   const [state, setState] = useState("");

@@ -27,7 +27,7 @@ const calls: readonly (readonly [call: string, does: string])[] = [
   ],
 ];
 
-export function Crib() {
+export function CheatSheet() {
   return (
     <details class="crib rest">
       <summary>

@@ -21,7 +21,9 @@ type FileHandler = (file: File) => void;
  * * @throws {Error} with a message for the user, if the file is not a valid
  * module
  */
-export async function moduleIn(file: File): Promise<WebAssembly.Module> {
+export async function compileModuleFile(
+  file: File,
+): Promise<WebAssembly.Module> {
   const { name } = file;
   if (!isModuleFile(name)) {
     throw new Error(
@@ -96,7 +98,7 @@ export function ModuleButton({ take }: { readonly take: FileHandler }) {
  * Renders the panel that replaces the editor for a module. The user selects the
  * workload here, because a module does not declare it.
  */
-export function ModuleWords({ run, change }: {
+export function ModulePanel({ run, change }: {
   readonly run: SimulatedRun;
   readonly change: (run: SimulatedRun) => void;
 }) {

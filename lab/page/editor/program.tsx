@@ -11,10 +11,10 @@ import { findStep } from "../../run/routes.ts";
 import { type Plan, programOf, unedited } from "../../run/plan.ts";
 import { type Failure, type LogLine } from "../../run/protocol.ts";
 import { withProgram } from "../../run/program_defaults.ts";
-import { Crib } from "./cheat_sheet.tsx";
+import { CheatSheet } from "./cheat_sheet.tsx";
 import { KEYS } from "./editor_keys.ts";
 import { Editor } from "./editor.tsx";
-import { isModuleFile, ModuleButton, ModuleWords } from "./module_file.tsx";
+import { isModuleFile, ModuleButton, ModulePanel } from "./module_file.tsx";
 import { type EditorProps } from "./text_editor.ts";
 
 /** A suggested first edit for the programs that new users see, by path. */
@@ -41,7 +41,7 @@ interface Props {
   readonly takeFile: (file: File) => void;
 }
 
-export function ProgramWords(props: Props) {
+export function ProgramPanel(props: Props) {
   const { programs, plan, change, isRunning, log, run, takeFile } = props;
   const { thrown, failure = thrown } = props;
   const path = programOf(plan.run);
@@ -88,7 +88,7 @@ export function ProgramWords(props: Props) {
       </div>
       {isModuleFile(path)
         ? (
-          <ModuleWords
+          <ModulePanel
             run={plan.run}
             change={(run) => change((plan) => ({ ...plan, run }))}
           />
@@ -109,7 +109,7 @@ export function ProgramWords(props: Props) {
               </p>
             )}
             <Log lines={log} />
-            <Crib />
+            <CheatSheet />
           </>
         )}
       <p class="below rest">

@@ -4,13 +4,13 @@
  * @module
  */
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { Why } from "../../../viewer/report/cause.tsx";
+import { CauseText } from "../../../viewer/report/cause.tsx";
 import { Player } from "../../../viewer/playback/player.ts";
 import { Ring } from "../../../viewer/ring/ring.tsx";
-import { Said } from "../../../viewer/report/sentence.tsx";
+import { SentenceText } from "../../../viewer/report/sentence.tsx";
 import { type RunDocument } from "../../../viewer/run/document.ts";
 import { Recorded } from "../../../viewer/ring/recorded.ts";
-import { whatHolds } from "../../../viewer/report/summary.ts";
+import { headlineWithoutFindings } from "../../../viewer/report/summary.ts";
 import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
 import { opensAt } from "../../run/playback.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
@@ -74,15 +74,15 @@ export function Outcome({ document }: { readonly document: RunDocument }) {
   const [finding] = document.findings;
   if (finding === undefined) {
     return document.forgiven
-      ? <p>{whatHolds(document)}.</p>
+      ? <p>{headlineWithoutFindings(document)}.</p>
       : <p>The checker found no problems.</p>;
   }
   return (
     <>
       <p class="headline" data-finding={finding.type}>
-        <Said text={finding.headline} />
+        <SentenceText text={finding.headline} />
       </p>
-      {finding.cause && <Why cause={finding.cause} isInLab />}
+      {finding.cause && <CauseText cause={finding.cause} isInLab />}
     </>
   );
 }

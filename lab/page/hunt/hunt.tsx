@@ -7,7 +7,7 @@ import { basename } from "pathe";
 import { type ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
-import { told } from "../../run/fault_actions.ts";
+import { describeFaultStep } from "../../run/fault_actions.ts";
 import { type Hunter } from "../../run/failure_search.ts";
 import { firstPlan } from "../../run/routes.ts";
 import {
@@ -22,14 +22,14 @@ import { type ProgramSource } from "../../run/protocol.ts";
 import { troubleOf } from "../../run/run_summary.ts";
 import {
   firstHeadline,
-  isSame,
+  isSameRun,
   kindsOf,
   Search,
-  wordOf,
+  verdictLabel,
 } from "../../run/search.ts";
 import { FoundRun, Outcome, useRun } from "./found_run.tsx";
-import { Smaller } from "./shrinking.tsx";
-import { Squares } from "./seed_grid.tsx";
+import { ShrinkPanel } from "./shrinking.tsx";
+import { SeedGrid } from "./seed_grid.tsx";
 import { useHunter } from "./use_failure_search.ts";
 
 /** The maximum number of runs, each of which is drawn as a square. */
@@ -72,12 +72,12 @@ export function Hunt(props: HuntProps) {
   );
   const at = hunter.chosen ?? search?.failures[0];
   const showsShrinking = shrinking !== undefined &&
-    (!shrinking.isOver || at === search?.placeOf(shrinking.from));
+    (!shrinking.isOver || at === search?.indexOf(shrinking.from));
   return (
     <main class="screen hunt">
       <HuntForm {...props} run={run} />
       <section class="cluster" aria-label="Results by seed">
-        <Squares
+        <SeedGrid
           hunter={hunter}
           search={search ?? waiting}
           open={(at) => hunter.choose(at)}
@@ -87,7 +87,7 @@ export function Hunt(props: HuntProps) {
             {at !== undefined && search.verdicts[at] && (
               <SelectedRun {...props} search={search} at={at}>
                 {showsShrinking && (
-                  <Smaller
+                  <ShrinkPanel
                     hunter={hunter}
                     plan={plan}
                     open={open}
@@ -124,7 +124,7 @@ function HuntForm(
       class="told"
       onSubmit={(event) => {
         event.preventDefault();
-        const seed = search && isSame(search.run, run) &&
+        const seed = search && isSameRun(search.run, run) &&
             hunter.source === source
           ? nextBaseSeed(run.seed)
           : run.seed;
@@ -176,7 +176,8 @@ function HuntForm(
                 <ul class="by-hand" aria-label="Faults you injected">
                   {steps.map((fault, i) => (
                     <li key={i} data-fault={fault.do}>
-                      You {told(fault)} at {(fault.at / 1000).toFixed(2)} s.
+                      You {describeFaultStep(fault)} at{" "}
+                      {(fault.at / 1000).toFixed(2)} s.
                     </li>
                   ))}
                 </ul>
@@ -250,7 +251,7 @@ function nextBaseSeed(seed: string): string {
 }
 
 function Tally({ search }: { readonly search: Search }) {
-  const { valid, invalid, unknown, count, done, isOver, trouble } = search;
+  const { valid, invalid, unknown, count, done, isOver, error } = search;
   const quarter = Math.floor(4 * done / count);
   const loses = [...search.kinds.keys()].every((kind) =>
     kind === "lost" || kind === "missing"
@@ -292,7 +293,7 @@ function Tally({ search }: { readonly search: Search }) {
         )}
       </div>
       <p class="unseen" role="status">{spoken}</p>
-      {trouble !== "" && <p class="trouble" role="alert">{trouble}</p>}
+      {error !== "" && <p class="trouble" role="alert">{error}</p>}
     </>
   );
 }
@@ -318,9 +319,11 @@ function SelectedRun(
             Run {at + 1} {fails ? "failed" : "passed"}
           </h2>
           <div class="outcome" data-findings={verdict?.kinds.join(" ")}>
-            {document
-              ? <Outcome document={document} />
-              : <p>{verdict && (firstHeadline(verdict) ?? wordOf(verdict))}</p>}
+            {document ? <Outcome document={document} /> : (
+              <p>
+                {verdict && (firstHeadline(verdict) ?? verdictLabel(verdict))}
+              </p>
+            )}
           </div>
           <p>
             <button type="button" class="do" onClick={() => open(run)}>
@@ -354,8 +357,8 @@ function SelectedRun(
 function baseOf(plan: Plan, { search, shrinking }: Hunter): SimulatedRun {
   const run: SimulatedRun = { ...runOf(plan), journalHash: undefined };
   if (search === undefined) return run;
-  const isFound = search.placeOf(run) !== undefined ||
-    shrinking?.found.some((failure) => isSame(failure.run, run));
+  const isFound = search.indexOf(run) !== undefined ||
+    shrinking?.found.some((failure) => isSameRun(failure.run, run));
   return isFound ? search.run : run;
 }
 
@@ -370,7 +373,7 @@ function OutdatedNotice({ hunter, run, source }: {
 }) {
   const { search } = hunter;
   if (search === undefined) return null;
-  const settingsChanged = !isSame(search.run, run);
+  const settingsChanged = !isSameRun(search.run, run);
   const changed = [
     ...(hunter.source === source ? [] : ["the program"]),
     ...(settingsChanged ? ["the settings"] : []),

@@ -5,10 +5,10 @@
  */
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { blank, useSize } from "../../../viewer/ui/canvas.ts";
-import { type Colours, useColours } from "../../../viewer/ui/colors.ts";
+import { type Colors, useColors } from "../../../viewer/ui/colors.ts";
 import { type Validity } from "../../../checkers/result.ts";
 import { type Hunter } from "../../run/failure_search.ts";
-import { firstHeadline, type Search, wordOf } from "../../run/search.ts";
+import { firstHeadline, type Search, verdictLabel } from "../../run/search.ts";
 
 /** The minimum side of a square, including the gap, in CSS pixels. */
 const MIN_SIDE = 6;
@@ -23,7 +23,7 @@ type SquareState = Validity | "running" | "waiting";
 const stateOf = ({ verdicts, running }: Search, at: number): SquareState =>
   verdicts[at]?.valid ?? (running.has(at) ? "running" : "waiting");
 
-export function Squares({ hunter, search, open }: {
+export function SeedGrid({ hunter, search, open }: {
   readonly hunter: Hunter;
   readonly search: Search;
   readonly open: (at: number) => void;
@@ -31,7 +31,7 @@ export function Squares({ hunter, search, open }: {
   const ref = useRef<HTMLDivElement>(null);
   const canvas = useRef<HTMLCanvasElement>(null);
   const { width } = useSize(ref);
-  const colors = useColours();
+  const colors = useColors();
   const [hovered, hover] = useState<number>();
   const { count } = search;
   const side = Math.max(
@@ -187,7 +187,7 @@ const legend: readonly (readonly [SquareState, words: string])[] = [
 /** Returns a short label for the state of a seed. */
 function labelOf(search: Search, at: number): string {
   const verdict = search.verdicts[at];
-  if (verdict !== undefined) return wordOf(verdict);
+  if (verdict !== undefined) return verdictLabel(verdict);
   return search.running.has(at) ? "running" : "not run yet";
 }
 
@@ -209,7 +209,7 @@ function SeedSummary({ search, at }: {
 
 function Swatch({ look, colours }: {
   readonly look: SquareState;
-  readonly colours: Colours;
+  readonly colours: Colors;
 }) {
   const ref = useRef<HTMLCanvasElement>(null);
   useEffect(() => {
@@ -233,7 +233,7 @@ function drawSquare(
   top: number,
   side: number,
   look: SquareState,
-  { page, wire, soft, good, bad, amber, stage }: Colours,
+  { page, wire, soft, good, bad, amber, stage }: Colors,
 ): void {
   const box = (color: string) => {
     context.beginPath();

@@ -8,21 +8,21 @@ import { type Hunter } from "../../run/failure_search.ts";
 import { type Plan, planFor } from "../../run/plan.ts";
 import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
 import {
-  changeOf,
-  madeSmaller,
+  describeReduction,
+  describeShrinkStep,
+  formatSize,
   type Shrinking,
-  sizeInWords,
   sizeOf,
 } from "../../run/shrinking.ts";
 import { CommandLine } from "../cluster/command.tsx";
 
-export function Smaller({ hunter, plan, open, shrinking }: {
+export function ShrinkPanel({ hunter, plan, open, shrinking }: {
   readonly hunter: Hunter;
   readonly plan: Plan;
   readonly open: (run: SimulatedRun) => void;
   readonly shrinking: Shrinking;
 }) {
-  const { found, runs, isOver, hash, trouble } = shrinking;
+  const { found, runs, isOver, hash, error } = shrinking;
   const smallest = found.at(-1);
   return (
     <section
@@ -31,14 +31,15 @@ export function Smaller({ hunter, plan, open, shrinking }: {
       data-over={isOver}
     >
       <h2>{isOver ? "Shrinking finished" : "Shrinking …"}</h2>
-      {trouble && <p role="status">{trouble}</p>}
+      {error && <p role="status">{error}</p>}
       {smallest && (
         <p role="status">
           {found.length === 1
             ? `${
               isOver ? "No smaller run fails" : "No smaller run has failed yet"
-            }: ${sizeInWords(smallest)}.`
-            : `${madeSmaller(found[0], smallest)}.`} {runs} runs were tried.
+            }: ${formatSize(smallest)}.`
+            : `${describeReduction(found[0], smallest)}.`} {runs}{" "}
+          runs were tried.
         </p>
       )}
       <p class="acts">
@@ -123,7 +124,7 @@ function Steps({ found }: { readonly found: Shrinking["found"] }) {
               <td class="grey">
                 {i === 0
                   ? "original run"
-                  : changeOf(found[i - 1].run, found[i].run)}
+                  : describeShrinkStep(found[i - 1].run, found[i].run)}
               </td>
             </tr>
           ))}

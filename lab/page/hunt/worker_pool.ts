@@ -5,11 +5,11 @@
  */
 import { inOrder } from "../../../workbench/search/seeds.ts";
 import {
-  brokenOff,
+  abortedVerdict,
   type SeedJob,
   type Verdict,
 } from "../../../workbench/search/verdict.ts";
-import { type Runs } from "../../run/failure_search.ts";
+import { type SeedRunnerPool } from "../../run/failure_search.ts";
 import { type Outcome, type ProgramSource } from "../../run/protocol.ts";
 import { JobCancelled, JobFailed, Runner } from "../worker.ts";
 
@@ -30,7 +30,7 @@ interface QueuedJob {
   readonly reject: (error: Error) => void;
 }
 
-export class WorkerPool implements Runs {
+export class WorkerPool implements SeedRunnerPool {
   readonly size = navigator.hardwareConcurrency;
   readonly #idle: Runner[] = [];
   readonly #runners: Runner[] = [];
@@ -93,12 +93,12 @@ export class WorkerPool implements Runs {
     try {
       resolve(
         await runner.run({ run, want, source }, {
-          patience: TIMEOUT,
+          timeout: TIMEOUT,
         }),
       );
     } catch (error) {
-      if (error instanceof JobFailed && error.isOfSeed) {
-        resolve({ verdict: brokenOff(error.message) });
+      if (error instanceof JobFailed && error.isSeedSpecific) {
+        resolve({ verdict: abortedVerdict(error.message) });
       } else reject(error instanceof Error ? error : new Error(`${error}`));
     }
     this.#idle.push(runner);

@@ -8,13 +8,13 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { type Claim } from "../../../lessons/lesson.ts";
 import { lessons } from "../../../lessons/lessons.ts";
 import { type Catalog } from "../../run/catalog.ts";
-import { momentOf, partedAtTrials } from "../../run/lesson_text.ts";
-import { addressOfStep, type Found } from "../../run/routes.ts";
-import { claimOf, type Progress } from "./progress.ts";
+import { parseRoundedTime, splitAtRunList } from "../../run/lesson_text.ts";
+import { addressOfStep, type FoundStep } from "../../run/routes.ts";
+import { claimAddress, type Progress } from "./progress.ts";
 
 interface Props {
   readonly catalog: Catalog;
-  readonly found: Found;
+  readonly found: FoundStep;
   /** The index of the displayed claim, or -1 if another run is displayed. */
   readonly shown: number;
   readonly progress: Progress;
@@ -34,11 +34,11 @@ const TOP = { address: "", column: 0, page: 0 };
 /** The last step's scroll position. On a phone, the whole page scrolls. */
 let savedScroll = TOP;
 
-export function LessonWords(props: Props) {
+export function LessonStep(props: Props) {
   const { catalog, found, open, show, read, turn } = props;
   const { lesson, step, at } = found;
   const address = addressOfStep(lesson, step);
-  const [before, after] = partedAtTrials(catalog.pages[step.text] ?? "");
+  const [before, after] = splitAtRunList(catalog.pages[step.text] ?? "");
   const ref = useRef<HTMLElement>(null);
   // Start a new step at the top, but restore the scroll position when the reader
   // returns to the same step from another panel.
@@ -62,7 +62,7 @@ export function LessonWords(props: Props) {
     const other = lesson.steps.find(({ id }) => id === file);
     if (query !== undefined) turn(new URLSearchParams(query));
     else if (claim !== undefined) {
-      show(claim, time === undefined ? undefined : momentOf(time));
+      show(claim, time === undefined ? undefined : parseRoundedTime(time));
     } else if (otherLesson !== undefined) open(otherLesson);
     else if (other !== undefined) open(addressOfStep(lesson, other));
     else if (/^(\.\.\/)+\w+\.ts$/.test(link)) read();
@@ -121,7 +121,7 @@ function Trials({ found: { step }, shown, progress, show, address }: Props & {
   readonly address: string;
 }) {
   const isNew = step.claims.map((_, i) =>
-    i !== shown && !progress.has(claimOf(address, i))
+    i !== shown && !progress.has(claimAddress(address, i))
   );
   return (
     <section class="trials" aria-label="Try it">
@@ -134,7 +134,7 @@ function Trials({ found: { step }, shown, progress, show, address }: Props & {
       </h2>
       <ul>
         {step.claims.map((claim, i) => {
-          const isTried = progress.has(claimOf(address, i));
+          const isTried = progress.has(claimAddress(address, i));
           const fails = "fails" in claim;
           return (
             <li key={claim.title}>
@@ -203,7 +203,7 @@ function Text({ html, follow }: {
 }
 
 /** Lists all lessons with the learner's progress in each. */
-export function Contents({ progress }: { readonly progress: Progress }) {
+export function LessonList({ progress }: { readonly progress: Progress }) {
   return (
     <main class="contents">
       <h1>Lessons</h1>
@@ -212,7 +212,14 @@ export function Contents({ progress }: { readonly progress: Progress }) {
         your browser and see where it fails.
       </p>
       {lessons.map((lesson) => {
-        const { id, challenge, title, about, steps, givesUp } = lesson;
+        const {
+          id,
+          challenge,
+          title,
+          summary,
+          steps,
+          tradeOff,
+        } = lesson;
         const addresses = steps.map((step) => addressOfStep(lesson, step));
         const done = addresses.filter((address) =>
           progress.has(address)
@@ -223,7 +230,7 @@ export function Contents({ progress }: { readonly progress: Progress }) {
               {challenge}. {title}{" "}
               {done > 0 && <small>{done} of {steps.length} done</small>}
             </h2>
-            <p>{about}</p>
+            <p>{summary}</p>
             <ol>
               {steps.map((step, i) => (
                 <li key={step.id}>
@@ -236,7 +243,7 @@ export function Contents({ progress }: { readonly progress: Progress }) {
                 </li>
               ))}
             </ol>
-            <p class="small soft">Trade-off: {givesUp}</p>
+            <p class="small soft">Trade-off: {tradeOff}</p>
           </section>
         );
       })}

@@ -14,7 +14,7 @@ export interface Progress {
 }
 
 /** Returns the address of a step's claim, given its zero-based index. */
-export const claimOf = (step: string, index: number): string =>
+export const claimAddress = (step: string, index: number): string =>
   `${step}#${index}`;
 
 export function useProgress(): Progress {

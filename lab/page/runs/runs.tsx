@@ -7,11 +7,11 @@ import { render } from "preact";
 import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
 import { counted } from "../../../checkers/findings/words.ts";
 import { type ListedRun, type Listing } from "../../../viewer/run/listing.ts";
-import { changesOf } from "../../../viewer/ui/changes.ts";
-import { Said } from "../../../viewer/report/sentence.tsx";
-import { whatHolds } from "../../../viewer/report/summary.ts";
-import { kindOf, type Search, shown } from "../../run/runs_filter.ts";
-import { troubleIn } from "../../run/run_summary.ts";
+import { createPoller } from "../../../viewer/ui/changes.ts";
+import { SentenceText } from "../../../viewer/report/sentence.tsx";
+import { headlineWithoutFindings } from "../../../viewer/report/summary.ts";
+import { filterRuns, kindOf, type RunFilter } from "../../run/runs_filter.ts";
+import { describeFaultKinds } from "../../run/run_summary.ts";
 import { Frame } from "../frame.tsx";
 import { Shape } from "./run_shape.tsx";
 
@@ -26,7 +26,7 @@ const token = document.querySelector<HTMLMetaElement>('meta[name="token"]')
 function Runs() {
   const [listing, setListing] = useState<Listing>();
   const [error, setError] = useState("");
-  const [search, setSearch] = useState<Search>({
+  const [search, setSearch] = useState<RunFilter>({
     text: "",
     kind: "all",
     workload: "all",
@@ -37,7 +37,7 @@ function Runs() {
   const reload = useCallback(() => setReloadCount((count) => count + 1), []);
 
   useEffect(() => {
-    const changed = changesOf<Listing>("/runs");
+    const changed = createPoller<Listing>("/runs");
     let timer: ReturnType<typeof setTimeout> | undefined;
     let isUnmounted = false;
     const poll = async () => {
@@ -88,7 +88,7 @@ function Runs() {
   };
 
   const runs = useMemo(() => listing?.runs ?? [], [listing]);
-  const found = useMemo(() => shown(runs, search), [runs, search]);
+  const found = useMemo(() => filterRuns(runs, search), [runs, search]);
   if (listing === undefined) {
     return <p class="loading">{error || "Loading runs …"}</p>;
   }
@@ -199,7 +199,7 @@ function Row({ run, isDoomed, doom, remove }: {
   const { id, workload, nodes, date, program, faults = [], seed, state } = run;
   const address = id.split("/").map(encodeURIComponent).join("/");
   const outcome = <Outcome run={run} />;
-  const faultSummary = troubleIn(faults);
+  const faultSummary = describeFaultKinds(faults);
   const details = [
     program ?? workload,
     // A run that consists only of a history has no nodes.
@@ -265,8 +265,10 @@ function Row({ run, isDoomed, doom, remove }: {
 function Outcome({ run }: { readonly run: ListedRun }) {
   const { state, valid, headline, told } = run;
   if (state === "unread") return "…";
-  if (valid === true) return whatHolds(run);
-  return headline ? <Said text={headline} /> : told ?? "The verdict is unknown";
+  if (valid === true) return headlineWithoutFindings(run);
+  return headline
+    ? <SentenceText text={headline} />
+    : told ?? "The verdict is unknown";
 }
 
 const page = document.getElementById("page");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import {
   checkCounter,
-  isCounterLanding,
+  mayHavePendingAdds,
 } from "../../../checkers/counters/counter.ts";
 import { type Op } from "../../../checkers/history.ts";
 import { history, op } from "../../support/history.ts";
@@ -84,7 +84,7 @@ Deno.test("counter: an indeterminate add excuses only the first round of final r
   const check = (type: Op["type"], ...reads: ReturnType<typeof op>[]) => {
     const events = history(...op(0, "add", 5, 5, type), ...reads.flat());
     const { valid } = checkCounter(events, { checkConvergence: true });
-    return [isCounterLanding(events), valid];
+    return [mayHavePendingAdds(events), valid];
   };
   assert.deepEqual(check("info", read(0), read(5)), [true, true]);
   const late = [read(0), read(5), again(5)];

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { anomalyName } from "../../../checkers/findings/anomaly_names.ts";
 import { meanings } from "../../../checkers/kafka/words.ts";
-import { disorders } from "../../../checkers/txn/single_objects.ts";
-import { invisible } from "../../../checkers/txn/visibility.ts";
+import { singleObjectAnomalies } from "../../../checkers/txn/single_objects.ts";
+import { visibilityAnomalies } from "../../../checkers/txn/visibility.ts";
 import { inferredAnomalies } from "../../../checkers/txn/register/weak_models.ts";
 
 const checkers = new URL("../../../checkers/", import.meta.url);
@@ -47,7 +47,11 @@ Deno.test("names: every type of anomaly has a name and a definition", () => {
   const orders = ["", "-process", "-realtime", "-key-realtime"];
   const types = new Set([
     ...namedIn(checkers),
-    ...Object.keys({ ...meanings, ...disorders, ...invisible }),
+    ...Object.keys({
+      ...meanings,
+      ...singleObjectAnomalies,
+      ...visibilityAnomalies,
+    }),
     ...inferredAnomalies,
     ...cycles.flatMap((type) => orders.map((order) => type + order)),
   ]);

@@ -5,7 +5,7 @@ import {
   type CheckResult,
   combine,
   type Evidence,
-  written,
+  toStoredResult,
 } from "../../../checkers/result.ts";
 import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
 import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
@@ -161,7 +161,8 @@ for (const [name, result] of Object.entries(invalidResults)) {
     const { evidence, ...without } = result;
     assert.ok(evidence);
     assert.equal(result.valid, false);
-    const edn = (value: CheckResult) => toEdn(written(value), value.forms);
+    const edn = (value: CheckResult) =>
+      toEdn(toStoredResult(value), value.forms);
     assert.equal(edn(result), edn(without));
     assert.doesNotMatch(edn(result), /evidence|:why "Op/);
     assert.equal(

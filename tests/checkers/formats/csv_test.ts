@@ -4,7 +4,11 @@
  */
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { readText, refusalAt, told } from "../../support/histories.ts";
+import {
+  readText,
+  refusalAt,
+  summarizeEvents,
+} from "../../support/histories.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
@@ -26,7 +30,7 @@ const events = [
 Deno.test("csv: delimiters, line endings and titles do not affect the history", async (t) => {
   const clean = await readText(table);
   assert.equal(clean.format, "csv");
-  assert.deepEqual(told(clean.history), events);
+  assert.deepEqual(summarizeEvents(clean.history), events);
   const saved = [
     table.replaceAll(/,(?! )(?!1\])/g, ";"),
     table.replaceAll(/,(?! )(?!1\])/g, "\t"),
@@ -54,12 +58,12 @@ Deno.test("csv: columns may be in any order, and default to the standard order w
     "time;f;key;type;value;process;note\n1;write;x;invoke;a b;n1;\n" +
       "2;write;x;ok;TRUE;n1;what, ever\n",
   );
-  assert.deepEqual(told(other.history), [
+  assert.deepEqual(summarizeEvents(other.history), [
     '0 invoke write "a b"',
     "0 ok write true",
   ]);
   const unnamed = await readText(table.slice(table.indexOf("\n") + 1));
-  assert.deepEqual(told(unnamed.history), events);
+  assert.deepEqual(summarizeEvents(unnamed.history), events);
   wording.assert(t, unnamed.notes[0]);
 });
 
@@ -67,7 +71,7 @@ Deno.test("csv: a row may be a whole operation", async () => {
   const { history } = await readText(
     "client,f,value,start,end\n0,write,1,10,20\n1,read,1,15,40\n",
   );
-  assert.deepEqual(told(history), [
+  assert.deepEqual(summarizeEvents(history), [
     "0 invoke write 1",
     "1 invoke read null",
     "0 ok write 1",
@@ -91,7 +95,7 @@ Deno.test("csv: values may be Python literals", async () => {
   for (const [python, json] of Object.entries(values)) {
     const row = `0;invoke;x;"${python.replaceAll('"', '""')}"\n`;
     const { history } = await readText(`process;type;f;value\n${row}`);
-    assert.deepEqual(told(history), [`0 invoke x ${json}`]);
+    assert.deepEqual(summarizeEvents(history), [`0 invoke x ${json}`]);
   }
 });
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { formats } from "../../../checkers/formats/read.ts";
 import { pairs } from "../../../checkers/history.ts";
-import { faultOf, readText } from "../../support/histories.ts";
+import { readErrorOf, readText } from "../../support/histories.ts";
 import { HistoryError } from "../../../checkers/mod.ts";
 import { loadWording } from "../../support/wording.ts";
 
@@ -42,8 +42,8 @@ Deno.test("histories: a damaged file yields a well-formed history or a HistoryEr
       damaged,
       fc.integer({ min: 1, max: 99 }),
       async (file, chunkSize) => {
-        // `faultOf` rethrows any error other than a HistoryError.
-        if (await faultOf(file) !== "none") return;
+        // `readErrorOf` rethrows any error other than a HistoryError.
+        if (await readErrorOf(file) !== "none") return;
         const { history } = await readText(file, chunkSize);
         assert.ok(history.length > 0);
         pairs(history); // Throws if a completion has no invocation.

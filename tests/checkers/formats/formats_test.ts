@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
 import { formats, HistoryError, readHistory } from "../../../checkers/mod.ts";
-import { readText, refusalAt, told } from "../../support/histories.ts";
+import {
+  readText,
+  refusalAt,
+  summarizeEvents,
+} from "../../support/histories.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";
 
@@ -85,7 +89,7 @@ Deno.test("json: line breaks within an array do not affect the history", async (
   const { history } = await readText(spread);
   const inOneLine = spread.replaceAll("\n", " ");
   assert.deepEqual((await readText(inOneLine, 5)).history, history);
-  assert.deepEqual(told(history), [
+  assert.deepEqual(summarizeEvents(history), [
     '0 invoke add "]}\\""',
     '0 ok add "]}\\""',
     "1 invoke read null",
@@ -115,7 +119,7 @@ Deno.test("kv: the key is moved into the value", async () => {
       '{:process 0, :type :ok, :f :get, :key "a", :value ""}\n',
   );
   assert.equal(model, "kv");
-  assert.deepEqual(told(history), [
+  assert.deepEqual(summarizeEvents(history), [
     '0 invoke get ["a",null]',
     '0 ok get ["a",""]',
   ]);
@@ -145,7 +149,7 @@ Deno.test("jepsen-log: events are found among other lines in every log layout of
     const text = between + events.map(layout).join(`\n${between}`) + "\n";
     const { history, format } = await readText(text);
     assert.equal(format, "jepsen-log");
-    assert.deepEqual(told(history), [
+    assert.deepEqual(summarizeEvents(history), [
       "0 invoke cas [1,2]",
       "1 invoke read null",
       "nemesis info start null",
@@ -183,7 +187,7 @@ Deno.test("transaction-lines: steps are grouped by transaction, and sessions bec
   assert.equal(model, "rw-register");
   assert.equal(hasRealTime, false);
   assert.equal(notes.length, 2);
-  assert.deepEqual(told(history), [
+  assert.deepEqual(summarizeEvents(history), [
     '5 invoke txn [["w",1,7],["r",2,null]]',
     '5 ok txn [["w",1,7],["r",2,null]]',
     '6 invoke txn [["r",1,null],["w",2,8]]',
@@ -211,7 +215,7 @@ Deno.test("dbcop: sessions are processes, and their transactions have no times",
   const { history, hasRealTime, model } = await readText(dbcop);
   assert.equal(model, "rw-register");
   assert.equal(hasRealTime, false);
-  assert.deepEqual(told(history), [
+  assert.deepEqual(summarizeEvents(history), [
     '0 invoke txn [["w",1,5]]',
     '0 ok txn [["w",1,5]]',
     '1 invoke txn [["r",1,null]]',
@@ -223,7 +227,7 @@ Deno.test("dbcop: an uncommitted transaction is indeterminate, and a failed step
   const bytes = dbcop.slice();
   bytes[bytes.length - 1] = 0;
   bytes[bytes.length - 2] = 0;
-  assert.deepEqual(told((await readText(bytes)).history).slice(2), [
+  assert.deepEqual(summarizeEvents((await readText(bytes)).history).slice(2), [
     "1 invoke txn []",
     "1 info txn []",
   ]);
@@ -270,7 +274,7 @@ Deno.test("dbcop-json: sessions become processes, with events as arrays or as ob
           JSON.stringify(file, null, space),
         );
         assert.deepEqual([format, hasRealTime], ["dbcop-json", false]);
-        assert.deepEqual(told(history), [
+        assert.deepEqual(summarizeEvents(history), [
           '0 invoke txn [["w",1,5]]',
           '0 ok txn [["w",1,5]]',
           '2 invoke txn [["r",1,null]]',

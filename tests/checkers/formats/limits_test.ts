@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { abridge } from "../../../checkers/findings/abridge.ts";
 import { refuseDeepRecords } from "../../../checkers/formats/nesting.ts";
-import { faultOf, readText } from "../../support/histories.ts";
+import { readErrorOf, readText } from "../../support/histories.ts";
 import { HistoryError } from "../../../checkers/mod.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";
@@ -13,7 +13,7 @@ const DEPTH = 20_000;
 const MAX_DEPTH = 500;
 
 async function assertTooDeep(file: string): Promise<void> {
-  assertMentions(await faultOf(file), MAX_DEPTH);
+  assertMentions(await readErrorOf(file), MAX_DEPTH);
 }
 
 function nested(opening: string, closing = "", depth = DEPTH): string {
@@ -52,7 +52,10 @@ Deno.test("limits: EDN map keys cannot grow exponentially", async (t) => {
     readText(ednWith(nested("{", " 1}", 40))),
     HistoryError,
   );
-  assert.equal(await faultOf(ednWith("{[99999999999999999999] 1}")), "none");
+  assert.equal(
+    await readErrorOf(ednWith("{[99999999999999999999] 1}")),
+    "none",
+  );
 });
 
 Deno.test("limits: deep JSON beside the records is refused", async (t) => {

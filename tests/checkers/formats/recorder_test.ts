@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { checkSetFull } from "../../../checkers/sets/set_full.ts";
 import { formats } from "../../../checkers/formats/read.ts";
 import { type Op } from "../../../checkers/history.ts";
-import { Desk } from "../../support/check_command.ts";
+import { CheckFolder } from "../../support/check_command.ts";
 import { codeOf, outputOf } from "../../support/page_code.ts";
 import {
-  faultOf,
   jsonLines,
+  readErrorOf,
   readText,
   refusalAt,
 } from "../../support/histories.ts";
@@ -30,7 +30,7 @@ Deno.test("docs: every format is listed with its example", () => {
 });
 
 Deno.test("docs: the first example history gives the documented output", async () => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   const name = "history.jsonl";
   desk.write(name, codeOf("docs/histories.md", name));
   const { code, out, err } = await desk.check(name, "--model", "register");
@@ -165,7 +165,7 @@ Deno.test("docs: the schema accepts the same events as the reader", async () => 
   ];
   for (const record of valid) {
     assert.equal(conforms(schema, record), true, JSON.stringify(record));
-    assert.equal(await faultOf(jsonLines([record])), "none");
+    assert.equal(await readErrorOf(jsonLines([record])), "none");
   }
   for (const record of invalid) {
     assert.equal(conforms(schema, record), false, JSON.stringify(record));

@@ -6,8 +6,8 @@ import fc from "fast-check";
 import { formats, readRecords } from "../../../checkers/formats/read.ts";
 import { check } from "../../../checkers/mod.ts";
 import {
-  faultOf,
   jsonLines,
+  readErrorOf,
   readText,
   refusalAt,
 } from "../../support/histories.ts";
@@ -148,12 +148,12 @@ Deno.test("json: an error for excessive nesting gives its line", async (t) => {
       const text of [`\n${value}`, `[\n${value}]`, `[${event},\n${value}]`]
     ) await wording.rejects(t, readText(text), refusalAt(2));
   }
-  assert.equal(await faultOf(nested(499)), "none");
+  assert.equal(await readErrorOf(nested(499)), "none");
   const flat = {
     ...events[0],
     value: Array.from({ length: 999 }, () => ["["]),
   };
-  assert.equal(await faultOf(jsonLines([flat])), "none");
+  assert.equal(await readErrorOf(jsonLines([flat])), "none");
 });
 
 Deno.test("jepsen-log: line prefixes are ignored, and unreadable events are reported", async (t) => {
@@ -234,7 +234,9 @@ Deno.test("histories: a field with two different values is refused", async (t) =
   for (const file of files(2)) {
     await wording.rejects(t, readText(file), HistoryError);
   }
-  for (const file of files(1)) assert.equal(await faultOf(file), "none", file);
+  for (const file of files(1)) {
+    assert.equal(await readErrorOf(file), "none", file);
+  }
 });
 
 Deno.test("csv: keys that are spelled differently stay different", async () => {

@@ -12,7 +12,7 @@ import {
   type ReadHistory,
   readHistory,
 } from "../../../checkers/mod.ts";
-import { needsOf } from "../../support/modules.ts";
+import { transitiveImportsOf } from "../../support/modules.ts";
 import { readText } from "../../support/histories.ts";
 import { loadWording } from "../../support/wording.ts";
 
@@ -168,7 +168,7 @@ Deno.test("library: every format has a name, a description and an example", () =
 });
 
 Deno.test("library: the checkers depend on neither the workbench nor APIs specific to Deno or Node.js", () => {
-  const names = [...needsOf("checkers/mod.ts")];
+  const names = [...transitiveImportsOf("checkers/mod.ts")];
   assert.ok(names.includes("checkers/result.ts"));
   const allowed = /^checkers\/|^lib\/(errors|json|shapes)\.ts$|^papaparse$/;
   assert.deepEqual(names.filter((name) => !allowed.test(name)), []);
@@ -179,7 +179,7 @@ Deno.test("library: the checkers depend on neither the workbench nor APIs specif
 });
 
 Deno.test("library: the dependency check detects indirect imports of Node.js modules", () => {
-  const names = needsOf("workbench/cli/commands/check/check.ts");
+  const names = transitiveImportsOf("workbench/cli/commands/check/check.ts");
   assert.ok(names.has("node:path"));
   assert.ok(names.has("node:fs"));
   assert.ok(names.has("@pkgjs/parseargs"));

@@ -3,8 +3,8 @@
  */
 import assert from "node:assert/strict";
 import {
-  faultOf,
   jsonLines,
+  readErrorOf,
   readText,
   refusalAt,
 } from "../../support/histories.ts";
@@ -82,5 +82,5 @@ Deno.test("fields: the type of an event is case-insensitive", async () => {
 
 Deno.test("fields: the error for a missing type suggests a field", async () => {
   const record = { process: 0, f: "read", stage: "invoke" };
-  assert.match(await faultOf(jsonLines([record])), /--map type=stage/);
+  assert.match(await readErrorOf(jsonLines([record])), /--map type=stage/);
 });

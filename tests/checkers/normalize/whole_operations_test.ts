@@ -5,14 +5,14 @@ import {
   jsonLines,
   readText,
   refusalAt,
-  told,
+  summarizeEvents,
 } from "../../support/histories.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
 const eventsOf = async (records: readonly unknown[]) =>
-  told((await readText(jsonLines(records))).history);
+  summarizeEvents((await readText(jsonLines(records))).history);
 
 Deno.test("intervals: each record becomes two events in time order, whatever its field names", async () => {
   const input = (op: string, value: unknown) => ({ op, value });

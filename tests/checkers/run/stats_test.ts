@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { checkStats } from "../../../checkers/run/stats.ts";
-import { written } from "../../../checkers/result.ts";
+import { toStoredResult } from "../../../checkers/result.ts";
 import { stringifyJson } from "../../../checkers/util/json.ts";
 import { toEdn } from "../../../workbench/store/edn.ts";
 import { history, op } from "../../support/history.ts";
@@ -41,6 +41,6 @@ Deno.test("stats: functions may have the names of Object.prototype properties", 
   assert.equal(result.valid, true);
   const counts = { count: 1, okCount: 1, failCount: 0, infoCount: 0 };
   const byF = Object.fromEntries(names.map((f) => [f, counts]));
-  assert.deepEqual(JSON.parse(stringifyJson(written(result).byF)), byF);
-  assert.match(toEdn(written(result)), /"__proto__" \{:count 1/);
+  assert.deepEqual(JSON.parse(stringifyJson(toStoredResult(result).byF)), byF);
+  assert.match(toEdn(toStoredResult(result)), /"__proto__" \{:count 1/);
 });

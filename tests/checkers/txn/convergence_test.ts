@@ -3,7 +3,7 @@ import { type Node, type RegisterOp } from "../../../lib/maelstrom.ts";
 import txn from "../../../txn.ts";
 import {
   checkConvergence,
-  isLanding,
+  needsSecondRound,
 } from "../../../checkers/txn/register/convergence.ts";
 import { type History, type Op } from "../../../checkers/history.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
@@ -118,7 +118,7 @@ Deno.test("convergence: an indeterminate write may take effect between two final
         ["ok", read(before), final],
         ["ok", read(after), final],
       ] as const;
-      assert.equal(isLanding(ended(...first)), true);
+      assert.equal(needsSecondRound(ended(...first)), true);
       const check = (...more: readonly Ended[]) =>
         checkConvergence(ended(...first, ...more)).valid;
       assert.equal(check(), true);
@@ -134,7 +134,7 @@ Deno.test("convergence: an indeterminate write may take effect between two final
       ["ok", read(before), final],
       ["ok", read(after), final],
     );
-    assert.equal(isLanding(known), false);
+    assert.equal(needsSecondRound(known), false);
     assert.equal(checkConvergence(known).valid, false);
   }
 });

@@ -12,11 +12,11 @@ import { minimalCore } from "../../../checkers/txn/solver/core.ts";
 import { decide } from "../../../checkers/txn/solver/decide.ts";
 import {
   type Edge,
+  IndexedProblem,
   isWitness,
   type Level,
   type Pair,
   type Problem,
-  Situation,
 } from "../../../checkers/txn/solver/problem.ts";
 import { type Proof, prove } from "../../../checkers/txn/solver/prove.ts";
 import { Sat } from "../../../checkers/txn/solver/sat.ts";
@@ -127,7 +127,7 @@ function randomProblem(seed: string): Problem {
 
 /** Decides a problem by trying every order of moments. */
 function isPossible(problem: Problem, level: Level): boolean {
-  const situation = new Situation(problem, level);
+  const situation = new IndexedProblem(problem, level);
   const search = (order: readonly number[]): boolean => {
     if (order.length === situation.moments) {
       return isWitness(situation, Int32Array.from(order));
@@ -252,14 +252,14 @@ Deno.test("solver: a search that exceeds its budget reports the model as undecid
         );
       }),
   );
-  const { holding, undecided } = decideOrder(
+  const { satisfied, undecided } = decideOrder(
     txns,
     registers,
     prohibitedBy({ consistencyModels: ["serializable"] }),
     undefined,
     1,
   );
-  assert.deepEqual(holding, []);
+  assert.deepEqual(satisfied, []);
   assert.equal(undecided.length, 1);
   wording.assert(t, undecided[0]);
 });

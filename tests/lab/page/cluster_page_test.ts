@@ -1,7 +1,7 @@
 /** Browser tests of the cluster panel. */
 import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
-import { paleWords } from "../../support/browser/contrast.ts";
+import { findLowContrastText } from "../../support/browser/contrast.ts";
 import {
   injected,
   openSettings,
@@ -125,7 +125,7 @@ testRun(
               .map((element) => element.textContent)
           );
         assert.deepEqual(clipped, []);
-        assert.deepEqual(await paleWords(page), []);
+        assert.deepEqual(await findLowContrastText(page), []);
         await page.getByText("./run.sh workbench simulate").waitFor();
       },
     );

@@ -1,7 +1,7 @@
 /** Follows a learner through a lesson in the browser. */
 import assert from "node:assert/strict";
 import { lessons } from "../../../lessons/lessons.ts";
-import { paleWords } from "../../support/browser/contrast.ts";
+import { findLowContrastText } from "../../support/browser/contrast.ts";
 import {
   seeFinding,
   seeLost,
@@ -91,7 +91,7 @@ testRun(
         await page.getByRole("definition").innerText(),
         /^partition: \w/,
       );
-      assert.deepEqual(await paleWords(page), []);
+      assert.deepEqual(await findLowContrastText(page), []);
       await page.keyboard.press("Escape");
     });
 

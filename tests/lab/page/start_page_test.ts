@@ -1,9 +1,9 @@
 /** Browser test of the start screen. */
 import assert from "node:assert/strict";
-import { paleWords } from "../../support/browser/contrast.ts";
+import { findLowContrastText } from "../../support/browser/contrast.ts";
 import { show, testPage } from "../../support/browser/pages.ts";
 import { Site } from "../../support/browser/site.ts";
-import { type LiveWords } from "../../../lab/run/live_caption.ts";
+import { type LiveCaption } from "../../../lab/run/live_caption.ts";
 import { lessons } from "../../../lessons/lessons.ts";
 import { seeFinding } from "../../support/browser/lab.ts";
 
@@ -12,8 +12,8 @@ testPage(
   async (t) => {
     await using site = new Site();
     await using shown = await show(site.address(""));
-    const { page, complaints } = shown;
-    const seeState = (state: LiveWords["state"]) =>
+    const { page, problems } = shown;
+    const seeState = (state: LiveCaption["state"]) =>
       page.locator(`h1[data-state=${state}]`).waitFor();
     const node = (label: string) =>
       page.getByRole("button", { name: label, exact: true });
@@ -39,7 +39,7 @@ testPage(
         await page.emulateMedia({ reducedMotion: "reduce" });
         for (const colorScheme of ["dark", "light"] as const) {
           await page.emulateMedia({ colorScheme });
-          assert.deepEqual(await paleWords(page), [], colorScheme);
+          assert.deepEqual(await findLowContrastText(page), [], colorScheme);
           const [icon, ground] = await page.evaluate<string[]>(`[
           getComputedStyle(document.querySelector(".play path")).fill,
           getComputedStyle(document.querySelector(".play")).backgroundColor,
@@ -95,6 +95,6 @@ testPage(
       await page.getByRole("article", { name: lessons[0].steps[0].title })
         .waitFor();
     });
-    assert.deepEqual(complaints, []);
+    assert.deepEqual(problems, []);
   },
 );

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { addressOf, planOf } from "../../../lab/run/plan.ts";
-import { labOf } from "../../../lab/server/server.ts";
+import { createLabHandler } from "../../../lab/server/server.ts";
 import { show, testPage } from "../../support/browser/pages.ts";
 import { seeVerdict } from "../../support/browser/lab.ts";
 
@@ -26,7 +26,7 @@ testPage(
     const store = Deno.makeTempDirSync();
     const server: Deno.HttpServer<Deno.NetAddr> = Deno.serve(
       { hostname: "127.0.0.1", port: 0, onListen: () => {} },
-      (request) => labOf(store, server.addr.port)(request),
+      (request) => createLabHandler(store, server.addr.port)(request),
     );
     try {
       // The program throws if it is run on the server, where Deno is defined.
@@ -96,7 +96,7 @@ testPage(
         const { pathname, search } = new URL(request.url);
         if (search !== "") requests.push(`${request.method} ${pathname}`);
         if (requests.includes("GET /playground/programs")) reached.resolve();
-        return labOf(store, server.addr.port)(request);
+        return createLabHandler(store, server.addr.port)(request);
       },
     );
     const lab = `http://127.0.0.1:${server.addr.port}/playground/`;

@@ -1,14 +1,17 @@
 /** Tests of searching many seeds and shrinking a failing run. */
 import assert from "node:assert/strict";
-import { Hunter, type Runs } from "../../../lab/run/failure_search.ts";
+import {
+  Hunter,
+  type SeedRunnerPool,
+} from "../../../lab/run/failure_search.ts";
 import { planFor, planOf, runOf, withStep } from "../../../lab/run/plan.ts";
 import { type ProgramSource } from "../../../lab/run/protocol.ts";
 import { kindsOf } from "../../../lab/run/search.ts";
-import { changeOf, sizeInWords } from "../../../lab/run/shrinking.ts";
+import { describeShrinkStep, formatSize } from "../../../lab/run/shrinking.ts";
 import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
 import { inOrder } from "../../../workbench/search/seeds.ts";
 import {
-  brokenOff,
+  abortedVerdict,
   type SeedJob,
   type Verdict,
 } from "../../../workbench/search/verdict.ts";
@@ -23,14 +26,14 @@ const plan = planOf(
 const source: ProgramSource = { main: "broadcast.ts", files: {} };
 
 const valid: Verdict = {
-  ...brokenOff(""),
+  ...abortedVerdict(""),
   valid: true,
   kinds: [],
   explanation: [],
   messages: 1,
 };
 const invalid = (...kinds: string[]): Verdict => ({
-  ...brokenOff("so"),
+  ...abortedVerdict("so"),
   kinds,
 });
 const unknown: Verdict = { ...valid, valid: "unknown", kinds: ["empty"] };
@@ -41,7 +44,7 @@ const numberOf = ({ seed }: SimulatedRun) => Number(seed.split("/").at(-1));
  * A pool whose runs finish immediately if it has a `judge`, or else when the
  * test resolves them.
  */
-class FakePool implements Runs {
+class FakePool implements SeedRunnerPool {
   readonly size = 3;
   readonly jobs: SeedJob[] = [];
   /** The resolvers of the unfinished runs, by seed number. */
@@ -168,7 +171,7 @@ Deno.test("hunt: a stopped search keeps its results and reports no error", async
   await hunt;
   const { search } = hunter;
   assert.ok(search?.isOver && fake.isClosed);
-  assert.deepEqual([search.done, search.trouble], [1, ""]);
+  assert.deepEqual([search.done, search.error], [1, ""]);
   assert.deepEqual([...search.running], []);
 });
 
@@ -199,7 +202,7 @@ Deno.test("hunt: a program that cannot run ends the search with an error", async
   );
   await hunter.hunt(source, options);
   const { search } = hunter;
-  assert.equal(search?.trouble, "broadcast.ts, line 3: no");
+  assert.equal(search?.error, "broadcast.ts, line 3: no");
   assert.ok(search?.isOver);
 });
 
@@ -212,7 +215,7 @@ Deno.test("hunt: recognizes its own runs and no others", async () => {
   const opened = planFor(withKill, search.seedOf(16));
   assert.deepEqual(opened.steps, withKill.steps);
   assert.equal(opened.run.seed, "s/17");
-  assert.equal(search.placeOf(runOf(opened)), 16);
+  assert.equal(search.indexOf(runOf(opened)), 16);
   const others: readonly Partial<SimulatedRun>[] = [
     { seed: "s/21" },
     { seed: "s/0" },
@@ -224,7 +227,7 @@ Deno.test("hunt: recognizes its own runs and no others", async () => {
   ];
   for (const other of others) {
     const run = { ...runOf(opened), ...other };
-    assert.equal(search.placeOf(run), undefined, JSON.stringify(other));
+    assert.equal(search.indexOf(run), undefined, JSON.stringify(other));
   }
 });
 
@@ -247,7 +250,7 @@ Deno.test("hunt: shrinking reports each step and the hash of the smallest run", 
   const smallest = await hunter.shrink(source, run);
   assert.ok(smallest);
   assert.deepEqual(smallest.run.keepOps, [1]);
-  assert.equal(sizeInWords(smallest), "1 node, 0.25 s, 1 request, 0 faults");
+  assert.equal(formatSize(smallest), "1 node, 0.25 s, 1 request, 0 faults");
   const { shrinking } = hunter;
   assert.ok(shrinking?.isOver && fake.isClosed);
   assert.equal(shrinking.hash, "0123456789abcdef");
@@ -257,7 +260,7 @@ Deno.test("hunt: shrinking reports each step and the hash of the smallest run", 
     "each step was reported",
   );
   const changes = shrinking.found.slice(1).map(({ run }, i) =>
-    changeOf(shrinking.found[i].run, run)
+    describeShrinkStep(shrinking.found[i].run, run)
   );
   wording.assert(t, changes.slice(0, 2).join("\n"));
   assert.ok(changes.every((change) => change !== ""), changes.join());
@@ -266,7 +269,7 @@ Deno.test("hunt: shrinking reports each step and the hash of the smallest run", 
 Deno.test("hunt: shrinking a run that now passes reports that there is nothing to shrink", async (t) => {
   const hunter = new Hunter(() => new FakePool(() => valid), () => 0);
   assert.equal(await hunter.shrink(source, plan.run), undefined);
-  wording.assert(t, hunter.shrinking?.trouble);
+  wording.assert(t, hunter.shrinking?.error);
 });
 
 Deno.test("hunt: stopping the shrinker keeps its progress and returns no run", async () => {
@@ -282,5 +285,5 @@ Deno.test("hunt: stopping the shrinker keeps its progress and returns no run", a
   const { shrinking } = hunter;
   assert.ok(shrinking?.isOver && fake.isClosed);
   assert.equal(shrinking.found.length, 3);
-  assert.equal(shrinking.trouble, undefined);
+  assert.equal(shrinking.error, undefined);
 });

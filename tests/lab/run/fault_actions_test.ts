@@ -12,7 +12,10 @@ Deno.test("fault actions: a link's menu includes the message in flight on that l
   const menu = (time: number) =>
     menuOf(run, time, { kind: "link", link: ["n0", "n1"] });
   const [, drop] = menu(110);
-  assert.deepEqual(drop.deed, { do: "drop", message: 5 });
-  assert.deepEqual(menu(300).map(({ deed }) => deed.do), ["cut"]);
-  wording.assert(t, [drop, ...menu(300)].map(({ says }) => says).join("\n"));
+  assert.deepEqual(drop.action, { do: "drop", message: 5 });
+  assert.deepEqual(menu(300).map(({ action }) => action.do), ["cut"]);
+  wording.assert(
+    t,
+    [drop, ...menu(300)].map(({ label }) => label).join("\n"),
+  );
 });

@@ -1,18 +1,21 @@
 /** Tests the rendering of lesson pages for the lab. */
 import assert from "node:assert/strict";
 import { lessons } from "../../../lessons/lessons.ts";
-import { momentTold, partedAtTrials } from "../../../lab/run/lesson_text.ts";
 import {
+  firstMentionedTime,
+  splitAtRunList,
+} from "../../../lab/run/lesson_text.ts";
+import {
+  formatCodeBlocks,
   lessonHtml,
-  withCode,
-  withMoments,
+  linkTimes,
 } from "../../../lab/site/lesson_html.ts";
 import { catalog } from "../../../lab/site/lab_page.ts";
 import { glossaryIn, withGlossary } from "../../../lab/site/glossary.ts";
 
 Deno.test("lesson: times outside code link to the most recently mentioned run", () => {
   assert.equal(
-    withMoments(
+    linkTimes(
       '<p>At 1.50 s, <a href="#claim=2">here</a> from 4.31 to 6.48 s, within ' +
         "0.4 s.</p><pre>at 3.28 s</pre>",
     ),
@@ -35,7 +38,7 @@ Deno.test("lesson: the lab's catalog has the program and the page of every step"
 
 Deno.test("lesson: each line of code records its indentation", () => {
   assert.equal(
-    withCode(
+    formatCodeBlocks(
       '<pre><code class="language-ts">a {\n  return b;\n}\n</code></pre>',
     ),
     '<pre class="program"><code><span class="line" style="--in:0">a {</span>' +
@@ -65,7 +68,7 @@ Deno.test("lesson: links to commands select a run or change its settings", () =>
 Deno.test("lesson: the list of runs follows the introduction's code, or else the introduction", () => {
   const program = '<pre class="program"><code>a</code></pre>';
   const assertSplit = (before: string, after: string) =>
-    assert.deepEqual(partedAtTrials(before + after), [before, after]);
+    assert.deepEqual(splitAtRunList(before + after), [before, after]);
   assertSplit(`<pre>{}</pre>${program}`, `<p>c</p><h2>d</h2>${program}`);
   assertSplit("<p>c</p>", `<h2>d</h2>`);
   assertSplit("<p>c</p>", "");
@@ -105,8 +108,8 @@ const pageOf = (path: string): string =>
 Deno.test("lesson: the time of a partition links to the run with that partition", () => {
   for (const step of ["echo/3_ask_another", "unique_ids/4_ask_one"]) {
     const page = pageOf(`lessons/${step}.md`);
-    assert.equal(momentTold(page, 0), undefined, step);
-    assert.equal(Math.round(momentTold(page, 1) ?? NaN), 2875, step);
+    assert.equal(firstMentionedTime(page, 0), undefined, step);
+    assert.equal(Math.round(firstMentionedTime(page, 1) ?? NaN), 2875, step);
   }
 });
 

@@ -1,7 +1,7 @@
 /** Tests of the live cluster on the start screen. */
 import assert from "node:assert/strict";
 import { LiveCluster } from "../../../lab/run/live_cluster.ts";
-import { wordsFor } from "../../../lab/run/live_caption.ts";
+import { liveCaption } from "../../../lab/run/live_caption.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
@@ -28,19 +28,19 @@ Deno.test("live cluster: a restarted node is missing its values until gossip is 
   const [[node, count]] = live.lacking;
   assert.equal(node, "n1");
   assert.ok(count > 5, `${count}`);
-  live.compares = true;
+  live.isGossipOn = true;
   // The node is still catching up while its missing values are in flight.
   const isBack = () =>
     rims(live)[1].filter((slot) => slot === "all").length > 5;
   while (!isBack()) {
-    assert.equal(wordsFor(live, "Click").state, "catching-up");
+    assert.equal(liveCaption(live, "Click").state, "catching-up");
     await live.pass(20);
   }
   await live.pass(6000);
   assert.deepEqual(live.lacking, []);
   assert.equal(live.shape().mood, "good");
-  assert.equal(wordsFor(live, "Click").state, "converged");
-  wording.assert(t, wordsFor(live, "Click").title);
+  assert.equal(liveCaption(live, "Click").state, "converged");
+  wording.assert(t, liveCaption(live, "Click").title);
 });
 
 Deno.test("live cluster: a dropped value stays missing until gossip is turned on", async (t) => {
@@ -53,13 +53,13 @@ Deno.test("live cluster: a dropped value stays missing until gossip is turned on
   }
   const message = live.moment().messages.find(({ from }) => from !== "c0");
   assert.ok(message);
-  live.lose(message.id);
+  live.drop(message.id);
   await live.pass(60_000);
   assert.deepEqual(live.lacking, [[message.to, 1]]);
   assert.equal(lost(), 1);
-  assert.equal(wordsFor(live, "Click").state, "missing");
-  wording.assert(t, wordsFor(live, "Click").title);
-  live.compares = true;
+  assert.equal(liveCaption(live, "Click").state, "missing");
+  wording.assert(t, liveCaption(live, "Click").title);
+  live.isGossipOn = true;
   await live.pass(6000);
   assert.deepEqual(live.lacking, []);
   assert.equal(lost(), 0);
@@ -74,8 +74,8 @@ Deno.test("live cluster: a restarted node still lacks its old values a minute la
   const [[node, count]] = live.lacking;
   assert.equal(node, "n1");
   assert.ok(count > 20, `${count}`);
-  assert.equal(wordsFor(live, "Click").state, "forgotten");
-  wording.assert(t, wordsFor(live, "Click").title);
+  assert.equal(liveCaption(live, "Click").state, "forgotten");
+  wording.assert(t, liveCaption(live, "Click").title);
   const rim = rims(live)[1];
   assert.ok(rim.filter((slot) => slot === "all").length > 5, `${rim}`);
   assert.ok(rim.filter((slot) => slot === "lacks").length > 10, `${rim}`);
@@ -87,8 +87,8 @@ Deno.test("live cluster: values lost in a long partition are described as missed
   await live.pass(60_000);
   live.toggleLink(["n0", "n1"]);
   await live.pass(2000);
-  assert.equal(wordsFor(live, "Click").state, "missing");
-  wording.assert(t, wordsFor(live, "Click").title);
+  assert.equal(liveCaption(live, "Click").state, "missing");
+  wording.assert(t, liveCaption(live, "Click").title);
 });
 
 Deno.test("live cluster: with gossip on, values that every node lost stop counting as missing", async () => {
@@ -98,7 +98,7 @@ Deno.test("live cluster: with gossip on, values that every node lost stop counti
   for (const node of live.nodes) live.toggleNode(node);
   await live.pass(1000);
   assert.equal(live.lacking.length, 5);
-  live.compares = true;
+  live.isGossipOn = true;
   await live.pass(6000);
   assert.deepEqual(live.lacking, []);
 });

@@ -8,7 +8,7 @@ import {
   planIn,
   planOf,
   runOf,
-  turned,
+  withFlags,
   withStep,
 } from "../../../lab/run/plan.ts";
 import { commandFor } from "../../../workbench/run/run_flags.ts";
@@ -90,15 +90,16 @@ Deno.test("plan: an unrelated URL has no plan, and a damaged URL is rejected", a
 });
 
 Deno.test("plan: a lesson's link changes only the flags that it names", () => {
-  const run = turned(plan, new URLSearchParams("latency=200&nemesis=kill")).run;
+  const run =
+    withFlags(plan, new URLSearchParams("latency=200&nemesis=kill")).run;
   assert.deepEqual(
     run,
     { ...plan.run, latency: 200, nemesis: ["kill"] },
   );
-  const back = turned({ ...plan, run }, new URLSearchParams("nemesis=")).run;
+  const back = withFlags({ ...plan, run }, new URLSearchParams("nemesis=")).run;
   assert.deepEqual(back.nemesis, []);
   assert.throws(
-    () => turned(plan, new URLSearchParams("latency=slow")),
+    () => withFlags(plan, new URLSearchParams("latency=slow")),
     UsageError,
   );
 });

@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { dirname, join } from "pathe";
-import { moved } from "../../../lab/run/relocate_imports.ts";
+import { relocateImports } from "../../../lab/run/relocate_imports.ts";
 import { catalog } from "../../../lab/site/lab_page.ts";
 
 /** Returns a module's relative imports as paths from the project root. */
@@ -13,10 +13,10 @@ const importsOf = (text: string, path: string) =>
 
 Deno.test("relocate imports: moving a program to mine/ preserves its imports and changes nothing else", () => {
   for (const [path, text] of Object.entries(catalog().programs)) {
-    const relocated = moved(text, path, "mine/x.ts");
+    const relocated = relocateImports(text, path, "mine/x.ts");
     assert.deepEqual(importsOf(relocated, "mine/x.ts"), importsOf(text, path));
     assert.ok(importsOf(text, path).includes("lib/maelstrom.ts"), path);
-    assert.equal(moved(relocated, "mine/x.ts", path), text);
+    assert.equal(relocateImports(relocated, "mine/x.ts", path), text);
   }
 });
 
@@ -32,7 +32,7 @@ import { type Node } from "@gossip-glomers/maelstrom";
 const from = "./f.ts"; export const g = "./g.ts";
 `;
   assert.equal(
-    moved(text, "lessons/echo/x.ts", "mine/x.ts"),
+    relocateImports(text, "lessons/echo/x.ts", "mine/x.ts"),
     `import "../lessons/echo/a.ts";
 import {
   type A,

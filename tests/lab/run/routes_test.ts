@@ -6,8 +6,8 @@ import {
   firstPlan,
   type Place,
   placeIn,
-  planOfOwn,
-  planToMend,
+  planForEditing,
+  planForStarter,
 } from "../../../lab/run/routes.ts";
 import { programOf } from "../../../lab/run/plan.ts";
 import { lessons } from "../../../lessons/lessons.ts";
@@ -62,7 +62,10 @@ Deno.test("routes: a view keeps the previous plan or starts with a default plan"
 
 Deno.test("routes: each lesson has a starter program", () => {
   for (const lesson of lessons) {
-    assert.equal(programOf(planOfOwn(lesson).run), lesson.own.program);
+    assert.equal(
+      programOf(planForStarter(lesson).run),
+      lesson.exercise.program,
+    );
   }
 });
 
@@ -76,9 +79,9 @@ Deno.test("routes: a lesson's program opens in the editor with a trial that it f
     ...plan,
     lesson: undefined,
   });
-  assert.deepEqual(planToMend(found, works, false), withoutLesson(fails));
+  assert.deepEqual(planForEditing(found, works, false), withoutLesson(fails));
   assert.deepEqual(
-    planToMend(found, alsoFails, true),
+    planForEditing(found, alsoFails, true),
     withoutLesson(alsoFails),
   );
 });

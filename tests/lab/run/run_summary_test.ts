@@ -3,7 +3,7 @@ import { verdictOf } from "../../../viewer/report/summary.ts";
 import assert from "node:assert/strict";
 import {
   headlineOf,
-  troubleMissing,
+  missingFaultsNote,
   troubleOf,
 } from "../../../lab/run/run_summary.ts";
 import { planOf } from "../../../lab/run/plan.ts";
@@ -45,12 +45,12 @@ Deno.test("run summary: notes requested faults that never occurred", (t) => {
     label: "",
   } as const;
   const noteFor = (...occurred: string[]) =>
-    troubleMissing(run, {
+    missingFaultsNote(run, {
       valid: true,
       faults: occurred.map((f) => ({ ...fault, f })),
     });
   wording.assert(t, noteFor());
   wording.assert(t, noteFor("kill"));
   assert.equal(noteFor("kill", "start-partition"), undefined);
-  assert.equal(troubleMissing(run, { valid: false, faults: [] }), undefined);
+  assert.equal(missingFaultsNote(run, { valid: false, faults: [] }), undefined);
 });

@@ -1,9 +1,17 @@
 /** Tests of sweeping a setting over a range of values. */
 import assert from "node:assert/strict";
 import { planOf } from "../../../lab/run/plan.ts";
-import { dials, dialsFor, sweep, valuesIn } from "../../../lab/run/sweep.ts";
+import {
+  sweep,
+  sweepSettings,
+  sweepSettingsFor,
+  valuesIn,
+} from "../../../lab/run/sweep.ts";
 import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
-import { brokenOff, type Verdict } from "../../../workbench/search/verdict.ts";
+import {
+  abortedVerdict,
+  type Verdict,
+} from "../../../workbench/search/verdict.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
@@ -12,10 +20,10 @@ const { run } = planOf(
   "-w broadcast --program broadcast.ts --seed s -- --durable --max-wait 7"
     .split(" "),
 );
-const valid: Verdict = { ...brokenOff(""), valid: true, kinds: [] };
+const valid: Verdict = { ...abortedVerdict(""), valid: true, kinds: [] };
 
 Deno.test("sweep: each setting changes only its own part of the run", (t) => {
-  const [maxWait, latency, rate, nodes, loss] = dials.map((dial) =>
+  const [maxWait, latency, rate, nodes, loss] = sweepSettings.map((dial) =>
     dial.turn(run, 10)
   );
   assert.deepEqual(latency, { ...run, latency: 10 });
@@ -26,16 +34,20 @@ Deno.test("sweep: each setting changes only its own part of the run", (t) => {
     ...run,
     args: ["--durable", "--max-wait", "10"],
   });
-  wording.assert(t, dials.map(({ name }) => name).join("\n"));
-  for (const { values } of dials) assert.ok(valuesIn(values).length > 3);
+  wording.assert(t, sweepSettings.map(({ name }) => name).join("\n"));
+  for (const { values } of sweepSettings) {
+    assert.ok(valuesIn(values).length > 3);
+  }
 });
 
 Deno.test("sweep: a point is the median of its seeds and is invalid if any seed is invalid", async () => {
-  const [, latency] = dials;
+  const [, latency] = sweepSettings;
   const measure = (run: SimulatedRun) => {
     const n = Number(run.seed.at(-1));
     return Promise.resolve({
-      verdict: run.latency === 5 && n === 2 ? brokenOff("it broke") : valid,
+      verdict: run.latency === 5 && n === 2
+        ? abortedVerdict("it broke")
+        : valid,
       measured: { msgsPerOp: n, latency: { median: 10 * n, max: 100 * n } },
     });
   };
@@ -54,6 +66,9 @@ Deno.test("sweep: rejects values that are not non-negative numbers", (t) => {
 });
 
 Deno.test("sweep: an option is offered only if the program supports it", () => {
-  assert.deepEqual(dialsFor('node.option("max-wait")'), dials);
-  assert.deepEqual(dialsFor('node.option("timeout")'), dials.slice(1));
+  assert.deepEqual(sweepSettingsFor('node.option("max-wait")'), sweepSettings);
+  assert.deepEqual(
+    sweepSettingsFor('node.option("timeout")'),
+    sweepSettings.slice(1),
+  );
 });

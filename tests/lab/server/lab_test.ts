@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { linesOf } from "../../../checkers/util/lines.ts";
 import { makePages } from "../../../lab/server/lab.ts";
-import { ours, withStore } from "../../support/stores.ts";
+import { withStore, workbenchRunFiles } from "../../support/stores.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
@@ -27,7 +27,7 @@ async function errorOutput(store: string, ...args: readonly string[]) {
 }
 
 Deno.test("lab: prints its URL, serves requests and stops on Ctrl-C", async (t) => {
-  await withStore(ours(), async (store) => {
+  await withStore(workbenchRunFiles(), async (store) => {
     const child = lab(store, "--port", "0").spawn();
     const lines = linesOf(child.stdout);
     const { value: first = "" } = await lines.next();
@@ -48,9 +48,9 @@ Deno.test("lab: prints its URL, serves requests and stops on Ctrl-C", async (t) 
 });
 
 Deno.test("lab: rejects a missing folder, a single run's folder and invalid arguments", async (t) => {
-  await withStore(ours(), async (store) => {
+  await withStore(workbenchRunFiles(), async (store) => {
     wording.assert(t, await errorOutput(`${store}/x`), [store]);
-    const [[path]] = Object.entries(ours());
+    const [[path]] = Object.entries(workbenchRunFiles());
     const run = `${store}/${path}`.replace(/\/[^/]*$/, "");
     wording.assert(t, await errorOutput(run), [store]);
     wording.assert(t, await errorOutput(store, "--port", "65536"), [store]);

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { Runs } from "../../../lab/server/runs.ts";
-import { holdRun } from "../../../workbench/store/run_folder.ts";
+import { lockRun } from "../../../workbench/store/run_folder.ts";
 import { type ListedRun } from "../../../viewer/run/listing.ts";
-import { kindOf, shown } from "../../../lab/run/runs_filter.ts";
+import { filterRuns, kindOf } from "../../../lab/run/runs_filter.ts";
 import {
+  maelstromRunFiles,
   MAELSTROMS,
-  maelstroms,
-  OURS,
-  ours,
   withStore,
+  WORKBENCH_RUN,
+  workbenchRunFiles,
 } from "../../support/stores.ts";
 import { findingOf } from "../../viewer/diagram/runs.ts";
 import { loadWording } from "../../support/wording.ts";
@@ -28,11 +28,19 @@ async function listed(
 }
 
 Deno.test("runs: lists workbench and Maelstrom runs, newest first", async (t) => {
-  const runs = await listed({ ...ours(), ...maelstroms(), ...ours(NEWER) });
-  assert.deepEqual(runs.map(({ id }) => id), [NEWER, OURS, MAELSTROMS]);
+  const runs = await listed({
+    ...workbenchRunFiles(),
+    ...maelstromRunFiles(),
+    ...workbenchRunFiles(NEWER),
+  });
+  assert.deepEqual(runs.map(({ id }) => id), [
+    NEWER,
+    WORKBENCH_RUN,
+    MAELSTROMS,
+  ]);
   const [, workbenchRun, maelstromRun] = runs;
   assert.deepEqual({ ...workbenchRun }, {
-    id: OURS,
+    id: WORKBENCH_RUN,
     workload: "echo",
     date: "2026-11-25T03:00:00.000Z",
     author: "workbench",
@@ -61,7 +69,7 @@ Deno.test("runs: lists workbench and Maelstrom runs, newest first", async (t) =>
 });
 
 Deno.test("runs: a run of an earlier release shows the first paragraph of its explanation", async (t) => {
-  const [run] = await listed(ours(OURS, {
+  const [run] = await listed(workbenchRunFiles(WORKBENCH_RUN, {
     valid: false,
     explanation: ["set: 3 is lost. It was known at op 4.", "set: 4 is lost."],
   }));
@@ -74,7 +82,11 @@ Deno.test("runs: a run shows the headline of its first finding", async () => {
     findingOf({ headline: [text, { value: 3 }], details: [text] })
   );
   const [run] = await listed(
-    ours(OURS, { valid: false, findings, explanation: ["first", "second"] }),
+    workbenchRunFiles(WORKBENCH_RUN, {
+      valid: false,
+      findings,
+      explanation: ["first", "second"],
+    }),
   );
   assert.deepEqual(run.headline, findings[0].headline);
 });
@@ -85,7 +97,7 @@ Deno.test("runs: a damaged run is listed with the reason", async (t) => {
   const odd = "echo/2026-11-25T030003.000Z-999999999";
   const maelstromRun = "set/20240106T150751.664+0530";
   const runs = await listed({
-    ...ours(),
+    ...workbenchRunFiles(),
     [`${cut}/results.json`]: '{"valid": tr',
     [`${none}/journal.jsonl`]: "",
     [`${odd}/results.json`]: "7",
@@ -103,7 +115,7 @@ Deno.test("runs: a run is in progress while its writer holds the lock", async ()
   await withStore({ [`${id}/journal.jsonl`]: "" }, async (store) => {
     const runs = new Runs(store);
     {
-      using _hold = holdRun(`${store}/${id}`);
+      using _hold = lockRun(`${store}/${id}`);
       assert.equal((await runs.list())[0].state, "under way");
     }
     assert.equal((await runs.list())[0].state, "damaged");
@@ -111,12 +123,15 @@ Deno.test("runs: a run is in progress while its writer holds the lock", async ()
 });
 
 Deno.test("runs: symbolic links and unrelated folders are not listed", async () => {
-  await withStore({ ...ours(), "notes/today/x.txt": "" }, async (store) => {
-    await Deno.symlink(`${store}/${OURS}`, `${store}/latest`);
-    await Deno.symlink(`${store}/${OURS}`, `${store}/echo/again`);
-    const runs = await new Runs(store).list(Infinity);
-    assert.deepEqual(runs.map(({ id }) => id), [OURS]);
-  });
+  await withStore(
+    { ...workbenchRunFiles(), "notes/today/x.txt": "" },
+    async (store) => {
+      await Deno.symlink(`${store}/${WORKBENCH_RUN}`, `${store}/latest`);
+      await Deno.symlink(`${store}/${WORKBENCH_RUN}`, `${store}/echo/again`);
+      const runs = await new Runs(store).list(Infinity);
+      assert.deepEqual(runs.map(({ id }) => id), [WORKBENCH_RUN]);
+    },
+  );
 });
 
 Deno.test("runs: a missing store has no runs", async () => {
@@ -124,12 +139,12 @@ Deno.test("runs: a missing store has no runs", async () => {
 });
 
 Deno.test("runs: a run is cached until its results change", async () => {
-  await withStore(ours(), async (store) => {
+  await withStore(workbenchRunFiles(), async (store) => {
     const runs = new Runs(store);
     const [first] = await runs.list(Infinity);
     assert.equal((await runs.list(0))[0], first);
     await Deno.writeTextFile(
-      `${store}/${OURS}/results.json`,
+      `${store}/${WORKBENCH_RUN}/results.json`,
       JSON.stringify({ valid: false, explanation: ["it is wrong."] }),
     );
     assert.equal((await runs.list(0))[0].state, "unread");
@@ -138,22 +153,31 @@ Deno.test("runs: a run is cached until its results change", async () => {
 });
 
 Deno.test("runs: can be filtered by text, verdict and workload", async () => {
-  const runs = await listed({ ...ours(), ...maelstroms(), ...ours(NEWER) });
+  const runs = await listed({
+    ...workbenchRunFiles(),
+    ...maelstromRunFiles(),
+    ...workbenchRunFiles(NEWER),
+  });
   const all = { text: "", kind: "all", workload: "all" } as const;
-  const ids = (search: Partial<Parameters<typeof shown>[1]>) =>
-    shown(runs, { ...all, ...search }).map(({ id }) => id);
+  const ids = (search: Partial<Parameters<typeof filterRuns>[1]>) =>
+    filterRuns(runs, { ...all, ...search }).map(({ id }) => id);
   assert.equal(ids({}).length, 3);
   assert.deepEqual(ids({ text: "LOST broadcast" }), [MAELSTROMS]);
   assert.deepEqual(ids({ kind: "invalid" }), [MAELSTROMS]);
-  assert.deepEqual(ids({ workload: "echo", text: "abc" }), [NEWER, OURS]);
+  assert.deepEqual(ids({ workload: "echo", text: "abc" }), [
+    NEWER,
+    WORKBENCH_RUN,
+  ]);
   assert.deepEqual(ids({ text: "nothing like it" }), []);
   assert.deepEqual(runs.map(kindOf), ["valid", "valid", "invalid"]);
 });
 
 Deno.test("runs: allowed losses and the message loss rate are listed", async (t) => {
   const [run] = await listed({
-    ...ours(OURS, { workload: { attemptCount: 77, forgivenCount: 68 } }),
-    [`${OURS}/test.json`]: '{"pLoss":0.05}',
+    ...workbenchRunFiles(WORKBENCH_RUN, {
+      workload: { attemptCount: 77, forgivenCount: 68 },
+    }),
+    [`${WORKBENCH_RUN}/test.json`]: '{"pLoss":0.05}',
   });
   assert.deepEqual(run.forgiven, { count: 68, of: 77 });
   assert.equal(run.mishaps?.length, 1);

@@ -34,7 +34,7 @@ export function launch(): Promise<Browser> {
 export interface Opened extends AsyncDisposable {
   readonly page: Page;
   /** Errors, warnings, and requests to other origins. */
-  readonly complaints: readonly string[];
+  readonly problems: readonly string[];
 }
 
 export interface PageSettings {
@@ -98,7 +98,7 @@ export class Tab {
     await page.goto(path instanceof URL ? path.href : `file://${path}`);
     return {
       page,
-      complaints,
+      problems: complaints,
       async [Symbol.asyncDispose]() {
         await script?.dispose();
         await end();

@@ -9,7 +9,8 @@ import { type Page } from "playwright-core";
  * Returns one line for each text with too little contrast against its
  * background. Text in images is not checked.
  */
-export const paleWords = (page: Page): Promise<string[]> => page.evaluate(LOOK);
+export const findLowContrastText = (page: Page): Promise<string[]> =>
+  page.evaluate(LOOK);
 
 /**
  * The script that runs in the page. It requires a ratio of 4.5, or 3 for large

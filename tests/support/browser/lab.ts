@@ -46,7 +46,7 @@ export function testRun(
   testPage(name, async (t) => {
     await using shown = await play(flags, settings);
     await look(shown.page, t);
-    assert.deepEqual(shown.complaints, []);
+    assert.deepEqual(shown.problems, []);
   }, settings);
 }
 

@@ -10,7 +10,7 @@ import { type TestResult } from "../../../workbench/store/test_result.ts";
 import { replay } from "../../../workbench/run/run.ts";
 
 /** A run that is stored in a temporary folder. */
-export interface Kept extends Disposable {
+export interface StoredTestRun extends Disposable {
   readonly folder: string;
   readonly result: TestResult;
   /** Writes the report and returns its path. */
@@ -18,7 +18,10 @@ export interface Kept extends Disposable {
 }
 
 /** Simulates a program and stores the run until the result is disposed. */
-export async function keep(program: Program, flags: string): Promise<Kept> {
+export async function simulateAndStore(
+  program: Program,
+  flags: string,
+): Promise<StoredTestRun> {
   const folder = Deno.makeTempDirSync();
   const options = parseRun([
     "--program",

@@ -15,7 +15,7 @@ import {
 import { hasOrder } from "./intervals.ts";
 
 /** An operation's request, with its result if it succeeded. */
-export interface Asked {
+export interface TestOperation {
   readonly f: string;
   readonly value: unknown;
   readonly result?: unknown;
@@ -31,13 +31,13 @@ export interface Asked {
 export function isLinearizable<S>(
   history: History,
   initial: S,
-  step: (state: S, request: Asked) => S | undefined,
+  step: (state: S, request: TestOperation) => S | undefined,
 ): boolean {
   const intervals = pairs(history)
     .filter(({ complete }) => complete?.type !== "fail")
     .map(({ invoke: { f, value, index }, complete }) => {
       const ok = complete?.type === "ok" ? complete : undefined;
-      const operation: Asked = { f, value, result: ok?.value };
+      const operation: TestOperation = { f, value, result: ok?.value };
       return { operation, begin: index, end: ok?.index };
     });
   return hasOrder({ name: "", init: initial, step }, intervals);
@@ -48,7 +48,7 @@ export function isLinearizable<S>(
  * client.
  */
 export function concurrent(
-  requests: fc.Arbitrary<Asked>,
+  requests: fc.Arbitrary<TestOperation>,
   { maxLength }: { readonly maxLength: number },
 ): fc.Arbitrary<History> {
   const ending = fc.constantFrom<OpType>(

@@ -74,9 +74,9 @@ function solutionTrials(): Trial[] {
 }
 
 function lessonTrials(): Trial[] {
-  return lessons.flatMap(({ steps, own }) => {
+  return lessons.flatMap(({ steps, exercise }) => {
     const workload = workloadOf(steps[0].claims[0].flags);
-    return [...steps, own]
+    return [...steps, exercise]
       .filter(({ program }) => program.startsWith("lessons/"))
       .map(({ program }) => ({
         program,

@@ -33,7 +33,7 @@ const THREADS = navigator.hardwareConcurrency + 1;
  *
  * @param paths paths relative to the project
  */
-export function shared(paths: readonly string[]): string[][] {
+export function groupByThread(paths: readonly string[]): string[][] {
   const all = paths.toSorted();
   const isPage = (path: string) => path.endsWith("_page_test.ts");
   return [
@@ -50,15 +50,17 @@ const chunks = <T>(all: readonly T[], size: number): T[][] =>
  * paths.
  */
 function write(folder: string, isQuick: boolean): string[] {
-  return shared(isQuick ? quickTests() : findTestFiles()).map((paths, i) => {
-    const file = `${folder}/${i}.ts`;
-    const urls = paths.map((path) => new URL(path, root).href);
-    Deno.writeTextFileSync(
-      file,
-      urls.map((url) => `import "${url}";\n`).join(""),
-    );
-    return file;
-  });
+  return groupByThread(isQuick ? quickTests() : findTestFiles()).map(
+    (paths, i) => {
+      const file = `${folder}/${i}.ts`;
+      const urls = paths.map((path) => new URL(path, root).href);
+      Deno.writeTextFileSync(
+        file,
+        urls.map((url) => `import "${url}";\n`).join(""),
+      );
+      return file;
+    },
+  );
 }
 
 async function run(args: readonly string[]): Promise<number> {

@@ -3,7 +3,7 @@
  * teaches.
  */
 import assert from "node:assert/strict";
-import { wordsOf } from "../../../lessons/lesson.ts";
+import { claimArguments } from "../../../lessons/lesson.ts";
 import { lessons } from "../../../lessons/lessons.ts";
 import { diagnosed } from "./diagnosed.ts";
 
@@ -35,7 +35,7 @@ for (const [name, causes] of Object.entries(expected)) {
     const { default: program } = await import(`../../../${step.program}`);
     const found: (string | undefined)[] = [];
     for (const claim of step.claims.filter((claim) => "fails" in claim)) {
-      const flags = wordsOf(step, claim).slice(2); // without the program
+      const flags = claimArguments(step, claim).slice(2); // without the program
       const { cause } = await diagnosed(program, flags.join(" "));
       found.push(cause);
     }

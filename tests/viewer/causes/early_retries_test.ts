@@ -7,8 +7,8 @@ import untilHeard from "../../../lessons/broadcast/2_until_heard.ts";
 import compareAndSet from "../../../lessons/counter/2_compare_and_set.ts";
 import { type Program } from "../../../lib/maelstrom.ts";
 import {
+  describeEarlyRetries,
   findEarlyRetries,
-  tellEarlyRetries,
 } from "../../../viewer/causes/early_retries.ts";
 import { type Messages } from "../../../viewer/run/document.ts";
 import { loadWording } from "../../support/wording.ts";
@@ -28,7 +28,7 @@ Deno.test("early retries: a timeout below the round trip is reported", async (t)
   const retries = findEarlyRetries(messages) ?? assert.fail();
   assert(retries.count > 0.2 * retries.total);
   assert(retries.roundTrip >= 1000);
-  wording.assert(t, tellEarlyRetries(messages, 30) ?? assert.fail());
+  wording.assert(t, describeEarlyRetries(messages, 30) ?? assert.fail());
 });
 
 Deno.test("early retries: retries after a loss and equal reads of a store are not counted", async () => {

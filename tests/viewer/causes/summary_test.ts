@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import {
   bestOf,
+  describeConditions,
   factsOf,
-  termsOf,
+  headlineWithoutFindings,
+  verdictLabel,
   verdictOf,
-  whatHolds,
-  wordsOf,
 } from "../../../viewer/report/summary.ts";
-import { longWords } from "../../../viewer/ring/token_text.ts";
+import { explainAbbreviation } from "../../../viewer/ring/token_text.ts";
 import { type Figure, type RunDocument } from "../../../viewer/run/document.ts";
 import { loadWording } from "../../support/wording.ts";
 import { faultOf, operationOf, runOf } from "../diagram/runs.ts";
@@ -51,20 +51,26 @@ Deno.test("summary: verdicts and conditions", (t) => {
       verdictOf(runOf({})),
       verdictOf(runOf({ valid: "unknown" })),
       verdictOf(forgiven),
-      whatHolds(forgiven),
-      whatHolds(runOf({ workload: "txn-rw-register" })),
-      termsOf(lostValueRun({ settings })),
+      headlineWithoutFindings(forgiven),
+      headlineWithoutFindings(runOf({ workload: "txn-rw-register" })),
+      describeConditions(lostValueRun({ settings })),
     ].join("\n"),
   );
 });
 
 Deno.test("summary: a run that did not pass is credited with no guarantee", () => {
-  assert.equal(whatHolds(runOf({ valid: "unknown" })), wordsOf("unknown"));
+  assert.equal(
+    headlineWithoutFindings(runOf({ valid: "unknown" })),
+    verdictLabel("unknown"),
+  );
 });
 
 Deno.test("summary: a node that exits by itself is not listed as a fault", () => {
   const exit = faultOf({ kind: "kill", f: "kill", why: "exit code 1" });
-  assert.equal(termsOf(runOf({ faults: [exit] })), termsOf(runOf({})));
+  assert.equal(
+    describeConditions(runOf({ faults: [exit] })),
+    describeConditions(runOf({})),
+  );
 });
 
 Deno.test("summary: figures are compared with targets and published results", (t) => {
@@ -113,6 +119,6 @@ Deno.test("summary: there is no propagation time if values were lost", (t) => {
 });
 
 Deno.test("summary: abbreviated tokens are explained", (t) => {
-  assert.equal(longWords([7, 12]), undefined);
-  wording.assert(t, longWords([100000123450802]) ?? assert.fail());
+  assert.equal(explainAbbreviation([7, 12]), undefined);
+  wording.assert(t, explainAbbreviation([100000123450802]) ?? assert.fail());
 });

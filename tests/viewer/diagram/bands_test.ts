@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { deafnessOf, sidesOf } from "../../../viewer/run/sides.ts";
+import { describeOneWayPartition, sidesOf } from "../../../viewer/run/sides.ts";
 import {
   bandsOf,
-  livesOf,
+  incarnationsOf,
   rowsOf,
   sideOf,
 } from "../../../viewer/diagram/bands.ts";
@@ -37,16 +37,18 @@ Deno.test("bands: a one-way partition has no sides and is described by direction
   const oneWay = { n0: ["n1"], n2: ["n1"] };
   assert.equal(sidesOf(oneWay), undefined);
   assert.equal(sidesOf({ n1: ["n0", "n2"] }), undefined);
-  wording.assert(t, deafnessOf(oneWay));
-  wording.assert(t, deafnessOf({ n0: ["n1"], n1: ["n2", "n3"] }));
+  wording.assert(t, describeOneWayPartition(oneWay));
+  wording.assert(t, describeOneWayPartition({ n0: ["n1"], n1: ["n2", "n3"] }));
   const ids = Array.from({ length: 12 }, (_, i) => `n${i}`);
   wording.assert(
     t,
-    deafnessOf(Object.fromEntries(ids.slice(1).map((id) => [id, ["n0"]]))),
+    describeOneWayPartition(
+      Object.fromEntries(ids.slice(1).map((id) => [id, ["n0"]])),
+    ),
   );
   wording.assert(
     t,
-    deafnessOf({ n0: ["n1"], n1: ["n2"], n2: ["n3"], n3: ["n4"] }),
+    describeOneWayPartition({ n0: ["n1"], n1: ["n2"], n2: ["n3"], n3: ["n4"] }),
   );
 });
 
@@ -63,13 +65,13 @@ Deno.test("bands: an incarnation lasts from a start to the next kill", () => {
   const kill = (start: number, end?: number) =>
     faultOf({ kind: "kill", start, end, nodes: ["n0"] });
   const run = runOf({ faults: [kill(100, 200), kill(500, 600)] });
-  assert.deepEqual(livesOf(run, "n0"), [
+  assert.deepEqual(incarnationsOf(run, "n0"), [
     { start: 0, end: 100 },
     { start: 200, end: 500 },
     { start: 600, end: 1000 },
   ]);
-  assert.equal(livesOf(run, "n1").length, 1);
-  assert.deepEqual(livesOf(runOf({ faults: [kill(100)] }), "n0"), [
+  assert.equal(incarnationsOf(run, "n1").length, 1);
+  assert.deepEqual(incarnationsOf(runOf({ faults: [kill(100)] }), "n0"), [
     { start: 0, end: 100 },
   ]);
 });

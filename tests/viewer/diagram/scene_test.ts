@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import {
   type Frame,
   gutterOf,
+  maxScroll,
   projection,
-  scrollRoom,
 } from "../../../viewer/diagram/frame.ts";
-import { fitted, Labels } from "../../../viewer/diagram/labels.ts";
-import { MOST_LANES } from "../../../viewer/diagram/lanes.ts";
+import { Labels, truncateToWidth } from "../../../viewer/diagram/labels.ts";
+import { MAX_LANES } from "../../../viewer/diagram/lanes.ts";
 import { lineOf } from "../../../viewer/diagram/messages/lines.ts";
-import { hit, sceneOf } from "../../../viewer/diagram/scene.ts";
+import { hitTest, sceneOf } from "../../../viewer/diagram/scene.ts";
 import { pinch } from "../../../viewer/diagram/view.ts";
 import { nameOf } from "../../../viewer/diagram/selection_text.ts";
 import { faultOf, messagesOf, operationOf, runOf } from "./runs.ts";
@@ -65,7 +65,7 @@ Deno.test("lines: a message in flight is a stub, and a message to an unknown nod
 });
 
 Deno.test("hits: hit testing finds the operation, message or fault under the pointer", () => {
-  const at = (x: number, y: number) => hit(scene, frame, x, y);
+  const at = (x: number, y: number) => hitTest(scene, frame, x, y);
   assert.deepEqual(at(130, C0), { kind: "operation", at: 0 });
   assert.deepEqual(at(250, (N0 + N1) / 2), { kind: "message", at: 0 });
   assert.deepEqual(at(970, N1), { kind: "fault", at: 0, node: "n1" });
@@ -76,7 +76,7 @@ Deno.test("hits: hit testing finds the operation, message or fault under the poi
 
 Deno.test("hits: a message that a filter hides is not hit", () => {
   const shown = Uint8Array.from([0, 1, 1, 1, 1]);
-  assert.equal(hit(scene, frame, 250, (N0 + N1) / 2, { shown }), undefined);
+  assert.equal(hitTest(scene, frame, 250, (N0 + N1) / 2, { shown }), undefined);
 });
 
 Deno.test("tooltips: messages, operations and faults have one-line descriptions", () => {
@@ -105,14 +105,14 @@ Deno.test("lanes: a client's lane names its node, and in a large cluster clients
   assert.equal(many.lanes.all.length, 200);
   assert.equal(many.lanes.byId.get("c7"), many.lanes.byId.get("n7"));
   const high = { ...frame, height: 600 };
-  assert.ok(scrollRoom(many.lanes, high) > 2000);
-  assert.equal(scrollRoom(scene.lanes, high), 0);
+  assert.ok(maxScroll(many.lanes, high) > 2000);
+  assert.equal(maxScroll(scene.lanes, high), 0);
   const { ys } = projection(many.lanes, high);
   assert.ok(ys[1] - ys[0] >= 13, "names stay apart");
   const seen: number[] = [];
   many.operations.visit({ start: 0, end: 10 }, (_, lane) => seen.push(lane));
   assert.deepEqual(seen, [7]);
-  assert.ok(MOST_LANES < 200);
+  assert.ok(MAX_LANES < 200);
   assert.ok(gutterOf(many.lanes, 390) < 120);
 });
 
@@ -179,13 +179,13 @@ Deno.test("index: a crowded view draws a stable sample but counts every message"
   const { index } = sceneOf(runOf({ messages }));
   assert.ok(index);
   const view = { start: 0, end: 1000 };
-  const all = index.inSight(view, { most: 1500 });
+  const all = index.visibleMessages(view, { most: 1500 });
   assert.ok(all.isCrowded);
   assert.ok(all.lit.length > 100 && all.lit.length < 500);
-  const half = index.inSight({ start: 0, end: 500 }, { most: 1500 });
+  const half = index.visibleMessages({ start: 0, end: 500 }, { most: 1500 });
   const drawn = new Set(half.lit);
   assert.ok(all.lit.every((i) => messages.sent[i] > 500 || drawn.has(i)));
-  const few = index.inSight({ start: 500, end: 510 }, { most: 1500 });
+  const few = index.visibleMessages({ start: 500, end: 510 }, { most: 1500 });
   assert.equal(few.isCrowded, false);
   assert.ok(few.lit.every((i) => messages.ended[i] >= 500));
   const sums = index.density(view, 100);
@@ -202,8 +202,9 @@ Deno.test("index: a message sent long before the view is found if it arrives wit
       ended: i === 3 ? 900 : i,
     })),
   }));
-  const { lit } = index?.inSight({ start: 899, end: 901 }, { most: 9999 }) ??
-    {};
+  const { lit } =
+    index?.visibleMessages({ start: 899, end: 901 }, { most: 9999 }) ??
+      {};
   assert.ok(lit?.includes(3));
 });
 
@@ -218,9 +219,9 @@ Deno.test("labels: each label takes the first position that overlaps no other la
 
 Deno.test("labels: text is truncated to fit or omitted", () => {
   const widthOf = (text: string) => text.length * 10;
-  assert.equal(fitted("abcdef", 60, widthOf), "abcdef");
-  assert.equal(fitted("abcdef", 45, widthOf), "abc…");
-  assert.equal(fitted("abcdef", 12, widthOf), undefined);
+  assert.equal(truncateToWidth("abcdef", 60, widthOf), "abcdef");
+  assert.equal(truncateToWidth("abcdef", 45, widthOf), "abc…");
+  assert.equal(truncateToWidth("abcdef", 12, widthOf), undefined);
 });
 
 Deno.test("view: a pinch keeps the touched times under the fingers", () => {

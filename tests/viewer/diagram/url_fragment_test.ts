@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import { addressOf, placeOf } from "../../../viewer/diagram/url_fragment.ts";
+import {
+  formatFragment,
+  parseFragment,
+} from "../../../viewer/diagram/url_fragment.ts";
 import { faultOf, findingOf, operationOf, runOf } from "./runs.ts";
 
 const run = runOf({
@@ -33,7 +36,7 @@ Deno.test("URL fragment: the view, selection and highlight survive a round trip"
       },
     ] as const
   ) {
-    const restored = placeOf(addressOf(place), run);
+    const restored = parseFragment(formatFragment(place), run);
     assert.ok(restored);
     assert.ok(Math.abs(restored.view.start - place.view.start) < 1e-3);
     assert.ok(Math.abs(restored.view.end - place.view.end) < 1e-3);
@@ -43,7 +46,7 @@ Deno.test("URL fragment: the view, selection and highlight survive a round trip"
 
 Deno.test("URL fragment: times have only as many digits as the view needs", () => {
   assert.equal(
-    addressOf({
+    formatFragment({
       view: { start: 3210.0004, end: 3610 },
       selection: { kind: "message", at: 8123 },
       lighting: "all",
@@ -55,9 +58,9 @@ Deno.test("URL fragment: times have only as many digits as the view needs", () =
 
 Deno.test("URL fragment: invalid ranges are rejected and invalid fields are ignored", () => {
   for (const address of ["", "#", "#t=5", "#t=4-3", "#t=a-b", "#m=0"]) {
-    assert.equal(placeOf(address, run), undefined, address);
+    assert.equal(parseFragment(address, run), undefined, address);
   }
-  const place = placeOf("#t=1-2&m=7&finding=9&light=up", run);
+  const place = parseFragment("#t=1-2&m=7&finding=9&light=up", run);
   assert.equal(place?.selection, undefined);
   assert.deepEqual([place?.finding, place?.lighting], [0, "all"]);
 });

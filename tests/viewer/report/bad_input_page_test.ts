@@ -5,7 +5,7 @@ import echo from "../../../echo.ts";
 import { json, message, type Node, RpcError } from "../../../lib/maelstrom.ts";
 import forgetful from "../../nodes/forgetful.ts";
 import { seeReport, show, testPage } from "../../support/browser/pages.ts";
-import { keep } from "../../support/browser/reports.ts";
+import { simulateAndStore } from "../../support/browser/reports.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
@@ -27,7 +27,7 @@ testPage(
   "bad input: HTML in names, types and bodies is shown as text",
   async () => {
     const hostileMessage = message(HOSTILE, { [HOSTILE]: json });
-    using run = await keep((node: Node) => {
+    using run = await simulateAndStore((node: Node) => {
       node.on(hostileMessage, (): void => {});
       node.serve("echo", {
         echo({ echo }) {
@@ -52,29 +52,32 @@ testPage(
       (text) => text.replace('"echo"', JSON.stringify(`echo${HOSTILE}`)),
     );
     await using shown = await show(await run.report());
-    const { page, complaints } = shown;
+    const { page, problems } = shown;
     assert.equal(await seeReport(page, `echo${HOSTILE}`), false);
     await page.getByRole("tab", { name: "Operations" }).click();
     await page.getByText(HOSTILE).first().waitFor();
     assert.equal(await page.evaluate(HACKED), false);
-    assert.deepEqual(complaints, []);
+    assert.deepEqual(problems, []);
   },
 );
 
 testPage(
   "bad input: a workload named after a property of Object.prototype is rendered",
   async () => {
-    using run = await keep(echo, "-w echo --time-limit 2 --node-count 1");
+    using run = await simulateAndStore(
+      echo,
+      "-w echo --time-limit 2 --node-count 1",
+    );
     edit(
       join(run.folder, "test.json"),
       (text) => text.replace('"echo"', '"constructor"'),
     );
     await using shown = await show(await run.report());
-    const { page, complaints } = shown;
+    const { page, problems } = shown;
     assert.equal(await seeReport(page, "constructor"), true);
     const [first] = await page.getByRole("tab").allTextContents();
     assert.equal(first, "Latency");
-    assert.deepEqual(complaints, []);
+    assert.deepEqual(problems, []);
   },
   { isForCi: true },
 );
@@ -83,7 +86,7 @@ testPage(
   "bad input: a 5 MB body is truncated and its length is shown",
   async () => {
     const long = "x".repeat(5_000_000);
-    using run = await keep(
+    using run = await simulateAndStore(
       (node) =>
         node.serve("echo", { echo: () => ({ type: "echo_ok", echo: long }) }),
       "-w echo --time-limit 1 --node-count 1 --rate 2",
@@ -91,24 +94,24 @@ testPage(
     const path = await run.report();
     assert.ok(Deno.statSync(path).size < 1_000_000, "the report is too large");
     await using shown = await show(path);
-    const { page, complaints } = shown;
+    const { page, problems } = shown;
     assert.equal(await seeReport(page, "echo"), false);
     await page.getByText(/\(\D*5000000\b/).first().waitFor();
-    assert.deepEqual(complaints, []);
+    assert.deepEqual(problems, []);
   },
 );
 
 testPage("bad input: a run with 200 nodes is rendered", async () => {
-  using run = await keep(
+  using run = await simulateAndStore(
     forgetful,
     "-w broadcast --node-count 200 --time-limit 2 --rate 5",
   );
   await using shown = await show(await run.report());
-  const { page, complaints } = shown;
+  const { page, problems } = shown;
   await seeReport(page, "broadcast");
   await page.locator(".terms").getByText(/\b200\b/).waitFor();
   for (const key of ["w", "d", "0", "c", "v"]) await page.keyboard.press(key);
-  assert.deepEqual(complaints, []);
+  assert.deepEqual(problems, []);
 }, { isForCi: true });
 
 for (
@@ -131,10 +134,10 @@ for (
   testPage(
     `bad input: the report renders a journal ${what}`,
     async (t) => {
-      using run = await keep(forgetful, small);
+      using run = await simulateAndStore(forgetful, small);
       edit(join(run.folder, "journal.jsonl"), change);
       await using shown = await show(await run.report());
-      const { page, complaints } = shown;
+      const { page, problems } = shown;
       assert.equal(await seeReport(page, "broadcast"), true);
       for (const key of ["w", "d", "0", "c", "v"]) {
         await page.keyboard.press(key);
@@ -146,29 +149,32 @@ for (
           await page.getByRole("list", { name: "Notes" }).innerText(),
         );
       }
-      assert.deepEqual(complaints, []);
+      assert.deepEqual(problems, []);
     },
     { isForCi: !hasNote },
   );
 }
 
 testPage("bad input: a run without operations is rendered", async () => {
-  using run = await keep(echo, "-w echo --time-limit 1 --node-count 1");
+  using run = await simulateAndStore(
+    echo,
+    "-w echo --time-limit 1 --node-count 1",
+  );
   for (const name of ["journal.jsonl", "history.jsonl"]) {
     edit(join(run.folder, name), () => "");
   }
   await using shown = await show(await run.report());
-  const { page, complaints } = shown;
+  const { page, problems } = shown;
   assert.equal(await seeReport(page, "echo"), true);
   for (const key of ["w", "d", "0", "c", "v"]) await page.keyboard.press(key);
   for (const tab of await page.getByRole("tab").all()) await tab.click();
-  assert.deepEqual(complaints, []);
+  assert.deepEqual(problems, []);
 });
 
 testPage(
   "bad input: a truncated or edited report shows an error",
   async () => {
-    using run = await keep(forgetful, small);
+    using run = await simulateAndStore(forgetful, small);
     const whole = Deno.readTextFileSync(await run.report());
     const path = join(run.folder, "damaged.html");
     const data = whole.indexOf('id="run"');
@@ -200,7 +206,7 @@ testPage(
 testPage(
   "bad input: run data in an unknown format shows an error instead of a blank page",
   async () => {
-    using run = await keep(forgetful, small);
+    using run = await simulateAndStore(forgetful, small);
     const whole = Deno.readTextFileSync(await run.report());
     const path = join(run.folder, "other.html");
     const pack = async (run: unknown) =>
@@ -231,7 +237,7 @@ testPage(
 testPage(
   "report: a browser without the newest built-in methods can show the report",
   async () => {
-    using run = await keep(forgetful, small);
+    using run = await simulateAndStore(forgetful, small);
     await using shown = await show(await run.report(), {
       before: `for (const { prototype } of [Map, WeakMap]) {
       delete prototype.getOrInsert;
@@ -239,8 +245,8 @@ testPage(
     }
     delete Uint8Array.fromBase64;`,
     });
-    const { page, complaints } = shown;
+    const { page, problems } = shown;
     assert.equal(await seeReport(page, "broadcast"), true);
-    assert.deepEqual(complaints, []);
+    assert.deepEqual(problems, []);
   },
 );

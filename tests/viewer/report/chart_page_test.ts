@@ -2,19 +2,19 @@
 import assert from "node:assert/strict";
 import counter from "../../../counter.ts";
 import { seeReport, show, testPage } from "../../support/browser/pages.ts";
-import { keep } from "../../support/browser/reports.ts";
+import { simulateAndStore } from "../../support/browser/reports.ts";
 
 const NARROW = { width: 1000, height: 900 };
 
 testPage(
   "chart: a chart shrinks with the window, and a click selects a read",
   async () => {
-    using run = await keep(
+    using run = await simulateAndStore(
       counter,
       "-w g-counter --node-count 3 --rate 20 --time-limit 2",
     );
     await using shown = await show(await run.report());
-    const { page, complaints } = shown;
+    const { page, problems } = shown;
     await seeReport(page, "g-counter");
     const chart = page.getByRole("img", { name: /^The sums that were read/ })
       .first();
@@ -34,6 +34,6 @@ testPage(
     });
     await page.getByRole("complementary", { name: "Selection" })
       .locator("[data-f=read]").waitFor();
-    assert.deepEqual(complaints, []);
+    assert.deepEqual(problems, []);
   },
 );

@@ -3,7 +3,7 @@
  * run.
  */
 import assert from "node:assert/strict";
-import { Desk } from "../../support/check_command.ts";
+import { CheckFolder } from "../../support/check_command.ts";
 import { history, op } from "../../support/history.ts";
 import { show, testPage } from "../../support/browser/pages.ts";
 
@@ -40,7 +40,7 @@ for (const { model, events, seen } of cases) {
   testPage(
     `history, ${model}: the finding's operations are fully visible without scrolling`,
     async () => {
-      using desk = new Desk();
+      using desk = new CheckFolder();
       desk.write(
         "history.jsonl",
         ...events.map((event) => JSON.stringify(event)),
@@ -69,7 +69,7 @@ for (const { model, events, seen } of cases) {
         );
         assert.ok(isWhole, `${await part.textContent()}`);
       }
-      assert.deepEqual(shown.complaints, []);
+      assert.deepEqual(shown.problems, []);
     },
     { isForCi: true },
   );

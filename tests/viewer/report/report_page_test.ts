@@ -16,9 +16,9 @@ import uniqueIds from "../../../unique_ids.ts";
 import * as txnNodes from "../../broken/txn_nodes.ts";
 import forgetful from "../../nodes/forgetful.ts";
 import { proxy } from "../../support/lin_kv_proxy.ts";
-import { paleWords } from "../../support/browser/contrast.ts";
+import { findLowContrastText } from "../../support/browser/contrast.ts";
 import { seeReport, show, testPage } from "../../support/browser/pages.ts";
-import { keep } from "../../support/browser/reports.ts";
+import { simulateAndStore } from "../../support/browser/reports.ts";
 import { triedOf } from "../../support/tries.ts";
 
 const test = (name: string, perform: () => Promise<void>) =>
@@ -80,10 +80,10 @@ async function pressAndSee(page: Page, key: string): Promise<void> {
 
 for (const colorScheme of triedOf(["light", "dark"] as const)) {
   test(`a lost value has a legible timeline whose steps move the playhead (${colorScheme})`, async () => {
-    using run = await keep(forgetful, partitions);
+    using run = await simulateAndStore(forgetful, partitions);
     assert.equal(run.result.valid, false);
     await using shown = await show(await run.report(), { colorScheme });
-    const { page, complaints } = shown;
+    const { page, problems } = shown;
     assert.equal(await seeReport(page, "broadcast"), false);
     const lost = await page.locator("[data-verdict]").getAttribute("data-lost");
     assert.ok(Number(lost) > 1, `${lost} values were lost`);
@@ -123,15 +123,15 @@ for (const colorScheme of triedOf(["light", "dark"] as const)) {
     await pressedButton(/causes and effects/i).waitFor();
     await pressAndSee(page, "v");
     await pressedButton(new RegExp(`route of ${value}\\b`, "i")).waitFor();
-    assert.deepEqual(await paleWords(page), []);
-    assert.deepEqual(complaints, []);
+    assert.deepEqual(await findLowContrastText(page), []);
+    assert.deepEqual(problems, []);
   });
 }
 
 test("playback, a node's messages and an operation's messages are accessible by keyboard", async () => {
-  using run = await keep(forgetful, partitions);
+  using run = await simulateAndStore(forgetful, partitions);
   await using shown = await show(await run.report());
-  const { page, complaints } = shown;
+  const { page, problems } = shown;
   await seeReport(page, "broadcast");
   const start = await timeOf(page);
   await page.keyboard.press("Space");
@@ -178,14 +178,14 @@ test("playback, a node's messages and an operation's messages are accessible by 
   await page.keyboard.press("/");
   await page.keyboard.type("n1");
   assert.equal(await page.getByRole("searchbox").inputValue(), "n1");
-  assert.deepEqual(complaints, []);
+  assert.deepEqual(problems, []);
 });
 
 test("on a phone, the cluster precedes the timeline and nothing overflows the page", async () => {
-  using run = await keep(forgetful, partitions);
+  using run = await simulateAndStore(forgetful, partitions);
   const viewport = { width: 390, height: 844 };
   await using shown = await show(await run.report(), { viewport });
-  const { page, complaints } = shown;
+  const { page, problems } = shown;
   await seeReport(page, "broadcast");
   const tops = await Promise.all([
     headline(page),
@@ -200,24 +200,24 @@ test("on a phone, the cluster precedes the timeline and nothing overflows the pa
     await page.evaluate("document.documentElement.scrollWidth"),
     viewport.width,
   );
-  assert.deepEqual(complaints, []);
+  assert.deepEqual(problems, []);
 });
 
 test("an operation can be selected in a run of ten thousand operations", async () => {
-  using run = await keep(
+  using run = await simulateAndStore(
     echo,
     "-w echo --node-count 3 --rate 1000 --time-limit 11",
   );
   assert.ok(run.result.operations > 10_000, `${run.result.operations}`);
   await using shown = await show(await run.report());
-  const { page, complaints } = shown;
+  const { page, problems } = shown;
   assert.equal(await seeReport(page, "echo"), true);
   for (let i = 0; i < 20; i++) await page.keyboard.press("w");
   await page.getByRole("tab", { name: "Operations" }).click();
   await page.getByRole("tabpanel").getByRole("button", { name: "echo" })
     .first().click();
   await selectionPanel(page).locator("[data-f=echo]").waitFor();
-  assert.deepEqual(complaints, []);
+  assert.deepEqual(problems, []);
 });
 
 // --------------------------------------------------------- all workloads
@@ -353,13 +353,13 @@ for (const [workload, { flags, right, broken }] of Object.entries(workloads)) {
     )
   ) {
     test(`${workload}, a run that ${word}: every part of the page is shown`, async () => {
-      using run = await keep(
+      using run = await simulateAndStore(
         program,
         `-w ${workload} --node-count 3 --time-limit 6 ${flags}`.trim(),
       );
       assert.equal(run.result.valid, program === right);
       await using shown = await show(await run.report());
-      const { page, complaints } = shown;
+      const { page, problems } = shown;
       assert.equal(await seeReport(page, workload), program === right);
       for (const step of await page.locator(".story > li").all()) {
         await step.getByRole("button").click();
@@ -369,7 +369,7 @@ for (const [workload, { flags, right, broken }] of Object.entries(workloads)) {
         await tab.click();
         assert.ok((await page.getByRole("tabpanel").innerText()).length > 0);
       }
-      assert.deepEqual(complaints, []);
+      assert.deepEqual(problems, []);
     });
   }
 }

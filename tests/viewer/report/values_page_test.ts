@@ -1,6 +1,6 @@
 /** Tests the values view for a history that names no nodes. */
 import assert from "node:assert/strict";
-import { Desk } from "../../support/check_command.ts";
+import { CheckFolder } from "../../support/check_command.ts";
 import { history, op } from "../../support/history.ts";
 import { show, testPage } from "../../support/browser/pages.ts";
 import { loadWording } from "../../support/wording.ts";
@@ -10,7 +10,7 @@ const wording = await loadWording(import.meta.url);
 testPage(
   "values: without nodes, the view shows each value's outcome but no locations",
   async (t) => {
-    using desk = new Desk();
+    using desk = new CheckFolder();
     const events = history(
       ...op(0, "add", 1),
       ...op(1, "add", 2),
@@ -25,13 +25,13 @@ testPage(
     const [path] = /\S+\.html\b/.exec(out) ?? [];
     assert.ok(path, out);
     await using shown = await show(`${desk.path}/${path}`);
-    const { page, complaints } = shown;
+    const { page, problems } = shown;
     const values = page.getByRole("region", { name: "The cluster" })
       .getByRole("group", { name: "Spread of each value" });
 
     const text = await values.innerText();
     wording.assert(t, text);
     assert.doesNotMatch(text, /NaN|\?|nodes/);
-    assert.deepEqual(complaints, []);
+    assert.deepEqual(problems, []);
   },
 );

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { flightOf, Flights } from "../../../viewer/ring/flights.ts";
+import { Flights, medianLatency } from "../../../viewer/ring/flights.ts";
 import { type Messages } from "../../../viewer/run/document.ts";
 import { type MessageRow, messagesOf } from "../diagram/runs.ts";
 
@@ -92,6 +92,6 @@ Deno.test("flights: the typical latency is the median of messages delivered betw
     { sent: 0, ended: 900, fate: "lost" },
     ...Array(9).fill({ sent: 0, ended: 0, from: "c1" }),
   );
-  assert.equal(flightOf(messages), 20);
-  assert.equal(flightOf(undefined), 0);
+  assert.equal(medianLatency(messages), 20);
+  assert.equal(medianLatency(undefined), 0);
 });

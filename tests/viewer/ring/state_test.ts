@@ -8,7 +8,7 @@ const stateOf = (faults: Partial<Fault>[], time: number) =>
 
 const n1 = (faults: Partial<Fault>[], time: number) => {
   const state = stateOf(faults, time).nodes.get("n1");
-  return `${state?.is} ${state?.life}${state?.byHand ? " by hand" : ""}`;
+  return `${state?.is} ${state?.incarnation}${state?.byHand ? " by hand" : ""}`;
 };
 
 const kill: Partial<Fault> = { kind: "kill", nodes: ["n1"] };
@@ -58,10 +58,13 @@ Deno.test("state: a one-way partition blocks only one endpoint of a link", () =>
     unheard: { n1: ["n0", "n2"], n2: ["n0"] },
   };
   const { cuts } = stateOf([oneWay], 10);
-  assert.deepEqual(cuts.get(linkKey("n0", "n1"))?.deaf, ["n1"]);
+  assert.deepEqual(cuts.get(linkKey("n0", "n1"))?.blockedReceivers, ["n1"]);
   const both = stateOf(
     [{ ...oneWay, unheard: { n1: ["n0"], n0: ["n1"] } }],
     10,
   );
-  assert.deepEqual(both.cuts.get(linkKey("n0", "n1"))?.deaf, ["n1", "n0"]);
+  assert.deepEqual(both.cuts.get(linkKey("n0", "n1"))?.blockedReceivers, [
+    "n1",
+    "n0",
+  ]);
 });

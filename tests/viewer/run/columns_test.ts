@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import {
   ColumnReader,
   ColumnWriter,
-  fold,
-  unfold,
+  zigzagDecode,
+  zigzagEncode,
 } from "../../../viewer/run/columns.ts";
 
 Deno.test("columns: integers of any size survive a round trip", () => {
@@ -31,8 +31,8 @@ Deno.test("columns: small numbers take one byte, and reading past the end yields
 });
 
 Deno.test("columns: zigzag encoding interleaves negative and positive numbers", () => {
-  assert.deepEqual([0, -1, 1, -2, 2].map(fold), [0, 1, 2, 3, 4]);
+  assert.deepEqual([0, -1, 1, -2, 2].map(zigzagEncode), [0, 1, 2, 3, 4]);
   for (const value of [0, 1, -1, 1e12, -1e12]) {
-    assert.equal(unfold(fold(value)), value);
+    assert.equal(zigzagDecode(zigzagEncode(value)), value);
   }
 });

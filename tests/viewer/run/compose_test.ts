@@ -4,7 +4,7 @@ import {
 } from "../../../viewer/run/references.ts";
 import { findingOf } from "../diagram/runs.ts";
 import assert from "node:assert/strict";
-import { compose, type RunRemains } from "../../../viewer/run/compose.ts";
+import { compose, type RunResults } from "../../../viewer/run/compose.ts";
 import { type Op, type OpType } from "../../../checkers/history.ts";
 import { Recording } from "../../../viewer/run/recording.ts";
 import { bandsOf } from "../../../viewer/diagram/bands.ts";
@@ -29,7 +29,7 @@ function history(
   }));
 }
 
-const composeRun = (overrides: Partial<RunRemains>) =>
+const composeRun = (overrides: Partial<RunResults>) =>
   compose({
     workload: "broadcast",
     valid: false,

@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import counter from "../../../counter.ts";
 import { integer, message, type Node } from "../../../lib/maelstrom.ts";
-import { inWords, readsOfSums } from "../../../viewer/workloads/counters.ts";
+import {
+  describeRead,
+  readsOfSums,
+} from "../../../viewer/workloads/counters.ts";
 import {
   type Operation,
   type RunDocument,
@@ -39,7 +42,7 @@ for (const workload of ["g-counter", "pn-counter"]) {
         .map(({ operation }) => run.operations[operation].completed),
       errors,
     );
-    wording.assert(t, inWords(wrong[0]));
+    wording.assert(t, describeRead(wrong[0]));
   });
 }
 
@@ -134,7 +137,7 @@ Deno.test("sums: a read that misses an acknowledged add is stale, or wrong if it
     [0, 5, 5, "behind"],
     [0, 5, 5, "wrong"],
   ]);
-  wording.assert(t, readsOfSums(run).map(inWords).join("\n"));
+  wording.assert(t, readsOfSums(run).map(describeRead).join("\n"));
 });
 
 Deno.test("sums: failed adds never count, and indeterminate adds may count", () => {

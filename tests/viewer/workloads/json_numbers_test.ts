@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { Places } from "../../../viewer/workloads/values/json_numbers.ts";
+import { PathIndex } from "../../../viewer/workloads/values/json_numbers.ts";
 
 /**
  * Lists the numbers in each body, each prefixed with a letter that identifies
  * its path.
  */
 function scanned(...bodies: string[]): string[] {
-  const places = new Places();
+  const places = new PathIndex();
   const letters = new Map<number, string>();
   return bodies.map((body) => {
     const found: string[] = [];

@@ -85,7 +85,7 @@ Deno.test("logs: a correct run has no problems, even with sparse offsets", async
     }
     const rows = logs.flatMap(({ rows }) => rows);
     assert.ok(rows.some(({ commits }) => commits.length > 0));
-    assert.ok(rows.some(({ told }) => told.length > 0));
+    assert.ok(rows.some(({ reportedCommits }) => reportedCommits.length > 0));
   }
 });
 

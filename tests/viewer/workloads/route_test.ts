@@ -3,19 +3,19 @@ import {
   foldedScale,
   legible,
   piecesOf,
-  wayOf,
+  routeOf,
 } from "../../../viewer/workloads/values/route.ts";
 import { faultOf } from "../diagram/runs.ts";
 import { told } from "../lost_value_run.ts";
 
 Deno.test("route: a route shows the nodes that lack the value, the partition and the lost message", () => {
-  const route = wayOf(told(), 7);
+  const route = routeOf(told(), 7);
   assert.deepEqual(
     route?.lanes.map(({ nodes, lacks }) => [...nodes, lacks]),
     [["n2", true], ["n0", false], ["n1", false]],
   );
   assert.deepEqual(
-    route?.tellings.map(({ from, to, isLost }) => [from, to, isLost]),
+    route?.hops.map(({ from, to, isLost }) => [from, to, isLost]),
     [["n0", "n1", false], ["n0", "n2", true]],
   );
   assert.deepEqual(route?.walls, [{ start: 50, end: 500 }]);
@@ -23,8 +23,8 @@ Deno.test("route: a route shows the nodes that lack the value, the partition and
 });
 
 Deno.test("route: a value that no client wrote has no route", () => {
-  assert.equal(wayOf(told(), 8), undefined);
-  assert.equal(wayOf(told({ workload: "kafka" }), 7), undefined);
+  assert.equal(routeOf(told(), 8), undefined);
+  assert.equal(routeOf(told({ workload: "kafka" }), 7), undefined);
 });
 
 Deno.test("route: the scale is monotonic and collapses idle periods", () => {
@@ -52,7 +52,7 @@ Deno.test("route: a node that is killed twice lacks the value from the first kil
       ? { ...operation, result: [] }
       : operation
   );
-  const route = wayOf({ ...run, operations: forgot }, 7);
+  const route = routeOf({ ...run, operations: forgot }, 7);
   const n1 = route?.lanes.find(({ nodes: [name] }) => name === "n1");
   assert.deepEqual(n1, {
     nodes: ["n1"],

@@ -10,8 +10,8 @@ import {
 import { type RunDocument } from "../../../viewer/run/document.ts";
 import { pack, unpack } from "../../../viewer/run/pack.ts";
 import {
-  mostTelling,
   slowest,
+  sortBySeverity,
   spreadOfValues,
   type SpreadValue,
 } from "../../../viewer/workloads/values/values.ts";
@@ -88,7 +88,7 @@ Deno.test("values: rounding times in a packed report does not change the spread"
 Deno.test("values: a lost value lists the nodes that never had it", async () => {
   const { run } = await simulated(forgetful, `${load} --p-loss 0.2`);
   const { values } = spreadOfValues(run);
-  const [first] = mostTelling(values);
+  const [first] = sortBySeverity(values);
   assert.equal(first.fate, "lost");
   assert(first.lackedBy.length > 0);
   for (const node of first.lackedBy) assert(Number.isNaN(first.had[node]));

@@ -16,8 +16,8 @@ import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { explain } from "../../../workbench/cli/commands/challenges/challenges.ts";
 import { parse } from "../../../workbench/cli/commands/challenges/options.ts";
 import {
-  bounds,
   faults,
+  formatTargets,
   judge,
   table,
 } from "../../../workbench/cli/commands/challenges/table.ts";
@@ -122,7 +122,7 @@ Deno.test("challenges: one run is compared with the targets of both 3d and 3e", 
   assert.equal(both.explanation.length, 2);
   assertSnapshot(
     "cli_challenges/missed_target",
-    [table([both]), ...bounds([both]), explain(both, false)].join("\n"),
+    [table([both]), ...formatTargets([both]), explain(both, false)].join("\n"),
   );
 
   // Twenty-five messages per operation are few enough for 3d.

@@ -3,7 +3,7 @@ import {
   clean,
   parseCleanOptions,
 } from "../../../workbench/cli/commands/clean.ts";
-import { holdRun } from "../../../workbench/store/run_folder.ts";
+import { lockRun } from "../../../workbench/store/run_folder.ts";
 import { assertSnapshot } from "../../support/snapshot.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { rejections } from "../../support/command_output.ts";
@@ -87,7 +87,7 @@ Deno.test("clean: a run in progress is recognized by its lock, not by its proces
     [`echo/${run(1)}`, `echo/${run(2, Deno.pid)}`],
     {},
     (store, remaining) => {
-      using _hold = holdRun(`${store}/echo/${run(1)}`);
+      using _hold = lockRun(`${store}/echo/${run(1)}`);
       assertSnapshot("cli_clean/in_progress", clean(0, store));
       assert.deepEqual(remaining(), [`echo/${run(1)}`]);
     },

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { closing } from "../../../workbench/cli/terminal/summary.ts";
-import { Pages } from "../../../workbench/cli/draw_reports.ts";
+import { formatVerdictLine } from "../../../workbench/cli/terminal/summary.ts";
+import { ReportQueue } from "../../../workbench/cli/draw_reports.ts";
 import { linesOf } from "../../../checkers/util/lines.ts";
 
 const path = (name: string) =>
@@ -46,7 +46,7 @@ Deno.test("reports: the verdict is printed first, and Ctrl-C then skips the repo
       if (line.startsWith("Valid")) process.kill("SIGINT");
     }
     assert.equal((await process.status).code, 130);
-    assert.equal(last, closing(true, []));
+    assert.equal(last, formatVerdictLine(true, []));
     assert.match(page, /^store\/echo\/.*\/report\.html$/);
     assert.deepEqual(
       [...Deno.readDirSync(`${cwd}/${dirname(page)}`)]
@@ -64,10 +64,12 @@ Deno.test("reports: each failed report prints one warning and does not stop the 
   const { error } = console;
   console.error = (text: string) => warnings.push(text);
   try {
-    const pages = new Pages();
-    const missing = ["a", "b"].map((name) => pages.want(`${folder}/${name}`));
-    await pages.draw();
-    await pages.draw();
+    const pages = new ReportQueue();
+    const missing = ["a", "b"].map((name) =>
+      pages.enqueue(`${folder}/${name}`)
+    );
+    await pages.writeAll();
+    await pages.writeAll();
     assert.equal(warnings.length, 2);
     for (const [i, page] of missing.entries()) {
       assert.ok(warnings[i].startsWith(`Cannot write ${page}: `), warnings[i]);

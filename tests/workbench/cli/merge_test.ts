@@ -47,7 +47,7 @@ const forgetful: Subject = {
 function soakAll(options: Partial<SoakOptions>) {
   const defaults = { seeds: 22, base: "test", subjects: [forgetful] };
   return printed(() =>
-    soak({ ...defaults, ...options }, new seeds.SeedsHere())
+    soak({ ...defaults, ...options }, new seeds.InProcessSeeds())
   );
 }
 
@@ -73,7 +73,7 @@ const simulate = (more: string) =>
       `${flags} ${more}`.split(" ").filter(Boolean),
       new AbortController().signal,
       () => "",
-      () => new seeds.SeedsHere(),
+      () => new seeds.InProcessSeeds(),
     )
   );
 

@@ -1,7 +1,7 @@
 /** Tests of the command that is suggested after a challenge. */
 import assert from "node:assert/strict";
 import { dirname, join, resolve } from "node:path";
-import { moreRuns } from "../../../workbench/cli/commands/challenges/more_runs.ts";
+import { suggestMoreRuns } from "../../../workbench/cli/commands/challenges/more_runs.ts";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
 import {
   challenges,
@@ -10,7 +10,7 @@ import {
 } from "../../../workbench/workloads/challenges.ts";
 
 const hint = (bin: string, passed = true) =>
-  moreRuns(
+  suggestMoreRuns(
     { bin, pace: "short", nodeArguments: ["-x"] },
     select(["3c"])[0],
     passed,

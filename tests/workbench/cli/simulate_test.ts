@@ -7,12 +7,12 @@ import { fileURLToPath } from "node:url";
 import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
 import { parseRun } from "../../../workbench/run/run_flags.ts";
 import {
+  explainHashMismatch,
   NOT_DETERMINISTIC,
-  otherJournal,
 } from "../../../workbench/search/describe.ts";
 import { SeedPool } from "../../../workbench/search/seed_pool.ts";
 import { captured } from "../../support/command_output.ts";
-import { SeedsHere } from "../../support/seeds.ts";
+import { InProcessSeeds } from "../../support/seeds.ts";
 import { TRIES_ALL } from "../../support/tries.ts";
 import { assertMentions } from "../../support/mentions.ts";
 
@@ -56,7 +56,7 @@ async function simulate(args: string) {
         console.log(
           `${findings.map(({ type }) => type)}\nresults ${storePath}`,
         ),
-      () => new SeedsHere(),
+      () => new InProcessSeeds(),
     )
   );
   return { code, out: text };
@@ -133,7 +133,7 @@ Deno.test("simulate: a nondeterministic program is reported", async () => {
     assert.ok(!right.out.includes(NOT_DETERMINISTIC));
     const wrong = await simulate(`${flags}/1 --journal-hash 0123456789abcdef`);
     assert.equal(wrong.code, 1, wrong.out);
-    assert.ok(wrong.out.includes(otherJournal(file)), wrong.out);
+    assert.ok(wrong.out.includes(explainHashMismatch(file)), wrong.out);
     await removeStore(wrong.out);
   } finally {
     await Deno.remove(file);
@@ -146,7 +146,7 @@ Deno.test("simulate: a replay command includes a journal hash that matches", asy
   assert.match(replayOf(out), /--journal-hash [0-9a-f]{16}/);
   const replay = await simulate(replayOf(out));
   assert.equal(replay.code, 1);
-  assert.ok(!replay.out.includes(otherJournal("node.ts")));
+  assert.ok(!replay.out.includes(explainHashMismatch("node.ts")));
   await removeStore(replay.out);
 });
 

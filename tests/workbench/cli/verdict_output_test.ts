@@ -8,7 +8,7 @@ import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { adviseWorkload } from "../../../workbench/cli/missing_workload.ts";
 import { printRun } from "../../../workbench/cli/print_run.ts";
 import { testCommandFor } from "../../../workbench/run/run_flags.ts";
-import { SeedsHere } from "../../support/seeds.ts";
+import { InProcessSeeds } from "../../support/seeds.ts";
 import { captured, normalized } from "../../support/command_output.ts";
 import { assertSnapshot } from "../../support/snapshot.ts";
 
@@ -36,7 +36,7 @@ function simulate(args: string) {
         printRun(result, options, advice);
         Deno.removeSync(result.storePath, { recursive: true });
       },
-      () => new SeedsHere(),
+      () => new InProcessSeeds(),
     )
   );
 }

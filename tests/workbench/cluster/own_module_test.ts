@@ -9,10 +9,10 @@ import {
 } from "../../../workbench/cluster/nemeses/by_name.ts";
 import { type Victim } from "../../../workbench/cluster/nemeses/nemesis.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { type Wanted } from "../../../workbench/cluster/own_file.ts";
+import { type ExportRequirements } from "../../../workbench/cluster/own_file.ts";
 import {
   loadChoice,
-  loadOwnModule,
+  loadUserModule,
 } from "../../../workbench/cluster/own_module.ts";
 import { loadWorkload } from "../../../workbench/workloads/load.ts";
 import { assertMentions } from "../../support/mentions.ts";
@@ -20,7 +20,7 @@ import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-const wanted: Wanted<string> = {
+const wanted: ExportRequirements<string> = {
   flag: "word",
   kind: "word",
   example: "`export default 'a'`",
@@ -47,7 +47,7 @@ const refused = (t: Deno.TestContext, load: Promise<unknown>) =>
 
 Deno.test("user module: a valid default export is returned", () =>
   withFile("export default 'yes';", async (path) => {
-    assert.equal(await loadOwnModule(path, wanted), "yes");
+    assert.equal(await loadUserModule(path, wanted), "yes");
   }));
 
 Deno.test("user module: an import that blocks at the top level times out", (t) => {
@@ -55,7 +55,7 @@ Deno.test("user module: an import that blocks at the top level times out", (t) =
   // On a busy machine, the module may start only after the timeout.
   Object.assign(globalThis, { awaitedAtTopLevel: promise });
   return withFile("await awaitedAtTopLevel;", async (path) => {
-    const message = await refused(t, loadOwnModule(path, wanted, 100));
+    const message = await refused(t, loadUserModule(path, wanted, 100));
     assertMentions(message, path, 0.1);
     resolve(); // Otherwise Deno reports the pending await at exit.
   });
@@ -71,13 +71,17 @@ for (
 ) {
   Deno.test(`user module: a module that ${problem} is rejected with an explanation`, (t) =>
     withFile(text, async (path) => {
-      assertMentions(await refused(t, loadOwnModule(path, wanted)), fact);
+      assertMentions(await refused(t, loadUserModule(path, wanted)), fact);
     }));
 }
 
 Deno.test("user module: a missing file is rejected", async (t) => {
   const path = "/no/such/file.ts";
-  assertMentions(await refused(t, loadOwnModule(path, wanted)), "--word", path);
+  assertMentions(
+    await refused(t, loadUserModule(path, wanted)),
+    "--word",
+    path,
+  );
 });
 
 Deno.test("user module: the error for an incomplete workload names the missing part", (t) =>

@@ -1,11 +1,11 @@
 /** Tests that commands print untrusted text safely. */
 import assert from "node:assert/strict";
-import { harmless } from "../../../workbench/cluster/terminal.ts";
-import { Desk } from "../../support/check_command.ts";
+import { escapeControls } from "../../../workbench/cluster/terminal.ts";
+import { CheckFolder } from "../../support/check_command.ts";
 
 Deno.test("terminal: control characters are escaped, but tabs and line endings are kept", () => {
   assert.equal(
-    harmless("a\tb\r\nc\x1b]0;title\x07 d\re\x9b2J é\n"),
+    escapeControls("a\tb\r\nc\x1b]0;title\x07 d\re\x9b2J é\n"),
     "a\tb\r\nc\\u001b]0;title\\u0007 d\\u000de\\u009b2J é\n",
   );
 });
@@ -22,18 +22,21 @@ Deno.test("terminal: bidirectional controls and workflow commands are escaped", 
     ["at std::io::read, [::1], ## [x]", "at std::io::read, [::1], ## [x]"],
   ];
   for (const [text, expected] of cases) {
-    assert.equal(harmless(text), expected);
-    assert.equal(harmless(expected), expected);
+    assert.equal(escapeControls(text), expected);
+    assert.equal(escapeControls(expected), expected);
   }
 });
 
 Deno.test("terminal: escaped JSON has the same value", () => {
   const value = { "##[a]": ["\n::b::", "\\\x7f\x9b\u202e", "\\##["] };
-  assert.deepEqual(JSON.parse(harmless(JSON.stringify(value, null, 2))), value);
+  assert.deepEqual(
+    JSON.parse(escapeControls(JSON.stringify(value, null, 2))),
+    value,
+  );
 });
 
 Deno.test("terminal: escape sequences in histories and file names are not printed raw", async () => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   const name = "\x1b[2J.jsonl";
   const f = JSON.stringify("re\x1b[2Jad");
   desk.write(name, `{"process":0,"type":"invoke","f":${f},"value":1}`);
@@ -45,7 +48,7 @@ Deno.test("terminal: escape sequences in histories and file names are not printe
 });
 
 Deno.test("terminal: a value of 10 MB is truncated", async () => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   const event = { process: 0, f: "read", value: "x".repeat(1e7) };
   desk.write(
     "long.jsonl",

@@ -1,6 +1,6 @@
 /** Tests of the explanation for a seed that timed out. */
 import assert from "node:assert/strict";
-import { whyLate } from "../../../workbench/search/seed_progress.ts";
+import { explainTimeout } from "../../../workbench/search/seed_progress.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";
 
@@ -9,11 +9,11 @@ const wording = await loadWording(import.meta.url);
 Deno.test("seed timeout: a loop, a message storm, a long run and a slow check have different explanations", (t) => {
   const reach = { time: 1500, messages: 900, ofClients: 30, isOver: false };
   const reasons = [
-    whyLate(undefined, 1),
-    whyLate(reach, 0.9),
-    whyLate({ ...reach, messages: 9000 }, 0),
-    whyLate(reach, 0),
-    whyLate({ ...reach, isOver: true }, 0.9),
+    explainTimeout(undefined, 1),
+    explainTimeout(reach, 0.9),
+    explainTimeout({ ...reach, messages: 9000 }, 0),
+    explainTimeout(reach, 0),
+    explainTimeout({ ...reach, isOver: true }, 0.9),
   ];
   assert.equal(new Set(reasons).size, reasons.length);
   assertMentions(reasons[1], "1.500", 900);

@@ -10,7 +10,7 @@ import { checkStats } from "../../../checkers/run/stats.ts";
 import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
 import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { checkUniqueIds } from "../../../checkers/workloads/unique_ids.ts";
-import { type CheckResult, written } from "../../../checkers/result.ts";
+import { type CheckResult, toStoredResult } from "../../../checkers/result.ts";
 import { toEdn } from "../../../workbench/store/edn.ts";
 import { history, op, transactionHistory } from "../../support/history.ts";
 
@@ -19,7 +19,8 @@ const list = (...items: unknown[]) => ({ list: items });
 const keywords = (...names: string[]) => names.map((key) => ({ key }));
 
 /** Formats a result as it would appear in `results.edn`. */
-const edn = (result: CheckResult) => toEdn(written(result), result.forms);
+const edn = (result: CheckResult) =>
+  toEdn(toStoredResult(result), result.forms);
 
 /**
  * Returns the value at a path of keys in a result's EDN, or undefined if a key

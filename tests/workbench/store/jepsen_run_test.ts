@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { readStoredRun } from "../../../workbench/store/stored_run.ts";
 import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
 import {
+  maelstromRunFiles,
   MAELSTROMS,
-  maelstroms,
-  OURS,
-  ours,
   withStore,
+  WORKBENCH_RUN,
+  workbenchRunFiles,
 } from "../../support/stores.ts";
 import { loadWording } from "../../support/wording.ts";
 
@@ -18,7 +18,7 @@ const wording = await loadWording(import.meta.url);
  */
 async function read(changes: Readonly<Record<string, string | undefined>>) {
   let run: Awaited<ReturnType<typeof readStoredRun>> | undefined;
-  const files = new Map(Object.entries(maelstroms()));
+  const files = new Map(Object.entries(maelstromRunFiles()));
   for (const [name, text] of Object.entries(changes)) {
     if (text === undefined) files.delete(`${MAELSTROMS}/${name}`);
     else files.set(`${MAELSTROMS}/${name}`, text);
@@ -134,10 +134,10 @@ Deno.test("report: a folder without a run's files is rejected with a clear error
 
 Deno.test("report: a workbench folder is distinguished from a Jepsen folder by its files", async () => {
   await withStore({
-    ...ours(),
-    [`${OURS}/results.edn`]: "{:valid? true}",
+    ...workbenchRunFiles(),
+    [`${WORKBENCH_RUN}/results.edn`]: "{:valid? true}",
   }, async (store) => {
-    const run = await readStoredRun(`${store}/${OURS}`);
+    const run = await readStoredRun(`${store}/${WORKBENCH_RUN}`);
     assert.equal(run.workload, "echo");
     assert.equal(run.valid, true);
     assert.equal(run.date, "2026-11-25T03:00:00.000Z");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { isUnderWay } from "../../../workbench/store/run_folder.ts";
+import { isInProgress } from "../../../workbench/store/run_folder.ts";
 import { StoredFile } from "../../../workbench/store/store.ts";
 import { until } from "../../support/processes.ts";
 import { assertMentions } from "../../support/mentions.ts";
@@ -120,7 +120,7 @@ Deno.test("store: other processes can detect a run in progress", (t) =>
     const running = output(`${commands.test}000`, { folder }); // 2000 s
     const latest = () => Deno.readLinkSync(`${folder}/store/latest`);
     const isSeen = () =>
-      existsSync(`${folder}/store/latest`) && isUnderWay(latest());
+      existsSync(`${folder}/store/latest`) && isInProgress(latest());
     await until("the run is in progress", isSeen);
     try {
       const { out } = await output("clean --keep 0", { folder });

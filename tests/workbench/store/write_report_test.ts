@@ -11,7 +11,7 @@ import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
 import { readStoredRun } from "../../../workbench/store/stored_run.ts";
 import { writeReport } from "../../../workbench/store/write_report.ts";
 import forgetful from "../../nodes/forgetful.ts";
-import { keep } from "../../support/browser/reports.ts";
+import { simulateAndStore } from "../../support/browser/reports.ts";
 import { folderWith } from "../../support/files.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";
@@ -47,7 +47,7 @@ for (
   ] as const
 ) {
   Deno.test(`report: a folder ${description} gives a clear error and leaves no partial file`, async (t) => {
-    using run = await keep(forgetful, FLAGS);
+    using run = await simulateAndStore(forgetful, FLAGS);
     change(run.folder);
     await wording.rejects(t, run.report(), RunError, [`.${Deno.pid}`]);
     const moved = `${run.folder}-moved`;
@@ -61,7 +61,7 @@ for (
 }
 
 Deno.test("report: a run with a truncated history still gets a report", async () => {
-  using run = await keep(forgetful, FLAGS);
+  using run = await simulateAndStore(forgetful, FLAGS);
   const path = join(run.folder, "history.jsonl");
   const text = Deno.readTextFileSync(path);
   Deno.writeTextFileSync(path, text.slice(0, text.length / 2));
@@ -69,7 +69,10 @@ Deno.test("report: a run with a truncated history still gets a report", async ()
 });
 
 Deno.test("report: messages and values with U+2028 and U+2029 are counted like all others", async () => {
-  using run = await keep(echo, "-w echo --node-count 1 --time-limit 2");
+  using run = await simulateAndStore(
+    echo,
+    "-w echo --node-count 1 --time-limit 2",
+  );
   for (const name of ["history.jsonl", "journal.jsonl"]) {
     const path = join(run.folder, name);
     const text = Deno.readTextFileSync(path);

@@ -14,11 +14,11 @@ import {
 } from "../../../workbench/workloads/own.ts";
 import { UsageError } from "../../../checkers/util/flags.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { loadOwnWorkload } from "../../../workbench/cli/own_workload.ts";
+import { loadCustomWorkload } from "../../../workbench/cli/own_workload.ts";
 import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
 import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
 import { codeOf } from "../../support/page_code.ts";
-import { printed, SeedsHere } from "../../support/seeds.ts";
+import { InProcessSeeds, printed } from "../../support/seeds.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";
 
@@ -80,7 +80,7 @@ Deno.test("custom workload: simulate accepts the example node and rejects its bu
           .split(" "),
         new AbortController().signal,
         () => "",
-        () => new SeedsHere(),
+        () => new InProcessSeeds(),
       )
     );
   const right = await simulateHere("max_register_node.ts", 10);
@@ -150,7 +150,7 @@ Deno.test("custom workload: each invalid file gives a clear error", async (t) =>
     const args = ["-w", `${cwd}/${file}`, "--bin", "./node.sh"];
     const message = await wording.rejects(
       t,
-      loadOwnWorkload(args).then(() => parseTestOptions(args)),
+      loadCustomWorkload(args).then(() => parseTestOptions(args)),
       (error: unknown) =>
         error instanceof UsageError || error instanceof RunError,
     );

@@ -21,7 +21,7 @@ import {
   outcomeStep,
 } from "../steps.ts";
 import { storeFacts, StoreLog, type StoreRequest } from "../store_requests.ts";
-import { shown, storeStep } from "../store_steps.ts";
+import { formatStoredValue, storeStep } from "../store_steps.ts";
 import { amountOf, type Entry, type Ledger, ledgerOf } from "./ledger.ts";
 import {
   type Explanation,
@@ -114,9 +114,9 @@ function staleReads(reads: readonly StoreRequest[]): Defect | undefined {
       type: "old-answer",
       text:
         say`${store} served a stale read, which it is allowed to do: it returned ${
-          shown(value)
+          formatStoredValue(value)
         } to ${node} after ${previous.node} had stored ${
-          shown(previous.value)
+          formatStoredValue(previous.value)
         }.`,
       lesson: "counter/2_compare_and_set",
       facts: storeFacts(previous, read),
@@ -137,9 +137,11 @@ function lostUpdates({ entries }: Ledger): Defect | undefined {
   const steps = [basis, previous, update]
     .sort((a, b) => a.reply.id - b.reply.id).map(storeStep);
   const name = "lost updates";
-  const overwrote = say`${node} read ${shown(basis.value)} and wrote ${
-    shown(update.value)
-  }, overwriting the ${shown(previous.value)} that`;
+  const overwrote = say`${node} read ${
+    formatStoredValue(basis.value)
+  } and wrote ${formatStoredValue(update.value)}, overwriting the ${
+    formatStoredValue(previous.value)
+  } that`;
   return previous.reply.id > basis.reply.id
     ? {
       name,
@@ -270,9 +272,9 @@ function overtakenWrites(
     cause: {
       type: "overtaken",
       text: say`${older.node} sent ${older.store} a write of ${
-        shown(older.value)
+        formatStoredValue(older.value)
       } and then one of ${
-        shown(newer.value)
+        formatStoredValue(newer.value)
       }, but the older value arrived last and replaced the newer one.`,
       lesson: "counter/4_one_key_each",
       facts: storeFacts(older, newer),
@@ -351,7 +353,7 @@ function staleCopy(wrong: WrongRead): Explanation | undefined {
       type: "stale-copy",
       text:
         say`${node} returned the last value that it had exchanged with ${copy.store} instead of reading the key again. By then, ${latest.node} had stored ${
-          shown(latest.value)
+          formatStoredValue(latest.value)
         }.`,
       facts: [absence, ...storeFacts(copy, latest)],
     },

@@ -5,7 +5,7 @@
  */
 import { say, token } from "../../../checkers/findings/sentence.ts";
 import { storeFacts, StoreLog } from "../store_requests.ts";
-import { shown, storeStep } from "../store_steps.ts";
+import { formatStoredValue, storeStep } from "../store_steps.ts";
 import { amountOf } from "./ledger.ts";
 import { type Explanation, type WrongRead } from "./wrong_read.ts";
 
@@ -27,7 +27,7 @@ export function explainByReset(wrong: WrongRead): Explanation | undefined {
       text: say`${node} wrote 0 to the key ${
         token(key)
       } of ${store}, which already held ${
-        shown(previous.value)
+        formatStoredValue(previous.value)
       }. Such writes erased ${erased} in total. Create the key with \`cas\` and \`create_if_not_exists\` instead.`,
       facts: storeFacts(previous, reset),
     },

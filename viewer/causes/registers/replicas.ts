@@ -22,7 +22,7 @@ import {
   sentFact,
 } from "../steps.ts";
 import { storeFacts, StoreLog } from "../store_requests.ts";
-import { shown, storeStep } from "../store_steps.ts";
+import { formatStoredValue, storeStep } from "../store_steps.ts";
 
 /**
  * Detects that a node replied without coordination before an update had reached
@@ -181,9 +181,9 @@ export function nonAtomicCas(
       type: "lost-update",
       text:
         say`${node} executed a cas as a read and a write, which is not atomic: it read ${
-          shown(from)
-        } and wrote ${shown(to)}, but ${previous.node} had stored ${
-          shown(previous.value)
+          formatStoredValue(from)
+        } and wrote ${formatStoredValue(to)}, but ${previous.node} had stored ${
+          formatStoredValue(previous.value)
         } in between. Use the \`cas\` of ${store}.`,
       facts: [outcomeFact(operation), ...storeFacts(read, previous, write)],
     },

@@ -25,7 +25,10 @@ const MIN_SAMPLES = 3;
 /**
  * Returns the first pattern that matches every lost sample and no other sample.
  */
-export function separating<Sample, Candidate extends Pattern<Sample>>(
+export function findSeparatingPattern<
+  Sample,
+  Candidate extends Pattern<Sample>,
+>(
   patterns: readonly Candidate[],
   lost: readonly Sample[],
   kept: readonly Sample[],

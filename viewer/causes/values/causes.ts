@@ -17,7 +17,7 @@ import {
 } from "../absence.ts";
 import { type Message } from "../journal_view.ts";
 import { killAt, wasKilled } from "../kills.ts";
-import { distinctNodes, named } from "../named.ts";
+import { distinctNodes, formatNodes } from "../named.ts";
 import { isSet } from "../setting.ts";
 import {
   deliveredFact,
@@ -138,7 +138,7 @@ function noCopyLeft(trace: Trace): Cause | undefined {
   if (!isEverywhereLost) return undefined;
   const killed = gapsOf(trace, "killed");
   const victims = say`Every node known to have had ${token(value)} (${
-    named(nodesOf(killed))
+    formatNodes(nodesOf(killed))
   }) ${wasKilled(killed[0].kill)}, and none recovered it.`;
   const hasStorage = run.services.length > 0 || isSet(run, "disk");
   const remedy = wereAllDown(run, trace.origin.start)
@@ -178,7 +178,7 @@ function forgotten(trace: Trace): Cause {
     : ` No message to ${isOne ? "it" : "them"} contained the value after that.`;
   return {
     type: "forgotten",
-    text: say`${named(nodesOf(gaps))} had ${token(trace.value)}, ${
+    text: say`${formatNodes(nodesOf(gaps))} had ${token(trace.value)}, ${
       wasKilled(gaps[0].kill, gaps.length)
     }, and restarted without it.${afterwards}`,
     lesson: "broadcast/3_compare_notes",
@@ -218,7 +218,7 @@ function notKept(trace: Trace): Cause {
   const alike = messages.filter((message) => message.type === type);
   return {
     type: "not-kept",
-    text: say`${named(alike.map(({ to }) => to))} received ${
+    text: say`${formatNodes(alike.map(({ to }) => to))} received ${
       token(value)
     } in a message of type \`${type}\` but did not return it in later reads. Check that the handler stores the value where \`read\` finds it.`,
     facts: [...alike.map(deliveredFact), ...missedFacts(trace, gaps)],
@@ -260,12 +260,14 @@ function notRepeated(trace: Trace): Cause | undefined {
     ),
   );
   const messages = gaps.flatMap((gap) => gap.messages);
-  const senders = named(distinctNodes(messages.map(({ from }) => from)));
+  const senders = formatNodes(distinctNodes(messages.map(({ from }) => from)));
   const links = Map.groupBy(messages, ({ from, to }) => `${from} ${to}`);
   const counts = links.values().map(({ length }) => length).toArray();
   const attempts = Math.max(...counts);
   const fewest = Math.min(...counts);
-  const sent = say`${senders} sent ${token(value)} to ${named(nodesOf(gaps))}`;
+  const sent = say`${senders} sent ${token(value)} to ${
+    formatNodes(nodesOf(gaps))
+  }`;
   const loss = `${messages.length === 1 ? "The message" : "The messages"} ${
     describeLoss(messages)
   }`;
@@ -357,9 +359,9 @@ function notForwarded(trace: Trace): Cause | undefined {
   return {
     type: "not-forwarded",
     text: say`${source} sent ${token(value)} to ${
-      named(recipients)
+      formatNodes(recipients)
     }, which did not forward it. No message to ${
-      named(nodes)
+      formatNodes(nodes)
     } contained it.${advice}`,
     facts: [...delivered.map(deliveredFact), ...absences],
   };
@@ -374,7 +376,7 @@ function notSent(trace: Trace): Cause | undefined {
     : `, although it was in ${counted(messages.length, "message")} to others`;
   return absences && {
     type: "never-sent",
-    text: say`No message to ${named(nodes)} contained ${
+    text: say`No message to ${formatNodes(nodes)} contained ${
       token(value)
     }${elsewhere}.`,
     facts: [

@@ -11,9 +11,9 @@ import { deliveredFact, readFact } from "../steps.ts";
 import {
   arrivalOf,
   type BreakPoint,
+  findSeparatingPattern,
   hasKills,
   type Pattern,
-  separating,
   valueMessages,
 } from "./break_point.ts";
 import { Carriers, isRead } from "./carriers.ts";
@@ -77,7 +77,7 @@ export function filtered(trace: Trace): BreakPoint | undefined {
       (returned.has(value) ? kept : ignored).push(deliveries);
     }
   }
-  const filter = separating(FILTERS, ignored, kept);
+  const filter = findSeparatingPattern(FILTERS, ignored, kept);
   return filter && {
     cause: {
       type: filter.type,

@@ -11,7 +11,7 @@ import {
 } from "../../../checkers/findings/sentence.ts";
 import { type RunDocument } from "../../run/document.ts";
 import { subjectOf } from "../../run/references.ts";
-import { named } from "../named.ts";
+import { formatNodes } from "../named.ts";
 import { operationsOf, readFact } from "../steps.ts";
 import { type BreakPoint } from "./break_point.ts";
 import { Carriers, isRead } from "./carriers.ts";
@@ -137,7 +137,7 @@ function headlineOf({ run, value, gaps }: Trace): Sentence {
   if (gaps.length === run.nodes.length) {
     return say`${subject} is missing from every node`;
   }
-  const nodes = named(gaps.map(({ node }) => node));
+  const nodes = formatNodes(gaps.map(({ node }) => node));
   const neverArrived = Carriers.of(run).isLiteral &&
     run.services.length === 0 &&
     gaps.every(({ kind }) => kind === "dropped" || kind === "unsent");
@@ -155,7 +155,7 @@ function neverSentRemark(
   if (nodes.length === 0 || facts === undefined) return undefined;
   return {
     remarks: [
-      say`No message to ${named(nodes)} contained ${token(trace.value)}.`,
+      say`No message to ${formatNodes(nodes)} contained ${token(trace.value)}.`,
     ],
     facts,
   };

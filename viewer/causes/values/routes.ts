@@ -7,7 +7,7 @@ import { say, token } from "../../../checkers/findings/sentence.ts";
 import { type RunDocument } from "../../run/document.ts";
 import { isClient } from "../../run/recording.ts";
 import { JournalView, type Message } from "../journal_view.ts";
-import { distinctNodes, named } from "../named.ts";
+import { distinctNodes, formatNodes } from "../named.ts";
 import { deliveredFact, outcomeFact, sentFact } from "../steps.ts";
 import { type BreakPoint, hasKills, valueMessages } from "./break_point.ts";
 import { Carriers } from "./carriers.ts";
@@ -66,13 +66,13 @@ export function noRoute(trace: Trace): BreakPoint | undefined {
   const mistake = mistakeIn(run, routes);
   // Without forwarding, more links would not be the only remedy.
   if (mistake === undefined && !Carriers.of(run).forwards) return undefined;
-  const group = named(distinctNodes([...reachable]));
+  const group = formatNodes(distinctNodes([...reachable]));
   const explanation = mistake?.text ??
     `${group} sent values only among themselves. Check each node's list of recipients.`;
   return {
     cause: {
       type: mistake?.type ?? "no-route",
-      text: say`${explanation} No message to ${named(nodes)} contained ${
+      text: say`${explanation} No message to ${formatNodes(nodes)} contained ${
         token(value)
       }.`,
       facts: [
@@ -145,7 +145,7 @@ function mistakeIn(run: RunDocument, routes: Graph): Mistake | undefined {
   return owner === undefined ? undefined : {
     type: "wrong-neighbors",
     text: `Nodes sent values only to ${
-      named(neighbors(owner))
+      formatNodes(neighbors(owner))
     }, the topology's entry for ${owner}. Look up each node's own ID in the topology.`,
   };
 }
@@ -171,7 +171,7 @@ export function neighborOmitted(trace: Trace): BreakPoint | undefined {
     if (!isSource && !Carriers.of(run).forwards) return undefined;
     const delivery = deliveries.find(({ to }) => to === node && !isSource);
     const sent = messages.filter(({ from }) => from === node);
-    const recipients = named(distinctNodes(sent.map(({ to }) => to)));
+    const recipients = formatNodes(distinctNodes(sent.map(({ to }) => to)));
     const action = sent.length === 0
       ? "did not forward it"
       : `sent it only to ${recipients}`;
@@ -182,7 +182,7 @@ export function neighborOmitted(trace: Trace): BreakPoint | undefined {
         text: say`${node} received ${token(value)} from ${
           delivery?.from ?? "its client"
         } and ${action}, although the topology lists ${
-          named(omitted)
+          formatNodes(omitted)
         } as ${noun}. Send each new value to every neighbor.`,
         facts: [
           delivery ? deliveredFact(delivery) : outcomeFact(origin),

@@ -12,9 +12,9 @@ import { deliveredStep, outcomeFact, sentFact, sentStep } from "../steps.ts";
 import {
   arrivalOf,
   type BreakPoint,
+  findSeparatingPattern,
   hasKills,
   type Pattern,
-  separating,
 } from "./break_point.ts";
 import { Carriers } from "./carriers.ts";
 import { neverSentTo } from "./causes.ts";
@@ -76,7 +76,7 @@ export function skipped(trace: Trace): BreakPoint | undefined {
     const absence = later.length > 0 ? neverSentTo(trace, node) : undefined;
     if (absence === undefined) continue;
     const samples = [...links.values()].flatMap((all) => samplesOf(run, all));
-    const pattern = separating(
+    const pattern = findSeparatingPattern(
       PATTERNS,
       samples.filter(({ isSent }) => !isSent),
       samples.filter(({ isSent }) => isSent),

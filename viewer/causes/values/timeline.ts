@@ -12,7 +12,7 @@ import {
 } from "../../run/document.ts";
 import { type Message } from "../journal_view.ts";
 import { wasKilled } from "../kills.ts";
-import { distinctNodes, named } from "../named.ts";
+import { distinctNodes, formatNodes } from "../named.ts";
 import {
   clientOf,
   deliveredFact,
@@ -139,7 +139,7 @@ function simultaneous(
 }
 
 const recipientsOf = (messages: readonly Message[]): string =>
-  named(distinctNodes(messages.map(({ to }) => to)));
+  formatNodes(distinctNodes(messages.map(({ to }) => to)));
 
 /** Returns the step for simultaneous messages of one sender and type. */
 function sendStep(messages: readonly Message[]): Step {
@@ -232,7 +232,7 @@ function killSteps(trace: Trace): Step[] {
   return kills.slice(-MAX_ALIKE - 1).map((group) => {
     const [{ kill }] = group;
     const nodes = distinctNodes(group.map(({ node }) => node));
-    const text = say`${named(nodes)} ${wasKilled(kill, nodes.length)}.`;
+    const text = say`${formatNodes(nodes)} ${wasKilled(kill, nodes.length)}.`;
     return faultStep(kill, nodes, text);
   });
 }

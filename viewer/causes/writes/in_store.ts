@@ -14,7 +14,7 @@ import {
   StoreLog,
   type StoreRequest,
 } from "../store_requests.ts";
-import { shown, storeStep } from "../store_steps.ts";
+import { formatStoredValue, storeStep } from "../store_steps.ts";
 import { type Trace } from "./trace.ts";
 import {
   containsWrite,
@@ -111,7 +111,7 @@ export function overwrittenWrite(
   const { node, store, key } = eraser;
   return {
     type: "lost-update",
-    text: say`${node} read ${shown(key)} from ${store} without ${
+    text: say`${node} read ${formatStoredValue(key)} from ${store} without ${
       describeWrite(write)
     }, and then overwrote that key and erased it. A read followed by a write is not atomic, so use compare-and-set, with \`create_if_not_exists\` for a new key.${staleness}`,
     lesson: "counter/1_read_then_write",
@@ -167,7 +167,7 @@ export function staleRead(
   return read && {
     type: "old-answer",
     text: say`${read.store} served ${read.node} a stale value of ${
-      shown(read.key)
+      formatStoredValue(read.key)
     }, without ${
       describeWrite(write)
     } that it had already applied. Only lin-kv guarantees the latest value.`,

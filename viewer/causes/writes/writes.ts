@@ -6,7 +6,7 @@
  */
 import { type Finding } from "../../../checkers/findings/finding.ts";
 import { say, type Sentence } from "../../../checkers/findings/sentence.ts";
-import { drawn, nameOf } from "../../../checkers/findings/words.ts";
+import { displayValue, nameOf } from "../../../checkers/findings/words.ts";
 import { type Operation, type RunDocument } from "../../run/document.ts";
 import { operationsOf } from "../steps.ts";
 
@@ -51,7 +51,7 @@ export function isIntermediate({ operation, f, key, value }: Write): boolean {
 /** Returns a phrase such as `the append of 3 to key 5`. */
 export function describeWrite({ f, key, value }: Write): Sentence {
   const noun = f === "w" ? "write" : f;
-  return say`the ${noun} of ${drawn(value)} to ${nameOf(key)}`;
+  return say`the ${noun} of ${displayValue(value)} to ${nameOf(key)}`;
 }
 
 /** Returns whether data is a write's value, or a list with that value. */

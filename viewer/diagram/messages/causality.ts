@@ -18,7 +18,7 @@ export interface Moment {
 }
 
 /** The highlighted messages and lane segments. Everything else is dimmed. */
-export interface Lit {
+export interface Highlight {
   /** 1 for each highlighted message. */
   readonly messages: Uint8Array;
   /** The highlighted time spans of each lane. */
@@ -31,9 +31,9 @@ export interface Span {
 }
 
 /** Returns the causal future of a point, including the point. */
-export function future(events: Events, { lane, time }: Moment): Lit {
+export function future(events: Events, { lane, time }: Moment): Highlight {
   const { messages: { count, sent, ended, fate }, from, to } = events;
-  const lives = new Lives(events);
+  const lives = new Reachability(events);
   const found = new Uint8Array(count);
   lives.reachFrom(lane, time);
   // Iterating in send order visits each message before those that it caused.
@@ -46,9 +46,9 @@ export function future(events: Events, { lane, time }: Moment): Lit {
 }
 
 /** Returns the causal past of a point, including the point. */
-export function past(events: Events, { lane, time }: Moment): Lit {
+export function past(events: Events, { lane, time }: Moment): Highlight {
   const { messages: { count, sent, ended, fate }, from, to } = events;
-  const lives = new Lives(events);
+  const lives = new Reachability(events);
   const found = new Uint8Array(count);
   lives.reachUntil(lane, time);
   const arrivals = Array.from({ length: count }, (_, i) => i)
@@ -63,7 +63,7 @@ export function past(events: Events, { lane, time }: Moment): Lit {
 }
 
 /** Returns the union of the past of `start` and the future of `end`. */
-export function cone(events: Events, start: Moment, end: Moment): Lit {
+export function cone(events: Events, start: Moment, end: Moment): Highlight {
   const [before, after] = [past(events, start), future(events, end)];
   return {
     messages: before.messages.map((bit, i) => bit | after.messages[i]),
@@ -72,7 +72,7 @@ export function cone(events: Events, start: Moment, end: Moment): Lit {
 }
 
 /** Tracks which part of each incarnation of each lane has been reached. */
-export class Lives {
+export class Reachability {
   readonly #deaths: Events["deaths"];
   readonly #duration: number;
   readonly #reached: (Span | undefined)[][];

@@ -12,7 +12,7 @@ import {
 import { type Line, lineOf } from "./lines.ts";
 import { MAX_LINES } from "../scene.ts";
 import { MAX_LABEL_LENGTH } from "../selection_text.ts";
-import { isInSight, type Picture } from "../draw_context.ts";
+import { type DrawContext, isVisible } from "../draw_context.ts";
 
 /** Dash patterns for late messages, duplicates and messages still in flight. */
 const [LATE, DUPLICATE, UNKNOWN] = [[8, 4], [2, 3], [1, 3]];
@@ -25,12 +25,12 @@ const MAX_ARRIVAL_DOTS = 700;
  */
 const [MAX_TYPE_LABELS, MAX_BODY_LABELS] = [90, 16];
 
-export function drawMessages(picture: Picture): void {
+export function drawMessages(picture: DrawContext): void {
   const { canvas, scene, frame, looks, colors } = picture;
   const { index } = scene;
   if (index === undefined) return;
   const { light, shown, selection } = looks;
-  const { lit, dimmed, isCrowded } = index.inSight(frame.view, {
+  const { lit, dimmed, isCrowded } = index.visibleMessages(frame.view, {
     light: light?.messages,
     shown,
     most: MAX_LINES,
@@ -76,7 +76,7 @@ export function drawMessages(picture: Picture): void {
 }
 
 function stroke(
-  { canvas }: Picture,
+  { canvas }: DrawContext,
   { x1, y1, x2, y2 }: Line,
   color: string,
   opacity: number,
@@ -92,7 +92,7 @@ function stroke(
 
 /** Draws the lines of many messages, optionally with a dot at each arrival. */
 function strokes(
-  picture: Picture,
+  picture: DrawContext,
   messages: readonly number[],
   color: string,
   opacity: number,
@@ -134,7 +134,7 @@ const isBetween = ({ y1, y2 }: Line, top: number, bottom: number) =>
  * Draws an undelivered message. Its line ends in a bar if a partition blocked
  * it, and in a cross if it was lost.
  */
-function drawFailed(picture: Picture, i: number): void {
+function drawFailed(picture: DrawContext, i: number): void {
   const { canvas, scene: { index }, place, colors } = picture;
   const line = index && lineOf(index, place, i);
   if (index === undefined || line === undefined) return;
@@ -166,8 +166,11 @@ function drawFailed(picture: Picture, i: number): void {
 }
 
 /** Labels messages with their types or bodies if there is room. */
-function labelMessages(picture: Picture, messages: readonly number[]): void {
-  const { scene: { index }, place, words, colors, looks } = picture;
+function labelMessages(
+  picture: DrawContext,
+  messages: readonly number[],
+): void {
+  const { scene: { index }, place, labels, colors, looks } = picture;
   if (index === undefined || messages.length > MAX_TYPE_LABELS) return;
   const { types, type, bodies } = index.messages;
   const hasBodies = messages.length <= MAX_BODY_LABELS;
@@ -177,7 +180,7 @@ function labelMessages(picture: Picture, messages: readonly number[]): void {
     const { x1, y1, x2, y2 } = line;
     const { selection } = looks;
     const isSelected = selection?.kind === "message" && selection.at === i;
-    words.push({
+    labels.push({
       text: hasBodies ? truncate(bodies[i], MAX_LABEL_LENGTH) : types[type[i]],
       weight: isSelected ? 9 : 3,
       color: looks.light ? colors.link : colors.ink,
@@ -199,7 +202,7 @@ let pixels: OffscreenCanvas | undefined;
  * Plots how many messages each lane sends and receives, for views with too many
  * lines.
  */
-function drawDensity(picture: Picture): void {
+function drawDensity(picture: DrawContext): void {
   const { canvas, scene: { index, lanes }, frame, place, looks, colors } =
     picture;
   if (index === undefined) return;
@@ -214,7 +217,7 @@ function drawDensity(picture: Picture): void {
   const data = new Uint32Array(image.data.buffer);
   lanes.all.forEach((_, lane) => {
     const y = place.ys[lane];
-    if (!isInSight(picture, y, place.scale)) return;
+    if (!isVisible(picture, y, place.scale)) return;
     for (let column = 0; column < columns; column++) {
       const count = counts[lane * columns + column];
       if (count === 0) continue;

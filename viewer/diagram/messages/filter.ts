@@ -7,7 +7,7 @@ import { type RunDocument } from "../../run/document.ts";
  *
  * @returns 1 for each matching message, or undefined if the filter is empty
  */
-export function shownBy(
+export function filterMessages(
   filter: string,
   { messages }: RunDocument,
 ): Uint8Array | undefined {

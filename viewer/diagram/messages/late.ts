@@ -18,7 +18,7 @@ const MIN_LATE_LATENCY = 1;
 /** The number of messages sampled to estimate the median and the quantile. */
 const SAMPLE = 5000;
 /** Returns 1 for each message that arrived late. */
-export function lateOf(
+export function findLateMessages(
   { messages, clients, operations, duration }: RunDocument,
 ) {
   if (messages === undefined) return new Uint8Array();

@@ -10,7 +10,7 @@ import { Spans } from "../operations/spans.ts";
 import { type View } from "../view.ts";
 
 /** The messages to draw. */
-export interface InSight {
+export interface VisibleMessages {
   /** The highlighted messages, or a sample of them. */
   readonly lit: readonly number[];
   /** The dimmed messages, or a sample of them. */
@@ -54,14 +54,14 @@ export class MessageIndex {
    * @param most The maximum number of lines. Sampling is stable as the view
    * moves.
    */
-  inSight(
+  visibleMessages(
     view: View,
     { light, shown, most }: {
       readonly light?: Uint8Array;
       readonly shown?: Uint8Array;
       readonly most: number;
     },
-  ): InSight {
+  ): VisibleMessages {
     const { from, to } = this;
     let [litCount, dimmedCount] = [0, 0];
     const isDrawn = (i: number) =>

@@ -5,7 +5,7 @@
  * @module
  */
 import { ARRIVED, type Messages } from "../../run/document.ts";
-import { type Lit, Lives } from "./causality.ts";
+import { type Highlight, Reachability } from "./causality.ts";
 import { type Events } from "./traffic.ts";
 
 /** Matches message IDs, which must not be mistaken for values. */
@@ -35,21 +35,21 @@ function carriersOf(
 /**
  * Caches results, because the search is slow and several components need it.
  */
-const cache = new WeakMap<Events, Map<string | number, Lit>>();
+const cache = new WeakMap<Events, Map<string | number, Highlight>>();
 
 /**
  * Returns the spread of a value. A node has the value from the first message
  * that carries it until the node is killed.
  */
-export const spreadOf = (events: Events, value: string | number): Lit =>
+export const spreadOf = (events: Events, value: string | number): Highlight =>
   cache.getOrInsertComputed(events, () => new Map())
     .getOrInsertComputed(value, () => search(events, value));
 
-function search(events: Events, value: string | number): Lit {
+function search(events: Events, value: string | number): Highlight {
   const { messages, from, to } = events;
   const { count, sent, ended, fate } = messages;
   const carriers = carriersOf(messages, value);
-  const lives = new Lives(events);
+  const lives = new Reachability(events);
   for (let i = 0; i < count; i++) {
     if (carriers[i] === 0) continue;
     if (from[i] >= 0) lives.reachFrom(from[i], sent[i]);

@@ -2,15 +2,15 @@
 import { type Operation } from "../../run/document.ts";
 import { xOf } from "../frame.ts";
 import { titleOf } from "../selection_text.ts";
-import { isInSight, type Picture } from "../draw_context.ts";
+import { type DrawContext, isVisible } from "../draw_context.ts";
 
 /** The minimum lane height at which operations are labeled, in pixels. */
 const MIN_HEIGHT_FOR_LABELS = 26;
 /** The maximum number of labeled operations. */
 const MAX_LABELS = 400;
 
-export function drawOperations(picture: Picture): void {
-  const { canvas, scene, frame, place, looks, colors, words } = picture;
+export function drawOperations(picture: DrawContext): void {
+  const { canvas, scene, frame, place, looks, colors, labels } = picture;
   const { run, operations } = scene;
   const { selection, light, wrong } = looks;
   const { scale, ys } = place;
@@ -40,7 +40,7 @@ export function drawOperations(picture: Picture): void {
     if (
       !isSelected && (scale < MIN_HEIGHT_FOR_LABELS || named++ > MAX_LABELS)
     ) return;
-    words.push({
+    labels.push({
       text: titleOf(operation),
       weight: isSelected ? 9 : isWrong ? 8 : light ? 2 : 4,
       color: isWrong
@@ -54,7 +54,7 @@ export function drawOperations(picture: Picture): void {
   };
   const above: [number, number][] = [];
   operations.visit(frame.view, (i, lane) => {
-    if (!isInSight(picture, ys[lane], 30)) return;
+    if (!isVisible(picture, ys[lane], 30)) return;
     const isSelected = selection?.kind === "operation" && selection.at === i;
     if (isSelected || wrong.has(i)) above.push([i, lane]);
     else paint(i, lane);
@@ -67,7 +67,7 @@ export function drawOperations(picture: Picture): void {
  * open-ended if it is indeterminate.
  */
 function bar(
-  { canvas, colors }: Picture,
+  { canvas, colors }: DrawContext,
   { type }: Operation,
   x: number,
   y: number,

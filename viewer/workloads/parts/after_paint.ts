@@ -3,12 +3,12 @@ import { useEffect, useState } from "preact/hooks";
 import { type RunDocument } from "../../run/document.ts";
 
 /** A computation whose result is cached for each run. */
-export interface Later<T> {
+export interface Deferred<T> {
   make(run: RunDocument): T;
   readonly made: WeakMap<RunDocument, { readonly value: T }>;
 }
 
-export const later = <T>(make: (run: RunDocument) => T): Later<T> => ({
+export const later = <T>(make: (run: RunDocument) => T): Deferred<T> => ({
   make,
   made: new WeakMap(),
 });
@@ -17,8 +17,8 @@ export const later = <T>(make: (run: RunDocument) => T): Later<T> => ({
  * Returns the result of a computation, or undefined until it has run after the
  * first paint.
  */
-export function useLater<T>(
-  computation: Later<T>,
+export function useDeferred<T>(
+  computation: Deferred<T>,
   run: RunDocument,
 ): T | undefined {
   const [, repaint] = useState(0);

@@ -9,7 +9,7 @@ import { useState } from "preact/hooks";
 /** The maximum number of rows that are rendered. */
 const MAX_ROWS = 500;
 
-export function Behind({ columns, count, row }: {
+export function DataTable({ columns, count, row }: {
   readonly columns: readonly string[];
   readonly count: number;
   /** Returns the cells of a row, one for each column. */

@@ -5,7 +5,7 @@
 import { type ComponentChildren } from "preact";
 import { type Actions } from "../../report/actions.ts";
 
-export function Go({ to, actions, children }: {
+export function OperationLink({ to, actions, children }: {
   /** The position of the operation. */
   readonly to: number;
   readonly actions: Actions;

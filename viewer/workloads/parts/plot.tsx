@@ -13,7 +13,7 @@ import {
   useChart,
   valueAxis,
 } from "../../plots/chart.ts";
-import { type Colours } from "../../ui/colors.ts";
+import { type Colors } from "../../ui/colors.ts";
 import { ticks } from "../../ui/ticks.ts";
 
 /** The space above and to the right of the plotting area, in CSS pixels. */
@@ -28,7 +28,7 @@ const GRID_SPACING = 36;
 /** The canvas and its coordinates, in CSS pixels. */
 export interface Field {
   readonly context: CanvasRenderingContext2D;
-  readonly colors: Colours;
+  readonly colors: Colors;
   readonly left: number;
   readonly right: number;
   x(time: number): number;
@@ -75,7 +75,7 @@ export function Plot(props: PlotProps) {
   );
 }
 
-function chartOf(props: PlotProps, colors: Colours): Chart {
+function chartOf(props: PlotProps, colors: Colors): Chart {
   const { height, view, low, high, labels, paint } = props;
   const gridValues = (plot: uPlot): number[] => {
     const pixels = plot.bbox.height / devicePixelRatio;
@@ -116,7 +116,7 @@ function coordinatesOf(plot: uPlot): Pick<Field, "x" | "y"> {
 /** Calls `paint` with a context that is clipped and scaled to CSS pixels. */
 function paintMarks(
   plot: uPlot,
-  colors: Colours,
+  colors: Colors,
   paint: PlotProps["paint"],
 ): void {
   const { ctx: context, bbox } = plot;

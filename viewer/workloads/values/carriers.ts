@@ -18,7 +18,7 @@ import {
 } from "../../run/document.ts";
 import { isClient } from "../../run/recording.ts";
 import { micros } from "../../run/pack.ts";
-import { Places } from "./json_numbers.ts";
+import { PathIndex } from "./json_numbers.ts";
 
 /**
  * If the bodies together have more characters than this, they are not searched.
@@ -29,7 +29,7 @@ const MAX_TEXT = 20_000_000;
 const MAX_PASSES = 4;
 
 /** The facts about values that the operations provide. */
-export interface Shown {
+export interface Observations {
   /** The row of each value, which is its index in the arrays below. */
   readonly rows: ReadonlyMap<number, number>;
   /** The time at which a client first sent each value. */
@@ -59,7 +59,7 @@ export type Carriers = ReadonlyMap<number, readonly number[]>;
 /**
  * The rows of the values in each message, or undefined if the message has none.
  */
-export type Words = readonly (Int32Array | undefined)[];
+export type MessageValues = readonly (Int32Array | undefined)[];
 
 /**
  * Searches the messages for values.
@@ -69,12 +69,12 @@ export type Words = readonly (Int32Array | undefined)[];
  */
 export function arrivalsOf(
   { messages }: Pick<RunDocument, "messages">,
-  shown: Shown,
+  shown: Observations,
   followed: readonly number[] = [],
 ): {
   readonly arrivals: Arrivals;
   readonly carriers: Carriers;
-  readonly words: Words;
+  readonly words: MessageValues;
 } | undefined {
   if (messages === undefined) return undefined;
   let length = 0;
@@ -121,7 +121,7 @@ function findCandidates(
   rows: ReadonlyMap<number, number>,
 ): Int32Array[] {
   const { types, type, bodies } = messages;
-  const places = new Places();
+  const places = new PathIndex();
   const none = new Int32Array();
   // Parse identical bodies only once.
   const known = new Map<string, Int32Array>();
@@ -147,7 +147,7 @@ type Carried = readonly [row: number, place: number];
  */
 function walk(
   messages: Messages,
-  shown: Shown,
+  shown: Observations,
   candidates: readonly Int32Array[],
   misleading: ReadonlySet<number>,
   carriers: ReadonlyMap<number, number[]>,

@@ -25,7 +25,7 @@ const TRUNCATION_MARK = "…";
  * Assigns IDs to paths, such as the third item of the `runs` field in a
  * `spread` message.
  */
-export class Places {
+export class PathIndex {
   readonly #children: Map<string | number, number>[] = [new Map()];
 
   #child(place: number, step: string | number): number {

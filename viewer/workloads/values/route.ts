@@ -6,7 +6,7 @@
  */
 import { ARRIVED, type RunDocument } from "../../run/document.ts";
 import { isClient } from "../../run/recording.ts";
-import { type Stretch } from "../../playback/step_function.ts";
+import { type TimeRange } from "../../playback/step_function.ts";
 import { LOST_AT } from "../../ring/flights.ts";
 import { Recorded } from "../../ring/recorded.ts";
 import { ValuesNow } from "../../ring/values_now.ts";
@@ -21,13 +21,13 @@ export interface Lane {
    * The periods in which the nodes have the value, in order. A kill can end a
    * period.
    */
-  readonly known: readonly Stretch[];
+  readonly known: readonly TimeRange[];
   /** Whether the nodes lack the value at the end. */
   readonly lacks: boolean;
 }
 
 /** A message that carries the value. */
-export interface Telling {
+export interface Hop {
   /** The position in the run's messages. */
   readonly message: number;
   readonly from: string;
@@ -38,7 +38,7 @@ export interface Telling {
   readonly isLost: boolean;
 }
 
-export interface Way {
+export interface Route {
   readonly value: string | number;
   /**
    * The lanes: first the nodes that lack the value, then the source, then the
@@ -47,13 +47,13 @@ export interface Way {
   readonly lanes: readonly Lane[];
   readonly source: string;
   readonly start: number;
-  readonly tellings: readonly Telling[];
+  readonly hops: readonly Hop[];
   /**
    * The partitions that separated nodes without the value from nodes with it.
    */
-  readonly walls: readonly Stretch[];
+  readonly walls: readonly TimeRange[];
   /** The visible time ranges. The time between them is collapsed. */
-  readonly pieces: readonly Stretch[];
+  readonly pieces: readonly TimeRange[];
 }
 
 /** The maximum number of messages in a route. */
@@ -63,7 +63,7 @@ const MAX_HOPS = 60;
  * Returns a value's route, or undefined if no client wrote it or the nodes are
  * unknown.
  */
-export function wayOf(run: RunDocument, subject: unknown): Way | undefined {
+export function routeOf(run: RunDocument, subject: unknown): Route | undefined {
   const values = ValuesNow.of(run);
   const row = values?.rowOf(subject) ?? -1;
   if (values === undefined || row < 0 || run.nodes.length === 0) {
@@ -89,7 +89,7 @@ export function wayOf(run: RunDocument, subject: unknown): Way | undefined {
   const lacking = new Set(
     lanes.filter(({ lacks }) => lacks).flatMap(({ nodes }) => nodes),
   );
-  const walls = run.faults.flatMap((fault): Stretch[] => {
+  const walls = run.faults.flatMap((fault): TimeRange[] => {
     const { unheard = {}, start, end = duration } = fault;
     const isBetween = Object.entries(unheard).some(([node, senders]) =>
       lacking.has(node) && senders.some((sender) => !lacking.has(sender))
@@ -104,7 +104,7 @@ export function wayOf(run: RunDocument, subject: unknown): Way | undefined {
     lanes,
     source,
     start,
-    tellings,
+    hops: tellings,
     walls,
     pieces: piecesOf(
       [
@@ -162,14 +162,15 @@ function findHops(
   values: ValuesNow,
   row: number,
   flight: number,
-): Telling[] {
+): Hop[] {
   const { messages } = run;
   if (messages === undefined) return [];
   const { names, from, to, sent, ended, fate } = messages;
-  const { words = [], values: allValues } = values.spread;
+  const { valuesByMessage: valuesByMessage = [], values: allValues } =
+    values.spread;
   const { had } = allValues[row];
-  const found: Telling[] = [];
-  for (const [message, rows] of words.entries()) {
+  const found: Hop[] = [];
+  for (const [message, rows] of valuesByMessage.entries()) {
     if (found.length === MAX_HOPS) break;
     if (!rows?.includes(row)) continue;
     const [sender, receiver] = [names[from[message]], names[to[message]]];
@@ -197,7 +198,10 @@ const NEAR = 6;
 /**
  * Returns ranges around the given times, merging those that are close together.
  */
-export function piecesOf(times: readonly number[], flight: number): Stretch[] {
+export function piecesOf(
+  times: readonly number[],
+  flight: number,
+): TimeRange[] {
   const pieces: { start: number; end: number }[] = [];
   for (const at of times.toSorted((a, b) => a - b)) {
     const last = pieces.at(-1);
@@ -220,7 +224,7 @@ const [FOLD, MOMENT] = [0.03, 0.13];
  * Returns a scale that maps times to positions from 0 to 1, and the positions
  * of the collapsed periods.
  */
-export function foldedScale(pieces: readonly Stretch[]) {
+export function foldedScale(pieces: readonly TimeRange[]) {
   const long = pieces.map(({ start, end }) => end - start);
   // Give extra width only to ranges that are longer than the shortest.
   const shortest = Math.min(...long);

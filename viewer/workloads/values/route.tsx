@@ -6,9 +6,9 @@
  */
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import { duration, moment } from "../../ui/scale.ts";
-import { named } from "../../causes/named.ts";
-import { shortOf } from "../../ring/token_text.ts";
-import { foldedScale, legible, type Way } from "./route.ts";
+import { formatNodes } from "../../causes/named.ts";
+import { tokenText } from "../../ring/token_text.ts";
+import { foldedScale, legible, type Route } from "./route.ts";
 import { useSize } from "../../ui/canvas.ts";
 import { type Player } from "../../playback/player.ts";
 
@@ -22,8 +22,8 @@ const [CLOSEST, FURTHEST] = [19, 34];
 /** The distance between the crosses of lost messages. */
 const CROSS_SPACING = 22;
 
-export function WayOfValue({ way, player, height, choose }: {
-  readonly way: Way;
+export function RouteDiagram({ way, player, height, choose }: {
+  readonly way: Route;
   readonly player: Player;
   /**
    * The preferred height in pixels. The diagram grows if the lanes do not fit.
@@ -35,7 +35,7 @@ export function WayOfValue({ way, player, height, choose }: {
   const ref = useRef<HTMLDivElement>(null);
   const now = useRef<SVGLineElement>(null);
   const { width } = useSize(ref);
-  const { value, lanes, source, start, tellings, walls, pieces } = way;
+  const { value, lanes, source, start, hops, walls, pieces } = way;
   const scale = useMemo(() => foldedScale(pieces), [pieces]);
   const isWide = width > NARROW;
   const [left, right] = isWide ? [66, width - 94] : [44, width - 74];
@@ -67,7 +67,7 @@ export function WayOfValue({ way, player, height, choose }: {
   }, [player, scale, width]);
 
   let beside = 0;
-  const lines = tellings.map((hop) => {
+  const lines = hops.map((hop) => {
     const { from, to, sent, ended, isLost } = hop;
     const [x1, y1, x2, y2] = [x(sent), y(from), x(ended), y(to)];
     if (!isLost) return { hop, x1, y1, x2, y2 };
@@ -103,11 +103,11 @@ export function WayOfValue({ way, player, height, choose }: {
       </g>
     );
   };
-  const text = shortOf(value) ?? "…";
+  const text = tokenText(value) ?? "…";
   const given =
     lanes.find(({ nodes }) => nodes.includes(source))?.known[0]?.start ??
       start;
-  const first = tellings.find(({ isLost }) => !isLost);
+  const first = hops.find(({ isLost }) => !isLost);
   const middles = pieces.slice(1).map(({ start, end }) => (start + end) / 2);
   const times = legible([
     { x: x(given), text: moment(given) },
@@ -218,7 +218,7 @@ export function WayOfValue({ way, player, height, choose }: {
             >
               {isWide
                 ? `${
-                  named(lacking.flatMap(({ nodes }) => nodes))
+                  formatNodes(lacking.flatMap(({ nodes }) => nodes))
                 } cannot receive from ${source}`
                 : "partitioned"}
             </text>
@@ -236,9 +236,9 @@ export function WayOfValue({ way, player, height, choose }: {
 }
 
 /** Describes the route for screen readers. */
-function summaryOf({ value, lanes, source, start }: Way): string {
+function summaryOf({ value, lanes, source, start }: Route): string {
   const names = (lacks: boolean) =>
-    named(
+    formatNodes(
       lanes.filter((lane) => lane.lacks === lacks).flatMap(({ nodes }) =>
         nodes
       ),

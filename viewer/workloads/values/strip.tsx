@@ -7,9 +7,9 @@
  */
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { type AgeScale } from "../../ui/scale.ts";
-import { mostTelling, type SpreadValue } from "./values.ts";
+import { sortBySeverity, type SpreadValue } from "./values.ts";
 import { blank, useSize } from "../../ui/canvas.ts";
-import { useColours } from "../../ui/colors.ts";
+import { useColors } from "../../ui/colors.ts";
 
 /** The preferred height per value and the maximum total height, in pixels. */
 const [ROW, HIGHEST] = [2, 160];
@@ -26,7 +26,7 @@ export function Strip({ values, nodes, ages, first, size, go }: {
 }) {
   const ref = useRef<HTMLCanvasElement>(null);
   const width = Math.floor(useSize(ref).width);
-  const { ink, bad } = useColours();
+  const { ink, bad } = useColors();
   const height = Math.min(HIGHEST, values.length * ROW);
   useLayoutEffect(() => {
     const context = blank(ref.current, width, height);
@@ -99,6 +99,6 @@ function linesOf(
     const [from, to] = [line, line + 1].map((edge) =>
       Math.floor(edge * values.length / height)
     );
-    return mostTelling(values.slice(from, to))[0];
+    return sortBySeverity(values.slice(from, to))[0];
   });
 }

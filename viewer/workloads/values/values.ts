@@ -6,7 +6,11 @@
  */
 import { type Operation, type RunDocument } from "../../run/document.ts";
 import { micros } from "../../run/pack.ts";
-import { arrivalsOf, type Shown, type Words } from "./carriers.ts";
+import {
+  arrivalsOf,
+  type MessageValues,
+  type Observations,
+} from "./carriers.ts";
 import { eventsOf } from "../../run/events.ts";
 
 /** The spread of one value. */
@@ -63,7 +67,7 @@ export interface Spread {
   /**
    * The values in each message. Absent if the messages could not be searched.
    */
-  readonly words?: Words;
+  readonly valuesByMessage?: MessageValues;
 }
 
 /** The facts about a value that the operations provide. */
@@ -154,7 +158,7 @@ function spread(run: RunDocument): Spread {
   return {
     values,
     hasArrivals: arrivals !== undefined,
-    words: found?.words,
+    valuesByMessage: found?.words,
   };
 }
 
@@ -243,7 +247,7 @@ function recordRead(
 function indexByRow(
   { operations, nodes }: RunDocument,
   drafts: readonly Draft[],
-): Shown {
+): Observations {
   const byNode = (of: (draft: Draft) => Float64Array) =>
     new Map(nodes.map((node, i) => [
       node,
@@ -288,7 +292,7 @@ const ranks: Readonly<Record<SpreadValue["fate"], number>> = {
 /**
  * Sorts values by severity: lost values, then missing values, then the slowest.
  */
-export function mostTelling(values: readonly SpreadValue[]): SpreadValue[] {
+export function sortBySeverity(values: readonly SpreadValue[]): SpreadValue[] {
   return values.toSorted((a, b) =>
     ranks[a.fate] - ranks[b.fate] || b.staleFor - a.staleFor ||
     (slowest(b) || 0) - (slowest(a) || 0)

@@ -8,16 +8,16 @@ import { quantiles } from "../../../checkers/result.ts";
 import { ageScale, duration, moment } from "../../ui/scale.ts";
 import { ticks } from "../../ui/ticks.ts";
 import {
-  mostTelling,
   slowest,
+  sortBySeverity,
   spreadOfValues,
   type SpreadValue,
 } from "./values.ts";
 import { type FigureId, type RunDocument } from "../../run/document.ts";
 import { type TabProps } from "../../report/actions.ts";
-import { Behind } from "../parts/data_table.tsx";
-import { Go, Pages } from "../parts/operation_link.tsx";
-import { later, useLater } from "../parts/after_paint.ts";
+import { DataTable } from "../parts/data_table.tsx";
+import { OperationLink, Pages } from "../parts/operation_link.tsx";
+import { later, useDeferred } from "../parts/after_paint.ts";
 import { OneOf } from "../../ui/choice.tsx";
 import { Strip } from "./strip.tsx";
 
@@ -39,13 +39,14 @@ interface Axis {
 }
 
 export function Values({ run, view, actions }: TabProps) {
-  const found = useLater(spread, run);
+  const found = useDeferred(spread, run);
   const [order, setOrder] = useState<"severity" | "time">("severity");
   const [along, setAlong] = useState<"age" | "diagram">("age");
   const [first, go] = useState(0);
   const [traced, setTraced] = useState<SpreadValue | undefined>();
   const ordered = useMemo(
-    () => order === "time" ? found?.values : mostTelling(found?.values ?? []),
+    () =>
+      order === "time" ? found?.values : sortBySeverity(found?.values ?? []),
     [found, order],
   );
   const ages = useMemo(() => scaleOf(found?.values ?? []), [found]);
@@ -161,7 +162,7 @@ export function Values({ run, view, actions }: TabProps) {
         {" "}
         <span class="wrong">✗ the last read that missed it</span>
       </p>
-      <Behind
+      <DataTable
         columns={[
           "value",
           "sent",
@@ -175,7 +176,9 @@ export function Values({ run, view, actions }: TabProps) {
           const { operation, start } = value;
           return [
             `${value.value}`,
-            <Go key="at" to={operation} actions={actions}>{moment(start)}</Go>,
+            <OperationLink key="at" to={operation} actions={actions}>
+              {moment(start)}
+            </OperationLink>,
             ...hasNodes ? [run.operations[operation].node] : [],
             describeOutcome(value, run),
             ...value.had.map((time) =>

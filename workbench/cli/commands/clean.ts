@@ -10,7 +10,7 @@ import { number, type Values } from "../../../checkers/util/flags.ts";
 import { say } from "../../cluster/terminal.ts";
 import { Arguments, type Command } from "../../run/arguments.ts";
 import { type CommandModule } from "../command_module.ts";
-import { isUnderWay, RUN } from "../../store/run_folder.ts";
+import { isInProgress, RUN } from "../../store/run_folder.ts";
 import { pointTo, target } from "../../store/store.ts";
 import { workloadSpecs } from "../../workloads/mod.ts";
 
@@ -86,7 +86,7 @@ export function clean(keep: number, store: string = resolve("store")): string {
   // Run names are timestamps, so this sorts the newest first.
   runs.sort((a, b) => a.name < b.name ? 1 : -1);
   const [kept, old] = [runs.slice(0, keep), runs.slice(keep)];
-  const removed = old.filter(({ path }) => !isUnderWay(path));
+  const removed = old.filter(({ path }) => !isInProgress(path));
   const newest = runs.find((run) => !removed.includes(run));
   for (const { path } of removed) removeRun(path, store, newest?.path);
   const left = runs.length - removed.length;

@@ -14,14 +14,18 @@ import {
   weakerThan,
 } from "../../../checkers/dependencies/consistency_models.ts";
 import { anomalyNames } from "../../../checkers/findings/anomaly_names.ts";
-import { checkFlags, ownFlags } from "./check/options.ts";
+import { checkFlags, modelFlags } from "./check/options.ts";
 import { judges } from "../../../checkers/models/by_name.ts";
 import { models } from "../../../checkers/models/listing.ts";
-import { isOwnFile } from "../../cluster/own_file.ts";
+import { isModulePath } from "../../cluster/own_file.ts";
 import { loadWorkload } from "../../workloads/load.ts";
 import { workloadSpecs } from "../../workloads/mod.ts";
 import { type Workload } from "../../workloads/workload.ts";
-import { Arguments, type Command, listOf } from "../../run/arguments.ts";
+import {
+  Arguments,
+  type Command,
+  formatFlagList,
+} from "../../run/arguments.ts";
 import { toggle, UsageError } from "../../../checkers/util/flags.ts";
 import { type CommandModule } from "../command_module.ts";
 import { simulationFlags } from "./simulate/options.ts";
@@ -39,7 +43,7 @@ const syntax: Command = {
   synopsis: "[WORKLOAD ...]",
   description: "Describes workloads and their messages, in Markdown.",
   flags: docFlags,
-  takesWords: true,
+  takesPositionals: true,
 };
 
 export const command: CommandModule = {
@@ -62,7 +66,7 @@ export const command: CommandModule = {
 export async function doc(names: readonly string[]): Promise<string> {
   const selected = names.length > 0 ? names : Object.keys(workloadSpecs);
   const workloads = await Promise.all(selected.map((name) => {
-    if (isOwnFile(name)) return loadWorkload(resolve(name));
+    if (isModulePath(name)) return loadWorkload(resolve(name));
     if (Object.hasOwn(workloadSpecs, name)) return workloadSpecs[name];
     throw new UsageError(
       `unknown workload ${name}; use one of ` +
@@ -82,7 +86,7 @@ function describe({ name, clients, checked, rpcs, flags }: Workload): string {
     `### ${name}`,
     `Clients ${clients}. Checked: ${checked}.`,
     requests.join("\n"),
-    ...(flags ? ["Flags:", listOf(flags)] : []),
+    ...(flags ? ["Flags:", formatFlagList(flags)] : []),
   ].join("\n\n");
 }
 
@@ -119,7 +123,9 @@ const requestTable = () =>
 const flagsByWorkload = () =>
   workloadFlags.toSorted((a, b) => a.name < b.name ? -1 : 1).map((
     { name, flag, workloads },
-  ) => `${listOf({ [name]: flag })} (${workloads.join(", ")})`).join("\n");
+  ) => `${formatFlagList({ [name]: flag })} (${workloads.join(", ")})`).join(
+    "\n",
+  );
 
 /** Tabulates the models. */
 const modelTable = () =>
@@ -165,9 +171,9 @@ function consistencyModelTable(): string {
 
 /** Lists the model-specific flags, each with the models that have it. */
 const flagsByModel = () =>
-  Object.entries(ownFlags).map(([name, flag]) => {
+  Object.entries(modelFlags).map(([name, flag]) => {
     const owners = judges.filter(({ flags = {} }) => name in flags);
-    return `${listOf({ [name]: flag })} (${
+    return `${formatFlagList({ [name]: flag })} (${
       owners.map((owner) => owner.name).join(", ")
     })`;
   }).join("\n");
@@ -203,15 +209,15 @@ const parts: Readonly<Record<string, () => string | Promise<string>>> = {
   "workloads": workloadTable,
   "requests": requestTable,
   "workloads' flags": flagsByWorkload,
-  "Maelstrom's flags": () => listOf(maelstromFlags),
-  "our flags": () => listOf(additionalFlags),
-  "flags of simulate": () => listOf(simulationFlags),
+  "Maelstrom's flags": () => formatFlagList(maelstromFlags),
+  "our flags": () => formatFlagList(additionalFlags),
+  "flags of simulate": () => formatFlagList(simulationFlags),
   "findings": findingTable,
   "anomalies of transactions": anomalyTable,
   "models": modelTable,
   "flags of models": flagsByModel,
   "consistency models": consistencyModelTable,
-  "flags of check": () => listOf(checkFlags),
+  "flags of check": () => formatFlagList(checkFlags),
 };
 
 const PART = /^<!-- workbench doc: (.*?) -->$.*?^<!-- until here -->$/gms;

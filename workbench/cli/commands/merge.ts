@@ -23,7 +23,7 @@ const syntax: Command = {
     "Combines the files that `--save-counts` wrote for the shards of " +
     "one search, and prints the result of the whole search.",
   flags: {},
-  takesWords: true,
+  takesPositionals: true,
 };
 
 export const command: CommandModule = {

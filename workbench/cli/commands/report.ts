@@ -13,7 +13,7 @@ const syntax: Command = {
   synopsis: "[RUN FOLDER ...]",
   description: "Writes `report.html` into each folder, or into `store/latest`.",
   flags: {},
-  takesWords: true,
+  takesPositionals: true,
 };
 
 export const command: CommandModule = {

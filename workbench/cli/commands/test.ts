@@ -12,13 +12,13 @@ import { Arguments, type Command } from "../../run/arguments.ts";
 import { runTest } from "../../run/run.ts";
 import {
   ignoredBy,
-  maelstroms,
+  maelstromRunFlags,
   nodeFlags,
-  ours,
   ownersOf,
   runOptions,
   testCommandFor,
   withWorkload,
+  workbenchRunFlags,
   workload,
   workloadOf,
 } from "../../run/run_flags.ts";
@@ -27,7 +27,7 @@ import { succeededIn, type TestResult } from "../../store/test_result.ts";
 import { type CommandModule } from "../command_module.ts";
 import { givenProgram } from "../given_file.ts";
 import { adviseWorkload } from "../missing_workload.ts";
-import { loadOwnWorkload } from "../own_workload.ts";
+import { loadCustomWorkload } from "../own_workload.ts";
 import { printRun } from "../print_run.ts";
 import {
   jepsenFlagReasons,
@@ -69,11 +69,11 @@ export const maelstromFlags = {
   ...workload,
   ...testFlags,
   ...nodeFlags,
-  ...maelstroms,
+  ...maelstromRunFlags,
 };
 
 /** The flags of `test` that Maelstrom does not have. */
-export const additionalFlags = { ...ours, ...reportFlags };
+export const additionalFlags = { ...workbenchRunFlags, ...reportFlags };
 
 const syntax: Command = {
   name: "workbench test",
@@ -123,7 +123,7 @@ async function run(
   args: readonly string[],
   signal: AbortSignal,
 ): Promise<number> {
-  await loadOwnWorkload(args);
+  await loadCustomWorkload(args);
   const options = parseTestOptions(args);
   prepareOutput(options);
   givenProgram(options.bin);
@@ -136,7 +136,7 @@ async function run(
       ...result,
       succeeded: succeededIn(result),
     }) ?? { next: nextCommand({ ...options, seed }, result) };
-    await printRun(result, options, signal.aborted ? {} : advice).draw();
+    await printRun(result, options, signal.aborted ? {} : advice).writeAll();
     if (signal.aborted || result.valid !== true) return exitCode(result);
     if (number === options.testCount) return 0;
     say("");

@@ -54,7 +54,9 @@ export function listenForInterruption(): Interruption {
  * Runs `work` without signal handlers, so that a signal ends the process even
  * during a long synchronous computation. The work must need no cleanup.
  */
-export async function endingAtOnce<T>(work: () => Promise<T>): Promise<T> {
+export async function withoutSignalHandlers<T>(
+  work: () => Promise<T>,
+): Promise<T> {
   for (const entry of listeners) Deno.removeSignalListener(...entry);
   try {
     return await work();

@@ -12,7 +12,7 @@ import { stringifyJson } from "../../../checkers/util/json.ts";
 import { type Validity } from "../../../checkers/result.ts";
 import {
   divert,
-  harmless,
+  escapeControls,
   print,
   printTrusted,
   say,
@@ -96,7 +96,7 @@ export function printResult(
 
 /** Encodes a text as the message of a workflow command. */
 const data = (text: string): string =>
-  harmless(truncated(text))
+  escapeControls(truncated(text))
     .replaceAll("%", "%25")
     .replaceAll("\r", "%0D")
     .replaceAll("\n", "%0A");

@@ -5,9 +5,12 @@
  */
 import { relative } from "node:path";
 import { formatFindings } from "../../../checkers/findings/text.ts";
-import { explainedTypes, tellMaelstroms } from "../../../checkers/result.ts";
+import {
+  explainedTypes,
+  formatMaelstromVerdict,
+} from "../../../checkers/result.ts";
 import { kindsOf, notesOf, type TestResult } from "../../store/test_result.ts";
-import { closing, formatQuantiles, row } from "./summary.ts";
+import { formatQuantiles, formatVerdictLine, row } from "./summary.ts";
 
 /** The parts of a run's text that its result does not contain. */
 export interface RunTextOptions {
@@ -37,8 +40,8 @@ export function formatRun(
     ...isDetailed || report === undefined ? row("results", folder) : [],
     ...row("report", report),
     ...row("next", next),
-    closing(valid, kindsOf(result, explainedTypes), result.findings),
-    ...asMaelstrom ? [tellMaelstroms(asMaelstrom)] : [],
+    formatVerdictLine(valid, kindsOf(result, explainedTypes), result.findings),
+    ...asMaelstrom ? [formatMaelstromVerdict(asMaelstrom)] : [],
   ];
   return [
     hint,

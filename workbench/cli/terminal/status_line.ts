@@ -9,7 +9,7 @@
  * @module
  */
 import process from "node:process";
-import { harmless } from "../../cluster/terminal.ts";
+import { escapeControls } from "../../cluster/terminal.ts";
 import { writeTrusted } from "./standard_streams.ts";
 
 /** The terminal on which the line is drawn. */
@@ -53,7 +53,9 @@ export class StatusLine {
   draw(text: string): void {
     if (!this.isVisible) return;
     const { columns } = this.terminal;
-    this.terminal.write(`\r\x1b[K${harmless(text).slice(0, columns - 1)}`);
+    this.terminal.write(
+      `\r\x1b[K${escapeControls(text).slice(0, columns - 1)}`,
+    );
     this.#isShown = true;
   }
 

@@ -37,7 +37,7 @@ function whyUnknown(findings: readonly Pick<Finding, "type">[]): string {
  * @param kinds the types of anomaly that make it invalid
  * @param findings the findings, which may show why it is unknown
  */
-export function closing(
+export function formatVerdictLine(
   valid: Validity,
   kinds: readonly string[],
   findings: readonly Pick<Finding, "type">[] = [],

@@ -21,7 +21,7 @@ export interface Clock {
 }
 
 /** A clock that is set forward or backward at scheduled times. */
-export class SetClock implements Clock {
+export class AdjustedClock implements Clock {
   /**
    * @param jumps the adjustments, in chronological order
    * @param clock the underlying clock, which defaults to the true time
@@ -117,12 +117,12 @@ export interface ClockOptions {
  * Creates a faulty clock, or returns undefined if the options specify no
  * faults.
  */
-export function clockOf(
+export function createFaultyClock(
   random: Random,
   { clockSkew = 0, jumps = [] }: ClockOptions,
 ): Clock | undefined {
   const skewed = clockSkew > 0
     ? new SkewedClock(random.fork("clock"), clockSkew)
     : undefined;
-  return jumps.length > 0 ? new SetClock(jumps, skewed) : skewed;
+  return jumps.length > 0 ? new AdjustedClock(jumps, skewed) : skewed;
 }

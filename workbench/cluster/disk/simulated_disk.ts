@@ -8,7 +8,7 @@
 import { type Disk, DiskError } from "../../../lib/maelstrom.ts";
 import { type Random } from "../clock/random.ts";
 import { type KillKind } from "../nemeses/kill_kind.ts";
-import { rot, SimulatedFile, sizeOf } from "./simulated_file.ts";
+import { flipRandomBit, SimulatedFile, sizeOf } from "./simulated_file.ts";
 
 /** The properties of the simulated disks in a run. */
 export interface DiskOptions {
@@ -129,7 +129,7 @@ export class SimulatedDisk {
       else this.#files.set(name, survivor);
     }
     if (this.#size > 0 && random.chance(pCorrupt)) {
-      rot([...this.#files.values()], random);
+      flipRandomBit([...this.#files.values()], random);
     }
   }
 

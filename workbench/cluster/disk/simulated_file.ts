@@ -147,7 +147,10 @@ export const sizeOf = (files: Iterable<SimulatedFile>): number =>
 /**
  * Flips a random bit in one of the files. At least one file must not be empty.
  */
-export function rot(files: readonly SimulatedFile[], random: Random): void {
+export function flipRandomBit(
+  files: readonly SimulatedFile[],
+  random: Random,
+): void {
   let at = random.integer(sizeOf(files));
   for (const { bytes, length } of files) {
     if (at < length) {

@@ -6,7 +6,7 @@
 import { type Random } from "../clock/random.ts";
 import { type KillKind } from "../nemeses/kill_kind.ts";
 import { type DiskOptions } from "./simulated_disk.ts";
-import { rot, SimulatedFile, sizeOf } from "./simulated_file.ts";
+import { flipRandomBit, SimulatedFile, sizeOf } from "./simulated_file.ts";
 
 /**
  * The limit on unsynced folder changes. Beyond it, the older half becomes
@@ -37,7 +37,7 @@ export class SimulatedFolders {
   readonly #ids = new WeakMap<Entry, number>();
   #lastId = 0;
   /** Whether a crash has flipped a bit. */
-  isRotten = false;
+  isCorrupted = false;
 
   /** @param folders the folders that initially exist in the root */
   constructor(
@@ -113,14 +113,14 @@ export class SimulatedFolders {
     if (wipe) {
       this.#format();
       this.#changes = [];
-      this.isRotten = false;
+      this.isCorrupted = false;
     } else if (kind === "power-failure") {
       this.#dropPageCache();
     }
     const files = [...filesIn(this.root)];
     if (sizeOf(files) > 0 && random.chance(pCorrupt)) {
-      rot(files, random);
-      this.isRotten = true;
+      flipRandomBit(files, random);
+      this.isCorrupted = true;
     }
   }
 

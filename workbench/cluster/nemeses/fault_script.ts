@@ -65,7 +65,7 @@ export interface SkewStep extends Step {
 export type FaultStep = NodeStep | LinkStep | MessageStep | SkewStep;
 
 /** A fault script and the file that it is read from or saved to. */
-export interface ScriptOfFaults {
+export interface FaultScript {
   readonly file: string;
   readonly steps: readonly FaultStep[];
 }

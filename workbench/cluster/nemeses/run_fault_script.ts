@@ -25,7 +25,7 @@ const MAX_NOTES = 10;
  * undoes the remaining faults, as nemeses do. Only clock jumps still happen
  * after that.
  */
-export class Hand {
+export class FaultScriptRunner {
   /** The steps that have not been attempted. */
   readonly #pending: Set<FaultStep>;
   readonly #skipped: string[] = [];
@@ -91,12 +91,12 @@ export class Hand {
         return this.#skew(step);
       default: {
         const by = step.do === "delay" ? { by: step.by } : {};
-        this.network.touch({
+        this.network.injectMessageFault({
           message: step.message,
           act: step.do === "delay" ? { by: step.by } : step.do,
           done: ({ id, src, dest }: Packet) =>
             this.#record(step.do, { message: id, src, dest, ...by }),
-          inVain: (reason) => this.#skipped.push(formatSkipped(step, reason)),
+          skipped: (reason) => this.#skipped.push(formatSkipped(step, reason)),
         });
         return undefined;
       }
@@ -157,9 +157,11 @@ export class Hand {
   /** Heals the links and revives the nodes that the script left faulty. */
   end(): void {
     this.#isOver = true;
-    this.network.endTouches();
+    this.network.endMessageFaults();
     for (const link of [...this.#cuts.values()]) this.#changeLink("heal", link);
-    for (const step of this.cluster.handEnds) this.#handle(step.do, step.node);
+    for (const step of this.cluster.recoverySteps) {
+      this.#handle(step.do, step.node);
+    }
   }
 }
 

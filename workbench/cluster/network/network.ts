@@ -79,7 +79,7 @@ export class Network {
    * The scripted faults for messages that have not been sent yet, by message
    * ID.
    */
-  readonly #pendingFaults = new Map<number, Touch[]>();
+  readonly #pendingFaults = new Map<number, MessageFault[]>();
   readonly #disturbances = new Set<Disturbance>();
   readonly #latency: LatencyDistribution;
   #nextId = 0;
@@ -154,7 +154,7 @@ export class Network {
    * Resumes delivery of new messages to a restarted node. The messages that
    * were held back wait for {@linkcode releaseBacklog}.
    */
-  bringUpAnew(id: string): void {
+  bringUpAfterRestart(id: string): void {
     if (this.options.downQueue === Infinity) return;
     this.#endpoints.get(id)?.setBacklogAside();
     this.#endpoints.get(id)?.bringUp();
@@ -198,7 +198,7 @@ export class Network {
     return this.#cuts.get(a)?.has(b) ?? false;
   }
 
-  /** Protects a client's messages from {@linkcode touch}. */
+  /** Protects a client's messages from {@linkcode injectMessageFault}. */
   shield(client: string): void {
     this.#shielded.add(client);
   }
@@ -208,7 +208,7 @@ export class Network {
    * node that is down. A drop or a delay affects all copies. If the message has
    * not been sent yet, the fault applies when it is.
    */
-  touch(touch: Touch): void {
+  injectMessageFault(touch: MessageFault): void {
     if (touch.message >= this.#nextId) {
       this.#pendingFaults.getOrInsertComputed(touch.message, () => []).push(
         touch,
@@ -222,30 +222,32 @@ export class Network {
    * Ends the faults on individual messages. Delayed messages become due now,
    * and faults that were waiting for unsent messages are discarded.
    */
-  endTouches(): void {
+  endMessageFaults(): void {
     const pending = [...this.#pendingFaults.values()].flat();
     this.#pendingFaults.clear();
-    for (const { inVain } of pending) inVain("the message was never sent");
+    for (const { skipped } of pending) {
+      skipped("the message was never sent");
+    }
     for (const endpoint of this.#endpoints.values()) endpoint.endDelays();
   }
 
-  #touch({ message, act, done, inVain }: Touch): void {
+  #touch({ message, act, done, skipped }: MessageFault): void {
     for (const endpoint of this.#endpoints.values()) {
       const packet = endpoint.find(message);
       if (packet === undefined) continue;
       if (this.#shielded.has(packet.src) || this.#shielded.has(packet.dest)) {
-        return inVain("the node needs that message to start");
+        return skipped("the node needs that message to start");
       }
       if (act === "duplicate" && involvesClient(packet)) {
-        return inVain("client messages are never duplicated");
+        return skipped("client messages are never duplicated");
       }
       done(packet);
-      if (act === "drop") endpoint.dropByHand(message);
+      if (act === "drop") endpoint.dropMessage(message);
       else if (act === "duplicate") endpoint.duplicate(message);
       else endpoint.delay(message, act.by);
       return;
     }
-    inVain("the message was no longer in flight");
+    skipped("the message was no longer in flight");
   }
 
   /**
@@ -313,7 +315,7 @@ export class Network {
 }
 
 /** A scripted fault on one message. */
-export interface Touch {
+export interface MessageFault {
   /** The message's ID. */
   readonly message: number;
   /** The fault. `by` is a delay in ms. */
@@ -321,7 +323,7 @@ export interface Touch {
   /** Called just before the fault is applied. */
   done(packet: Packet): void;
   /** Called with the reason if the fault cannot be applied. */
-  inVain(why: string): void;
+  skipped(why: string): void;
 }
 
 /** The queue length at which a receiver is assumed never to catch up. */
@@ -467,7 +469,7 @@ class Endpoint {
     if (this.#awaited === undefined && !this.#isDown) this.#take();
   }
 
-  dropByHand(id: number): void {
+  dropMessage(id: number): void {
     const copies = this.#copies(id);
     this.#remove(copies);
     for (const { packet } of copies) this.drop(packet, "dropped by hand");

@@ -15,7 +15,10 @@ import { type Packet } from "./journal.ts";
 import { type Network } from "./network.ts";
 import { extraField, hasValidId, mismatchOf } from "./reply_shape.ts";
 import { type Scheduler, type Timer } from "../clock/scheduler.ts";
-import { type Oddity, type UnexpectedReplies } from "./unexpected_replies.ts";
+import {
+  type UnexpectedReplies,
+  type UnmatchedReason,
+} from "./unexpected_replies.ts";
 
 /** A reply, or the error that took its place. */
 export type RpcResult<R = unknown> =
@@ -74,7 +77,7 @@ export class RpcClient {
     this.unexpected?.add(this.#oddity(packet.body.in_reply_to), packet);
   }
 
-  #oddity(id: unknown): Oddity {
+  #oddity(id: unknown): UnmatchedReason {
     if (id === undefined || id === null) return "unaddressed";
     if (typeof id !== "number" || !Number.isInteger(id)) return "misshapen";
     if (id < 1 || id > this.#lastMsgId) return "unasked";

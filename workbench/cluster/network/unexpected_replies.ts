@@ -12,11 +12,16 @@ import { type Mismatch } from "./reply_shape.ts";
  * (`unaddressed`), is not an integer (`misshapen`), was never sent (`unasked`),
  * has been answered (`twice`), or has timed out (`late`).
  */
-export type Oddity = "unaddressed" | "misshapen" | "unasked" | "twice" | "late";
+export type UnmatchedReason =
+  | "unaddressed"
+  | "misshapen"
+  | "unasked"
+  | "twice"
+  | "late";
 
-/** The unmatched replies that have the same {@linkcode Oddity}. */
+/** The unmatched replies that have the same {@linkcode UnmatchedReason}. */
 export interface UnmatchedReplies {
-  readonly oddity: Oddity;
+  readonly oddity: UnmatchedReason;
   readonly count: number;
   /** The first such reply. */
   readonly example: Packet;
@@ -36,10 +41,10 @@ export interface MalformedReplies {
 
 /** Collects the unusable replies of a run. */
 export class UnexpectedReplies {
-  readonly #unmatched = new Map<Oddity, UnmatchedReplies>();
+  readonly #unmatched = new Map<UnmatchedReason, UnmatchedReplies>();
   readonly #malformed = new Map<string, MalformedReplies>();
 
-  add(oddity: Oddity, packet: Packet): void {
+  add(oddity: UnmatchedReason, packet: Packet): void {
     const { count = 0, example = packet } = this.#unmatched.get(oddity) ?? {};
     this.#unmatched.set(oddity, { oddity, count: count + 1, example });
   }
@@ -49,7 +54,7 @@ export class UnexpectedReplies {
   }
 
   /** Returns the replies that were unmatched for one of the given reasons. */
-  unmatched(...oddities: readonly Oddity[]): UnmatchedReplies[] {
+  unmatched(...oddities: readonly UnmatchedReason[]): UnmatchedReplies[] {
     return oddities.flatMap((oddity) => this.#unmatched.get(oddity) ?? []);
   }
 

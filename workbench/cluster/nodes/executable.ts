@@ -14,7 +14,7 @@ import { quoted } from "../../../checkers/util/flags.ts";
  * Returns the command that starts a program. A program written for Deno runs in
  * Node.js if Deno is not installed.
  */
-export function startOf(path: string): readonly [string, ...string[]] {
+export function startCommand(path: string): readonly [string, ...string[]] {
   const isForDeno = /\.[cm]?[jt]s$/.test(path) &&
     /^(?!#!)|^#!.*\bdeno\b/.test(readHead(path));
   if (process.versions.deno !== undefined || !isForDeno || hasDeno()) {
@@ -39,7 +39,7 @@ const HEAD_LENGTH = 256;
  * Describes a problem with a script's shebang line and how to fix it. Returns
  * undefined if the line is valid or the file is not a script.
  */
-export function faultOfFirstLine(path: string): string | undefined {
+export function findShebangProblem(path: string): string | undefined {
   const head = readHead(path);
   const [line] = head.split("\n", 1);
   if (head.startsWith("#!")) {

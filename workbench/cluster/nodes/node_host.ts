@@ -32,7 +32,7 @@ export interface NodeHost {
    */
   readonly evidence: string;
   /** Advice for a node whose output is missing or lacks a final newline. */
-  readonly unheard?: string;
+  readonly outputAdvice?: string;
 }
 
 /** The events that a host reports about its node. */

@@ -111,7 +111,7 @@ export class NodeStdout {
   }
 
   /** Advice for a node whose output is missing or lacks a final newline. */
-  get unheard(): string | undefined {
+  get outputAdvice(): string | undefined {
     const text = this.#lines.rest;
     if (text !== "") {
       return `Node ${this.id} has printed ${text.length} characters without ` +

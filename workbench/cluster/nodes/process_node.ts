@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { truncate } from "../../../checkers/util/truncate.ts";
 import { messageOf } from "../../../lib/errors.ts";
 import { quoted } from "../../../checkers/util/flags.ts";
-import { faultOfFirstLine, startOf } from "./executable.ts";
+import { findShebangProblem, startCommand } from "./executable.ts";
 import { type Packet } from "../network/journal.ts";
 import {
   type NodeEvents,
@@ -111,7 +111,7 @@ export class ProcessNode implements NodeHost {
     try {
       // Resolve symlinks, as Maelstrom does, so that a script finds the files
       // next to it.
-      const [command, ...first] = startOf(realpathSync(bin));
+      const [command, ...first] = startCommand(realpathSync(bin));
       child = new Deno.Command(command, {
         args: [...first, ...args],
         cwd: folder,
@@ -228,20 +228,20 @@ export class ProcessNode implements NodeHost {
     );
   }
 
-  get unheard(): string | undefined {
+  get outputAdvice(): string | undefined {
     return this.#child === undefined && !this.#output.hasPrinted
       ? undefined
-      : this.#output.unheard;
+      : this.#output.outputAdvice;
   }
 
   get evidence(): string {
     const tail = this.#tail.map((text) =>
       `    ${truncate(text, MAX_QUOTED_LINE)}`
     ).join("\n");
-    const { unheard } = this;
-    const fault = faultOfFirstLine(this.options.bin);
+    const { outputAdvice } = this;
+    const fault = findShebangProblem(this.options.bin);
     return (fault ? `\n  ${fault}.` : "") +
-      (unheard ? `\n  ${unheard}` : "") +
+      (outputAdvice ? `\n  ${outputAdvice}` : "") +
       (tail ? `\n  The end of its stderr:\n${tail}` : "") +
       (tail ? `\n  Its full stderr: ${this.options.log.path}` : "") +
       (this.#output.hasPrinted
@@ -294,7 +294,7 @@ function explainStartError(bin: string, error: unknown): string {
     return `it is not executable. Run chmod +x ${bin}`;
   }
   if (error instanceof Deno.errors.NotFound) {
-    return faultOfFirstLine(bin) ??
+    return findShebangProblem(bin) ??
       "the interpreter in its shebang line was not found";
   }
   return messageOf(error);

@@ -11,8 +11,8 @@ import { type Random } from "../clock/random.ts";
 import { type DiskOptions, SimulatedDisk } from "../disk/simulated_disk.ts";
 import {
   type Clock,
-  clockOf,
   type ClockOptions,
+  createFaultyClock,
 } from "../clock/skewed_clock.ts";
 import { type Observer } from "../invariants/invariants.ts";
 import { type VirtualScheduler } from "../clock/scheduler.ts";
@@ -69,7 +69,7 @@ export class SimulatedNode implements NodeHost {
       ...perfectDisk,
       ...disk,
     });
-    this.#clock = clockOf(random, options);
+    this.#clock = createFaultyClock(random, options);
   }
 
   start(): void {

@@ -11,8 +11,8 @@ import { type NodeEvents, type NodeHost } from "../nodes/node_host.ts";
 import { MAX_QUOTED_LINE, NodeStdout } from "../nodes/node_stdout.ts";
 import {
   type Clock,
-  clockOf,
   type ClockOptions,
+  createFaultyClock,
 } from "../clock/skewed_clock.ts";
 import { type Random } from "../clock/random.ts";
 import { type VirtualScheduler } from "../clock/scheduler.ts";
@@ -79,7 +79,7 @@ export class ModuleNode implements NodeHost {
     private readonly events: NodeEvents,
   ) {
     const { random, disk } = options;
-    this.#clock = clockOf(random, options);
+    this.#clock = createFaultyClock(random, options);
     this.#ahead = random.fork("date").float();
     this.#disk = disk &&
       new SimulatedFolders(random.fork("disk"), disk, FOLDERS);
@@ -157,7 +157,7 @@ export class ModuleNode implements NodeHost {
     const { stopped } = this.events;
     const diskState = wasi.isDiskFull
       ? "full"
-      : this.#disk?.isRotten
+      : this.#disk?.isCorrupted
       ? "damaged"
       : undefined;
     if (diskState === undefined || stopped === undefined) {
@@ -201,8 +201,8 @@ export class ModuleNode implements NodeHost {
     this.#wasi?.kill();
   }
 
-  get unheard(): string | undefined {
-    return this.#wasi && this.#output?.unheard;
+  get outputAdvice(): string | undefined {
+    return this.#wasi && this.#output?.outputAdvice;
   }
 
   get evidence(): string {

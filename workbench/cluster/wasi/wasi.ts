@@ -132,7 +132,7 @@ export class Wasi {
     const { disk } = world;
     this.#files = disk && new WasiFiles(this.#memory, disk, {
       now: () => this.#time(0),
-      pass: (ms, then) => this.#until(then, ms, false),
+      sleep: (ms, then) => this.#until(then, ms, false),
     });
   }
 
@@ -227,10 +227,11 @@ export class Wasi {
     const memory = this.#memory;
     return {
       args_sizes_get: (count: number, size: number) =>
-        memory.tellSizes(args, count, size),
-      args_get: (list: number, at: number) => memory.tellTexts(args, list, at),
+        memory.writeStringSizes(args, count, size),
+      args_get: (list: number, at: number) =>
+        memory.writeStrings(args, list, at),
       environ_sizes_get: (count: number, size: number) =>
-        memory.tellSizes([], count, size),
+        memory.writeStringSizes([], count, size),
       environ_get: () => errno.ok,
       clock_res_get: (_clock: number, at: number) => {
         memory.data.setBigUint64(at, 1000n, true);
@@ -260,7 +261,7 @@ export class Wasi {
         const flags = fd === 0 && this.#isNonblocking
           ? openedAs.nonblocking
           : 0;
-        return memory.tellOpened(at, kind.stream, flags);
+        return memory.writeFdstat(at, kind.stream, flags);
       },
       fd_fdstat_set_flags: (fd: number, flags: number) => {
         if (fd > 2) return errno.badFile;
@@ -270,7 +271,9 @@ export class Wasi {
         return errno.ok;
       },
       fd_filestat_get: (fd: number, at: number) =>
-        fd > 2 ? errno.badFile : memory.tellFile(at, { kind: kind.stream }),
+        fd > 2
+          ? errno.badFile
+          : memory.writeFilestat(at, { kind: kind.stream }),
       fd_prestat_get: () => errno.badFile,
       fd_close: () => errno.ok,
       fd_seek: () => errno.noSeek,

@@ -79,7 +79,11 @@ export class ModuleMemory {
     this.bytes(at, length).fill(0);
   }
 
-  tellSizes(texts: readonly string[], count: number, size: number): number {
+  writeStringSizes(
+    texts: readonly string[],
+    count: number,
+    size: number,
+  ): number {
     const lengths = texts.map((text) => encoder.encode(text).length + 1);
     this.data.setUint32(count, texts.length, true);
     this.data.setUint32(
@@ -90,7 +94,7 @@ export class ModuleMemory {
     return errno.ok;
   }
 
-  tellTexts(texts: readonly string[], list: number, at: number): number {
+  writeStrings(texts: readonly string[], list: number, at: number): number {
     const { data } = this;
     texts.forEach((text, i) => {
       data.setUint32(list + 4 * i, at, true);
@@ -102,7 +106,7 @@ export class ModuleMemory {
   }
 
   /** Writes an `fdstat` structure that grants all rights. */
-  tellOpened(at: number, kind: number, flags: number): number {
+  writeFdstat(at: number, kind: number, flags: number): number {
     const { data } = this;
     this.clear(at, 24);
     data.setUint8(at, kind);
@@ -113,7 +117,7 @@ export class ModuleMemory {
   }
 
   /** Writes a `filestat` structure. `modified` is in ns since 1970. */
-  tellFile(
+  writeFilestat(
     at: number,
     { kind, id = 0, size = 0, modified = 0n }: {
       readonly kind: number;

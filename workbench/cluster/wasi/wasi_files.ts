@@ -30,7 +30,7 @@ export interface FilesWorld {
   /** Returns the time in ns since 1970. */
   now(): bigint;
   /** Suspends the module for a time, in ms. */
-  pass(ms: number, then: () => number): Promise<number>;
+  sleep(ms: number, then: () => number): Promise<number>;
 }
 
 /** An open file or folder. */
@@ -164,7 +164,7 @@ export class WasiFiles {
       },
       fd_fdstat_get: (fd: number, at: number) => {
         const { entry, flags } = this.#descriptor(fd);
-        return memory.tellOpened(at, kindOf(entry), flags);
+        return memory.writeFdstat(at, kindOf(entry), flags);
       },
       fd_fdstat_set_flags: (fd: number, flags: number) => {
         this.#descriptor(fd).flags = flags;
@@ -373,7 +373,7 @@ export class WasiFiles {
       return errno.ok;
     };
     const ms = this.disk.latency();
-    return ms === 0 ? then() : this.world.pass(ms, then);
+    return ms === 0 ? then() : this.world.sleep(ms, then);
   }
 
   #resize(file: SimulatedFile, size: number): number {
@@ -400,7 +400,7 @@ export class WasiFiles {
   }
 
   #stat(entry: Entry, at: number): number {
-    return this.memory.tellFile(at, {
+    return this.memory.writeFilestat(at, {
       kind: kindOf(entry),
       id: this.disk.idOf(entry),
       size: entry instanceof SimulatedFile ? entry.length : 0,

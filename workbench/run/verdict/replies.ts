@@ -12,7 +12,7 @@ import { isMalformedReply } from "../../../checkers/run/failures.ts";
 import { truncate } from "../../../checkers/util/truncate.ts";
 import {
   type MalformedReplies,
-  type Oddity,
+  type UnmatchedReason,
   type UnmatchedReplies,
 } from "../../cluster/network/unexpected_replies.ts";
 
@@ -25,7 +25,7 @@ const COPY_THE_ID = "Copy the request's `msg_id` into `in_reply_to`";
  * consequence.
  */
 const descriptions: Readonly<
-  Record<Oddity, { readonly problem: string; readonly advice: string }>
+  Record<UnmatchedReason, { readonly problem: string; readonly advice: string }>
 > = {
   unaddressed: {
     problem: "without `in_reply_to`",

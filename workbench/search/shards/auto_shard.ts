@@ -62,7 +62,7 @@ export const schedulers: readonly Scheduler[] = [
  *
  * @throws {RangeError} if the variables do not determine a shard
  */
-export function shareOf(environment: Environment): Shard | undefined {
+export function detectShard(environment: Environment): Shard | undefined {
   const scheduler = schedulers.find(({ index }) => environment(index));
   if (scheduler === undefined) return undefined;
   const read = (variable: string | undefined): number | undefined => {

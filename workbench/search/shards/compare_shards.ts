@@ -5,13 +5,17 @@
  */
 import { relative } from "node:path";
 import { camel } from "../../../checkers/util/flags.ts";
-import { maelstroms, ours, simulated } from "../../run/run_flags.ts";
+import {
+  maelstromRunFlags,
+  virtualTimeFlags,
+  workbenchRunFlags,
+} from "../../run/run_flags.ts";
 import { type Origin } from "./origin.ts";
 import { type TallyFile } from "./tally.ts";
 
 /** The values of flags that did not exist yet when a result file was written. */
 const DEFAULTS: readonly (readonly [setting: string, value: unknown])[] = Object
-  .entries({ ...maelstroms, ...ours, ...simulated })
+  .entries({ ...maelstromRunFlags, ...workbenchRunFlags, ...virtualTimeFlags })
   .map(([name, flag]) => [camel(name), flag.default]);
 
 /** Describes a difference between two shards' searches, if there is one. */

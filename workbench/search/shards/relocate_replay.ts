@@ -9,7 +9,7 @@ import { existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import process from "node:process";
 import { quoted } from "../../../checkers/util/flags.ts";
-import { ownArguments } from "../../run/arguments.ts";
+import { commandArgumentsOf } from "../../run/arguments.ts";
 import { calledAs } from "../../run/called_as.ts";
 import { pathArgument } from "../../run/path_argument.ts";
 import { digestOf, type Input, type Origin } from "./origin.ts";
@@ -54,7 +54,7 @@ function relocate(
     : [{ path: resolve(folder, program) }];
 
   const localArgs = args.with(programIndex, program);
-  const flagCount = ownArguments(args).length;
+  const flagCount = commandArgumentsOf(args).length;
   const missing: string[] = [];
   for (const input of inputs) {
     const name = pathArgument(relative(folder, input.path));

@@ -1,7 +1,7 @@
 import { workloads } from "../../../lib/maelstrom.ts";
 import {
   checkCounter,
-  isCounterLanding,
+  mayHavePendingAdds,
 } from "../../../checkers/counters/counter.ts";
 import { combine } from "../../../checkers/result.ts";
 import { checkCounterSessions } from "../../../checkers/sets/sessions.ts";
@@ -36,7 +36,7 @@ export function counter(
     generator,
     finalGenerator: once({ f: "read", final: true }),
     lookAgain: (history) =>
-      own.checkConvergence && isCounterLanding(history)
+      own.checkConvergence && mayHavePendingAdds(history)
         ? once({ f: "read", final: true, again: true })
         : undefined,
     openClient: (context) =>

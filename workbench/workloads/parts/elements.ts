@@ -1,5 +1,5 @@
 import { toggle, type Values } from "../../../checkers/util/flags.ts";
-import { recognisableElements } from "../../cluster/knowledge.ts";
+import { recognizableElements } from "../../cluster/knowledge.ts";
 import { type WorkloadOptions } from "../workload.ts";
 import { sessionFlags } from "./sessions.ts";
 
@@ -23,7 +23,7 @@ export const setFlags = {
 export function elements(
   { random, own }: WorkloadOptions<Values<typeof setFlags>>,
 ): () => number {
-  if (own.forgiveVictims) return recognisableElements(random);
+  if (own.forgiveVictims) return recognizableElements(random);
   let next = 0;
   return () => next++;
 }

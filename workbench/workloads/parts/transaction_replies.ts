@@ -18,7 +18,7 @@ import {
   who,
 } from "../../../checkers/history.ts";
 import { type CheckResult } from "../../../checkers/result.ts";
-import { named } from "../../../checkers/txn/result.ts";
+import { anomalyFields } from "../../../checkers/txn/result.ts";
 import { sameJson, stringifyJson } from "../../../checkers/util/json.ts";
 
 /** The start of a `MalformedReply` in the `error` field of an event. */
@@ -96,7 +96,7 @@ export function checkReplies(
   const type = "malformed-answer";
   const explanation = `${type} (${count}): a reply must contain the ` +
     "operations of its request, with well-formed results for the reads.";
-  const found = named([
+  const found = anomalyFields([
     { type, count, explanation: [explanation] },
     ...result.anomalies ?? [],
   ]);

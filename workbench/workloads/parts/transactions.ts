@@ -2,7 +2,7 @@ import { type workloads } from "../../../lib/maelstrom.ts";
 import { asMaelstrom, combine } from "../../../checkers/result.ts";
 import {
   checkConvergence,
-  isLanding,
+  needsSecondRound,
 } from "../../../checkers/txn/register/convergence.ts";
 import { consistencyModels } from "../../../checkers/models/consistency_models.ts";
 import { checkNothingStored } from "../../../checkers/txn/nothing_stored.ts";
@@ -96,7 +96,7 @@ export function transactions(
     generator: txnGenerator(options, write, keys),
     finalGenerator: own.checkConvergence ? finalReads() : undefined,
     lookAgain: (history) =>
-      own.checkConvergence && isLanding(history)
+      own.checkConvergence && needsSecondRound(history)
         ? finalReads({ again: true })
         : undefined,
     openClient: ({ node, call }) => ({

@@ -5,8 +5,8 @@ import kafka from "../../../../kafka.ts";
 import txn from "../../../../txn.ts";
 import { type Program } from "../../../../lib/maelstrom.ts";
 import linKv from "../../../../beyond/lin_kv.ts";
-import { Desk } from "../../../support/check_command.ts";
-import { keep } from "../../../support/browser/reports.ts";
+import { CheckFolder } from "../../../support/check_command.ts";
+import { simulateAndStore } from "../../../support/browser/reports.ts";
 import { normalized, rejection } from "../../../support/command_output.ts";
 import { assertSnapshot } from "../../../support/snapshot.ts";
 import { exitCode } from "../../../../workbench/search/describe.ts";
@@ -36,8 +36,8 @@ const runs: readonly (readonly [string, Program, string])[] = [
 
 for (const [name, program, flags] of runs) {
   Deno.test(`check: checking a stored run of ${name}.ts writes identical files`, async () => {
-    using kept = await keep(program, flags);
-    using desk = new Desk();
+    using kept = await simulateAndStore(program, flags);
+    using desk = new CheckFolder();
     const { code, out, err } = await desk.check(kept.folder, "--no-report");
     const { valid } = kept.result;
     assert.equal(code, exitCode({ valid }), out + err);
@@ -52,7 +52,7 @@ for (const [name, program, flags] of runs) {
 }
 
 Deno.test("check: a valid history exits with 0, and an invalid one exits with 1 and gets a report", async () => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   desk.write("good.jsonl", ...register(1)).write("bad.jsonl", ...register(9));
   const good = await desk.check("good.jsonl", "--no-report");
   assert.equal(good.code, 0, good.out + good.err);
@@ -83,7 +83,7 @@ Deno.test("check: a valid history exits with 0, and an invalid one exits with 1 
 });
 
 Deno.test("check: several files print a line each and a total, and the worst verdict sets the exit code", async () => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   desk.write("good.jsonl", ...register(1))
     .write("cut.jsonl", ...register(1), '{"process":0,"type":"inv')
     .write("two.jsonl", ...register(1), register(1)[1])
@@ -100,7 +100,7 @@ Deno.test("check: several files print a line each and a total, and the worst ver
 });
 
 Deno.test("check: unusable input prints an error without a stack trace and exits with 2", async () => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   const invoke = (f: string) => [
     `{"process":0,"type":"invoke","f":"${f}","value":1}`,
     `{"process":0,"type":"ok","f":"${f}","value":1}`,
@@ -134,7 +134,7 @@ Deno.test("check: unusable input prints an error without a stack trace and exits
 });
 
 Deno.test("check: --model accepts a workload's name and rejects operations that it lacks", async () => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   desk.write(
     "stack.jsonl",
     '{"process":0,"type":"invoke","f":"push","value":1}',

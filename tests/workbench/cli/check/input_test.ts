@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { ROLES } from "../../../../checkers/formats/field_names.ts";
 import { OUTCOME_WORDS } from "../../../../checkers/normalize/outcome_words.ts";
-import { Desk } from "../../../support/check_command.ts";
+import { CheckFolder } from "../../../support/check_command.ts";
 import { assertSnapshot } from "../../../support/snapshot.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 import { normalized } from "../../../support/command_output.ts";
@@ -12,9 +12,9 @@ const page = Deno.readTextFileSync(
 );
 
 /** Returns a folder that holds the page's example as `kv.csv`. */
-function deskWithExample(): Desk {
+function deskWithExample(): CheckFolder {
   const [, table] = /```csv\n(.*?)\n```/s.exec(page) ?? [];
-  return new Desk().write("kv.csv", table);
+  return new CheckFolder().write("kv.csv", table);
 }
 
 Deno.test("input: the page lists every role and outcome word", () => {

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { stringifyJson } from "../../../../checkers/util/json.ts";
 import { type Event, history, op } from "../../../support/history.ts";
 import { codeOf, outputOf } from "../../../support/page_code.ts";
-import { Desk } from "../../../support/check_command.ts";
+import { CheckFolder } from "../../../support/check_command.ts";
 import { checkCommand } from "../../../../workbench/cli/commands/check/check.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 import { rejection } from "../../../support/command_output.ts";
@@ -15,7 +15,7 @@ const lines = (...events: Event[][]) =>
   history(...events.flat()).map((op) => stringifyJson(op));
 
 Deno.test("check: the model from the docs detects a ticket that was issued twice", async () => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   desk.write("tickets.ts", codeOf(PAGE, "tickets.ts"))
     .write("twice.jsonl", codeOf(PAGE, "tickets.jsonl"))
     .write(
@@ -36,7 +36,7 @@ Deno.test("check: the model from the docs detects a ticket that was issued twice
 });
 
 Deno.test("check: a history with operations that a custom model lacks is rejected", async () => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   // Try both the number of the next ticket and an unrelated number.
   for (const answer of [2, 7]) {
     const events = [op(0, "take", null, 1), op(0, "return", null, answer)];
@@ -50,7 +50,7 @@ Deno.test("check: a history with operations that a custom model lacks is rejecte
 });
 
 Deno.test("check: an invalid model file and a model that throws are reported", async () => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   desk.write("history.jsonl", ...lines(op(0, "take", null, 1)))
     .write("none.ts", "export default 3;")
     .write("half.ts", 'export default { name: "half", init: 0 };')

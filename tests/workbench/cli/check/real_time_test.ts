@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { Desk } from "../../../support/check_command.ts";
+import { CheckFolder } from "../../../support/check_command.ts";
 import { transactionHistory } from "../../../support/history.ts";
 import { assertSnapshot } from "../../../support/snapshot.ts";
 
 Deno.test("check: a valid history that contradicts real-time order gets a note", async () => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   const notesFor = async (read: number): Promise<string[]> => {
     const file = `${desk.path}/history.json`;
     const events = transactionHistory(

@@ -1,6 +1,6 @@
 /** Tests of interrupting `check` with a signal. */
 import assert from "node:assert/strict";
-import { Desk } from "../../../support/check_command.ts";
+import { CheckFolder } from "../../../support/check_command.ts";
 import { history, op } from "../../../support/history.ts";
 import { stringifyJson } from "../../../../checkers/util/json.ts";
 
@@ -15,7 +15,7 @@ const codes = { SIGINT: 130, SIGTERM: 143 } as const;
 
 for (const signal of ["SIGINT", "SIGTERM"] as const) {
   Deno.test(`check: ${signal} ends the command in the middle of a search`, async () => {
-    using desk = new Desk();
+    using desk = new CheckFolder();
     desk.write("endless.ts", ENDLESS)
       .write(
         "history.jsonl",

@@ -1,7 +1,7 @@
 /** Tests of command output with hostile text, floods and closed pipes. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { Desk } from "../../../support/check_command.ts";
+import { CheckFolder } from "../../../support/check_command.ts";
 import { isAlive, read } from "../../../support/processes.ts";
 
 const pathOf = (file: string): string =>
@@ -30,7 +30,7 @@ if (import.meta.main) await run(program);`;
 const ECHO = "-w echo --node-count 1 --rate 20 --no-report";
 
 /** Runs a shell script as in GitHub Actions, with `glomers` and `challenges` defined. */
-async function shell(desk: Desk, script: string) {
+async function shell(desk: CheckFolder, script: string) {
   const functions = `
     glomers() { "$DENO" run -A --quiet "$GLOMERS" "$@"; }
     challenges() { "$DENO" run -A --quiet "$CHALLENGES" "$@"; }`;
@@ -48,7 +48,11 @@ async function shell(desk: Desk, script: string) {
   return { code, out: decoder.decode(stdout), err: decoder.decode(stderr) };
 }
 
-function writeScript(desk: Desk, name: string, ...lines: string[]): void {
+function writeScript(
+  desk: CheckFolder,
+  name: string,
+  ...lines: string[]
+): void {
   desk.write(name, "#!/bin/sh", ...lines);
   Deno.chmodSync(`${desk.path}/${name}`, 0o755);
 }
@@ -57,7 +61,7 @@ function writeScript(desk: Desk, name: string, ...lines: string[]): void {
 const CLOSED_PIPE = "mkfifo pipe; exec 4<>pipe 3>pipe 4<&-; rm pipe";
 
 Deno.test("output: hostile text cannot inject workflow commands or terminal escapes", async (test) => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   desk.write("program.ts", HOSTILE_PROGRAM);
   desk.write("hostile.txt", HOSTILE);
   writeScript(desk, "node", `exec "$DENO" run -A "${desk.path}/program.ts"`);
@@ -104,7 +108,7 @@ Deno.test("output: hostile text cannot inject workflow commands or terminal esca
 });
 
 Deno.test("output: a closed pipe ends a command quietly, with exit code 141", async (test) => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   desk.write("history.jsonl", '{"process":0,"type":"invoke","f":"read"}');
   const echo = `'${pathOf("echo.ts")}'`;
   for (
@@ -125,7 +129,7 @@ Deno.test("output: a closed pipe ends a command quietly, with exit code 141", as
 });
 
 Deno.test("output: a closed pipe stops the nodes before the command exits", async () => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   writeScript(
     desk,
     "node",
@@ -143,7 +147,7 @@ Deno.test("output: a closed pipe stops the nodes before the command exits", asyn
 });
 
 Deno.test("output: the log limit ends processes that flood stderr", async () => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   writeScript(desk, "node", "exec cat /dev/zero >&2");
   const { code, out } = await shell(
     desk,
@@ -158,7 +162,7 @@ Deno.test("output: the log limit ends processes that flood stderr", async () => 
 });
 
 Deno.test("output: the log limit ends a simulated program that floods the console", async () => {
-  using desk = new Desk();
+  using desk = new CheckFolder();
   desk.write(
     "program.ts",
     'export default () => { for (;;) console.log("x".repeat(60_000)); };',

@@ -12,7 +12,7 @@ import { parseRun } from "../../../../workbench/run/run_flags.ts";
 import { simulate } from "../../../../workbench/run/run.ts";
 import { TestCluster } from "../../../../workbench/testing.ts";
 import durableSet from "../../../nodes/durable_set.ts";
-import { stopOf } from "../../../../checkers/run/faults.ts";
+import { exitReasonOf } from "../../../../checkers/run/faults.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 import { loadWording, NUMBERS } from "../../../support/wording.ts";
 
@@ -304,7 +304,7 @@ Deno.test("simulated disk: repeated stops for the same damage produce one note w
     "--p-corrupt 1 --time-limit 40",
     1,
   );
-  const stops = history.flatMap((op) => stopOf(op) ?? []);
+  const stops = history.flatMap((op) => exitReasonOf(op) ?? []);
   const byReason = Map.groupBy(stops, (reason) => reason);
   assert.ok(stops.length > byReason.size);
   for (const [reason, { length }] of byReason) {

@@ -72,7 +72,12 @@ Deno.test("membership: a store that hands over its data stays valid while nodes 
     }
     const periods = faultPeriods(history);
     assert.ok(periods.length > 2);
-    for (const { only, isUnsure, begin, end } of periods.slice(0, -2)) {
+    for (
+      const { only, isUnsure, begin, end } of periods.slice(
+        0,
+        -2,
+      )
+    ) {
       assert.equal(only?.length, 1);
       assert.ok(!isUnsure);
       assert.ok(end && end.time > begin.time);

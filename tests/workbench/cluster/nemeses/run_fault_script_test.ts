@@ -11,7 +11,7 @@ import {
   victimsOf,
 } from "../../../../checkers/run/faults.ts";
 import { parseRun } from "../../../../workbench/run/run_flags.ts";
-import { SetClock } from "../../../../workbench/cluster/clock/skewed_clock.ts";
+import { AdjustedClock } from "../../../../workbench/cluster/clock/skewed_clock.ts";
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
 import { VirtualScheduler } from "../../../../workbench/cluster/clock/scheduler.ts";
 import {
@@ -75,11 +75,12 @@ function network(options: Partial<NetworkOptions> = {}) {
     act: "drop" | "duplicate" | { readonly by: number },
   ) =>
     scheduler.at(time, () =>
-      net.touch({
+      net.injectMessageFault({
         message,
         act,
         done: ({ id }) => outcomes.push(`${scheduler.now()} did ${id}`),
-        inVain: (why) => outcomes.push(`${scheduler.now()} ${message}: ${why}`),
+        skipped: (why) =>
+          outcomes.push(`${scheduler.now()} ${message}: ${why}`),
       }));
   const runUntil = (time: number) =>
     scheduler.run(
@@ -194,7 +195,7 @@ for (const delivery of ["maelstrom", "independent"] as const) {
     scheduler.at(0, () => net.takeDown("n0"));
     send(1, "n1", "n0", "dropped");
     send(2, "n1", "n0", "doubled");
-    scheduler.at(400, () => net.bringUpAnew("n0"));
+    scheduler.at(400, () => net.bringUpAfterRestart("n0"));
     touch(450, 0, "drop");
     touch(450, 1, "duplicate");
     scheduler.at(500, () => net.releaseBacklog("n0"));
@@ -222,7 +223,7 @@ Deno.test("fault script: a step is reported if its message has arrived, was lost
   touch(10, 0, "drop");
   touch(10, 1, "drop");
   touch(10, 7, "drop");
-  scheduler.at(20, () => net.endTouches());
+  scheduler.at(20, () => net.endMessageFaults());
   await runUntil(100);
   assert.deepEqual(outcomes.map((line) => line.split(":")[0]), [
     "10 0",
@@ -267,7 +268,7 @@ Deno.test("fault script: delayed messages arrive in sending order when the scrip
   send(20, "n1", "n0", "second");
   touch(30, 1, { by: 80_000 });
   touch(40, 0, { by: 90_000 });
-  scheduler.at(500, () => net.endTouches());
+  scheduler.at(500, () => net.endMessageFaults());
   await runUntil(1000);
   assert.deepEqual(arrived, ["500 n0 first", "500 n0 second"]);
 });
@@ -299,7 +300,7 @@ Deno.test("fault script: a cut blocks both directions and is independent of part
 });
 
 Deno.test("fault script: a clock jumps when it is set, and timers follow it", () => {
-  const clock = new SetClock([{ at: 100, by: 50 }, { at: 300, by: -20 }]);
+  const clock = new AdjustedClock([{ at: 100, by: 50 }, { at: 300, by: -20 }]);
   assert.deepEqual([0, 99, 100, 299, 300].map((time) => clock.at(time)), [
     0,
     99,

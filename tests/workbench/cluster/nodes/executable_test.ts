@@ -1,7 +1,7 @@
 /** Tests the advice for scripts and source files that cannot be started. */
 import assert from "node:assert/strict";
 import {
-  faultOfFirstLine,
+  findShebangProblem,
   howToBuild,
 } from "../../../../workbench/cluster/nodes/executable.ts";
 import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
@@ -24,7 +24,8 @@ async function adviceFor(text: string): Promise<string> {
     await Deno.remove(storePath, { recursive: true });
     assert.equal(valid, false);
     assert.equal(explanation.length, 1, "only the cause is reported");
-    const advice = faultOfFirstLine(bin) ?? assert.fail("There is no advice.");
+    const advice = findShebangProblem(bin) ??
+      assert.fail("There is no advice.");
     assertMentions(explanation[0], advice);
     return advice;
   } finally {
@@ -49,10 +50,10 @@ for (
 }
 
 Deno.test("executable: valid scripts, binaries and missing files have no shebang problem", () => {
-  assert.equal(faultOfFirstLine(Deno.execPath()), undefined);
-  assert.equal(faultOfFirstLine("/nowhere"), undefined);
+  assert.equal(findShebangProblem(Deno.execPath()), undefined);
+  assert.equal(findShebangProblem("/nowhere"), undefined);
   const run = new URL("../../../../run.sh", import.meta.url);
-  assert.equal(faultOfFirstLine(run.pathname), undefined);
+  assert.equal(findShebangProblem(run.pathname), undefined);
 });
 
 Deno.test("executable: a source file gets a command that builds my_node next to it", async (t) => {

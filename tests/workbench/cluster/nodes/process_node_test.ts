@@ -100,15 +100,18 @@ Deno.test("process: unterminated output is reported with advice to print a newli
   withNode("endless", async (node, events) => {
     assert.equal(await events.type(), "ready");
     // The second piece may come in a chunk of its own.
-    await until("all output has arrived", () => node.unheard !== undefined);
-    assertMentions(node.unheard, "n0", 50);
-    assert.match(`${node.unheard}`, /"unheard"/);
+    await until(
+      "all output has arrived",
+      () => node.outputAdvice !== undefined,
+    );
+    assertMentions(node.outputAdvice, "n0", 50);
+    assert.match(`${node.outputAdvice}`, /"unheard"/);
     wording.assert(t, node.evidence);
   }));
 
 Deno.test("process: a node that has printed nothing gets advice to flush", (t) =>
   withNode("mute", (node) => {
-    wording.assert(t, `${node.unheard}`);
+    wording.assert(t, `${node.outputAdvice}`);
     return Promise.resolve();
   }));
 

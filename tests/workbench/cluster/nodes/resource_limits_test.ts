@@ -4,13 +4,13 @@ import { type Program } from "../../../../lib/maelstrom.ts";
 import echo from "../../../../echo.ts";
 import { simulate } from "../../../../workbench/run/run.ts";
 import { parseRun } from "../../../../workbench/run/run_flags.ts";
-import { type Habit, wasmNode } from "../../../nodes/wasm_node.ts";
+import { type Behavior, wasmNode } from "../../../nodes/wasm_node.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 
 const MIB = 1 << 20;
 
 /** Simulates the echo workload and counts the logged characters. */
-async function run(program: Program | Habit, flags: string) {
+async function run(program: Program | Behavior, flags: string) {
   let logged = 0;
   const { valid, explanation, history } = await simulate(
     parseRun(`-w echo --program x --seed limits ${flags}`.split(" ")),

@@ -6,30 +6,30 @@ import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { parseSimulateOptions } from "../../../../workbench/cli/commands/simulate/options.ts";
 import { simulateCommand } from "../../../../workbench/cli/commands/simulate/simulate.ts";
-import { type Habit, wasmNode } from "../../../nodes/wasm_node.ts";
+import { type Behavior, wasmNode } from "../../../nodes/wasm_node.ts";
 import { buildProgram } from "../../../../workbench/cli/build/build_program.ts";
 import { parseRun } from "../../../../workbench/run/run_flags.ts";
 import { simulate as simulateRun } from "../../../../workbench/run/run.ts";
 import { onPath } from "../../../support/on_path.ts";
-import { printed, SeedsHere } from "../../../support/seeds.ts";
+import { InProcessSeeds, printed } from "../../../support/seeds.ts";
 import { TRIES_ALL } from "../../../support/tries.ts";
-import { whyLate } from "../../../../workbench/search/seed_progress.ts";
+import { explainTimeout } from "../../../../workbench/search/seed_progress.ts";
 import {
+  explainHashMismatch,
   NOT_DETERMINISTIC,
-  otherJournal,
 } from "../../../../workbench/search/describe.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 
 /** Passes a test a function that runs a small module and hashes its journal. */
 async function withModule(
-  habit: Habit,
+  habit: Behavior,
   use: (
-    run: (flags: string) => ReturnType<SeedsHere["run"]>,
+    run: (flags: string) => ReturnType<InProcessSeeds["run"]>,
     file: string,
   ) => Promise<void>,
 ): Promise<void> {
   const file = await Deno.makeTempFile({ suffix: ".wasm" });
-  await using seeds = new SeedsHere();
+  await using seeds = new InProcessSeeds();
   try {
     await Deno.writeFile(file, wasmNode(habit));
     await use((flags) => {
@@ -91,7 +91,7 @@ Deno.test("module: a node that never waits times out its seed without hanging th
       text,
       "timeout",
       "1 s",
-      whyLate(undefined, 1).split("\n")[0],
+      explainTimeout(undefined, 1).split("\n")[0],
     );
   }));
 
@@ -218,7 +218,7 @@ testGo("a seed gives the same journal in each process", async () => {
     const { text } = await simulate(
       `${run}--seed ${seed} --journal-hash 0000000000000000`,
     );
-    assertMentions(text, otherJournal("node.wasm"));
+    assertMentions(text, explainHashMismatch("node.wasm"));
     const again = await simulate(`${run}--seed ${seed} --seeds 1`);
     assert.equal(again.code, 0, again.text);
   }

@@ -31,7 +31,7 @@ class Caller {
     this.memory.set(new WebAssembly.Memory({ initial: 1 }));
     this.#calls = new WasiFiles(this.memory, disk, {
       now: () => 5n,
-      pass: (_, then) => Promise.resolve(then()),
+      sleep: (_, then) => Promise.resolve(then()),
     }).calls;
   }
 

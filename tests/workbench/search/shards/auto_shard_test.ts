@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { shareOf } from "../../../../workbench/search/shards/auto_shard.ts";
+import { detectShard } from "../../../../workbench/search/shards/auto_shard.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 import { loadWording } from "../../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
 const shardFor = (variables: Readonly<Record<string, string>>) =>
-  shareOf((name) => variables[name]);
+  detectShard((name) => variables[name]);
 
 Deno.test("auto shard: the shard is read from each scheduler's variables", () => {
   const third = { index: 3, count: 4 };

@@ -9,7 +9,7 @@ import {
   findingToJson,
   formatFindings,
 } from "../../../../checkers/findings/text.ts";
-import { tellMaelstroms, worst } from "../../../../checkers/result.ts";
+import { formatMaelstromVerdict, worst } from "../../../../checkers/result.ts";
 import { quoted } from "../../../../checkers/util/flags.ts";
 import { divert, printTrusted, say } from "../../../cluster/terminal.ts";
 import { calledAs } from "../../../run/called_as.ts";
@@ -27,18 +27,18 @@ import {
   timeLimit,
 } from "../../../workloads/challenges.ts";
 import { type CommandModule } from "../../command_module.ts";
-import { Pages } from "../../draw_reports.ts";
+import { ReportQueue } from "../../draw_reports.ts";
 import { prepareOutput, printResult } from "../../terminal/output.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { row } from "../../terminal/summary.ts";
 import { parseTestOptions } from "../test.ts";
-import { moreRuns } from "./more_runs.ts";
+import { suggestMoreRuns } from "./more_runs.ts";
 import { challengeSyntax, parse, type Request } from "./options.ts";
 import { Progress } from "./progress.ts";
 import {
-  bounds,
   type ChallengeResult,
   faults,
+  formatTargets,
   judge,
   type Line,
   table,
@@ -146,7 +146,7 @@ export function explain(
   ];
   if (!passed) {
     if (problems.length === 0) lines.unshift("No reason was given.");
-    if (asMaelstrom) lines.push(tellMaelstroms(asMaelstrom));
+    if (asMaelstrom) lines.push(formatMaelstromVerdict(asMaelstrom));
     lines.push(...row("seed", line.seed), ...row("report", report));
   }
   if (lines.length === 0) return "";
@@ -195,7 +195,7 @@ function suggestNextStep(
   { challenge, passed }: Line,
 ): string | undefined {
   if (bin !== undefined) {
-    return moreRuns({ bin, pace, nodeArguments }, challenge, passed);
+    return suggestMoreRuns({ bin, pace, nodeArguments }, challenge, passed);
   }
   if (!passed) return undefined;
   return [
@@ -267,21 +267,25 @@ async function main(
   }
   const hasFigures = lines.some(({ valid }) => valid === true);
   for (
-    const section of [hasFigures ? [LEGEND] : [], bounds(lines), faults(lines)]
+    const section of [
+      hasFigures ? [LEGEND] : [],
+      formatTargets(lines),
+      faults(lines),
+    ]
   ) {
     if (section.length > 0) say(`\n${section.join("\n")}`);
   }
-  const pages = new Pages();
+  const pages = new ReportQueue();
   for (const line of lines) {
     const report = line.passed || !line.storePath
       ? undefined
-      : pages.want(line.storePath, line.command);
+      : pages.enqueue(line.storePath, line.command);
     const text = explain(line, output.verbose, report);
     if (text !== "") say(`\n${text}`);
   }
   if (signal.aborted) {
     say("\nInterrupted. All nodes have been stopped.");
-    await pages.draw();
+    await pages.writeAll();
     return 2;
   }
   const summaries = lines.map(summaryOf);
@@ -307,6 +311,6 @@ async function main(
   const next = lines.length > 0 &&
     suggestNextStep(request, failed[0] ?? lines[0]);
   if (next) say(`\n${next}`);
-  await pages.draw();
+  await pages.writeAll();
   return failed.length > 0 ? 1 : 0;
 }

@@ -43,7 +43,7 @@ const mainsIn = (folder: string): string[] =>
   );
 
 /** Returns a suggestion, with its command on the next line. */
-export function moreRuns(
+export function suggestMoreRuns(
   { bin, pace, nodeArguments }: {
     readonly bin: string;
     readonly pace: Pace;

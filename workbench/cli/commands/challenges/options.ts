@@ -15,7 +15,7 @@ import {
   acceptedNames,
   Arguments,
   type Command,
-  ownArguments,
+  commandArgumentsOf,
 } from "../../../run/arguments.ts";
 import { closest } from "../../../../checkers/util/closest.ts";
 import { calledAs, isOneProgram } from "../../../run/called_as.ts";
@@ -68,9 +68,9 @@ export const challengeSyntax: Command = {
     "of verdicts. `beyond` runs Maelstrom's workloads instead, under every " +
     "fault that the project's solutions tolerate.",
   flags,
-  takesWords: true,
+  takesPositionals: true,
   takesNodeArguments: true,
-  instead: explainUnknownFlag,
+  explainUnknownFlag,
 };
 
 /** Returns undefined for a misspelled flag, so that the parser corrects it. */
@@ -109,7 +109,7 @@ function commandNames(): string[] {
 export function parseChallengeOptions(args: readonly string[]) {
   // The value of --maelstrom is optional, so accept the next word only if it is
   // a path.
-  const end = ownArguments(args).length;
+  const end = commandArgumentsOf(args).length;
   const given = new Arguments(
     args.map((arg, i) =>
       arg === "--maelstrom" && i < end &&

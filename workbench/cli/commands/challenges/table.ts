@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { wordOf } from "../../../../checkers/result.ts";
+import { verdictName } from "../../../../checkers/result.ts";
 import { styleText } from "node:util";
 import { type Finding } from "../../../../checkers/findings/finding.ts";
 import { aligned } from "../../../store/table.ts";
@@ -45,7 +45,7 @@ export function judge(
   const misses = result.valid === true
     ? comparisons.filter(({ missed }) => missed.length > 0)
     : [];
-  let verdict: string = wordOf(result.valid);
+  let verdict: string = verdictName(result.valid);
   if (misses.length > 0) {
     const variants = misses.length < comparisons.length ? misses : [];
     verdict = ["missed", ...variants.map(({ variant }) => variant)].join(" ");
@@ -68,10 +68,12 @@ export function judge(
 }
 
 /** Lists fly.io's performance targets, and whether each valid run met them. */
-export function bounds(lines: readonly Line[]): string[] {
+export function formatTargets(lines: readonly Line[]): string[] {
   return lines.filter(({ valid }) => valid === true).flatMap((line) =>
-    line.comparisons.map(({ variant, missed, asked }) =>
-      `fly.io's ${variant}: ${asked}: ${missed.length === 0 ? "met" : "missed"}`
+    line.comparisons.map(({ variant, missed, targetsText }) =>
+      `fly.io's ${variant}: ${targetsText}: ${
+        missed.length === 0 ? "met" : "missed"
+      }`
     )
   );
 }

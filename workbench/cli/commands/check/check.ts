@@ -12,14 +12,14 @@ import {
 import {
   anomalyTypes,
   explainedTypes,
-  tellMaelstroms,
+  formatMaelstromVerdict,
+  toStoredResult,
   type Validity,
-  wordOf,
+  verdictName,
   worst,
-  written,
 } from "../../../../checkers/result.ts";
 import { list } from "../../../../checkers/util/flags.ts";
-import { Pages } from "../../draw_reports.ts";
+import { ReportQueue } from "../../draw_reports.ts";
 import {
   prepareOutput,
   printResult,
@@ -29,7 +29,11 @@ import { type CommandModule } from "../../command_module.ts";
 import { exitCode, indent } from "../../../search/describe.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { usageOfModels } from "./usage.ts";
-import { closing, formatQuantiles, row } from "../../terminal/summary.ts";
+import {
+  formatQuantiles,
+  formatVerdictLine,
+  row,
+} from "../../terminal/summary.ts";
 import { StatusLine } from "../../terminal/status_line.ts";
 import { RunError } from "../../../cluster/nodes/node_host.ts";
 import { type History } from "../../../../checkers/history.ts";
@@ -45,10 +49,10 @@ import { dryRun } from "./dry_run.ts";
 import {
   type CheckOptions,
   checkSyntax,
-  loadOwnFile,
+  loadCustomChecker,
   parseCheckOptions,
 } from "./options.ts";
-import { tellRealTime } from "./real_time.ts";
+import { realTimeNotes } from "./real_time.ts";
 import { namingFile, readSource, type Source } from "./source.ts";
 import { judgeAgain } from "../../../run/verdict.ts";
 import { type Verdict, verdictOn } from "./verdict.ts";
@@ -64,16 +68,16 @@ export const command: CommandModule = {
 export async function checkCommand(
   args: readonly string[],
 ): Promise<number> {
-  await loadOwnFile(args);
+  await loadCustomChecker(args);
   const options = parseCheckOptions(args);
   prepareOutput(options);
   if (options.dryRun) return await dryRun(options);
   const [name, ...more] = options.names;
-  const pages = new Pages();
+  const pages = new ReportQueue();
   const verdict = more.length === 0
     ? await checkOne(name, options, pages)
     : await checkAll(options, pages);
-  await pages.draw();
+  await pages.writeAll();
   return exitCode({ valid: verdict });
 }
 
@@ -81,7 +85,7 @@ export async function checkCommand(
 async function checkOne(
   name: string,
   options: CheckOptions,
-  pages: Pages,
+  pages: ReportQueue,
 ): Promise<Validity> {
   const checked = await check(name, options);
   const stored = storeChecked(checked, options, pages);
@@ -124,7 +128,7 @@ export function summaryOf(
  */
 async function checkAll(
   options: CheckOptions,
-  pages: Pages,
+  pages: ReportQueue,
 ): Promise<Validity> {
   const verdicts: Validity[] = [];
   const histories: Summary[] = [];
@@ -135,7 +139,7 @@ async function checkAll(
     try {
       const checked = await check(name, options).finally(() => status.erase());
       const { valid } = checked.verdict;
-      counts[wordOf(valid)]++;
+      counts[verdictName(valid)]++;
       verdicts.push(valid);
       const path = valid === true
         ? undefined
@@ -212,7 +216,7 @@ export async function check(
   const { history, options: own, result: checked } = judgment;
   notes.unshift(...judgment.notes);
   if (checked.valid === true && recording.hasRealTime) {
-    notes.unshift(...tellRealTime(history, judge, own));
+    notes.unshift(...realTimeNotes(history, judge, own));
   }
   const again = run?.result && judgeAgain(
     { options: run.options, result: run.result },
@@ -262,7 +266,7 @@ const MODELS = "consistency-models";
 function storeChecked(
   { source, judge, own, history, verdict, again }: Checked,
   { noReport }: CheckOptions,
-  pages: Pages,
+  pages: ReportQueue,
 ): StoredPaths {
   const { run, setup } = source;
   const store = Store.make(judge.name);
@@ -275,14 +279,14 @@ function storeChecked(
     const origin = { file: source.name, fileFormat: formatOf(source) };
     store.write(
       { workload: judge.name, own, ...origin, nodeIds, concurrency },
-      { ...rest, workload: written(checked), anomalies, evidence },
+      { ...rest, workload: toStoredResult(checked), anomalies, evidence },
       history,
     );
   }
   if (store.path === "") return { folder: "not stored" };
   const folder = relative("", store.path);
   if (noReport) return { folder };
-  return { folder, page: pages.want(store.path) };
+  return { folder, page: pages.enqueue(store.path) };
 }
 
 /** The paths of a checked history's results and report. */
@@ -318,8 +322,8 @@ function formatChecked(
     ...isDetailed ? figures : [],
     ...isDetailed || page === undefined ? row("results", folder) : [],
     ...row("report", page),
-    closing(valid, explainedTypes(checked)),
-    ...asMaelstrom ? [tellMaelstroms(verdict.asMaelstrom)] : [],
+    formatVerdictLine(valid, explainedTypes(checked)),
+    ...asMaelstrom ? [formatMaelstromVerdict(verdict.asMaelstrom)] : [],
   ];
   return [
     ...formatFindings(findings, { verbose }),
@@ -336,7 +340,7 @@ function formatLine(
   const { valid, checked, operations } = verdict;
   const kinds = valid === true ? [] : anomalyTypes(checked);
   return [
-    `${wordOf(valid).padEnd(11)} ${source.name}`,
+    `${verdictName(valid).padEnd(11)} ${source.name}`,
     `  ${[judge.name, `${operations} operations`, ...kinds].join(", ")}`,
     ...stored === undefined ? [] : [`  ${stored.page ?? stored.folder}`],
   ].join("");

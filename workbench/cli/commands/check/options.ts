@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { meant } from "../../../../checkers/util/closest.ts";
+import { didYouMean } from "../../../../checkers/util/closest.ts";
 import { resolve } from "node:path";
 import { Arguments, type Command } from "../../../run/arguments.ts";
 import {
@@ -18,21 +18,21 @@ import {
 import { formats } from "../../../../checkers/formats/read.ts";
 import { Mapping } from "../../../../checkers/normalize/mapping.ts";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
-import { loadOwnWorkload } from "../../own_workload.ts";
+import { loadCustomWorkload } from "../../own_workload.ts";
 import {
+  flagTextIn,
   maelstromVerdictFlag,
-  textIn,
   workloadIn,
 } from "../../../run/run_flags.ts";
 import { loadChoice } from "../../../cluster/own_module.ts";
-import { isOwnFile } from "../../../cluster/own_file.ts";
+import { isModulePath } from "../../../cluster/own_file.ts";
 import {
   type Judge,
   type ModelOptions,
 } from "../../../../checkers/models/definition.ts";
 import { workloadSpecs } from "../../../workloads/mod.ts";
 import { judges, knownModel } from "../../../../checkers/models/by_name.ts";
-import { ownModels } from "./own_model.ts";
+import { customModels } from "./own_model.ts";
 import { judgeNamed, judgeOfWorkload, modelNames } from "./workload_models.ts";
 
 const mapFlag: Flag<readonly string[]> = {
@@ -94,7 +94,7 @@ export const checkSyntax: Command = {
   synopsis: "FILE OR FOLDER ... [-w WORKLOAD | --model NAME] [FLAGS]",
   description: "Checks recorded histories or stored runs. `-` reads stdin.",
   flags: checkFlags,
-  takesWords: true,
+  takesPositionals: true,
 };
 
 /** The options of `check`. */
@@ -122,7 +122,7 @@ export interface CheckOptions extends ReportOptions {
 }
 
 /** Flags that some of the models have, by name. */
-export const ownFlags: Flags = Object.assign(
+export const modelFlags: Flags = Object.assign(
   {},
   ...judges.map(({ flags }) => flags ?? {}),
 );
@@ -137,18 +137,20 @@ export const ownersOf = (flag: string): string =>
  *
  * @throws {RunError} if the file cannot be loaded
  */
-export async function loadOwnFile(args: readonly string[]): Promise<void> {
-  await loadOwnWorkload(args);
-  const model = textIn(args, "model");
-  if (model !== undefined && isOwnFile(model)) {
-    await loadChoice(ownModels, resolve(model));
+export async function loadCustomChecker(
+  args: readonly string[],
+): Promise<void> {
+  await loadCustomWorkload(args);
+  const model = flagTextIn(args, "model");
+  if (model !== undefined && isModulePath(model)) {
+    await loadChoice(customModels, resolve(model));
   }
 }
 
 /** @throws {UsageError} */
 export function parseCheckOptions(args: readonly string[]): CheckOptions {
   const workload = workloadIn(args);
-  const model = textIn(args, "model");
+  const model = flagTextIn(args, "model");
   if (workload !== undefined && model !== undefined) {
     throw new UsageError("-w and --model cannot be used together; choose one");
   }
@@ -159,7 +161,7 @@ export function parseCheckOptions(args: readonly string[]): CheckOptions {
     : undefined;
   const given = new Arguments(args, {
     ...checkSyntax,
-    hidden: { ...ownFlags, ...judge?.flags },
+    hidden: { ...modelFlags, ...judge?.flags },
   });
   const { format, ...output } = given.values(checkFlags);
   if (given.words.length === 0) {
@@ -192,7 +194,7 @@ function refuseForeignFlags(
   given: Arguments,
   { name, flags = {} }: Judge,
 ): void {
-  const foreign = Object.keys(ownFlags).find((flag) =>
+  const foreign = Object.keys(modelFlags).find((flag) =>
     given.has(flag) && !Object.hasOwn(flags, flag)
   );
   if (foreign === undefined) return;
@@ -211,12 +213,12 @@ function refuseForeignFlags(
  * @throws {UsageError} if the workload does not exist
  */
 export function workloadNamed(name: string): Judge {
-  const found = judgeOfWorkload(isOwnFile(name) ? resolve(name) : name);
+  const found = judgeOfWorkload(isModulePath(name) ? resolve(name) : name);
   if (found !== undefined) return found;
   throw new UsageError(
     `unknown workload ${name}; use one of ` +
       `${Object.keys(workloadSpecs).join(", ")}, or a file such as ` +
-      "mine/workload.ts" + meant(name, Object.keys(workloadSpecs)) +
+      "mine/workload.ts" + didYouMean(name, Object.keys(workloadSpecs)) +
       (knownModel(name) === undefined
         ? ""
         : `; ${name} is a model, so use --model ${name}`),
@@ -225,12 +227,12 @@ export function workloadNamed(name: string): Judge {
 
 /** @throws {UsageError} if the model does not exist */
 function modelNamed(name: string): Judge {
-  const found = isOwnFile(name)
-    ? ownModels.find(resolve(name))
+  const found = isModulePath(name)
+    ? customModels.find(resolve(name))
     : judgeNamed(name);
   if (found !== undefined) return found;
   throw new UsageError(
     `unknown model ${name}; use one of ${modelNames().join(", ")}, or ` +
-      `a file such as mine/model.ts${meant(name, modelNames())}`,
+      `a file such as mine/model.ts${didYouMean(name, modelNames())}`,
   );
 }

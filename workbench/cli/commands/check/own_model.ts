@@ -15,7 +15,7 @@ import { Choices } from "../../../cluster/choices.ts";
 import { type Judge } from "../../../../checkers/models/definition.ts";
 
 /** The models that `--model` has loaded from files. */
-export const ownModels = new Choices<Judge, Model<unknown>>({}, {
+export const customModels = new Choices<Judge, Model<unknown>>({}, {
   flag: "model",
   kind: "model",
   example: "`export default { name, init, step(state, call) }`, see " +

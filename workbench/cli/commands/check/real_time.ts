@@ -21,7 +21,7 @@ const STRICT = "strict-serializable";
 /**
  * Returns a note on a valid history if its consistency models ignore real time.
  */
-export function tellRealTime(
+export function realTimeNotes(
   history: History,
   judge: Judge,
   options: ModelOptions,

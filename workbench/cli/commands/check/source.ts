@@ -25,16 +25,16 @@ import {
 } from "../../../store/jepsen_run.ts";
 import { authorOf } from "../../../store/run_folder.ts";
 import {
+  describeTruncation,
   type Stored,
   storedOptions,
   storedResults,
-  whyCut,
 } from "../../../store/stored_formats.ts";
 import { type RunOptions } from "../../../cluster/run_options.ts";
 import { type TestResult } from "../../../store/test_result.ts";
 
 /** A run that the workbench stored. */
-export interface OwnRun {
+export interface WorkbenchRun {
   readonly options: RunOptions;
   /**
    * The original result. Undefined if the run has no verdict, or if the folder
@@ -48,7 +48,7 @@ export interface Source {
   readonly recording: Recording;
   /** The path as the user typed it, or `stdin`. */
   readonly name: string;
-  readonly run?: OwnRun;
+  readonly run?: WorkbenchRun;
   /** The parameters of the run, if Maelstrom or Jepsen recorded it. */
   readonly setup?: JepsenSetup;
 }
@@ -103,7 +103,7 @@ export async function readSource(
         storedResults<Partial<TestResult>>,
       )
       : {};
-    const truncation = whyCut(
+    const truncation = describeTruncation(
       namingFile(name, () => eventsOf(recording)).history,
       result,
     );

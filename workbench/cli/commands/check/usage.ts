@@ -3,22 +3,22 @@
  *
  * @module
  */
-import { rowOf, rowsOf } from "../../../run/arguments.ts";
+import { formatFlagRows, formatHelpRow } from "../../../run/arguments.ts";
 import { judges } from "../../../../checkers/models/by_name.ts";
-import { ownersOf, ownFlags } from "./options.ts";
+import { modelFlags, ownersOf } from "./options.ts";
 
 /** Formats the models and their flags for the help. */
 export function usageOfModels(): string {
-  const flags = Object.entries(ownFlags).map(([name, flag]) =>
+  const flags = Object.entries(modelFlags).map(([name, flag]) =>
     [name, { ...flag, help: `${ownersOf(name)}: ${flag.help}` }] as const
   );
   return [
     "Models:",
     "",
-    ...judges.map(({ name, about }) => rowOf(`  ${name}`, about)),
+    ...judges.map(({ name, about }) => formatHelpRow(`  ${name}`, about)),
     "",
     "Flags of models:",
     "",
-    ...rowsOf(flags),
+    ...formatFlagRows(flags),
   ].join("\n");
 }

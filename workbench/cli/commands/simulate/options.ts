@@ -12,13 +12,13 @@ import {
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
 import { Arguments, type Command } from "../../../run/arguments.ts";
 import {
-  maelstroms,
+  maelstromRunFlags,
   nodeFlags,
-  ours,
   program,
-  simulated,
   simulatedRun,
+  virtualTimeFlags,
   withWorkload,
+  workbenchRunFlags,
   workload,
 } from "../../../run/run_flags.ts";
 import { type Shard } from "../../../search/shards/tally.ts";
@@ -65,7 +65,11 @@ const searchFlags = {
 };
 
 /** The flags that `simulate` has and `test` does not. */
-export const simulationFlags = { ...program, ...searchFlags, ...simulated };
+export const simulationFlags = {
+  ...program,
+  ...searchFlags,
+  ...virtualTimeFlags,
+};
 
 const replacements: ReadonlyMap<string, string> = new Map([
   ["bin", "--bin is a flag of test; simulate uses --program"],
@@ -82,13 +86,13 @@ export const simulateSyntax: Command = {
     ...workload,
     ...simulationFlags,
     ...nodeFlags,
-    ...maelstroms,
-    ...ours,
+    ...maelstromRunFlags,
+    ...workbenchRunFlags,
     ...reportFlags,
   },
   hidden: jepsenFlags,
   takesNodeArguments: true,
-  instead: (name) => replacements.get(name),
+  explainUnknownFlag: (name) => replacements.get(name),
 };
 
 /** @throws {UsageError} */

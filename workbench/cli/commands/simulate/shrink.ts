@@ -4,10 +4,10 @@
  * @module
  */
 import { findingToJson } from "../../../../checkers/findings/text.ts";
-import { shortest } from "../../../run/run_flags.ts";
+import { displayPath } from "../../../run/run_flags.ts";
 import {
+  type FaultScript,
   formatFaultScript,
-  type ScriptOfFaults,
 } from "../../../cluster/nemeses/fault_script.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
 import { describeSeed, exitCode } from "../../../search/describe.ts";
@@ -46,7 +46,7 @@ export async function shrink(
     run,
   );
   const newScript = script && script.file !== original?.file
-    ? { file: shortest(script.file), text: formatFaultScript(script.steps) }
+    ? { file: displayPath(script.file), text: formatFaultScript(script.steps) }
     : undefined;
   const reductions = [
     `from ${verdict.mainOperations} operations to ${shrinker.kept.ops}`,
@@ -88,7 +88,7 @@ export async function shrink(
 /** Gives the fault script a new file name if shrinking has shortened it. */
 function withRenamedScript(
   { run, verdict }: Failure,
-  before: ScriptOfFaults | undefined,
+  before: FaultScript | undefined,
 ): Failure {
   const { scriptOfFaults: script } = run;
   const isSame = script === undefined ||

@@ -8,11 +8,11 @@ import {
   findingToJson,
   formatFindings,
 } from "../../../../checkers/findings/text.ts";
-import { isOwnFile } from "../../../cluster/own_file.ts";
+import { isModulePath } from "../../../cluster/own_file.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
 import { say } from "../../../cluster/terminal.ts";
 import { commandFor, simulateCommandFor } from "../../../run/run_flags.ts";
-import { exitCode, otherJournal } from "../../../search/describe.ts";
+import { exitCode, explainHashMismatch } from "../../../search/describe.ts";
 import { SeedPool, type SeedPoolOptions } from "../../../search/seed_pool.ts";
 import { type SeedRunner } from "../../../search/seeds.ts";
 import { shortHash, type Verdict } from "../../../search/verdict.ts";
@@ -21,9 +21,9 @@ import { type TestResult } from "../../../store/test_result.ts";
 import { loadWorkload } from "../../../workloads/load.ts";
 import { buildProgram } from "../../build/build_program.ts";
 import { type CommandModule } from "../../command_module.ts";
-import { type Pages } from "../../draw_reports.ts";
+import { type ReportQueue } from "../../draw_reports.ts";
 import { adviseWorkload } from "../../missing_workload.ts";
-import { loadOwnWorkload } from "../../own_workload.ts";
+import { loadCustomWorkload } from "../../own_workload.ts";
 import { printRun, type RunAdvice } from "../../print_run.ts";
 import { workloadHelp } from "../../run_command_flags.ts";
 import {
@@ -43,11 +43,11 @@ export const command: CommandModule = {
   syntax: simulateSyntax,
   moreHelp: workloadHelp,
   async run(args, signal) {
-    let pages: Pages | undefined;
+    let pages: ReportQueue | undefined;
     const code = await simulateCommand(args, signal, (...run) => {
       pages = printRun(...run);
     });
-    if (!signal.aborted) await pages?.draw();
+    if (!signal.aborted) await pages?.writeAll();
     return code;
   },
 };
@@ -72,7 +72,7 @@ export async function simulateCommand(
     options,
   ) => new SeedPool(options),
 ): Promise<number> {
-  await loadOwnWorkload(args);
+  await loadCustomWorkload(args);
   const options = parseSimulateOptions(args);
   prepareOutput(options);
   const { name } = await loadWorkload(options.workload);
@@ -123,7 +123,7 @@ export async function simulateCommand(
     if (journalHash === undefined || shortHash(verdict) === journalHash) {
       return exitCode(verdict);
     }
-    say(`\n${otherJournal(built.path)}`);
+    say(`\n${explainHashMismatch(built.path)}`);
     return exitCode(verdict) || 1;
   } catch (error) {
     if (!signal.aborted) store?.discard();
@@ -134,7 +134,7 @@ export async function simulateCommand(
 /** Returns the user's modules that a run imports. */
 function modulesOf(run: SimulatedRun): string[] {
   const { program, workload, nemesis, latencyDist } = run;
-  return [program, ...[workload, ...nemesis, latencyDist].filter(isOwnFile)];
+  return [program, ...[workload, ...nemesis, latencyDist].filter(isModulePath)];
 }
 
 /**
