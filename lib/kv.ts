@@ -6,7 +6,7 @@
 import { ErrorCode, isCode } from "./errors.ts";
 import { stringify } from "./json.ts";
 import { type Body, message, type OutgoingRequest } from "./messages.ts";
-import { shapeAndOptions } from "./older.ts";
+import { shapeAndOptions } from "./legacy.ts";
 import { Retry } from "./retry.ts";
 import { type RpcClient, type RpcOptions } from "./rpc.ts";
 import { boolean, json, optional, type Shape, string } from "./shapes.ts";

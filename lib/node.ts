@@ -24,7 +24,7 @@ import {
   type ReplyTo,
   type RequestType,
 } from "./messages.ts";
-import { outgoing, outgoingRequest, resolveMessageType } from "./older.ts";
+import { outgoing, outgoingRequest, resolveMessageType } from "./legacy.ts";
 import { Retry } from "./retry.ts";
 import { type RetryOptions, type RpcClient, type RpcOptions } from "./rpc.ts";
 import { type Runtime, type Timer } from "./runtime.ts";

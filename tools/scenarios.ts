@@ -12,7 +12,7 @@ import { Progress } from "../workbench/cli/terminal/progress.ts";
 import { fullGrid, measure, settingsOf } from "./scenarios/grid.ts";
 import { type MeasurementOptions, pageOf } from "./scenarios/page.ts";
 import { drawFaults, drawLatency, drawSize } from "./scenarios/pictures.ts";
-import { solutions } from "./scenarios/scripts.ts";
+import { solutions } from "./scenarios/solutions.ts";
 import { SeedPool } from "../workbench/search/seed_pool.ts";
 import { type Seeds } from "../workbench/search/seeds.ts";
 import { named, programsOf, type Subject } from "./subjects.ts";

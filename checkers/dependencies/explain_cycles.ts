@@ -7,7 +7,7 @@ import { type Op, who } from "../history.ts";
 import { type Anomalies, type Instance } from "../findings/anomalies.ts";
 import { type CycleStep } from "../result.ts";
 import { brief, show } from "../findings/words.ts";
-import { findTimeContradictions } from "./against_time.ts";
+import { findTimeContradictions } from "./time_contradictions.ts";
 import {
   type Cycle,
   findCycles,

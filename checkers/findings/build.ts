@@ -7,7 +7,7 @@ import { anomalyName, formatAnomalyName } from "./anomaly_names.ts";
 import { type History, type Op, type Pair, who } from "../history.ts";
 import { type Instance, operationsOf } from "./instance.ts";
 import { describeOperation, operationAt } from "./operation_words.ts";
-import { type Focus } from "./transaction_words.ts";
+import { type Focus } from "./describe_transaction.ts";
 import { capital, displayValue, nameOf } from "./words.ts";
 import { eventStep } from "./steps.ts";
 import { abortedReadCause } from "./timeouts.ts";

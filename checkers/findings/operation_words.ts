@@ -15,7 +15,7 @@ import {
   describeTransaction,
   type Focus,
   isTransaction,
-} from "./transaction_words.ts";
+} from "./describe_transaction.ts";
 import { capital, displayValue, isNothing, nameOf } from "./words.ts";
 
 /**

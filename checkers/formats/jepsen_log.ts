@@ -8,7 +8,7 @@
  * @module
  */
 import { counted } from "../findings/words.ts";
-import { LineReader } from "./by_line.ts";
+import { LineReader } from "./line_reader.ts";
 import { EdnError, EdnLimitError, EdnReader } from "./edn.ts";
 import {
   type Emit,

@@ -10,7 +10,7 @@
  *
  * @module
  */
-import { LineReader } from "./by_line.ts";
+import { LineReader } from "./line_reader.ts";
 import {
   type Emit,
   HistoryError,

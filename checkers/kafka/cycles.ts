@@ -8,7 +8,7 @@
 
 import { Rel } from "../dependencies/cycles.ts";
 import { EdgeList } from "../dependencies/graph.ts";
-import { addRealtimeOrder } from "../dependencies/order_of_time.ts";
+import { addRealtimeOrder } from "../dependencies/time_order.ts";
 import { addCycles } from "../dependencies/explain_cycles.ts";
 import { type Anomalies, Status } from "../findings/anomalies.ts";
 import { type Logs, NONE, touchesMessages } from "./logs.ts";

@@ -21,7 +21,7 @@ import {
   findOffsetShift,
   findPollPattern,
   type PollMistake,
-} from "./beginner_bugs.ts";
+} from "./offset_mistakes.ts";
 import { type Call, type Logs, NONE } from "./logs.ts";
 import { callStep, inOrder, pollStep, sendSteps } from "./steps.ts";
 

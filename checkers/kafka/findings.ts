@@ -5,7 +5,7 @@
  */
 import { type Anomalies } from "../findings/anomalies.ts";
 import { describedDraft } from "../findings/build.ts";
-import { describeCycle } from "../findings/cycle_words.ts";
+import { describeCycle } from "../findings/describe_cycle.ts";
 import { formatAnomalyName } from "../findings/anomaly_names.ts";
 import { type Draft } from "../findings/finding.ts";
 import { type Instance, operationsOf } from "../findings/instance.ts";

@@ -22,7 +22,7 @@ import {
   type Inferred,
   initialValueNotes,
   type Traces,
-} from "./starts.ts";
+} from "./initial_values.ts";
 
 /** Checks a history in which every key starts as `initial`, by default `""`. */
 export function checkKeyValues(

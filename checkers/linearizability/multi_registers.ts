@@ -10,7 +10,7 @@ import { looksKeyed, partsOf } from "./calls.ts";
 import { checkLinearizability } from "./check.ts";
 import { multiRegister } from "./models/multi_register.ts";
 import { NOTHING } from "./models/register.ts";
-import { type Inferred } from "./starts.ts";
+import { type Inferred } from "./initial_values.ts";
 
 /** Checks a history in which every key starts as `initial`. */
 export function checkMultiRegisters(

@@ -31,7 +31,7 @@ import {
   decideFromAnyStart,
   type Inferred,
   initialValueNotes,
-} from "./starts.ts";
+} from "./initial_values.ts";
 import { type Limits } from "./search/search.ts";
 import { clauseOf, indicesOf, timelineOf } from "./explain/subject.ts";
 import { type Explanation } from "./part.ts";

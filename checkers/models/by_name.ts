@@ -12,7 +12,7 @@ import { type Judge, judge } from "./definition.ts";
 import { objectJudges } from "./objects.ts";
 import * as schemas from "./schemas.ts";
 import { smallJudges } from "./simple_models.ts";
-import { checkRwRegisterFromInitial } from "./transaction_starts.ts";
+import { checkRwRegisterFromInitial } from "./transaction_initial_values.ts";
 
 const transactional = {
   flags: { "consistency-models": consistencyModels },

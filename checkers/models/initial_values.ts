@@ -9,7 +9,7 @@
  */
 import { quoted } from "../util/flags.ts";
 import { stringifyJson } from "../util/json.ts";
-import { type Inferred } from "../linearizability/starts.ts";
+import { type Inferred } from "../linearizability/initial_values.ts";
 import { type CheckResult } from "../result.ts";
 import { ANY, initial, optionStating, statedValue } from "./initial_flag.ts";
 import { unknownResult } from "./unknown_result.ts";

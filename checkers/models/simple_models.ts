@@ -19,7 +19,7 @@ import { checkUniqueIds } from "../workloads/unique_ids.ts";
 import { list, number, optional, toggle } from "../util/flags.ts";
 import { type History } from "../history.ts";
 import { type CheckResult } from "../result.ts";
-import { counterStarts } from "./counter_starts.ts";
+import { counterStarts } from "./counter_initial_values.ts";
 import { checkEachKey, perKey } from "./each_key.ts";
 import { initial } from "./initial_flag.ts";
 import { checkFromInitial } from "./initial_values.ts";

@@ -5,7 +5,7 @@
  */
 import { operationsIn } from "../findings/build.ts";
 import { eventStep } from "../findings/steps.ts";
-import { describeCycle } from "../findings/cycle_words.ts";
+import { describeCycle } from "../findings/describe_cycle.ts";
 import { eventFact } from "../findings/facts.ts";
 import { failedWriteCause, type Recheck } from "../findings/failed_writes.ts";
 import { type Description, type Step } from "../findings/finding.ts";

@@ -15,8 +15,8 @@ import { type EdgeList } from "../dependencies/graph.ts";
 import {
   addProcessOrder,
   addRealtimeOrder,
-} from "../dependencies/order_of_time.ts";
-import { addKeyRealtimeOrder } from "../dependencies/order_of_keys.ts";
+} from "../dependencies/time_order.ts";
+import { addKeyRealtimeOrder } from "../dependencies/key_realtime_order.ts";
 import { type Doubts } from "../dependencies/explain_cycles.ts";
 import { type Anomaly, type CheckResult } from "../result.ts";
 import { type Recheck } from "../findings/failed_writes.ts";

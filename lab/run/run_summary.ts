@@ -6,7 +6,7 @@
 import { counted } from "../../checkers/findings/words.ts";
 import { list, plain } from "../../checkers/findings/sentence.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
-import { lostValues } from "../../viewer/causes/about.ts";
+import { lostValues } from "../../viewer/causes/value_findings.ts";
 import {
   describeConstantFaults,
   verdictOf,

@@ -21,7 +21,7 @@ import {
   type Simulation,
 } from "../../workbench/run/simulation.ts";
 import { RunError } from "../../workbench/cluster/nodes/node_host.ts";
-import { isModulePath } from "../../workbench/cluster/own_file.ts";
+import { isModulePath } from "../../workbench/cluster/user_file.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Workload } from "../../workbench/workloads/workload.ts";
 import { workloadSpecs } from "../../workbench/workloads/mod.ts";

@@ -10,7 +10,7 @@ import {
   runOf,
   settingsOf,
 } from "../../tools/scenarios/grid.ts";
-import { solutions } from "../../tools/scenarios/scripts.ts";
+import { solutions } from "../../tools/scenarios/solutions.ts";
 import { type Subject } from "../../tools/subjects.ts";
 import { InProcessSeeds } from "../support/seeds.ts";
 

@@ -21,7 +21,7 @@ import { pollMistake } from "./kafka/poll_mistakes.ts";
 import { withRequestedOffset } from "./kafka/polls.ts";
 import { type Send, sendOf } from "./kafka/sends.ts";
 import { killsOf, wasKilled } from "./kills.ts";
-import { distinctNodes, formatNodes } from "./named.ts";
+import { distinctNodes, formatNodes } from "./node_lists.ts";
 import { repeatedRequest } from "./repeated_requests.ts";
 import { faultFact, operationsOf, outcomeFact, sentFact } from "./steps.ts";
 import { raceInStore } from "./store_races.ts";

@@ -19,7 +19,7 @@ import {
 } from "../run/document.ts";
 import { operationPositions } from "../run/references.ts";
 import { type Message } from "./journal_view.ts";
-import { distinctNodes, formatNodes } from "./named.ts";
+import { distinctNodes, formatNodes } from "./node_lists.ts";
 
 /** Returns the fact that a message was sent, with any further conditions. */
 export function sentFact(message: Message, pattern?: MessagePattern): Fact {

@@ -13,7 +13,7 @@ import { requestsDuring } from "./issuer.ts";
 import { JournalView } from "./journal_view.ts";
 import { killsOf, wasKilled } from "./kills.ts";
 import { isLocallyCorrect, microOperationsOf } from "./local_replay.ts";
-import { distinctNodes } from "./named.ts";
+import { distinctNodes } from "./node_lists.ts";
 import { type RepeatedRequest, repeatedRequest } from "./repeated_requests.ts";
 import { faultFact, operationsOf, outcomeFact } from "./steps.ts";
 import { storeFacts, StoreLog } from "./store_requests.ts";

@@ -10,7 +10,7 @@ import { neverDelivered, serversOf } from "./absence.ts";
 import { describeScatter, determiningInput, numberIn } from "./ids/inputs.ts";
 import { type Issue, issueOf } from "./issuer.ts";
 import { killsOf, wasKilled } from "./kills.ts";
-import { distinctNodes, formatNodes } from "./named.ts";
+import { distinctNodes, formatNodes } from "./node_lists.ts";
 import { isSet } from "./setting.ts";
 import { faultFact, faultStep, inOrder, operationsOf } from "./steps.ts";
 import { raceInStore } from "./store_races.ts";

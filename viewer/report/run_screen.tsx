@@ -22,7 +22,7 @@ import { Recorded } from "../ring/recorded.ts";
 import { shapeOf } from "../playback/shape.ts";
 import { ValuesNow } from "../ring/values_now.ts";
 import { routeOf } from "../workloads/values/route.ts";
-import { findingAbout, lostValues } from "../causes/about.ts";
+import { findingAbout, lostValues } from "../causes/value_findings.ts";
 import { slowestStory } from "../causes/slowest.ts";
 import {
   bestOf,

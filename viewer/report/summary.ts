@@ -16,7 +16,7 @@ import {
 } from "../run/document.ts";
 import { ValuesNow } from "../ring/values_now.ts";
 import { explainAbbreviation } from "../ring/token_text.ts";
-import { lostValues } from "../causes/about.ts";
+import { lostValues } from "../causes/value_findings.ts";
 
 const TRANSACTIONS = "The transactions satisfy the checked consistency models";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Validity } from "../../checkers/result.ts";
-import { lostValues } from "../causes/about.ts";
+import { lostValues } from "../causes/value_findings.ts";
 import { type RunDocument } from "../run/document.ts";
 
 export type VerdictName = "valid" | "invalid" | "unknown";

@@ -6,7 +6,7 @@
 import { basename, dirname } from "node:path";
 import { verdictName } from "../../checkers/result.ts";
 import { type TestResult } from "../store/test_result.ts";
-import { ReportQueue } from "./draw_reports.ts";
+import { ReportQueue } from "./report_queue.ts";
 import { summarizeRun } from "./run_summary.ts";
 import { printResult, type ReportOptions } from "./terminal/output.ts";
 import { formatRun, type RunTextOptions } from "./terminal/run_text.ts";

@@ -6,7 +6,7 @@
 import { type Flags, text, toggle } from "../../checkers/util/flags.ts";
 import { formatFlagRows } from "../run/arguments.ts";
 import { workloadFlags, workloadIn, workloadOf } from "../run/run_flags.ts";
-import { loadCustomWorkload } from "./own_workload.ts";
+import { loadCustomWorkload } from "./custom_workload.ts";
 
 /**
  * Jepsen's flags that are accepted but have no effect, each with the reason. An

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type ExportRequirements } from "./own_file.ts";
+import { type ExportRequirements } from "./user_file.ts";
 
 /** The rules for a file that provides a choice of type `T`. */
 export interface FileRules<T, Export> extends ExportRequirements<Export> {

@@ -13,7 +13,7 @@ import { type History } from "../../checkers/history.ts";
 import { type JournalSink } from "../cluster/network/journal.ts";
 import { nemeses } from "../cluster/nemeses/by_name.ts";
 import { checkedLatency, latencies } from "../cluster/latencies/by_name.ts";
-import { loadChoice } from "../cluster/own_module.ts";
+import { loadChoice } from "../cluster/user_module.ts";
 import {
   DATA_FOLDER,
   nodeArguments,

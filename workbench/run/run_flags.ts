@@ -18,7 +18,7 @@ import {
 import { latencies } from "../cluster/latencies/by_name.ts";
 import { faults } from "../cluster/nemeses/by_name.ts";
 import { createServices } from "../cluster/network/services.ts";
-import { isModulePath } from "../cluster/own_file.ts";
+import { isModulePath } from "../cluster/user_file.ts";
 import { type RunOptions, type SimulatedRun } from "../cluster/run_options.ts";
 import { knownWorkload } from "../workloads/by_name.ts";
 import { workloadSpecs } from "../workloads/mod.ts";

@@ -18,8 +18,8 @@ import { RunError } from "../cluster/nodes/node_host.ts";
 import { canSuspend } from "../cluster/wasi/wasi.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
 import { linesOf } from "../../checkers/util/lines.ts";
-import { type ExportRequirements } from "../cluster/own_file.ts";
-import { loadUserModule } from "../cluster/own_module.ts";
+import { type ExportRequirements } from "../cluster/user_file.ts";
+import { loadUserModule } from "../cluster/user_module.ts";
 import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
 import { figuresOfRun } from "./run_figures.ts";
 import {

@@ -5,7 +5,7 @@
  */
 import { Choices } from "../cluster/choices.ts";
 import { RunError } from "../cluster/nodes/node_host.ts";
-import { objectsWith } from "../cluster/own_file.ts";
+import { objectsWith } from "../cluster/user_file.ts";
 import { workloadSpecs } from "./mod.ts";
 import { type Workload } from "./workload.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { loadChoice } from "../cluster/own_module.ts";
+import { loadChoice } from "../cluster/user_module.ts";
 import { workloadChoices } from "./by_name.ts";
 import { type Workload } from "./workload.ts";
 

@@ -10,7 +10,7 @@
  */
 import { isObject } from "../../../lib/shapes.ts";
 import { parseShallow } from "../../util/json.ts";
-import { LineReader } from "../by_line.ts";
+import { LineReader } from "../line_reader.ts";
 import { refuseDuplicateKeys } from "./duplicate_keys.ts";
 import {
   type Emit,

@@ -33,7 +33,7 @@ import { type Validity } from "../../result.ts";
 import { add, has, remove, size } from "./bits.ts";
 import { Configurations, type Draft, NONE } from "./configurations.ts";
 import { type Interval } from "../model.ts";
-import { Lookahead } from "./outlook.ts";
+import { Lookahead } from "./lookahead.ts";
 import { Timeline } from "./timeline.ts";
 import { IMPOSSIBLE, INITIAL, type Transitions } from "./transitions.ts";
 

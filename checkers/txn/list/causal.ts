@@ -20,7 +20,7 @@ import { stringifyJson } from "../../util/json.ts";
 import { type Anomalies, Status } from "../../findings/anomalies.ts";
 import { Rel, type Step } from "../../dependencies/cycles.ts";
 import { EdgeList, Graph } from "../../dependencies/graph.ts";
-import { addProcessOrder } from "../../dependencies/order_of_time.ts";
+import { addProcessOrder } from "../../dependencies/time_order.ts";
 import { describe, type Reason } from "../../dependencies/explain_cycles.ts";
 import { type ListVersions, NOBODY, UNSEEN } from "./versions.ts";
 import { NIL } from "../transactions.ts";

@@ -7,11 +7,11 @@
 import { type Anomalies, Status } from "../../findings/anomalies.ts";
 import { Rel, toKeyRealtimeType } from "../../dependencies/cycles.ts";
 import { EdgeList } from "../../dependencies/graph.ts";
-import { addKeyRealtimeOrder } from "../../dependencies/order_of_keys.ts";
+import { addKeyRealtimeOrder } from "../../dependencies/key_realtime_order.ts";
 import {
   addProcessOrder,
   addRealtimeOrder,
-} from "../../dependencies/order_of_time.ts";
+} from "../../dependencies/time_order.ts";
 import { type Registers } from "./registers.ts";
 import { minimalCore } from "../solver/core.ts";
 import { decide } from "../solver/decide.ts";

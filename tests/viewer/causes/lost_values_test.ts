@@ -5,7 +5,10 @@ import { type Finding } from "../../../checkers/findings/finding.ts";
 import { formatFindings } from "../../../checkers/findings/text.ts";
 import tellAll from "../../../lessons/broadcast/1_tell_all.ts";
 import untilHeard from "../../../lessons/broadcast/2_until_heard.ts";
-import { findingAbout, lostValues } from "../../../viewer/causes/about.ts";
+import {
+  findingAbout,
+  lostValues,
+} from "../../../viewer/causes/value_findings.ts";
 import { slowestStory } from "../../../viewer/causes/slowest.ts";
 import { type RunDocument } from "../../../viewer/run/document.ts";
 import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";

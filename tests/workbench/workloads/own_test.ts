@@ -14,7 +14,7 @@ import {
 } from "../../../workbench/workloads/own.ts";
 import { UsageError } from "../../../checkers/util/flags.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { loadCustomWorkload } from "../../../workbench/cli/own_workload.ts";
+import { loadCustomWorkload } from "../../../workbench/cli/custom_workload.ts";
 import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
 import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
 import { codeOf } from "../../support/page_code.ts";

@@ -7,7 +7,7 @@ import { type Finding } from "../../../checkers/findings/finding.ts";
 import { type Operation, type RunDocument } from "../../run/document.ts";
 import { neverCommunicated } from "../absence.ts";
 import { type Explanation } from "../counters/wrong_read.ts";
-import { distinctNodes } from "../named.ts";
+import { distinctNodes } from "../node_lists.ts";
 import { inOrder, operationsOf } from "../steps.ts";
 import { explainAnomaly } from "../transactions.ts";
 import { falseFailure } from "./false_failure.ts";

@@ -17,7 +17,7 @@ import {
 } from "../absence.ts";
 import { type Message } from "../journal_view.ts";
 import { killAt, wasKilled } from "../kills.ts";
-import { distinctNodes, formatNodes } from "../named.ts";
+import { distinctNodes, formatNodes } from "../node_lists.ts";
 import { isSet } from "../setting.ts";
 import {
   deliveredFact,

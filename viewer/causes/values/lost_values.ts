@@ -11,7 +11,7 @@ import {
 } from "../../../checkers/findings/sentence.ts";
 import { type RunDocument } from "../../run/document.ts";
 import { subjectOf } from "../../run/references.ts";
-import { formatNodes } from "../named.ts";
+import { formatNodes } from "../node_lists.ts";
 import { operationsOf, readFact } from "../steps.ts";
 import { type BreakPoint } from "./break_point.ts";
 import { Carriers, isRead } from "./carriers.ts";

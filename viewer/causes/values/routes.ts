@@ -7,7 +7,7 @@ import { say, token } from "../../../checkers/findings/sentence.ts";
 import { type RunDocument } from "../../run/document.ts";
 import { isClient } from "../../run/recording.ts";
 import { JournalView, type Message } from "../journal_view.ts";
-import { distinctNodes, formatNodes } from "../named.ts";
+import { distinctNodes, formatNodes } from "../node_lists.ts";
 import { deliveredFact, outcomeFact, sentFact } from "../steps.ts";
 import { type BreakPoint, hasKills, valueMessages } from "./break_point.ts";
 import { Carriers } from "./carriers.ts";

@@ -12,7 +12,7 @@ import {
 } from "../../run/document.ts";
 import { type Message } from "../journal_view.ts";
 import { wasKilled } from "../kills.ts";
-import { distinctNodes, formatNodes } from "../named.ts";
+import { distinctNodes, formatNodes } from "../node_lists.ts";
 import {
   clientOf,
   deliveredFact,

@@ -8,7 +8,7 @@ import { say } from "../../../checkers/findings/sentence.ts";
 import { who } from "../../../checkers/history.ts";
 import { type RunDocument } from "../../run/document.ts";
 import { JournalView, type Message, sentDuring } from "../journal_view.ts";
-import { distinctNodes } from "../named.ts";
+import { distinctNodes } from "../node_lists.ts";
 import {
   deliveredFact,
   describeDrop,

@@ -17,7 +17,7 @@ import { anomalyNames } from "../../../checkers/findings/anomaly_names.ts";
 import { checkFlags, modelFlags } from "./check/options.ts";
 import { judges } from "../../../checkers/models/by_name.ts";
 import { models } from "../../../checkers/models/listing.ts";
-import { isModulePath } from "../../cluster/own_file.ts";
+import { isModulePath } from "../../cluster/user_file.ts";
 import { loadWorkload } from "../../workloads/load.ts";
 import { workloadSpecs } from "../../workloads/mod.ts";
 import { type Workload } from "../../workloads/workload.ts";

@@ -27,7 +27,7 @@ import { succeededIn, type TestResult } from "../../store/test_result.ts";
 import { type CommandModule } from "../command_module.ts";
 import { givenProgram } from "../given_file.ts";
 import { adviseWorkload } from "../missing_workload.ts";
-import { loadCustomWorkload } from "../own_workload.ts";
+import { loadCustomWorkload } from "../custom_workload.ts";
 import { printRun } from "../print_run.ts";
 import {
   jepsenFlagReasons,

@@ -8,7 +8,7 @@ import { membership } from "./membership.ts";
 import { type FaultCycle, type Nemesis, type Victim } from "./nemesis.ts";
 import { oneWay } from "./one_way.ts";
 import { partition } from "./partition.ts";
-import { kill, pause } from "./some_nodes.ts";
+import { kill, pause } from "./kill_and_pause.ts";
 import { Choices } from "../choices.ts";
 import { UnusableError } from "../nodes/node_host.ts";
 

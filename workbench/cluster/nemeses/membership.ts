@@ -21,7 +21,7 @@ import {
   type Tell,
   type Victim,
 } from "./nemesis.ts";
-import { majority } from "./some_nodes.ts";
+import { majority } from "./kill_and_pause.ts";
 
 /** The delay before retrying a failed `add_member`, in ms. */
 const RETRY_DELAY = 250;

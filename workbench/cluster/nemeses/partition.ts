@@ -1,6 +1,6 @@
 import { type Grudge } from "../network/network.ts";
 import { type Nemesis } from "./nemesis.ts";
-import { majority, minorityThird } from "./some_nodes.ts";
+import { majority, minorityThird } from "./kill_and_pause.ts";
 
 /** Partitions the network in one of Jepsen's four shapes. */
 export const partition: Nemesis = (victim, random) => ({

@@ -27,7 +27,7 @@ import {
   timeLimit,
 } from "../../../workloads/challenges.ts";
 import { type CommandModule } from "../../command_module.ts";
-import { ReportQueue } from "../../draw_reports.ts";
+import { ReportQueue } from "../../report_queue.ts";
 import { prepareOutput, printResult } from "../../terminal/output.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { row } from "../../terminal/summary.ts";

@@ -19,7 +19,7 @@ import {
   worst,
 } from "../../../../checkers/result.ts";
 import { list } from "../../../../checkers/util/flags.ts";
-import { ReportQueue } from "../../draw_reports.ts";
+import { ReportQueue } from "../../report_queue.ts";
 import {
   prepareOutput,
   printResult,

@@ -12,7 +12,7 @@ import { asFlags } from "../../../../checkers/normalize/mapping.ts";
 import { eventsOf } from "../../../../checkers/normalize/read_history.ts";
 import { namesOf } from "../../../../checkers/normalize/rules/function_names.ts";
 import { RunError } from "../../../cluster/nodes/node_host.ts";
-import { isModulePath } from "../../../cluster/own_file.ts";
+import { isModulePath } from "../../../cluster/user_file.ts";
 import { loadWorkload } from "../../../workloads/load.ts";
 import { workloadNamed } from "./options.ts";
 import { namingFile, type Source } from "./source.ts";

@@ -18,21 +18,21 @@ import {
 import { formats } from "../../../../checkers/formats/read.ts";
 import { Mapping } from "../../../../checkers/normalize/mapping.ts";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
-import { loadCustomWorkload } from "../../own_workload.ts";
+import { loadCustomWorkload } from "../../custom_workload.ts";
 import {
   flagTextIn,
   maelstromVerdictFlag,
   workloadIn,
 } from "../../../run/run_flags.ts";
-import { loadChoice } from "../../../cluster/own_module.ts";
-import { isModulePath } from "../../../cluster/own_file.ts";
+import { loadChoice } from "../../../cluster/user_module.ts";
+import { isModulePath } from "../../../cluster/user_file.ts";
 import {
   type Judge,
   type ModelOptions,
 } from "../../../../checkers/models/definition.ts";
 import { workloadSpecs } from "../../../workloads/mod.ts";
 import { judges, knownModel } from "../../../../checkers/models/by_name.ts";
-import { customModels } from "./own_model.ts";
+import { customModels } from "./custom_model.ts";
 import { judgeNamed, judgeOfWorkload, modelNames } from "./workload_models.ts";
 
 const mapFlag: Flag<readonly string[]> = {

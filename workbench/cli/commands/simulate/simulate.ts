@@ -8,7 +8,7 @@ import {
   findingToJson,
   formatFindings,
 } from "../../../../checkers/findings/text.ts";
-import { isModulePath } from "../../../cluster/own_file.ts";
+import { isModulePath } from "../../../cluster/user_file.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
 import { say } from "../../../cluster/terminal.ts";
 import { commandFor, simulateCommandFor } from "../../../run/run_flags.ts";
@@ -21,9 +21,9 @@ import { type TestResult } from "../../../store/test_result.ts";
 import { loadWorkload } from "../../../workloads/load.ts";
 import { buildProgram } from "../../build/build_program.ts";
 import { type CommandModule } from "../../command_module.ts";
-import { type ReportQueue } from "../../draw_reports.ts";
+import { type ReportQueue } from "../../report_queue.ts";
 import { adviseWorkload } from "../../missing_workload.ts";
-import { loadCustomWorkload } from "../../own_workload.ts";
+import { loadCustomWorkload } from "../../custom_workload.ts";
 import { printRun, type RunAdvice } from "../../print_run.ts";
 import { workloadHelp } from "../../run_command_flags.ts";
 import {

@@ -10,7 +10,7 @@ import { looksKeyed } from "../../../../checkers/linearizability/calls.ts";
 import { checkLinearizability } from "../../../../checkers/linearizability/check.ts";
 import { type Model } from "../../../../checkers/linearizability/model.ts";
 import { RunError } from "../../../cluster/nodes/node_host.ts";
-import { objectsWith } from "../../../cluster/own_file.ts";
+import { objectsWith } from "../../../cluster/user_file.ts";
 import { Choices } from "../../../cluster/choices.ts";
 import { type Judge } from "../../../../checkers/models/definition.ts";
 

@@ -9,11 +9,11 @@ import {
 } from "../../../workbench/cluster/nemeses/by_name.ts";
 import { type Victim } from "../../../workbench/cluster/nemeses/nemesis.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { type ExportRequirements } from "../../../workbench/cluster/own_file.ts";
+import { type ExportRequirements } from "../../../workbench/cluster/user_file.ts";
 import {
   loadChoice,
   loadUserModule,
-} from "../../../workbench/cluster/own_module.ts";
+} from "../../../workbench/cluster/user_module.ts";
 import { loadWorkload } from "../../../workbench/workloads/load.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";

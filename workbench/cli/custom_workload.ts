@@ -4,7 +4,7 @@
  * @module
  */
 import { resolve } from "node:path";
-import { isModulePath } from "../cluster/own_file.ts";
+import { isModulePath } from "../cluster/user_file.ts";
 import { loadWorkload } from "../workloads/load.ts";
 import { workloadIn } from "../run/run_flags.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { EdgeList } from "./graph.ts";
-import { addRealtimeOrder, type Timeline } from "./order_of_time.ts";
+import { addRealtimeOrder, type Timeline } from "./time_order.ts";
 
 /**
  * A timeline with keys. Transaction `t` accesses `key.subarray(start[t],

@@ -8,7 +8,7 @@ import { statSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { RunError } from "./nodes/node_host.ts";
 import { type Choices } from "./choices.ts";
-import { type ExportRequirements } from "./own_file.ts";
+import { type ExportRequirements } from "./user_file.ts";
 
 // Capture the real timers, because a simulation disables them.
 const { setTimeout, clearTimeout } = globalThis;

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { formatVerdictLine } from "../../../workbench/cli/terminal/summary.ts";
-import { ReportQueue } from "../../../workbench/cli/draw_reports.ts";
+import { ReportQueue } from "../../../workbench/cli/report_queue.ts";
 import { linesOf } from "../../../checkers/util/lines.ts";
 
 const path = (name: string) =>
