@@ -1,7 +1,7 @@
 /**
  * The registry behind each flag that accepts either a built-in name or the path
  * of a user's module: workloads, models, faults and latency distributions. Only
- * `loadChoice` in `own_module.ts` adds modules to it.
+ * `loadChoice` in `user_module.ts` adds modules to it.
  *
  * @module
  */
