@@ -24,7 +24,7 @@ const published3d: readonly LabeledPoint[] = [
   published.star,
   published.direct,
   published.batches,
-].map((it) => ({ ...it, label: `${it.author}, ${it.challenge}` }));
+].map((point) => ({ ...point, label: `${point.author}, ${point.challenge}` }));
 
 /** A batching hub without fault tolerance, measured on Maelstrom. */
 const bare: readonly LabeledPoint[] = [
@@ -68,7 +68,10 @@ export function lowerBound(latency: number): number {
 export function plotFrontier(swept: readonly LabeledPoint[]): string {
   const scatter = (key: "median" | "max") => {
     const data = (points: readonly LabeledPoint[]): PanelPoint[] =>
-      points.map((it) => ({ value: [it[key], it.msgsPerOp], name: it.label }));
+      points.map((point) => ({
+        value: [point[key], point.msgsPerOp],
+        name: point.label,
+      }));
     return [
       panels.swept("broadcast.ts, by --max-wait in ms", data(swept)),
       panels.peers("published, fault-tolerant", data(published3d)),

@@ -119,7 +119,7 @@ interface Measured {
 /** Computes the measurements from the stored history of a run. */
 async function measure({ storePath }: TestResult): Promise<Measured> {
   const text = await Deno.readTextFile(`${storePath}/history.jsonl`);
-  const history: Op[] = text.trim().split("\n").map((it) => JSON.parse(it));
+  const history: Op[] = text.trim().split("\n").map((line) => JSON.parse(line));
   const ended = pairs(history).filter(({ invoke, complete }) =>
     complete?.type === "ok" && !invoke.final && invoke.f !== "assign"
   );

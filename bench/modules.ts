@@ -47,8 +47,9 @@ const moduleAt = (path: string) =>
   new WebAssembly.Module(Deno.readFileSync(path));
 
 const flagsOf = (id: string): string => {
-  const { flags, timeLimit } = challenges.find((it) => it.id === id) ??
-    { flags: "", timeLimit: { full: 0 } };
+  const { flags, timeLimit } =
+    challenges.find((challenge) => challenge.id === id) ??
+      { flags: "", timeLimit: { full: 0 } };
   return `${flags} --time-limit ${timeLimit.full}`;
 };
 

@@ -109,7 +109,7 @@ export function plotPanels(
       ...y,
     })),
     series: series.flatMap((all, index) =>
-      all.map((it) => ({ xAxisIndex: index, yAxisIndex: index, ...it }))
+      all.map((series) => ({ xAxisIndex: index, yAxisIndex: index, ...series }))
     ),
   });
 }

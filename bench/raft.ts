@@ -110,7 +110,9 @@ function measured(
 ): Measured {
   const all = answered(history);
   const latencies = (f: string): Latencies => {
-    const took = all.filter((it) => it.f === f && it.type === "ok")
+    const took = all.filter((operation) =>
+      operation.f === f && operation.type === "ok"
+    )
       .map(({ ms }) => ms).sort((a, b) => a - b);
     const at = (share: number) => took[Math.floor((took.length - 1) * share)];
     return { median: at(0.5), p99: at(0.99), max: at(1) };
@@ -142,15 +144,16 @@ async function measure(
 }
 
 function mediansOf(all: readonly Measured[]): Measured {
-  const of = (figure: (it: Measured) => number) => median(all.map(figure));
+  const of = (figure: (measurement: Measured) => number) =>
+    median(all.map(figure));
   const latenciesOf = (f: "write" | "read"): Latencies => ({
-    median: of((it) => it[f].median),
-    p99: of((it) => it[f].p99),
-    max: of((it) => it[f].max),
+    median: of((measurement) => measurement[f].median),
+    p99: of((measurement) => measurement[f].p99),
+    max: of((measurement) => measurement[f].max),
   });
   return {
-    msgsPerOp: of((it) => it.msgsPerOp),
-    reached: of((it) => it.reached),
+    msgsPerOp: of((measurement) => measurement.msgsPerOp),
+    reached: of((measurement) => measurement.reached),
     write: latenciesOf("write"),
     read: latenciesOf("read"),
   };
@@ -167,8 +170,10 @@ function* compared(
   peer: Measured,
   limits: { readonly msgsPerOp?: number; readonly write?: number },
 ): Generator<Row> {
-  const row = (limit: number | undefined, it: Omit<Row, "target" | "pass">) =>
-    limit === undefined ? noTarget(it) : atMost(limit, it);
+  const row = (
+    limit: number | undefined,
+    fields: Omit<Row, "target" | "pass">,
+  ) => limit === undefined ? noTarget(fields) : atMost(limit, fields);
   yield row(limits.msgsPerOp, {
     area,
     figure: `${name}: messages`,
@@ -233,15 +238,15 @@ async function* frontier(): AsyncGenerator<Row> {
     const swept: RaftPoint[] = [];
     for (const interval of batchIntervals) {
       const args = ["--batch-interval", `${interval}`];
-      const it = await measure(ours, { rate, latency, args });
-      swept.push(pointOf(`${interval}`, it));
+      const measurement = await measure(ours, { rate, latency, args });
+      swept.push(pointOf(`${interval}`, measurement));
       const row = {
         area,
         figure: `${rate.toLocaleString("en")} op/s, ${latency} ms, ` +
           `--batch-interval ${interval}: messages`,
-        value: it.msgsPerOp,
+        value: measurement.msgsPerOp,
         unit: "msgs/op",
-        peer: `a write's median ${ms(it.write.median)} ms; ` +
+        peer: `a write's median ${ms(measurement.write.median)} ms; ` +
           "docs/data/raft_frontier.svg",
       };
       yield rate === 100 && interval === 50 ? atMost(3, row) : noTarget(row);
@@ -275,7 +280,7 @@ async function costOfReads(program: Program, count: number): Promise<number> {
   await cluster.pass(ELECTION_TIMEOUT);
   const { length } = cluster.journal.events;
   const reads = Array.from({ length: count }, () => read({ key: 1 }));
-  await Promise.all(reads.map((it) => cluster.call("n0", it)));
+  await Promise.all(reads.map((request) => cluster.call("n0", request)));
   return cluster.journal.events.slice(length).filter(({ type, packet }) =>
     type === "send" && !involvesClient(packet)
   ).length;
@@ -369,7 +374,7 @@ async function asProcesses(subject: Subject): Promise<Measured> {
   const clients = ["--concurrency", "40n", "--seed", "bench"];
   const result = valid(await runTest(options(subject, setting, ...clients)));
   const text = await Deno.readTextFile(`${result.storePath}/history.jsonl`);
-  const history: Op[] = text.trim().split("\n").map((it) => JSON.parse(it));
+  const history: Op[] = text.trim().split("\n").map((line) => JSON.parse(line));
   return measured(result, history);
 }
 

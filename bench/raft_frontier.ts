@@ -31,7 +31,10 @@ export interface RaftPanel {
 export function plotRaftFrontier(both: readonly RaftPanel[]): string {
   const range = { min: 0.1, max: 20 };
   const data = (points: readonly RaftPoint[]): PanelPoint[] =>
-    points.map((it) => ({ value: [it.write, it.msgsPerOp], name: it.label }));
+    points.map((point) => ({
+      value: [point.write, point.msgsPerOp],
+      name: point.label,
+    }));
   return panels.plotPanels(
     both.map(({ rate, latency }, i) => ({
       text: `5 nodes, ${latency} ms, ${rate.toLocaleString("en")} op/s`,

@@ -9,12 +9,12 @@ import { type Published, published } from "../workbench/workloads/published.ts";
 /** Returns the table of sources as Markdown. */
 export function sources(): string {
   const all: readonly Published[] = Object.values(published);
-  const rows = all.map((it) => [
-    it.challenge,
-    `[${it.author}](${it.address})`,
-    `${it.msgsPerOp}`,
-    it.median === undefined ? "" : `${it.median} / ${it.max}`,
-    it.note,
+  const rows = all.map((source) => [
+    source.challenge,
+    `[${source.author}](${source.address})`,
+    `${source.msgsPerOp}`,
+    source.median === undefined ? "" : `${source.median} / ${source.max}`,
+    source.note,
   ]);
   const head = ["challenge", "author", "msgs/op", "median / max, ms", "design"];
   return markdown(head, rows);

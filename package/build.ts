@@ -49,7 +49,7 @@ function compile(folder: string): void {
     allowImportingTsExtensions: true,
     declaration: true,
     lib: ["esnext", "dom", "dom.iterable", "dom.asynciterable"]
-      .map((it) => `lib.${it}.d.ts`),
+      .map((library) => `lib.${library}.d.ts`),
     module: ts.ModuleKind.ESNext,
     moduleResolution: ts.ModuleResolutionKind.Bundler,
     noEmitOnError: true,

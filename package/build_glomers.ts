@@ -114,12 +114,12 @@ const libraries = [
 ];
 
 function declareTypes(): void {
-  const program = ts.createProgram(libraries.map((it) => root + it), {
+  const program = ts.createProgram(libraries.map((library) => root + library), {
     allowImportingTsExtensions: true,
     declaration: true,
     emitDeclarationOnly: true,
     lib: ["esnext", "dom", "dom.iterable", "dom.asynciterable"]
-      .map((it) => `lib.${it}.d.ts`),
+      .map((library) => `lib.${library}.d.ts`),
     module: ts.ModuleKind.ESNext,
     moduleResolution: ts.ModuleResolutionKind.Bundler,
     outDir: `${dist}/types`,

@@ -47,11 +47,12 @@ export async function runInDeno(
 
 function isRecent(deno: string): boolean {
   try {
-    const told = execFileSync(deno, ["--version"], {
+    const versionOutput = execFileSync(deno, ["--version"], {
       encoding: "utf8",
       stdio: ["ignore", "pipe", "ignore"],
     });
-    const [, major, minor] = /^deno (\d+)\.(\d+)/.exec(told)?.map(Number) ?? [];
+    const [, major, minor] =
+      /^deno (\d+)\.(\d+)/.exec(versionOutput)?.map(Number) ?? [];
     return major > OLDEST[0] || major === OLDEST[0] && minor >= OLDEST[1];
   } catch {
     return false; // Deno is not installed.

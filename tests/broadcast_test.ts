@@ -191,18 +191,22 @@ for (const args of [[], ["--durable"], ["--max-wait", "0"]]) {
       fc.asyncProperty(
         fc.array(fc.tuple(fc.nat(2), oddBody), { maxLength: 20 }),
         async (requests) => {
-          const it = cluster(3, args);
-          await it.pass(10);
+          const testCluster = cluster(3, args);
+          await testCluster.pass(10);
           const answers: Answer[] = [];
           for (const [node, { type, text }] of requests) {
             const body = `{"type":"${type}"${text}}`;
-            answers.push(it.request(it.ids[node], body));
-            await it.pass(50);
+            answers.push(testCluster.request(testCluster.ids[node], body));
+            await testCluster.pass(50);
           }
-          for (const id of it.ids) it.broadcast(id, `${id} is well`);
-          await it.pass(9_000);
-          const reads = (await it.reads()).map(texts);
-          for (const id of it.ids) assert(reads[0].has(`"${id} is well"`));
+          for (const id of testCluster.ids) {
+            testCluster.broadcast(id, `${id} is well`);
+          }
+          await testCluster.pass(9_000);
+          const reads = (await testCluster.reads()).map(texts);
+          for (const id of testCluster.ids) {
+            assert(reads[0].has(`"${id} is well"`));
+          }
           assert.deepEqual(reads[1], reads[0]);
           assert.deepEqual(reads[2], reads[0]);
           for (const [i, [, { type, text }]] of requests.entries()) {

@@ -37,7 +37,7 @@ const parts = Object.values(levels).flat();
 
 /** Returns the position of a module in the layer order. */
 function heightOf(path: string): number {
-  const lengths = parts.map((it) => path.startsWith(it) ? it.length : -1);
+  const lengths = parts.map((part) => path.startsWith(part) ? part.length : -1);
   return lengths.indexOf(Math.max(...lengths));
 }
 
@@ -49,7 +49,9 @@ type Imports = ReadonlyMap<string, readonly string[]>;
 /** Returns an error message for each import from a higher layer. */
 const upwards = (imports: Imports): string[] =>
   [...imports].flatMap(([path, targets]) =>
-    targets.filter((it) => isOurs(it) && heightOf(it) > heightOf(path)).map((
+    targets.filter((target) =>
+      isOurs(target) && heightOf(target) > heightOf(path)
+    ).map((
       target,
     ) =>
       `${path} imports ${target}, which is in a higher layer. Move the ` +
@@ -81,7 +83,7 @@ const ours = [
   "",
   "package/",
   "bench/",
-  ...parts.filter((it) => it.endsWith("/")),
+  ...parts.filter((part) => part.endsWith("/")),
 ];
 const imports: Imports = new Map(
   ours.flatMap(modulesBelow).map((path) => [path, importsOf(path)]),

@@ -124,9 +124,9 @@ Deno.test("docs: the services behave as the protocol page describes", () => {
   assert.equal(ask("lin-kv", "read", { key: ["any"] }), "read_ok");
   assert.equal(ask("lin-tso", "ts"), "ts_ok");
   assert.deepEqual(
-    rows("docs/protocol.md", /^`(lin|seq|lww)-\w+`$/).filter((it) =>
-      it.length === 2
-    ).map(([it]) => it.slice(1, -1)),
+    rows("docs/protocol.md", /^`(lin|seq|lww)-\w+`$/).filter((row) =>
+      row.length === 2
+    ).map(([cell]) => cell.slice(1, -1)),
     [...services.keys()],
   );
 });
@@ -226,12 +226,12 @@ Deno.test("docs: the comparison with other solutions quotes the measured results
   for (const figures of ours) {
     const [messages, ...times] = figures.match(/[\d.,]+/g) ?? [];
     for (
-      const it of [
+      const term of [
         `${messages} msgs/op`,
         ...times.map((ms) => `${ms} ms`),
       ]
     ) {
-      assert.ok(measured.includes(` ${it} `), it);
+      assert.ok(measured.includes(` ${term} `), term);
     }
   }
 });
@@ -244,7 +244,7 @@ Deno.test("docs: the README's table has the real columns and challenge names", (
   assert.ok(runs.length > 0);
   for (const run of runs) {
     const [id, title] = run.split(/ {2,}/);
-    const found = challenges.find((it) => it.title === title);
+    const found = challenges.find((challenge) => challenge.title === title);
     assert.ok(found?.id.startsWith(id), run);
   }
 });
@@ -498,7 +498,7 @@ function checkCommand(page: string, line: readonly string[]): void {
   if (program === "maelstrom") return void assert.equal(command, "test");
   if (program === "deno" || command === "deno") {
     if (args[0] === "run") {
-      const file = args.find((it) => it.endsWith(".ts")) ?? "";
+      const file = args.find((arg) => arg.endsWith(".ts")) ?? "";
       return void Deno.statSync(new URL(file, root));
     }
     const file = args.at(-1) ?? "";
@@ -528,7 +528,9 @@ function checkCommand(page: string, line: readonly string[]): void {
   if (command === "mutants") {
     const { names } = parseMutantsOptions(args);
     return assert.ok(
-      names.every((it) => mutants.some(({ name }) => name === it)),
+      names.every((mutantName) =>
+        mutants.some(({ name }) => name === mutantName)
+      ),
     );
   }
   if (command === "soak") return void parseSoakOptions(args);
@@ -543,7 +545,7 @@ function checkCommand(page: string, line: readonly string[]): void {
     return assert.deepEqual(args, []);
   }
   // The reader's node does not exist here, so substitute one.
-  const words = [command, ...args].filter((it) => it !== undefined);
+  const words = [command, ...args].filter((word) => word !== undefined);
   const at = words.indexOf("--bin");
   if (at >= 0) words[at + 1] = "echo.ts";
   parseChallenges(words);
@@ -587,11 +589,11 @@ Deno.test("docs: the documented runs of the solutions are valid for two seconds"
   for (const page of pages) {
     // These pages demonstrate failures.
     const failing = ["data/limits", "data/scenarios", "ladder", "data/ladder"];
-    if (failing.some((it) => page === `docs/${it}.md`)) continue;
+    if (failing.some((pageName) => page === `docs/${pageName}.md`)) continue;
     const simulated = commandsOn(page).flatMap(([, command, verb, ...flags]) =>
       // Commands with a custom nemesis have their own test.
       command === "workbench" && verb === "simulate" &&
-        flags.filter((it) => it.endsWith(".ts")).length === 1
+        flags.filter((arg) => arg.endsWith(".ts")).length === 1
         ? [parseSimulateOptions(withScripts(page, flags))]
         : []
     );
@@ -680,9 +682,11 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     "allow-write", // disks
     // Options of the solutions, and of custom workloads in the docs.
     ...[...code.matchAll(/\b(?:option|flag|choice)\("([a-z-]+)"/g)].map((
-      [, it],
-    ) => it),
-    ...[...code.matchAll(/^ *"([a-z-]+)": number\(/gm)].map(([, it]) => it),
+      [, optionName],
+    ) => optionName),
+    ...[...code.matchAll(/^ *"([a-z-]+)": number\(/gm)].map(([, optionName]) =>
+      optionName
+    ),
     "full",
     "maelstrom", // run_challenges.ts
     "text", // tests/evidence/show.ts
@@ -733,7 +737,7 @@ Deno.test("docs: the files and folders that the overview pages mention exist", (
 Deno.test("docs: the architecture page lists files in the right folders", () => {
   const items = prose("docs/architecture.md").split(/\n(?=- |\n)/)
     .map((item) => /^- `([\w/]+\/)`: (.*)$/s.exec(item))
-    .filter((it) => it !== null);
+    .filter((match) => match !== null);
   assert.ok(items.length >= 8);
   for (const [, folder, text] of items) {
     for (const [, name] of text.matchAll(/`(\w+(?:\/|\.ts))`/g)) {

@@ -461,12 +461,12 @@ survives(
 );
 
 for (
-  const [who, flags] of [
+  const [description, flags] of [
     ["a partitioned node", "--nemesis partition --seed house/692"],
     ["an owner that was paused", "--nemesis pause --seed k/397"],
   ]
 ) {
-  Deno.test(`kafka: ${who} does not lose every slot to a busy writer`, async () => {
+  Deno.test(`kafka: ${description} does not lose every slot to a busy writer`, async () => {
     const options = parseTestOptions(
       ("-w kafka --bin - --node-count 3 --concurrency 8n --time-limit 20 " +
         "--rate 200 --latency 20 --nemesis-interval 4 --key-count 1 " +

@@ -69,7 +69,7 @@ async function withProject(
         { args, cwd: folder, env: { NO_COLOR: "1" } },
       ).output();
       const [out, err] = [stdout, stderr]
-        .map((it) => new TextDecoder().decode(it));
+        .map((bytes) => new TextDecoder().decode(bytes));
       return { success, text: out + err };
     });
   } finally {

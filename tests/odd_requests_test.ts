@@ -293,8 +293,8 @@ function assertAlike(all: readonly unknown[], what: string): void {
 }
 
 /** Returns the unusual requests of one type that were acknowledged. */
-const acknowledged = (it: Cluster, type: string) =>
-  it.odd.filter(({ request, replies }) =>
+const acknowledged = (cluster: Cluster, type: string) =>
+  cluster.odd.filter(({ request, replies }) =>
     request.type === type &&
     replies.some((reply) => reply.type === `${type}_ok`)
   );
@@ -307,24 +307,26 @@ interface Case {
   readonly program: Program;
   readonly args?: readonly string[];
   /** Sends normal requests first, so that nodes exchange messages. */
-  warmUp?(it: Cluster): Promise<void>;
+  warmUp?(cluster: Cluster): Promise<void>;
   /** Sends normal requests and checks the replies. */
-  check(it: Cluster): Promise<void>;
+  check(cluster: Cluster): Promise<void>;
 }
 
-async function checkBroadcast(it: Cluster): Promise<void> {
-  const own = it.ids.map((id) => `value of ${id}`);
+async function checkBroadcast(cluster: Cluster): Promise<void> {
+  const own = cluster.ids.map((id) => `value of ${id}`);
   await Promise.all(
-    it.ids.map((id, i) => it.get(id, { type: "broadcast", message: own[i] })),
+    cluster.ids.map((id, i) =>
+      cluster.get(id, { type: "broadcast", message: own[i] })
+    ),
   );
-  await it.pass(15_000);
-  const reads = await it.all({ type: "read" });
+  await cluster.pass(15_000);
+  const reads = await cluster.all({ type: "read" });
   const texts = reads.map(({ messages }) => {
     assert.ok(Array.isArray(messages));
     return messages.map(textOf).sort();
   });
   assertAlike(texts, "nodes know different values");
-  const odd = acknowledged(it, "broadcast").map(({ request }) =>
+  const odd = acknowledged(cluster, "broadcast").map(({ request }) =>
     request.message
   );
   for (const value of [...own, ...odd]) {
@@ -340,14 +342,14 @@ const cases: readonly Case[] = [
     name: "echo",
     workload: "echo",
     program: echo,
-    async check(it) {
-      for (const { request, replies } of acknowledged(it, "echo")) {
+    async check(cluster) {
+      for (const { request, replies } of acknowledged(cluster, "echo")) {
         assert.equal(
           textOf(replies[0].echo),
           textOf(request.echo),
         );
       }
-      const all = await it.all({ type: "echo", echo: { a: [1] } });
+      const all = await cluster.all({ type: "echo", echo: { a: [1] } });
       for (const { echo } of all) assert.deepEqual(echo, { a: [1] });
     },
   },
@@ -355,9 +357,11 @@ const cases: readonly Case[] = [
     name: "unique_ids",
     workload: "unique-ids",
     program: uniqueIds,
-    async check(it) {
-      const odd = acknowledged(it, "generate").map(({ replies }) => replies[0]);
-      const ids = [...odd, ...await it.all({ type: "generate" })]
+    async check(cluster) {
+      const odd = acknowledged(cluster, "generate").map(({ replies }) =>
+        replies[0]
+      );
+      const ids = [...odd, ...await cluster.all({ type: "generate" })]
         .map(({ id }) => id);
       assert.equal(new Set(ids).size, ids.length);
       assert.ok(ids.every((id) => typeof id === "string"));
@@ -368,8 +372,8 @@ const cases: readonly Case[] = [
     workload: "broadcast",
     program: broadcast,
     args,
-    async warmUp(it) {
-      await it.all({ type: "broadcast", message: "first" });
+    async warmUp(cluster) {
+      await cluster.all({ type: "broadcast", message: "first" });
     },
     check: checkBroadcast,
   })),
@@ -377,22 +381,26 @@ const cases: readonly Case[] = [
     name: "g_set",
     workload: "g-set",
     program: gSet,
-    async warmUp(it) {
-      await it.all({ type: "add", element: "first" });
+    async warmUp(cluster) {
+      await cluster.all({ type: "add", element: "first" });
     },
-    async check(it) {
-      const own = it.ids.map((id) => `element of ${id}`);
+    async check(cluster) {
+      const own = cluster.ids.map((id) => `element of ${id}`);
       await Promise.all(
-        it.ids.map((id, i) => it.get(id, { type: "add", element: own[i] })),
+        cluster.ids.map((id, i) =>
+          cluster.get(id, { type: "add", element: own[i] })
+        ),
       );
-      await it.pass(15_000);
-      const odd = acknowledged(it, "add").map(({ request }) => request.element);
+      await cluster.pass(15_000);
+      const odd = acknowledged(cluster, "add").map(({ request }) =>
+        request.element
+      );
       // Some `never` values form a well-formed state, which a node accepts from
       // a peer.
       const others = (texts: readonly string[]) =>
-        texts.filter((it) => it !== "[[null]]").sort();
+        texts.filter((text) => text !== "[[null]]").sort();
       const expected = new Set(["first", ...own, ...odd].map(textOf));
-      const reads = await it.all({ type: "read" });
+      const reads = await cluster.all({ type: "read" });
       const texts = reads.map(({ value }) => {
         assert.ok(Array.isArray(value));
         return value.map(textOf).sort();
@@ -409,16 +417,16 @@ const cases: readonly Case[] = [
     name: "counter",
     workload: "g-counter",
     program: counter,
-    async warmUp(it) {
-      await it.all({ type: "add", delta: 1 });
+    async warmUp(cluster) {
+      await cluster.all({ type: "add", delta: 1 });
     },
-    async check(it) {
-      await it.all({ type: "add", delta: 5 });
-      await it.pass(15_000);
-      const odd = acknowledged(it, "add").map(({ request }) =>
+    async check(cluster) {
+      await cluster.all({ type: "add", delta: 5 });
+      await cluster.pass(15_000);
+      const odd = acknowledged(cluster, "add").map(({ request }) =>
         Number(request.delta)
       );
-      const reads = await it.all({ type: "read" });
+      const reads = await cluster.all({ type: "read" });
       const sum = exactSum([3, 15, ...odd]);
       for (const { value } of reads) assert.equal(value, sum);
     },
@@ -427,36 +435,36 @@ const cases: readonly Case[] = [
     name: "kafka",
     workload: "kafka",
     program: kafka,
-    async warmUp(it) {
-      await it.all({ type: "send", key: "first", msg: 1 });
-      await it.all({ type: "commit_offsets", offsets: { first: 1 } });
+    async warmUp(cluster) {
+      await cluster.all({ type: "send", key: "first", msg: 1 });
+      await cluster.all({ type: "commit_offsets", offsets: { first: 1 } });
     },
-    async check(it) {
-      const sent = await it.all({ type: "send", key: "last", msg: "m" });
+    async check(cluster) {
+      const sent = await cluster.all({ type: "send", key: "last", msg: "m" });
       assert.deepEqual(sent.map(({ offset }) => offset).sort(), [0, 1, 2]);
-      await it.get("n1", { type: "commit_offsets", offsets: { last: 1 } });
-      await it.pass(15_000);
-      const polls = await it.all({ type: "poll", offsets: { last: 0 } });
+      await cluster.get("n1", { type: "commit_offsets", offsets: { last: 1 } });
+      await cluster.pass(15_000);
+      const polls = await cluster.all({ type: "poll", offsets: { last: 0 } });
       for (const { msgs } of polls) {
         assert.deepEqual(msgs, { last: [[0, "m"], [1, "m"], [2, "m"]] });
       }
-      const commits = await it.all({
+      const commits = await cluster.all({
         type: "list_committed_offsets",
         keys: ["first", "last"],
       });
       for (const { offsets } of commits) {
         assert.deepEqual(offsets, { first: 1, last: 1 });
       }
-      for (const { replies } of acknowledged(it, "poll")) {
+      for (const { replies } of acknowledged(cluster, "poll")) {
         for (const all of Object.values(replies[0].msgs ?? {})) {
           assert.ok(all.every(([offset]: [number]) => offset >= 0));
         }
       }
-      for (const { request, replies } of acknowledged(it, "send")) {
+      for (const { request, replies } of acknowledged(cluster, "send")) {
         const key = String(request.key);
         const from = Number(replies[0].offset);
         const offsets = JSON.parse(`{${JSON.stringify(key)}:${from}}`);
-        for (const { msgs } of await it.all({ type: "poll", offsets })) {
+        for (const { msgs } of await cluster.all({ type: "poll", offsets })) {
           const got = Object.entries(msgs ?? {}).map((
             [of, all],
           ) => [of, all[0]]);
@@ -472,18 +480,25 @@ const cases: readonly Case[] = [
     name: "txn",
     workload: "txn-rw-register",
     program: txn,
-    async warmUp(it) {
-      await it.all({ type: "txn", txn: [["w", "first", 1]] });
+    async warmUp(cluster) {
+      await cluster.all({ type: "txn", txn: [["w", "first", 1]] });
     },
-    async check(it) {
+    async check(cluster) {
       await Promise.all(
-        it.ids.map((id) =>
-          it.get(id, { type: "txn", txn: [["w", id, `by ${id}`]] })
+        cluster.ids.map((id) =>
+          cluster.get(id, { type: "txn", txn: [["w", id, `by ${id}`]] })
         ),
       );
-      await it.pass(5000);
-      const keys: unknown[] = ["first", ...it.ids, 1, null, "k", "__proto__"];
-      const reads = await it.all({
+      await cluster.pass(5000);
+      const keys: unknown[] = [
+        "first",
+        ...cluster.ids,
+        1,
+        null,
+        "k",
+        "__proto__",
+      ];
+      const reads = await cluster.all({
         type: "txn",
         txn: keys.map((key) => ["r", key, null]),
       });
@@ -492,7 +507,7 @@ const cases: readonly Case[] = [
       assert.ok(Array.isArray(txn));
       assert.deepEqual(txn.slice(0, 4).map(([, , value]) => value), [
         1,
-        ...it.ids.map((id) => `by ${id}`),
+        ...cluster.ids.map((id) => `by ${id}`),
       ]);
     },
   },
@@ -502,15 +517,15 @@ for (const { name, workload, program, args = [], warmUp, check } of cases) {
   Deno.test(`odd requests: arbitrary messages do not break ${name}`, async () => {
     await fc.assert(
       fc.asyncProperty(steps(workload), async (steps) => {
-        const it = new Cluster(program, args);
-        await it.pass(1000);
-        await warmUp?.(it);
+        const cluster = new Cluster(program, args);
+        await cluster.pass(1000);
+        await warmUp?.(cluster);
         for (const [n, step] of steps) {
-          it.perform(it.ids[n], step);
-          await it.pass(step.do === "pass" ? step.ms : 1);
+          cluster.perform(cluster.ids[n], step);
+          await cluster.pass(step.do === "pass" ? step.ms : 1);
         }
-        await it.pass(1000);
-        await check(it);
+        await cluster.pass(1000);
+        await check(cluster);
       }),
       { numRuns: tries(40), seed: 12 },
     );

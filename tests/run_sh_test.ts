@@ -79,7 +79,9 @@ function command(
 
 async function output(command: Deno.Command): Promise<Ended> {
   const { code, stdout, stderr } = await command.output();
-  const [out, err] = [stdout, stderr].map((it) => new TextDecoder().decode(it));
+  const [out, err] = [stdout, stderr].map((bytes) =>
+    new TextDecoder().decode(bytes)
+  );
   return { code, out, err };
 }
 
@@ -123,7 +125,7 @@ Deno.test("run.sh: help lists every command", () =>
       .replaceAll(/\\\n */g, "");
     const names = new Set(
       [...script.matchAll(/^([a-z]+(?: \| .*)?)\)$/gm)].flatMap(([, words]) =>
-        words.split(" | ").map((it) => it.split("\\")[0])
+        words.split(" | ").map((word) => word.split("\\")[0])
       ),
     );
     const listed = maintainerCommands.map(({ name }) => name);
@@ -190,12 +192,12 @@ Deno.test("run.sh: a missing temporary folder is not blamed on the node", () =>
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
   Deno.test(`run.sh: ${signal} leaves no process behind`, () =>
     withMachine(async (machine) => {
-      const told = join(machine.folder, "told");
+      const pidFile = join(machine.folder, "pid");
       const bin = join(ROOT, "tests/nodes/stubborn.sh");
-      const args = ["1", "--bin", bin, "--", told];
+      const args = ["1", "--bin", bin, "--", pidFile];
       const running = command(machine, join(ROOT, "run.sh"), args).spawn();
       const ended = running.output();
-      const pid = await lineIn(told);
+      const pid = await lineIn(pidFile);
       running.kill(signal);
 
       const { code, stdout } = await ended;
@@ -317,7 +319,7 @@ Deno.test("run.sh: every command gets the installed Deno and the path of the scr
       join(project, "deno.json"),
       JSON.stringify({
         tasks: Object.fromEntries(
-          tasks.map((it) => [it, `deno run -A glomers.ts ${it}`]),
+          tasks.map((task) => [task, `deno run -A glomers.ts ${task}`]),
         ),
       }),
     );

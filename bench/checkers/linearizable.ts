@@ -91,8 +91,8 @@ function withStaleRead(
 ): Interval<RegisterOperation>[] {
   const reads = intervals.filter(({ operation }) => operation.f === "read");
   const [early, last] = [reads[2], reads[reads.length - 1]];
-  return intervals.map((it) =>
-    it === last ? { ...it, operation: early.operation } : it
+  return intervals.map((interval) =>
+    interval === last ? { ...interval, operation: early.operation } : interval
   );
 }
 

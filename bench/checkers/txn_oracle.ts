@@ -50,7 +50,7 @@ export function* rows(): Generator<Row> {
 if (import.meta.main) {
   const [write, model, count] = Deno.args;
   const isModel = (name: string): name is OracleModel =>
-    oracleModels.some((it) => it === name);
+    oracleModels.some((model) => model === name);
   if ((write !== "w" && write !== "append") || !isModel(model)) {
     throw new TypeError(
       `expected w or append, then one of ${oracleModels.join(", ")}`,

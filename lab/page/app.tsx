@@ -60,7 +60,7 @@ function App({ catalog }: { readonly catalog: Catalog }) {
             `Running … ${progress.toFixed(1)} s`}
         </span>
       </Frame>
-      {error !== "" && <p class="trouble" role="alert">{error}</p>}
+      {error !== "" && <p class="error-message" role="alert">{error}</p>}
       {place?.screen === "start"
         ? <Start />
         : place?.screen === "lessons"
@@ -142,7 +142,7 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
           back={() => showView("play")}
         />
         {isSettingsOpen && (
-          <dialog class="told" open>
+          <dialog class="narrative" open>
             <Settings
               lab={lab}
               plan={plan}
@@ -211,7 +211,7 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
         : (
           <section class="cluster" aria-busy={shown === undefined}>
             {shown?.failure && (
-              <p class="trouble" role="alert">{shown.failure.message}</p>
+              <p class="error-message" role="alert">{shown.failure.message}</p>
             )}
           </section>
         )}
@@ -260,7 +260,7 @@ function Settings({ lab, plan, close, compare }: {
 }) {
   const { shown } = lab;
   return (
-    <section class="told settings" aria-label="All settings">
+    <section class="narrative settings" aria-label="All settings">
       <div class="first">
         <h1>Settings</h1>
         <button type="button" class="do" onClick={close}>Done</button>

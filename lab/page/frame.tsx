@@ -72,7 +72,7 @@ const Logo = () => (
       cx={-8.1}
       cy={-2.6}
       r={3}
-      fill="var(--news)"
+      fill="var(--value)"
       stroke="currentColor"
     />
   </svg>

@@ -69,9 +69,12 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
     else live.drop(target.message);
     player.seek(live.now);
   }, [live, player]);
-  const deed = useMemo(() => (target: Target) => describeAction(live, target), [
-    live,
-  ]);
+  const describeClick = useMemo(
+    () => (target: Target) => describeAction(live, target),
+    [
+      live,
+    ],
+  );
   const now = useMemo(() => () => live.moment(), [live]);
   const step = useMemo(() => (time: number, direction: -1 | 1) => {
     if (direction < 0) return time;
@@ -87,7 +90,7 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
   wasBad.current ||= mood === "bad";
   return (
     <main class="screen start">
-      <section class="told">
+      <section class="narrative">
         <div class="first" aria-live="polite">
           <h1 data-state={state}>{title}</h1>
           <p class="next">
@@ -145,11 +148,11 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
           now={now}
           watch={player.watch.bind(player)}
           label={`Five nodes and the messages between them. ${title}.`}
-          describeClick={deed}
+          describeClick={describeClick}
           act={act}
           invite={isTouched
             ? undefined
-            : { node: "n1", says: `${click.toLowerCase()} me` }}
+            : { node: "n1", label: `${click.toLowerCase()} me` }}
           mood={mood}
         />
         <PlaybackControls shape={live.shape()} player={player} step={step} />

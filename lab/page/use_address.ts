@@ -21,7 +21,7 @@ interface AddressOptions {
   /** The most recent plan, which short URLs such as `#hunt` refer to. */
   readonly last: { readonly current: Plan | undefined };
   setPlace(place: StateUpdater<Place | undefined>): void;
-  setTrouble(why: string): void;
+  setErrorMessage(why: string): void;
 }
 
 /**
@@ -29,7 +29,7 @@ interface AddressOptions {
  * history entry.
  */
 export function useAddress(
-  { place, last, setPlace, setTrouble }: AddressOptions,
+  { place, last, setPlace, setErrorMessage }: AddressOptions,
 ): (place: Place) => void {
   const here = useRef(place);
   here.current = place;
@@ -50,15 +50,17 @@ export function useAddress(
       const turn = ++newest;
       left.current = here.current;
       const { address, place } = written.current ?? {};
-      if (hash === address && place === here.current) return setTrouble("");
+      if (hash === address && place === here.current) {
+        return setErrorMessage("");
+      }
       try {
         const next = await placeIn(hash, last.current);
         if (turn !== newest) return;
         setPlace(next);
-        setTrouble("");
+        setErrorMessage("");
       } catch (error) {
         if (turn !== newest) return;
-        setTrouble(`Cannot open this URL: ${messageOf(error)}`);
+        setErrorMessage(`Cannot open this URL: ${messageOf(error)}`);
         setPlace((before) => before ?? { screen: "start" });
       }
     };

@@ -76,7 +76,7 @@ export interface Lab {
   /** Navigates to a plan and pauses it at `time`, in ms. */
   visitAt(plan: Plan, time: number | undefined): void;
   /** Injects a fault at the playhead. */
-  act(deed: FaultAction): void;
+  act(action: FaultAction): void;
   /**
    * Opens a run that a hunt found. If `from` is given, it must still be the
    * current plan.
@@ -91,7 +91,7 @@ export interface Lab {
 
 export function useLab(catalog: Catalog): Lab {
   const [place, setPlace] = useState<Place>();
-  const [trouble, setTrouble] = useState("");
+  const [errorMessage, setErrorMessage] = useState("");
   const [shown, setShown] = useState<Shown>();
   const [progress, setProgress] = useState<number>();
   const [moment, setMoment] = useState<{ readonly time: number }>();
@@ -120,7 +120,7 @@ export function useLab(catalog: Catalog): Lab {
   const last = useRef<Plan>();
   last.current = plan ?? last.current;
 
-  const visit = useAddress({ place, last, setPlace, setTrouble });
+  const visit = useAddress({ place, last, setPlace, setErrorMessage });
 
   // Only a change to the selected program's file triggers a rerun.
   const main = plan && programOf(plan.run);
@@ -190,7 +190,7 @@ export function useLab(catalog: Catalog): Lab {
   }, [plan?.run, plan?.steps, plan?.edits, isSeen, saved, perform]);
 
   const change = useCallback((how: (plan: Plan) => Plan) => {
-    setTrouble("");
+    setErrorMessage("");
     setPlace((place) =>
       place?.screen === "plan" ? { ...place, plan: how(place.plan) } : place
     );
@@ -202,15 +202,15 @@ export function useLab(catalog: Catalog): Lab {
       const plan = last.current ?? firstPlan("play");
       const run = withProgram(plan.run, { path: file.name, text: "" });
       visit({ screen: "plan", plan: { ...plan, run, lesson: undefined } });
-      setTrouble("");
+      setErrorMessage("");
     } catch (error) {
-      setTrouble(messageOf(error));
+      setErrorMessage(messageOf(error));
     }
   }, [visit]);
   useDroppedFile(takeFile);
   return {
     place,
-    error: trouble,
+    error: errorMessage,
     shown,
     progress,
     player,
@@ -225,10 +225,10 @@ export function useLab(catalog: Catalog): Lab {
       next.current = time;
       visit({ screen: "plan", plan: to });
     }, [visit]),
-    act: useCallback((deed) => {
+    act: useCallback((action) => {
       const at = justAfter(player.time);
       player.seek(at);
-      change((plan) => withStep(plan, { ...deed, at }));
+      change((plan) => withStep(plan, { ...action, at }));
     }, [player, change]),
     openFound: useCallback((run, from) => {
       change((plan) =>

@@ -139,8 +139,8 @@ export class Hunter {
       // failed.
       const verdict = await runs.run({ run: from });
       if (verdict.valid === true) {
-        const trouble = "This run now passes, so there is nothing to shrink.";
-        publish({ isOver: true, error: trouble });
+        const error = "This run now passes, so there is nothing to shrink.";
+        publish({ isOver: true, error });
         return undefined;
       }
       found.push({ run: from, verdict });

@@ -207,7 +207,7 @@ export class LiveCluster {
       links: this.nodes.flatMap((a, i) =>
         this.nodes.slice(i + 1).map((b) => ({
           between: [a, b] as const,
-          ...this.#cuts.has([a, b].join()) && { cut: "hand" as const },
+          ...this.#cuts.has([a, b].join()) && { cut: "manual" as const },
         }))
       ),
       messages: [...this.#clientMessages(), ...this.#messagesInFlight()],

@@ -59,7 +59,7 @@ export const describeFaultKinds = (nemesis: readonly string[]): string =>
  * For each fault kind, the pattern of its `f` in a history and the note to show
  * if it never occurred.
  */
-const unseen: Readonly<Record<string, readonly [f: RegExp, says: string]>> = {
+const unseen: Readonly<Record<string, readonly [f: RegExp, label: string]>> = {
   partition: [/^(start-partition|cut)$/, "no partition occurred"],
   kill: [/^kill$/, "no node was killed"],
   pause: [/^pause$/, "no node was paused"],
@@ -89,7 +89,7 @@ export function missingFaultsNote(
  * Describes all of a run's faults, including message loss, duplication and
  * clock skew.
  */
-export function troubleOf(run: SimulatedRun): string {
+export function describeFaultSettings(run: SimulatedRun): string {
   const { nemesis } = run;
   const parts = [
     ...nemesis.length > 0 ? [describeFaultKinds(nemesis)] : [],

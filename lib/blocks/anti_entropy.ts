@@ -142,8 +142,8 @@ export class AntiEntropy<T> {
    * }
    * ```
    */
-  pull(peer: string, theirs: VersionVector): void {
-    const gap = this.#known.countLacking(theirs);
+  pull(peer: string, peerVector: VersionVector): void {
+    const gap = this.#known.countLacking(peerVector);
     if (gap > MAX_SMALL_GAP) {
       this.#startTransfer(peer);
     } else if (gap > 0) {
@@ -167,9 +167,9 @@ export class AntiEntropy<T> {
    * }
    * ```
    */
-  push(peer: string, theirs: VersionVector, among?: VersionVector): void {
+  push(peer: string, peerVector: VersionVector, among?: VersionVector): void {
     const limit = MAX_SMALL_GAP + 1;
-    const runs = this.#known.missing(theirs, { limit, among });
+    const runs = this.#known.missing(peerVector, { limit, among });
     const gap = runs.reduce((sum, [, , values]) => sum + values.length, 0);
     if (gap > MAX_SMALL_GAP) {
       this.#node.send(peer, offer({ have: this.#known.versions() }));

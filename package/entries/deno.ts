@@ -302,10 +302,11 @@ const made = {
     process.off(signal, listener);
   },
   openSync: open,
-  open: (path: string) => Promise.resolve(path).then((it) => open(it)),
+  open: (path: string) =>
+    Promise.resolve(path).then((resolvedPath) => open(resolvedPath)),
   create: (path: string) =>
-    Promise.resolve(path).then((it) =>
-      open(it, { write: true, create: true, truncate: true })
+    Promise.resolve(path).then((resolvedPath) =>
+      open(resolvedPath, { write: true, create: true, truncate: true })
     ),
   readFile: withErrorsAsync((path: string) => readFile(path)),
   rename: withErrorsAsync((from: string, to: string) => rename(from, to)),

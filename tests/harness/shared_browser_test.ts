@@ -29,7 +29,7 @@ Deno.test({
   async fn() {
     const folder = Deno.makeTempDirSync();
     try {
-      Deno.writeTextFileSync(`${folder}/main.ts`, program(`${folder}/told`));
+      Deno.writeTextFileSync(`${folder}/main.ts`, program(`${folder}/output`));
       const child = new Deno.Command(Deno.execPath(), {
         args: [
           "run",
@@ -42,7 +42,7 @@ Deno.test({
         clearEnv: true,
         env: withoutBrowser(),
       }).spawn();
-      const [ids, profile] = JSON.parse(await lineIn(`${folder}/told`));
+      const [ids, profile] = JSON.parse(await lineIn(`${folder}/output`));
       assert.ok(ids.length > 0 && ids.every(isAlive));
       assert.notEqual(read(`${profile}/DevToolsActivePort`), "");
       child.kill("SIGKILL");

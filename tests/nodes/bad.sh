@@ -14,7 +14,7 @@ case "$1" in
       done
     done
     exit 3 ;;
-  exits) echo "out of luck" >&2; exit 3 ;;
+  exits) echo "fatal error" >&2; exit 3 ;;
   nobody) echo '{"src":"n0","dest":"n77","body":{"type":"hi"}}'; sleep 60 ;;
   forged) echo '{"src":"n1","dest":"n0","body":{"type":"hi"}}'; sleep 60 ;;
   flood) yes '{"src":"n0","dest":"n0","body":{"type":"hi"}}' ;;

@@ -106,8 +106,10 @@ function testPackage(name: string, perform: () => Promise<void>): void {
 Deno.test("package: the trial covers valid and invalid histories of each model", async () => {
   const lines = await inDeno();
   const verdict = (name: string, model?: string) =>
-    lines.map((line): unknown[] => JSON.parse(line)).find(([it, options]) =>
-      it === name &&
+    lines.map((line): unknown[] => JSON.parse(line)).find((
+      [entryName, options],
+    ) =>
+      entryName === name &&
       (model === undefined || JSON.stringify(options)?.includes(`["${model}"]`))
     )?.[2];
   const isValid = (name: string, model?: string) => {
@@ -190,9 +192,9 @@ check(read, "rw-register", { consistencyModels: [1] });
         target: ts.ScriptTarget.ES2022,
         types: [],
       });
-      const faults = ts.getPreEmitDiagnostics(program).map((it) =>
-        `${it.file?.fileName}: ${
-          ts.flattenDiagnosticMessageText(it.messageText, "\n")
+      const faults = ts.getPreEmitDiagnostics(program).map((diagnostic) =>
+        `${diagnostic.file?.fileName}: ${
+          ts.flattenDiagnosticMessageText(diagnostic.messageText, "\n")
         }`
       );
       assert.deepEqual(faults, []);

@@ -30,7 +30,7 @@ async function deno(...args: string[]): Promise<Ran> {
     env: { NO_COLOR: "1" },
   }).output();
   const [stdout, stderr] = [output.stdout, output.stderr]
-    .map((it) => new TextDecoder().decode(it));
+    .map((bytes) => new TextDecoder().decode(bytes));
   return { success, stdout, text: stdout + stderr };
 }
 

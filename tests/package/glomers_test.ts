@@ -93,8 +93,8 @@ class UserProject implements AsyncDisposable {
         ...variables,
       },
     }).output();
-    const [out, err] = [stdout, stderr].map((it) =>
-      new TextDecoder().decode(it)
+    const [out, err] = [stdout, stderr].map((bytes) =>
+      new TextDecoder().decode(bytes)
     );
     return { code, out, err };
   }

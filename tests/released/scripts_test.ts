@@ -117,8 +117,8 @@ Deno.test("released: the node API of the first release works as documented", asy
   await ask("n1", { type: "add", delta: 3 });
   await cluster.pass(1000);
   assert.equal((await ask("n2", { type: "read" })).value, 5);
-  const { in_reply_to: _, ...told } = await ask("n0", { type: "told" });
-  assert.deepEqual(told, {
+  const { in_reply_to: _, ...reply } = await ask("n0", { type: "told" });
+  assert.deepEqual(reply, {
     type: "told_ok",
     wait: -7.5,
     isLoud: true,
@@ -144,7 +144,7 @@ Deno.test("passing a string instead of a message type gives a helpful error", as
 
 Deno.test("released: a runtime is notified when a node has pending promise jobs", async () => {
   const due: (() => void)[] = [];
-  let told = 0;
+  let callCount = 0;
   const node = new Node({
     args: [],
     now: () => 0,
@@ -155,11 +155,11 @@ Deno.test("released: a runtime is notified when a node has pending promise jobs"
       due.push(callback);
       return { cancel: () => {} };
     },
-    onAsync: () => void told++,
+    onAsync: () => void callCount++,
   });
   const slept = node.sleep(10);
-  assert.equal(told, 0);
+  assert.equal(callCount, 0);
   due[0]();
-  assert.equal(told, 1);
+  assert.equal(callCount, 1);
   await slept;
 });

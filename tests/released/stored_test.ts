@@ -190,6 +190,9 @@ Deno.test("released: a run in a newer format is rejected with the reason", async
 });
 
 Deno.test("released: a check stored by 9ad586c distinguishes the input format from the storage format", () => {
-  const told = { workload: "bank", own: {}, file: "history.edn" };
-  assert.deepEqual(storedOptions({ ...told, format: "edn" }), told);
+  const checkOptions = { workload: "bank", own: {}, file: "history.edn" };
+  assert.deepEqual(
+    storedOptions({ ...checkOptions, format: "edn" }),
+    checkOptions,
+  );
 });

@@ -77,7 +77,7 @@ for (const commit of ["9ad586c", "d4a792c"]) {
 
 Deno.test("released: every name that 79bc596 exported still exists", () => {
   const names = new Set([...now].map(nameOf));
-  const gone = releasedBy("79bc596").filter((it) => !names.has(nameOf(it)));
+  const gone = releasedBy("79bc596").filter((line) => !names.has(nameOf(line)));
   assert.deepEqual(gone, []);
 });
 

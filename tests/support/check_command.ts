@@ -20,8 +20,8 @@ export class CheckFolder implements Disposable {
 
   async check(...args: readonly string[]) {
     const { code, stdout, stderr } = await this.#command(args).output();
-    const [out, err] = [stdout, stderr].map((it) =>
-      new TextDecoder().decode(it)
+    const [out, err] = [stdout, stderr].map((bytes) =>
+      new TextDecoder().decode(bytes)
     );
     return { code, out, err };
   }

@@ -15,7 +15,7 @@ export function scriptsFor(
 ): fc.Arbitrary<FaultStep[]> {
   const at = fc.oneof(
     fc.double({ min: 0, max: until, noNaN: true })
-      .map((it) => it === 0 ? 0 : it), // JSON has no -0
+      .map((value) => value === 0 ? 0 : value), // JSON has no -0
     fc.integer({ min: 0, max: Math.floor(until / 100) }).map((n) => n * 100),
   );
   const node = fc.constantFrom(...nodes);

@@ -108,7 +108,7 @@ class Stage {
   readonly #incarnations = new Map<string, string[]>();
   #came: { time: number; way: string; text: string }[] = [];
 
-  get #it(): TestCluster {
+  get #activeCluster(): TestCluster {
     if (this.#cluster) return this.#cluster;
     throw new TypeError("there is no cluster yet: the file begins with one");
   }
@@ -117,13 +117,13 @@ class Stage {
     const [verb, ...words] = line.split(" ");
     const [arrow, third] = words;
     if (verb === "cluster") return await this.#begin(words);
-    const it = this.#it;
+    const cluster = this.#activeCluster;
     if (arrow === "<-") {
-      const nodes = verb === "all" ? it.ids : [verb];
+      const nodes = verb === "all" ? cluster.ids : [verb];
       const body = bodyOf(words.slice(1).join(" "));
-      for (const id of nodes) it.request(id, body);
+      for (const id of nodes) cluster.request(id, body);
     } else if (arrow === "->") {
-      it.send(verb, third, bodyOf(words.slice(2).join(" ")));
+      cluster.send(verb, third, bodyOf(words.slice(2).join(" ")));
     } else if (verb === "advance") await this.#advance(Number(arrow));
     else if (verb === "skip") {
       const before = this.#came.length;
@@ -133,20 +133,22 @@ class Stage {
       const [src, , dest, type] = words;
       this.#drops.push({ src, dest, type });
     } else if (verb === "partition") {
-      const groups = words.join(" ").split(" | ").map((it) => it.split(" "));
-      it.partition(...groups);
+      const groups = words.join(" ").split(" | ").map((group) =>
+        group.split(" ")
+      );
+      cluster.partition(...groups);
     } else if (verb === "heal") {
       this.#drops = [];
-      it.heal();
+      cluster.heal();
     } else this.#disturb(verb, words);
   }
 
   #disturb(verb: string, ids: readonly string[]): void {
-    const it = this.#it;
-    if (verb === "kill") it.kill(...ids);
-    else if (verb === "start") ids.forEach((id) => it.start(id));
-    else if (verb === "pause") it.pause(...ids);
-    else if (verb === "resume") it.resume(...ids);
+    const cluster = this.#activeCluster;
+    if (verb === "kill") cluster.kill(...ids);
+    else if (verb === "start") ids.forEach((id) => cluster.start(id));
+    else if (verb === "pause") cluster.pause(...ids);
+    else if (verb === "resume") cluster.resume(...ids);
     else throw new SyntaxError("no such command");
     for (const id of ids) {
       if (verb === "kill") this.#down.add(id);
@@ -162,28 +164,28 @@ class Stage {
     );
     const number = (name: string, otherwise: number) =>
       Number(
-        words.find((it) => it.startsWith(`${name}=`))?.split("=")[1] ??
+        words.find((word) => word.startsWith(`${name}=`))?.split("=")[1] ??
           otherwise,
       );
     this.#latency = number("latency", 0);
-    const it = new TestCluster(program, {
+    const cluster = new TestCluster(program, {
       nodes: number("nodes", 1),
       latency: this.#latency,
       args: words.filter((word) => !/^(nodes|latency)=/.test(word)),
       seed: "golden",
     });
-    this.#cluster = it;
-    it.isLost = (src, dest, body) => {
+    this.#cluster = cluster;
+    cluster.isLost = (src, dest, body) => {
       const isLost = this.#drops.some((drop) =>
         drop.src === src && drop.dest === dest &&
         (drop.type ?? body.type) === body.type
       );
       if (!isLost) return false;
       this.#recordArrivals();
-      this.#note(it.now(), src, dest, stringifyJson(body), "lost");
+      this.#note(cluster.now(), src, dest, stringifyJson(body), "lost");
       return true;
     };
-    await it.ready();
+    await cluster.ready();
     this.#recordArrivals();
     this.#came = [];
   }
@@ -191,10 +193,10 @@ class Stage {
   /** Advances the clock, including events that are due exactly at the end. */
   async #advance(ms: number): Promise<void> {
     if (!(ms >= 0)) throw new SyntaxError("expected a time in ms");
-    await this.#it.pass(ms);
-    for (let before = -1; before < this.#it.journal.events.length;) {
-      before = this.#it.journal.events.length;
-      await this.#it.pass(0);
+    await this.#activeCluster.pass(ms);
+    for (let before = -1; before < this.#activeCluster.journal.events.length;) {
+      before = this.#activeCluster.journal.events.length;
+      await this.#activeCluster.pass(0);
     }
     this.#recordArrivals();
     for (const [{ src, dest, text }, due] of this.#late()) {
@@ -204,19 +206,19 @@ class Stage {
 
   /** Records the messages that have arrived since the last call. */
   #recordArrivals(): void {
-    const { journal } = this.#it;
+    const { journal } = this.#activeCluster;
     for (const { time, type, packet } of journal.events.slice(this.#seen)) {
       const { src, dest, text } = packet;
       const isClients = src.startsWith("c") || dest.startsWith("c");
       if (type === "send") {
         this.#inFlight.set(packet, time + (isClients ? 0 : this.#latency));
       } else if (this.#inFlight.delete(packet) && !src.startsWith("c")) {
-        const fate = this.#down.has(dest)
+        const outcome = this.#down.has(dest)
           ? `lost: ${dest} is down`
           : this.#paused.has(dest)
           ? `waits: ${dest} is paused`
           : undefined;
-        this.#note(time, src, dest, text, fate);
+        this.#note(time, src, dest, text, outcome);
       }
     }
     this.#seen = journal.events.length;
@@ -227,12 +229,20 @@ class Stage {
    * unreachable.
    */
   #late(): [Packet, number][] {
-    const late = [...this.#inFlight].filter(([, due]) => due <= this.#it.now());
+    const late = [...this.#inFlight].filter(([, due]) =>
+      due <= this.#activeCluster.now()
+    );
     for (const [packet] of late) this.#inFlight.delete(packet);
     return late;
   }
 
-  #note(time: number, src: string, dest: string, text: string, fate?: string) {
+  #note(
+    time: number,
+    src: string,
+    dest: string,
+    text: string,
+    outcome?: string,
+  ) {
     const { type, msg_id: _, in_reply_to: __, ...fields } = parseNumbers(
       text,
     ) as Record<string, unknown>;
@@ -240,19 +250,19 @@ class Stage {
       .map(([name, value]) => ` ${name}=${stringifyJson(value)}`);
     const said = `${type}${words.join("")}`.replaceAll(
       /\b(n\d+)\.[0-9a-z]+\.[0-9a-z]+\b/g,
-      (incarnation, id) => this.#life(incarnation, id),
+      (incarnation, id) => this.#incarnationLabel(incarnation, id),
     );
     this.#came.push({
       time,
       way: `${src} -> ${dest}`,
-      text: fate ? `${said}  (${fate})` : said,
+      text: outcome ? `${said}  (${outcome})` : said,
     });
   }
 
-  #life(incarnation: string, id: string): string {
-    const lives = this.#incarnations.getOrInsert(id, []);
-    if (!lives.includes(incarnation)) lives.push(incarnation);
-    return `${id}@${lives.indexOf(incarnation) + 1}`;
+  #incarnationLabel(incarnation: string, id: string): string {
+    const incarnations = this.#incarnations.getOrInsert(id, []);
+    if (!incarnations.includes(incarnation)) incarnations.push(incarnation);
+    return `${id}@${incarnations.indexOf(incarnation) + 1}`;
   }
 
   /** Returns one line for each message since the last call. */
@@ -260,7 +270,7 @@ class Stage {
     const came = this.#came.toSorted((a, b) => a.time - b.time);
     this.#came = [];
     const times = came.map(({ time }) => `${Math.round(time)}`);
-    const width = Math.max(...times.map((it) => it.length));
+    const width = Math.max(...times.map((time) => time.length));
     const wide = Math.max(...came.map(({ way }) => way.length));
     return came.map(({ way, text }, i) =>
       `${times[i].padStart(width)}  ${way.padEnd(wide)}  ${text}`

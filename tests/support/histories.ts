@@ -49,7 +49,7 @@ export const summarizeEvents = (history: History): string[] =>
 
 /** Serializes events as JSON Lines. */
 export const jsonLines = (events: readonly unknown[]): string =>
-  events.map((it) => stringifyJson(it) + "\n").join("");
+  events.map((event) => stringifyJson(event) + "\n").join("");
 
 /** Returns the expected properties of a `HistoryError`, for `assert.rejects`. */
 export function refusalAt(

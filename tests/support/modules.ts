@@ -47,7 +47,9 @@ export function importsOf(path: string): string[] {
 export function transitiveImportsOf(path: string): Set<string> {
   const found = new Set([path]);
   for (const name of found) {
-    if (name.endsWith(".ts")) importsOf(name).forEach((it) => found.add(it));
+    if (name.endsWith(".ts")) {
+      importsOf(name).forEach((imported) => found.add(imported));
+    }
   }
   return found;
 }

@@ -98,7 +98,7 @@ async function run(
     env: { NO_COLOR: "1", npm_config_update_notifier: "false" },
   }).output();
   const [stdout, stderr] = [output.stdout, output.stderr]
-    .map((it) => new TextDecoder().decode(it));
+    .map((bytes) => new TextDecoder().decode(bytes));
   if (success) return stdout;
   throw new Error(`${command} ${args.join(" ")}: ${stdout}${stderr}`);
 }

@@ -32,7 +32,7 @@ export function outputOf(page: string, command: string): RegExp {
   const text = Deno.readTextFileSync(new URL(page, root));
   for (const [, block] of text.matchAll(/^```console\n(.*?)^```$/gms)) {
     const [, ...runs] = block.replaceAll(/ *\\\n */g, " ").split(/^\$ /m);
-    const run = runs.find((it) => it.startsWith(`${command}\n`));
+    const run = runs.find((candidate) => candidate.startsWith(`${command}\n`));
     if (run === undefined) continue;
     const lines = run.slice(command.length + 1).trimEnd().split("\n");
     return new RegExp(

@@ -29,7 +29,9 @@ export function surfaceOf(modules: readonly string[]): string[] {
       const { declarations = [] } = isAlias
         ? checker.getAliasedSymbol(symbol)
         : symbol;
-      return overloads(declarations).flatMap((it) => linesOf(symbol.name, it));
+      return overloads(declarations).flatMap((declaration) =>
+        linesOf(symbol.name, declaration)
+      );
     }).map((line) => `${basename(path)}: ${line}`);
   }).sort();
 }
@@ -40,19 +42,21 @@ function linesOf(name: string, declaration: ts.Declaration): string[] {
     return [signature(declaration)];
   }
   const members: readonly ts.Declaration[] = declaration.members;
-  const open = members.filter((it) => {
-    const flags = ts.getCombinedModifierFlags(it);
-    const name = ts.getNameOfDeclaration(it);
+  const open = members.filter((declaration) => {
+    const flags = ts.getCombinedModifierFlags(declaration);
+    const name = ts.getNameOfDeclaration(declaration);
     return !(flags & ts.ModifierFlags.Private) &&
       !(name && ts.isPrivateIdentifier(name));
   });
   const kinds = Map.groupBy(
     open,
-    (it) => ts.getNameOfDeclaration(it)?.getText() ?? "",
+    (declaration) => ts.getNameOfDeclaration(declaration)?.getText() ?? "",
   ).values();
   return [
     name,
-    ...[...kinds].flatMap(overloads).map((it) => `${name}.${signature(it)}`),
+    ...[...kinds].flatMap(overloads).map((declaration) =>
+      `${name}.${signature(declaration)}`
+    ),
   ];
 }
 
@@ -61,14 +65,18 @@ function linesOf(name: string, declaration: ts.Declaration): string[] {
  * overloads.
  */
 function overloads(declarations: readonly ts.Declaration[]): ts.Declaration[] {
-  const bodiless = declarations.filter((it) => bodyOf(it) === undefined);
+  const bodiless = declarations.filter((declaration) =>
+    bodyOf(declaration) === undefined
+  );
   return declarations.length > 1 && bodiless.length > 0
     ? bodiless
     : [...declarations];
 }
 
-const bodyOf = (it: ts.Declaration): ts.Node | undefined =>
-  ts.isFunctionLike(it) && "body" in it ? it.body as ts.Node : undefined;
+const bodyOf = (declaration: ts.Declaration): ts.Node | undefined =>
+  ts.isFunctionLike(declaration) && "body" in declaration
+    ? declaration.body as ts.Node
+    : undefined;
 
 /** Returns the text of a declaration without its body or initializer. */
 function signature(declaration: ts.Declaration): string {

@@ -9,7 +9,7 @@ const value = { type: "value", message: 7 };
  * both peers, with a latency of 20 ms. A partition, which heals at 500 ms,
  * blocks the message to n2.
  */
-export const told = (rest: Partial<RunDocument> = {}): RunDocument =>
+export const lostValueRun = (rest: Partial<RunDocument> = {}): RunDocument =>
   runOf({
     nodes: ["n0", "n1", "n2"],
     valid: false,

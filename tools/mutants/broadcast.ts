@@ -53,9 +53,9 @@ export const broadcastBugs: readonly Bug[] = [
     name: "broadcast-former-lives",
     bug: "a restarted node never recovers the values that it accepted earlier",
     file: "lib/blocks/anti_entropy.ts",
-    from: "this.#known.missing(theirs, { limit, among });",
+    from: "this.#known.missing(peerVector, { limit, among });",
     to:
-      "this.#known.missing(theirs, { limit, among }).filter(([origin]) => !origin.startsWith(`${peer}.`));",
+      "this.#known.missing(peerVector, { limit, among }).filter(([origin]) => !origin.startsWith(`${peer}.`));",
     flags: killed,
   },
   {

@@ -80,7 +80,7 @@ export const txnBugs: readonly Bug[] = [
     bug: "one write of each batch is skipped",
     file: "txn.ts",
     from: "for (const [key, value, time] of writes) write(key, value, time);",
-    to: "for (const it of writes.slice(1)) write(...it);",
+    to: "for (const entry of writes.slice(1)) write(...entry);",
     flags: txn,
   },
   {
@@ -108,8 +108,8 @@ export const txnBugs: readonly Bug[] = [
     bug: "the first write of a batch becomes visible 100 ms before the others",
     file: "txn.ts",
     from: "for (const [key, value, time] of writes) write(key, value, time);",
-    to: "for (const it of writes.splice(0, 1)) write(...it); " +
-      "node.sleep(100).then(() => writes.forEach((it) => write(...it)));",
+    to: "for (const entry of writes.splice(0, 1)) write(...entry); " +
+      "node.sleep(100).then(() => writes.forEach((entry) => write(...entry)));",
     flags: sessions,
   },
   {

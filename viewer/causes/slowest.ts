@@ -61,7 +61,7 @@ export function slowestStory(run: RunDocument): Finding | undefined {
   );
   // An untraced value may have been slower still.
   const isSlowest = values.every((other) =>
-    isTraced(other) || other.fate === "refused"
+    isTraced(other) || other.status === "refused"
   );
   const total = Math.round(last.ended - origin.start);
   const [finding] = completeFindings([{
@@ -87,8 +87,8 @@ export function slowestStory(run: RunDocument): Finding | undefined {
 }
 
 /** Returns whether messages show when a value reached each node. */
-function isTraced({ onlyRead, had, fate }: SpreadValue): boolean {
-  return fate !== "lost" && onlyRead.size === 0 && had.length > 1 &&
+function isTraced({ onlyRead, had, status }: SpreadValue): boolean {
+  return status !== "lost" && onlyRead.size === 0 && had.length > 1 &&
     had.every((at) => at >= 0);
 }
 

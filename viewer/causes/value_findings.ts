@@ -31,6 +31,6 @@ export function findingAbout(
 /** Returns the values that at least one node lacks at the end of a run. */
 export function lostValues(run: RunDocument): readonly (string | number)[] {
   return (ValuesNow.of(run)?.spread.values ?? [])
-    .filter(({ fate }) => fate === "lost" || fate === "missing")
+    .filter(({ status }) => status === "lost" || status === "missing")
     .map(({ value }) => value);
 }

@@ -42,15 +42,15 @@ export const rowsOf = (bands: readonly Band[]) =>
 function labelOf(fault: Fault): string {
   const { kind, f, nodes, unheard, label, byHand, why } = fault;
   const names = (side: readonly string[]) => namesOf(side) || "no nodes";
-  const hand = byHand ? " manually" : "";
+  const suffix = byHand ? " manually" : "";
   switch (kind) {
     case "partition":
       if (byHand) return `manual partition: ${nodes.join(" – ")}`;
       return unheard && sidesOf(unheard)?.map(names).join(" | ") || label;
     case "kill":
-      return `${why ? "crashed" : `killed${hand}`}: ${names(nodes)}`;
+      return `${why ? "crashed" : `killed${suffix}`}: ${names(nodes)}`;
     case "pause":
-      return `paused${hand}: ${names(nodes)}`;
+      return `paused${suffix}: ${names(nodes)}`;
     case "other":
       if (byHand) return `manual: ${label}`;
       return `${f === "remove-member" ? "removed from cluster" : f}: ${label}`;

@@ -18,16 +18,16 @@ export function drawLanes(picture: DrawContext): void {
     if (!isVisible(picture, y, 40)) return;
     canvas.fillStyle = kind === "node" ? colors.soft : colors.line;
     canvas.globalAlpha = looks.light ? 0.5 : 0.9;
-    const lives = kind === "node"
+    const uptimes = kind === "node"
       ? incarnationsOf(run, name)
       : [{ start: 0, end: run.duration }];
-    lives.forEach(({ start, end }, life) => {
+    uptimes.forEach(({ start, end }, incarnation) => {
       const [x1, x2] = [clamp(start), clamp(end)];
       canvas.fillRect(x1, y, x2 - x1, 1);
-      if (life === 0 || xOf(frame, start) < left - 40) return;
+      if (incarnation === 0 || xOf(frame, start) < left - 40) return;
       canvas.fillRect(xOf(frame, start) - 1, y - 5, 2, 11);
       labels.push({
-        text: `incarnation ${life + 1}`,
+        text: `incarnation ${incarnation + 1}`,
         weight: 5,
         color: colors.soft,
         width: 110,

@@ -131,7 +131,7 @@ function draw(pen: Pen, picture: StripPicture, side: CaptionSide): void {
   const y = (count: number) => bottom - count / max * (bottom - TOP - 2);
   for (const { start, end, byHand } of faults) {
     const [left, right] = [x(start), x(end)];
-    pen.fillStyle = byHand ? colors.hand : hatch(pen, colors.hatch);
+    pen.fillStyle = byHand ? colors.manual : hatch(pen, colors.hatch);
     pen.globalAlpha = byHand ? 0.18 : 1;
     pen.fillRect(left, TOP, Math.max(2, right - left), bottom - TOP);
     pen.globalAlpha = 1;

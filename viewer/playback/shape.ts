@@ -87,9 +87,9 @@ function missingValues(run: RunDocument): Curve {
   const { spread, forgotten = [] } = ValuesNow.of(run) ?? {};
   const stretches = (spread?.values ?? []).flatMap(
     (value, row): TimeRange[] => {
-      const { start, had, onlyRead, fate, missedBy } = value;
-      if (fate === "refused") return [];
-      if (fate === "lost" || fate === "missing") {
+      const { start, had, onlyRead, status, missedBy } = value;
+      if (status === "refused") return [];
+      if (status === "lost" || status === "missing") {
         // A node that lost the value in a kill was not missing it before the
         // kill.
         const since = value.lackedBy.map((node) =>

@@ -68,7 +68,7 @@ export const stripOf = ({ byHand, kind }: Fault): Strip =>
   byHand ? "manual" : kind;
 
 function FaultSwatch({ kind }: { readonly kind: Strip }) {
-  const color = kind === "manual" ? "hand" : "luck";
+  const color = kind === "manual" ? kind : "random";
   return (
     <svg width="28" height="12" aria-hidden="true">
       <rect width="28" height="12" fill={`var(--${color}-wash)`} />

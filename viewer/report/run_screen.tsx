@@ -122,7 +122,7 @@ export function RunScreen(props: RunScreenProps) {
   };
   return (
     <div class={isBrief ? "run brief" : "run"}>
-      <section class="told" aria-labelledby="headline">
+      <section class="narrative" aria-labelledby="headline">
         <h1
           id="headline"
           class={finding && headlineClass(finding.headline)}

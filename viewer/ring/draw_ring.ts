@@ -30,9 +30,9 @@ export interface RingPicture {
   readonly layout: Layout;
   readonly colors: Colors;
   /** The target under the pointer, with a description of what a click does. */
-  readonly over?: { readonly target: Target; readonly says: string };
+  readonly over?: { readonly target: Target; readonly label: string };
   /** A node that the user is prompted to click, with the prompt's text. */
-  readonly invite?: { readonly node: string; readonly says: string };
+  readonly invite?: { readonly node: string; readonly label: string };
 }
 
 export function drawRing(pen: Pen, picture: RingPicture): void {
@@ -139,7 +139,7 @@ function drawMarked(
   if (ends === undefined) return;
   const [a, b] = ends;
   if (cut === undefined) return line(pen, ends, colors.ink, 3);
-  const color = cut === "hand" ? colors.hand : colors.soft;
+  const color = cut === "manual" ? colors.manual : colors.soft;
   const middle = { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
   const long = Math.hypot(b.x - a.x, b.y - a.y) || 1;
   const [ux, uy] = [(b.x - a.x) / long, (b.y - a.y) / long];
@@ -188,7 +188,7 @@ function drawTrails(
       pen.lineTo(at.x - dy, at.y + dx);
       pen.lineTo(at.x + dy, at.y - dx);
     }
-    pen.fillStyle = asked ? colors.wire : colors.news;
+    pen.fillStyle = asked ? colors.wire : colors.value;
     pen.fill();
   }
   pen.beginPath();
@@ -258,7 +258,7 @@ function drawBadge(
   if (spot === undefined || badge === undefined || is !== "up") return;
   const side = Math.sin(spot.angle) < -0.1 ? -1 : 1;
   const [x, y] = [spot.x, spot.y + side * radius];
-  drawToken(pen, colors, badge.token, { x, y }, size, "news");
+  drawToken(pen, colors, badge.token, { x, y }, size, "value");
   write(pen, badge.label, { x, y: y + side * (size + 7) }, {
     size: Math.min(13, size),
     weight: 400,
@@ -291,7 +291,7 @@ function drawCircle(
   pen.beginPath();
   pen.arc(0, 0, radius, 0, 2 * Math.PI);
   if (is !== "up") {
-    const color = byHand ? colors.hand : colors.soft;
+    const color = byHand ? colors.manual : colors.soft;
     pen.fillStyle = colors.stage;
     pen.fill();
     circle(
@@ -355,8 +355,8 @@ function drawRim(
    * background.
    */
   const edged = (from: number, to: number) => {
-    arc(from, to, colors["on-news"], rimThickness + 2);
-    arc(from, to, colors.news, rimThickness);
+    arc(from, to, colors["on-value"], rimThickness + 2);
+    arc(from, to, colors.value, rimThickness);
   };
   if (typeof rim === "number") {
     circle(pen, MIDDLE, radius, colors.wire, 1);
@@ -393,7 +393,7 @@ function drawMessage(
 ): void {
   pen.globalAlpha = lost === undefined ? 1 : Math.min(1, 2.2 - 2.2 * lost);
   if (token !== undefined) {
-    const style = isQuestion ? "question" : "news";
+    const style = isQuestion ? "question" : "value";
     drawToken(
       pen,
       colors,
@@ -426,7 +426,7 @@ function drawMessage(
 /**
  * The style of a token: a value in flight, a requested value or a lost value.
  */
-type TokenStyle = "news" | "question" | "lost";
+type TokenStyle = "value" | "question" | "lost";
 
 /** Draws a value as a token. A lost value is red and struck through. */
 function drawToken(
@@ -452,7 +452,7 @@ function drawToken(
       const { wide, high } = sizeOf(pen);
       const [left, top] = [-wide / 2, -high / 2];
       const [fill, ink] = {
-        news: [colors.news, colors["on-news"]],
+        value: [colors.value, colors["on-value"]],
         question: [colors.page, colors.ink],
         lost: [colors.stage, colors.bad],
       }[style];
@@ -481,30 +481,30 @@ function drawInvitation(
 ): void {
   const spot = invite && layout.spots.get(invite.node);
   if (invite === undefined || spot === undefined || over) return;
-  circle(pen, spot, layout.rim + layout.rimThickness + 7, colors.hand, 2);
+  circle(pen, spot, layout.rim + layout.rimThickness + 7, colors.manual, 2);
   const y = Math.max(11, spot.y - layout.rim - 32);
-  write(pen, invite.says, { x: spot.x, y }, {
+  write(pen, invite.label, { x: spot.x, y }, {
     size: 15,
     weight: 650,
-    color: colors.hand,
+    color: colors.manual,
     behind: colors.stage,
   });
 }
 
 /** Draws a tooltip that describes what a click does. */
 function drawHint(pen: Pen, { moment, layout, colors, over }: RingPicture) {
-  if (over === undefined || over.says === "") return;
+  if (over === undefined || over.label === "") return;
   const at = placeOf(over.target, moment, layout);
   if (at === undefined) return;
   pen.font = `600 13px ${FONT}`;
-  const wide = pen.measureText(over.says).width + 18;
+  const wide = pen.measureText(over.label).width + 18;
   const x = clamp(at.x, wide / 2, layout.width - wide / 2);
   const y = clamp(at.y, 13, layout.height - 13);
   pen.beginPath();
   pen.roundRect(x - wide / 2, y - 13, wide, 26, 5);
-  pen.fillStyle = colors.hand;
+  pen.fillStyle = colors.manual;
   pen.fill();
-  write(pen, over.says, { x, y }, {
+  write(pen, over.label, { x, y }, {
     size: 13,
     weight: 600,
     color: colors.page,

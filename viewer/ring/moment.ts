@@ -44,7 +44,7 @@ export interface LinkNow {
    * Whether a random or a manual fault partitioned the link. Absent if the link
    * works.
    */
-  readonly cut?: "luck" | "hand";
+  readonly cut?: "random" | "manual";
   /** Whether the link is irrelevant to the value that is followed. */
   readonly isAside?: boolean;
 }

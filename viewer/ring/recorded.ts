@@ -157,7 +157,7 @@ export class Recorded {
           const cut = state.cuts.get(linkKey(...between));
           return {
             between,
-            cut: cut && (cut.byHand ? "hand" : "luck"),
+            cut: cut && (cut.byHand ? "manual" : "random"),
             isAside: source !== undefined && !between.includes(source),
           };
         },

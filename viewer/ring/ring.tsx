@@ -62,8 +62,10 @@ export function Ring(props: RingProps) {
       const pen = blank(canvas.current, width, height);
       if (pen === undefined) return;
       const target = pointed.current;
-      const says = target && describeClick?.(target);
-      const over = target && says !== undefined ? { target, says } : undefined;
+      const label = target && describeClick?.(target);
+      const over = target && label !== undefined
+        ? { target, label }
+        : undefined;
       drawRing(pen, { moment: now(), layout, colors, over, invite });
     };
     paint.current();

@@ -15,17 +15,17 @@ const NAMES = [
   "soft",
   "wire",
   "line",
-  "news",
-  "on-news",
+  "value",
+  "on-value",
   "link",
   "good",
   "bad",
-  "hand",
-  "hand-wash",
+  "manual",
+  "manual-wash",
   "amber",
   "hatch",
-  "luck",
-  "luck-wash",
+  "random",
+  "random-wash",
 ] as const;
 
 export type Colors = Readonly<Record<typeof NAMES[number], string>>;
@@ -39,8 +39,8 @@ export const faultColors = (
   colors: Colors,
 ): readonly [color: string, wash: string] =>
   byHand
-    ? [colors.hand, colors["hand-wash"]]
-    : [colors.luck, colors["luck-wash"]];
+    ? [colors.manual, colors["manual-wash"]]
+    : [colors.random, colors["random-wash"]];
 
 /**
  * Returns the current colors and updates them when the theme changes.

@@ -60,7 +60,7 @@ export function logsOf(run: RunDocument): KeyLog[] {
     }
     if (type !== "ok" || !isObject(committed)) return;
     for (const [key, offset] of Object.entries(committed)) {
-      if (isOffset(offset)) drafts.get(key)?.told.push([offset, at]);
+      if (isOffset(offset)) drafts.get(key)?.commitReports.push([offset, at]);
     }
   });
   for (const evidence of run.evidence) {
@@ -156,7 +156,7 @@ class LogBuilder {
   readonly #rows = new Map<string, Map<string, MutableRow>>();
   readonly #sends: { at: number; message: Sent; offset: Offset }[] = [];
   readonly #commits: [Offset, number][] = [];
-  readonly told: [Offset, number][] = [];
+  readonly commitReports: [Offset, number][] = [];
   readonly evidence: Marked[] = [];
 
   constructor(readonly key: string) {}
@@ -219,7 +219,7 @@ class LogBuilder {
         sent: known.at,
         polls,
         commits: at(this.#commits, offset),
-        reportedCommits: at(this.told, offset),
+        reportedCommits: at(this.commitReports, offset),
         wrong: [...wrong],
         gap: i === 0 ? gap : 0,
       }));

@@ -124,7 +124,7 @@ function Legend() {
       {mark("send", "send, until its acknowledgment")}
       {mark("poll", "polled")}
       {mark("commit", "committed by a poll")}
-      {mark("told", "reported as committed")}
+      {mark("reported", "reported as committed")}
     </span>
   );
 }
@@ -192,7 +192,7 @@ function Row({ row, span, run, actions, hasWrong }: {
       {text}
     </button>
   );
-  const who = (at: number) => clientName(operations[at]);
+  const clientAt = (at: number) => clientName(operations[at]);
   const ended = (at: number) => operations[at].end ?? operations[at].start;
   const isWrong = wrong.length > 0;
   const send = sent === undefined ? undefined : operations[sent];
@@ -218,7 +218,7 @@ function Row({ row, span, run, actions, hasWrong }: {
         <td>
           {sent === undefined || send === undefined ? "never" : (
             <>
-              {link(sent, moment(send.start))} {who(sent)}
+              {link(sent, moment(send.start))} {clientAt(sent)}
               {send.type === "ok"
                 ? ""
                 : send.type === "fail"
@@ -235,7 +235,7 @@ function Row({ row, span, run, actions, hasWrong }: {
                 send === undefined
                   ? moment(ended(polls[0]))
                   : `after ${duration(ended(polls[0]) - send.start)}`,
-              )} {who(polls[0])}
+              )} {clientAt(polls[0])}
               {polls.length > 1 && `, ${polls.length} polls`}
             </>
           )}
@@ -267,7 +267,7 @@ function Strip({ row, span, run, actions }: {
   const marks = [
     ...sent === undefined ? [] : [{ kind: "send", at: sent }],
     ...polls.map((at) => ({ kind: commit.has(at) ? "commit" : "poll", at })),
-    ...reportedCommits.map((at) => ({ kind: "told", at })),
+    ...reportedCommits.map((at) => ({ kind: "reported", at })),
   ];
   return (
     <svg height="18" aria-hidden="true">
@@ -283,7 +283,7 @@ function Strip({ row, span, run, actions }: {
             onClick={() => actions.show({ kind: "operation", at })}
           >
             <title>
-              {`${kind === "told" ? "reported commit" : kind}, ${
+              {`${kind === "reported" ? "reported commit" : kind}, ${
                 clientName(operation)
               }, ${moment(time)}`}
             </title>
@@ -313,7 +313,7 @@ function Mark({ kind, x, end }: {
     <svg class="sign" x={x} y="0" width="1" height="18">
       {kind === "poll" && <path class="poll" d="M0 5v8" />}
       {kind === "commit" && <path class="commit" d="M0 4v10M-3 14h6" />}
-      {kind === "told" && <path class="told" d="M0 4v10M-3 4h6" />}
+      {kind === "reported" && <path class="reported" d="M0 4v10M-3 4h6" />}
     </svg>
   );
 }

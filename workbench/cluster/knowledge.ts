@@ -167,10 +167,10 @@ export class Knowledge {
     return elements;
   }
 
-  #learn(who: string, element: number, from: string): void {
-    const known = this.#alive.get(who);
+  #learn(learner: string, element: number, from: string): void {
+    const known = this.#alive.get(learner);
     if (known === undefined || known.has(element)) return;
-    const holding: Holding = { holder: who, from, since: this.now() };
+    const holding: Holding = { holder: learner, from, since: this.now() };
     known.set(element, holding);
     this.#holdings.getOrInsert(element, []).push(holding);
   }

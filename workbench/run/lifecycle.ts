@@ -80,7 +80,7 @@ export interface Outcome extends RunSize {
   /** The exceptions and rejected messages in the nodes' logs. */
   readonly logged: readonly LoggedProblem[];
   /** Notes on the faults that could not be injected, with the reasons. */
-  readonly inVain: readonly string[];
+  readonly skippedFaultNotes: readonly string[];
   /** The times at which nodes stopped without being killed. */
   readonly stops: readonly Stop[];
   /** The invariants that the nodes' state violated, if it was inspected. */
@@ -197,7 +197,7 @@ export async function executeRun(
 
   const faultRandom = random.fork("nemesis");
   let cycles: readonly FaultCycle[] = [];
-  const hand = new FaultScriptRunner(
+  const scriptRunner = new FaultScriptRunner(
     options.scriptOfFaults?.steps ?? [],
     cluster,
     network,
@@ -237,7 +237,7 @@ export async function executeRun(
       faultRandom,
       interpreter,
       spec,
-      hand,
+      scriptRunner,
     );
   };
   let extent: RunSize = { mainOperations: 0, faults: 0 };
@@ -266,7 +266,10 @@ export async function executeRun(
     unexpected,
     unheard,
     logged: scanner.finish(),
-    inVain: [...hand.notes, ...cycles.flatMap(({ notes }) => notes ?? [])],
+    skippedFaultNotes: [
+      ...scriptRunner.notes,
+      ...cycles.flatMap(({ notes }) => notes ?? []),
+    ],
     stops,
     ...extent,
   };
@@ -290,7 +293,7 @@ async function load(
   faultRandom: Random,
   interpreter: Interpreter,
   spec: WorkloadSpec,
-  hand: FaultScriptRunner,
+  scriptRunner: FaultScriptRunner,
 ): Promise<RunSize> {
   let over = false;
   const perform = (operation: FaultOperation, fault: number | undefined) => {
@@ -329,7 +332,7 @@ async function load(
     };
     next();
   }
-  hand.begin(
+  scriptRunner.begin(
     scheduler,
     (f, value, marks) =>
       interpreter.recordFault(f, value, { byHand: true, ...marks }),
@@ -341,7 +344,7 @@ async function load(
       const operation = cycle.end();
       if (operation) perform(operation, activeFaults.get(cycle));
     }
-    hand.end();
+    scriptRunner.end();
   };
   const sleep = (ms: number) =>
     new Promise<void>((resolve) => scheduler.after(ms, resolve));

@@ -155,7 +155,7 @@ export async function replay(
       log(text);
     },
   });
-  const { journal: _, history, inVain: __, ...rest } = simulation;
+  const { journal: _, history, skippedFaultNotes: __, ...rest } = simulation;
   const { mainOperations: ___, faults: ____, ...result } = rest;
   store.finish(options, result, history);
   for (const file of logs.values()) file.close();

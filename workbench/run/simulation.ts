@@ -29,7 +29,7 @@ import { MemoryBudget } from "../cluster/wasi/memory_limit.ts";
 
 /** The result of a simulated run, with its journal and history. */
 export interface Simulation
-  extends TestResult, RunSize, Pick<Outcome, "inVain"> {
+  extends TestResult, RunSize, Pick<Outcome, "skippedFaultNotes"> {
   readonly journal: Journal;
   readonly history: History;
 }
@@ -130,7 +130,8 @@ export async function simulateLoaded(
         }, events);
     },
   }));
-  const { journal, history, mainOperations, faults, inVain } = outcome;
+  const { journal, history, mainOperations, faults, skippedFaultNotes } =
+    outcome;
   onEnd?.();
   invariants.end(history);
   const { broken } = invariants;
@@ -147,6 +148,6 @@ export async function simulateLoaded(
     history,
     mainOperations,
     faults,
-    inVain,
+    skippedFaultNotes,
   };
 }

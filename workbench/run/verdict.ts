@@ -80,8 +80,8 @@ export function judge(
     ]),
     failures: summarizeFailures(history, spec.neverOk),
     notes: [
-      ...outcome.inVain.length > 0
-        ? outcome.inVain
+      ...outcome.skippedFaultNotes.length > 0
+        ? outcome.skippedFaultNotes
         : noFaultNotes(options, faultCounts),
       ...valid === true ? mildPartitionNotes(history, options) : [],
       ...stopNotes(outcome.stops),

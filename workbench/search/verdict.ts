@@ -53,7 +53,7 @@ export interface Verdict {
   /** The number of faults that began. */
   readonly faults: number;
   /** Notes on the faults that could not be injected, with the reasons. */
-  readonly inVain?: readonly string[];
+  readonly skippedFaultNotes?: readonly string[];
   readonly result?: TestResult;
   readonly trace?: string;
   /** SHA-256 of the journal. */
@@ -80,7 +80,8 @@ export function verdictOf(run: Simulation): Verdict {
     messages: net.all.msgCount,
     mainOperations: run.mainOperations,
     faults: run.faults,
-    ...run.inVain.length > 0 && { inVain: run.inVain },
+    ...run.skippedFaultNotes.length > 0 &&
+      { skippedFaultNotes: run.skippedFaultNotes },
   };
 }
 

@@ -91,7 +91,7 @@ const clockDefaults: readonly [
   owner: object,
   title: string,
   name: string,
-  saysTime: (args: readonly unknown[]) => boolean,
+  hasExplicitTime: (args: readonly unknown[]) => boolean,
 ][] = [
   [globalThis, "", "Date", (args) => args.length > 0],
   [globalThis, "", "File", ([, , options]) => has(options, "lastModified")],

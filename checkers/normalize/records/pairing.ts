@@ -207,7 +207,7 @@ export class Pairing {
     const interval = isWhole ? missingInterval(parts, line) : undefined;
     if (interval !== undefined) return interval;
     const { areRecorded } = this.processes;
-    const who = areRecorded
+    const subject = areRecorded
       ? `process ${this.processes.nameOf(process)}`
       : "the record";
     if (!areRecorded && this.#style === "events") {
@@ -222,7 +222,9 @@ export class Pairing {
       ? ""
       : ". Is the beginning of the file missing?";
     return new HistoryError(
-      `${who} completes ${parts.f ?? "an operation"} without having invoked ` +
+      `${subject} completes ${
+        parts.f ?? "an operation"
+      } without having invoked ` +
         `it${hint}`,
       line,
     );

@@ -28,12 +28,12 @@ import {
 } from "../../run/fault_actions.ts";
 import { type Plan } from "../../run/plan.ts";
 import {
+  describeFaultSettings,
   describeLatency,
   describeLoad,
   headlineOf,
   missingFaultsNote,
   spanOf,
-  troubleOf,
 } from "../../run/run_summary.ts";
 import { Menu } from "./menu.tsx";
 import { verdictAttributes } from "../../../viewer/report/verdict_attributes.ts";
@@ -53,7 +53,7 @@ interface Props {
   /** The reason that the plan cannot run. If set, `run` is the previous run. */
   readonly failure?: string;
   /** Injects a fault. If absent, the panel is read-only. */
-  readonly act?: (deed: FaultAction) => void;
+  readonly act?: (action: FaultAction) => void;
   readonly takeBack?: (step: FaultStep) => void;
   readonly openSettings: () => void;
   /** Reruns the plan with the next seed. */
@@ -174,7 +174,7 @@ export function Cluster(props: Props) {
             {describeLatency(plan.run)}
           </button>,{" "}
           <button type="button" class="dial" onClick={openSettings}>
-            {troubleOf(plan.run)}
+            {describeFaultSettings(plan.run)}
           </button>
         </span>
         <span>

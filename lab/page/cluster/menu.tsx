@@ -18,7 +18,7 @@ export function Menu({ offers, x, y, choose }: {
    * Called with the chosen action, or with `undefined` if the menu is
    * dismissed.
    */
-  readonly choose: (deed: FaultAction | undefined) => void;
+  readonly choose: (action: FaultAction | undefined) => void;
 }) {
   const ref = useRef<HTMLUListElement>(null);
   // Keep the menu inside the panel.

@@ -23,11 +23,11 @@ import { factsOf, verdictOf } from "../../../viewer/report/summary.ts";
 import { isSamePlan, type Plan, programOf, runOf } from "../../run/plan.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
 import {
+  describeFaultSettings,
   describeLatency,
   describeLoad,
   missingFaultsNote,
   spanOf,
-  troubleOf,
 } from "../../run/run_summary.ts";
 import {
   type Point,
@@ -149,7 +149,7 @@ function Half({ plan, run, player, isNow }: Side & {
       <Ring now={now} watch={watch} mood={mood} label={`${verdictOf(run)}.`} />
       <p class="terms">
         {basename(programOf(plan.run))}: {describeLoad(plan.run)},{" "}
-        {describeLatency(plan.run)}, {troubleOf(plan.run)}
+        {describeLatency(plan.run)}, {describeFaultSettings(plan.run)}
       </p>
     </section>
   );

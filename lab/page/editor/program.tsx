@@ -56,7 +56,7 @@ export function ProgramPanel(props: Props) {
     );
   const isChanged = text !== original;
   return (
-    <section class="told editing" aria-label="Program">
+    <section class="narrative editing" aria-label="Program">
       <div class="file first">
         <select
           aria-label="Program"

@@ -341,7 +341,7 @@ const theme = EditorView.theme({
   },
   ".cm-lineNumbers .changed": {
     color: "var(--ink)",
-    boxShadow: "inset -3px 0 var(--hand)",
+    boxShadow: "inset -3px 0 var(--manual)",
   },
   ".cm-gutter-lint": { width: "14px" },
   ".cm-gutter-lint .cm-gutterElement": { padding: "2px" },

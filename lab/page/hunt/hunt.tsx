@@ -19,7 +19,7 @@ import {
   unedited,
 } from "../../run/plan.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
-import { troubleOf } from "../../run/run_summary.ts";
+import { describeFaultSettings } from "../../run/run_summary.ts";
 import {
   firstHeadline,
   isSameRun,
@@ -121,7 +121,7 @@ function HuntForm(
   const steps = run.scriptOfFaults?.steps ?? [];
   return (
     <form
-      class="told"
+      class="narrative"
       onSubmit={(event) => {
         event.preventDefault();
         const seed = search && isSameRun(search.run, run) &&
@@ -166,7 +166,7 @@ function HuntForm(
           <dt>Faults</dt>
           <dd>
             <button type="button" class="dial" onClick={openSettings}>
-              {troubleOf(run)}
+              {describeFaultSettings(run)}
             </button>
           </dd>
           {steps.length > 0 && (
@@ -293,7 +293,7 @@ function Tally({ search }: { readonly search: Search }) {
         )}
       </div>
       <p class="unseen" role="status">{spoken}</p>
-      {error !== "" && <p class="trouble" role="alert">{error}</p>}
+      {error !== "" && <p class="error-message" role="alert">{error}</p>}
     </>
   );
 }
@@ -313,7 +313,7 @@ function SelectedRun(
   const fails = verdict !== undefined && verdict.valid !== true;
   return (
     <>
-      <div class="told">
+      <div class="narrative">
         <section aria-label="Selected run">
           <h2>
             Run {at + 1} {fails ? "failed" : "passed"}

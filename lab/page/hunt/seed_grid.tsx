@@ -159,7 +159,7 @@ export function SeedGrid({ hunter, search, open }: {
       <div class="legend">
         {legend.map(([look, label]) => (
           <span key={look}>
-            <Swatch look={look} colours={colors} /> {label}
+            <Swatch look={look} colors={colors} /> {label}
           </span>
         ))}
         <span id="squares-keys">
@@ -207,15 +207,15 @@ function SeedSummary({ search, at }: {
   );
 }
 
-function Swatch({ look, colours }: {
+function Swatch({ look, colors }: {
   readonly look: SquareState;
-  readonly colours: Colors;
+  readonly colors: Colors;
 }) {
   const ref = useRef<HTMLCanvasElement>(null);
   useEffect(() => {
     const context = blank(ref.current, SWATCH, SWATCH);
-    if (context) drawSquare(context, 0, 0, SWATCH, look, colours);
-  }, [look, colours]);
+    if (context) drawSquare(context, 0, 0, SWATCH, look, colors);
+  }, [look, colors]);
   return <canvas ref={ref} class="swatch" aria-hidden="true" />;
 }
 

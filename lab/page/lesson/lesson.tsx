@@ -70,7 +70,7 @@ export function LessonStep(props: Props) {
     return true;
   };
   return (
-    <article ref={ref} class="told lesson" aria-label={step.title}>
+    <article ref={ref} class="narrative lesson" aria-label={step.title}>
       <div class="first">
         <div class="where">
           <a href="#lesson">Lesson {lesson.challenge}, {lesson.title}</a>

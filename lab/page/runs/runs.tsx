@@ -125,7 +125,7 @@ function Runs() {
               setSearch({ ...search, text: event.currentTarget.value })}
           />
         </div>
-        {error !== "" && <p class="trouble" role="alert">{error}</p>}
+        {error !== "" && <p class="error-message" role="alert">{error}</p>}
         {found.length === 0 && <EmptyList isEmpty={runs.length === 0} />}
         {[...days].map(([day, runs]) => (
           <section key={day} aria-label={day}>

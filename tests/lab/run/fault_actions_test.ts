@@ -1,14 +1,16 @@
 import assert from "node:assert/strict";
 import { menuOf } from "../../../lab/run/fault_actions.ts";
-import { told } from "../../viewer/lost_value_run.ts";
+import { lostValueRun } from "../../viewer/lost_value_run.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
 Deno.test("fault actions: a link's menu includes the message in flight on that link", (t) => {
-  const { messages } = told();
+  const { messages } = lostValueRun();
   assert.ok(messages);
-  const run = told({ messages: { ...messages, ids: Uint32Array.of(4, 5, 6) } });
+  const run = lostValueRun({
+    messages: { ...messages, ids: Uint32Array.of(4, 5, 6) },
+  });
   const menu = (time: number) =>
     menuOf(run, time, { kind: "link", link: ["n0", "n1"] });
   const [, drop] = menu(110);

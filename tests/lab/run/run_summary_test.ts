@@ -2,13 +2,13 @@
 import { verdictOf } from "../../../viewer/report/summary.ts";
 import assert from "node:assert/strict";
 import {
+  describeFaultSettings,
   headlineOf,
   missingFaultsNote,
-  troubleOf,
 } from "../../../lab/run/run_summary.ts";
 import { planOf } from "../../../lab/run/plan.ts";
 import { findingOf, runOf } from "../../viewer/diagram/runs.ts";
-import { told } from "../../viewer/lost_value_run.ts";
+import { lostValueRun } from "../../viewer/lost_value_run.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
@@ -21,14 +21,16 @@ Deno.test("run summary: the headline is the first finding or the number of lost 
     headlineOf(runOf({ workload: "echo", valid: false, findings })),
     "first",
   );
-  for (const run of [told(), runOf({})]) {
+  for (const run of [lostValueRun(), runOf({})]) {
     assert.equal(headlineOf(run), verdictOf(run));
   }
 });
 
 Deno.test("run summary: the fault settings do not read like a verdict", (t) => {
   const describeFaults = (flags: string) =>
-    troubleOf(planOf(`-w echo --program echo.ts ${flags}`.split(" ")).run);
+    describeFaultSettings(
+      planOf(`-w echo --program echo.ts ${flags}`.split(" ")).run,
+    );
   wording.assert(t, describeFaults("--node-count 1"));
   wording.assert(t, describeFaults("--nemesis kill"));
 });

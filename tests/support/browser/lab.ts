@@ -199,7 +199,9 @@ export const performAll = (
   page.evaluate<Answer[]>(`(async () => {
     const compiled = {};
     for (const [name, bytes] of ${
-    JSON.stringify(Object.entries(modules).map(([name, it]) => [name, [...it]]))
+    JSON.stringify(
+      Object.entries(modules).map(([name, values]) => [name, [...values]]),
+    )
   }) compiled[name] = await WebAssembly.compile(new Uint8Array(bytes));
     const code = ${JSON.stringify(before)} +
       document.getElementById("worker").textContent;

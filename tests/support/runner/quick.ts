@@ -28,7 +28,7 @@ function startsProcesses(path: string, seen: Set<string> = new Set()): boolean {
   if (!isNew) return false;
   seen.add(path);
   return STARTS.test(Deno.readTextFileSync(root + path)) ||
-    importsOf(path).some((it) => startsProcesses(it, seen));
+    importsOf(path).some((imported) => startsProcesses(imported, seen));
 }
 
 /** Returns the paths of the quick test files, relative to the project. */

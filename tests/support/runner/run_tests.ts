@@ -38,7 +38,7 @@ export function groupByThread(paths: readonly string[]): string[][] {
   const isPage = (path: string) => path.endsWith("_page_test.ts");
   return [
     ...chunks(all.filter(isPage), SHARE.pages),
-    ...chunks(all.filter((it) => !isPage(it)), SHARE.others),
+    ...chunks(all.filter((file) => !isPage(file)), SHARE.others),
   ];
 }
 
@@ -64,7 +64,7 @@ function write(folder: string, isQuick: boolean): string[] {
 }
 
 async function run(args: readonly string[]): Promise<number> {
-  const flags = args.filter((it) => it !== "--quick");
+  const flags = args.filter((arg) => arg !== "--quick");
   const folder = Deno.makeTempDirSync({ prefix: "tests_" });
   try {
     const files = flags.some(existsSync)

@@ -12,7 +12,7 @@ import { explainAbbreviation } from "../../../viewer/ring/token_text.ts";
 import { type Figure, type RunDocument } from "../../../viewer/run/document.ts";
 import { loadWording } from "../../support/wording.ts";
 import { faultOf, operationOf, runOf } from "../diagram/runs.ts";
-import { told as lostValueRun } from "../lost_value_run.ts";
+import { lostValueRun } from "../lost_value_run.ts";
 
 const wording = await loadWording(import.meta.url);
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { Pace } from "../../../viewer/playback/pace.ts";
-import { told } from "../lost_value_run.ts";
+import { lostValueRun } from "../lost_value_run.ts";
 
 Deno.test("pace: a message takes about a second, idle time plays at half speed, and collapsed time is skipped", () => {
-  const pace = new Pace(told(), { start: 600, end: 4900 });
+  const pace = new Pace(lostValueRun(), { start: 600, end: 4900 });
   const watched = (from: number, to: number) => {
     let [time, ms] = [from, 0];
     while (time < to) {

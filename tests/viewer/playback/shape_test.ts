@@ -5,13 +5,13 @@ import {
   shapeOf,
 } from "../../../viewer/playback/shape.ts";
 import { operationOf, runOf } from "../diagram/runs.ts";
-import { told } from "../lost_value_run.ts";
+import { lostValueRun } from "../lost_value_run.ts";
 
 const at = ({ steps }: Shape, time: number) =>
   steps.findLast(([start]) => start <= time)?.[1];
 
 Deno.test("shape: a lost value counts as missing until the end", () => {
-  const shape = shapeOf(told());
+  const shape = shapeOf(lostValueRun());
   assert.deepEqual([0, 110, 200, 5000].map((time) => at(shape, time)), [
     0,
     0,
@@ -22,7 +22,7 @@ Deno.test("shape: a lost value counts as missing until the end", () => {
 });
 
 Deno.test("shape: a value in flight does not count as missing", () => {
-  const run = told();
+  const run = lostValueRun();
   const operations = run.operations.map((operation) => ({
     ...operation,
     result: operation.f === "read" ? [7] : undefined,
@@ -67,7 +67,7 @@ Deno.test("shape: the curve counts duplicates for unique IDs and the read error 
 });
 
 Deno.test("shape: a long idle period is collapsed, and the scale remains invertible", () => {
-  const shape = shapeOf(told());
+  const shape = shapeOf(lostValueRun());
   const { fold } = shape;
   assert.ok(fold && fold.start > 100 && fold.end < 4990);
   const scale = scaleOf(shape);

@@ -27,7 +27,7 @@ function contrast(a: string, b: string): number {
 }
 
 /** The text colors and the background colors. */
-const textColors = ["ink", "soft", "link", "good", "bad", "hand", "amber"];
+const textColors = ["ink", "soft", "link", "good", "bad", "manual", "amber"];
 const backgrounds = ["page", "stage", "good-stage", "bad-stage"];
 
 for (const [scheme, name] of ["light", "dark"].entries()) {
@@ -42,8 +42,8 @@ for (const [scheme, name] of ["light", "dark"].entries()) {
         backgrounds.map((background) => [word, background] as const)
       ),
       // Tokens and click hints.
-      ["on-news", "news"] as const,
-      ["page", "hand"] as const,
+      ["on-value", "value"] as const,
+      ["page", "manual"] as const,
       // Pressed buttons.
       ["page", "link"] as const,
     ];

@@ -1,19 +1,19 @@
 import assert from "node:assert/strict";
 import { Recorded } from "../../../viewer/ring/recorded.ts";
 import { faultOf, operationOf, runOf } from "../diagram/runs.ts";
-import { told } from "../lost_value_run.ts";
+import { lostValueRun } from "../lost_value_run.ts";
 
 /**
  * Describes each visible message by its sender, receiver, token and whether it
  * is lost.
  */
 const seen = (time: number, subject?: unknown) =>
-  Recorded.of(told()).at(time, subject).messages.map((
+  Recorded.of(lostValueRun()).at(time, subject).messages.map((
     { from, to, token = "a dot", lost },
   ) => `${from} ${to} ${token}${lost === undefined ? "" : " lost"}`);
 
 const rims = (time: number, subject?: unknown) =>
-  Recorded.of(told()).at(time, subject).nodes.map(({ rim }) => rim);
+  Recorded.of(lostValueRun()).at(time, subject).nodes.map(({ rim }) => rim);
 
 Deno.test("recorded: a value travels from its client until it arrives or is lost", () => {
   assert.deepEqual(seen(90), []);
@@ -31,13 +31,13 @@ Deno.test("recorded: a rim shows the values that a node has and those that it mi
 
 Deno.test("recorded: a link is partitioned for as long as the fault lasts", () => {
   const cuts = (time: number) =>
-    Recorded.of(told()).at(time, 7).links.filter(({ cut }) => cut)
+    Recorded.of(lostValueRun()).at(time, 7).links.filter(({ cut }) => cut)
       .map(({ between, isAside }) => [...between, isAside]);
   assert.deepEqual([0, 100, 500].map(cuts), [[], [["n0", "n2", false]], []]);
 });
 
 Deno.test("recorded: messages have no token when a different value is followed", () => {
-  const run = told();
+  const run = lostValueRun();
   const [first, ...rest] = run.operations;
   const other = { ...first, index: 20, completed: 21, value: 8 };
   const both = { ...run, operations: [first, other, ...rest] };
@@ -58,7 +58,7 @@ Deno.test("recorded: in a large cluster, only links with messages in flight are 
 });
 
 Deno.test("recorded: a restarted node lacks a value until it receives the value again", () => {
-  const run = told();
+  const run = lostValueRun();
   const body = { message: 7 };
   const { messages } = runOf({
     rows: [

@@ -6,10 +6,10 @@ import {
   routeOf,
 } from "../../../viewer/workloads/values/route.ts";
 import { faultOf } from "../diagram/runs.ts";
-import { told } from "../lost_value_run.ts";
+import { lostValueRun } from "../lost_value_run.ts";
 
 Deno.test("route: a route shows the nodes that lack the value, the partition and the lost message", () => {
-  const route = routeOf(told(), 7);
+  const route = routeOf(lostValueRun(), 7);
   assert.deepEqual(
     route?.lanes.map(({ nodes, lacks }) => [...nodes, lacks]),
     [["n2", true], ["n0", false], ["n1", false]],
@@ -23,8 +23,8 @@ Deno.test("route: a route shows the nodes that lack the value, the partition and
 });
 
 Deno.test("route: a value that no client wrote has no route", () => {
-  assert.equal(routeOf(told(), 8), undefined);
-  assert.equal(routeOf(told({ workload: "kafka" }), 7), undefined);
+  assert.equal(routeOf(lostValueRun(), 8), undefined);
+  assert.equal(routeOf(lostValueRun({ workload: "kafka" }), 7), undefined);
 });
 
 Deno.test("route: the scale is monotonic and collapses idle periods", () => {
@@ -44,7 +44,7 @@ Deno.test("route: the scale is monotonic and collapses idle periods", () => {
 Deno.test("route: a node that is killed twice lacks the value from the first kill", () => {
   const kill = (start: number, end: number) =>
     faultOf({ kind: "kill", start, end, nodes: ["n1"] });
-  const { operations, ...run } = told({
+  const { operations, ...run } = lostValueRun({
     faults: [kill(300, 600), kill(900, 1200)],
   });
   const forgot = operations.map((operation) =>

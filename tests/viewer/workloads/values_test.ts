@@ -20,8 +20,8 @@ import { simulated } from "../simulated.ts";
 
 const load = "-w broadcast --node-count 3 --rate 20 --time-limit 6 --seed 1";
 
-const ofFate = (values: readonly SpreadValue[], ...fates: string[]) =>
-  values.filter(({ fate }) => fates.includes(fate))
+const withStatus = (values: readonly SpreadValue[], ...statuses: string[]) =>
+  values.filter(({ status }) => statuses.includes(status))
     .map(({ value }) => value).toSorted();
 
 const faults: readonly [string, Program, string][] = [
@@ -46,11 +46,14 @@ for (const [name, program, flags] of faults) {
       return list.toSorted();
     };
     assert.equal(values.length, details.attemptCount);
-    assert.deepEqual(ofFate(values, "lost"), listed("lost"));
-    assert.deepEqual(ofFate(values, "missing"), listed("missing"));
-    assert.deepEqual(ofFate(values, "unread", "refused"), listed("neverRead"));
-    const stale = values.filter(({ fate, staleFor }) =>
-      staleFor > 0 && (fate === "stale" || fate === "missing")
+    assert.deepEqual(withStatus(values, "lost"), listed("lost"));
+    assert.deepEqual(withStatus(values, "missing"), listed("missing"));
+    assert.deepEqual(
+      withStatus(values, "unread", "refused"),
+      listed("neverRead"),
+    );
+    const stale = values.filter(({ status, staleFor }) =>
+      staleFor > 0 && (status === "stale" || status === "missing")
     );
     assert.deepEqual(
       stale.map(({ value }) => value).toSorted(),
@@ -89,7 +92,7 @@ Deno.test("values: a lost value lists the nodes that never had it", async () => 
   const { run } = await simulated(forgetful, `${load} --p-loss 0.2`);
   const { values } = spreadOfValues(run);
   const [first] = sortBySeverity(values);
-  assert.equal(first.fate, "lost");
+  assert.equal(first.status, "lost");
   assert(first.lackedBy.length > 0);
   for (const node of first.lackedBy) assert(Number.isNaN(first.had[node]));
   const { missedBy = -1 } = first;

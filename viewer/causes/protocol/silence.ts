@@ -97,7 +97,7 @@ export function findIgnoredTypes(
       .map((finding) => ignoredValue(traffic, messages, finding))
       .find((bug) => bug !== undefined);
     if (ignored !== undefined) return [ignored];
-    if (!isRetriedInVain(messages)) return [];
+    if (!isRetriedWithoutSuccess(messages)) return [];
     return [misaddressed(traffic, first) ?? noReply(traffic, first)];
   });
 }
@@ -127,7 +127,7 @@ const attemptKey = (message: Message): string =>
   `${message.from} ${message.to} ${contentOf(message)}`;
 
 /** Checks whether nodes kept sending the same requests to the same peers. */
-function isRetriedInVain(messages: readonly Message[]): boolean {
+function isRetriedWithoutSuccess(messages: readonly Message[]): boolean {
   const distinct = new Set(messages.map(attemptKey));
   return messages.length >= MANY_ATTEMPTS * distinct.size;
 }

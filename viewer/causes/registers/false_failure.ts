@@ -56,7 +56,7 @@ export function falseFailure(
   const drops = reply.isDropped
     ? [droppedStep(reply, [describeDrop([reply])])]
     : [];
-  const fate = reply.isDropped
+  const replyOutcome = reply.isDropped
     ? say`the \`${reply.type}\` was dropped and `
     : say``;
   const steps = [
@@ -75,7 +75,7 @@ export function falseFailure(
     cause: {
       type: "false-failure",
       text:
-        say`${applied}, but ${fate}${request.from} returned a definite error to ${
+        say`${applied}, but ${replyOutcome}${request.from} returned a definite error to ${
           who(failed)
         }. When the outcome is not known, return error 0 (timeout) or 13 (crash).`,
       facts: [

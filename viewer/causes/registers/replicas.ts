@@ -96,7 +96,9 @@ export function staleReplica(
   return {
     cause: {
       type: "stale-replica",
-      text: say`${answered}, and ${message} ${fateBy(copy, reply.sent)}.`,
+      text: say`${answered}, and ${message} ${
+        describeDeliveryAt(copy, reply.sent)
+      }.`,
       facts: [
         ...facts,
         sentFact(copy),
@@ -108,7 +110,10 @@ export function staleReplica(
 }
 
 /** Describes the state of a message that had not arrived before some time. */
-function fateBy({ ended, isDropped }: Message, time: number): string {
+function describeDeliveryAt(
+  { ended, isDropped }: Message,
+  time: number,
+): string {
   if (Number.isNaN(ended) || ended > time + ROUNDING) {
     return "was still in flight to it";
   }

@@ -33,33 +33,35 @@ export interface Span {
 /** Returns the causal future of a point, including the point. */
 export function future(events: Events, { lane, time }: Moment): Highlight {
   const { messages: { count, sent, ended, fate }, from, to } = events;
-  const lives = new Reachability(events);
+  const reachability = new Reachability(events);
   const found = new Uint8Array(count);
-  lives.reachFrom(lane, time);
+  reachability.reachFrom(lane, time);
   // Iterating in send order visits each message before those that it caused.
   for (let i = 0; i < count; i++) {
-    if (from[i] < 0 || !lives.isReached(from[i], sent[i])) continue;
+    if (from[i] < 0 || !reachability.isReached(from[i], sent[i])) continue;
     found[i] = 1;
-    if (fate[i] === ARRIVED && to[i] >= 0) lives.reachFrom(to[i], ended[i]);
+    if (fate[i] === ARRIVED && to[i] >= 0) {
+      reachability.reachFrom(to[i], ended[i]);
+    }
   }
-  return { messages: found, lanes: lives.spans() };
+  return { messages: found, lanes: reachability.spans() };
 }
 
 /** Returns the causal past of a point, including the point. */
 export function past(events: Events, { lane, time }: Moment): Highlight {
   const { messages: { count, sent, ended, fate }, from, to } = events;
-  const lives = new Reachability(events);
+  const reachability = new Reachability(events);
   const found = new Uint8Array(count);
-  lives.reachUntil(lane, time);
+  reachability.reachUntil(lane, time);
   const arrivals = Array.from({ length: count }, (_, i) => i)
     .filter((i) => fate[i] === ARRIVED && to[i] >= 0)
     .sort((a, b) => ended[b] - ended[a] || b - a);
   for (const i of arrivals) {
-    if (!lives.isReached(to[i], ended[i])) continue;
+    if (!reachability.isReached(to[i], ended[i])) continue;
     found[i] = 1;
-    if (from[i] >= 0) lives.reachUntil(from[i], sent[i]);
+    if (from[i] >= 0) reachability.reachUntil(from[i], sent[i]);
   }
-  return { messages: found, lanes: lives.spans() };
+  return { messages: found, lanes: reachability.spans() };
 }
 
 /** Returns the union of the past of `start` and the future of `end`. */

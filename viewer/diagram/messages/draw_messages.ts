@@ -146,7 +146,7 @@ function drawFailed(picture: DrawContext, i: number): void {
     canvas.setLineDash([]);
     return;
   }
-  const color = fate === DROPPED_BY_HAND ? colors.hand : colors.bad;
+  const color = fate === DROPPED_BY_HAND ? colors.manual : colors.bad;
   stroke(picture, line, color, 0.9);
   canvas.strokeStyle = color;
   canvas.lineWidth = 1.75;

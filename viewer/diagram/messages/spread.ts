@@ -49,11 +49,13 @@ function search(events: Events, value: string | number): Highlight {
   const { messages, from, to } = events;
   const { count, sent, ended, fate } = messages;
   const carriers = carriersOf(messages, value);
-  const lives = new Reachability(events);
+  const reachability = new Reachability(events);
   for (let i = 0; i < count; i++) {
     if (carriers[i] === 0) continue;
-    if (from[i] >= 0) lives.reachFrom(from[i], sent[i]);
-    if (fate[i] === ARRIVED && to[i] >= 0) lives.reachFrom(to[i], ended[i]);
+    if (from[i] >= 0) reachability.reachFrom(from[i], sent[i]);
+    if (fate[i] === ARRIVED && to[i] >= 0) {
+      reachability.reachFrom(to[i], ended[i]);
+    }
   }
-  return { messages: carriers, lanes: lives.spans() };
+  return { messages: carriers, lanes: reachability.spans() };
 }

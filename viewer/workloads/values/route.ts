@@ -73,7 +73,7 @@ export function routeOf(run: RunDocument, subject: unknown): Route | undefined {
   const { flight } = Recorded.of(run);
   const { value, had, lackedBy, operation, start } = values.spread.values[row];
   const source = operations[operation].node ?? "";
-  const tellings = findHops(run, values, row, flight);
+  const allHops = findHops(run, values, row, flight);
   const lanes = mergeLanes(
     nodes.map((node, i): Lane => ({
       nodes: [node],
@@ -84,7 +84,7 @@ export function routeOf(run: RunDocument, subject: unknown): Route | undefined {
       Number(b.nodes[0] === source) - Number(a.nodes[0] === source) ||
       sinceOf(a) - sinceOf(b)
     ),
-    new Set([source, ...tellings.map(({ from }) => from)]),
+    new Set([source, ...allHops.map(({ from }) => from)]),
   );
   const lacking = new Set(
     lanes.filter(({ lacks }) => lacks).flatMap(({ nodes }) => nodes),
@@ -94,7 +94,7 @@ export function routeOf(run: RunDocument, subject: unknown): Route | undefined {
     const isBetween = Object.entries(unheard).some(([node, senders]) =>
       lacking.has(node) && senders.some((sender) => !lacking.has(sender))
     );
-    const isThen = tellings.some(({ sent, isLost }) =>
+    const isThen = allHops.some(({ sent, isLost }) =>
       isLost && start <= sent && sent <= end
     );
     return isBetween && isThen ? [{ start, end }] : [];
@@ -104,12 +104,12 @@ export function routeOf(run: RunDocument, subject: unknown): Route | undefined {
     lanes,
     source,
     start,
-    hops: tellings,
+    hops: allHops,
     walls,
     pieces: piecesOf(
       [
         start,
-        ...tellings.flatMap(({ sent, ended }) => [sent, ended]),
+        ...allHops.flatMap(({ sent, ended }) => [sent, ended]),
         ...lanes.flatMap(({ known }) =>
           known.flatMap(({ start, end }) => [start, end])
         ).filter(Number.isFinite),

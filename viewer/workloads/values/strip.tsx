@@ -31,8 +31,8 @@ export function Strip({ values, nodes, ages, first, size, go }: {
   useLayoutEffect(() => {
     const context = blank(ref.current, width, height);
     if (context === undefined) return;
-    linesOf(values, height).forEach(({ had, start, fate }, line) => {
-      const isBad = isWrong(fate);
+    linesOf(values, height).forEach(({ had, start, status }, line) => {
+      const isBad = isWrong(status);
       context.fillStyle = isBad ? bad : ink;
       const steps = had.filter((time) => !Number.isNaN(time))
         .map((time) => ages.at(time - start) * width)
@@ -83,8 +83,8 @@ export function Strip({ values, nodes, ages, first, size, go }: {
   );
 }
 
-const isWrong = (fate: SpreadValue["fate"]) =>
-  fate === "lost" || fate === "missing";
+const isWrong = (status: SpreadValue["status"]) =>
+  status === "lost" || status === "missing";
 
 /**
  * Returns one value per line of pixels. If several values share a line, the

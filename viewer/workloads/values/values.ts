@@ -27,7 +27,7 @@ export interface SpreadValue {
    * read. `unread` means that no read could have returned it. `missing` means
    * that a node's final read lacks it although other nodes have it.
    */
-  readonly fate:
+  readonly status:
     | "stable"
     | "stale"
     | "lost"
@@ -112,7 +112,7 @@ function spread(run: RunDocument): Spread {
   const drafts = observe(run);
   const { nodes } = run;
   const gone = drafts.flatMap((draft, row) =>
-    ["lost", "missing"].includes(fateOf(draft, 0)) ? [row] : []
+    ["lost", "missing"].includes(statusOf(draft, 0)) ? [row] : []
   );
   const found = arrivalsOf(
     run,
@@ -138,7 +138,7 @@ function spread(run: RunDocument): Spread {
     const staleFor = known === undefined || lastAbsent === undefined
       ? 0
       : Math.floor(Math.max(0, lastAbsent.start - known));
-    const fate = fateOf(draft, staleFor);
+    const status = statusOf(draft, staleFor);
     const isMissed = known !== undefined && lastAbsent !== undefined &&
       lastAbsent.start > known;
     return {
@@ -146,7 +146,7 @@ function spread(run: RunDocument): Spread {
       operation,
       start,
       known,
-      fate,
+      status,
       staleFor,
       had,
       onlyRead,
@@ -163,7 +163,7 @@ function spread(run: RunDocument): Spread {
 }
 
 /** Classifies a value in the same way as checkers/sets/set_full.ts. */
-function fateOf(draft: Draft, staleFor: number): SpreadValue["fate"] {
+function statusOf(draft: Draft, staleFor: number): SpreadValue["status"] {
   const { lastPresent, lastAbsent, known, isRefused, isMissing } = draft;
   const isPresent = lastPresent !== undefined &&
     (lastAbsent === undefined || lastAbsent.index < lastPresent.index);
@@ -280,7 +280,7 @@ export function slowest({ had, start }: SpreadValue): number {
 }
 
 /** The sort order of the outcomes, worst first. */
-const ranks: Readonly<Record<SpreadValue["fate"], number>> = {
+const ranks: Readonly<Record<SpreadValue["status"], number>> = {
   lost: 0,
   missing: 1,
   stale: 2,
@@ -294,7 +294,7 @@ const ranks: Readonly<Record<SpreadValue["fate"], number>> = {
  */
 export function sortBySeverity(values: readonly SpreadValue[]): SpreadValue[] {
   return values.toSorted((a, b) =>
-    ranks[a.fate] - ranks[b.fate] || b.staleFor - a.staleFor ||
+    ranks[a.status] - ranks[b.status] || b.staleFor - a.staleFor ||
     (slowest(b) || 0) - (slowest(a) || 0)
   );
 }

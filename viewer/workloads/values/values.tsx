@@ -198,11 +198,11 @@ function Lead({ run, values }: {
   readonly run: RunDocument;
   readonly values: readonly SpreadValue[];
 }) {
-  const countOf = (fate: SpreadValue["fate"]) =>
-    values.filter((value) => value.fate === fate).length;
+  const countOf = (status: SpreadValue["status"]) =>
+    values.filter((value) => value.status === status).length;
   const stable = quantiles(
-    values.filter(({ fate }) =>
-      fate === "stable" || fate === "stale" || fate === "missing"
+    values.filter(({ status }) =>
+      status === "stable" || status === "stale" || status === "missing"
     ).map(({ staleFor }) => staleFor),
   );
   const limit = (id: FigureId) => {
@@ -351,16 +351,16 @@ function stepsOf(had: readonly number[]) {
  * excused.
  */
 const isWrong = (
-  { fate }: SpreadValue,
+  { status }: SpreadValue,
   { valid }: Pick<RunDocument, "valid">,
-) => (fate === "lost" && valid !== true) || fate === "missing";
+) => (status === "lost" && valid !== true) || status === "missing";
 
 /** Describes a value's outcome. */
 function describeOutcome(
   value: SpreadValue,
   { nodes, valid }: RunDocument,
 ): string {
-  const { fate, lackedBy, had, staleFor, onlyRead } = value;
+  const { status, lackedBy, had, staleFor, onlyRead } = value;
   const lacking = lackedBy.map((i) => nodes[i]);
   const list = lacking.length === nodes.length && nodes.length > 1
     ? "all nodes lack it at the end"
@@ -369,19 +369,19 @@ function describeOutcome(
     : `${lacking.join(", ")} ${
       lacking.length === 1 ? "lacks" : "lack"
     } it at the end`;
-  if (fate === "lost" || fate === "missing") {
+  if (status === "lost" || status === "missing") {
     const how = isWrong(value, { valid }) ? "lost" : "lost (excused)";
     return lacking.length > 0 ? `${how}: ${list}` : how;
   }
-  if (fate === "refused") return "rejected by its node and never read";
+  if (status === "refused") return "rejected by its node and never read";
   if (nodes.length === 0) { // The history does not name the nodes.
-    if (fate === "unread") return "never read";
+    if (status === "unread") return "never read";
     return staleFor > 0
       ? `reads missed it for ${duration(staleFor)}`
       : "returned by all later reads";
   }
   const count = had.filter((time) => !Number.isNaN(time)).length;
-  if (fate === "unread") {
+  if (status === "unread") {
     return `never read; ${count} of ${nodes.length} nodes had it`;
   }
   const summary = count === nodes.length
@@ -401,7 +401,7 @@ function describeOutcome(
 function scaleOf(values: readonly SpreadValue[]) {
   return ageScale(values.reduce(
     (max, value) =>
-      Math.max(max, slowest(value) || 0, value.fate === "lost" ? 1000 : 0),
+      Math.max(max, slowest(value) || 0, value.status === "lost" ? 1000 : 0),
     10,
   ));
 }

@@ -73,7 +73,7 @@ Deno.test("processes: a message may have any body", async () => {
 });
 
 Deno.test("processes: a node that exits is reported with the end of its stderr", async () => {
-  assertMentions(errorOf(await bad("exits")), "n0", 3, "out of luck");
+  assertMentions(errorOf(await bad("exits")), "n0", 3, "fatal error");
 });
 
 Deno.test("processes: a message to an unknown destination ends the run", async () => {

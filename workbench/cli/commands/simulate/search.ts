@@ -71,10 +71,10 @@ export async function search(
       advice = advise(verdict);
       if (advice) progress.say(`${advice.hint}\n  ${advice.next}`);
     }
-    const { inVain = [] } = verdict;
+    const { skippedFaultNotes = [] } = verdict;
     // These notes are usually the same for every seed.
-    if (inVain.length > 0 && !hasPrintedNotes) {
-      progress.say(formatNotes(inVain).join("\n"));
+    if (skippedFaultNotes.length > 0 && !hasPrintedNotes) {
+      progress.say(formatNotes(skippedFaultNotes).join("\n"));
       hasPrintedNotes = true;
     }
     progress.ended(verdict.valid === false);
