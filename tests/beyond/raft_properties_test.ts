@@ -13,8 +13,9 @@ const faults =
   "--latency 10 --latency-dist exponential --p-loss 0.05 --p-duplicate 0.05 " +
   "--clock-skew 500";
 
+// A scenario's seeds start with its name, unless a third element overrides it.
 for (
-  const [name, flags] of [
+  const [name, flags, seedPrefix = name] of [
     ["one node", "--node-count 1"],
     ["three nodes", "--node-count 3"],
     ["five nodes", "--node-count 5"],
@@ -23,18 +24,23 @@ for (
       "snapshots after every few entries",
       "--node-count 3 -- --snapshot-every 5",
     ],
-    ["hasty elections", "--node-count 5 -- --election-timeout 60"],
+    [
+      "short election timeouts",
+      "--node-count 5 -- --election-timeout 60",
+      "hasty elections",
+    ],
     [
       "process crashes and power failures",
       "--node-count 3 --rate 20 --p-crash 0.5 --disk-latency 50 " +
       "--nemesis-interval 0.3 --recovers-within 10 -- --snapshot-every 5",
     ],
-    ["disks that rot", "--node-count 5 --p-corrupt 0.3"],
+    ["disk corruption", "--node-count 5 --p-corrupt 0.3", "disks that rot"],
     [
-      "members that come and go, and small snapshots",
+      "membership changes with frequent snapshots",
       "--node-count 5 --p-loss 0 --time-limit 15 " +
       "--nemesis partition,kill,membership --nemesis-interval 0.4 " +
       "-- --election-timeout 100 --snapshot-every 5",
+      "members that come and go, and small snapshots",
     ],
   ]
 ) {
@@ -42,7 +48,7 @@ for (
     for (let seed = 1; seed <= tries(6); seed++) {
       const { valid, explanation, notes } = await runOf(
         linKv,
-        `${name}/${seed}`,
+        `${seedPrefix}/${seed}`,
         `${faults} ${flags}`,
       );
       const text = [...explanation, ...notes].join("\n");

@@ -43,7 +43,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
       },
     })),
   },
-  "what is acknowledged waits in memory, and a kill comes": {
+  "a kill loses acknowledged messages that are buffered in memory": {
     anomaly: "inconsistent-offsets",
     program: node(() => {
       const logs = new Map<string, unknown[]>();
@@ -56,7 +56,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
     }),
     flags: "--node-count 1 --nemesis kill --nemesis-interval 1",
   },
-  "the newest message stays hidden until there is another": {
+  "the newest message stays hidden until the next send": {
     anomaly: "unseen",
     program: node((logs) => ({
       async read(key, from) {
@@ -88,7 +88,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
       },
     })),
   },
-  "a send without an answer is tried again": {
+  "a send is retried after a timeout": {
     anomaly: "duplicate",
     program: node((logs) => ({
       async append(key, message) {
@@ -103,7 +103,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
     })),
     flags: "--p-loss 0.05",
   },
-  "a send is refused, but happens": {
+  "a rejected send takes effect": {
     anomaly: "G1a",
     program: node((logs, node) => ({
       async append(key, message) {
@@ -125,7 +125,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
       read: async (key, from) => (await logs.read(key, from)).slice(-2),
     })),
   },
-  "polls leave out messages at odd offsets when there are many": {
+  "large polls omit messages at odd offsets": {
     anomaly: "int-poll-skip",
     program: node((logs) => ({
       async read(key, from) {
@@ -134,7 +134,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
       },
     })),
   },
-  "polls begin one too early": {
+  "polls start one offset too early": {
     anomaly: "nonmonotonic-poll",
     program: node((logs) => ({
       read: (key, from) => logs.read(key, Math.max(0, from - 1)),
@@ -146,7 +146,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
       read: async (key, from) => (await logs.read(key, from)).reverse(),
     })),
   },
-  "whatever was sent counts as committed": {
+  "every sent message counts as committed": {
     anomaly: "commit-skip",
     program: node((logs) => ({
       async committed(key) {
@@ -155,7 +155,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
       },
     })),
   },
-  "one offset of each log is in no poll": {
+  "polls never return one offset of each log": {
     anomaly: "lost-write",
     program: node((logs) => ({
       read: async (key, from) =>
@@ -163,7 +163,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
     })),
     flags: longLogFlags,
   },
-  "the last message of a full page is not in it": {
+  "a full page omits its last message": {
     anomaly: "int-poll-skip",
     program: node((logs) => ({
       async read(key, from) {
@@ -175,7 +175,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
     })),
     flags: longLogFlags,
   },
-  "who is more than a page behind gets the newest page": {
+  "a client that is more than a page behind gets the newest page": {
     anomaly: "start-skip",
     program: node((logs) => ({
       async read(key, from) {
@@ -186,7 +186,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
     })),
     flags: longLogFlags,
   },
-  "who is more than a page behind gets nothing": {
+  "a client that is more than a page behind gets no messages": {
     anomaly: "unseen-at-node",
     program: node((logs) => ({
       async read(key, from) {
@@ -196,7 +196,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
     })),
     flags: longLogFlags,
   },
-  "a log shrinks: in the end its newest messages are gone": {
+  "a log eventually loses its newest messages": {
     anomaly: "unseen-at-node",
     program: node((logs, node) => ({
       read: async (key, from) =>
@@ -205,7 +205,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
     })),
     flags: "--time-limit 15",
   },
-  "one node shows nothing of the others": {
+  "one node never returns messages from other nodes": {
     anomaly: "unseen-at-node",
     program: node((logs, node) => {
       const sent = new Set<unknown>();
@@ -219,14 +219,14 @@ export const brokenNodes: Record<string, BrokenNode> = {
       };
     }),
   },
-  "no commit is kept": {
+  "commits are discarded": {
     anomaly: "lost-commit",
     program: node(() => ({
       commit: () => Promise.resolve(),
       committed: () => Promise.resolve(undefined),
     })),
   },
-  "no commit is kept, and each key is said to be at its beginning": {
+  "commits are discarded and every key reports its first offset": {
     anomaly: "lost-commit",
     program: node(() => ({
       commit: () => Promise.resolve(),
@@ -234,7 +234,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
     })),
     flags: "--check-convergence",
   },
-  "commits are acknowledged while they are being written, and a kill comes": {
+  "a kill loses commits that were acknowledged before being written": {
     anomaly: "lost-commit",
     program: node((logs, node) => ({
       commit(key, offset) {
@@ -244,7 +244,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
     })),
     flags: "--check-convergence --nemesis kill --nemesis-interval 1",
   },
-  "commits wait in their node's memory, and a kill comes": {
+  "a kill loses commits that are buffered in memory": {
     anomaly: "nonmonotonic-commit",
     program: localCommits,
     flags: "--check-convergence --nemesis kill --nemesis-interval 1 " +
@@ -255,12 +255,12 @@ export const brokenNodes: Record<string, BrokenNode> = {
     program: localCommits,
     isAllowed: true,
   },
-  "committed offsets stay on their node, and convergence is asked for": {
+  "committed offsets stay on their node when convergence is required": {
     anomaly: "lost-commit",
     program: localCommits,
     flags: "--check-convergence",
   },
-  "committed offsets go back to the last that was committed": {
+  "the latest commit overwrites a higher offset": {
     anomaly: "stale-commit",
     program: node((logs, { linKv }) => ({
       read: async (key, from) => (await logs.read(key, from)).slice(0, 1),
@@ -269,7 +269,7 @@ export const brokenNodes: Record<string, BrokenNode> = {
     flags: "--concurrency 4n --rate 200",
     isAllowed: true,
   },
-  "committed offsets go back, and convergence is asked for": {
+  "committed offsets decrease when convergence is required": {
     anomaly: "nonmonotonic-commit",
     program: node((logs, { linKv }) => ({
       read: async (key, from) => (await logs.read(key, from)).slice(0, 3),

@@ -131,7 +131,7 @@ for (
 
 const beginnerBugs: Record<string, Program> = {
   "poll-ignores-offset": node((logs) => ({ read: (key) => logs.read(key, 0) })),
-  "poll-starts-early": brokenNodes["polls begin one too early"].program,
+  "poll-starts-early": brokenNodes["polls start one offset too early"].program,
   "poll-starts-late": node((logs) => ({
     read: (key, from) => logs.read(key, from + 1),
   })),
@@ -140,7 +140,7 @@ const beginnerBugs: Record<string, Program> = {
   })),
   "changed-types": brokenNodes["numbers become strings"].program,
   "definite-error-took-effect":
-    brokenNodes["a send is refused, but happens"].program,
+    brokenNodes["a rejected send takes effect"].program,
 };
 
 for (const [cause, program] of Object.entries(beginnerBugs)) {

@@ -55,14 +55,12 @@ function local(
 
 export const brokenNodes: Record<string, Program> = {
   "stale reads: a sequential store": proxy((node) => node.seqKv),
-  "lost writes: a store where the last writer wins": proxy((node) =>
-    node.lwwKv
-  ),
-  "split brain: each node has a store of its own": local(() => {}),
+  "lost writes: a last-write-wins store": proxy((node) => node.lwwKv),
+  "split brain: each node has its own store": local(() => {}),
   "asynchronous replication": local((node, key, value) => {
     for (const peer of node.peers) node.send(peer, setMessage({ key, value }));
   }),
-  "a cache of what was read": (node) => {
+  "a read cache": (node) => {
     const cache = new Map<string, unknown>();
     node.serve("lin-kv", {
       read: async ({ key }) => {
@@ -85,7 +83,7 @@ export const brokenNodes: Record<string, Program> = {
       },
     });
   },
-  "a compare-and-set that compares first and sets then": (node) => {
+  "a non-atomic compare-and-set": (node) => {
     const read = (key: unknown) => node.linKv.read(`${key}`);
     node.serve("lin-kv", {
       read: async ({ key }) => ({ type: "read_ok", value: await read(key) }),
@@ -102,7 +100,7 @@ export const brokenNodes: Record<string, Program> = {
       },
     });
   },
-  "an acknowledgement before the write": (node) => {
+  "an acknowledgment before the write": (node) => {
     node.serve("lin-kv", {
       read: async ({ key }) => {
         const value = await node.linKv.read(`${key}`);

@@ -12,6 +12,7 @@ import * as linKv from "../broken/lin_kv_nodes.ts";
 import { brokenNodesOf, type Workload } from "../broken/txn_cases.ts";
 import { scalars } from "../broken/txn_nodes.ts";
 import { caseName } from "./case_name.ts";
+import { frozenKey } from "./frozen_keys.ts";
 import { type RunCase, runCase } from "./run_case.ts";
 
 // These runs are shorter than those in tests/broken/, to keep the corpus quick.
@@ -99,20 +100,24 @@ const unhelpfulNodeCases: readonly RunCase[] = [
 export const brokenNodeCases: readonly RunCase[] = [
   ...basic.brokenNodes.map(({ name, flags, broken }) =>
     brokenNodeCase(
-      caseName("basic", name),
+      caseName("basic", frozenKey(name)),
       `${BASIC_FLAGS} ${flags}`,
       () => broken,
     )
   ),
   ...Object.entries(kafka.brokenNodes).map(([name, { flags = "", program }]) =>
     brokenNodeCase(
-      caseName("kafka", name),
+      caseName("kafka", frozenKey(name)),
       `${KAFKA_FLAGS} ${flags}`,
       () => program,
     )
   ),
   ...Object.entries(linKv.brokenNodes).map(([name, program]) =>
-    brokenNodeCase(caseName("lin-kv", name), LIN_KV_FLAGS, () => program)
+    brokenNodeCase(
+      caseName("lin-kv", frozenKey(name)),
+      LIN_KV_FLAGS,
+      () => program,
+    )
   ),
   ...(["error 20", "null"] as const).map((reply) =>
     brokenNodeCase(
