@@ -66,7 +66,7 @@ export async function* rows(): AsyncGenerator<Row> {
       figure: `${nodes} nodes, 1000 op/s: messages per node`,
       value: result.net.servers.msgCount / (5 * nodes),
       unit: "msgs/s",
-      peer: "log2 n neighbours, at most 50 batches per second",
+      peer: "log2 n neighbors, at most 50 batches per second",
     });
   }
 }

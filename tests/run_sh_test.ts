@@ -9,6 +9,8 @@ import { normalized } from "./support/command_output.ts";
 import { assertSnapshot } from "./support/snapshot.ts";
 import { lineIn } from "./support/processes.ts";
 
+// cspell:ignore cuont frobnicate seedz tset
+
 const ROOT = resolve(import.meta.dirname ?? "", "..");
 const SYSTEM = "/usr/bin:/bin";
 

@@ -9,6 +9,8 @@ import { stringifyJson } from "../util/json.ts";
 import { type Op, who } from "../history.ts";
 import { type Token, token } from "./sentence.ts";
 
+// cspell:ignore aeiou
+
 /** Names an event and its client: `op 17 of client 3 (n0)`. */
 export function eventName(op: Op): string {
   return `op ${op.index} of ${who(op)}`;

@@ -19,6 +19,8 @@ import {
   type TextFormat,
 } from "./format.ts";
 
+// cspell:ignore bjepsen
+
 /**
  * The name of the logger. It may appear anywhere in a line, because the layout
  * differs between versions of Jepsen and log collectors add their own prefixes.

@@ -5,6 +5,8 @@
  */
 import { marked } from "marked";
 
+// cspell:ignore ments
+
 /** Definitions as HTML, keyed by lowercase term. */
 export type Glossary = ReadonlyMap<string, string>;
 

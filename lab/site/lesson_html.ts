@@ -14,6 +14,8 @@
 import { marked } from "marked";
 import { unbroken } from "../../viewer/ui/number_format.ts";
 
+// cspell:ignore alue
+
 /** Converts the Markdown of a lesson page to HTML. */
 export function lessonHtml(markdown: string): string {
   const html = marked.parse(markdown, { async: false })

@@ -10,6 +10,8 @@ import { type Evidence } from "./evidence.ts";
 import { isFault } from "./recorded.ts";
 import { format } from "./values.ts";
 
+// cspell:ignore arriv receiv
+
 type Requirement = (evidence: Evidence) => boolean;
 
 interface Claim {

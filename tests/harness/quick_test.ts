@@ -5,6 +5,6 @@ Deno.test("quick: tests that start processes are excluded, even if they do so th
   const quick = quickTests();
   assert.ok(quick.includes("tests/txn_test.ts"));
   assert.ok(!quick.includes("tests/run_sh_test.ts"), "it runs commands");
-  const npms = "tests/package/build_test.ts";
-  assert.ok(!quick.includes(npms), "support/npm.ts runs npm");
+  const npmTest = "tests/package/build_test.ts";
+  assert.ok(!quick.includes(npmTest), "support/npm.ts runs npm");
 });

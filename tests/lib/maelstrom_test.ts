@@ -23,6 +23,8 @@ import { TestCluster } from "../../workbench/testing.ts";
 import { assertMentions } from "../support/mentions.ts";
 import { loadWording } from "../support/wording.ts";
 
+// cspell:ignore ehco wiat żółw
+
 const wording = await loadWording(import.meta.url);
 
 const path = (file: string) => fileURLToPath(new URL(file, import.meta.url));

@@ -10,6 +10,8 @@ import { readVersion } from "../../package/version.ts";
 import { HAS_NPM } from "../support/npm.ts";
 import { TRIES_ALL } from "../support/tries.ts";
 
+// cspell:ignore bnonlinearizable
+
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
 /** The page whose `sh` and `yaml` blocks the tests run. */

@@ -11,6 +11,8 @@ import { planIn, runOf } from "../../lab/run/plan.ts";
 import { workbenchCommands } from "../../workbench/cli/command_table.ts";
 import { surfaceOf } from "../support/surface.ts";
 
+// cspell:ignore fcounter qiou qvmgaaaa ukqt vkoqyk
+
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
 /** The modules that the docs of any release list as import paths. */

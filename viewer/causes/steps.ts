@@ -94,7 +94,7 @@ export function droppedStep(
   };
 }
 
-/** Describes the loss of simultaneous messages of one sender and fate. */
+/** Describes messages from one sender that were lost together in one way. */
 export function describeDrop(group: readonly Message[]): string {
   const [{ from, fate }] = group;
   const noun = group.length === 1 ? "message" : "messages";

@@ -8,6 +8,8 @@ import { appendFileSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
+// cspell:ignore licen
+
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
 /**

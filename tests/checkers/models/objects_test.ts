@@ -4,6 +4,8 @@ import { objectJudges } from "../../../checkers/models/objects.ts";
 import { type Op } from "../../../checkers/history.ts";
 import { type Event, history, op } from "../../support/history.ts";
 
+// cspell:ignore frobnicate
+
 /** An operation: its process, its function, and its argument or result. */
 type Step = readonly [
   process: number,

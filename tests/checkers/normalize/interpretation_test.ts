@@ -14,6 +14,8 @@ import {
 import { jsonLines, readText, refusalAt } from "../../support/histories.ts";
 import { loadWording } from "../../support/wording.ts";
 
+// cspell:ignore tjepsen
+
 const wording = await loadWording(import.meta.url);
 
 /** Returns sequential whole operations on one key, with further fields. */

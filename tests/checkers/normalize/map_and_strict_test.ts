@@ -23,6 +23,8 @@ import {
   type RecordStyle,
 } from "../../support/recordings/styles.ts";
 
+// cspell:ignore frob zork
+
 /** A change that only the user can explain, and the entry that explains it. */
 interface Obscurity {
   readonly style: Partial<RecordStyle>;

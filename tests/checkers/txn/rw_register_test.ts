@@ -11,6 +11,8 @@ import {
 import { describeFindings, findingTypes } from "../../support/findings.ts";
 import { loadWording } from "../../support/wording.ts";
 
+// cspell:ignore wcycle
+
 const wording = await loadWording(import.meta.url);
 
 const check = (model: string, text: string) =>

@@ -4,6 +4,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { Lines, linesOf } from "../../../checkers/util/lines.ts";
 import { eachLineIn } from "../../../workbench/store/file_lines.ts";
 
+// cspell:ignore dreizehn eins nzwölf zwölf
+
 const bytes = (text: string) => new TextEncoder().encode(text);
 
 Deno.test("lines: chunk boundaries do not affect the lines", async () => {

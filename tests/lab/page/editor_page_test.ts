@@ -6,6 +6,8 @@ import { type PageSettings } from "../../support/browser/chromium.ts";
 import { type TestSettings } from "../../support/browser/pages.ts";
 import { editor, testRun } from "../../support/browser/lab.ts";
 
+// cspell:ignore nserv
+
 const root = new URL("../../../", import.meta.url);
 const original = readFileSync(new URL("echo.ts", root), "utf8");
 

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { changedLines } from "../../../lab/run/changed_lines.ts";
 
+// cspell:ignore axcdeyzg xabc
+
 const cases: readonly (readonly [
   what: string,
   before: string,

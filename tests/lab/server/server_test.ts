@@ -11,6 +11,8 @@ import {
 } from "../../support/stores.ts";
 import { loadWording } from "../../support/wording.ts";
 
+// cspell:ignore fetc fpasswd
+
 const wording = await loadWording(import.meta.url);
 
 const HOST = "127.0.0.1:8400";

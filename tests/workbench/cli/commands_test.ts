@@ -12,6 +12,8 @@ import { allSyntaxes } from "../../support/command_syntaxes.ts";
 import { normalized } from "../../support/command_output.ts";
 import { assertSnapshot } from "../../support/snapshot.ts";
 
+// cspell:ignore simulat
+
 const CHALLENGES = "workbench/cli/run_challenges.ts";
 
 async function execute(file: string, args: string) {

@@ -10,6 +10,8 @@ import { commandFor, parseRun } from "../../../workbench/run/run_flags.ts";
 import { SeedPool } from "../../../workbench/search/seed_pool.ts";
 import { AWKWARD_NAMES, folderWith } from "../../support/files.ts";
 
+// cspell:ignore nöde
+
 function assertBuilds(
   files: Readonly<Record<string, string>>,
   program: string,

@@ -12,6 +12,8 @@ import { UsageError } from "../../../checkers/util/flags.ts";
 import { parse as parseChallenges } from "../../../workbench/cli/commands/challenges/options.ts";
 import { workloadSpecs } from "../../../workbench/workloads/mod.ts";
 
+// cspell:ignore cout unifrm
+
 const parse = (flags: string) =>
   parseTestOptions(["-w", "echo", "--bin", "./x", ...flags.split(" ")]);
 

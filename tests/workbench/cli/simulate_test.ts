@@ -16,6 +16,8 @@ import { InProcessSeeds } from "../../support/seeds.ts";
 import { TRIES_ALL } from "../../support/tries.ts";
 import { assertMentions } from "../../support/mentions.ts";
 
+// cspell:ignore ecko wiat
+
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
 /**

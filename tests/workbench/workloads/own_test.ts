@@ -22,6 +22,8 @@ import { InProcessSeeds, printed } from "../../support/seeds.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";
 
+// cspell:ignore cuont
+
 const wording = await loadWording(import.meta.url);
 
 const root = new URL("../../../", import.meta.url);

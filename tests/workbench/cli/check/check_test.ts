@@ -12,6 +12,8 @@ import { assertSnapshot } from "../../../support/snapshot.ts";
 import { exitCode } from "../../../../workbench/search/describe.ts";
 import { checkCommand } from "../../../../workbench/cli/commands/check/check.ts";
 
+// cspell:ignore registr
+
 /**
  * Returns a history that writes 1 to a register and then reads the given value.
  */

@@ -16,6 +16,8 @@ import { exitReasonOf } from "../../../../checkers/run/faults.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 import { loadWording, NUMBERS } from "../../../support/wording.ts";
 
+// cspell:ignore safelost
+
 const wording = await loadWording(import.meta.url);
 
 const perfect = {

@@ -9,6 +9,8 @@ import { until } from "../../../support/processes.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 import { loadWording, NUMBERS } from "../../../support/wording.ts";
 
+// cspell:ignore grüße
+
 const wording = await loadWording(import.meta.url);
 
 const lines = fileURLToPath(
