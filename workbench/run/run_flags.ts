@@ -189,7 +189,8 @@ export function withWorkload(
 export const nodeFlags = {
   "node-count": optional(number("count", {
     value: "N",
-    help: "number of nodes, named `n0` to `n(N-1)`; overrides other names",
+    help:
+      "number of nodes, named `n0` to `n(N-1)`; overrides any names given with other flags",
     default: 5,
   })),
   "node": {
@@ -264,7 +265,7 @@ export function displayPath(name: string): string {
 export const maelstromRunFlags = {
   "time-limit": number("positive", {
     value: "S",
-    help: "duration of the load, in seconds",
+    help: "how long clients send requests, in seconds",
     default: 60,
   }),
   "rate": number("notNegative", {
@@ -294,7 +295,7 @@ export const maelstromRunFlags = {
   } satisfies Flag<readonly string[]>,
   "nemesis-interval": number("positive", {
     value: "S",
-    help: "mean duration of a fault, and of the pause between faults, in " +
+    help: "mean duration of a fault, and of the gap between faults, in " +
       "seconds",
     default: 10,
   }),
@@ -332,8 +333,8 @@ export const workbenchRunFlags = {
   "down-queue": numberOr("unbounded", "natural", {
     value: "N",
     help: "number of messages queued for a paused or killed node; further " +
-      "messages are lost. `unbounded` queues all for a paused node and " +
-      "none for a killed one",
+      "messages are lost. With `unbounded`, all messages are queued for a paused node and " +
+      "none for a killed node",
     see: "[the network](#the-network)",
     default: 10,
   }, 'a number of messages, or "unbounded"'),
@@ -351,13 +352,13 @@ export const workbenchRunFlags = {
   "recovers-within": optional(number("positive", {
     value: "S",
     help: "require every node to serve its clients within S seconds of the " +
-      "last fault; the load continues in order to measure this",
+      "last fault; clients keep sending requests so that this can be measured",
     see: "[recovery](#recovery)",
     default: 10,
   })),
   "disk": toggle(
     "give each node a disk, by adding `--data-dir data` to its arguments; " +
-      "`data` is a folder of this run",
+      "`data` is a folder inside the run's folder",
     "[disks](#disks)",
   ),
   "wipe": {

@@ -20,8 +20,8 @@ export const broadcast = workload({
     {
       message: topology,
       about:
-        "Gives a node the neighbors of every node in `--topology`, before " +
-        "any other request. The node must reply but may ignore them.",
+        "Lists the neighbors of every node, as set by `--topology`. It is sent before " +
+        "any other request. The node must reply but may ignore the topology.",
     },
     { message: send, about: "Gives a node a value to deliver to all nodes." },
     { message: read, about: "Returns all values that the node has." },

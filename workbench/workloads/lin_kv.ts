@@ -110,7 +110,7 @@ const { read, write, cas } = workloads["lin-kv"];
 export const linKv: Workload = {
   name: "lin-kv",
   clients:
-    "share keys in groups of 2n for n nodes. Half of a group reads, and " +
+    "work in groups of 2n clients, where n is the number of nodes, and each group shares a key. Half of a group reads, and " +
     "the other half writes or compare-and-sets values from 0 to 4. The timeout " +
     "is 1 s or ten times the mean latency, whichever is longer",
   checked: "[linearizable](checking.md#linearizability), each key separately",

@@ -24,7 +24,7 @@ export const rpcs: readonly Rpc[] = [
 
 export const counterFlags = {
   ...sessionFlags,
-  "check-convergence": toggle("final reads must be equal"),
+  "check-convergence": toggle("require all final reads to be equal"),
 };
 
 /** Creates a run of `g-counter` or `pn-counter`. */

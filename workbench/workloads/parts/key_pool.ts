@@ -69,7 +69,7 @@ export const keyFlags = {
   }),
   "max-writes-per-key": number("count", {
     value: "N",
-    help: "number of writes after which another key replaces a key",
+    help: "number of writes after which a key is replaced by a new key",
     default: 16,
     anywhere: true,
   }),

@@ -39,7 +39,7 @@ export const txnFlags = {
 /** The description of the clients of both transactional workloads. */
 export const txnClients =
   "perform transactions of 1 to `--max-txn-length` operations on " +
-  "`--key-count` keys, each key twice as popular as the one before; a key " +
+  "`--key-count` keys, where each key is used twice as often as the previous key; a key " +
   "is replaced after `--max-writes-per-key` writes";
 
 /** @param operations the syntax of reads and writes, in Markdown */

@@ -46,7 +46,7 @@ export const DEFAULT_SEEDS = 1000;
 const searchFlags = {
   "seeds": optional(number("count", {
     value: "N",
-    help: "number of runs, whose seeds begin with `--seed`; " +
+    help: "number of runs, each with a seed derived from `--seed`; " +
       `${DEFAULT_SEEDS} if neither flag is given. \`--seed\` alone replays ` +
       "one run and stores it",
     default: DEFAULT_SEEDS,
@@ -55,7 +55,9 @@ const searchFlags = {
     "continue after a failure, and count failures by anomaly, with one " +
       "example of each",
   ),
-  "shrink": toggle("reduce the failing run of `--seed` to a minimal one"),
+  "shrink": toggle(
+    "reduce the failing run given by `--seed` to a minimal example",
+  ),
   ...shardFlags,
   "seed-timeout": number("count", {
     value: "S",
