@@ -11,7 +11,7 @@ import {
 import { type RunDocument } from "../run/document.ts";
 import { JournalView, type Message } from "./journal_view.ts";
 
-/** A pattern that names its senders and recipients. */
+/** A message pattern that specifies senders and recipients. */
 type Pattern =
   & Omit<MessagePattern, "replyTo">
   & Required<Pick<MessagePattern, "from" | "to">>;
@@ -39,7 +39,8 @@ export function neverDelivered(
   const journal = JournalView.of(run);
   const deliveries = (message: Message): readonly number[] => {
     if (message.isDropped) return [];
-    // A damaged journal may lack the delivery of a message that seems in flight.
+    // A message that appears to be in flight may have been delivered, because a
+    // damaged journal can omit deliveries.
     if (!message.isDelivered) return [message.sent];
     return [message.ended, ...journal.duplicatesOf(message)];
   };

@@ -1,5 +1,6 @@
 /**
- * Adds to a run's findings the bugs and causes that its journal and logs prove.
+ * Extends a run's findings with the bugs and causes that can be proven from its
+ * journal and logs.
  *
  * @module
  */

@@ -8,7 +8,10 @@
 import { ARRIVED, type Messages, ROUNDING } from "../run/document.ts";
 import { isClient } from "../run/recording.ts";
 
-/** The share of the messages between servers below which there is no note. */
+/**
+ * The minimum fraction of messages between servers that must be early retries
+ * for a note to be shown.
+ */
 const MIN_SHARE = 0.05;
 
 const MESSAGE_ID = /"msg_id":(\d+),?/;

@@ -1,6 +1,7 @@
 /**
  * Finds the node that chose the result of an operation, such as an ID or an
- * offset. That is the client's node, or another one that it asked.
+ * offset. This is either the node that the client contacted or another node
+ * from which that node requested the result.
  *
  * @module
  */
@@ -10,7 +11,7 @@ import { mentions } from "./absence.ts";
 import { JournalView, type Message, sentDuring } from "./journal_view.ts";
 import { outcomeFact, sentFact } from "./steps.ts";
 
-/** The choice of a result by a node. */
+/** The event in which a node issued the result of an operation. */
 export interface Issue {
   readonly operation: Operation;
   readonly node: string;
@@ -20,7 +21,10 @@ export interface Issue {
   readonly facts: readonly Fact[];
 }
 
-/** Returns the requests that an operation's node sent to nodes during it. */
+/**
+ * Returns the requests that an operation's node sent to nodes while the
+ * operation was in progress.
+ */
 export function requestsDuring(
   run: RunDocument,
   { node = "", start, end }: Operation,
@@ -47,7 +51,8 @@ export function issueOf(
   if (!journal.isComplete || node === undefined) return undefined;
   const completion = outcomeFact(operation);
   for (const request of requestsDuring(run, operation).filter(isFor)) {
-    // A reply that only repeats the request acknowledges a copy of the result.
+    // If the request already contained the result, the peer only acknowledged a
+    // copy of the result and did not choose it.
     const reply = journal.repliesTo(request).find((candidate) =>
       candidate.isDelivered && candidate.ended <= end + ROUNDING &&
       mentions(candidate.payload, result) && !isEcho(request, candidate, result)
@@ -64,7 +69,10 @@ export function issueOf(
   return { operation, node, start, end, facts: [completion] };
 }
 
-/** Returns whether a reply has the result only in fields of the request. */
+/**
+ * Returns whether every field of a reply that contains the result also
+ * contained it in the request.
+ */
 function isEcho(request: Message, reply: Message, result: unknown): boolean {
   return Object.entries(reply.payload).every(([name, value]) =>
     !mentions(value, result) || mentions(request.payload[name], result)

@@ -34,7 +34,10 @@ export class Message {
   readonly text: string;
   #parsed: Body | null | undefined;
 
-  /** @param position the position in the document, which findings never use */
+  /**
+   * @param position the index in the document's message list. Findings refer to
+   * messages by `id` instead.
+   */
   constructor(messages: Messages, readonly position: number) {
     this.id = messageId(messages, position);
     this.from = messages.names[messages.from[position]];
@@ -69,7 +72,10 @@ export class Message {
     return (this.body.in_reply_to ?? undefined) !== undefined;
   }
 
-  /** The body without `msg_id` and `in_reply_to`, which retries have in common. */
+  /**
+   * The body without `msg_id` and `in_reply_to`. A request and its retries have
+   * the same payload.
+   */
   get payload(): Body {
     const { msg_id: _id, in_reply_to: _request, ...payload } = this.body;
     return payload;
@@ -98,8 +104,9 @@ const views = new WeakMap<RunDocument, JournalView>();
 export class JournalView {
   readonly messages: readonly Message[];
   /**
-   * Whether the document has every message of the run. A claim that something
-   * was never sent requires this, and {@linkcode Message.isReadable} bodies.
+   * Whether the document contains every message of the run. Proving that
+   * something was never sent requires a complete journal in which the relevant
+   * bodies are readable (see {@linkcode Message.isReadable}).
    */
   readonly isComplete: boolean;
   readonly #run: RunDocument;
@@ -173,7 +180,10 @@ export class JournalView {
     return candidates.at(0);
   }
 
-  /** Returns the messages between nodes and services, without those of clients. */
+  /**
+   * Returns the messages among nodes and services, excluding messages to and
+   * from clients.
+   */
   serverMessages(): readonly Message[] {
     return this.messages.filter(({ from, to }) =>
       !isClient(from) && !isClient(to)
@@ -198,8 +208,9 @@ export function sentDuring(
 }
 
 /**
- * Checks that no message is missing. IDs are consecutive, so sampling and damaged
- * lines leave gaps. A journal that was cut short ends before the last reply.
+ * Checks that no message is missing. Message IDs are consecutive, so sampling
+ * and damaged lines show up as gaps. A truncated journal is recognized because
+ * it ends before the last reply.
  */
 function isComplete(run: RunDocument, messages: readonly Message[]): boolean {
   const last = messages.at(-1);
@@ -215,8 +226,9 @@ interface Exchanges {
 }
 
 /**
- * Pairs replies with requests. A `msg_id` may be reused, by a retry or after a
- * restart, so a reply belongs to the latest such request that had been delivered.
+ * Pairs replies with requests. A `msg_id` may be reused by a retry or after a
+ * restart, so each reply is paired with the most recently delivered request
+ * that has the matching ID.
  */
 function matchReplies(messages: readonly Message[]): Exchanges {
   const replies = new Map<Message, Message[]>();

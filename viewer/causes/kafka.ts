@@ -1,5 +1,6 @@
 /**
- * Explains why a log has gaps, two messages at one offset, or one message at two.
+ * Explains why a Kafka log has gaps, two messages at the same offset, or the
+ * same message at two offsets.
  *
  * @module
  */
@@ -55,7 +56,8 @@ export function explainLog(run: RunDocument, finding: Finding): Finding {
 }
 
 function withCause(run: RunDocument, finding: Finding): Finding {
-  // The journal has the requested offsets, which the checker can only infer.
+  // The journal records the requested offsets, whereas the checker can only
+  // infer them.
   const mistake = pollMistake(run, finding) ?? commitMistake(run, finding);
   if (mistake !== undefined) return { ...finding, cause: mistake };
   if (finding.cause !== undefined) return finding;
@@ -81,8 +83,8 @@ function assignmentOf(run: RunDocument, send: Send): Issue | undefined {
 }
 
 /**
- * Explains two sends that got the same offset from different nodes or from a
- * race in a store.
+ * Explains why two sends received the same offset: either different nodes
+ * assigned the offsets, or the sends raced in a store.
  */
 function sameOffset(
   run: RunDocument,
@@ -150,7 +152,8 @@ function logReset(
 ): Cause | undefined {
   if (!RESET_TYPES.has(type)) return undefined;
   const hasKills = run.faults.some(({ kind }) => kind === "kill");
-  // With a store, the offsets need not come from the node's own state.
+  // If the nodes use a store, the offsets may come from the store, so a restart
+  // does not explain their reuse.
   if (!hasKills || run.services.length > 0) return undefined;
   for (const send of sends.slice(0, MAX_SENDS)) {
     const cause = resetBefore(run, send);
@@ -159,7 +162,10 @@ function logReset(
   return undefined;
 }
 
-/** The number of a finding's sends that are compared with all earlier ones. */
+/**
+ * The maximum number of a finding's sends that are compared with all earlier
+ * sends.
+ */
 const MAX_SENDS = 10;
 
 function resetBefore(run: RunDocument, send: Send): Cause | undefined {
@@ -232,7 +238,10 @@ function appendedTwice(
   };
 }
 
-/** Detects that the node stored one message under the keys of two offsets. */
+/**
+ * Detects that the node wrote one message to two store keys, each for a
+ * different offset.
+ */
 function storedTwice(run: RunDocument, send: Send): Cause | undefined {
   const updates = StoreLog.of(run).during(send.operation).filter((request) =>
     isUpdate(request) && request.value === send.message &&

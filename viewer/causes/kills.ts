@@ -18,7 +18,9 @@ export function killsOf(
   );
 }
 
-/** Returns the kill that kept a node down at a given time. */
+/**
+ * Returns the kill because of which a node was down at the given time, if any.
+ */
 export function killAt(
   run: RunDocument,
   node: string,

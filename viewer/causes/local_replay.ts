@@ -68,7 +68,10 @@ export function isLocallyCorrect(
   return true;
 }
 
-/** Returns a value as JSON, with one form for a missing key and an empty list. */
+/**
+ * Formats a value as JSON. A missing key and an empty list produce the same
+ * text.
+ */
 function textOf(value: unknown): string {
   const isEmpty = Array.isArray(value) && value.length === 0;
   return JSON.stringify(isEmpty ? null : value ?? null);

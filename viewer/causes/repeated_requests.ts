@@ -17,8 +17,8 @@ export interface RepeatedRequest {
 }
 
 /**
- * Finds a request that was answered more than once, preferably with different
- * replies.
+ * Finds a request that was answered more than once, preferring a request whose
+ * replies differ.
  *
  * @param requests the requests that one node sent for one operation
  */

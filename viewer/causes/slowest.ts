@@ -59,7 +59,7 @@ export function slowestStory(run: RunDocument): Finding | undefined {
   const drop = messages.find(({ to, isDropped, ended }) =>
     to === last.to && isDropped && ended <= last.ended
   );
-  // An untraced value may have been slower still.
+  // A value whose path could not be traced may have been even slower.
   const isSlowest = values.every((other) =>
     isTraced(other) || other.status === "refused"
   );

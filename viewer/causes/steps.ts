@@ -94,7 +94,10 @@ export function droppedStep(
   };
 }
 
-/** Describes messages from one sender that were lost together in one way. */
+/**
+ * Describes the loss of a group of messages that one node sent at the same time
+ * and that were lost for the same reason.
+ */
 export function describeDrop(group: readonly Message[]): string {
   const [{ from, fate }] = group;
   const noun = group.length === 1 ? "message" : "messages";
@@ -125,7 +128,10 @@ export function invokedStep(
   };
 }
 
-/** Returns the step for an operation's completion, or else its invocation. */
+/**
+ * Returns the step for an operation's completion, or for its invocation if it
+ * never completed.
+ */
 export function outcomeStep(
   operation: Operation,
   text: Sentence,

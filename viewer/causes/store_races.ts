@@ -20,7 +20,7 @@ interface ReadModifyWrite {
 
 /**
  * Returns a cause if both operations derived their number from the same stored
- * value, and nothing made one of them try again.
+ * value and neither operation retried.
  */
 export function raceInStore(
   run: RunDocument,
@@ -49,7 +49,10 @@ function sizeOf(value: unknown): number {
   return typeof value === "number" ? value : NaN;
 }
 
-/** Returns the increments during an operation that begin or end at `number`. */
+/**
+ * Returns the read-modify-write sequences during an operation that increment
+ * the counter from or to `number`.
+ */
 function readModifyWrites(
   run: RunDocument,
   operation: Operation,
@@ -60,7 +63,8 @@ function readModifyWrites(
   return log.readsDuring(operation).flatMap((read) => {
     const size = sizeOf(read.value);
     if (size !== number && size + 1 !== number) return [];
-    // The update of a concurrent operation on the same node looks the same.
+    // There may be several candidates, because an update for a concurrent
+    // operation on the same node is indistinguishable.
     const updates = requests.filter(({ type, location, request, value }) =>
       type !== "read" && location === read.location &&
       request.id > read.reply.id && sizeOf(value) === size + 1

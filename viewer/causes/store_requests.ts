@@ -37,7 +37,10 @@ export const KEY_DOES_NOT_EXIST = 20;
 
 const logs = new WeakMap<RunDocument, StoreLog>();
 
-/** The requests of a run. It is empty unless all of them are known. */
+/**
+ * The store requests of a run. The log is empty unless the journal records
+ * every request.
+ */
 export class StoreLog {
   /** All requests, in the order of execution. */
   readonly requests: readonly StoreRequest[];

@@ -43,7 +43,8 @@ export function explainAnomaly(run: RunDocument, finding: Finding): Finding {
       say`${event}, and ${recipient} executed it twice: its replies differ.`;
     return { ...finding, cause: { type: "done-twice", text, facts } };
   }
-  // A node that detects duplicates also sends the same reply twice.
+  // Equal replies do not prove two executions, because a node that detects
+  // duplicates also sends the same reply twice.
   const remark = say`${event}. Check that ${recipient} detects duplicates.`;
   return {
     ...finding,
@@ -117,7 +118,10 @@ function staleStore(
   return undefined;
 }
 
-/** Returns the request for a writing transaction that was answered twice. */
+/**
+ * Finds a request that was sent for a transaction with writes and was answered
+ * twice.
+ */
 function repeatOf(
   run: RunDocument,
   operation: Operation,
@@ -131,7 +135,8 @@ function repeatOf(
   if (write === undefined) return undefined;
   const journal = JournalView.of(run);
   const transaction = JSON.stringify(value);
-  // Only a reply that contains the write reports an execution.
+  // A reply is evidence that the transaction was executed only if it contains
+  // the write.
   const requests = requestsDuring(run, operation).filter((request) =>
     request.text.includes(transaction) &&
     journal.repliesTo(request)

@@ -20,7 +20,8 @@ export function explainDuplicateId(
   run: RunDocument,
   finding: Finding,
 ): Finding {
-  // The history shows that different nodes collide, and the journal may show why.
+  // If the history shows only that different nodes issued the same ID, the
+  // journal may provide a more specific cause.
   const isOpen = finding.cause === undefined ||
     finding.cause.type === "unique-per-node";
   if (finding.type !== "duplicated" || !isOpen) return finding;
@@ -81,7 +82,9 @@ function independent(
   };
 }
 
-/** The difference in ms below which two requests may see the same clock value. */
+/**
+ * The interval in ms within which two requests may see the same clock value.
+ */
 const CLOCK_TICK = 1;
 
 function repeatedByOneNode(
@@ -163,11 +166,17 @@ function repeatsWithoutKill(
 
 /** The ticks per ms of clocks that count in ms, µs and ns. */
 const CLOCK_RATES: readonly number[] = [1, 1e3, 1e6];
-/** The shortest interval in ms in which a clock differs clearly from a counter. */
+/**
+ * The minimum time in ms between two IDs that is needed to distinguish a clock
+ * from a counter.
+ */
 const MIN_INTERVAL = 4;
 /** The number of intervals below which the IDs prove nothing. */
 const MIN_SAMPLES = 5;
-/** The share of intervals that must match. A node may count after a clock jump. */
+/**
+ * The fraction of intervals that must match the clock. It is low because a node
+ * may fall back to a counter after its clock jumps.
+ */
 const MIN_MATCHES = 0.3;
 
 /** Returns whether consecutive IDs differ by the time that passed between them. */

@@ -34,7 +34,7 @@ export function Load({ run }: TabProps) {
             <th scope="col">node</th>
             <th scope="col" class="number">sent</th>
             <th scope="col" class="number">received</th>
-            <th scope="col" class="number">with clients</th>
+            <th scope="col" class="number">client messages</th>
             <th scope="col" class="number">per second</th>
             <th scope="col">share of total</th>
           </tr>

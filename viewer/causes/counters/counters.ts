@@ -12,7 +12,10 @@ import { explainByMerge } from "./merges.ts";
 import { explainByReset } from "./resets.ts";
 import { wrongReadOf } from "./wrong_read.ts";
 
-/** The checker's causes that describe a symptom whose reason a journal may show. */
+/**
+ * The causes from the checker that describe only a symptom. The journal may
+ * reveal the underlying reason.
+ */
 const REFINABLE_CAUSES: ReadonlySet<string> = new Set([
   "only-own-adds",
   "applied-twice",
@@ -30,7 +33,8 @@ export function explainCounter(run: RunDocument, finding: Finding): Finding {
     : explainFromPeers(wrong) ?? explainByMerge(wrong);
   if (explanation === undefined) return finding;
   const { cause, steps } = explanation;
-  // The checker's other steps and remarks support its own hypothesis.
+  // Keep only the steps about the read, because the checker's other steps and
+  // remarks support the cause that is being replaced.
   const readSteps = finding.steps
     .filter(({ operation }) => operation === wrong.read.completed);
   return {

@@ -1,5 +1,6 @@
 /**
- * Explains a wrong read of a counter that the nodes keep themselves.
+ * Explains a wrong read of a counter that the nodes keep in their own memory
+ * rather than in a key-value store.
  *
  * @module
  */
@@ -70,8 +71,8 @@ function notReplicated(wrong: WrongRead): Explanation | undefined {
 }
 
 /**
- * Explains a read that lacks exactly the adds that its node had when it was
- * killed.
+ * Explains a read that is missing exactly the adds that its node had
+ * acknowledged before it was killed.
  */
 function forgotten(wrong: WrongRead): Explanation | undefined {
   const { run, node, adds, end, read } = wrong;
@@ -110,7 +111,10 @@ function forgotten(wrong: WrongRead): Explanation | undefined {
   };
 }
 
-/** An add at another node, and the one message that passed it on. */
+/**
+ * An add at another node, and the single message that forwarded it to the
+ * reading node.
+ */
 interface Forward {
   readonly add: Add;
   readonly value: number;
@@ -118,9 +122,9 @@ interface Forward {
 }
 
 /**
- * Pairs the adds at other nodes with their requests to the reading node.
- * Returns undefined unless they correspond one to one and the requests contain
- * the amounts.
+ * Pairs each add at another node with the request that forwarded it to the
+ * reading node. Returns undefined unless adds and requests correspond one to
+ * one and each request contains the amount of its add.
  */
 function forwardsTo(wrong: WrongRead): Forward[] | undefined {
   const { run, node, adds } = wrong;

@@ -62,7 +62,10 @@ export function explainFromStore(wrong: WrongRead): Explanation | undefined {
   return reads.length === 1 ? overwrittenTotals(wrong, reads[0]) : undefined;
 }
 
-/** Returns the largest of the defects that caused the error, with its share. */
+/**
+ * Returns an explanation of the defect that contributed most to the error,
+ * including the size of its contribution.
+ */
 function mainDefect(defects: readonly Defect[]): Explanation {
   const error = total(defects);
   const { cause, steps, value } = defects.reduce((a, b) =>
@@ -169,7 +172,10 @@ function lostUpdates({ entries }: Ledger): Defect | undefined {
     };
 }
 
-/** Returns whether another update came between an entry's read and its write. */
+/**
+ * Returns whether another update was executed between an entry's read and its
+ * write.
+ */
 function isInterleaved({ basis, update: { previous } }: Entry): boolean {
   return basis !== undefined && previous !== undefined &&
     previous.reply.id > basis.reply.id;

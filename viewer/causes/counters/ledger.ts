@@ -20,13 +20,19 @@ export interface Entry {
   readonly update: StoreRequest;
   /** The read on which a `write` is based. */
   readonly basis?: StoreRequest;
-  /** The part of the stored sum that the update overwrote. */
+  /**
+   * The amount that was lost from the stored sum because the update overwrote
+   * it.
+   */
   readonly overwritten: number;
   /** The earlier entry of the same add, if the add was applied again. */
   readonly repeats?: Entry;
 }
 
-/** An acknowledged add that no update implements, and its last failed `cas`. */
+/**
+ * An acknowledged add that was never stored, and the last failed `cas` that
+ * tried to store it.
+ */
 export interface Omission {
   readonly add: Add;
   readonly attempt: StoreRequest;
@@ -43,10 +49,10 @@ export interface Ledger {
 const MAX_CANDIDATES = 100;
 
 /**
- * * Builds the ledger of a counter. Returns undefined unless every update of
- * its keys matches an add.
- * *
- * * @param locations the keys that make up the counter
+ * Builds the ledger of a counter, which pairs store updates with adds. Returns
+ * undefined unless every update of the counter's keys matches an add.
+ *
+ * @param locations the keys that make up the counter
  */
 export function ledgerOf(
   { run, adds, end }: WrongRead,
@@ -88,8 +94,9 @@ export function ledgerOf(
 }
 
 /**
- * Reassigns apparent repetitions to equal adds that no update was matched with.
- * Concurrent adds of the same amount are easily mistaken for each other.
+ * Corrects entries that appear to repeat an add, by assigning them to an
+ * unmatched add with the same node and amount. This is needed because
+ * concurrent adds of the same amount are easily mistaken for each other.
  */
 function withoutFalseRepeats(
   entries: readonly Entry[],
@@ -147,7 +154,10 @@ class Matcher {
     return best;
   }
 
-  /** Returns the acknowledged, unapplied add that a rejected `cas` was for. */
+  /**
+   * Returns the add that a rejected `cas` tried to store, if that add was
+   * acknowledged but never applied.
+   */
   unappliedAdd(attempt: StoreRequest): Add | undefined {
     const delta = amountOf(attempt.value) - amountOf(attempt.from);
     const candidates = this.#candidates(attempt, delta)
@@ -159,7 +169,10 @@ class Matcher {
     return add;
   }
 
-  /** Returns the reads that a node had received before a write, likeliest first. */
+  /**
+   * Returns the reads whose replies reached a node before it sent a write. The
+   * read on which the write is most likely based comes first.
+   */
   #bases({ node, location, request }: StoreRequest): StoreRequest[] {
     return (this.#reads.get(`${node} ${location}`) ?? [])
       .slice(-MAX_CANDIDATES)
@@ -170,7 +183,10 @@ class Matcher {
       );
   }
 
-  /** Returns the latest adds of an amount that began before a request was sent. */
+  /**
+   * Returns the node's most recent adds of `delta` that began before the
+   * request was sent.
+   */
   #candidates({ node, request }: StoreRequest, delta: number): Add[] {
     const adds = this.#adds.get(nodeAndAmount({ node, value: delta })) ?? [];
     const count = countLeading(
@@ -180,7 +196,10 @@ class Matcher {
     return adds.slice(Math.max(0, count - MAX_CANDIDATES), count);
   }
 
-  /** Picks the add for a request. It assumes a repetition only if it has to. */
+  /**
+   * Chooses the add that a request most likely implements, preferring adds that
+   * have not been applied yet.
+   */
   #choose(request: StoreRequest, delta: number): Add | undefined {
     const candidates = this.#candidates(request, delta);
     const unapplied = candidates.filter((add) => !this.#applied.has(add));

@@ -1,6 +1,7 @@
 /**
- * Identifies how nodes merge the numbers in their peers' messages, by replaying
- * each node's deliveries under each rule and comparing the result with its reads.
+ * Identifies how nodes merge the numbers in their peers' messages. It replays
+ * the messages that each node received under each candidate merge rule, and
+ * compares the predicted results with the node's actual reads.
  *
  * @module
  */
@@ -43,18 +44,27 @@ interface Replay {
   readonly reads: ReadonlyMap<Message, number>;
   /** The deliveries that were merged, including duplicates. */
   readonly merged: readonly Message[];
-  /** The first merge that overwrote a count that included a recent add. */
+  /**
+   * The first merged message that overwrote a count and thereby lost a recent
+   * add.
+   */
   readonly loss?: { readonly add: Message; readonly message: Message };
 }
 
-/** The share of reads that must match. Simultaneous deliveries have no order. */
+/**
+ * The fraction of reads that a rule must predict. It is below 1 because the
+ * order of simultaneous deliveries is unknown.
+ */
 const MIN_MATCHES = 0.9;
 /** The number of distinct results below which a rule may match by chance. */
 const MIN_RESULTS = 3;
 /** The number of messages that are searched for candidate fields. */
 const SAMPLE_SIZE = 50;
 
-/** Explains a read by the rule that predicts it and most other reads. */
+/**
+ * Explains a wrong read by finding a merge rule that predicts its result and
+ * the results of most other reads.
+ */
 export function explainByMerge(wrong: WrongRead): Explanation | undefined {
   const { run, node, end } = wrong;
   const journal = JournalView.of(run);
@@ -91,7 +101,10 @@ function hypotheses(journal: JournalView, node: string): Merge[] {
   );
 }
 
-/** Returns the counts in a field by node. A single number has an empty name. */
+/**
+ * Returns the counts in a field as `[node, count]` pairs. If the field is a
+ * single number, the node name is empty.
+ */
 function countsIn(value: unknown): [string, number][] {
   if (isCount(value)) return [["", value]];
   if (typeof value !== "object" || value === null) return [];
@@ -128,8 +141,9 @@ function replay(
       for (const [name, count] of received) {
         counts.set(name, RULES[rule](counts.get(name) ?? 0, count));
       }
-      // A total that is equal but lacks the add must include other adds, which
-      // the merge loses.
+      // A single total counts as replaced even if the peer's total is equal to
+      // it. If the peer did not know of the add, its total includes other adds,
+      // so the merge still loses something.
       const isReplaced = isPerNode
         ? (counts.get(ownName) ?? 0) !== own
         : counts.get(ownName) === body[field];
@@ -148,7 +162,10 @@ function replay(
   return { reads, merged, loss };
 }
 
-/** Returns whether an add could have left its node before a message was sent. */
+/**
+ * Returns whether the sender of a message could have learned of an add before
+ * sending it.
+ */
 function mayKnowOf(
   journal: JournalView,
   message: Message,
@@ -173,8 +190,8 @@ function predictedShare(run: RunDocument, merge: Merge): number {
 }
 
 /**
- * Explains a read by adds that were discarded in a merge by maximum or
- * assignment.
+ * Explains a read that is missing adds because a merge discarded them, either
+ * by taking the maximum or by overwriting a count.
  */
 function overwritten(wrong: WrongRead, merge: Merge): Explanation | undefined {
   const { run, node, end, read } = wrong;
@@ -216,8 +233,8 @@ function overwritten(wrong: WrongRead, merge: Merge): Explanation | undefined {
 }
 
 /**
- * Explains a read by a node that summed every number it received and so counted
- * adds repeatedly.
+ * Explains a read by a node that summed every number it received and therefore
+ * counted some adds more than once.
  */
 function countedAgain(
   wrong: WrongRead,
@@ -239,14 +256,14 @@ function countedAgain(
   const isAmount = (message: Message): boolean =>
     adds.some(({ value }) => value === message.body[field]);
   const areIncrements = merged.every(isAmount);
-  // Dropped increments and the network's duplicates have their own explanations.
+  // Other analyses explain increments that the network dropped or duplicated.
   if (areIncrements && !resend && (isDuplicated || received < remote)) {
     return undefined;
   }
   const sum = say`${node} adds the \`${field}\` of every message to its count`;
   const figures = say`Its result is exactly its own adds (${
     result - received
-  }) plus all that it received (${received}), but the other nodes' adds total ${remote}.`;
+  }) plus all the numbers that it received (${received}), but the other nodes' adds total ${remote}.`;
   const facts = [outcomeFact(read), ...[...new Set(merged)].map(deliveredFact)];
   if (resend === undefined) {
     const advice = areIncrements
@@ -281,8 +298,9 @@ function countedAgain(
 }
 
 /**
- * Finds two equal requests of which the first was unacknowledged when the second
- * was sent, although their sender had no further add of that amount in between.
+ * Finds a request that was resent before its acknowledgment arrived, and
+ * returns both copies. Two equal requests are treated as copies only if the
+ * sender had just one add that could account for them.
  */
 function findResend(
   { run, adds }: WrongRead,

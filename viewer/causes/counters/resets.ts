@@ -1,5 +1,5 @@
 /**
- * Explains a counter whose key in a store is initialized again.
+ * Explains a wrong read of a counter whose key in the store was reset to 0.
  *
  * @module
  */

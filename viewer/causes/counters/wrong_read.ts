@@ -1,6 +1,6 @@
 /**
- * A wrong read of a counter, and the test that a cause of it must pass: undoing
- * the cause has to make the read acceptable.
+ * Describes a wrong read of a counter. A proposed cause is accepted only if the
+ * read would have been acceptable without that cause.
  *
  * @module
  */

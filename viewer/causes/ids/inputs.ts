@@ -14,7 +14,10 @@ interface Input {
   readonly type: string;
   readonly of: (request: Message) => unknown;
   readonly name: string;
-  /** The reason why the input repeats. */
+  /**
+   * A sentence that explains why different requests can have the same value for
+   * this input.
+   */
   readonly reason: string;
 }
 
@@ -28,8 +31,8 @@ const INPUTS: readonly Input[] = [
   {
     type: "id-from-client",
     of: ({ from }) => from,
-    name: "the client that asked",
-    reason: "A client asks many times.",
+    name: "the requesting client",
+    reason: "Each client sends many requests.",
   },
 ];
 
@@ -41,9 +44,12 @@ const COARSE_TICKS: readonly number[] = [10, 100, 1000];
 const CLOCK_SLACK = 5;
 
 const ADVICE =
-  "Combine the node's name with a counter that every ID increments.";
+  "Combine the node's name with a counter that is incremented for every ID.";
 
-/** Returns the longest run of digits in an ID, or the last of equally long ones. */
+/**
+ * Returns the number formed by the longest run of digits in an ID. If several
+ * runs are equally long, the last run is used.
+ */
 export function numberIn(id: Operation["result"]): number {
   const runs: readonly string[] = JSON.stringify(id ?? null).match(/\d+/g) ??
     [];
@@ -56,9 +62,9 @@ function idOf({ operation }: Issue): string {
 }
 
 /**
- * * Finds the input that determines a node's IDs.
- * *
- * * @param issues all IDs that the node issued, in order
+ * Finds the input that determines a node's IDs.
+ *
+ * @param issues all IDs that the node issued, in order
  */
 export function determiningInput(
   run: RunDocument,
@@ -103,7 +109,10 @@ export function determiningInput(
     : undefined;
 }
 
-/** Returns whether two IDs are equal exactly if their inputs are. */
+/**
+ * Returns whether equal inputs always produce equal IDs and different inputs
+ * always produce different IDs.
+ */
 function determines(
   run: RunDocument,
   input: Input,
@@ -123,7 +132,8 @@ function advancesEvery(tick: number, issues: readonly Issue[]): boolean {
   const numbers = issues.map(({ operation }) => numberIn(operation.result));
   let earliest = -Infinity;
   let latest = Infinity;
-  // Each ID bounds the time at which the clock showed the first ID's number.
+  // If the IDs follow a clock, each ID implies a range of times at which the
+  // first ID's tick began. All these ranges must overlap.
   for (const [i, { start, end }] of issues.entries()) {
     const elapsed = (numbers[i] - numbers[0]) * tick;
     earliest = Math.max(earliest, start - elapsed - tick);
@@ -134,13 +144,17 @@ function advancesEvery(tick: number, issues: readonly Issue[]): boolean {
 }
 
 /**
- * The share of decreases above which a sequence is not a counter or a clock.
+ * The threshold for the fraction of IDs that are smaller than the previous ID.
+ * Above it, the IDs are assumed not to come from a counter or a clock.
  */
 const MIN_DESCENTS = 0.3;
 /** The minimum number of IDs for their order to be significant. */
 const MIN_IDS = 15;
 
-/** Describes IDs that look like random draws, which no journal can prove. */
+/**
+ * Describes IDs that look random. This is only a hint, because a journal cannot
+ * prove randomness.
+ */
 export function describeScatter(
   node: string,
   issues: readonly Issue[],

@@ -14,7 +14,7 @@ import { JournalView } from "../journal_view.ts";
 import { operationsOf, outcomeFact } from "../steps.ts";
 import { logsOf } from "./polls.ts";
 
-/** The number of replies that distinguishes a pattern from an accident. */
+/** The minimum number of replies needed to rule out a coincidence. */
 const MIN_SAMPLES = 3;
 
 /** Returns the mistake that all replies to `list_committed_offsets` share. */

@@ -1,6 +1,6 @@
 /**
- * Recognizes mistakes in a poll handler, by comparing the requested offsets and
- * the returned messages with the offsets that the sends were acknowledged with.
+ * Recognizes mistakes in a poll handler. It compares each poll's requested
+ * offset and returned messages with the offsets in the send acknowledgments.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import { type RunDocument } from "../../run/document.ts";
 import { operationsOf, outcomeFact } from "../steps.ts";
 import { type Entry, logsOf, type Poll, pollsOf } from "./polls.ts";
 
-/** The number of wrong polls that distinguishes a pattern from an accident. */
+/** The minimum number of wrong polls needed to rule out a coincidence. */
 const MIN_SAMPLES = 3;
 
 /** Anomalies about a message that polls did not return. */
@@ -132,7 +132,10 @@ function startsCorrectly(poll: Poll): boolean {
   return startsWith(poll, dueEntries(poll).at(0));
 }
 
-/** Returns whether a poll began late and reached the end of its node's own log. */
+/**
+ * Returns whether a poll skipped older messages and returned the newest
+ * messages in its node's own log.
+ */
 function returnsNewest(poll: Poll): boolean {
   const { records, log, operation: { node, start } } = poll;
   const [last] = records[records.length - 1];
@@ -147,7 +150,7 @@ function returnsNewest(poll: Poll): boolean {
 function otherKey(run: RunDocument, poll: Poll): Cause | undefined {
   const entries = [...logsOf(run).values()].flat();
   const byOffset = new Map(entries.map((entry) => [entry.offset, entry]));
-  // An offset identifies its send only if no two keys use the same one.
+  // An offset identifies a send only if no two keys use the same offset.
   if (byOffset.size < entries.length) return undefined;
   for (const [offset, message] of poll.records) {
     const entry = byOffset.get(offset);
@@ -183,7 +186,8 @@ function pollsStop(
   if (hasUnknownRecords) return undefined;
   const highest = polls.flatMap(({ records }) => records)
     .reduce((maximum, [offset]) => Math.max(maximum, offset), -Infinity);
-  // The polled node had itself acknowledged a message that was due.
+  // Find empty polls that should have returned a message that the same node had
+  // already acknowledged.
   const empty = polls.filter((poll) =>
     poll.records.length === 0 &&
     dueEntries(poll).some(({ offset, operation: { node, end = Infinity } }) =>
@@ -211,7 +215,7 @@ function pollsStop(
     text:
       say`No poll of any key returned an offset above ${`${highest}`}: a poll of ${
         nameOf(example.key)
-      } from offset ${`${example.requested}`} was empty although later messages had been acknowledged. If polls have a limit, count it from the requested offset.`,
+      } from offset ${`${example.requested}`} was empty although later messages had been acknowledged. If you limit the number of messages per poll, count from the requested offset, not from the start of the log.`,
     facts: example.facts,
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The polls of a run with the offsets that they requested, which only the
- * journal records.
+ * Lists the polls of a run together with their requested offsets. These offsets
+ * are recorded only in the journal, not in the history.
  *
  * @module
  */
@@ -107,7 +107,8 @@ export function withRequestedOffset(
   const poll = pollsOf(run).find((poll) =>
     poll.operation.completed === step.operation && poll.key === `${key}`
   );
-  // A commit is part of a poll operation, but its step reports no message.
+  // A commit step also belongs to a poll operation. It can be recognized
+  // because it reports no observed message.
   const isPoll = step.facts?.some(({ kind }) => kind === "observed");
   if (poll === undefined || !isPoll) return step;
   return {

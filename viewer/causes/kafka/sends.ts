@@ -13,7 +13,10 @@ export interface Send {
   readonly offset?: number;
 }
 
-/** Returns an operation as a send, or nothing if it is not one. */
+/**
+ * Converts an operation to a list with one send, or to an empty list if the
+ * operation is not a send.
+ */
 export function sendOf(operation: Operation): Send[] {
   const { f, type, value, result } = operation;
   const [, key, message] = firstStep(value);

@@ -17,15 +17,21 @@ import { type Failure } from "./failures.ts";
 /** A mistake in how nodes exchange messages, which may or may not do harm. */
 export interface Bug {
   readonly draft: Omit<Draft, "details">;
-  /** Paragraphs to show after the headline and the cause in the full form. */
+  /**
+   * Paragraphs that follow the headline and the cause when the bug is shown in
+   * full.
+   */
   readonly details?: readonly string[];
-  /** The client requests that failed because of it. */
+  /** The client requests that failed because of the bug. */
   readonly failures: readonly Failure[];
-  /** The messages that were not handled because of it. */
+  /** The messages that were not handled because of the bug. */
   readonly unhandled?: readonly Message[];
-  /** The number of times it occurred, if that exceeds the messages above. */
+  /**
+   * The number of occurrences, if there are more than `failures` and
+   * `unhandled` list.
+   */
   readonly count?: number;
-  /** Whether it is worth reporting even if it explains no finding. */
+  /** Whether the bug is worth reporting even if it explains no finding. */
   readonly isNoteworthy: boolean;
 }
 
@@ -84,7 +90,10 @@ export const sendingStep = (message: Message): Step =>
     say`${message.from} sent ${typeOf(message)} to ${nameOf(message.to)}.`,
   );
 
-/** Returns the delivery of a failed request, and its end if it is an operation. */
+/**
+ * Returns the timeline steps for a failed request: its delivery and, if it
+ * belongs to an operation, the operation's outcome.
+ */
 export function failureSteps({ request, operation }: Failure): Step[] {
   const delivery = request.isDelivered ? [receiptStep(request)] : [];
   if (operation === undefined) return delivery;

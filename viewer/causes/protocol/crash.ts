@@ -11,15 +11,20 @@ import { isRequest, type Traffic } from "./traffic.ts";
 
 /** The number of deliveries that are shown. */
 const MAX_DELIVERIES = 3;
-/** The gap in ms below which two lines may reach a process in one read. */
+/**
+ * The interval in ms within which two messages may reach a process in a single
+ * read from stdin.
+ */
 const SAME_READ = 1;
 /** Matches what common JSON parsers print about data after a complete value. */
 const JSON_ERROR =
   /after JSON|in JSON at|Extra data|trailing characters|after top-level value/;
 
 /**
- * Adds the first requests after the last one that the node answered, or else its
- * last delivery. Later requests may have been delivered to a dead process.
+ * Adds to a crash finding the first few requests that the node received after
+ * the last request that it answered. If there are none, adds the last message
+ * that it received. Later requests are omitted because the process may already
+ * have been dead.
  */
 export function withLastDeliveries(
   { journal }: Traffic,
@@ -33,7 +38,8 @@ export function withLastDeliveries(
     .sort((a, b) => a.ended - b.ended);
   const lastAnswered = delivered
     .findLastIndex((message) => journal.repliesTo(message).length > 0);
-  // A node that never started has nothing to do with the messages sent to it.
+  // If the node never answered anything, it failed at startup, so the messages
+  // sent to it did not cause the crash.
   if (lastAnswered < 0) return finding;
   const pending = delivered.slice(lastAnswered + 1).filter(isRequest)
     .slice(0, MAX_DELIVERIES);

@@ -28,14 +28,17 @@ export interface Rejection {
   readonly reply: Message;
 }
 
-/** The codes that a correct exchange never produces. */
+/** The error codes that indicate a bug. */
 const BUG_CODES: ReadonlySet<unknown> = new Set([
   ErrorCode.notSupported,
   ErrorCode.malformedRequest,
   ErrorCode.crash,
 ]);
 
-/** Returns the errors with such codes, except those that were only passed on. */
+/**
+ * Returns the error replies whose code is in `BUG_CODES`, except errors that a
+ * node merely forwarded.
+ */
 export function findRejections(traffic: Traffic): Rejection[] {
   return traffic.journal.messages.flatMap((reply) => {
     if (reply.type !== "error" || !BUG_CODES.has(reply.body.code)) return [];
@@ -48,7 +51,10 @@ export function findRejections(traffic: Traffic): Rejection[] {
   });
 }
 
-/** Returns the failures whose chain ends at one of some rejections. */
+/**
+ * Returns the failed client requests that can be traced to one of the given
+ * rejections.
+ */
 export function failuresDueTo(
   rejections: readonly Rejection[],
   failures: readonly FailureAt<"error">[],
@@ -112,7 +118,10 @@ const ADVICE: ReadonlyMap<unknown, string> = new Map([
   ],
 ]);
 
-/** Finds errors of services that reached clients. */
+/**
+ * Finds errors that a service returned to a node and that the node forwarded to
+ * its client.
+ */
 export function findPassedOnErrors(
   traffic: Traffic,
   failures: readonly FailureAt<"error">[],

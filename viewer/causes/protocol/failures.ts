@@ -1,6 +1,6 @@
 /**
- * Follows each failed client request through the requests that it led to, down
- * to the message at which the chain broke.
+ * Traces each failed client request through the chain of requests that it
+ * triggered, to find the message at which the chain broke.
  *
  * @module
  */
@@ -11,13 +11,18 @@ import { type Message, sentDuring } from "../journal_view.ts";
 import { reactionsTo } from "./reactions.ts";
 import { contentOf, isRequest, type Traffic } from "./traffic.ts";
 
-/** The place at which a chain of requests broke. */
+/**
+ * The root cause of a failure: the point at which a chain of requests broke.
+ */
 export type Root =
   /** The network dropped a request or a reply. */
   | { readonly kind: "dropped"; readonly message: Message }
   /** The recipient of a message was killed or paused. */
   | { readonly kind: "down"; readonly message: Message; readonly fault: Fault }
-  /** The recipient of a request answered with an error of its own. */
+  /**
+   * The recipient of a request answered with an error that it generated rather
+   * than forwarded.
+   */
   | {
     readonly kind: "error";
     readonly message: Message;
@@ -55,7 +60,7 @@ const MAX_REQUESTS = 100;
 const MAX_DEPTH = 12;
 /** The shortest wait after which an error may be due to a timeout, in ms. */
 const MIN_WAIT = 50;
-/** The time in which a working node would have replied, in ms. */
+/** The time within which a working node is expected to reply, in ms. */
 const GRACE = 1000;
 
 /** Roots in the order in which they are preferred among parallel requests. */
@@ -97,7 +102,8 @@ export function traceFailures(traffic: Traffic): Failure[] {
       const first = journal.clientRequest(operation);
       const { start, end = Infinity } = operation;
       if (first === undefined) return [];
-      // An operation may consist of several requests, of which the last failed.
+      // An operation may consist of several requests. In that case, the last
+      // request is the one that failed.
       const request =
         sentDuring(journal.between(first.from, first.to), start, end)
           .findLast(({ sent }) => sent < end - ROUNDING) ?? first;
@@ -136,7 +142,8 @@ export function rootOf(
     lastReply,
   };
   if (below?.kind === "silent") return below;
-  // A fault is not the reason if the handler never replies without one either.
+  // Do not blame a fault if the handler never replies, even when there is no
+  // fault.
   const { isEverAnswered, delivered } = traffic.answersTo(request.type);
   if (
     !isEverAnswered && delivered.length > 1 &&
@@ -179,7 +186,10 @@ function downDuring(
   return fault && { kind: "down", message, fault };
 }
 
-/** Finds out whether an error is a node's own or follows from another request. */
+/**
+ * Determines whether a node generated an error itself or returned it because
+ * another request failed.
+ */
 function rootOfError(
   traffic: Traffic,
   request: Message,

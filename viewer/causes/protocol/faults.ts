@@ -1,5 +1,5 @@
 /**
- * Blames a fault for failed requests if it dropped or held up their messages.
+ * Attributes failed requests to a fault that dropped or delayed their messages.
  *
  * @module
  */
@@ -66,7 +66,10 @@ function effectOn(failure: Failure): Effect | undefined {
   };
 }
 
-/** Returns a cause and its timeline if faults explain most of some failures. */
+/**
+ * Returns a cause and its timeline if faults explain most of the given
+ * failures.
+ */
 export function blameFaults(
   failures: readonly Failure[],
 ): Pick<Draft, "cause" | "steps"> | undefined {

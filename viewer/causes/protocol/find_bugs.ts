@@ -18,8 +18,8 @@ import { findStalls } from "./stalls.ts";
 import { type Traffic } from "./traffic.ts";
 
 /**
- * Returns the protocol bugs of a run, the most specific first. A bug is omitted if
- * an earlier one accounts for the same requests.
+ * Returns the protocol bugs of a run, with the most specific first. A bug is
+ * omitted if an earlier bug accounts for the same requests.
  */
 export function findBugs(
   traffic: Traffic,

@@ -14,7 +14,10 @@ import { type Bug, noReplyFact, times, typeOf } from "./bug.ts";
 import { carries, lostValueOf } from "./lost_value.ts";
 import { type Traffic } from "./traffic.ts";
 
-/** Recognizes a lost value that every recipient of a type of message ignored. */
+/**
+ * Detects that a value was lost because every node that received it in a
+ * certain type of message ignored it.
+ */
 export function ignoredValue(
   traffic: Traffic,
   messages: readonly Message[],
@@ -24,7 +27,8 @@ export function ignoredValue(
   const value = lostValueOf(run, finding);
   if (value === undefined) return undefined;
   if (run.faults.some(({ kind }) => kind === "kill")) return undefined;
-  // If values spread, and only this type can have carried them, it has a handler.
+  // If values do spread and the servers use only this message type, the type
+  // must have a working handler.
   const isOnlyType = traffic.journal.serverMessages()
     .every(({ type }) => type === messages[0].type);
   if (isOnlyType && Carriers.of(run).keepsRemoteValues) return undefined;
@@ -46,7 +50,8 @@ export function ignoredValue(
   const others = carriers.filter(({ to }) => !origins.has(to));
   if (misses.length === 0 || misses.length < others.length) return undefined;
   const [{ message, read }] = misses;
-  // If the sender lost the value too, the fault is not in the recipient's handler.
+  // If the sender lost the value too, the bug is not in the recipient's
+  // handler.
   const sendersRead = reads.get(message.from)?.at(-1);
   if (sendersRead === undefined || lacksValue(sendersRead)) return undefined;
   const steps = [

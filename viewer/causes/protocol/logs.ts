@@ -1,5 +1,6 @@
 /**
- * Relates the exceptions and refused messages in the nodes' logs to the journal.
+ * Matches the exceptions and rejected messages in the nodes' logs with messages
+ * in the journal.
  *
  * @module
  */
@@ -70,7 +71,8 @@ function exceptionBug(
     return delivery && at - delivery.ended <= TRIGGER_TIME ? [delivery] : [];
   });
   const failure = affected.find(({ root }) => root.message.to === node);
-  // A timer's exception follows a delivery only by chance.
+  // An exception thrown by a timer may follow a delivery by coincidence, so
+  // look for a message type that usually precedes the exception.
   const [trigger = []] = largestFirst(preceding, ({ type }) => type);
   const isTriggered = trigger.length > TRIGGER_SHARE * occurrences.length;
   const unhandled = quoting.length === 0 && isTriggered

@@ -1,7 +1,6 @@
 /**
  * Detects message loops: errors sent in reply to errors, and messages that
- * nodes
- * forward in a cycle.
+ * nodes forward in a cycle.
  *
  * @module
  */
@@ -12,8 +11,8 @@ import { type Bug, largestFirst, sendingStep, times, typeOf } from "./bug.ts";
 import { contentOf, type Traffic } from "./traffic.ts";
 
 /**
- * The number of hops, beyond two visits to every node, that makes a chain a
- * loop.
+ * A margin for loop detection. A chain of messages is treated as a loop if it
+ * is this many hops longer than needed to visit every node twice.
  */
 const EXTRA_HOPS = 10;
 /** The longest time between a delivery and its forwarding, in ms. */
@@ -50,11 +49,17 @@ export function findLoops(traffic: Traffic): Bug[] {
   ];
 }
 
-/** Returns the first hops of a loop among some messages, if they form one. */
+/**
+ * Returns the first hops of a loop among the given messages, if there is a
+ * loop.
+ */
 const loopIn = (messages: readonly Message[], minHops: number) =>
   longChain(messages, minHops) ?? storm(messages);
 
-/** Finds a chain in which each message was sent as soon as the last arrived. */
+/**
+ * Finds a chain in which each message was sent as soon as the previous message
+ * arrived.
+ */
 function longChain(
   messages: readonly Message[],
   minHops: number,
@@ -86,7 +91,10 @@ function longChain(
   return undefined;
 }
 
-/** Recognizes a loop by its rate, which also works when nodes fall behind. */
+/**
+ * Recognizes a loop by its message rate. This works even if overloaded nodes no
+ * longer forward messages immediately.
+ */
 function storm(messages: readonly Message[]): Message[] | undefined {
   const [busiest = []] = largestFirst(
     messages,

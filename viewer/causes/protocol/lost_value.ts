@@ -1,5 +1,5 @@
 /**
- * Relates messages to the value that a broadcast or a set lost.
+ * Finds the messages that contain a value lost in a broadcast or g-set run.
  *
  * @module
  */
@@ -18,7 +18,10 @@ export const lostValueOf = (
 ): string | number | undefined =>
   SETS.has(workload) ? subjectOf(finding) : undefined;
 
-/** Checks whether a value occurs in a message, apart from its IDs. */
+/**
+ * Checks whether a value occurs in a message, ignoring `msg_id` and
+ * `in_reply_to`.
+ */
 export const carries = (message: Message, value: string | number): boolean =>
   contains(message.payload, value);
 

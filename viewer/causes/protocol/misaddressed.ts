@@ -13,7 +13,10 @@ import { type Traffic } from "./traffic.ts";
 /** The time after a delivery in which a misaddressed reply is expected, in ms. */
 const REPLY_TIME = 5000;
 
-/** Finds a message that was meant as the reply to a request but is not one. */
+/**
+ * Finds a message that was meant as the reply to a request but has the wrong
+ * recipient or `in_reply_to`.
+ */
 export function misaddressed(
   traffic: Traffic,
   request: Message,

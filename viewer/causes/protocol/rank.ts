@@ -1,6 +1,6 @@
 /**
- * Places protocol bugs among the checkers' findings. A bug goes first only if it
- * is relevant to them.
+ * Ranks protocol bugs among the checkers' findings. A bug is listed before the
+ * findings only if it is relevant to them.
  *
  * @module
  */
@@ -33,7 +33,7 @@ const LIVENESS_TYPES: ReadonlySet<string> = new Set([
   "late-recovery",
 ]);
 
-/** The types of finding in which the verdict explains missing replies itself. */
+/** The types of finding that already explain why replies are missing. */
 const REPLY_TYPES: ReadonlySet<string> = new Set([
   "unexpected-reply",
   "unterminated-line",
@@ -64,7 +64,8 @@ export function withProtocolBugs(
     run.findings.some((finding) => isRelevant(traffic, bug, finding, failures))
   );
   const [first] = run.findings;
-  // If no anomaly is proven, a bug that makes requests always fail goes first.
+  // If no anomaly is proven, also prioritize a bug that makes one type of
+  // request always fail.
   const decisive = run.valid === "unknown"
     ? run.findings.filter((finding) =>
       finding === first || finding.type === "never-ok"
@@ -138,7 +139,8 @@ function isRelevant(
 ): boolean {
   const { run } = traffic;
   const { type } = bug.draft;
-  // A node that does not end its lines only appears to be silent.
+  // A node that omits the newline after its messages does reply, even though it
+  // appears to be silent.
   if (finding.type === "unterminated-line") return false;
   if (finding.type === "unexpected-reply" && type === "no-reply") return false;
   const affected = new Set(bug.failures);
@@ -166,7 +168,7 @@ function endsInFlood({ journal: { messages } }: Traffic): boolean {
   return 2 * inFlight.length > FLOOD_SAMPLE;
 }
 
-/** Checks whether a bug occurred for most of what nodes sent each other. */
+/** Checks whether a bug affected most of the messages between nodes. */
 function preventsReplication(traffic: Traffic, bug: Bug): boolean {
   const { run, journal } = traffic;
   if (LOCAL_WORKLOADS.has(run.workload) || run.nodes.length < 2) return false;

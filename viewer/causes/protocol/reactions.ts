@@ -1,19 +1,27 @@
 /**
  * Links the requests that nodes sent to the deliveries that triggered them.
  *
- * A journal does not record why a node sent a message. Under virtual time, a
- * handler sends at the instant of the delivery. A process needs a moment, so its
- * requests are linked only if their type is nearly always sent on behalf of a
- * request that is still unanswered. That is not true of messages from a timer.
+ * A journal does not record why a node sent a message. In a simulation, a
+ * handler sends its requests at the same virtual time as the delivery, so the
+ * link is clear. A real process reacts after a delay, so its requests are
+ * linked only if requests of that type are nearly always sent while an incoming
+ * request is still unanswered. This condition excludes messages that are sent
+ * by a timer.
  *
  * @module
  */
 import { type Message } from "../journal_view.ts";
 import { contentOf, isRequest, type Traffic } from "./traffic.ts";
 
-/** The longest time in which a process on a busy machine reacts, in ms. */
+/**
+ * The maximum time that a process on a busy machine is assumed to need to
+ * react, in ms.
+ */
 export const REACTION_TIME = 250;
-/** The share of a type's requests that must have a trigger. */
+/**
+ * The fraction of the requests of one type that must have a trigger for that
+ * type to be linked.
+ */
 const REACTIVE_SHARE = 0.8;
 /** The number of recent deliveries that are considered as a trigger. */
 const MAX_CANDIDATES = 16;
@@ -51,7 +59,10 @@ function linkReactions(traffic: Traffic): Reactions {
   return reactions;
 }
 
-/** Omits retries, which timers send. */
+/**
+ * Filters out retries, because they are triggered by timers rather than by
+ * deliveries.
+ */
 function firstAttempts(requests: readonly Message[]): Message[] {
   const attempts = Map.groupBy(
     requests,

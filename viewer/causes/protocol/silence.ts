@@ -31,7 +31,10 @@ const MANY_ATTEMPTS = 5;
 const ADVICE =
   say`Check that this type has a handler, and that the handler replies on every path.`;
 
-/** Finds a bug for each type of request at which failed requests got stuck. */
+/**
+ * Returns one bug for each type of request that went unanswered and thereby
+ * made client requests fail.
+ */
 export function findSilences(
   traffic: Traffic,
   silences: readonly FailureAt<"silent">[],
@@ -62,7 +65,10 @@ export function findSilences(
     });
 }
 
-/** Checks that a request has no reply, and that faults do not account for that. */
+/**
+ * Checks that a request has no reply and that no fault explains the missing
+ * reply.
+ */
 function isNeglected(traffic: Traffic, request: Message): boolean {
   return traffic.isUnanswered(request) &&
     !(traffic.answersTo(request.type).isEverAnswered &&
@@ -102,7 +108,9 @@ export function findIgnoredTypes(
   });
 }
 
-/** Finds a request that a handler ignores however often it is repeated. */
+/**
+ * Finds a request that a handler ignores no matter how often it is repeated.
+ */
 function neglectedRetries(
   traffic: Traffic,
   messages: readonly Message[],

@@ -1,6 +1,7 @@
 /**
- * Nodes that stop working while they wait: deadlocks between nodes, and nodes
- * that block the only loop that could read the reply.
+ * Detects nodes that hang while waiting for a reply, either because several
+ * nodes are deadlocked or because a node blocks the loop that would read the
+ * reply.
  *
  * @module
  */
@@ -22,7 +23,10 @@ const MAX_CANDIDATES = 20;
 
 type Silence = FailureAt<"silent">;
 
-/** Finds the first deadlock and the first blocked node behind unanswered requests. */
+/**
+ * Finds the first deadlock and the first blocked node that explain unanswered
+ * requests.
+ */
 export function findStalls(
   traffic: Traffic,
   silences: readonly Silence[],
@@ -42,9 +46,11 @@ const requestsAfter = (traffic: Traffic, message: Message): Message[] =>
     .filter((later) => later.ended > message.ended && isRequest(later));
 
 /**
- * Checks that a request is held up, and not merely of a type that its handler
- * never answers. Either the type is normally answered at once, or the recipient
- * stopped answering everything. Near a fault, only a permanent stall counts.
+ * Checks that a request is unanswered because its recipient is stalled, and not
+ * because its handler never replies. This is the case if requests of that type
+ * are normally answered promptly, or if the recipient stopped answering all
+ * requests. If a fault occurred around the same time, the stall must also be
+ * permanent.
  */
 function isHeldUp(traffic: Traffic, request: Message): boolean {
   const later = requestsAfter(traffic, request);
@@ -158,7 +164,10 @@ function deadlock(
   };
 }
 
-/** Recognizes a node that sent a request, got the reply, and never sent again. */
+/**
+ * Detects a node that sent a request, received the reply, and never sent
+ * another message.
+ */
 function blocked(
   traffic: Traffic,
   { root: { message, lastReply } }: Silence,

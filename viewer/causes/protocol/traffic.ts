@@ -20,7 +20,10 @@ export interface Answers {
   readonly isEverPrompt: boolean;
 }
 
-/** Returns the body's JSON without its `msg_id`, which retries have in common. */
+/**
+ * Returns the body's JSON without its `msg_id`, so that a request and its
+ * retries produce the same text.
+ */
 export const contentOf = ({ text }: Message): string =>
   text.replace(/"msg_id":\d+,?/, "");
 
@@ -81,8 +84,9 @@ export class Traffic {
   }
 
   /**
-   * Returns a node's last deliveries up to a time. Simultaneous deliveries
-   * count only if they precede the given message.
+   * Returns the last messages delivered to a node up to `time`. A message that
+   * was delivered exactly at `time` is included only if its ID is less than
+   * `beforeId`.
    */
   lastDeliveries(
     node: string,

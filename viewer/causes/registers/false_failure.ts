@@ -43,7 +43,8 @@ export function falseFailure(
   if (f !== "r") return undefined;
   const { start, end = start } = operation;
   const updates = updatesOf(run, key).filter(({ reply }) => reply.sent <= end);
-  // The operation can have seen the value at its start, or any later one.
+  // The operation may have observed the value that was current when it started,
+  // or any later value.
   const current = updates.findLastIndex(({ reply }) => reply.sent < start);
   const [update, ...others] = updates.slice(Math.max(current, 0))
     .filter(({ value }) => value === observed);
@@ -101,7 +102,9 @@ function updatesOf(run: RunDocument, key: unknown): Update[] {
   });
 }
 
-/** Returns the client operations that a node may have forwarded as a request. */
+/**
+ * Returns the client operations on whose behalf a node may have sent a request.
+ */
 function originsOf(run: RunDocument, request: Message): Operation[] {
   const { key, from, to, value } = request.body;
   const argument = JSON.stringify(request.type === "cas" ? [from, to] : value);

@@ -24,7 +24,10 @@ export type Model = Readonly<Record<"read" | "write" | "cas", Handler>>;
 export interface Mistake {
   /** The type of the cause. */
   readonly type: string;
-  /** The behavior, as a predicate of which the node is the subject. */
+  /**
+   * A verb phrase that describes the mistake. It follows the node's name in a
+   * sentence.
+   */
   readonly behavior: string;
   readonly handlers: Partial<Model>;
 }

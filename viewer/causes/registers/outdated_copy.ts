@@ -22,9 +22,9 @@ import {
 } from "../steps.ts";
 
 /**
- * Detects that a node answered a read with the last value that it had received,
- * although the sender had since sent a newer value that `witness` had already
- * read or written.
+ * Detects that a node answered a read with the last value that it had received
+ * from a peer, although the peer had since sent a newer value. The `witness`
+ * operation must already have read or written that newer value.
  */
 export function outdatedCopy(
   run: RunDocument,

@@ -28,7 +28,8 @@ export function explainRegister(run: RunDocument, finding: Finding): Finding {
   }
   const involved = distinctNodes(operations.flatMap(({ node }) => node ?? []));
   const isIsolated = neverCommunicated(run) !== undefined;
-  // No handler is to blame if isolated nodes disagree with each other.
+  // If several nodes are involved, they may disagree even though each node's
+  // handlers are correct.
   const alone = involved.length === 1 ? involved : [];
   for (const node of isIsolated ? alone : run.nodes) {
     const cause = handlerMistake(run, node, finding.key, endOf(last));
@@ -48,9 +49,9 @@ function endOf({ start, end = start }: Operation): number {
 }
 
 /**
- * * Yields the candidate explanations of a finding.
- * *
- * * @param operations the operations of the finding, in order of completion
+ * Yields the candidate explanations of a finding.
+ *
+ * @param operations the operations of the finding, in order of completion
  */
 function* explanations(
   run: RunDocument,

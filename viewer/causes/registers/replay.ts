@@ -1,6 +1,7 @@
 /**
- * Identifies a mistake in a node's handlers by replaying its requests. A mistake
- * is named only if its model gives every reply that the node gave.
+ * Identifies a mistake in a node's handlers by replaying its requests against
+ * models of common mistakes. A mistake is reported only if its model reproduces
+ * every reply of the node.
  *
  * @module
  */
@@ -80,7 +81,8 @@ function* mismatches(
     const isCasOfMissingKey = type === "cas" && !values.has(request.body.key);
     const expected = model[type](values, request.body);
     const actual = answerIn(exchange);
-    // Error 22 is also true of a missing key, whose value is not `from` either.
+    // Error 22 is also acceptable for a `cas` of a missing key, because that
+    // key's value does not equal `from` either.
     const isEquivalent = isCasOfMissingKey && expected.code !== undefined &&
       reply.body.code === ErrorCode.preconditionFailed;
     const isEqual = expected.code === actual.code &&

@@ -109,11 +109,10 @@ export function staleReplica(
   };
 }
 
-/** Describes the state of a message that had not arrived before some time. */
-function describeDeliveryAt(
-  { ended, isDropped }: Message,
-  time: number,
-): string {
+/**
+ * Describes what had happened to a message that had not arrived before `time`.
+ */
+function describeDeliveryAt({ ended, isDropped }: Message, time: number): string {
   if (Number.isNaN(ended) || ended > time + ROUNDING) {
     return "was still in flight to it";
   }
@@ -157,8 +156,8 @@ export function ignoredRefusal(
 }
 
 /**
- * Detects that a node implemented a `cas` with a `write` that replaced another
- * value.
+ * Detects that a node implemented a `cas` as a read and a `write`, and that the
+ * `write` overwrote a value other than the expected one.
  */
 export function nonAtomicCas(
   run: RunDocument,

@@ -1,5 +1,5 @@
 /**
- * The point at which the path of a value broke.
+ * Describes the point at which a value stopped spreading between nodes.
  *
  * @module
  */
@@ -19,7 +19,10 @@ export interface Pattern<Sample> {
   readonly matches: (sample: Sample) => boolean;
 }
 
-/** The number of samples on each side below which a match may be chance. */
+/**
+ * The minimum number of lost samples, and of other samples, needed to rule out
+ * a coincidence.
+ */
 const MIN_SAMPLES = 3;
 
 /**
@@ -51,7 +54,10 @@ export function arrivalOf(run: RunDocument, origin: Operation): number {
   return JournalView.of(run).clientRequest(origin)?.ended ?? origin.start;
 }
 
-/** Returns whether any node was killed, which can imitate many bugs. */
+/**
+ * Returns whether any node was killed. A kill can produce the same symptoms as
+ * many bugs.
+ */
 export function hasKills({ faults }: RunDocument): boolean {
   return faults.some(({ kind }) => kind === "kill");
 }

@@ -2,8 +2,8 @@
  * Finds the messages that carried a value of a `broadcast` or `g-set` run.
  *
  * A number in a message may be a value or something else, such as a sequence
- * number. A field holds values only if its senders had always received the
- * numbers that they put into it.
+ * number. A field is assumed to hold values only if every number in it is a
+ * value that the sender had already received.
  *
  * @module
  */
@@ -21,7 +21,7 @@ type ValueText = string;
 /** The time at which each node or service first received each value. */
 type Arrivals = Map<string, Map<ValueText, number>>;
 
-/** A successful read whose result the document contains. */
+/** A successful read whose result is stored in the run document. */
 export type Read = Operation & {
   readonly node: string;
   readonly end: number;
@@ -41,13 +41,19 @@ export class Carriers {
   /** The first operation that gave each value to a node. */
   readonly origins: ReadonlyMap<ValueText, Operation>;
   /**
-   * Whether values travel literally: the journal is complete, and each value that
-   * a node returned occurs in a message that the node had received.
+   * Whether values appear unencoded in messages. This requires that the journal
+   * is complete and that each value that a node returned occurs in a message
+   * that the node had received.
    */
   readonly isLiteral: boolean;
-  /** Whether any node returned a value that a client had given to another. */
+  /**
+   * Whether any node returned a value that a client had given to a different
+   * node.
+   */
   readonly keepsRemoteValues: boolean;
-  /** Whether any node sent a value that a client had given to another. */
+  /**
+   * Whether any node sent a value that a client had given to a different node.
+   */
   readonly forwards: boolean;
   /** The types of the messages that carried a value. */
   readonly valueTypes: ReadonlySet<string>;
@@ -70,7 +76,8 @@ export class Carriers {
     for (const message of this.#messages) {
       const seen = new Set<string>();
       visitScalars(message, (value, field) => {
-        // A map that repeats a number holds counters, as a version vector does.
+        // Values are unique, so a map in which a number occurs twice must hold
+        // counters, as a version vector does.
         const entry = `${field} ${value}`;
         if (field.includes(ANY_KEY) && seen.has(entry)) {
           this.#otherFields.add(field);
@@ -85,7 +92,9 @@ export class Carriers {
     this.keepsRemoteValues = reads.some(({ node, result }) =>
       result.some((value) => this.#isRemote(`${value}`, node))
     );
-    // An encoding that never worked leaves no contradiction in the reads.
+    // If values never spread, the reads cannot reveal that they are encoded.
+    // Therefore, require at least one message with a recognizable value, unless
+    // there are no messages at all.
     const isDemonstrated = this.#messages.length === 0 ||
       this.#messages.some((message) => this.#valuesIn(message).length > 0);
     this.isLiteral = this.#journal.isComplete && isDemonstrated &&
@@ -117,7 +126,10 @@ export class Carriers {
     );
   }
 
-  /** Returns the distinct values in a message, apart from acknowledged ones. */
+  /**
+   * Returns the distinct values in a message, excluding values that it only
+   * acknowledges.
+   */
   valuesOf(message: Message): readonly ValueText[] {
     return this.#carried.getOrInsertComputed(message, () => {
       if (message.type === "error") return [];
@@ -147,7 +159,10 @@ export class Carriers {
     return values;
   }
 
-  /** Computes the arrivals, ignoring the known {@linkcode #otherFields}. */
+  /**
+   * Computes when each node first received each value, ignoring the fields in
+   * {@linkcode #otherFields}.
+   */
   #arrivals({ operations }: RunDocument): Arrivals {
     const arrivals: Arrivals = new Map();
     const record = (node: string, value: ValueText, time: number): void => {
@@ -180,7 +195,10 @@ function originsOf({ operations }: RunDocument): Map<ValueText, Operation> {
 }
 
 const NUMERIC_KEY = /^-?\d+$/;
-/** A key that is data, such as a node's name. All such keys count as one field. */
+/**
+ * Matches an object key that is data, such as a node's name, rather than a
+ * field name. All such keys are treated as one field.
+ */
 const DATA_KEY = /\d/;
 const ANY_KEY = "*";
 

@@ -31,7 +31,10 @@ import { storeFacts, StoreLog } from "../store_requests.ts";
 import { Carriers } from "./carriers.ts";
 import { type Gap, gapsOf, type Trace } from "./trace.ts";
 
-/** Returns the cause of the gaps of one kind. */
+/**
+ * Returns the cause for the nodes that lack the value for one kind of reason (a
+ * "gap").
+ */
 export function causeOf(trace: Trace, kind: Gap["kind"]): Cause | undefined {
   const { run } = trace;
   if (run.services.length > 0) {
@@ -75,8 +78,8 @@ function killFacts(trace: Trace): Fact[] {
 }
 
 /**
- * Proves that no message to a node contained the value after some time. This
- * matters only if the program's messages carry values literally.
+ * Proves that no message to a node contained the value after a given time. The
+ * proof is meaningful only if the program sends values unencoded.
  */
 export function neverSentTo(
   { run, value, origin }: Trace,
@@ -225,7 +228,10 @@ function notKept(trace: Trace): Cause {
   };
 }
 
-/** Returns the facts that a message was dropped, or found its recipient down. */
+/**
+ * Returns the facts that a message was dropped or arrived while its recipient
+ * was down.
+ */
 export function lossFacts(run: RunDocument, message: Message): Fact[] {
   if (message.isDropped) return [droppedFact(message)];
   const kill = killAt(run, message.to, message.ended);
@@ -310,8 +316,8 @@ function tooLate(trace: Trace): Cause | undefined {
 }
 
 /**
- * Detects that the source sent no messages, which holds for any encoding of
- * values.
+ * Detects that the source sent no messages. This check works regardless of how
+ * the program encodes values.
  */
 function sentNothing(trace: Trace): Cause | undefined {
   const { run, value, origin, source } = trace;
@@ -322,7 +328,7 @@ function sentNothing(trace: Trace): Cause | undefined {
       text:
         say`The nodes never sent each other any message, so only ${source} knew of ${
           token(value)
-        }. If they should, check that the list of recipients is not empty and that any timer starts.`,
+        }. If they are meant to communicate, check that the list of recipients is not empty and that any timer starts.`,
       lesson: "broadcast/1_tell_all",
       facts: [silence, outcomeFact(origin)],
     };
@@ -352,7 +358,8 @@ function notForwarded(trace: Trace): Cause | undefined {
   const nodes = nodesOf(gapsOf(trace, "unsent"));
   const absences = allProven(nodes.map((node) => neverSentTo(trace, node)));
   if (recipients.length === 0 || absences === undefined) return undefined;
-  // A source whose request did not complete may have meant to send more.
+  // If the client's request did not complete, the source may have been
+  // interrupted before it sent the value to every node.
   const advice = Carriers.of(run).forwards || trace.origin.type !== "ok"
     ? ""
     : " Forward new values, or send them to every node.";

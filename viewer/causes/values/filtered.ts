@@ -24,7 +24,10 @@ import { gapsOf, type Trace } from "./trace.ts";
 interface Delivery {
   readonly isFirst: boolean;
   readonly isLast: boolean;
-  /** Whether the node had received this `msg_id` from another sender. */
+  /**
+   * Whether the node had already received a message with this `msg_id` from
+   * another sender.
+   */
   readonly hasKnownId: boolean;
   /** Whether the node had received a greater value. */
   readonly isSmaller: boolean;
@@ -56,7 +59,9 @@ const FILTERS: readonly Filter[] = [{
     "order, so test membership in the set instead of comparing with a maximum.",
 }];
 
-/** Explains an ignored value, if one rule accounts for all that were ignored. */
+/**
+ * Explains an ignored value if a single rule accounts for all ignored values.
+ */
 export function filtered(trace: Trace): BreakPoint | undefined {
   const { run, value } = trace;
   const gap = gapsOf(trace, "ignored").find(({ message }) => message);
@@ -90,7 +95,10 @@ export function filtered(trace: Trace): BreakPoint | undefined {
   };
 }
 
-/** Groups a node's deliveries by value, apart from its own clients' values. */
+/**
+ * Groups the deliveries to a node by value, excluding values that the node
+ * received from its own clients.
+ */
 function deliveriesOf(
   run: RunDocument,
   node: string,

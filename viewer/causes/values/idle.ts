@@ -22,7 +22,10 @@ function requestsOf({ run, source }: Trace): Message[] {
     .filter(({ to, isReply }) => run.nodes.includes(to) && !isReply);
 }
 
-/** Explains a value that came after the source's last message to a peer. */
+/**
+ * Explains the loss of a value that reached its source node after that node had
+ * stopped sending to a peer.
+ */
 export function stoppedSending(trace: Trace): BreakPoint | undefined {
   const { run, value, origin, source, messages } = trace;
   if (hasKills(run) || origin.type !== "ok") return undefined;
@@ -56,7 +59,10 @@ export function stoppedSending(trace: Trace): BreakPoint | undefined {
   return onlyReplied(trace);
 }
 
-/** Explains a value whose source never used the type of message that carries values. */
+/**
+ * Explains the loss of a value whose source node never sent the type of message
+ * that carries values.
+ */
 function onlyReplied(trace: Trace): BreakPoint | undefined {
   const { run, value, origin, source } = trace;
   const [type, ...otherTypes] = Carriers.of(run).valueTypes;
@@ -75,7 +81,10 @@ function onlyReplied(trace: Trace): BreakPoint | undefined {
   };
 }
 
-/** Explains a value whose source sent the same body whatever values it had. */
+/**
+ * Explains the loss of a value whose source node always sent the same body,
+ * regardless of the values that it held.
+ */
 export function constantBody(trace: Trace): BreakPoint | undefined {
   const { run, value, origin, source, messages } = trace;
   if (messages.length > 0 || origin.type !== "ok") return undefined;

@@ -42,7 +42,8 @@ export function explainLostValue(run: RunDocument, finding: Finding): Finding {
     : undefined;
   return {
     ...finding,
-    // The headline of `missing` is about a node and all the values that it lacks.
+    // Keep the headline of a `missing` finding, because it covers all the
+    // values that a node lacks, not just this value.
     headline: finding.type === "lost" ? headlineOf(trace) : finding.headline,
     cause,
     steps: timelineOf(trace, kind, focus, breakPoint?.steps),
@@ -80,7 +81,7 @@ function omission(trace: Trace): BreakPoint | undefined {
   return skipped(trace) ?? neighborOmitted(trace);
 }
 
-/** Points out that 0 is the only acknowledged value that a node lacks. */
+/** Returns a remark if 0 is the only acknowledged value that a node lacks. */
 function zeroRemarks({ run, value }: Trace, kind: Gap["kind"]): Sentence[] {
   if (value !== 0 || (kind !== "unsent" && kind !== "ignored")) return [];
   const others = Carriers.of(run).origins.values()
@@ -98,7 +99,10 @@ function zeroRemarks({ run, value }: Trace, kind: Gap["kind"]): Sentence[] {
   ];
 }
 
-/** Returns the gap at the node that the checker reported, or else the first. */
+/**
+ * Returns the gap (a node that lacks the value) that the checker reported, or
+ * the first gap if there is no such node.
+ */
 function focusOf({ run, gaps }: Trace, finding: Finding): Gap | undefined {
   const reads = operationsOf(run, finding).filter(({ f }) => f === "read");
   return gaps.findLast(({ read }) => reads.includes(read)) ??
@@ -114,7 +118,10 @@ const UPSTREAM_KINDS: readonly Gap["kind"][] = [
   "ignored",
 ];
 
-/** Returns the kind of gap that explains the gap at the focus. */
+/**
+ * Returns the kind of gap that is the root cause of `focus`, which may be a gap
+ * at a node earlier on the value's path.
+ */
 function rootKind(trace: Trace, focus: Gap): Gap["kind"] {
   const { keepsRemoteValues, forwards } = Carriers.of(trace.run);
   const isUnreached = focus.kind === "dropped" || focus.kind === "unsent";
@@ -125,8 +132,8 @@ function rootKind(trace: Trace, focus: Gap): Gap["kind"] {
   const upstream = trace.gaps.filter(({ node }) =>
     node === trace.source || forwards
   );
-  // A source that was killed before it could send explains gaps elsewhere only
-  // if the program otherwise replicates.
+  // A gap earlier on the path, such as a killed source, explains this gap only
+  // if the program normally replicates values.
   return UPSTREAM_KINDS.find((kind) =>
     keepsRemoteValues && upstream.some((gap) => gap.kind === kind)
   ) ?? "unsent";
@@ -146,7 +153,10 @@ function headlineOf({ run, value, gaps }: Trace): Sentence {
     : say`${subject} is missing from ${nodes}`;
 }
 
-/** States which nodes were not sent the value, if the cause does not. */
+/**
+ * Returns a remark that lists the nodes to which the value was never sent,
+ * unless the cause already lists them.
+ */
 function neverSentRemark(
   trace: Trace,
 ): Pick<Finding, "remarks" | "facts"> | undefined {

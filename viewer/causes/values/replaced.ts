@@ -19,16 +19,22 @@ import { Carriers, isRead, type Read } from "./carriers.ts";
 import { seenStep } from "./timeline.ts";
 import { gapsOf, type Trace } from "./trace.ts";
 
-/** The number of shrinking reads that are tested for a replacement. */
+/** The maximum number of `Shrink` pairs that are tested for a replacement. */
 const MAX_SHRINKS = 20;
 
-/** Two consecutive reads of a node, of which the second lacks a value of the first. */
+/**
+ * Two consecutive reads of a node, where the second read lacks a value that the
+ * first returned.
+ */
 interface Shrink {
   readonly before: Read;
   readonly after: Read;
 }
 
-/** Explains a loss by a replacement, if replacements explain every shrinking read. */
+/**
+ * Explains a lost value by a node replacing its set, provided that replacements
+ * explain every read in which values disappeared.
+ */
 export function replaced(trace: Trace): BreakPoint | undefined {
   const { run, value, origin, source } = trace;
   if (hasKills(run) || !Carriers.of(run).isLiteral) return undefined;
@@ -97,7 +103,10 @@ function* shrinksOf(run: RunDocument): Generator<Shrink> {
   }
 }
 
-/** Finds a message whose values, with those that clients added later, a read returned. */
+/**
+ * Finds a message such that a read returned exactly the values in that message
+ * plus the values that clients added later.
+ */
 function replacementOf(
   run: RunDocument,
   since: number,

@@ -64,7 +64,8 @@ export function noRoute(trace: Trace): BreakPoint | undefined {
   const absences = allProven(nodes.map((node) => neverSentTo(trace, node)));
   if (nodes.length === 0 || absences === undefined) return undefined;
   const mistake = mistakeIn(run, routes);
-  // Without forwarding, more links would not be the only remedy.
+  // If nodes never forward values, the missing links are not necessarily the
+  // cause.
   if (mistake === undefined && !Carriers.of(run).forwards) return undefined;
   const group = formatNodes(distinctNodes([...reachable]));
   const explanation = mistake?.text ??
@@ -86,7 +87,10 @@ export function noRoute(trace: Trace): BreakPoint | undefined {
   };
 }
 
-/** Returns a filter that accepts the first message between each two nodes. */
+/**
+ * Returns a filter that accepts only the first message between each pair of
+ * nodes.
+ */
 function firstOfLink(): (message: Message) => boolean {
   const firsts = new Map<string, Message>();
   return (message) =>
@@ -98,7 +102,10 @@ interface Mistake {
   readonly text: string;
 }
 
-/** Finds a rule that gives the recipients of every node that sent a value. */
+/**
+ * Finds a common mistake that predicts the recipients of every node that sent a
+ * value.
+ */
 function mistakeIn(run: RunDocument, routes: Graph): Mistake | undefined {
   if (routes.size < 2) return undefined;
   const sendsTo = (expected: (node: string) => readonly string[]): boolean =>
@@ -135,7 +142,8 @@ function mistakeIn(run: RunDocument, routes: Graph): Mistake | undefined {
       };
     }
   }
-  // An entry that lists all other nodes looks the same as skipping its owner.
+  // If a node's topology entry lists all other nodes, using that entry is
+  // indistinguishable from simply never sending to that node.
   const isDistinctive = (owner: string): boolean =>
     neighbors(owner).length < peers(owner).length;
   const owner = topology.keys().find((owner) =>

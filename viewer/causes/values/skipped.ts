@@ -25,7 +25,10 @@ interface Sample {
   readonly isSent: boolean;
   /** A batch that was in flight when the value arrived, and the reply to it. */
   readonly pending?: readonly [request: Message, reply: Message];
-  /** Whether the value was the first or last one between two messages. */
+  /**
+   * Whether the value was the first (`isFirst`) or last (`isLast`) to arrive
+   * between two messages to the peer.
+   */
   readonly isFirst: boolean;
   readonly isLast: boolean;
 }
@@ -58,7 +61,10 @@ const PATTERNS: readonly SkipPattern[] = [{
 const GENERAL_ADVICE =
   "Check how the node chooses the values and recipients of a message.";
 
-/** Explains a gap at a peer to which the source kept sending other values. */
+/**
+ * Explains why a peer lacks a value although the source kept sending it other
+ * values.
+ */
 export function skipped(trace: Trace): BreakPoint | undefined {
   const { run, value, origin, source } = trace;
   if (origin.type !== "ok" || hasKills(run)) return undefined;
@@ -118,7 +124,8 @@ function pendingSteps(
 ): Step[] {
   const { from, to, type } = request;
   const asked = JournalView.of(run).clientRequest(origin);
-  // The request may have waited, so that the batch follows its invocation.
+  // If the client's request was invoked before the batch was sent, add a step
+  // to show that it arrived only afterwards.
   const arrival = asked && origin.start < request.sent
     ? [deliveredStep(asked, say`${from} received the client's request.`)]
     : [];
@@ -143,7 +150,10 @@ function pendingAt(
   return request && reply && reply.ended >= at ? [request, reply] : undefined;
 }
 
-/** Returns the sender's own values that came before its last message on a link. */
+/**
+ * Returns a sample for each value that the sender received from a client before
+ * it sent its last message on a link.
+ */
 function samplesOf(run: RunDocument, link: readonly Message[]): Sample[] {
   const carriers = Carriers.of(run);
   const sent = new Set(link.flatMap((message) => carriers.valuesOf(message)));

@@ -44,7 +44,10 @@ type Reason =
    * The node received the value, from a client or in `message`, but ignored it.
    */
   | { readonly kind: "ignored"; readonly message?: Message }
-  /** Each message with the value was dropped, or arrived while it was down. */
+  /**
+   * Every message that carried the value was dropped or arrived while the node
+   * was down.
+   */
   | { readonly kind: "dropped"; readonly messages: readonly Message[] }
   /** A message with the value had not arrived when the node was read. */
   | { readonly kind: "late"; readonly message: Message }
@@ -112,14 +115,15 @@ interface Possession {
 }
 
 /**
- * * Determines why a node lacks the value.
- * *
- * * @param reads the node's reads, of which `last` lacks the value
+ * Determines why a node lacks the value.
+ *
+ * @param reads the node's reads, including `last`, which lacks the value
  */
 function reasonOf(trace: Trace, reads: readonly Read[], last: Read): Reason {
   const { run, value, origin, source, messages } = trace;
   const { node } = last;
-  // A value that came back with another type was not lost.
+  // A value that was returned as a different type, such as "5" for 5, was not
+  // lost.
   if (last.result.some((other) => `${other}` === `${value}`)) {
     return { kind: "unknown" };
   }
@@ -162,9 +166,10 @@ function reasonOf(trace: Trace, reads: readonly Read[], last: Read): Reason {
 }
 
 /**
- * Returns the strongest evidence that a node had the value: its last read of it,
- * its acknowledgment, or a message. A delivery counts only if the program is known
- * to keep the values that it receives.
+ * Returns the strongest evidence that a node had the value: the last read that
+ * returned the value, the acknowledgment to the client, or a message. A
+ * delivered message is evidence only if the program is known to keep the values
+ * that it receives.
  */
 function lastPossession(
   { run, value, origin, source, messages }: Trace,

@@ -1,5 +1,5 @@
 /**
- * Explains an anomaly of transactions or logs by what happened to its writes.
+ * Explains a transaction or log anomaly by tracing the writes involved in it.
  *
  * @module
  */
@@ -42,7 +42,7 @@ const LOCAL_TYPES: ReadonlySet<string> = new Set([
   "int-nonmonotonic-poll",
 ]);
 
-/** Anomalies that follow if the write that they are about vanishes. */
+/** Anomalies that can result from a lost write. */
 const LOSS_TYPES: ReadonlySet<string> = new Set([
   "lost-write",
   "unseen",
@@ -50,9 +50,10 @@ const LOSS_TYPES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Adds what the journal shows about a finding's writes. It becomes the cause if
- * the finding is about the loss or exposure of that same write. Otherwise it
- * becomes a remark, because something else may have led to the anomaly.
+ * Adds evidence from the journal about a finding's writes. The evidence becomes
+ * the finding's cause if the finding is about the loss or exposure of the same
+ * write. Otherwise, it becomes a remark, because something else may have led to
+ * the anomaly.
  */
 export function explainWrites(run: RunDocument, finding: Finding): Finding {
   const { type, subject } = finding;

@@ -46,8 +46,8 @@ function peersOf(run: RunDocument, write: Write, finding: Finding): string[] {
 }
 
 /**
- * Detects that every recognizable copy of a write to one of the finding's nodes
- * was dropped.
+ * Detects that a write never reached one of the finding's nodes, because every
+ * message that is known to have carried it there was dropped.
  */
 export function droppedCopy(
   run: RunDocument,
@@ -117,7 +117,8 @@ export function crossedCopies(
 }
 
 /**
- * Detects that a write was replicated without a later write of its transaction.
+ * Detects that a write was replicated in a message that did not include a later
+ * write of the same transaction.
  */
 export function splitCopies(
   run: RunDocument,

@@ -25,7 +25,7 @@ import {
   writesOf,
 } from "./writes.ts";
 
-/** Returns whether some contents of a request's key include a write. */
+/** Returns whether a value stored under a request's key includes a write. */
 function includes(
   { key }: StoreRequest,
   contents: unknown,
@@ -37,7 +37,7 @@ function includes(
     isValueOf(contents, write);
 }
 
-/** Returns the requests with which a write's node tried to store it. */
+/** Returns the store requests in which a node tried to store a write. */
 function attemptsOf(run: RunDocument, write: Write): StoreRequest[] {
   return StoreLog.of(run).during(write.operation).filter((request) =>
     request.type !== "read" && includes(request, request.value, write) &&
@@ -98,7 +98,8 @@ export function overwrittenWrite(
     !includes(request, request.value, write)
   );
   if (read === undefined) return undefined;
-  // Replacing a register is correct if a transaction asked for it.
+  // Overwriting a register is correct if another transaction wrote the new
+  // value.
   const isReplaced = write.f === "w" &&
     run.operations.flatMap(writesOf).some((other) =>
       other.key === write.key && includes(eraser, eraser.value, other) &&
@@ -122,7 +123,7 @@ export function overwrittenWrite(
 
 /**
  * Detects a write that reached the store although its transaction failed or
- * replaced it.
+ * later overwrote it.
  */
 export function uncommittedWrite(
   run: RunDocument,

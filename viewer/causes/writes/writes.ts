@@ -89,5 +89,5 @@ export function containsWrite(data: unknown, write: Write): boolean {
     fields.values().some((part) => containsWrite(part, write));
 }
 
-/** The usual names of the field that accompanies a field `key`. */
+/** The usual names of the value field in an object that has a `key` field. */
 const VALUE_FIELDS: readonly string[] = ["value", "val", "v", "msg"];
