@@ -105,8 +105,8 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
   const [isSettingsOpen, setSettingsOpen] = useState(false);
   const run = shown?.outcome?.document;
   const isLesson = plan.lesson !== undefined;
-  // On a phone the whole page scrolls, so open other views at the top. A lesson
-  // restores its own scroll position.
+  // On a phone, the whole page scrolls, so scroll to the top when the settings
+  // or another view opens. A lesson restores its own scroll position.
   const isAside = isSettingsOpen || plan.view !== "play";
   useEffect(() => {
     if (isAside) scrollTo(0, 0);

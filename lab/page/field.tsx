@@ -17,8 +17,8 @@ interface Props {
 }
 
 /**
- * Renders an input whose uncommitted text survives the render that follows each
- * run.
+ * Renders an input that keeps the user's uncommitted text when the page
+ * rerenders after a run.
  */
 export function Field({ value, take, ...attributes }: Props) {
   const typed = useRef<string>();

@@ -14,7 +14,10 @@ import { LiveCluster } from "../run/live_cluster.ts";
 import { liveCaption } from "../run/live_caption.ts";
 import { hasMouse } from "./has_mouse.ts";
 
-/** Virtual ms per real ms. At this speed a message takes about a second. */
+/**
+ * Virtual ms per real ms. At this speed, a message takes about a second to
+ * arrive.
+ */
 const SPEED = 0.5;
 /** How long the cluster runs before it is first shown, in virtual ms. */
 const WARM_UP = 12_000;

@@ -1,5 +1,6 @@
 /**
- * Keeps the URL and the lab's current place in sync, in both directions.
+ * Keeps the URL and the lab's current place (the screen and the run that it
+ * shows) in sync, in both directions.
  *
  * @module
  */
@@ -35,8 +36,8 @@ export function useAddress(
   here.current = place;
   const written = useRef<{ readonly address: string; readonly place: Place }>();
   /**
-   * The place that was current when a new URL arrived. It must not overwrite
-   * that URL.
+   * The place that was displayed when the URL last changed. This outdated place
+   * must not be written back over the new URL.
    */
   const left = useRef<Place>();
   const isVisit = useRef(false);

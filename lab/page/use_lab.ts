@@ -1,5 +1,6 @@
 /**
- * The lab's state: the place that the URL names and the outcome of its run.
+ * The lab's state: the screen and run that the URL selects, and the outcome of
+ * that run.
  *
  * @module
  */
@@ -41,8 +42,8 @@ const DEBOUNCE = 150;
 const WARM_UP = 1500;
 
 /**
- * The result on display. If `plan` failed to run, `outcome` is that of the last
- * plan that ran.
+ * The displayed result. If `plan` could not be run, `outcome` belongs to the
+ * last plan that could.
  */
 export interface Shown {
   readonly plan: Plan;
@@ -78,8 +79,8 @@ export interface Lab {
   /** Injects a fault at the playhead. */
   act(action: FaultAction): void;
   /**
-   * Opens a run that a hunt found. If `from` is given, it must still be the
-   * current plan.
+   * Opens a run that a hunt found. If `from` is given, the run is opened only
+   * if `from` is still the current plan.
    */
   openFound(run: SimulatedRun, from?: Plan): void;
   sourceOf(plan: Plan): ProgramSource;

@@ -1,5 +1,6 @@
 /**
- * The page's side of a worker. It runs one job at a time and terminates jobs that hang.
+ * Controls a worker from the page. It runs one job at a time and terminates
+ * jobs that hang.
  *
  * @module
  */
@@ -41,8 +42,8 @@ export interface WorkerOptions {
 }
 
 /**
- * The default inactivity timeout, in ms. A silent run is assumed to be in a
- * loop.
+ * The default inactivity timeout, in ms. A run that reports no progress for
+ * this long is assumed to be in an infinite loop.
  */
 const TIMEOUT = 4000;
 

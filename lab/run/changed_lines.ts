@@ -5,7 +5,10 @@
  */
 import { diffArrays } from "diff";
 
-/** Returns the numbers, from 1, of the lines that a diff adds to `before`. */
+/**
+ * Returns the one-based numbers of the lines that are new or changed compared
+ * with `before`.
+ */
 export function changedLines(
   before: readonly string[],
   now: readonly string[],

@@ -18,7 +18,8 @@ export function splitAtRunList(html: string): readonly [string, string] {
 }
 
 /**
- * Returns the first time that the page mentions for a claim's run, in ms.
+ * Returns the first timestamp that the page mentions for a claim's run,
+ * converted to ms. A claim is one of the lesson's example runs.
  *
  * @param claim the claim's zero-based index
  */

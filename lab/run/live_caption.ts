@@ -35,9 +35,10 @@ export interface LiveCaption {
 const toText = (sentence: Sentence): string => plain(sentence);
 
 /**
- * * Returns the caption for the cluster's current state.
- * *
- * * @param click `Click`, or `Tap` on a device without a mouse
+ * Returns the caption for the cluster's current state.
+ *
+ * @param click the verb to use in hints: `Click`, or `Tap` on a device without
+ * a mouse
  */
 export function liveCaption(live: LiveCluster, click: string): LiveCaption {
   const { down, cuts, lacking, isGossipOn } = live;

@@ -28,7 +28,8 @@ const STEP = 20;
 /** How long a lost message remains visible. */
 const FADE_DURATION = 600;
 /**
- * The number of slots for values in each node's ring. A new value replaces the oldest value that no node is missing.
+ * The number of slots for values in each node's ring. A new value takes the
+ * slot of the oldest value that is not missing from any node.
  */
 const SLOTS = 24;
 /**
@@ -50,7 +51,10 @@ export interface LiveValue {
 interface Value extends LiveValue {
   /** The nodes that currently have the value. */
   readonly known: Set<string>;
-  /** The value's position in each node's ring, if it still has one. */
+  /**
+   * The value's position in each node's ring. Absent once the slot has been
+   * reused.
+   */
   slot?: number;
 }
 
@@ -159,8 +163,8 @@ export class LiveCluster {
     const end = this.now + ms;
     while (this.now < end) {
       const next = Math.max(this.now, this.#next.at);
-      // Advance in small steps while a link is cut, to drop messages at its
-      // midpoint.
+      // While a link is cut, advance in small steps so that messages can be
+      // dropped when they reach the middle of the link.
       const soon = this.#cuts.size > 0 ? this.now + STEP : end;
       await this.#cluster.pass(Math.min(end, next, soon) - this.now);
       if (this.now >= this.#next.at) this.#broadcastNext();
@@ -237,7 +241,8 @@ export class LiveCluster {
   }
 
   /**
-   * Broadcasts the next value, if its node is running, and schedules another.
+   * Broadcasts the next value if the node that should receive it is running,
+   * and schedules the following broadcast.
    */
   #broadcastNext(): void {
     const { value, node } = this.#next;
@@ -357,8 +362,8 @@ export class LiveCluster {
       return hasAll ? "all" : "has";
     }
     const soon = at + 2 * STEP;
-    // Only the first broadcast counts here. A resent value is missing until it
-    // arrives.
+    // Only the original broadcast is treated as in flight. A value that is
+    // being resent is shown as missing until it arrives.
     const isInFlight = this.#flights.values().some((flight) =>
       flight.to === node && flight.lost === undefined && flight.sent <= soon &&
       flight.values.includes(value)

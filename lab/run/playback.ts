@@ -18,8 +18,8 @@ export function opensAt(run: RunDocument): number {
     return justAfter(fault.start);
   }
   const first = finding?.steps[0];
-  // A finding refers to the end of a request, but playback should show it being
-  // sent.
+  // A finding refers to the completion of a request, but playback should start
+  // early enough to show the request being sent.
   const position = operationPosition(run, first?.operation);
   const at = operations[position ?? -1]?.start ?? first?.at ??
     fault?.start ??

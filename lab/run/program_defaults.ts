@@ -54,7 +54,9 @@ export function withWorkload(
 }
 
 /**
- * Sets a run's fault kinds. The first fault can take up to twice the interval to occur. If the run could end before then, the interval becomes a quarter of the time limit.
+ * Sets a run's fault kinds. The first fault can take up to twice the fault
+ * interval to occur. If the run could end before then, the interval is reduced
+ * to a quarter of the time limit.
  */
 export function withFaults(
   run: SimulatedRun,

@@ -30,8 +30,8 @@ export interface Job {
    */
   readonly want?: "document" | "hash" | "trace";
   /**
-   * The virtual time, in ms, from which the worker reports each delivery in
-   * advance.
+   * The virtual time, in ms, after which the worker reports each message just
+   * before delivering it. This is used to locate a hang.
    */
   readonly reportDeliveriesFrom?: number;
 }

@@ -35,8 +35,8 @@ export interface FoundStep {
 }
 
 /**
- * Looks up a lesson step. An address without a step names the lesson's first
- * step.
+ * Looks up a lesson step. An address that specifies only a lesson refers to
+ * that lesson's first step.
  */
 export function findStep(address: string): FoundStep | undefined {
   const [id, name] = address.split("/");
@@ -108,7 +108,9 @@ export const planOfClaim = ({ lesson, step }: FoundStep, claim: Claim): Plan =>
   planForClaim(step, claim, addressOfStep(lesson, step));
 
 /**
- * Returns the plan for editing a lesson's program. Unless the current run already fails, it switches to the first trial that fails, so that the learner has a bug to fix.
+ * Returns the plan for editing a lesson's program. Unless the current run
+ * already fails, the plan uses the step's first failing example run, so that
+ * the learner has a bug to fix.
  */
 export function planForEditing(
   found: FoundStep,
@@ -123,8 +125,8 @@ export function planForEditing(
 }
 
 /**
- * The latency, in ms, that makes messages visible in a challenge with no
- * latency.
+ * The latency, in ms, that is used when a challenge specifies none, so that
+ * messages are visible in flight.
  */
 const VISIBLE_LATENCY = 20;
 

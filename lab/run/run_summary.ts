@@ -23,8 +23,8 @@ export function headlineOf(run: RunDocument): string {
 }
 
 /**
- * Returns the period that the headline covers, which distinguishes it from the
- * single moment that the cluster shows.
+ * Returns a label for the period that the headline covers. The label is needed
+ * because the cluster view shows only a single moment.
  */
 export const spanOf = (run: RunDocument): string =>
   run.forgiven || run.valid === false && lostValues(run).length > 0
@@ -56,8 +56,8 @@ export const describeFaultKinds = (nemesis: readonly string[]): string =>
   nemesis.map((kind) => faults[kind] ?? kind).join(", ");
 
 /**
- * For each fault kind, the pattern of its `f` in a history and the note to show
- * if it never occurred.
+ * For each fault kind, a pattern that matches the `f` field of its history
+ * events, and the note to show if the fault never occurred.
  */
 const unseen: Readonly<Record<string, readonly [f: RegExp, label: string]>> = {
   partition: [/^(start-partition|cut)$/, "no partition occurred"],

@@ -29,7 +29,8 @@ export class Search {
   /** The indexes of the invalid and unknown runs, in ascending order. */
   readonly failures: number[] = [];
   /**
-   * The failures grouped by kind of finding, as the command line counts them.
+   * The failures, grouped by kind of finding in the same way as on the command
+   * line.
    */
   readonly kinds = new Map<string, number[]>();
   valid = 0;

@@ -12,8 +12,8 @@ export interface Shrinking {
   /** The original run. */
   readonly from: SimulatedRun;
   /**
-   * The failures from the original to the smallest so far. Empty until the
-   * original is confirmed to fail.
+   * The failing runs found so far, from the original to the smallest. Empty
+   * until the original run is confirmed to fail.
    */
   readonly found: readonly Failure[];
   /** The number of runs tried so far. */

@@ -108,9 +108,9 @@ export function valuesIn(text: string): number[] {
 }
 
 /**
- * * Runs the sweep and yields a point for each value, in order.
- * *
- * * @param measure performs one run
+ * Runs the sweep and yields a point for each value, in order.
+ *
+ * @param measure performs one run
  */
 export async function* sweep(
   run: SimulatedRun,

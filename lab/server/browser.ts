@@ -6,7 +6,10 @@
 import { spawn } from "node:child_process";
 import process from "node:process";
 
-/** The command that opens an address, by platform, if it is not `xdg-open`. */
+/**
+ * The command that opens a URL on each platform. Platforms that are not listed
+ * use `xdg-open`.
+ */
 const openers: Readonly<Partial<Record<string, readonly string[]>>> = {
   darwin: ["open"],
   win32: ["cmd", "/c", "start"],

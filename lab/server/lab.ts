@@ -83,7 +83,8 @@ export async function labCommand(
   console.log(
     `The lab: ${address}playground/\nAll runs: ${address}\nPress Ctrl-C to stop.`,
   );
-  // The address has been printed, so the lab is usable if this fails.
+  // The address has already been printed, so the lab is usable even if no
+  // browser opens.
   if (!noOpen) await openInBrowser(`${address}playground/`);
   await server.finished;
   return 0;

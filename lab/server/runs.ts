@@ -36,8 +36,8 @@ import {
 } from "../../workbench/store/run_folder.ts";
 
 /**
- * The time that one listing may spend reading runs, in ms. Later listings read
- * the rest.
+ * The time that one call to `list` may spend reading runs, in ms. The remaining
+ * runs are read by later calls.
  */
 const BUDGET = 300;
 
@@ -245,7 +245,10 @@ function summarize(
   return { headline, told: plain(headline) + more };
 }
 
-/** Returns the fields that describe problems, skipping any that is not a list. */
+/**
+ * Returns the result fields that describe problems, skipping fields that are
+ * not lists.
+ */
 function describedOf(result: Readonly<Record<string, unknown>>): Described {
   const listOf = (value: unknown) => Array.isArray(value) ? value : undefined;
   return {

@@ -42,7 +42,10 @@ const withRunLinks = (html: string): string =>
 const VALUES =
   /(?<=\b(?:[Vv]alue|message|gets|receives|returns|reads|writes)\s)\d+(?:(?:,|,\sthen|\sand)\s\d+)*\b(?![.,]\d|\s(?:m?s|%|times|messages|values)\b)/g;
 
-/** Styles values as tokens and keeps numbers with their units, except in code. */
+/**
+ * Outside code, styles values as tokens and prevents line breaks between
+ * numbers and their units.
+ */
 const withValues = (html: string): string =>
   html.split(/(<code.*?<\/code>|<[^>]*>)/s).map((part) =>
     part.startsWith("<") ? part : unbroken(part).replaceAll(
@@ -51,7 +54,10 @@ const withValues = (html: string): string =>
     )
   ).join("");
 
-/** Replaces links to files that the lab lacks with their text and path. */
+/**
+ * Replaces each link to a file that is not available in the lab with the link's
+ * text and the file's path.
+ */
 const withoutDocLinks = (html: string): string =>
   html.replaceAll(
     /<a href="(?:\.\.\/)+([\w/]+\.md|lib\/[\w/]+\.ts)[^"]*">(.*?)<\/a>/gs,
@@ -92,8 +98,8 @@ const highlight = (line: string): string =>
   );
 
 /**
- * Turns times such as "3.28 s" into links to that moment of the run that the
- * page linked to most recently.
+ * Turns a time such as "3.28 s" into a link to that moment in a run. The link
+ * refers to the run that was last linked earlier on the page.
  */
 export function linkTimes(html: string): string {
   let claim = 1;

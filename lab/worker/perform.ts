@@ -109,7 +109,7 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
       log: note,
       mapPaths: withProgramPaths,
       async uncaught() {
-        // The browser reports uncaught errors a few turns later.
+        // The browser reports uncaught errors a few event loop turns later.
         for (let turn = 0; turn < 5; turn++) {
           await new Promise<void>(eventLoopTurn);
         }

@@ -32,7 +32,7 @@ const revokeObjectURL = URL.revokeObjectURL.bind(URL);
 /** The path of the library in the project. */
 const LIBRARY = "lib/maelstrom.ts";
 
-/** The package names that programs may also import the library by. */
+/** The package names under which programs can also import the library. */
 const PACKAGES: readonly string[] = ["glomers", "@gossip-glomers/maelstrom"];
 
 /** The global property through which loaded modules reach the library. */
@@ -131,9 +131,9 @@ class Modules {
   }
 
   /**
-   * * Returns a module's blob URL, creating it on first use.
-   * *
-   * * @param importers the chain of importing modules, starting with the main
+   * Returns a module's blob URL, creating it on first use.
+   *
+   * @param importers the chain of importing modules, starting with the main
    * module
    */
   #addressOf(path: string, importers: readonly string[]): string {
@@ -346,7 +346,10 @@ export const withProgramPaths = (stack: string): string =>
     (url) => paths.get(url) ?? url,
   );
 
-/** Returns the first place in a program that a Chromium or Firefox stack names. */
+/**
+ * Returns the first location in a Chromium or Firefox stack trace that belongs
+ * to the program.
+ */
 export function placeIn(stack: string): Omit<Failure, "message"> | undefined {
   // Programs have relative paths such as mine/x.ts. All other frames have URLs.
   const text = withProgramPaths(stack);

@@ -66,8 +66,8 @@ export function sideOf({ unheard }: Fault): ReadonlyMap<string, number> {
 }
 
 /**
- * Describes which senders a partition blocks for a node. Returns undefined if
- * it blocks none.
+ * Describes the senders from which a node cannot receive during a partition.
+ * Returns undefined if there are none.
  */
 export function describeBlockedSenders(
   { unheard }: Fault,

@@ -26,8 +26,8 @@ export interface DisplayState {
   readonly selection?: Selection;
   readonly light?: Highlight;
   /**
-   * 1 for each message that passes the filter. If absent, all messages are
-   * shown.
+   * A mask with 1 for each message that passes the filter. If absent, all
+   * messages are shown.
    */
   readonly shown?: Uint8Array;
   /** Indexes of the operations that findings refer to. */

@@ -102,8 +102,9 @@ export function drawFaults(picture: DrawContext): void {
         stripes(picture, color, x1, x2, y, tall);
       } else if (fault.kind === "partition") {
         const text = describeBlockedSenders(fault, node);
-        // The band's label lists the sides. A ring of majorities has no sides,
-        // so label each of its lanes instead.
+        // The band's label normally lists the sides of the partition. A
+        // partition into overlapping majorities has no distinct sides, so label
+        // each lane instead.
         if (text !== undefined && (isSelected || sides.size === 0)) {
           labels.push({
             text,

@@ -57,8 +57,8 @@ export function windowOf({ run, events }: Scene, finding: number): View {
 const operation = (at: number): Selection => ({ kind: "operation", at });
 
 /**
- * Returns the operation to select for a finding: one that cannot be linearized,
- * or else the first.
+ * Returns the operation to select for a finding: an operation that cannot be
+ * linearized, or otherwise the finding's first operation.
  */
 export function operationOf(
   run: RunDocument,

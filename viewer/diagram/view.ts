@@ -79,10 +79,10 @@ export function seconds(ms: number, step = 1): string {
 const MIN_PINCH_DISTANCE = 0.02;
 
 /**
- * Applies a pinch gesture so that each finger stays on the time that it
- * touched.
+ * Applies a pinch gesture so that each finger stays over the point on the time
+ * axis that it first touched.
  *
- * @param times The times that the two fingers touched.
+ * @param times The points on the time axis that the two fingers first touched.
  * @param shares The fingers' positions, from 0 (left edge) to 1 (right edge).
  */
 export function pinch(

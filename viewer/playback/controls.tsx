@@ -13,7 +13,8 @@ import { Scrubber } from "./scrubber.tsx";
 const [SLOWEST, FASTEST] = [1 / 16, 64];
 
 /**
- * Elements that handle key presses themselves. The scrubber is not among them.
+ * A selector for the elements that handle key presses themselves, so that
+ * playback shortcuts must not apply. It does not match the scrubber.
  */
 const TAKES_KEYS = "input, select, textarea, [contenteditable]";
 

@@ -6,7 +6,7 @@
 import { type Messages, type RunDocument } from "../run/document.ts";
 import { lowerBound } from "../diagram/operations/spans.ts";
 
-/** Events closer together than this count as simultaneous, in ms. */
+/** The interval in ms within which events are treated as simultaneous. */
 const TOLERANCE = 1e-3;
 
 /**

@@ -66,7 +66,8 @@ function busyPeriods(run: RunDocument, flight: number): [number, number][] {
   const periods: [number, number][] = [];
   for (let i = 0; i < count; i++) {
     const isOfClient = isOutside[from[i]] || isOutside[to[i]];
-    // Do not slow down for messages that carry only known values.
+    // Do not slow down for messages whose receiver already has all their
+    // values.
     if (knowsWords && values.newValuesIn(i).length === 0) continue;
     if (isOfClient && values !== undefined && isOutside[to[i]]) continue;
     const start = sent[i] - (isOfClient ? before : 0);

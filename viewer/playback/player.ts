@@ -8,8 +8,8 @@ import { type Playhead } from "./playhead.ts";
 /** How long playback waits at the end before it restarts, in ms. */
 const RESTART_DELAY = 4000;
 /**
- * Limits one frame's duration (in ms), so that a hidden page resumes where it
- * stopped.
+ * The maximum time in ms by which one frame advances playback, so that a page
+ * that was hidden resumes where it stopped.
  */
 const LONGEST_FRAME = 60;
 

@@ -14,8 +14,8 @@ export interface Playhead {
   readonly isPlaying: boolean;
   seek(time: number): void;
   /**
-   * Sets the time from which playback restarts: the time at which the view
-   * opened.
+   * Records the time at which the view opened. Playback restarts from this
+   * time.
    */
   opened(time: number): void;
   /** Calls `listener` whenever the playhead moves. Returns a function that unsubscribes. */

@@ -36,8 +36,8 @@ export function Scrubber({ shape, player }: {
   useEffect(() => {
     const strip = { shape, colors, width, height };
     /**
-     * Caches everything except the playhead, once for each side that the
-     * caption can be on.
+     * Cached images of everything except the playhead. There is one image for
+     * each side on which the caption can appear.
      */
     const backgrounds = new Map<CaptionSide, OffscreenCanvas>();
     const paint = () => {

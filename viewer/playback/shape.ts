@@ -79,7 +79,10 @@ export function shapeOf(run: RunDocument): Shape {
   };
 }
 
-/** A value counts as missing only after this many message latencies. */
+/**
+ * The grace period before a value is considered missing, as a multiple of the
+ * message latency.
+ */
 const GRACE_LATENCIES = 2;
 
 function missingValues(run: RunDocument): Curve {
@@ -90,8 +93,8 @@ function missingValues(run: RunDocument): Curve {
       const { start, had, onlyRead, status, missedBy } = value;
       if (status === "refused") return [];
       if (status === "lost" || status === "missing") {
-        // A node that lost the value in a kill was not missing it before the
-        // kill.
+        // If a node lost the value when it was killed, the value is missing
+        // only from the time of the kill.
         const since = value.lackedBy.map((node) =>
           forgotten[node]?.get(row)?.at(-1)?.start ?? start + grace
         );
@@ -103,7 +106,7 @@ function missingValues(run: RunDocument): Curve {
         ? start
         : run.operations[missedBy].start;
       const end = Math.max(missed, ...arrivals);
-      // A node that was killed can miss the value a second time.
+      // A node that received the value can lose it again when it is killed.
       const again = forgotten.flatMap((gaps) => gaps.get(row) ?? []).filter((
         gap,
       ) => gap.start > end);

@@ -33,7 +33,10 @@ import { type Column, Plot } from "./plot.tsx";
  * up.
  */
 const SHORTEST = 0.1;
-/** With more operations than this, successful operations are drawn faintly. */
+/**
+ * The number of operations above which the successful operations are drawn
+ * faintly.
+ */
 const MANY = 2000;
 const FAINT = { radius: 2, opacity: 0.4 };
 

@@ -119,7 +119,7 @@ function optionsOf(latest: Latest, colors: Colors): Chart["options"] {
 
 /**
  * The number of points per partial path. Paths are built in parts because
- * Chromium takes longer to extend a path the longer it is.
+ * Chromium becomes slower at extending a path as the path grows.
  */
 const PART = 100;
 

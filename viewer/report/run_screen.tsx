@@ -405,7 +405,10 @@ const MAX_OTHER_VALUES = 24;
 /** The fraction of a message's flight at which its loss is easiest to see. */
 const BEST_VISIBLE_AT = 0.62;
 
-/** Adds to each step the playhead position at which the ring shows its event. */
+/**
+ * Adds to each step the playback time at which its event is visible in the
+ * cluster view (the ring).
+ */
 function seenSteps(
   run: RunDocument,
   steps: readonly Step[],
@@ -418,7 +421,7 @@ function seenSteps(
   return steps.map((step): ShownStep => {
     const message = messagePosition(run, step.message);
     if (message === undefined) return { ...step, playhead: step.at };
-    // A message that is dropped at once is also drawn in flight.
+    // A message is drawn in flight even if it was dropped immediately.
     const took = Math.max(flight, ended[message] - sent[message] || 0);
     return { ...step, playhead: sent[message] + BEST_VISIBLE_AT * took };
   });

@@ -1,5 +1,6 @@
 /**
- * Renders sentences, styling their values like the tokens in the ring.
+ * Renders sentences, styling the values in them like the value tokens in the
+ * cluster view.
  *
  * @module
  */
@@ -21,7 +22,7 @@ export function SentenceText({ text }: { readonly text: Sentence }) {
 /** The number of characters above which a headline uses a smaller font. */
 const LONG_HEADLINE = 60;
 
-/** Returns the CSS class that keeps a headline from crowding out the rest. */
+/** Returns the CSS class that gives a long headline a smaller font. */
 export const headlineClass = (headline: Sentence): string | undefined =>
   plain(headline).length > LONG_HEADLINE ? "long" : undefined;
 

@@ -13,8 +13,8 @@ import { usePlayhead } from "../playback/playhead_now.ts";
 import { SentenceText } from "./sentence.tsx";
 
 /**
- * The tolerance in ms for histories and journals rounding their times
- * differently.
+ * The tolerance in ms for comparing times, which is needed because histories
+ * and journals round times differently.
  */
 const ROUNDING = 0.01;
 
@@ -29,7 +29,10 @@ export function Steps({ steps, player, choose }: {
   /** Called with the step that was clicked. */
   readonly choose?: (step: Step) => void;
 }) {
-  /** The step that was clicked, which takes precedence over simultaneous ones. */
+  /**
+   * The step that was clicked. It is highlighted in preference to other steps
+   * at the same time.
+   */
   const clickedStep = useRef<ShownStep>();
   const at = useCallback(({ time }: Player) => {
     const clicked = clickedStep.current;

@@ -48,12 +48,15 @@ export function headlineWithoutFindings(
   return GUARANTEES.get(workload) ?? "No anomalies were found";
 }
 
-/** Explains why some lost values do not count, if there are any. */
+/**
+ * Explains why some lost values are not treated as errors, if there are any
+ * such values.
+ */
 export function whyForgiven({ forgiven }: RunDocument): string | undefined {
   return forgiven &&
     `--allow-loss-on-kill excuses ${forgiven.count} of ${
       counted(forgiven.of, "value")
-    }, which only killed nodes had`;
+    }, because every node that had received them was killed`;
 }
 
 /** Returns a verdict in one word. */
@@ -106,7 +109,10 @@ function figureOf({ figures }: RunDocument, id: FigureId): Figure | undefined {
   return figures.find((figure) => figure.id === id);
 }
 
-/** The messages per operation and node above which the summary warns. */
+/**
+ * The number of messages per operation per node above which the summary shows a
+ * warning.
+ */
 const MAX_MESSAGES_PER_NODE = 5;
 
 function costOf(run: RunDocument): Fact | undefined {
@@ -129,7 +135,8 @@ function propagationOf(run: RunDocument): Fact | undefined {
   const median = figureOf(run, "median-stable-latency");
   const max = figureOf(run, "max-stable-latency");
   if (median === undefined || max === undefined) return undefined;
-  // The figures leave out lost values, so they would flatter a failed run.
+  // The figures exclude lost values, so they would make a failed run look
+  // better than it was.
   if (run.valid !== true && lostValues(run).length > 0) return undefined;
   const values = run.forgiven ? "surviving values" : "values";
   return {

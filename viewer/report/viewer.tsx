@@ -195,14 +195,15 @@ export function Report({ run, host }: {
       if (moved.start !== start) go({ view: moved });
     }), [player, run, go, latest]);
 
-  // Report only the initial view. Later changes come from the user.
+  // Notify the player only of the initial view, because later changes come from
+  // the user.
   useEffect(() => player.opened(latest.current.view.start), [
     player,
     latest,
   ]);
   const isHost = host !== undefined;
-  // A host's playhead can be anywhere, so it must still be moved to the first
-  // finding.
+  // When the report is embedded, the host's playhead can be at any time, so it
+  // must still be moved to the first finding.
   const shownFinding = useRef(isHost && run.findings.length > 0 ? -1 : 0);
   useEffect(() => {
     const isMotionReduced =

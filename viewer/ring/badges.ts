@@ -1,6 +1,7 @@
 /**
- * Computes the badge of a node that has no rim. The badge shows the last value
- * that clients exchanged with the node.
+ * Computes the badge that is shown beside a node in the cluster view when the
+ * node has no rim (the outer circle that displays a set of values). The badge
+ * shows the last value that clients exchanged with the node.
  *
  * @module
  */

@@ -325,8 +325,8 @@ function drawCircle(
 }
 
 /**
- * A node with more than this fraction of the values counts as complete, because
- * the rest are in flight.
+ * The fraction of values above which a node is drawn as having all values. The
+ * remaining values are assumed to be in flight.
  */
 const NEARLY_ALL = 0.97;
 
@@ -334,8 +334,8 @@ const NEARLY_ALL = 0.97;
 const TOP = -Math.PI / 2;
 
 /**
- * Draws the rim that shows a node's values. A gap is a value that has not
- * arrived, and a red line is one that was lost.
+ * Draws the rim, the outer circle that shows a node's values. A gap represents
+ * a value that has not arrived, and a red line represents a lost value.
  */
 function drawRim(
   pen: Pen,

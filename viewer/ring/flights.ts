@@ -28,7 +28,10 @@ export interface Flight {
   readonly lost: number;
 }
 
-/** The positions at which a lost message and an undeliverable message stop. */
+/**
+ * The positions along a link at which a lost message stops (`LOST_AT`) and at
+ * which an undeliverable message stops (`WAITS_AT`).
+ */
 export const LOST_AT = 0.45;
 const WAITS_AT = 0.92;
 /**

@@ -1,6 +1,6 @@
 /**
- * Finds the periods in which a restarted node lacked values that it had before
- * it was killed.
+ * Finds the periods in which a restarted node was missing values that it had
+ * held before it was killed.
  *
  * @module
  */

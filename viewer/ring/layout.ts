@@ -1,5 +1,6 @@
 /**
- * Computes the positions of everything in the ring, and does hit testing.
+ * Computes the positions of everything in the ring (the circular view of the
+ * cluster), and finds the item under the pointer.
  *
  * @module
  */

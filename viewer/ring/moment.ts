@@ -6,11 +6,13 @@
  */
 
 /**
- * The state of one value on a node's rim.
+ * The state of one value on a node's rim, the outer circle that shows which
+ * values the node has.
  *
  * - `has`: this node has the value, but some other node does not.
  * - `all`: every node has the value.
- * - `lacks`: the value was lost before it reached this node, or in a kill.
+ * - `lacks`: the value was lost before it reached this node, or when the node
+ *   was killed.
  * - `none`: the value has not reached this node yet.
  */
 export type Slot = "has" | "all" | "lacks" | "none";

@@ -1,5 +1,6 @@
 /**
- * Produces the ring's snapshots from a finished run.
+ * Produces snapshots of a finished run for the ring, the circular view of the
+ * cluster.
  *
  * @module
  */
@@ -172,7 +173,7 @@ export class Recorded {
     if (length > MAX_DETAILED_NODES) return undefined;
     this.#badgeOf ??= createBadgeLookup(this.run);
     // With a single node, a request is displayed as arriving later than it
-    // does.
+    // really does, so delay the badge by the same amount.
     return this.#badgeOf(node, length === 1 ? time - this.flight : time);
   }
 

@@ -1,5 +1,6 @@
 /**
- * Extracts a short text from a message's payload, for display on its token.
+ * Extracts a short text from a message's payload, for display on the token that
+ * represents the message in the cluster view.
  *
  * @module
  */

@@ -134,8 +134,8 @@ export class ValuesNow {
   }
 
   /**
-   * Returns the values in a message that its receiver did not have when it was
-   * sent.
+   * Returns the values in a message that the receiver did not yet have when the
+   * message was sent.
    */
   newValuesIn(message: number): number[] {
     const { messages } = this.run;

@@ -39,7 +39,7 @@ export interface RunResults {
   readonly workload: string;
   readonly valid: Validity;
   readonly forgiven?: Forgiven;
-  /** The findings before their diagnosis. */
+  /** The findings as the checkers reported them, before causes are added. */
   readonly findings: readonly Finding[];
   /** The problems in the nodes' logs. */
   readonly logged?: readonly LoggedProblem[];
@@ -215,9 +215,9 @@ const sizeOf = (value: unknown): number =>
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 /**
- * Shortens the details of a finding. A finding that was converted from prose
- * has no subject, so it gets the first value that its operations wrote, which
- * the page can then trace.
+ * Shortens the details of a finding. A finding that was converted from the text
+ * of an older stored run has no subject. In that case, the first value that its
+ * operations wrote becomes the subject, so that the page can trace it.
  */
 function forDocument(
   finding: Finding,
@@ -281,7 +281,7 @@ function clientsOf(
     }
   }
   const idOf = matchIds(firsts, messages);
-  // As in Jepsen, a process p that crashed is followed by p + concurrency.
+  // As in Jepsen, when process p crashes, process p + concurrency replaces it.
   const threads = new Map<
     number,
     { processes: Set<number>; node: string; ids: string[] }
@@ -323,7 +323,8 @@ function matchIds(
   for (let i = 0; i < messages.count; i++) {
     if (seen.has(from[i]) || !isClient(names[from[i]])) continue;
     seen.add(from[i]);
-    // These clients set up a node, possibly at the instant of the first operation.
+    // Skip the clients that only set up a node, because their requests may be
+    // sent at the same instant as the first operation.
     if (SETUP_TYPES.has(messages.types[messages.type[i]])) continue;
     requests.getOrInsertComputed(names[to[i]], () => [])
       .push({ id: names[from[i]], at: sent[i] });

@@ -167,8 +167,8 @@ export interface Fault {
 }
 
 /**
- * The tolerance in ms for the history and the journal rounding their times
- * differently.
+ * The tolerance in ms for comparing times, which is needed because the history
+ * and the journal round times differently.
  */
 export const ROUNDING = 0.01;
 

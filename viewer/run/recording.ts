@@ -13,10 +13,10 @@ import {
 } from "./document.ts";
 
 /**
- * Above this number of messages, those between servers are sampled. Client
- * messages are always kept because they show the reply to each operation.
- * Sampling starts only when more than half of the kept messages are between
- * servers.
+ * The number of messages above which messages between servers are sampled.
+ * Client messages are always kept because they show the reply to each
+ * operation. Sampling starts only when more than half of the kept messages are
+ * between servers.
  */
 const MAX_MESSAGES = 300_000;
 /** The maximum length of a stored text, in characters. */

@@ -30,7 +30,10 @@ function positionsOf(operations: Operations): ReadonlyMap<number, number> {
   return positions;
 }
 
-/** Returns the distinct positions of the operations that some events belong to. */
+/**
+ * Returns the distinct positions of the operations that contain the given
+ * events.
+ */
 export function operationPositions(
   run: { readonly operations: Operations },
   indices: readonly number[],

@@ -1,5 +1,5 @@
 /**
- * A table of the operations that can be filtered and sorted.
+ * A filterable, sortable table of the operations.
  *
  * @module
  */
@@ -123,8 +123,8 @@ const outcomeLabels = {
 };
 
 /**
- * Formats an operation's request, followed by its result or error if that
- * differs.
+ * Formats an operation's request, followed by its error or by its result if the
+ * result differs from the request.
  */
 function formatValues(
   { value, result, error, type }: TabProps["run"]["operations"][number],

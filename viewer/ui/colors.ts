@@ -45,8 +45,8 @@ export const faultColors = (
 /**
  * Returns the current colors and updates them when the theme changes.
  *
- * @param ref The element to read them from, because the stage overrides some
- * colors.
+ * @param ref The element from which the colors are read. The element matters
+ * because parts of the page override some colors.
  * @param mood The color scheme. The colors are read again when it changes.
  */
 export function useColors(

@@ -9,15 +9,19 @@ import { ticks as roundValues, tickStep } from "d3-array";
 /** The largest ratio by which d3 rounds a step down: from √10 to 2. */
 const MAX_ROUNDING = 1.6;
 
-/** The share of the minimum step that still counts, despite rounding errors. */
+/**
+ * The fraction of the minimum step that is still accepted, to allow for
+ * rounding errors.
+ */
 const TOLERANCE = 0.999;
 
 /** The minimum distance between two labels of a time axis, in CSS pixels. */
 const TIME_LABEL_WIDTH = 90;
 
 /**
- * Returns the count to request from d3. It picks the nearest round step, which
- * may be smaller than requested, and labels would then overlap.
+ * Returns the number of ticks to request from d3. Because d3 picks the nearest
+ * round step, which may be smaller than the requested step, the count is
+ * reduced if labels would otherwise overlap.
  */
 function countFor(from: number, to: number, maxIntervals: number): number {
   const minStep = (to - from) / maxIntervals;

@@ -18,9 +18,9 @@ export interface SumRead {
   /** The sum that was read, or undefined if it is not an integer. */
   readonly sum: number | undefined;
   /**
-   * The bounds of the possible sums. They include every add that was
-   * acknowledged before the read began and may include any add that was invoked
-   * before it ended.
+   * The bounds of the possible sums. A possible sum includes every add that was
+   * acknowledged before the read began, and may include any add that was
+   * invoked before the read ended.
    */
   readonly lowest: number;
   readonly highest: number;

@@ -17,8 +17,8 @@ import { dot, type Field, Plot } from "./parts/plot.tsx";
 const MAX_ID_LENGTH = 48;
 
 /**
- * The maximum number of duplicates joined by lines. More lines would hide each
- * other.
+ * The maximum number of duplicate IDs that are connected by lines. More lines
+ * would obscure each other.
  */
 const MAX_JOINED = 40;
 const PAGE_SIZE = 20;

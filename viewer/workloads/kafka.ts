@@ -18,8 +18,8 @@ export interface LogRow {
   /** The position of the operation that sent the message, if there is one. */
   readonly sent?: number;
   /**
-   * The positions of the operations that polled it at this offset, in order of
-   * time.
+   * The positions of the operations that polled the message at this offset, in
+   * chronological order.
    */
   readonly polls: readonly number[];
   /**

@@ -245,7 +245,8 @@ function placesOf(
   }, steps);
   const found = new Map<number, { number: number; at: number }>();
   for (let i = 0, end = 0; i < numbered.length; i = end) {
-    // Spread the points that have the same bounds evenly.
+    // If several points have the same bounds, space them evenly between those
+    // bounds.
     while (earliest[end] === earliest[i] && latest[end] === latest[i]) end++;
     for (let j = i; j < end; j++) {
       const share = (j - i + 1) / (end - i + 1);
@@ -257,8 +258,8 @@ function placesOf(
 }
 
 /**
- * Returns the start of a page of `size` operations that shows the end of the
- * valid order.
+ * Returns the index of the first operation to display, so that a page of `size`
+ * operations includes the end of the longest valid order.
  */
 export function firstShown(
   { operations, failure }: Register,

@@ -13,7 +13,7 @@ import {
 } from "../../checkers/findings/words.ts";
 import { type Operation, type RunDocument } from "../run/document.ts";
 
-/** Names the client of an operation as findings do. */
+/** Returns the name of an operation's client, in the form that findings use. */
 export const clientName = ({ process }: Pick<Operation, "process">): string =>
   who({ process });
 
@@ -51,7 +51,10 @@ export function describeParts(
   );
 }
 
-/** Returns the positions of a finding's operations, those of its timeline first. */
+/**
+ * Returns the positions of a finding's operations, starting with the operations
+ * in its timeline.
+ */
 export function requestsOf(run: RunDocument, finding: number): number[] {
   const { steps = [], operations = [] } = run.findings.at(finding) ?? {};
   const inTimeline = steps.flatMap((step) => step.operation ?? []);

@@ -11,8 +11,8 @@ import { type Actions } from "../report/actions.ts";
 import { SentenceText } from "../report/sentence.tsx";
 
 /**
- * The maximum numbers of requests and of parts per request. The rest are only
- * counted.
+ * The maximum number of requests that are drawn, and the maximum number of
+ * parts per request. For the rest, only a count is shown.
  */
 const [MAX_REQUESTS, MAX_PARTS] = [8, 12];
 

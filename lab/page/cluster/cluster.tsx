@@ -1,5 +1,7 @@
 /**
- * The cluster panel, which shows a run's verdict, its nodes at the playhead and its timeline. Injecting a fault here produces a new run.
+ * The cluster panel, which shows a run's verdict, its timeline, and the state
+ * of its nodes at the current playback time. Injecting a fault here produces a
+ * new run.
  *
  * @module
  */

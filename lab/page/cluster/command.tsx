@@ -15,7 +15,10 @@ import { type ProgramSource } from "../../run/protocol.ts";
 import { save } from "../download.ts";
 import { JobCancelled, JobFailed, Runner } from "../worker.ts";
 
-/** The `simulate` command as the user invokes it, which the server supplies. */
+/**
+ * The command prefix with which the user invokes `simulate`. The server
+ * supplies it.
+ */
 const SIMULATE =
   document.querySelector<HTMLMetaElement>('meta[name="simulate"]')?.content ??
     "./run.sh workbench simulate";
@@ -61,10 +64,10 @@ export function Command({ plan, source }: {
 }
 
 /**
- * * Renders the command, with buttons to copy it and to download the files it
- * needs.
- * *
- * * @param hash the hash of the run's journal, once it is known
+ * Renders the command, with buttons to copy it and to download the files that
+ * it needs.
+ *
+ * @param hash the hash of the run's journal, once it is known
  */
 export function CommandLine({ plan, hash }: {
   readonly plan: Plan;

@@ -16,9 +16,9 @@ export const isModuleFile = (path: string): boolean => path.endsWith(".wasm");
 type FileHandler = (file: File) => void;
 
 /**
- * * Compiles a WebAssembly file.
- * *
- * * @throws {Error} with a message for the user, if the file is not a valid
+ * Compiles a WebAssembly file.
+ *
+ * @throws {Error} with a message for the user, if the file is not a valid
  * module
  */
 export async function compileModuleFile(
@@ -95,8 +95,9 @@ export function ModuleButton({ take }: { readonly take: FileHandler }) {
 }
 
 /**
- * Renders the panel that replaces the editor for a module. The user selects the
- * workload here, because a module does not declare it.
+ * Renders the panel that replaces the editor when the program is a WebAssembly
+ * module. The user selects the workload here, because a module does not declare
+ * its workload.
  */
 export function ModulePanel({ run, change }: {
   readonly run: SimulatedRun;

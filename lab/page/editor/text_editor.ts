@@ -81,8 +81,9 @@ export interface EditorProps {
 export class TextEditor {
   readonly #view: EditorView;
   /**
-   * The texts passed to `change` that may still come back as props, because
-   * typing can outpace rendering.
+   * The texts that were passed to `change` but have not yet come back as props.
+   * They are tracked because typing can outpace rendering, and an outdated prop
+   * must not overwrite newer input.
    */
   readonly #emitted: string[];
   #props: EditorProps;

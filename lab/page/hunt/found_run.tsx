@@ -1,5 +1,6 @@
 /**
- * A compact view of one run from a hunt, with its verdict and its cluster.
+ * A compact view of one run from a hunt (a search over many seeds), with its
+ * verdict and its cluster.
  *
  * @module
  */
@@ -18,8 +19,8 @@ import { play } from "../cluster/play.ts";
 import { JobCancelled, JobFailed, Runner } from "../worker.ts";
 
 /**
- * Repeats a run to get its document. Returns `undefined` until the run
- * finishes.
+ * Repeats a run to obtain the data needed to display it. Returns `undefined`
+ * until the run finishes.
  */
 export function useRun(
   run: SimulatedRun,

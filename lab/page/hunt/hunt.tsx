@@ -65,7 +65,8 @@ export function Hunt(props: HuntProps) {
     if (!isSamePlan(plan, firstPlan("hunt"))) return;
     hunter.hunt(source, { run, count: DEFAULT_RUNS, stopsAtFirst: false });
   }, []);
-  // An empty search supplies the grid until the first hunt starts.
+  // Until the first hunt starts, the grid displays an empty search as a
+  // placeholder.
   const waiting = useMemo(
     () => new Search({ run, count: DEFAULT_RUNS, stopsAtFirst: false }),
     [],
@@ -256,8 +257,8 @@ function Tally({ search }: { readonly search: Search }) {
   const loses = [...search.kinds.keys()].every((kind) =>
     kind === "lost" || kind === "missing"
   );
-  // Update the screen reader's text once per quarter instead of after every
-  // run.
+  // Update the screen reader's text after every 25% of the runs instead of
+  // after every run.
   const spoken = useMemo(
     () =>
       isOver
@@ -351,8 +352,8 @@ function SelectedRun(
 }
 
 /**
- * Returns the run whose seed a hunt varies. If the plan came from the last
- * hunt, that hunt's base run is reused.
+ * Returns the base run, which a hunt repeats with different seeds. If the plan
+ * is a result of the previous hunt, that hunt's base run is reused.
  */
 function baseOf(plan: Plan, { search, shrinking }: Hunter): SimulatedRun {
   const run: SimulatedRun = { ...runOf(plan), journalHash: undefined };

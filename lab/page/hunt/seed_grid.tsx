@@ -1,5 +1,7 @@
 /**
- * A grid with one square for each seed. The grid is drawn on a canvas because it can have thousands of squares. Only the square with the keyboard focus is an element.
+ * A grid with one square for each seed. The grid is drawn on a canvas because
+ * it can have thousands of squares. Only the square that has the keyboard focus
+ * is also a DOM element.
  *
  * @module
  */
@@ -10,7 +12,7 @@ import { type Validity } from "../../../checkers/result.ts";
 import { type Hunter } from "../../run/failure_search.ts";
 import { firstHeadline, type Search, verdictLabel } from "../../run/search.ts";
 
-/** The minimum side of a square, including the gap, in CSS pixels. */
+/** The minimum side length of a square, including the gap, in CSS pixels. */
 const MIN_SIDE = 6;
 /** The minimum number of squares per row on wide and narrow screens. */
 const [ROW, NARROW_ROW] = [25, 14];
@@ -171,7 +173,7 @@ export function SeedGrid({ hunter, search, open }: {
   );
 }
 
-/** Focuses an element unless another one has the focus. */
+/** Focuses an element unless another element already has the focus. */
 function focusIfLost(element: HTMLElement | null): void {
   if (document.activeElement === document.body) element?.focus();
 }
@@ -221,7 +223,7 @@ function Swatch({ look, colors }: {
 
 const SWATCH = 13;
 
-/** The minimum side at which a square has room for dots. */
+/** The minimum side length at which a square has room for a ring of dots. */
 const ROOMY = 16;
 
 /**

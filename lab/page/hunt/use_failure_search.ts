@@ -1,5 +1,8 @@
 /**
- * Renders a component again, at a limited rate, when a hunt changes. @module
+ * Rerenders a component, at a limited rate, when the state of a search for
+ * failing seeds changes.
+ *
+ * @module
  */
 import { useEffect, useReducer } from "preact/hooks";
 import { type Hunter } from "../../run/failure_search.ts";

@@ -19,7 +19,8 @@ export type SeedOutcome =
   & Partial<Pick<Outcome, "measured">>;
 
 /**
- * The inactivity timeout of a run, in ms. It is longer than for a single run because the workers compete for the cores.
+ * The inactivity timeout of a run, in ms. It is longer than the timeout for a
+ * run outside the pool, because the pool's workers compete for the CPU.
  */
 const TIMEOUT = 10_000;
 

@@ -15,7 +15,10 @@ import { claimAddress, type Progress } from "./progress.ts";
 interface Props {
   readonly catalog: Catalog;
   readonly found: FoundStep;
-  /** The index of the displayed claim, or -1 if another run is displayed. */
+  /**
+   * The index of the displayed claim (one of the step's example runs), or -1 if
+   * another run is displayed.
+   */
   readonly shown: number;
   readonly progress: Progress;
   /** Opens the step with the given address. */
@@ -31,7 +34,10 @@ interface Props {
 }
 
 const TOP = { address: "", column: 0, page: 0 };
-/** The last step's scroll position. On a phone, the whole page scrolls. */
+/**
+ * The scroll position of the most recently viewed step. On a phone, the whole
+ * page scrolls rather than the panel.
+ */
 let savedScroll = TOP;
 
 export function LessonStep(props: Props) {
@@ -116,7 +122,10 @@ function Steps({ found: { lesson, step }, progress }: Props) {
   );
 }
 
-/** Lists a step's runs. Each result stays hidden until the run is tried. */
+/**
+ * Lists a step's runs. Each result stays hidden until the learner has tried
+ * that run.
+ */
 function Trials({ found: { step }, shown, progress, show, address }: Props & {
   readonly address: string;
 }) {

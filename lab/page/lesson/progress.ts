@@ -8,7 +8,10 @@ import { useCallback, useState } from "preact/hooks";
 const KEY = "gossip-glomers.lessons";
 
 export interface Progress {
-  /** Checks whether the step was completed or the claim was tried. */
+  /**
+   * Checks whether the learner has completed the lesson step, or tried the
+   * example run (claim), at this address.
+   */
   has(address: string): boolean;
   add(address: string): void;
 }

@@ -23,7 +23,7 @@ function fetchSignature(id: string): Promise<Signature | undefined> {
         ? await response.json()
         : null;
       return found ?? undefined;
-    }).catch(() => undefined); // The list reports that the server is down.
+    }).catch(() => undefined); // The list of runs already reports server errors.
     last = answer;
     return answer;
   });

@@ -14,8 +14,8 @@ import { type Traffic } from "./traffic.ts";
 const REPLY_TIME = 5000;
 
 /**
- * Finds a message that was meant as the reply to a request but has the wrong
- * recipient or `in_reply_to`.
+ * Finds a message that was meant as the reply to a request but cannot be
+ * matched with it, for example because its `in_reply_to` is wrong.
  */
 export function misaddressed(
   traffic: Traffic,

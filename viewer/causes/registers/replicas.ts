@@ -112,7 +112,10 @@ export function staleReplica(
 /**
  * Describes what had happened to a message that had not arrived before `time`.
  */
-function describeDeliveryAt({ ended, isDropped }: Message, time: number): string {
+function describeDeliveryAt(
+  { ended, isDropped }: Message,
+  time: number,
+): string {
   if (Number.isNaN(ended) || ended > time + ROUNDING) {
     return "was still in flight to it";
   }

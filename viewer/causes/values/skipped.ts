@@ -26,8 +26,8 @@ interface Sample {
   /** A batch that was in flight when the value arrived, and the reply to it. */
   readonly pending?: readonly [request: Message, reply: Message];
   /**
-   * Whether the value was the first (`isFirst`) or last (`isLast`) to arrive
-   * between two messages to the peer.
+   * Whether the value was the first to arrive between two consecutive messages
+   * to the peer.
    */
   readonly isFirst: boolean;
   readonly isLast: boolean;

@@ -19,7 +19,7 @@ export interface Moment {
 
 /** The highlighted messages and lane segments. Everything else is dimmed. */
 export interface Highlight {
-  /** 1 for each highlighted message. */
+  /** A mask with 1 for each highlighted message. */
   readonly messages: Uint8Array;
   /** The highlighted time spans of each lane. */
   readonly lanes: readonly (readonly Span[])[];
@@ -36,7 +36,8 @@ export function future(events: Events, { lane, time }: Moment): Highlight {
   const reachability = new Reachability(events);
   const found = new Uint8Array(count);
   reachability.reachFrom(lane, time);
-  // Iterating in send order visits each message before those that it caused.
+  // Iterating in send order ensures that each message is visited before the
+  // messages that it caused.
   for (let i = 0; i < count; i++) {
     if (from[i] < 0 || !reachability.isReached(from[i], sent[i])) continue;
     found[i] = 1;

@@ -20,8 +20,8 @@ const [LATE, DUPLICATE, UNKNOWN] = [[8, 4], [2, 3], [1, 3]];
 /** The maximum number of messages for which arrival dots are drawn. */
 const MAX_ARRIVAL_DOTS = 700;
 /**
- * The maximum numbers of messages that are labeled with their type and with
- * their body.
+ * The maximum number of visible messages for which types are shown as labels,
+ * and the maximum number for which bodies are shown.
  */
 const [MAX_TYPE_LABELS, MAX_BODY_LABELS] = [90, 16];
 

@@ -9,15 +9,15 @@ import { ARRIVED, ROUNDING, type RunDocument } from "../../run/document.ts";
 import { isClient } from "../../run/recording.ts";
 
 /**
- * A late message exceeds both this multiple of the median latency and this
- * quantile.
+ * A message is late if its latency exceeds both `MEDIAN_FACTOR` times the
+ * median latency and the `QUANTILE` quantile of all latencies.
  */
 const [MEDIAN_FACTOR, QUANTILE] = [3, 0.99];
-/** Messages faster than this are never late, in ms. */
+/** The latency in ms below which a message is never considered slow. */
 const MIN_LATE_LATENCY = 1;
 /** The number of messages sampled to estimate the median and the quantile. */
 const SAMPLE = 5000;
-/** Returns 1 for each message that arrived late. */
+/** Returns a mask with 1 for each message that arrived late. */
 export function findLateMessages(
   { messages, clients, operations, duration }: RunDocument,
 ) {

@@ -38,8 +38,8 @@ function carriersOf(
 const cache = new WeakMap<Events, Map<string | number, Highlight>>();
 
 /**
- * Returns the spread of a value. A node has the value from the first message
- * that carries it until the node is killed.
+ * Returns the spread of a value. A node is considered to have the value from
+ * its first message that carries the value until the node is killed.
  */
 export const spreadOf = (events: Events, value: string | number): Highlight =>
   cache.getOrInsertComputed(events, () => new Map())

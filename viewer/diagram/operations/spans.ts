@@ -7,8 +7,8 @@ import { countLeading } from "../../../checkers/util/count_leading.ts";
 import { type View } from "../view.ts";
 
 /**
- * The number of spans per block. A block is skipped if all its spans end before
- * the range.
+ * The number of spans per block. A query skips a block if all its spans end
+ * before the queried range.
  */
 const BLOCK = 256;
 

@@ -30,7 +30,8 @@ export interface Transaction {
 }
 
 /**
- * A dependency between two transactions, given by their indexes in the story.
+ * A dependency between two transactions, which are identified by their indexes
+ * in the `Story`.
  */
 export interface Edge {
   readonly from: number;
@@ -159,8 +160,8 @@ function inTime(
     operations[a].start - operations[b].start
   ).map((operation, i): Transaction => {
     const byValue = microsOf(operations[operation], ofValue, values);
-    // If no micro-operation has the value, its absence is the anomaly, so mark
-    // all those on the key.
+    // If no micro-operation contains the value, its absence is the anomaly, so
+    // mark every micro-operation on the key.
     const hasMatch = anomaly !== "lost-update" &&
       byValue.some(({ isAtIssue }) => isAtIssue);
     const micros = hasMatch

@@ -3,10 +3,12 @@
  *
  * A node program can encode values in any way, so a number in a message is not
  * necessarily a value. Two rules filter out false matches. First, a node cannot
- * send a value that it has not received. Second, a path in a message holds
- * something else if the receiver's reads do not show the value until it arrives
- * at a different path. A delay alone is not enough evidence, because a node may
- * hold back a value that it has received.
+ * send a value that it has not received. Second, numbers are grouped by their
+ * path, which is their location in the JSON body. A path is assumed not to hold
+ * values if a number arrives at that path but appears in the receiver's reads
+ * only after it has also arrived at a different path. A delay before a value
+ * appears in reads is not enough evidence by itself, because a node may hold
+ * back a value that it has received.
  *
  * @module
  */
@@ -21,7 +23,8 @@ import { micros } from "../../run/pack.ts";
 import { PathIndex } from "./json_numbers.ts";
 
 /**
- * If the bodies together have more characters than this, they are not searched.
+ * The maximum total length of the message bodies, in characters. Above it, the
+ * messages are not searched.
  */
 const MAX_TEXT = 20_000_000;
 
@@ -183,8 +186,8 @@ function walk(
   };
 
   /**
-   * The path at which a value first arrived, by node and row, until a read
-   * confirms it.
+   * For each node and row, the path at which the value first arrived, if the
+   * node's next read did not return the value.
    */
   const doubted = new Map<string, Map<number, number>>();
   const add = (counts: Map<number, number>, place: number) =>

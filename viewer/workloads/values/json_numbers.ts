@@ -1,6 +1,7 @@
 /**
- * Finds the numbers in JSON text, each with an ID for its path. Numbers at the
- * same path in different messages are assumed to have the same meaning.
+ * Finds the numbers in JSON text and assigns each number an ID for its path
+ * (its location in the JSON structure). Numbers at the same path in different
+ * messages are assumed to have the same meaning.
  *
  * @module
  */

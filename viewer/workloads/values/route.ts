@@ -215,8 +215,8 @@ export function piecesOf(
 }
 
 /**
- * The fractions of the width used by a collapsed period and by the shortest
- * range.
+ * The fraction of the width that a collapsed period occupies, and the fraction
+ * that the shortest visible range occupies.
  */
 const [FOLD, MOMENT] = [0.03, 0.13];
 
@@ -246,7 +246,8 @@ export function foldedScale(pieces: readonly TimeRange[]) {
       const piece = placed.find(({ end }) => time <= end);
       if (piece === undefined) return 1;
       const { start, end, left, width } = piece;
-      // Map a collapsed time to the middle of its gap.
+      // Map a time within a collapsed period to the middle of that period's
+      // gap.
       return time < start
         ? Math.max(0, left - FOLD / 2)
         : left + (time - start) / (end - start || 1) * width;

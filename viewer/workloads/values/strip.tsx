@@ -1,7 +1,7 @@
 /**
- * An overview with one line of pixels per value. Time since the value was sent
- * runs to the right, and the line gets stronger as more nodes have the value.
- * Lost values are red.
+ * An overview with one line of pixels per value. The horizontal axis is the
+ * time since the value was sent, and the color becomes more intense as more
+ * nodes receive the value. Lost values are red.
  *
  * @module
  */
@@ -88,7 +88,7 @@ const isWrong = (status: SpreadValue["status"]) =>
 
 /**
  * Returns one value per line of pixels. If several values share a line, the
- * worst represents them.
+ * line shows the value with the worst outcome.
  */
 function linesOf(
   values: readonly SpreadValue[],

@@ -46,8 +46,8 @@ export interface SpreadValue {
    */
   readonly had: readonly number[];
   /**
-   * The nodes for which the time comes from a read and may therefore be too
-   * late.
+   * The nodes whose time in `had` comes from a read rather than a message, and
+   * may therefore be later than the actual arrival.
    */
   readonly onlyRead: ReadonlySet<number>;
   /** The nodes whose last read missed the value after it was known. */
@@ -88,8 +88,8 @@ interface Draft {
   lastPresent?: Operation;
   lastAbsent?: Operation;
   /**
-   * The last read that was processed and returned the value. It detects
-   * duplicates within a read.
+   * The most recently processed read that returned the value. This is used to
+   * detect a value that occurs twice in one read.
    */
   lookedAt?: Operation;
   isMissing: boolean;

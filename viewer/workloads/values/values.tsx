@@ -336,8 +336,8 @@ function Row({ value, run, axis, isTraced, trace }: {
 const [BASE, HIGH] = [16.5, 14];
 
 /**
- * Returns the nodes in order of arrival, each with its own arrival time and the
- * next one.
+ * Returns the nodes in the order in which the value reached them, each with its
+ * own arrival time and the arrival time at the next node.
  */
 function stepsOf(had: readonly number[]) {
   const order = had.map((time, node) => ({ time, node }))
@@ -347,8 +347,8 @@ function stepsOf(had: readonly number[]) {
 }
 
 /**
- * Returns whether a value's outcome is an error. A loss in a valid run was
- * excused.
+ * Returns whether a value's outcome is an error. A lost value is not an error
+ * if the run is valid, because the checker must have excused the loss.
  */
 const isWrong = (
   { status }: SpreadValue,
