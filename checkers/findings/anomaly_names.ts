@@ -71,7 +71,7 @@ export const anomalyNames = {
   ),
   "duplicated": entry(
     "duplicate",
-    "A value was returned more often than it is allowed to be.",
+    "A value was returned more times than the model allows.",
     "{value} was returned more than once",
   ),
   "phantom": unexpectedValue,
@@ -111,7 +111,7 @@ export const anomalyNames = {
   "undecided": undecided,
   "unconfirmed-initial-value": entry(
     "unconfirmed initial value",
-    "The history is valid only with an initial value that was not stated.",
+    "The history is valid only with an initial value that you did not specify.",
     "The history needs an initial value",
   ),
   "unjudged-operation": entry(
@@ -136,7 +136,7 @@ export const anomalyNames = {
   ),
   "ambiguous-input": entry(
     "ambiguous input",
-    "The file can be read in two ways, and only one of them is valid.",
+    "The file has two interpretations, and the history is valid under only one of them.",
     "The verdict depends on how the file is read",
   ),
   "old-version": entry(
@@ -151,7 +151,7 @@ export const anomalyNames = {
   ),
   "wrong-read": entry(
     "wrong read",
-    "A client did not read its latest write, or the initial value before any write.",
+    "A read did not return the client's latest write (or the initial value, if there was no write).",
     "{who} read {value}, which was not the register's value",
     "{who} did not read the register's value",
   ),
@@ -162,7 +162,7 @@ export const anomalyNames = {
   ),
   "wrong-link": entry(
     "broken causal link",
-    "An operation's link is not the position of the previous operation.",
+    "An operation's link field does not match the position of the previous operation.",
     "An operation does not link to the previous one",
   ),
   "trailing-nil": entry(
@@ -231,7 +231,7 @@ export const anomalyNames = {
   ),
   "never-ok": entry(
     "no success",
-    "No request of some type succeeded, so that type could not be checked.",
+    "One type of request never succeeded, so it could not be checked.",
     "No request of some type succeeded",
   ),
   "unavailable": entry(
@@ -263,7 +263,7 @@ export const anomalyNames = {
   ),
   "reordered-appends": entry(
     "reordered appends",
-    "A list does not have a transaction's elements in the order of its appends.",
+    "A list does not contain a transaction's elements in the order in which they were appended.",
     "A transaction's appends were read out of order",
   ),
   "incompatible-order": entry(
@@ -289,7 +289,7 @@ export const anomalyNames = {
   ),
   "G1b": entry(
     "intermediate read",
-    "A transaction read a version that was not its writer's final version of the key.",
+    "A transaction read a value that the writing transaction later overwrote itself.",
     "A read observed an intermediate state of another transaction",
   ),
   "future-read": entry(
@@ -316,7 +316,7 @@ export const anomalyNames = {
   ),
   "observed-transaction-vanishes": entry(
     "observed transaction vanishes",
-    "A transaction observed one write of another, and then missed another of its writes.",
+    "A transaction observed one write of another transaction but then missed a second write of that transaction.",
     "A transaction observed another and then missed one of its writes",
   ),
   "causality-violation": entry(
@@ -352,8 +352,8 @@ export const anomalyNames = {
   ),
   "G-single-item": entry(
     "read skew",
-    "A transaction missed a write of another on which it depends: a cycle with one anti-dependency.",
-    "A transaction missed a write of another on which it depends",
+    "A transaction depends on another transaction but missed one of its writes, which forms a cycle with one anti-dependency.",
+    "A transaction depends on another transaction but missed one of its writes",
   ),
   "G-nonadjacent-item": entry(
     "nonadjacent anti-dependencies",
@@ -394,12 +394,12 @@ export const anomalyNames = {
   ),
   "int-poll-skip": entry(
     "gap within a poll",
-    "The polls of one operation omitted messages between those that they returned.",
+    "The messages polled within one operation have a gap.",
     "A poll skipped {value}",
   ),
   "poll-skip": entry(
     "skipped messages",
-    "A poll omitted messages that follow those of the client's previous poll.",
+    "A poll skipped messages instead of continuing where the client's previous poll ended.",
     "{who} skipped {value} between two polls",
   ),
   "start-skip": entry(
@@ -459,7 +459,7 @@ export const anomalyNames = {
   ),
   "unseen": entry(
     "undelivered messages",
-    "No poll returned some acknowledged messages.",
+    "Some acknowledged messages were never returned by a poll.",
     "Message {value} was acknowledged but never polled",
   ),
   "unseen-at-node": entry(

@@ -33,10 +33,10 @@ export function optionStating(value: unknown): unknown {
 export const initial: Flag<unknown> = {
   value: "VALUE",
   help: "the initial value of every register, key or counter, as JSON " +
-    "(other text is a string), or `any` to let each key start with the " +
+    "(text that is not JSON is treated as a string), or `any` to let each key start with the " +
     "value that is read first",
   default: undefined,
-  defaultText: "nothing, or 0 for every key",
+  defaultText: "every key starts empty or at 0",
   read(text) {
     if (text === ANY) return ANY;
     try {

@@ -119,7 +119,7 @@ const setFull = perKey(judge({
   flags: {
     "linearizable": toggle(
       "require each read to contain the elements known when it began, and all reads " +
-        "to have one order",
+        "to be consistent with a single order of the adds",
     ),
   },
   check: (history, { linearizable }) =>
