@@ -1,6 +1,7 @@
 /**
- * Benchmarks broadcast.ts on stage 3d: the tradeoff between messages and
- * latency as `--max-wait` varies, and scaling up to 1,600 nodes.
+ * Benchmarks broadcast.ts on stage 3d of fly.io's challenges. It measures the
+ * tradeoff between message count and latency as `--max-wait` varies, and how
+ * the solution scales to 1,600 nodes.
  *
  * @module
  */
@@ -25,8 +26,9 @@ import { valid } from "./runs.ts";
 const area = "broadcast";
 
 /**
- * The number of runs per setting. The median is reported, because the share of
- * broadcasts among the operations, and so the message count, varies by seed.
+ * The number of runs per setting. The median is reported because the fraction
+ * of operations that are broadcasts varies by seed, and the message count
+ * varies with it.
  */
 const SEEDS = 11;
 
@@ -109,7 +111,8 @@ const simulated = async (
   );
 
 /**
- * Extracts the message count and stable latencies from a run.
+ * Extracts the message count and the stable latencies from a run. A value's
+ * stable latency is the time until every read contains it.
  *
  * @throws {Error} if the run was not valid
  */

@@ -26,7 +26,10 @@ const published3d: readonly LabeledPoint[] = [
   published.batches,
 ].map((point) => ({ ...point, label: `${point.author}, ${point.challenge}` }));
 
-/** A batching hub without fault tolerance, measured on Maelstrom. */
+/**
+ * Maelstrom's measurements of a solution that batches values through one hub
+ * node and tolerates no faults.
+ */
 const bare: readonly LabeledPoint[] = [
   { msgsPerOp: 12.0, median: 75, max: 102, label: "" },
   { msgsPerOp: 2.7, median: 136, max: 199, label: "50 ms" },
@@ -37,7 +40,7 @@ const bare: readonly LabeledPoint[] = [
 
 const NODES = 25;
 const HOP = 100;
-/** Broadcasts per ms, which are half of all operations. */
+/** The number of broadcasts per ms. Half of all operations are broadcasts. */
 const BROADCASTS = 50 / 1000;
 const OPERATIONS = 100 / 1000;
 
@@ -45,11 +48,12 @@ const OPERATIONS = 100 / 1000;
  * Returns the minimum number of messages per operation if every value must
  * reach every node within `latency` ms, and values arrive as a Poisson process.
  *
- * A message that arrives at time r can carry the values accepted between r -
- * latency and r - hop. A receiver needs its next message when the oldest
- * undelivered value is due, so it needs one every `latency - hop + gap` ms,
- * where `gap` is the mean time between values. If the latency is below two
- * hops, no node can relay for another, so the bound applies to each pair of
+ * Let `hop` be the network latency, and `gap` the mean time between values. A
+ * message that arrives at time `r` can carry the values that were accepted
+ * between `r - latency` and `r - hop`. A receiver needs its next message when
+ * the oldest undelivered value is due, so it needs a message every `latency -
+ * hop + gap` ms. If `latency` is less than two hops, there is no time to relay
+ * a value through another node, so the bound applies separately to each pair of
  * nodes.
  */
 export function lowerBound(latency: number): number {

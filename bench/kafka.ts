@@ -54,7 +54,10 @@ export async function* rows(): AsyncGenerator<Row> {
   yield* scale();
 }
 
-/** Measures five nodes whose writers compete for slots during partitions. */
+/**
+ * Measures five nodes that compete to write the next slot of a shared log while
+ * the network is partitioned.
+ */
 async function* partitions(): AsyncGenerator<Row> {
   const flags = "--node-count 5 --concurrency 2n --rate 500 --time-limit 20 " +
     "--nemesis partition --nemesis-interval 4";

@@ -1,6 +1,6 @@
 /**
- * Measures the lab in a browser: simulation speed, time to first paint, and
- * frame rate.
+ * Measures the lab, the project's browser app: its simulation speed, time to
+ * first paint, and frame rate.
  *
  * @module
  */
@@ -27,7 +27,9 @@ const area = "lab";
 const run3d =
   "-w broadcast --program broadcast.ts --node-count 25 --rate 100 " +
   "--latency 100 --time-limit 20 --seed bench";
-/** A run similar to the first one that a new visitor sees. */
+/**
+ * The flags of a run like the one that the lab first shows to a new visitor.
+ */
 const small = "-w broadcast --program broadcast.ts --node-count 5 --rate 10 " +
   "--latency 100 --time-limit 10 --nemesis partition --nemesis-interval 3 " +
   "--seed bench";
@@ -80,7 +82,10 @@ async function timeInWorker(page: Page): Promise<number> {
   return median(times);
 }
 
-/** A page script that records when the ring is first drawn. */
+/**
+ * A page script that records when the ring, the lab's diagram of the nodes, is
+ * first drawn.
+ */
 const WATCH = `
   globalThis.drawnAt = undefined;
   const isDrawn = (selector) => {
@@ -112,7 +117,8 @@ async function timeToRerun(page: Page): Promise<number> {
   const times: number[] = [];
   for (let i = 0; i < TIMES; i++) {
     await page.keyboard.insertText("\n// changed");
-    // An edit also triggers a run automatically, but only after a delay.
+    // The edit would also trigger a run by itself, but only after a delay, so
+    // the shortcut takes effect first.
     const begun = Number(
       await page.evaluate(`(() => {
         globalThis.seenAt = undefined;

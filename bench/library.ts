@@ -116,7 +116,8 @@ function buildGoEcho(): string[] | undefined {
 }
 
 /**
- * Returns the best result of each measurement, to reduce noise from other load.
+ * Returns the best result of each measurement, to reduce the noise from other
+ * processes on the machine.
  */
 async function fastest(
   runs: number,
@@ -261,7 +262,8 @@ export async function* rows(): AsyncGenerator<Row> {
     value: reply,
     unit: "us",
   };
-  // Timings depend on the machine, so the target is Go's time in the same run.
+  // Timings depend on the machine, so the target is the time that the Go node
+  // took in this same benchmark run.
   yield goReply === undefined
     ? noTarget({ ...replying, peer: `bare loop ${bareReply.toFixed(0)} us` })
     : atMost(Math.round(goReply), {

@@ -1,8 +1,9 @@
 /**
  * Runs the benchmarks and prints each result as it arrives.
  *
- * `deno task bench` runs every area and writes docs/data/results.md. If areas
- * are named, it runs only those and writes no file.
+ * The benchmarks are grouped into areas, such as `broadcast`. `deno task bench`
+ * runs every area and writes docs/data/results.md. If the command line lists
+ * areas, it runs only those areas and writes no file.
  *
  * @module
  */

@@ -1,7 +1,7 @@
 /**
- * Measures the memory that a run retains until its verdict. Normally that is
- * only the history, because messages are streamed to disk. A second row shows
- * the cost of keeping the messages too.
+ * Measures the memory that a run retains until it has been checked. Normally a
+ * run retains only its history, because messages are streamed to disk. A second
+ * measurement shows the cost of also keeping the messages in memory.
  *
  * @module
  */

@@ -26,11 +26,14 @@ const peer = "own target";
 const KILLS = 1000;
 /**
  * The memory that V8 itself may retain, in MB. Each leaked node would add 2 to
- * 7.
+ * 7 MB.
  */
 const NOISE = 60;
 
-/** Builds a node, or prints why it cannot and returns undefined. */
+/**
+ * Builds a node program. If the build fails, prints the reason and returns
+ * undefined.
+ */
 function build(name: string): BuiltProgram | undefined {
   try {
     return buildProgram(
@@ -92,7 +95,10 @@ export async function* rows(): AsyncGenerator<Row> {
   }
 }
 
-/** Returns the memory retained after the kills in a separate process, in MB. */
+/**
+ * Kills nodes repeatedly in a separate process, and returns the memory that the
+ * process retains afterward, in MB.
+ */
 function retainedMemory(path: string, flags: readonly string[]): number {
   const { success, stdout } = new Deno.Command(Deno.execPath(), {
     args: [

@@ -28,7 +28,10 @@ interface Rate {
   readonly cpu: number;
 }
 
-/** Measures pairs of nodes that each keep `balls` messages in flight. */
+/**
+ * Measures pairs of nodes that bounce messages back and forth. Each pair keeps
+ * `balls` messages in flight.
+ */
 async function measure(pairs: number, balls: number): Promise<Rate> {
   await using watchdog = new Watchdog();
   const scheduler = new RealScheduler();

@@ -9,8 +9,9 @@ export const openPage = (browser: Browser): Promise<Page> =>
   browser.newPage({ viewport: { width: 1440, height: 900 } });
 
 /**
- * Evaluates an expression until it has a value. The page's content security
- * policy rules out Playwright's `waitForFunction`.
+ * Evaluates an expression in the page repeatedly until it returns a value.
+ * Playwright's `waitForFunction` cannot be used, because the page's content
+ * security policy blocks it.
  */
 export async function pollPage(page: Page, question: string): Promise<number> {
   for (;;) {

@@ -1,7 +1,8 @@
 /**
- * Benchmarks lin_kv.ts on five nodes with disks against a basic Raft. It
- * measures messages and latency across batch intervals and in real processes,
- * the cost of concurrent reads, and the downtime after the leader is killed.
+ * Compares lin_kv.ts with a basic Raft implementation, on five nodes with
+ * disks. It measures message counts and latency, both at several batch
+ * intervals and in real processes. It also measures the cost of concurrent
+ * reads and the downtime after the leader is killed.
  *
  * @module
  */
@@ -205,8 +206,8 @@ async function* grid(): AsyncGenerator<Row> {
         const name = `${rate.toLocaleString("en")} op/s, ${latency} ms${how}`;
         yield* compared(name, mine, await measure(plain, setting), {
           msgsPerOp: rate === 100 ? 6 : 1.5,
-          // Maelstrom's delivery makes a request wait for earlier messages to
-          // its node.
+          // With Maelstrom's delivery order, a request also waits for earlier
+          // messages to the same node.
           write: rate === 100 && delivery === "independent"
             ? 4 * latency + 5
             : undefined,
@@ -263,8 +264,8 @@ async function* frontier(): AsyncGenerator<Row> {
 // ----------------------------------------------------------- reads share rounds
 
 /**
- * Returns the messages between servers for `count` simultaneous reads of one
- * node.
+ * Returns the number of messages between servers when one node receives `count`
+ * reads at the same time.
  */
 async function costOfReads(program: Program, count: number): Promise<number> {
   const cluster = new TestCluster(program, {
@@ -326,8 +327,8 @@ async function downtime(subject: Subject, seed: string): Promise<number> {
   const flags = ["--concurrency", "60n", "--seed", seed];
   const given = options(subject, { rate: 100, latency: 10 }, ...flags);
   const settings = { keepJournal: true };
-  // Both runs are identical until the kill, so the first one identifies the
-  // leader.
+  // The two runs are identical until the kill, so a first run without the kill
+  // shows which node will be the leader.
   const first = await simulate(given, subject.program, settings);
   const node = leaderOf(first);
   const steps: FaultStep[] = [{ at: KILLED_AT, do: "kill", node }];

@@ -23,7 +23,8 @@ const area = "report";
 const path = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 
 /**
- * Returns the flags of stage 3d, where flooding takes 48 messages per value.
+ * Returns the flags of challenge 3d. With these flags, broadcasting by flooding
+ * takes 48 messages per value.
  */
 const run3d = (seconds: number) =>
   "-w broadcast --node-count 25 --rate 100 --latency 100 --topology tree4 " +

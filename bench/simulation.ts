@@ -1,6 +1,7 @@
 /**
- * Measures simulation speed on one core, by running fly.io's commands under
- * virtual time from the first operation to the verdict.
+ * Measures simulation speed on one core. It simulates the test commands of
+ * fly.io's challenges, and times each run from the first operation to the
+ * verdict.
  *
  * @module
  */
@@ -20,8 +21,8 @@ const area = "simulation";
 const peer = "own target";
 
 /**
- * The number of runs. The first warms up the JIT compiler, and the fastest
- * counts.
+ * The number of runs. The first run warms up the JIT compiler, and the fastest
+ * run is reported.
  */
 const RUNS = 4;
 

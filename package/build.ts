@@ -117,8 +117,8 @@ function manifest() {
 }
 
 function bundle(folder: string): void {
-  // Deno resolves core-js through the project's deno.json, so the entry is
-  // here.
+  // The entry point must be inside the project, because Deno resolves core-js
+  // through the project's deno.json.
   const entry = `${root}package/entry.ts`;
   const complaint = writeBundle(entry, `${folder}/bundle.js`);
   if (complaint === undefined) return;

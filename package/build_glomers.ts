@@ -1,6 +1,6 @@
 /**
- * Builds `dist/`, which has the commands, the node library and the checkers for
- * Node.js and Deno.
+ * Builds `dist/`, which contains the commands, the node library and the
+ * checkers, packaged for Node.js and Deno.
  *
  * @module
  */

@@ -34,8 +34,8 @@ export async function runInDeno(
     ["run", "--quiet", "--allow-all", "--no-lock", module, ...args],
     { stdio: "inherit", env: { DENO_NO_UPDATE_CHECK: "1", ...process.env } },
   );
-  // The terminal signals both processes, so ignore it here and wait for the
-  // child.
+  // The terminal sends these signals to both processes, so ignore them here and
+  // wait for the child to exit.
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(signal, () => child.kill(signal));
   }

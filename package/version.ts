@@ -1,5 +1,5 @@
 /**
- * The version of the project, which only `package.json` states.
+ * Provides the project's version, which is defined only in `package.json`.
  *
  * @module
  */

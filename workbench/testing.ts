@@ -60,12 +60,16 @@ export interface TestClusterOptions extends Partial<NetworkOptions> {
   readonly args?: readonly string[];
   /** The seed of all randomness in the cluster. @default "test" */
   readonly seed?: string;
-  /** The faults of disks. @default a kill loses only what is not synced */
+  /**
+   * The properties and faults of the nodes' disks. @default a kill loses only
+   * unsynced data
+   */
   readonly disk?: Partial<DiskOptions>;
   /** Receives the nodes' log lines. @default a log line fails the test */
   readonly log?: (text: string, id: string) => void;
   /**
-   * @internal Receives each journal event instead of the journal storing it.
+   * @internal Receives each journal event. If it is set, the journal does not
+   * store events.
    */
   readonly sink?: JournalSink;
 }
@@ -117,7 +121,7 @@ const MAX_AT_ONCE = 100_000;
 export class TestCluster {
   /** The names of all nodes. */
   readonly ids: readonly string[];
-  /** All messages that were sent, and those that arrived. */
+  /** The record of when each message was sent and received. */
   readonly journal: Journal;
   /** @internal The simulated network. */
   readonly network: Network;
@@ -145,7 +149,8 @@ export class TestCluster {
   #isRunning = false;
   #requests = 0;
   /**
-   * The number of messages that nodes and services sent at the instant `since`.
+   * The number of messages that nodes and services have sent without time
+   * advancing past `since`.
    */
   readonly #sent = { since: 0, count: 0 };
 

@@ -1,6 +1,7 @@
 /**
  * Checks that reading a history and composing its report do not slow down when
- * every operation has its own client. The baseline has ten clients.
+ * every operation comes from a different client. The baseline is a history with
+ * ten clients.
  *
  * @module
  */

@@ -17,7 +17,10 @@ import { atMost, type Row } from "../row.ts";
 interface Shape {
   readonly count: number;
   readonly clients: number;
-  /** The share of writes that never return. Half of them never take effect. */
+  /**
+   * The fraction of writes that never return. Half of those writes never take
+   * effect.
+   */
   readonly unknown: number;
   /** The number of distinct values. If undefined, every write is unique. */
   readonly values?: number;
@@ -85,7 +88,10 @@ function registerHistory(
   return intervals;
 }
 
-/** Corrupts a history by making its last read return an early value. */
+/**
+ * Corrupts a history by making its last read return a stale value from early in
+ * the history.
+ */
 function withStaleRead(
   intervals: readonly Interval<RegisterOperation>[],
 ): Interval<RegisterOperation>[] {

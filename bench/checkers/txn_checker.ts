@@ -1,7 +1,8 @@
 /**
- * Benchmarks the transaction checkers on a valid history and on one with stale
- * reads, which has many long cycles. Also measures how the time for each model
- * grows, up to a million transactions.
+ * Benchmarks the transaction checkers on a valid history and on a history with
+ * stale reads, whose dependency graph has many long cycles. Also measures how
+ * the running time for each consistency model grows with the size of the
+ * history, up to a million transactions.
  *
  * @module
  */
@@ -26,8 +27,9 @@ type Name = keyof typeof checkers;
 const names: readonly Name[] = ["rw-register", "list-append"];
 
 /**
- * The models to check, each with an isolation level that satisfies it and a
- * limit on the exponent of its running time.
+ * The consistency models to check. Each entry has an isolation level that
+ * satisfies the model, and an upper limit on k, where checking n transactions
+ * takes time proportional to n^k.
  */
 const models: readonly {
   readonly model: string;

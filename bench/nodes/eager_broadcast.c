@@ -14,8 +14,8 @@ enum { NODES = 32, VALUES = 4096, PATIENCE = 1000 /* ms */ };
 
 static int self, node_count;
 static bool known[VALUES];
-// When each unacknowledged value was sent to each node, or 0 if none is
-// pending.
+// The time at which each unacknowledged value was sent to each node, or 0 if
+// that node owes no acknowledgment for the value.
 static long long unsent[NODES][VALUES];
 
 static long long now(void) {

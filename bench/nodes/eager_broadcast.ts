@@ -9,7 +9,7 @@ const valueOk = message("value_ok", { message: integer });
 
 export default function broadcast(node: Node): void {
   const values = new Set<number>();
-  /** For each peer, when each unacknowledged value was sent to it. */
+  /** The send time of each unacknowledged value, by peer. */
   const unsent = new Map<string, Map<number, number>>();
   node.onInit(() => {
     for (const peer of node.peers) unsent.set(peer, new Map());

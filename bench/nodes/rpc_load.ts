@@ -1,7 +1,8 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Performs `--reads` reads of lin-kv before it answers an echo, with
- * `--at-once` of them in flight at a time.
+ * A node that reads from the lin-kv service before it answers an echo request.
+ * `--reads` sets the number of reads, and `--at-once` sets how many are in
+ * flight at a time.
  */
 import { type Node, run } from "../../lib/maelstrom.ts";
 

@@ -1,8 +1,8 @@
 /**
- * Implements the Deno APIs that the commands use on top of Node.js.
+ * Uses Node.js to implement the Deno APIs that the commands need.
  *
- * Under Deno, this module exports the real `Deno` object. A bundle that imports
- * it first therefore runs in both runtimes.
+ * Under Deno, this module exports the real `Deno` object instead. A bundle that
+ * imports this module first can therefore run in both runtimes.
  *
  * @module
  */

@@ -1,7 +1,7 @@
 /**
- * Runs a node program that was written for Deno in Node.js. It strips the types
- * and starts the default export, because older versions of Node.js have no
- * `import.meta.main`.
+ * Uses Node.js to run a node program that was written for Deno. It strips the
+ * types, and it starts the program's default export itself because older
+ * versions of Node.js have no `import.meta.main`.
  *
  * Usage: `node run_program.js FILE [ARGUMENTS]`
  *

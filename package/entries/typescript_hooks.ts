@@ -1,5 +1,6 @@
 /**
- * Module hooks that load TypeScript in versions of Node.js that cannot.
+ * Module hooks that load TypeScript files in versions of Node.js without
+ * built-in TypeScript support.
  *
  * @module
  */

@@ -64,9 +64,11 @@ function reportError(name: string, error: unknown): number {
     warn(error.message);
     return 2;
   }
-  // The runtime would print the message unescaped, and it may quote a node.
+  // Print the error here, because the runtime would print it unescaped, and its
+  // message may contain a node's output.
   console.error(error);
-  // Exit code 1 means invalid, and an internal error is not a verdict.
+  // Avoid exit code 1, which means that the run or history is invalid. An
+  // internal error is not a verdict.
   warn(
     "The command stopped because of an unexpected error, so it has no result.",
   );

@@ -8,7 +8,7 @@ import { type Command } from "../run/arguments.ts";
 /** The flags, help and action of a command. */
 export interface CommandModule {
   readonly syntax: Command;
-  /** Returns the sections that the help has below the flags. */
+  /** Returns additional help sections, which are printed below the flags. */
   moreHelp?(args: readonly string[]): string | Promise<string>;
   /**
    * Runs the command and returns its exit code.

@@ -13,13 +13,18 @@ export interface CommandEntry {
   readonly summary: string;
 }
 
-/** A command that follows `./run.sh workbench` or `glomers`. */
+/** A subcommand of `./run.sh workbench` or `glomers`. */
 export interface WorkbenchCommand extends CommandEntry {
   /**
-   * Absent for the lab, which depends on the workbench. `glomers.ts` loads it.
+   * Imports the command. It is absent for `lab`, which `glomers.ts` imports
+   * instead, because the lab depends on the workbench and the dependency must
+   * not be circular.
    */
   readonly load?: CommandLoader;
-  /** Whether it starts nothing, so that a signal can end it immediately. */
+  /**
+   * Whether the command starts no other processes, so that a signal can safely
+   * end it immediately.
+   */
   readonly needsNoCleanup?: boolean;
 }
 
@@ -67,7 +72,10 @@ export const workbenchCommands: readonly WorkbenchCommand[] = [
   },
 ];
 
-/** The commands that only `./run.sh` has. It starts each one directly. */
+/**
+ * The commands that are available only through `./run.sh`, which starts each of
+ * them directly.
+ */
 export const maintainerCommands: readonly CommandEntry[] = [
   { name: "test", summary: "Run this project's linters and tests" },
   { name: "soak", summary: "Simulate the solutions on 10,000 seeds" },

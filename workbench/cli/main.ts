@@ -11,16 +11,20 @@ import { type CommandLoader } from "./command_module.ts";
 import { workbenchCommands } from "./command_table.ts";
 import { overview } from "./overview.ts";
 
-/** Replacements for Maelstrom's other commands. */
+/**
+ * Hints that point to the equivalents of Maelstrom's `serve` and `demo`
+ * commands.
+ */
 const maelstromHints: ReadonlyMap<string, string> = new Map([
   ["serve", " (lab shows all runs)"],
   ["demo", " (./run.sh runs the challenges)"],
 ]);
 
 /**
- * Runs the command that the command line names, and ends the process.
+ * Runs the command that the command line specifies, and ends the process.
  *
- * @param loadLab imports the lab, which the workbench must not depend on
+ * @param loadLab imports the `lab` command. The caller supplies it because the
+ * workbench must not depend on the lab.
  */
 export function runWorkbench(loadLab: CommandLoader): Promise<never> {
   const words = Deno.args[0] === "workbench" ? Deno.args.slice(1) : Deno.args;
@@ -56,7 +60,10 @@ function unknownCommand(name: string): UsageError {
   return new UsageError(`unknown command ${name}${hint}`);
 }
 
-/** Names the commands that have an unknown flag, if there are any. */
+/**
+ * Rewrites the error for an unknown flag to list the other commands that accept
+ * the flag, if there are any.
+ */
 async function withOwners(error: UnknownFlagError): Promise<UsageError> {
   const owners: string[] = [];
   for (const { name, load } of workbenchCommands) {

@@ -19,8 +19,9 @@ export interface WorkloadAdvice {
 }
 
 /**
- * Returns advice if `-w` is missing and the node accepted none of lin-kv's
- * updates. Reads do not count, because other workloads have them too.
+ * Returns advice if `-w` is missing and the node accepted no updates of the
+ * default workload, lin-kv. Successful reads are ignored, because other
+ * workloads also use `read` requests.
  *
  * @param command the command's name, such as `workbench test`
  * @param args its arguments

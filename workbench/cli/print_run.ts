@@ -17,7 +17,10 @@ export interface RunAdvice extends Pick<RunTextOptions, "hint" | "next"> {
   readonly replay?: string;
 }
 
-/** Prints a run, and returns its report for the caller to draw. */
+/**
+ * Prints the result of a run, and returns its HTML report for the caller to
+ * render.
+ */
 export function printRun(
   result: TestResult,
   options: ReportOptions,

@@ -1,6 +1,6 @@
 /**
- * The entry point of `./run.sh` and `glomers` when no command is named, which
- * runs challenges.
+ * Runs challenges. This is the entry point of `./run.sh` and `glomers` when no
+ * subcommand is given.
  *
  * @module
  */
@@ -14,7 +14,10 @@ async function help(): Promise<string> {
   return [overview(), usage(command.syntax), challenges].join("\n\n");
 }
 
-/** Runs the challenges that the command line names, and ends the process. */
+/**
+ * Runs the challenges that are listed on the command line, and ends the
+ * process.
+ */
 export function runChallenges(): Promise<never> {
   return runCommand("", help, async (signal) => {
     if (Deno.args[0] !== "help") return await command.run(Deno.args, signal);

@@ -24,7 +24,7 @@ export const jepsenFlagReasons: Readonly<Record<string, string>> = {
 
 const takesValue = new Set(["username", "password", "ssh-private-key"]);
 
-/** The definitions of those flags. */
+/** The definitions of the flags in {@linkcode jepsenFlagReasons}. */
 export const jepsenFlags: Flags = Object.fromEntries(
   Object.keys(jepsenFlagReasons).map((name) => [
     name,
@@ -35,8 +35,8 @@ export const jepsenFlags: Flags = Object.fromEntries(
 );
 
 /**
- * Formats the flags of the workload that a command line names, or of all
- * workloads if it names none.
+ * Formats the flags of the workload that a command line selects, or of all
+ * workloads if no workload is selected.
  *
  * @throws {UsageError} if the workload does not exist
  */

@@ -32,14 +32,18 @@ export class Cluster implements Victim {
   readonly #down = new Set<string>();
   readonly #paused = new Set<string>();
   /**
-   * The nodes that a fault script killed or paused, which nemeses must not
-   * revive.
+   * The nodes that a fault script (a user's list of timed faults) killed or
+   * paused. The nemeses, which inject random faults, must not restart or resume
+   * these nodes.
    */
   readonly #heldByScript = new Set<string>();
   /** The number of times that each node has been started. */
   readonly #incarnations = new Map<string, number>();
   readonly #pauses = new Map<string, number>();
-  /** The incarnation that each `init` request is meant for, by client ID. */
+  /**
+   * The incarnation of the node that each `init` request was sent to, keyed by
+   * the ID of the sending client.
+   */
   readonly #initializers = new Map<string, number>();
 
   constructor(
@@ -266,7 +270,8 @@ export class Cluster implements Victim {
   }
 
   /**
-   * The steps that would revive the nodes that a fault script killed or paused.
+   * The steps that would restart or resume every node that a fault script has
+   * killed or paused.
    */
   get recoverySteps(): {
     readonly do: "start" | "resume";
@@ -284,8 +289,8 @@ export class Cluster implements Victim {
 }
 
 /**
- * Formats an error with the name of its code, because its text may be
- * uninformative.
+ * Formats an error and includes the name of its error code, because the node's
+ * own error text may be uninformative.
  */
 function formatError(error: RpcError | MalformedReply): string {
   return error instanceof RpcError

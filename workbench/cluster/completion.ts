@@ -15,20 +15,20 @@ export interface Completion {
 }
 
 /**
- * Returns the completion of an operation that has no usable reply. Its type is
- * `fail` if the operation definitely did not happen, and `info` if the outcome
- * is indeterminate.
+ * Returns the completion of an operation that received no usable reply. Its
+ * type is `fail` if the operation definitely did not happen, and `info` if the
+ * outcome is indeterminate.
  *
- * @param idempotent whether the operation has no effect, like a read, in which
- * case every RPC error counts as `fail`. @default false
+ * @param idempotent whether the operation has no side effects, like a read. If
+ * so, every RPC error is recorded as `fail`. @default false
  */
 export function failure(
   { error }: Pick<RpcResult, "error">,
   idempotent = false,
 ): Completion & { readonly error: unknown } {
   if (error instanceof RpcError) {
-    // Maelstrom's clients do not know this code, so they treat it as
-    // indefinite.
+    // Maelstrom's clients do not recognize the `notAMember` error code, so they
+    // treat the outcome as indeterminate. Do the same here.
     const isKnown = error.code !== ErrorCode.notAMember;
     return {
       type: isKnown && error.definite || idempotent ? "fail" : "info",

@@ -1,7 +1,7 @@
 /**
- * Tracks which nodes and services knew each element, based on messages and
- * kills. A checker uses this to excuse the loss of an element that only killed
- * nodes knew.
+ * Tracks which nodes and services knew each element (a broadcast value or set
+ * member), based on messages and kills. A checker uses this record to allow the
+ * loss of an element if every node that knew it was killed.
  *
  * @module
  */
@@ -10,10 +10,11 @@ import { type NodeHost } from "./nodes/node_host.ts";
 import { type Random } from "./clock/random.ts";
 
 /**
- * Returns a generator of elements that can be recognized in any message. They
- * are 15-digit integers whose first six digits are a counter and whose other
- * digits are random. Ordinary counters have fewer digits, and timestamps in
- * microseconds have more.
+ * Returns a generator of elements that can be recognized in any message. The
+ * elements are 15-digit integers whose first six digits are a counter and whose
+ * other digits are random. They cannot be confused with a program's own
+ * counters, which have fewer digits, or with timestamps in microseconds, which
+ * have more.
  */
 export function recognizableElements(random: Random): () => number {
   let next = 0;
@@ -77,7 +78,8 @@ export class Knowledge {
     DURABLE_SERVICES.map((name) => [name, new Map()]),
   );
   /**
-   * The elements of each write to a service, by service, sender and message ID.
+   * The elements in each write request to a service, keyed by service, sender
+   * and message ID.
    */
   readonly #writes = new Map<string, readonly number[]>();
   readonly #elements = new WeakMap<Packet, readonly number[]>();
@@ -189,8 +191,8 @@ export class Knowledge {
   }
 
   /**
-   * Describes which nodes knew an element, listing the first node and then the
-   * survivors.
+   * Describes which nodes knew an element. It lists the first node that
+   * received the element, then the nodes that survived.
    */
   story(element: unknown): string {
     const [first, ...others] = typeof element === "number"

@@ -70,7 +70,10 @@ export interface RunOptions {
   readonly pCrash: number | undefined;
   /** The indices of the operations to perform. Final operations always run. */
   readonly keepOps: readonly number[] | undefined;
-  /** The indices of the faults to inject. Each includes its recovery. */
+  /**
+   * The indices of the faults to inject. Keeping a fault also keeps the action
+   * that ends it.
+   */
   readonly keepFaults: readonly number[] | undefined;
   /**
    * Scripted faults, which are injected in addition to those of the nemeses.

@@ -7,7 +7,10 @@
  */
 import { truncateWithLength } from "../../checkers/util/truncate.ts";
 
-/** Length at which a line is truncated, in characters. Replay commands fit. */
+/**
+ * The length at which a line is truncated, in characters. It is large enough
+ * for replay commands.
+ */
 const MAX_LINE = 4000;
 
 /**
@@ -26,8 +29,9 @@ const escaped = (character: string): string =>
   `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 
 /**
- * Replaces control characters and the markers of workflow commands with `\uXXXX`
- * escapes. JSON text keeps its value, and a second call changes nothing.
+ * Replaces control characters and the markers of workflow commands with
+ * `\uXXXX` escapes. Escaped JSON still parses to the same value, and escaping
+ * twice has no further effect.
  */
 export const escapeControls = (text: string): string =>
   text.replaceAll(CONTROL, escaped).replaceAll(WORKFLOW_COMMAND, escaped);
@@ -52,8 +56,8 @@ export function setPrinter(replacement: Printer): void {
 }
 
 /**
- * Prints a text without escaping it. This is for our own colors and workflow
- * commands; the caller must escape any foreign text within them.
+ * Prints text without escaping it, so that glomers can emit its own colors and
+ * workflow commands. The caller must escape any untrusted parts of the text.
  */
 export function printTrusted(stream: Stream, text: string): void {
   printer(stream, text);

@@ -3,7 +3,8 @@
  *
  * @module
  */
-// The same function as in node:util, but it also runs in browsers.
+// This `parseArgs` is the same as the one in node:util, but it also runs in
+// browsers.
 import { parseArgs } from "@pkgjs/parseargs";
 import { didYouMean } from "../../checkers/util/closest.ts";
 import { calledAs } from "./called_as.ts";
@@ -46,7 +47,10 @@ export interface Command {
   ): string | undefined;
 }
 
-/** A flag that the command does not have. Another command may have it. */
+/**
+ * The error for a flag that this command does not accept, although another
+ * command may accept it.
+ */
 export class UnknownFlagError extends UsageError {
   /** The name of the flag, without dashes. */
   readonly flag: string;
@@ -84,7 +88,7 @@ export class Arguments {
   /** The name or alias by which each flag was given, for error messages. */
   readonly #typedNames = new Map<string, string>();
 
-  /** @throws {UsageError} for flags that the command does not have */
+  /** @throws {UsageError} for flags that the command does not accept */
   constructor(args: readonly string[], command: Command) {
     const {
       takesPositionals,
@@ -217,8 +221,8 @@ export function wantsHelp(args: readonly string[]): boolean {
 
 /**
  * Rejects typographic dashes and quotes that came from pasting a command from a
- * web page. For example, fly.io's own page has `–-nemesis`. A quote inside a
- * value, as in `Bob’s node.go`, is part of that value.
+ * web page. For example, fly.io's own page shows `–-nemesis`. A quote inside a
+ * value, as in `Bob’s node.go`, is allowed.
  *
  * @throws {UsageError}
  */

@@ -38,9 +38,9 @@ export function calledAs(
 }
 
 /**
- * Writes a script's path as the first word of a command. The shell would look up
- * a bare name (from `sh run.sh`) on PATH, and would read `a=b/run.sh` as an
- * assignment.
+ * Formats a script's path so that it can be the first word of a shell command.
+ * Without a `./` prefix, the shell would search PATH for a bare name such as
+ * `run.sh`, and would parse `a=b/run.sh` as a variable assignment.
  */
 function asCommandWord(path: string): string {
   const needsPrefix = !path.includes("/") || /^(-|\w+=)/.test(path);

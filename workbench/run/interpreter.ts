@@ -35,7 +35,10 @@ export interface Pace {
   readonly performs?: (n: number) => boolean;
 }
 
-/** How far behind its pace a phase may be and still catch up, in ms. */
+/**
+ * The largest lag behind schedule, in ms, that a phase makes up for by starting
+ * operations sooner.
+ */
 const MAX_CATCH_UP = 10;
 
 /**
@@ -62,7 +65,8 @@ function event(
 }
 
 /**
- * Returns `second`, reusing the parts of `first` that are equal to save memory.
+ * Returns a value equal to `second`. To save memory, any part that equals the
+ * corresponding part of `first` is shared with `first`.
  */
 function share(first: unknown, second: unknown): unknown {
   if (Object.is(first, second)) return first; // also deduplicates strings

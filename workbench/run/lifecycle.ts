@@ -157,7 +157,8 @@ export async function executeRun(
       try {
         network.send(src, dest, body, text);
       } catch (error) {
-        // End the run instead of throwing, because the sender is not at fault.
+        // End the run instead of throwing, because the exception would reach
+        // the node that sent the message, which is not at fault.
         if (error instanceof UnusableError) fail(error);
         else throw error;
       }

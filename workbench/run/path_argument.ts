@@ -1,14 +1,15 @@
 /**
- * Writes a path so that a command reads it as a path.
+ * Formats a path so that a command cannot mistake it for another kind of
+ * argument.
  *
  * @module
  */
 
 /**
- * Prefixes a relative path with `./` if its first character could have another
- * meaning: `-` starts a flag, `@` names a compiler's response file, and a space
- * is trimmed from a list. The empty path becomes `.`. The result still needs
- * shell quoting.
+ * Prefixes a relative path with `./` if its first character could be
+ * misinterpreted: `-` starts a flag, `@` introduces a compiler's response file,
+ * and a leading space is trimmed from the items of a list. The empty path
+ * becomes `.`. The result still needs shell quoting.
  */
 export function pathArgument(path: string): string {
   if (path === "") return ".";

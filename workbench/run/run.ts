@@ -126,8 +126,8 @@ export async function simulate(
 }
 
 /**
- * Simulates a run like {@linkcode simulate}, and stores the same files as a run
- * of processes.
+ * Simulates a run like {@linkcode simulate}, and stores the same files as
+ * {@linkcode runTest} does for real processes.
  *
  * @param storePath an empty folder
  */

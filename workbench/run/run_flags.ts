@@ -108,11 +108,11 @@ export function workloadOf(args: readonly string[]): Workload | undefined {
 interface WorkloadFlag {
   readonly name: string;
   readonly flag: Flag<unknown>;
-  /** The workloads that have it. */
+  /** The workloads that accept the flag. */
   readonly workloads: readonly string[];
 }
 
-/** The flags that only some of Maelstrom's workloads have. */
+/** The flags that are specific to some of Maelstrom's workloads. */
 export const workloadFlags: readonly WorkloadFlag[] = (() => {
   const found = new Map<Flag<unknown>, WorkloadFlag>();
   for (const { name: workload, flags = {} } of Object.values(workloadSpecs)) {
@@ -130,7 +130,7 @@ export const workloadFlagNamed = (name: string): WorkloadFlag | undefined =>
     entry.name === name || entry.flag.alias === name
   );
 
-/** Maps the name of each workload flag to the workloads that have it. */
+/** Maps the name of each workload flag to the workloads that accept it. */
 export function flagsOfWorkloads(): Map<string, readonly string[]> {
   const owners = new Map<string, readonly string[]>();
   for (const { name, workloads } of workloadFlags) {
@@ -139,13 +139,16 @@ export function flagsOfWorkloads(): Map<string, readonly string[]> {
   return owners;
 }
 
-/** Lists the workloads that have a flag: `broadcast and g-set`. */
+/** Lists the workloads that accept a flag, as in `broadcast and g-set`. */
 export function ownersOf(name: string): string {
   const owners = flagsOfWorkloads().get(name) ?? [];
   return owners.length > 2 ? owners.join(", ") : owners.join(" and ");
 }
 
-/** Returns the flags that a workload ignores but accepts, as Maelstrom does. */
+/**
+ * Returns the flags of other workloads. As in Maelstrom, this workload accepts
+ * and ignores them.
+ */
 export const ignoredBy = ({ flags = {} }: Workload): Flags =>
   Object.fromEntries(
     workloadFlags.filter(({ name, flag }) =>
@@ -510,7 +513,7 @@ export const numberedNodeIds = (count: number) =>
 export const commandFor = (run: SimulatedRun, runSh?: string): string =>
   `${calledAs("workbench simulate", runSh)} ${quoted(wordsFor(run))}`;
 
-/** Returns the shortest command that runs a test of processes again. */
+/** Returns the shortest command that repeats a test on real processes. */
 export function testCommandFor(
   run: RunOptions & { readonly bin: string },
   extraFlags: readonly string[] = [],
@@ -535,7 +538,10 @@ export function simulateCommandFor(
   }`;
 }
 
-/** Returns the command for a web page, whose readers may not have Deno. */
+/**
+ * Returns the command that repeats a run, in the form for web pages, whose
+ * readers may not have Deno installed.
+ */
 export const commandOnPage = (run: SimulatedRun): string =>
   commandFor(run, "./run.sh");
 
@@ -560,7 +566,10 @@ export function parseRun(words: readonly string[]): SimulatedRun {
   return simulatedRun(new Arguments(words, withWorkload(command, words)));
 }
 
-/** Returns the shortest argument list that {@linkcode parseRun} reads as a run. */
+/**
+ * Returns the shortest argument list from which {@linkcode parseRun}
+ * reconstructs the run.
+ */
 export function wordsFor(run: SimulatedRun): string[] {
   return wordsWith(run, ["--program", programArgument(run.program)]);
 }
@@ -571,7 +580,7 @@ function programArgument(absolute: string): string {
   return path.startsWith("..") ? absolute : pathArgument(path);
 }
 
-/** @param programFlags the arguments that name the node program */
+/** @param programFlags the arguments that specify the node program */
 function wordsWith(run: RunOptions, programFlags: readonly string[]): string[] {
   const { nodeIds, concurrency, args } = run;
   const isNumbered = nodeIds.join() === numberedNodeIds(nodeIds.length).join();

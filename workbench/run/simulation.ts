@@ -37,7 +37,8 @@ export interface Simulation
 /** Optional settings and callbacks of a simulated run. */
 export interface SimulationSettings {
   /**
-   * Whether the journal stores messages. Only counting them is faster.
+   * Whether the journal stores messages. If not, it only counts them, which is
+   * faster.
    * @default false
    */
   readonly keepJournal?: boolean;
@@ -49,9 +50,15 @@ export interface SimulationSettings {
   readonly onEvent?: (time: number) => void;
   /** Called when the run has ended, before it is checked. */
   readonly onEnd?: () => void;
-  /** Returns the stack traces of the run's unhandled rejections, after its verdict. */
+  /**
+   * Returns the stack traces of the run's unhandled rejections. It is called
+   * after the verdict is known.
+   */
   readonly uncaught?: (result: TestResult) => Promise<readonly string[]>;
-  /** Rewrites the paths in a stack trace to those that the user knows. */
+  /**
+   * Rewrites the paths in a stack trace so that they refer to the user's source
+   * files.
+   */
   readonly mapPaths?: (trace: string) => string;
   /** The folder in which the results will be stored. */
   readonly storePath?: string;
@@ -65,11 +72,12 @@ export interface SimulationSettings {
 const MAX_IDLE = 1000;
 
 /**
- * Runs a program as every node, in this thread, under virtual time.
+ * Runs a cluster in which every node executes the same program, in this thread
+ * and under virtual time.
  *
- * @param workload the workload that `options` names, already loaded
- * @throws {UnusableError} if the options name a file that was not loaded, or
- * the program cannot run with these options
+ * @param workload the workload that `options` specifies, already loaded
+ * @throws {UnusableError} if the options refer to a file that was not loaded,
+ * or the program cannot run with these options
  */
 export async function simulateLoaded(
   workload: Workload,
@@ -117,7 +125,8 @@ export async function simulateLoaded(
           module: program,
           logBudget,
           memoryBudget,
-          // A node needs a disk for its log files, even without --disk.
+          // A WebAssembly node may write log files, so it gets a disk even
+          // without --disk. That disk is erased on every kill.
           disk: options.disk ? disk : { ...disk, wipe: true },
         }, events)
         : new SimulatedNode(scheduler, {

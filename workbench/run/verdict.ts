@@ -93,8 +93,8 @@ export function judge(
 }
 
 /**
- * Returns the verdict on a stored run whose history was checked again. Findings
- * that only the run itself could make are kept.
+ * Returns the verdict on a stored run whose history was checked again. It keeps
+ * the original findings that cannot be derived from the history alone.
  *
  * @param neverOk the types of operation that are not expected to succeed
  */
@@ -106,7 +106,8 @@ export function judgeAgain(
 ): TestResult {
   const checks = checkRun(options, history, checked, neverOk);
   const combined = overall(checks);
-  // Stored parts have Maelstrom's fields, so they cannot be passed to `combine`.
+  // The stored results are in Maelstrom's format, so they cannot be passed to
+  // `combine`.
   const stored = [result.workload, result.availability, result.stats];
   const before = {
     valid: worst(stored.map(({ valid }) => valid)),
@@ -125,7 +126,10 @@ export function judgeAgain(
   };
 }
 
-/** Converts a violated invariant, which Maelstrom cannot see, to a result. */
+/**
+ * Converts an invariant violation to a check result. Maelstrom cannot detect
+ * such violations, because they concern the nodes' internal state.
+ */
 function resultOf({ kind, at, text }: Broken): CheckResult {
   const paragraph = `At ${(at / 1000).toFixed(3)} s: ${text}`;
   const type = `invariant-${kind}`;
@@ -139,17 +143,17 @@ function resultOf({ kind, at, text }: Broken): CheckResult {
 
 /** The findings about unusable replies, by their place in the result. */
 interface ReplyFindings {
-  /** Findings that go before those of the checkers. */
+  /** Findings that are listed before the checkers' findings. */
   readonly leading: readonly Draft[];
-  /** Findings that go after them. */
+  /** Findings that are listed after the checkers' findings. */
   readonly trailing: readonly Draft[];
   /** Problems that did no harm. Maelstrom allows them. */
   readonly notes: readonly Draft[];
 }
 
 /**
- * Sorts the unusable replies. They come first only if they explain why the run
- * failed.
+ * Sorts the findings about unusable replies into groups. They are listed before
+ * the checkers' findings only if they explain why the run failed.
  */
 function classifyReplies(
   { history, unexpected, unheard, error }: Outcome,
@@ -162,7 +166,8 @@ function classifyReplies(
   const twice = unexpected.unmatched("twice").map(unmatchedDraft);
   const hasTimeouts = valid !== true &&
     (error !== undefined || history.some(isTimeout));
-  // The message of an error already quotes the unterminated output.
+  // If the run ended with an error, its message already quotes any output that
+  // lacked a final newline.
   const unterminated = (error === undefined ? unheard : [])
     .map((text) => textDraft("unterminated-line", text));
   const problems = [

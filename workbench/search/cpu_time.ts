@@ -10,8 +10,8 @@ import { existsSync, readFileSync } from "node:fs";
 const TICKS_PER_SECOND = 100;
 
 /**
- * The wall-clock limit as a multiple of the CPU limit. It catches idle
- * processes.
+ * The wall-clock limit as a multiple of the CPU limit. It catches processes
+ * that hang without using the CPU.
  */
 const WALL_CLOCK_FACTOR = 10;
 
@@ -19,8 +19,8 @@ const WALL_CLOCK_FACTOR = 10;
 const hasProcStat = existsSync("/proc/self/stat");
 
 /**
- * Returns a process's CPU time in seconds, or the wall-clock time without
- * `/proc`.
+ * Returns a process's CPU time in seconds. Falls back to wall-clock time if
+ * `/proc` is unavailable.
  */
 function cpuSecondsOf(pid: number): number {
   if (!hasProcStat) return performance.now() / 1000;

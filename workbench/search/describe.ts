@@ -35,18 +35,22 @@ export function explainHashMismatch(program: string): string {
   return `The journal of this run does not match --journal-hash. ${reason}`;
 }
 
-/** A failed seed, with the causes that its journal proves. */
+/**
+ * A description of a failed seed, including the causes that were diagnosed from
+ * its message journal.
+ */
 export interface SeedDescription {
   readonly findings: readonly Finding[];
   /** The command that replays the seed. */
   readonly replay: string;
-  /** The findings and that command, for a terminal. */
+  /** The findings and the replay command, formatted for a terminal. */
   readonly text: string;
 }
 
 /**
- * Describes a failed seed. Runs it again in a fresh process, to record its
- * journal and to detect a dependence on earlier runs.
+ * Describes a failed seed. It reruns the seed in a fresh process, to record the
+ * journal and to detect whether the failure depended on state left by earlier
+ * runs.
  */
 export async function describeSeed(
   { run }: SeedJob,
@@ -54,7 +58,8 @@ export async function describeSeed(
   pool: Pick<SeedRunner, "runAlone">,
   options: FormatOptions = {},
 ): Promise<SeedDescription> {
-  // A run without messages exhausted its time or memory, and would do so again.
+  // A verdict without messages means that the run exceeded its time or memory
+  // limit. Do not rerun it, because it would do so again.
   const rerun = verdict.messages === 0
     ? undefined
     : await pool.runAlone({ run, want: "hash" });

@@ -1,11 +1,11 @@
 /**
  * Blocks simulated programs from using the host's clocks, timers and
  * randomness, which a seed cannot reproduce. Any access throws an error that
- * names the alternative. This covers globals, imports of built-in modules and
- * `require`, both in the program and in its dependencies.
+ * suggests an alternative. The guard covers globals, imports of built-in
+ * modules and `require`, both in the program and in its dependencies.
  *
- * The workbench captures the originals that it needs before the guard is
- * installed.
+ * The workbench itself needs some of these APIs, so it saves references to them
+ * before the guard is installed.
  *
  * @module
  */

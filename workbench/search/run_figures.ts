@@ -33,7 +33,10 @@ export interface Times {
   readonly max: number;
 }
 
-/** The error codes that describe the data instead of a failure. */
+/**
+ * The error codes that report the state of the data, such as a missing key, and
+ * do not indicate a failure of the node.
+ */
 const dataErrors: readonly unknown[] = [
   ErrorCode.keyDoesNotExist,
   ErrorCode.keyAlreadyExists,

@@ -24,8 +24,8 @@ export interface SeedPoolOptions {
   /** The number of processes. @default the number of cores */
   readonly size?: number;
   /**
-   * The modules to run. A worker may read only these modules and their imports,
-   * and has no other permissions apart from `storePath`.
+   * The modules to run. A worker may read only these modules and their imports.
+   * Its only other permission is access to `storePath`.
    */
   readonly programs: readonly string[];
   /**
@@ -36,11 +36,14 @@ export interface SeedPoolOptions {
   readonly storePath?: string;
   /** The CPU time limit of a run, in seconds. */
   readonly timeout: number;
-  /** The checkout whose workbench runs the seeds. @default this one */
+  /**
+   * The project checkout whose workbench runs the seeds. @default the checkout
+   * that contains this file
+   */
   readonly project?: string;
   /** Whether to print the runs' logs. @default false */
   readonly showLogs?: boolean;
-  /** Closes the pool. */
+  /** A signal that closes the pool when it is aborted. */
   readonly signal?: AbortSignal;
 }
 
@@ -151,8 +154,8 @@ export class SeedPool implements SeedRunner {
 
   #start(files: readonly string[]): SeedProcess {
     const { storePath } = this.options;
-    // Deno's permission flags cannot contain a comma, so use the nearest parent
-    // folder without one.
+    // A path in Deno's permission flags cannot contain a comma, so use the
+    // nearest parent folder whose path has no comma.
     const list = (paths: readonly string[]) =>
       paths.map((path) => path.replace(/[^/]*,.*/s, "")).join();
     const permissions = [
@@ -186,8 +189,9 @@ export class SeedPool implements SeedRunner {
   /**
    * Kills all workers and rejects the pending jobs.
    *
-   * @returns a promise that resolves when all workers have exited. Exiting
-   * earlier may leave them as zombies if the system does not reap orphans.
+   * @returns a promise that resolves when all workers have exited. If this
+   * process exits before then, the workers may remain as zombies on systems
+   * that do not reap orphans.
    */
   async close(): Promise<void> {
     this.#closed = true;

@@ -20,7 +20,7 @@ export interface SeedProgress {
   readonly isOver: boolean;
 }
 
-// Captured now, because the real clock is guarded during a simulation.
+// Save the real clock now, because access to it is blocked during a simulation.
 const now = performance.now.bind(performance);
 
 /** The interval between reports, in real ms. */
@@ -28,8 +28,8 @@ const INTERVAL = 100;
 /** The number of events between readings of the real clock. */
 const EVENTS_PER_CHECK = 32;
 /**
- * The number of messages per client message above which a run is a message
- * storm.
+ * The threshold for a message storm. A run is reported as a storm if it sends
+ * more than this many messages per client message.
  */
 const STORM_RATIO = 200;
 

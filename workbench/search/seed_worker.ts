@@ -40,7 +40,7 @@ import {
   verdictOf,
 } from "./verdict.ts";
 
-// Captured now, because timers are guarded during a simulation.
+// Save the real timer now, because access to it is blocked during a simulation.
 const { setImmediate } = globalThis;
 
 const programExport: ExportRequirements<Program> = {
@@ -65,7 +65,10 @@ function compiled(path: string): WebAssembly.Module {
   }
 }
 
-/** The most recent access that the program was denied. */
+/**
+ * The most recent resource, such as a file, that the program was not permitted
+ * to access.
+ */
 let denied: string | undefined;
 
 /** The stack traces of the first unhandled rejections in the current run. */
@@ -91,7 +94,10 @@ const whyDenied = (path: string, access: string) =>
   "cannot reproduce them. Use the node's messages, time, randomness and " +
   "arguments instead.";
 
-/** Runs a seed with the host's clocks, timers and randomness guarded. */
+/**
+ * Runs a seed while access to the host's clocks, timers and randomness is
+ * blocked.
+ */
 export async function perform(
   job: SeedJob,
   report: (reach: SeedProgress) => void = () => {},

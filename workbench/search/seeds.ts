@@ -5,7 +5,7 @@
  */
 import { type SeedJob, type Verdict } from "./verdict.ts";
 
-/** A runner of seeds in parallel. */
+/** A runner that simulates seeds in parallel. */
 export interface Seeds {
   /** Runs the jobs and yields their verdicts in the same order. */
   all<J extends SeedJob>(

@@ -1,7 +1,8 @@
 /**
- * Shrinks a failing run while it keeps failing with the same anomaly. It first
- * removes steps of the fault script, then reduces the duration, load, nodes and
- * kinds of fault, and finally removes individual operations and faults.
+ * Shrinks a failing run to a smaller run that fails with the same anomaly. It
+ * first removes steps from the fault script. It then reduces the duration, the
+ * load, the number of nodes and the kinds of fault. Finally, it removes
+ * individual operations and faults.
  *
  * Changing a setting changes all later random choices, so each reduced setting
  * is tried with several seeds.
@@ -46,8 +47,8 @@ export class Shrinker {
 
   async shrink(): Promise<void> {
     const { mainOperations } = this.smallest.verdict;
-    // Do this first, because steps refer to message IDs, which change with the
-    // settings.
+    // Shrink the fault script first, because its steps refer to message IDs,
+    // which change when the settings change.
     await this.#shrinkSteps((verdict) =>
       verdict.mainOperations <= mainOperations
     );
@@ -128,7 +129,7 @@ export class Shrinker {
             : concurrency,
         })),
     );
-    // Fewer clients, then less time, then fewer operations in that time.
+    // Reduce the number of clients, then the duration, then the request rate.
     await this.#takeWithSeeds(
       [1, 2, 3, 4, 6].filter((n) => n < this.smallest.run.concurrency)
         .map((n) => ({ concurrency: n })),

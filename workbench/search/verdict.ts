@@ -32,11 +32,17 @@ export interface Verdict {
   readonly valid: Validity;
   /** The verdict that Maelstrom would give, if requested. */
   readonly asMaelstrom?: MaelstromVerdict;
-  /** The types of anomaly. Two failures count as alike if they share a type. */
+  /**
+   * The types of anomaly. Two failures are considered the same if they have a
+   * type in common.
+   */
   readonly kinds: readonly string[];
   /** The notes of a run that failed. */
   readonly notes?: readonly string[];
-  /** The problems. They have causes only if the journal was recorded. */
+  /**
+   * The problems that were found. Their causes are diagnosed only if the
+   * message journal was recorded.
+   */
   readonly findings: readonly Finding[];
   /** The details of the findings, one paragraph each. */
   readonly explanation: readonly string[];

@@ -3,8 +3,8 @@
  * not deterministic: clocks, timers, randomness, threads and the network.
  * `machine_guard.ts` guards the APIs that are specific to Deno and Node.js.
  *
- * The workbench captures the originals that it needs before the guard is
- * installed.
+ * The workbench itself needs some of these APIs, so it saves references to them
+ * before the guard is installed.
  *
  * @module
  */
@@ -84,8 +84,8 @@ export const subtleCrypto = (instead: Alternative): Functions => [[
 ]];
 
 /**
- * APIs that read the clock unless they are given a time, each with a test for
- * that argument.
+ * APIs that read the clock unless the caller passes a time. Each entry includes
+ * a predicate that checks whether a time was passed.
  */
 const clockDefaults: readonly [
   owner: object,
@@ -146,7 +146,10 @@ export interface Refusal {
   readonly where: string;
 }
 
-/** The distinct refusals so far, or undefined while the guard is inactive. */
+/**
+ * The distinct blocked accesses so far, or undefined while the guard is
+ * inactive.
+ */
 let refused: Refusal[] | undefined;
 
 /** Activates the guard until {@linkcode stop} is called. */
@@ -159,14 +162,14 @@ export function stop(): void {
   refused = undefined;
 }
 
-/** Returns the refusals since {@linkcode start}. */
+/** Returns the accesses that were blocked since {@linkcode start}. */
 export function refusals(): readonly Refusal[] {
   return refused ?? [];
 }
 
 /**
- * Returns a finding for each refusal that the program caught, which is
- * otherwise invisible.
+ * Returns a finding for each blocked access whose error the program caught.
+ * Without a finding, the user would never see that error.
  *
  * @param explanation the paragraphs that the run already reports
  */

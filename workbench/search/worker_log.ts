@@ -7,10 +7,12 @@
 import { LogLines } from "../cluster/nodes/log_lines.ts";
 import { print } from "../cluster/terminal.ts";
 
-/** Characters that are kept to explain a crash. */
+/** The number of trailing characters that are kept to explain a crash. */
 const TAIL = 2000;
 
-/** Reads a worker's stderr, and either prints it or keeps its end. */
+/**
+ * Reads a worker's stderr, and either prints it or keeps its last characters.
+ */
 export class WorkerLog {
   /** The end of the output, unless the output is shown. */
   tail = "";
@@ -29,7 +31,8 @@ export class WorkerLog {
   }
 
   /**
-   * Calls `exceeded` once after `bytes` more bytes. Replaces any earlier limit.
+   * Calls `exceeded` once, when the worker has written `bytes` more bytes.
+   * Replaces any earlier limit.
    */
   limit(bytes: number, exceeded: () => void): void {
     this.#limit = { size: this.#size + bytes, exceeded };

@@ -112,7 +112,10 @@ function atom(value: unknown): string {
   return Number.isNaN(value) ? "##NaN" : value > 0 ? "##Inf" : "##-Inf";
 }
 
-/** Formats an object whose keys are JSON-encoded values. */
+/**
+ * Formats an object whose keys are JSON-encoded values as an EDN map with the
+ * decoded keys.
+ */
 function byElement(value: unknown, indent: string): string {
   if (typeof value !== "object" || value === null) return atom(value);
   return map(

@@ -85,8 +85,8 @@ export function figuresOf(
 }
 
 /**
- * Reads from a checker's details how many values were lost to kills and
- * allowed, if any.
+ * Returns the number of values that were lost when nodes were killed and whose
+ * loss the checker allowed, if there are any.
  */
 export const forgivenIn = (
   { forgivenCount: count, attemptCount: of }: Readonly<

@@ -257,8 +257,9 @@ function historyOf(events: readonly Event[], threads: Threads): History {
 }
 
 /**
- * Returns a function that maps a process to its node. In Jepsen a thread always
- * uses the same node, and a crashed process p is replaced by p + concurrency.
+ * Returns a function that maps a Jepsen process number to the node that the
+ * process used. In Jepsen, a client thread always uses the same node. When its
+ * process p crashes, the thread continues as process p + concurrency.
  */
 function createNodeLookup(
   events: readonly Event[],

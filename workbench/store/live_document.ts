@@ -1,6 +1,7 @@
 /**
- * Builds the report's document for a run in memory. It equals the one that
- * stored_run.ts reads from the run's folder, and needs no Deno APIs.
+ * Builds the data for a run's report in memory, without using Deno APIs. The
+ * result is identical to the document that stored_run.ts reads from the run's
+ * folder.
  *
  * @module
  */
@@ -65,7 +66,8 @@ export class LiveDocument {
   }
 
   /**
-   * Builds the document from an undiagnosed result.
+   * Builds the document from a result that has not been passed through
+   * `diagnoseResult`.
    *
    * @param command the command that repeats the run
    */
@@ -118,7 +120,10 @@ function networkEvent(event: JournalEvent): NetworkEvent {
   };
 }
 
-/** Returns the figures of a result. A checked history has no message counts. */
+/**
+ * Returns the figures of a result. Message counts are absent if the result
+ * comes from checking a history file.
+ */
 export function measured(
   { net, latencies, workload }: Pick<TestResult, "latencies"> & {
     readonly net?: TestResult["net"];
@@ -152,7 +157,10 @@ export function settingsOf(options: RunOptions): Setting[] {
   );
 }
 
-/** Names the fault script. The report's timeline shows its steps. */
+/**
+ * Describes the fault script without listing its steps, which the report's
+ * timeline already shows.
+ */
 const describeScript = ({ scriptOfFaults: script }: RunOptions): string =>
   script === undefined
     ? ""

@@ -161,7 +161,7 @@ export function findFailedChecks(results: EdnMap, path = ""): FailedCheck[] {
   return inner.length > 0 || path === "" ? inner : [{ path, results }];
 }
 
-/** Formats a complaint for display. */
+/** Formats a failed check for display. */
 export function formatFailedCheck({ path, results }: FailedCheck): string {
   const details = Object.entries(results)
     .filter(([key, value]) => key !== "valid?" && !isEmpty(value))

@@ -48,8 +48,8 @@ export function lockRun(folder: string): Deno.FsFile | undefined {
 }
 
 /**
- * Checks whether a run is in progress. Without folder locks, it checks the
- * process ID instead.
+ * Checks whether a run is in progress. If the system cannot lock folders, it
+ * checks the process ID in the folder's name instead.
  */
 export function isInProgress(folder: string): boolean {
   const held = tryLock(folder);

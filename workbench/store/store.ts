@@ -37,8 +37,8 @@ const BUFFER = 1 << 16;
 const encoder = new TextEncoder();
 
 /**
- * The working directory. It is read now because it is guarded during a
- * simulation.
+ * The working directory. It is read at import time because access to it is
+ * blocked during a simulation.
  */
 const workingDirectory = resolve("");
 
@@ -81,8 +81,8 @@ export class Store {
   }
 
   /**
-   * Creates a folder for a run and points `store/latest` to it. The run counts
-   * as in progress until its results are written or the process exits.
+   * Creates a folder for a run and points `store/latest` to it. The run is
+   * marked as in progress until its results are written or the process exits.
    */
   static make(workload: string): Store {
     const store = resolve("store");
@@ -144,14 +144,14 @@ export class Store {
       stats: toStoredResult(stats),
       availability: toStoredResult(availability),
       workload: toStoredResult(workload),
-      // The network statistics have no verdict, but Maelstrom's format requires
-      // one.
+      // Network statistics cannot be invalid, but Maelstrom's format requires a
+      // `valid` field in every section.
       net: { ...rest.net, valid: true },
       valid,
     };
     const { forms } = combine(stats, availability, workload);
-    // Maelstrom's format has no place for the evidence, so only the JSON file
-    // has it.
+    // Maelstrom's format has no field for the evidence, so the evidence is
+    // written only to the JSON file.
     const { anomalies, evidence } = combine(workload, availability, stats);
     const more = { ...whole, anomalies, evidence, findings, stories, logged };
     this.#write("results.edn", [toEdn(whole, forms), "\n"]);
@@ -159,8 +159,9 @@ export class Store {
   }
 
   /**
-   * Writes the history, the options and the results. The results come last, so
-   * a folder that has them is complete. Only the history keeps huge values whole.
+   * Writes the history, the options and the results. The results are written
+   * last, so a folder that contains them is complete. Very large values are
+   * truncated everywhere except in the history.
    */
   write(options: object, results: object, history: History): void {
     const json = (fields: object) => [

@@ -23,7 +23,8 @@ export type Stored = Readonly<Record<string, unknown>>;
 
 /** Removes the `format` field. @throws {RangeError} if the format is too new */
 function withoutFormat({ format = 2, ...stored }: Stored): Stored {
-  // The second release's `check` used this field for the history's file format.
+  // In the second release, `check` stored the name of the history's file format
+  // in this field.
   if (typeof format === "string") return stored;
   if (typeof format === "number" && format <= FORMAT) return stored;
   throw new RangeError(
@@ -77,9 +78,9 @@ export function storedResults<R>(stored: Stored): R {
 }
 
 /**
- * Describes a truncated history, or returns undefined if it is complete.
- * Truncation happens if the disk was full. Before format 3, which writes the
- * history first, a kill could also cause it.
+ * Describes a truncated history, or returns undefined if it is complete. A
+ * history is truncated if the disk was full. Formats 1 and 2 wrote the history
+ * after the results, so killing the workbench could also truncate it.
  */
 export function describeTruncation(
   history: History,

@@ -76,7 +76,8 @@ export async function readStoredRun(
   try {
     return await readRun(folder, options, result, context);
   } catch (error) {
-    // Files that were edited may lack any field.
+    // Any field may be missing if the files were edited, so report unexpected
+    // errors as a problem with the run's folder.
     throw new RunError(
       `Cannot show the run in ${folder}: ${messageOf(error)}`,
     );

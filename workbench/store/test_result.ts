@@ -45,7 +45,7 @@ export interface TestResult {
   readonly findings: readonly Finding[];
   /** The details of the findings, one paragraph each. */
   readonly explanation: readonly string[];
-  /** The readable parts of the findings. */
+  /** The human-readable descriptions of the findings. */
   readonly stories?: readonly Story[];
   /** The lines of a table that counts the unsuccessful operations by reason. */
   readonly failures: readonly string[];
@@ -69,8 +69,8 @@ export function notesOf(
 }
 
 /**
- * Returns the types of anomaly in a run. Two failures count as alike if they
- * share a type.
+ * Returns the types of anomaly in a run. Two failures are considered the same
+ * if they have a type in common.
  *
  * @param typesOf extracts the types from a checker's result
  */

@@ -13,7 +13,10 @@ import { type RunOptions } from "../cluster/run_options.ts";
 export interface Targets {
   /** Messages between servers per operation. */
   readonly msgsPerOp: number;
-  /** Stable latency in ms. */
+  /**
+   * The stable latency, which is the time until every read contains a value, in
+   * ms.
+   */
   readonly median: number;
   readonly max: number;
 }
@@ -59,7 +62,7 @@ export interface Summary {
   readonly command?: string;
 }
 
-/** A variant of a challenge, defined by a test command. */
+/** A variant of a challenge, such as 3d, defined by a test command. */
 export interface Challenge {
   readonly id: string;
   /** Other variants that use the same command. */
@@ -72,9 +75,10 @@ export interface Challenge {
    */
   readonly flags: string;
   /**
-   * Flags that a seed search adds or overrides in order to find bugs faster.
-   * Every correct solution must tolerate them, so they add no new kinds of
-   * fault, and only little latency if a solution may wait for a service.
+   * Flags that are added or overridden when many seeds are simulated, in order
+   * to find bugs faster. Every correct solution must still pass with them. They
+   * therefore add no new kinds of fault, and they add only a little latency to
+   * challenges whose solutions may wait for a service.
    */
   readonly search?: string;
   /** The official time limit and a shorter one for a quick run, in seconds. */
@@ -91,11 +95,11 @@ export interface Challenge {
    */
   readonly converges?: boolean;
   /**
-   * Whether it runs without concurrent challenges, which would distort its
-   * latencies.
+   * Whether the challenge must run alone, because concurrent challenges would
+   * distort its latencies.
    */
   readonly alone?: boolean;
-  /** Whether it runs only when the command line names it. */
+  /** Whether the challenge runs only if it is listed on the command line. */
   readonly onlyNamed?: boolean;
 }
 
@@ -106,7 +110,8 @@ const SHORT_NEMESIS_INTERVAL = 2;
 const SEARCH_TIME_LIMIT = 10;
 
 /**
- * The seconds needed to start and stop, plus the recovery before any final
+ * The time that a run takes in addition to its load, in seconds. It covers
+ * startup and shutdown, plus the recovery period if the workload has final
  * reads.
  */
 const [WITHOUT_FINAL_READS, WITH_FINAL_READS] = [1, 11];
@@ -340,10 +345,10 @@ export function label(challenge: Challenge): string {
 const variants = ({ id, also = [] }: Challenge) => [id, ...also];
 
 /**
- * Returns the named challenges in their standard order, without duplicates. If
- * `names` is empty, returns all except those marked `onlyNamed`. Variants that
- * share a command become one run, which is checked only against the named
- * variants.
+ * Returns the requested challenges in their standard order, without duplicates.
+ * If `names` is empty, returns all challenges except those marked `onlyNamed`.
+ * Variants that share a command are combined into one run, which is compared
+ * only with the targets of the requested variants.
  *
  * @throws {RangeError} if a name is unknown
  */

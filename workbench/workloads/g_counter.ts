@@ -10,8 +10,8 @@ export const gCounter = workload({
   flags: counterFlags,
   create(options) {
     const { random } = options;
-    // One third of the operations are adds, as in Maelstrom, which filters out
-    // negative adds.
+    // One third of the operations are adds. This matches Maelstrom, which
+    // generates the operations of `pn-counter` and discards the negative adds.
     return counter(
       options,
       mix(

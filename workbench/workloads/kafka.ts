@@ -30,11 +30,14 @@ const CRASH_INTERVAL = 30_000;
 /** Mean time between two final polls of one client, in ms. */
 const FINAL_POLL_INTERVAL = 200;
 /**
- * The same interval while polls return messages. It is short because a long log
- * may come in small pages.
+ * The mean time between final polls while they still return messages, in ms. It
+ * is short because a node may return a long log in many small pages.
  */
 const NEXT_PAGE_INTERVAL = 5;
-/** The time after which a client stops if its last poll was empty, in ms. */
+/**
+ * The time into the final phase after which a client stops as soon as a poll is
+ * empty, in ms.
+ */
 const FINAL_IDLE_TIMEOUT = 10_000;
 /** The time after which all clients stop polling, in ms. */
 const FINAL_TIME_LIMIT = 60_000;
@@ -103,18 +106,19 @@ function create(
     update: (op) => progress.update(op),
   };
 
-  // In the final phase, each thread opens a new client and polls every log
-  // until it reaches the end that was known when the phase began, or stops
-  // making progress. It then requests the committed offsets. To check
-  // convergence, it also requests them before polling, because its own polls
-  // commit new offsets.
+  // In the final phase, each thread opens a new client and polls every log. It
+  // stops when it reaches the last offset that was known when the phase began,
+  // or when it makes no more progress. It then requests the committed offsets.
+  // If convergence is checked, it also requests them before polling, because
+  // its own polls commit new offsets.
   let ends: ReadonlyMap<string, Integer> | undefined;
   const threads = new Map<
     number,
     { opening: Invocation[]; behind: Map<string, Integer>; isAtEnd: boolean }
   >();
   /**
-   * The threads whose last poll returned messages and that are still behind.
+   * The threads whose last poll returned messages, but which have not yet
+   * reached the end of every log.
    */
   const advancing = new Set<number>();
   const listCommitted = (value: string[]) => ({
@@ -288,10 +292,11 @@ class KafkaClient implements WorkloadClient {
   }
 
   /**
-   * Polls the assigned keys and commits the result. If the commit fails, the
-   * poll fails too, and the next poll starts at the same offsets. Maelstrom's
-   * client instead advances past messages that are not in the history, so the
-   * node appears to have skipped them.
+   * Polls the assigned keys and commits the polled offsets. If the commit
+   * fails, the poll fails too, and the next poll starts at the same offsets.
+   * Maelstrom's client advances its offsets even in that case. The messages of
+   * the failed poll are then missing from its history, so the node appears to
+   * have skipped them.
    */
   #poll(done: (completion: Completion) => void): void {
     const offsets = Object.fromEntries(this.#positions);

@@ -16,8 +16,8 @@ import {
 const VALUES = 5;
 
 /**
- * The maximum number of processes per key. Each indeterminate operation starts
- * a new process.
+ * The maximum number of processes per key. As in Jepsen, a client continues
+ * under a new process number after each indeterminate operation.
  */
 const MAX_PROCESSES = 20;
 
@@ -56,8 +56,9 @@ class KeyGroups implements Generator {
   ) {}
 
   /**
-   * Decides whether a thread reads. The first half of a group always does, and
-   * a lone client does half of the time.
+   * Decides whether a thread's next operation is a read. Threads in the first
+   * half of a group always read. If a group has only one client, that client
+   * reads half of the time.
    */
   #reads(thread: number): boolean {
     const place = thread % this.size;

@@ -1,5 +1,6 @@
 /**
- * Loads users' workloads. It is separate from `by_name.ts`, which browsers import.
+ * Loads users' workloads from files. This module is separate from `by_name.ts`
+ * because that module must also work in browsers.
  *
  * @module
  */

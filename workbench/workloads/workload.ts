@@ -53,7 +53,8 @@ export interface RequestShape<R = unknown> {
   readonly type: string;
   readonly request: Shape<unknown>;
   /**
-   * The shape of the reply's fields. Its type is the request's type plus `_ok`.
+   * The shape of the reply's fields. The reply's `type` is the request's `type`
+   * followed by `_ok`.
    */
   readonly reply: Shape<R>;
 }
@@ -126,8 +127,9 @@ export interface WorkloadSpec {
   /** The time limit for starting final operations, in ms. @default 10,000 */
   readonly finalTimeLimit?: number;
   /**
-   * Returns a second round of final operations if the results of the first may
-   * still change. It runs after another recovery period. @default none
+   * Returns a generator for a second round of final operations if the results
+   * of the first round may still change. The second round runs after another
+   * recovery period. @default none
    */
   lookAgain?(history: History): Generator | undefined;
   openClient(context: ClientContext): WorkloadClient;

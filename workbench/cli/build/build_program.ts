@@ -27,8 +27,8 @@ import { goSourceArguments } from "./go_overlay.ts";
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * The working directory and environment of a compiler. Both can select its
- * version.
+ * The working directory and environment of a compiler. Either can determine
+ * which version of the compiler runs.
  */
 interface BuildContext {
   readonly cwd: string;
@@ -85,7 +85,10 @@ function rustTarget(context: BuildContext): string {
   return names.find((name) => known.includes(name)) ?? names[0];
 }
 
-/** Names the crate if rustc cannot derive a valid name from the file name. */
+/**
+ * Returns arguments that set the crate name, if rustc cannot derive a valid
+ * name from the file name.
+ */
 function crateNameArguments(source: string): string[] {
   return /^\w[\w-]*\.rs$/.test(source) ? [] : ["--crate-name", "node"];
 }

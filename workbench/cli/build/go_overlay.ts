@@ -1,8 +1,9 @@
 /**
  * Lets `go build` compile files and folders whose names it rejects, such as
- * `-x.go` or `cmd/my node`. A `./` prefix does not help, because Go checks the
- * names themselves. Its `-overlay` flag presents the same files under other
- * names without touching the source tree.
+ * `-x.go` or `cmd/my node`. A `./` prefix does not help, because Go validates
+ * the file and folder names themselves. This module therefore uses Go's
+ * `-overlay` flag, which presents the same files under other names without
+ * modifying the source tree.
  *
  * @module
  */
@@ -15,13 +16,16 @@ const ALIAS = "glomers_main";
 /** File names that Go compiles when they are given on the command line. */
 const ACCEPTED_FILE = /^[\p{L}\p{N}].*(?<!_test)\.go$/u;
 
-/** File names that make Go reject a whole package. It skips `.*` and `_*`. */
+/**
+ * File names that make Go reject a whole package. Names that begin with `.` or
+ * `_` are harmless, because Go skips those files.
+ */
 const REJECTED_IN_PACKAGE = /^[^\p{L}\p{N}._].*\.go$/u;
 
 /** Folder names that are valid in an import path. */
 const ACCEPTED_FOLDER = /^\w[\w.-]*(?<!\.)$/;
 
-/** The value of a path that an overlay hides. */
+/** The replacement path that marks a file as deleted in an overlay. */
 const DELETED = "";
 
 /** A build target and the overlay that it needs. Paths are relative. */
@@ -80,7 +84,8 @@ function packageOverlay(folder: string): Overlay {
 
 /**
  * Returns "." if a package has a valid import path. Otherwise returns an alias
- * in its deepest valid ancestor, where the same `internal` packages are visible.
+ * inside the nearest ancestor folder that has a valid path, so that the package
+ * can still import the same `internal` packages.
  */
 function importablePath(folder: string): string {
   const root = moduleRoot(folder);

@@ -106,7 +106,8 @@ export function clean(keep: number, store: string = resolve("store")): string {
 /**
  * Deletes a run, and its workload's folder if that becomes empty.
  *
- * @param newest the new target of `store/latest`, if it pointed to this run
+ * @param newest the new target of `store/latest`, if that link pointed to the
+ * deleted run
  */
 export function removeRun(path: string, store: string, newest?: string): void {
   rmSync(path, { recursive: true });

@@ -1,7 +1,8 @@
 /**
- * `./run.sh compile`: compiles each solution into `bin/`, and checks that each
- * executable answers `init`. The check is necessary because `deno compile` accepts
- * any executable as its base binary (denort).
+ * Implements `./run.sh compile`, which compiles each solution into `bin/` and
+ * checks that each executable answers `init`. The check is necessary because
+ * `deno compile` embeds the program in a base binary (denort) without verifying
+ * that binary, so a wrong base binary silently produces a broken executable.
  *
  * @module
  */
@@ -18,7 +19,9 @@ const INIT_TIMEOUT = 20_000;
 /** The length of the longest line that may be a message, in characters. */
 const MAX_LINE = 10_000;
 
-/** The amount of a line that an error message quotes, in characters. */
+/**
+ * The maximum number of characters that an error message quotes from a line.
+ */
 const MAX_QUOTE = 200;
 
 const INIT = {
@@ -41,10 +44,10 @@ function toMessage(line: string): Message | undefined {
 }
 
 /**
- * Reads a process's output until the reply to `init`. A node may send messages to
- * services first.
+ * Reads a process's output until the reply to `init`. A node may send messages
+ * to services first.
  *
- * @returns what it did instead of answering, or undefined if it answered
+ * @returns a description of the failure, or undefined if the process answered
  */
 async function awaitInitOk(
   child: Deno.ChildProcess,
@@ -80,7 +83,8 @@ async function sendInit(child: Deno.ChildProcess): Promise<void> {
  * Starts an executable and sends it `init`.
  *
  * @param timeout in ms
- * @returns what it did instead of answering, or undefined if it answered
+ * @returns a description of the failure, or undefined if the executable
+ * answered
  */
 export async function checkInit(
   executable: string,
@@ -153,7 +157,8 @@ async function compile(solution: string, output: string): Promise<void> {
   try {
     const candidate = join(staging, basename(output));
     const { success } = await new Deno.Command("deno", {
-      // As in the shebang lines, the solutions need nothing from deno.json.
+      // The solutions need nothing from deno.json, so ignore it, as their
+      // shebang lines do.
       args: [
         "compile",
         "--quiet",

@@ -119,7 +119,9 @@ const requestTable = () =>
     ),
   );
 
-/** Lists the workload-specific flags, each with the workloads that have it. */
+/**
+ * Lists the workload-specific flags, each with the workloads that accept it.
+ */
 const flagsByWorkload = () =>
   workloadFlags.toSorted((a, b) => a.name < b.name ? -1 : 1).map((
     { name, flag, workloads },
@@ -141,8 +143,9 @@ const modelTable = () =>
   );
 
 /**
- * Tabulates the consistency models, weakest first. Each row has the names of
- * equivalent models and the strongest models that they imply.
+ * Tabulates the consistency models, weakest first. Each row lists a group of
+ * equivalent models, followed by the strongest other models that the group
+ * implies.
  */
 function consistencyModelTable(): string {
   const models = Map.groupBy(consistencyModelNames, canonical);
@@ -169,7 +172,7 @@ function consistencyModelTable(): string {
   );
 }
 
-/** Lists the model-specific flags, each with the models that have it. */
+/** Lists the model-specific flags, each with the models that accept it. */
 const flagsByModel = () =>
   Object.entries(modelFlags).map(([name, flag]) => {
     const owners = judges.filter(({ flags = {} }) => name in flags);

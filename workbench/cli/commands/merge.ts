@@ -98,7 +98,8 @@ function checkShards(files: readonly (readonly [string, TallyFile])[]): void {
       "there is nothing to merge; pass result files or folders",
     );
   }
-  // A file with an origin allows the stricter comparison.
+  // Prefer a reference file that records its origin (its working directory and
+  // input files), because that allows a stricter comparison.
   const [referencePath, reference] =
     files.find(([, file]) => file.origin !== undefined) ?? files[0];
   for (const [path, file] of files) {

@@ -20,7 +20,8 @@ export const command: CommandModule = {
   syntax,
   async run(args) {
     const { words: folders } = new Arguments(args, syntax);
-    // The renderer needs packages that the help and usage errors do not.
+    // Import the renderer only now, because it needs packages that `--help` and
+    // usage errors should not have to load.
     const { writeReport } = await import("../../store/write_report.ts");
     for (const folder of folders.length > 0 ? folders : ["store/latest"]) {
       say(relative("", await writeReport(folder)));

@@ -64,7 +64,7 @@ const testFlags = {
   }),
 };
 
-/** The flags of `test` that Maelstrom has too. */
+/** The flags of `test` that Maelstrom also accepts. */
 export const maelstromFlags = {
   ...workload,
   ...testFlags,
@@ -72,7 +72,7 @@ export const maelstromFlags = {
   ...maelstromRunFlags,
 };
 
-/** The flags of `test` that Maelstrom does not have. */
+/** The flags of `test` that Maelstrom does not accept. */
 export const additionalFlags = { ...workbenchRunFlags, ...reportFlags };
 
 const syntax: Command = {
@@ -158,7 +158,7 @@ async function runWithProgress(
   }
 }
 
-/** Suggests more runs after a valid run, and logging after any other. */
+/** Suggests more runs if the run was valid, and otherwise suggests logging. */
 function nextCommand(
   options: TestOptions,
   { valid }: TestResult,

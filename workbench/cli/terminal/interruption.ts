@@ -18,8 +18,8 @@ export interface Interruption {
 }
 
 /**
- * The state of a command without signal handlers, which a signal ends
- * immediately.
+ * The state of a command that installs no signal handlers, so that a signal
+ * ends the process immediately.
  */
 export const uninterrupted: Interruption = {
   signal: new AbortController().signal,

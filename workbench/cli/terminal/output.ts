@@ -57,12 +57,15 @@ export interface Summary {
 
 /** The result of a command, in each of its forms. */
 export interface Output {
-  /** A few words that name what was checked. */
+  /** A short description of what was checked. */
   readonly title: string;
   readonly summary: Summary;
-  /** The result for people. */
+  /** The result as human-readable text. */
   readonly text: string;
-  /** The problems, for the annotation. Defaults to those of the summary. */
+  /**
+   * The problems to show in the GitHub Actions annotation. Defaults to the
+   * summary's findings.
+   */
   readonly findings?: readonly Finding[];
 }
 
@@ -94,13 +97,13 @@ export function printResult(
   );
 }
 
-/** Encodes a text as the message of a workflow command. */
+/** Encodes text as the message of a GitHub Actions workflow command. */
 const data = (text: string): string =>
   escapeControls(truncated(text))
     .replaceAll("%", "%25")
     .replaceAll("\r", "%0D")
     .replaceAll("\n", "%0A");
 
-/** Encodes a text as a property of a workflow command. */
+/** Encodes text as a property of a GitHub Actions workflow command. */
 const property = (text: string): string =>
   data(text).replaceAll(":", "%3A").replaceAll(",", "%2C");

@@ -21,7 +21,7 @@ export class RunProgress {
   #seen = 0;
   #operations = 0;
   #notOk = 0;
-  /** The events of the nemesis. */
+  /** The history events that record faults. */
   readonly #faults: Op[] = [];
   /** Recent samples of the operation count, for computing the rate. */
   #samples: { readonly time: number; readonly operations: number }[] = [];
@@ -67,8 +67,8 @@ export class RunProgress {
 }
 
 /**
- * Describes a fault briefly. The sides of a partition would not fit in the
- * line.
+ * Describes a fault briefly. It omits the nodes on each side of a partition,
+ * because they would not fit in the status line.
  */
 function describeFault(period: FaultPeriod): string {
   return period.f === "start-partition"

@@ -12,7 +12,7 @@ import {
 import { kindsOf, notesOf, type TestResult } from "../../store/test_result.ts";
 import { formatQuantiles, formatVerdictLine, row } from "./summary.ts";
 
-/** The parts of a run's text that its result does not contain. */
+/** Options and additional text for printing a run's result. */
 export interface RunTextOptions {
   readonly verbose: boolean;
   /** A paragraph to print before the findings. */
@@ -60,11 +60,13 @@ function figureRows(result: TestResult): string[] {
   const { valid, net, operations, faultCounts, workload } = result;
   const latency = formatQuantiles(result.latencies);
   const { msgsPerOp } = net.servers;
-  // Without a latency no operation succeeded, so the ratio means nothing.
+  // A missing latency means that no operation succeeded, in which case messages
+  // per operation is meaningless.
   const messages = latency === undefined || msgsPerOp === undefined
     ? ""
     : `, ${msgsPerOp.toFixed(2)} server messages per operation`;
-  // A workload's figures leave out lost values, so they flatter a failed run.
+  // Show the workload's figures only for a valid run. They exclude lost values,
+  // so a failed run would look misleadingly good.
   const workloadRows = valid !== true ? [] : [
     ...row("stable after", formatQuantiles(workload.stableLatencies)),
     ...Object.entries(workload.figures ?? {})

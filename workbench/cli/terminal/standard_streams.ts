@@ -1,8 +1,9 @@
 /**
  * Writes to the stdout and stderr of a command, and detects a closed pipe.
  *
- * Deno and Node.js ignore SIGPIPE and their consoles ignore write errors, so a
- * command has to check its own writes in order to end as other Unix tools do.
+ * Unix tools exit when the reader of their output closes the pipe. Deno and
+ * Node.js ignore SIGPIPE, and their consoles ignore write errors, so a command
+ * must check its own writes to behave in the same way.
  *
  * @module
  */
@@ -42,8 +43,8 @@ export function onOutputFailure(handler: (exitCode: number) => void): void {
 
 /**
  * Routes everything that this process prints through {@linkcode writeTrusted}.
- * The console escapes its text from now on, because a user's workload or checker
- * may print what a node sent.
+ * It also makes `console` escape control characters, because a user's workload
+ * or checker may print untrusted text from a node.
  */
 export function guardOutput(): void {
   setPrinter((stream, text) => writeTrusted(stream, `${text}\n`));

@@ -1,5 +1,5 @@
 /**
- * The rows and the closing line of a verdict.
+ * Formats the labeled rows and the closing line of a printed verdict.
  *
  * @module
  */
@@ -34,8 +34,8 @@ function whyUnknown(findings: readonly Pick<Finding, "type">[]): string {
 /**
  * Formats the last line of a verdict.
  *
- * @param kinds the types of anomaly that make it invalid
- * @param findings the findings, which may show why it is unknown
+ * @param kinds the types of anomaly that make the verdict invalid
+ * @param findings the findings, which may explain an unknown verdict
  */
 export function formatVerdictLine(
   valid: Validity,

@@ -37,7 +37,10 @@ function deferWithNextTick(): Defer | undefined {
 }
 
 function deferWithMessageListeners(): Defer {
-  /** The number of callbacks per message. Microtasks run between listeners. */
+  /**
+   * The number of listeners on the port, and therefore of callbacks that one
+   * message can run. The engine drains the microtask queue after each listener.
+   */
   const count = 1000;
   const { port1, port2 } = new MessageChannel();
   const callbacks: (() => void)[] = [];

@@ -193,15 +193,16 @@ export class RealScheduler implements Scheduler {
 
 /**
  * A scheduler that runs as fast as possible by advancing its clock to the next
- * event. It drains the microtask queue after each event, so callers do not have
- * to notify it when they settle a promise.
+ * event. It drains the microtask queue after each event, so promise callbacks
+ * run before time advances and need no explicit scheduling.
  */
 export class VirtualScheduler implements Scheduler {
   /** A hook that runs after each event, once the microtask queue is empty. */
   afterEach: () => void = () => {};
   readonly #queue = new TimeQueue<Event>();
   /**
-   * The events without a delay, which run after the queued events that are due.
+   * The events that were scheduled without a delay. They run after any events
+   * in the main queue that are already due.
    */
   #immediate: Event[] = [];
   #nextImmediate = 0;

@@ -29,14 +29,19 @@ export interface DiskClock {
 }
 
 class File extends SimulatedFile {
-  /** The content of a replacement that is in progress. */
+  /**
+   * The new content, while an atomic replacement of this file is in progress.
+   */
   successor: Uint8Array | undefined;
-  /** Whether the file will only exist once that replacement has finished. */
+  /**
+   * Whether the replacement in progress creates the file, which does not exist
+   * until then.
+   */
   isPlaceholder = false;
   /**
-   * Set if a process crashed after it renamed this file into place and before
-   * it synced the folder. A power failure may bring back the previous file, or
-   * remove the name if there was none.
+   * Set if the process crashed after renaming this file into place but before
+   * syncing the folder. A later power failure may then restore the previous
+   * file, or delete this file if there was no previous file.
    */
   unsyncedRename: { readonly previous: File | undefined } | undefined;
 

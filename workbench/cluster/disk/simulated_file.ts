@@ -6,15 +6,18 @@
  */
 import { type Random } from "../clock/random.ts";
 
-/** The limit on unsynced changes. Beyond it, the older half becomes durable. */
+/**
+ * The maximum number of unsynced changes. When it is exceeded, the older half
+ * of the changes becomes durable.
+ */
 const MAX_UNSYNCED = 1000;
 
 /** An undo record for a write or a resize. */
 interface Change {
   readonly at: number;
   /**
-   * One step per byte written, or 1 for a resize. Power may fail after any
-   * step.
+   * The size of the change in steps: one per byte written, or one for a resize.
+   * A power failure may interrupt the change after any step.
    */
   readonly steps: number;
   /** The bytes that the change overwrote or removed. */

@@ -9,8 +9,8 @@ import { type DiskOptions } from "./simulated_disk.ts";
 import { flipRandomBit, SimulatedFile, sizeOf } from "./simulated_file.ts";
 
 /**
- * The limit on unsynced folder changes. Beyond it, the older half becomes
- * durable.
+ * The maximum number of unsynced folder changes. When it is exceeded, the older
+ * half of the changes becomes durable.
  */
 const MAX_UNSYNCED = 1000;
 
@@ -20,7 +20,10 @@ export class Folder {
 
 export type Entry = Folder | SimulatedFile;
 
-/** An assignment of an entry to a name. An undefined entry removes the name. */
+/**
+ * A binding of a name in a folder to a file or subfolder. If the entry is
+ * undefined, the name is removed.
+ */
 export interface Naming {
   readonly folder: Folder;
   readonly name: string;
@@ -30,7 +33,10 @@ export interface Naming {
 /** A node's files and folders, which persist across restarts. */
 export class SimulatedFolders {
   readonly root: Folder = new Folder();
-  /** The previous assignments of the names in each unsynced change. */
+  /**
+   * An undo log that stores, for each unsynced change, what the affected names
+   * referred to before.
+   */
   #changes: (readonly Naming[])[] = [];
   /** The modification times, in ns since 1970 on the node's clock. */
   readonly modified: WeakMap<Entry, bigint> = new WeakMap();
@@ -124,7 +130,10 @@ export class SimulatedFolders {
     }
   }
 
-  /** Keeps a random prefix of the unsynced changes to names and to each file. */
+  /**
+   * Simulates a power failure by keeping only a random prefix of the unsynced
+   * folder changes, and of each file's unsynced writes.
+   */
   #dropPageCache(): void {
     const { random } = this;
     const kept = random.integer(this.#changes.length + 1);

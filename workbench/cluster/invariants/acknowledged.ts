@@ -14,7 +14,10 @@ import {
 import { counted } from "../../../checkers/findings/words.ts";
 import { type History, type Op } from "../../../checkers/history.ts";
 
-/** An entry that is neither a membership change nor the first of a term. */
+/**
+ * A Raft log entry that carries a command, as opposed to a membership change or
+ * the entry with which a leader begins its term.
+ */
 const commandEntry = object({ command: json });
 
 /** An entry of Raft's log whose command is a batch of writes. */
@@ -43,11 +46,11 @@ function writeOf({ f, value }: Op): string | undefined {
 }
 
 /**
- * Finds a lin-kv write that was acknowledged more often than it was committed, even
- * if no client reads it.
+ * Finds a lin-kv write that was acknowledged more often than it was committed.
+ * This detects a lost write even if no client reads the key.
  *
- * @param committed the JSON of `[previous term, entry]` for each entry, or undefined
- * if the entry is unknown
+ * @param committed the JSON of `[previous term, entry]` for each committed
+ * entry, or undefined if the entry is unknown
  */
 export function lostWrite(
   history: History,
@@ -61,7 +64,8 @@ export function lostWrite(
     if (!batchEntry.test(found)) return undefined; // The log belongs to another store.
     const { by, life, writes } = found.command;
     for (const [number, op] of writes) {
-      // A retried write is applied only once.
+      // A retried write may appear in the log several times but is applied only
+      // once, so count it once.
       applied.getOrInsertComputed(JSON.stringify(op), () => new Set())
         .add(`${by} ${life} ${number}`);
     }

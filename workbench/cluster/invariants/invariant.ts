@@ -7,9 +7,10 @@
 import { type History } from "../../../checkers/history.ts";
 
 /**
- * Checks all nodes that have passed one kind of state to `node.reveal`. Each run has
- * its own instance. A violation is returned as a sentence that names the node, and
- * makes the run invalid.
+ * A check of one kind of internal state, which nodes expose by calling
+ * `node.reveal`. Each run has its own instance, which covers all nodes. The
+ * methods report a violation by returning a sentence that identifies the node.
+ * Any violation makes the run invalid.
  */
 export interface Invariant<S extends object> {
   /** Registers a node's state when the node starts or restarts. */

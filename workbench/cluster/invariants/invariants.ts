@@ -1,5 +1,6 @@
 /**
- * Checks the state that simulated nodes reveal against its invariants.
+ * Checks invariants on the internal state that simulated nodes expose through
+ * `node.reveal`.
  *
  * @module
  */

@@ -20,9 +20,12 @@ export interface RevealedKafka {
   readonly logs: ReadonlyMap<string, readonly unknown[]>;
   readonly committed: ReadonlyMap<string, number>;
   readonly machine: {
-    /** Copies with the same position are in the same state. */
+    /**
+     * How far this copy has advanced. Two copies at the same position must be
+     * identical.
+     */
     readonly position: number;
-    /** Whether clients are served. */
+    /** Whether the node is ready to serve clients. */
     readonly isReady: boolean;
   };
 }
@@ -36,7 +39,7 @@ interface Message {
 interface Log {
   readonly key: string;
   readonly messages: readonly unknown[];
-  /** The message at each offset, with the first node that had it. */
+  /** The message at each offset, with the first node that stored it. */
   readonly first: Message[];
   seen: number;
 }
@@ -44,7 +47,8 @@ interface Log {
 interface Copy {
   readonly state: RevealedKafka;
   /**
-   * The last ready incarnation's state, kept until this incarnation is ready.
+   * The state of the node's most recent incarnation that served clients. It is
+   * kept for comparison until this incarnation is ready.
    */
   before: RevealedKafka | undefined;
   position: number;
@@ -62,9 +66,12 @@ interface Sums {
 }
 
 /**
- * Checks that an offset holds the same message on every node, that copies at the same
- * position are equal, that no log or committed offset goes backward, even across a
- * restart, and that some node has every acknowledged message and commit in the end.
+ * Checks four properties:
+ *
+ * - An offset holds the same message on every node.
+ * - Copies at the same position are equal.
+ * - No log shrinks and no committed offset decreases, even across a restart.
+ * - At the end, every acknowledged message and commit is stored on some node.
  */
 export class KafkaInvariant implements Invariant<RevealedKafka> {
   readonly #copies = new Map<string, Copy>();
@@ -182,7 +189,9 @@ function findLoweredOffset({ state, offsets }: Copy): string | undefined {
   return undefined;
 }
 
-/** Describes state that a node's previous incarnation had and this one lacks. */
+/**
+ * Describes any state that a node stored before its restart and has since lost.
+ */
 function findLost(
   { logs, committed }: RevealedKafka,
   before: RevealedKafka,
@@ -203,7 +212,9 @@ function findLost(
 }
 
 interface Acknowledged {
-  /** A message that was sent, or an offset that was committed with a poll. */
+  /**
+   * The operation: `send` appended a message, and `poll` committed an offset.
+   */
   readonly f: "send" | "poll";
   readonly key: string;
   readonly offset: number;

@@ -21,7 +21,10 @@ import { type Invariant } from "./invariant.ts";
 export type Op = [f: string, key: unknown, value: unknown];
 export type Stamp = [time: number, origin: string];
 
-/** The state that a node reveals. The program documents its fields. */
+/**
+ * The state that a node exposes. Its fields are documented in
+ * `beyond/list_append.ts`.
+ */
 export interface Revealed {
   readonly isLasting: boolean;
   readonly unsettled: { readonly stamp: Stamp; readonly op: Op }[];
@@ -34,7 +37,10 @@ interface Version {
   readonly value: unknown;
 }
 
-/** Compares timestamps independently of the program, whose own order may be wrong. */
+/**
+ * Compares timestamps without using the program's own comparison, which may be
+ * the bug.
+ */
 const isBefore = ([a, x]: Stamp, [b, y]: Stamp): boolean =>
   a < b || a === b && x < y;
 
@@ -42,9 +48,9 @@ export class ListsInvariant implements Invariant<Revealed> {
   readonly #nodes = new Map<string, Revealed>();
   /** The kind of writes to each key, or "mixed". */
   readonly #kinds = new Map<string, string>();
-  /** The longest list of each key that any node has had. */
+  /** The longest list that has been seen on any node, by key. */
   readonly #lists = new Map<string, readonly unknown[]>();
-  /** The latest write to each key that any node has had. */
+  /** The latest write that has been seen on any node, by key. */
   readonly #latest = new Map<string, Version>();
   /** Whether a killed node has lost appends that other nodes may still wait for. */
   #hasLostAppends = false;

@@ -1,7 +1,7 @@
 /**
- * Checks Raft's safety properties (Ongaro and Ousterhout, 2014, Figure 3) after every
- * event, together with their precondition that votes and acknowledged entries are
- * on disk.
+ * Checks Raft's safety properties (Ongaro and Ousterhout, 2014, Figure 3) after
+ * every event. Also checks that votes and acknowledged entries are on disk,
+ * because those properties depend on it.
  *
  * @module
  */
@@ -35,15 +35,17 @@ interface Server {
 }
 
 /**
- * Two logs that have an entry with the same index and term are identical up to that
- * entry. This is checked once for each entry, together with the term of its
- * predecessor, so that all other checks need only compare terms.
+ * Checks the safety of a Raft cluster. By the Log Matching property, two logs
+ * that contain an entry with the same index and term are identical up to that
+ * entry. This class verifies the property once per entry, by comparing the
+ * entry and its predecessor's term across servers. All other checks then need
+ * to compare only terms.
  */
 export class RaftInvariant implements Invariant<RaftState> {
   readonly #servers = new Map<string, Server>();
   /**
-   * Each server's earlier incarnation with the longest synced log, kept in case
-   * of corruption.
+   * For each server, the earlier incarnation that had the longest synced log.
+   * It shows which entries were on disk before any corruption.
    */
   readonly #before = new Map<string, Server>();
   /** The last index that each server reported as synced when it was killed. */
@@ -113,8 +115,9 @@ export class RaftInvariant implements Invariant<RaftState> {
   }
 
   /**
-   * Checks that a restarted server has the entries that it reported as synced,
-   * unless it has detected damage. The other checks trust these reports.
+   * Checks that a restarted server still has the entries that it reported as
+   * synced, unless it has detected disk corruption. The other checks rely on
+   * those reports being true.
    */
   #checkRestart(id: string, { raft: { log } }: Server): string | undefined {
     const synced = this.#syncedAtKill.get(id);
@@ -159,7 +162,8 @@ export class RaftInvariant implements Invariant<RaftState> {
     server.newest = newest;
     const [after, afterTerm] = log.after;
     if (after > from && this.#termAt(server, after) !== afterTerm) {
-      // The log starts with another server's snapshot, or was committed at once.
+      // Either the server installed another server's snapshot, or it committed
+      // and compacted these entries between two checks.
       if (isLeader) this.#committed[after] ??= afterTerm;
       if (this.#committed[after] !== afterTerm) {
         return `${id} has a snapshot up to entry ${after} of term ${afterTerm}, ` +
@@ -224,7 +228,10 @@ export class RaftInvariant implements Invariant<RaftState> {
     return undefined;
   }
 
-  /** Checks that a leader changes members one at a time, after a commit in its term. */
+  /**
+   * Checks that a leader makes one membership change at a time, and only after
+   * committing an entry in its current term.
+   */
   #checkChange(id: string, server: Server, index: number): string | undefined {
     const { raft: { commit, isLeader, log }, changed } = server;
     server.changed = index;
@@ -236,7 +243,10 @@ export class RaftInvariant implements Invariant<RaftState> {
     return `${id} changed the membership before committing an entry of its term`;
   }
 
-  /** Checks State Machine Safety, and that a majority has committed entries on disk. */
+  /**
+   * Checks State Machine Safety, and that every committed entry is on the disks
+   * of a majority.
+   */
   #checkCommitted(id: string, server: Server): string | undefined {
     const { raft } = server;
     const { applied, commit, isLeader, log } = raft;
@@ -260,7 +270,8 @@ export class RaftInvariant implements Invariant<RaftState> {
     if (isLeader && term !== log.term) {
       return `${id} committed entry ${commit} of term ${term} without an entry of its own term`;
     }
-    // The membership may have changed in the same event.
+    // Accept a majority of either the old or the new members, because the
+    // membership may have changed in the same event.
     const isOnMajority = [raft.members, server.members].some((members) =>
       2 * members.filter((member) => this.#has(member, commit, term)).length >
         members.length
@@ -302,7 +313,8 @@ export class RaftInvariant implements Invariant<RaftState> {
       return `${id} became the leader in term ${term} without a majority of ` +
         `votes on disk (voters: ${voters.join(", ") || "none"})`;
     }
-    // A leader elected by late votes may lack entries that a later term committed.
+    // A candidate can win an old term through delayed votes. It may then
+    // legitimately lack entries that were committed in a later term.
     if (this.#leaders.keys().some((other) => other > term)) return undefined;
     const { committed } = this;
     if (this.#termAt(server, committed) === this.#committed[committed]) {

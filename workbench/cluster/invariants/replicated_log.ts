@@ -12,7 +12,7 @@ export interface RevealedLog {
   readonly log: {
     /** The number of applied slots. */
     readonly length: number;
-    /** Whether clients are served. */
+    /** Whether the node is ready to serve clients. */
     readonly isReady: boolean;
   };
   /** The entries that were applied in the latest segments, by segment index. */
@@ -39,8 +39,10 @@ interface Copy {
 }
 
 /**
- * Checks that a copy only grows, that each slot has the same effect on all nodes, and
- * that a node serves clients only after applying every slot that preceded its start.
+ * Checks that a node's copy of the log only grows, and that each slot (log
+ * position) has the same effect on all nodes. Also checks that a node serves
+ * clients only after it has applied every slot that any node had applied when
+ * it started.
  */
 export class ReplicatedLogInvariant implements Invariant<RevealedLog> {
   readonly #logs = new Map<string, Known>();

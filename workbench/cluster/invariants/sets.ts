@@ -2,8 +2,8 @@
  * The invariants of the grow-only sets in `broadcast.ts` and `beyond/g_set.ts`.
  *
  * A running node's set never shrinks, and every acknowledged element is in some
- * node's set. Without durable storage, a kill may lose the elements that no other
- * node had.
+ * node's set. Without durable storage, an element may be lost if the only node
+ * that stored it is killed.
  *
  * @module
  */
@@ -21,7 +21,9 @@ export interface RevealedSet {
 
 interface Incarnation {
   readonly state: RevealedSet;
-  /** The elements that the node has had, in order of arrival. */
+  /**
+   * The elements that have been seen in the node's set, in order of arrival.
+   */
   readonly seen: string[];
   /** An iterator over the elements that are not yet in `seen`. */
   readonly rest: Iterator<string>;
@@ -29,9 +31,12 @@ interface Incarnation {
 
 export class SetsInvariant implements Invariant<RevealedSet> {
   readonly #nodes = new Map<string, Incarnation>();
-  /** The elements whose only copy a kill may have destroyed. */
+  /**
+   * The elements that may have been lost because the only node that stored them
+   * was killed.
+   */
   readonly #forgotten = new Set<string>();
-  /** The elements that durable nodes had when they were killed. */
+  /** The elements that were in a node's durable storage when it was killed. */
   readonly #durable = new Set<string>();
 
   revealed(id: string, state: RevealedSet): void {

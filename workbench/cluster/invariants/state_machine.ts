@@ -1,5 +1,6 @@
 /**
- * The invariants of the batches that the copies of a state machine apply.
+ * The invariants of a replicated state machine, whose copies apply batches of
+ * commands from a shared log.
  *
  * @module
  */
@@ -8,10 +9,13 @@ import { type Invariant } from "./invariant.ts";
 /** A node's `StateMachine`. */
 export interface RevealedMachine {
   readonly machine: {
-    /** The number of slots of its log that it has applied. */
+    /** The number of log slots that the state machine has applied. */
     readonly position: number;
   };
-  /** The number of the last batch of each lane. */
+  /**
+   * The number of the last batch applied in each lane. A lane is a sequence of
+   * batches from one node, with increasing numbers.
+   */
   readonly lanes: ReadonlyMap<string, number>;
 }
 
@@ -21,12 +25,16 @@ interface Copy {
   readonly lanes: Map<string, number>;
 }
 
-/** The modulus that keeps checksums exact, whatever the order of the terms. */
+/**
+ * The modulus of the checksums. It keeps them within the exact integer range,
+ * so the order of addition does not matter.
+ */
 const PRIME = 2 ** 31 - 1;
 
 /**
- * Checks that no batch is applied after a later one of its lane, which could apply it
- * twice, and that copies at the same position have applied the same batches.
+ * Checks that the batches of each lane are applied in increasing order, because
+ * otherwise a batch could be applied twice. Also checks that copies at the same
+ * position have applied the same batches.
  */
 export class StateMachineInvariant implements Invariant<RevealedMachine> {
   readonly #copies = new Map<string, Copy>();

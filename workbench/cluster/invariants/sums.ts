@@ -1,9 +1,11 @@
 /**
- * The invariants of `counter.ts`, whose nodes keep the newest sum of every node.
+ * The invariants of `counter.ts`. Each node owns a versioned sum of the adds
+ * that it accepted, and stores the newest known version of every other node's
+ * sum.
  *
- * A version of a sum is never replaced by an older one, and has the same value on
- * all nodes. In the end, some node has the newest version, which includes every add
- * that its owner acknowledged.
+ * A version of a sum is never replaced by an older version, and has the same
+ * value on all nodes. At the end of the run, some node stores the newest
+ * version, which must include every add that the sum's owner acknowledged.
  *
  * @module
  */
@@ -21,7 +23,9 @@ export class SumsInvariant implements Invariant<RevealedSums> {
     string,
     { readonly sums: RevealedSums; readonly seen: Map<string, Sum> }
   >();
-  /** The newest version of each node's sum that any node has had. */
+  /**
+   * The newest version of each sum that has been seen on any node, by owner.
+   */
   readonly #newest = new Map<string, Sum>();
 
   revealed(id: string, sums: RevealedSums): void {
@@ -74,7 +78,10 @@ export class SumsInvariant implements Invariant<RevealedSums> {
   }
 }
 
-/** Returns the bounds of each node's sum. An indeterminate add may or may not count. */
+/**
+ * Returns the lowest and highest possible value of each node's sum. They differ
+ * because an indeterminate add may or may not have taken effect.
+ */
 function boundsOf(history: History) {
   const bounds = new Map<string, { least: number; most: number }>();
   for (const { invoke, complete } of pairs(history)) {

@@ -39,11 +39,12 @@ const isOlder = (a: Write, b: Write) =>
 /**
  * Checks three properties:
  *
- * - A running node never replaces a version with an older one.
- * - A node has all writes of a transaction or none. A later write to the same key
- *   counts in place of the one that it replaced.
- * - Each write that a node accepts is later than all that it accepted before, even in
- *   earlier incarnations, so that an old write from another node cannot undo it.
+ * - A running node never replaces a version with an older version.
+ * - A node stores either all writes of a transaction or none. A write that was
+ *   overwritten by a later write to the same key is treated as present.
+ * - Each write that a node accepts has a later timestamp than every write that
+ *   it accepted before, even before a restart. Otherwise, an old write that
+ *   arrives from another node could overwrite the new write.
  */
 export class TxnInvariant implements Invariant<Versions> {
   readonly #copies = new Map<string, Copy>();
@@ -94,7 +95,8 @@ export class TxnInvariant implements Invariant<Versions> {
     for (const write of updates) {
       const [, , time, origin] = write;
       const name = `${time} ${origin}`;
-      // A transaction's writes arrive together, and reach their origin first.
+      // All writes of a transaction arrive together, and they appear first on
+      // the node that accepted the transaction.
       if (this.#keys.has(name) || !origin.startsWith(`${id}.`)) continue;
       const last = this.#accepted.get(id) ?? 0;
       if (time <= last) {

@@ -1,5 +1,6 @@
 /**
- * The nemeses that `--nemesis` accepts, both built-in and user-defined.
+ * The built-in and user-defined nemeses that `--nemesis` accepts. A nemesis
+ * injects one kind of fault at random.
  *
  * @module
  */
@@ -21,8 +22,8 @@ export const nemeses = new Choices<Nemesis>({
   kill,
   pause,
   "one-way": oneWay,
-  // This comes last, so that the nodes are running when its final requests
-  // arrive.
+  // Faults end in this order. Membership comes last so that all nodes are
+  // running again when it sends its final requests.
   membership,
 }, {
   flag: "nemesis",

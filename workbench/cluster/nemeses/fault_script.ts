@@ -36,8 +36,8 @@ export interface LinkStep extends Step {
 }
 
 /**
- * A step that acts on a message in flight, or on a future message once it is
- * sent.
+ * A step that acts on a message. If the message has not been sent yet, the step
+ * takes effect when it is sent.
  */
 export type MessageStep =
   & Step
@@ -111,7 +111,7 @@ export function parseFaultScript(
 }
 
 /**
- * Checks that the steps name only nodes of the cluster.
+ * Checks that every node in the steps belongs to the cluster.
  *
  * @throws {FaultScriptError} if a node is unknown. The error reports the step's
  * position as its line number.

@@ -14,7 +14,7 @@
  */
 export type KillKind = "power-failure" | "crash";
 
-/** Returns whether a value names a {@linkcode KillKind}. */
+/** Returns whether a value is a {@linkcode KillKind}. */
 export function isKillKind(value: unknown): value is KillKind {
   return value === "power-failure" || value === "crash";
 }
@@ -28,8 +28,8 @@ export function randomKillKinds(
 }
 
 /**
- * Returns the fields that a kill's kind adds to its history entry. An entry
- * without a kind stands for the default.
+ * Returns the fields that record the kind of a kill in its history entry. An
+ * entry without a kind means a power failure, which is the default.
  */
 export function killMark(kind: KillKind | undefined): { kind?: KillKind } {
   return kind === "crash" ? { kind } : {};

@@ -2,9 +2,9 @@
  * A nemesis that removes nodes from the cluster's membership and adds them back
  * by sending requests to random nodes, as an operator would.
  *
- * The requests are those of https://github.com/jepsen-io/maelstrom/pull/101.
- * They are sent by a nemesis, as that pull request's reviewer suggests, so that
- * any workload can use them.
+ * The request types come from https://github.com/jepsen-io/maelstrom/pull/101.
+ * As the reviewer of that pull request suggests, a nemesis sends them instead
+ * of a workload's clients, so that they can be combined with any workload.
  *
  * @module
  */
@@ -27,8 +27,8 @@ import { majority } from "./kill_and_pause.ts";
 const RETRY_DELAY = 250;
 
 /**
- * The time allowed for an indeterminate removal to take effect before it is
- * undone, in ms.
+ * How long to wait before adding a node back after a removal with an
+ * indeterminate outcome, in ms. This gives the removal time to take effect.
  */
 const SETTLE_TIME = 1000;
 
@@ -53,22 +53,28 @@ class Membership implements FaultCycle {
    */
   readonly #maybeRemoved = new Set<string>();
   /**
-   * Picks the node to ask. It is a separate stream because the number of draws
-   * depends on the replies.
+   * The random stream that picks the recipient of each request. It is separate
+   * from the main stream because the number of draws depends on the replies.
    */
   readonly #targetRandom: Random;
   /** The minimum number of members. */
   readonly #minMembers: number;
   #requests = 0;
   #acknowledged = 0;
-  /** The number of the current sequence of requests. Older sequences stop. */
+  /**
+   * The ID of the current sequence of requests. A sequence stops when a newer
+   * sequence starts.
+   */
   #sequence = 0;
   #isWaiting = false;
   /** The sequence to start when the pending request completes. */
   #next: (() => void) | undefined;
   #isClosed = false;
   #hadTime = false;
-  /** A note that names a node and the request that it does not support. */
+  /**
+   * A note for the verdict, set if a node does not support a membership
+   * request.
+   */
   #unsupported: string | undefined;
   /** The reason why the last request failed, if it did. */
   #failure: string | undefined;
@@ -80,8 +86,8 @@ class Membership implements FaultCycle {
     const { nodeIds } = victim;
     this.#targetRandom = random.fork("asked");
     this.#view = new Map(nodeIds.map((id) => [id, "in"]));
-    // With two nodes, the majority is both, so allow the cluster to shrink to
-    // one.
+    // A majority of two nodes is both nodes, which would rule out any removal.
+    // Allow such a cluster to shrink to one node.
     this.#minMembers = Math.max(
       1,
       Math.min(majority(nodeIds.length), nodeIds.length - 1),
@@ -163,7 +169,10 @@ class Membership implements FaultCycle {
     ];
   }
 
-  /** Returns the nodes that may not be members, or that may yet be removed. */
+  /**
+   * Returns the nodes whose membership is uncertain, including nodes that a
+   * delayed request could still remove.
+   */
   #missing(): string[] {
     return this.victim.nodeIds.filter((id) =>
       this.#view.get(id) !== "in" || this.#maybeRemoved.has(id)

@@ -57,8 +57,8 @@ export interface Ending {
 }
 
 /**
- * Records in the history an event that happens after a fault has begun or
- * ended.
+ * Adds an event to the history at a time other than the start or end of a
+ * fault, for example when a nemesis's request completes.
  */
 export type Tell = (f: string, value: unknown, ending?: Ending) => void;
 
@@ -88,8 +88,8 @@ export interface FaultCycle {
    * Stops all activity, because the final operations are starting or the run is
    * over. It may be called twice.
    *
-   * @param hadTime whether the cluster was given its recovery time after the
-   * load
+   * @param hadTime whether the cluster was given time to recover after the main
+   * operations ended
    */
   close?(hadTime: boolean): void;
   /** Sentences to print with the verdict. */

@@ -37,8 +37,8 @@ const between = (
   receivers.flatMap((to) => sources.map((from) => [to, from]));
 
 /**
- * The shapes of a one-way partition of shuffled nodes. No link is blocked in
- * both directions.
+ * The possible layouts of a one-way partition. Each function receives the nodes
+ * in random order. No link is blocked in both directions.
  */
 const shapes: Record<
   string,
@@ -54,7 +54,8 @@ const shapes: Record<
     );
     return random.shuffle(links).slice(0, Math.ceil(links.length / 2));
   },
-  // One half cannot receive from the other. The bridge is connected to both.
+  // One half of the nodes cannot receive from the other half. The bridge node
+  // stays fully connected to both halves.
   "bridge": ([_bridge, ...others]) => {
     const size = Math.ceil(others.length / 2);
     return between(others.slice(0, size), others.slice(size));

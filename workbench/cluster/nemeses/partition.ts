@@ -22,7 +22,10 @@ export const partition: Nemesis = (victim, random) => ({
   }),
 });
 
-/** The shapes of a partition of shuffled nodes. */
+/**
+ * The possible layouts of a partition. Each function receives the nodes in
+ * random order and returns the links to block.
+ */
 const shapes: Record<string, (ids: readonly string[]) => Grudge> = {
   "one": (ids) => split(ids, 1),
   "majority": (ids) => split(ids, Math.floor(ids.length / 2)),

@@ -1,5 +1,5 @@
 /**
- * Executes a fault script.
+ * Executes a fault script, which lists the faults to inject and their times.
  *
  * @module
  */
@@ -21,9 +21,9 @@ type Record = (
 const MAX_NOTES = 10;
 
 /**
- * Executes the steps of a script while the load runs. When the load ends, it
- * undoes the remaining faults, as nemeses do. Only clock jumps still happen
- * after that.
+ * Executes the steps of a script during the load, the phase in which clients
+ * send their main operations. When the load ends, it undoes any faults that are
+ * still active and skips all remaining steps except clock jumps.
  */
 export class FaultScriptRunner {
   /** The steps that have not been attempted. */
@@ -55,9 +55,9 @@ export class FaultScriptRunner {
   }
 
   /**
-   * Schedules the steps when the load begins. Steps with an earlier time run
-   * now, because a run cannot be checked unless `init` and the setup have
-   * completed.
+   * Schedules the steps when the load begins. Steps that were due earlier are
+   * postponed until now, because a fault during `init` or the setup would leave
+   * a run that cannot be checked.
    */
   begin(scheduler: Scheduler, record: Record): void {
     this.#record = record;
@@ -74,8 +74,8 @@ export class FaultScriptRunner {
   }
 
   /**
-   * Executes a step and returns the reason if it is already known to have no
-   * effect.
+   * Executes a step. If the step is already known to have no effect, returns
+   * the reason.
    */
   #perform(step: FaultStep): string | undefined {
     switch (step.do) {
@@ -154,7 +154,10 @@ export class FaultScriptRunner {
     return name === undefined ? undefined : `there is no node ${name}`;
   }
 
-  /** Heals the links and revives the nodes that the script left faulty. */
+  /**
+   * Heals the links that the script cut, and restarts or resumes the nodes that
+   * it killed or paused.
+   */
   end(): void {
     this.#isOver = true;
     this.network.endMessageFaults();

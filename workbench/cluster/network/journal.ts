@@ -38,7 +38,10 @@ export class Packet {
    * @param text the body as JSON, which may be omitted if `body` is given
    */
   constructor(
-    /** Assigned by the network, from 0, in the order of sending. */
+    /**
+     * The message's ID. The network numbers messages from 0 in the order in
+     * which they are sent.
+     */
     readonly id: number,
     /** The sender. */
     readonly src: string,

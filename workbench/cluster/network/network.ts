@@ -45,10 +45,10 @@ export interface NetworkOptions {
    */
   readonly delivery: "maelstrom" | "independent";
   /**
-   * The number of messages that are queued for a paused or killed node. Further
-   * messages are lost. With Infinity, messages are delivered as if the node
-   * were up, as in Maelstrom before July 2026, so a paused node buffers them
-   * all and a killed node loses them.
+   * The maximum number of messages that are queued for a paused or killed node.
+   * Further messages are lost. Infinity selects the behavior of Maelstrom
+   * before July 2026, which delivers messages as if the node were up. A paused
+   * node then buffers every message, and a killed node loses every message.
    */
   readonly downQueue: number;
 }
@@ -60,8 +60,8 @@ export interface NetworkOptions {
 export type Grudge = ReadonlyMap<string, ReadonlySet<string>>;
 
 /**
- * The kinds of partition. Each has its own grudge, and any grudge can block a
- * link.
+ * The kinds of partition. Each kind has its own {@linkcode Grudge}, and a link
+ * is blocked if any grudge blocks it.
  */
 export type GrudgeKind = "partition" | "one-way";
 
@@ -204,9 +204,9 @@ export class Network {
   }
 
   /**
-   * Drops, delays or duplicates a message that is in flight or queued for a
-   * node that is down. A drop or a delay affects all copies. If the message has
-   * not been sent yet, the fault applies when it is.
+   * Drops, delays or duplicates a message that is in flight, or that is queued
+   * because its recipient is down. A drop or a delay affects all copies. If the
+   * message has not been sent yet, the fault is applied when it is sent.
    */
   injectMessageFault(touch: MessageFault): void {
     if (touch.message >= this.#nextId) {
@@ -344,7 +344,8 @@ class Endpoint {
   /** The messages in flight, if delivery is independent. */
   readonly #inFlight = new Map<Delivery, Timer>();
   /**
-   * The messages that a killed node missed, held until it is initialized again.
+   * The messages that arrived while the node was down. They are held until the
+   * restarted node has been initialized.
    */
   #backlog: Delivery[] = [];
   /**
@@ -421,8 +422,8 @@ class Endpoint {
   };
 
   /**
-   * Redirects the delayed messages to `gone`, because the receiver has
-   * disconnected.
+   * Passes any messages that arrive from now on to `gone`, because the receiver
+   * has disconnected.
    */
   close(gone: (packet: Packet) => void): void {
     this.#gone = gone;
@@ -549,7 +550,7 @@ class Endpoint {
 
   releaseBacklog(): void {
     const now = this.scheduler.now();
-    // Keep the backlog behind messages that were sent since, such as `init`.
+    // Queue the backlog behind newer messages, such as `init`.
     for (const { time, packet } of this.#backlog.splice(0)) {
       this.#add(new Delivery(Math.max(time, now), packet));
     }

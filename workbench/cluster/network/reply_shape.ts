@@ -19,7 +19,10 @@ const MAX_VALUE_LENGTH = 60;
 
 /** The first way in which a reply differs from its shape. */
 export interface Mismatch {
-  /** The field that is wrong, unless the shape does not describe its fields. */
+  /**
+   * The name of the invalid field. Absent if the shape does not describe
+   * individual fields.
+   */
   readonly field?: string;
   /** A phrase that follows "the reply", such as "lacks the field `id`". */
   readonly text: string;
@@ -38,7 +41,7 @@ export const extraField = (
 export const hasValidId = ({ msg_id }: Body): boolean =>
   msg_id === undefined || isInteger(msg_id);
 
-/** Describes what is wrong with a reply that does not have its type or shape. */
+/** Describes how a reply differs from the expected type or shape. */
 export function mismatchOf(
   type: string,
   shape: Shape<unknown>,

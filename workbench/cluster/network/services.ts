@@ -98,14 +98,14 @@ class LinearizableKV implements Service {
 }
 
 /**
- * `seq-kv`, which may answer a request that changes nothing from any of the
- * last 32 states, but never from a state older than one that the client has
- * seen.
+ * The `seq-kv` service. It may answer a read-only request from any of its last
+ * 32 states, but never from a state older than the newest state that the client
+ * has seen.
  */
 class SequentialKV implements Service {
   /**
-   * Each key's values, oldest first, with the number of the state that wrote
-   * each.
+   * Each key's values, oldest first. `since` is the number of the state in
+   * which a value was written.
    */
   readonly #versions = new Map<string, { since: number; value: unknown }[]>();
   readonly #seen = new Map<string, number>();
@@ -139,7 +139,7 @@ class SequentialKV implements Service {
   #set(key: string, value: unknown): void {
     const versions = this.#versions.get(key) ?? [];
     versions.push({ since: this.#newest, value });
-    // Forget values that no remaining state has.
+    // Discard values that are no longer visible in any of the last 32 states.
     while (versions.length > 1 && versions[1].since <= this.#newest - 31) {
       versions.shift();
     }

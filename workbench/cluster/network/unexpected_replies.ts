@@ -1,6 +1,7 @@
 /**
- * Replies that a client could not use. Like Maelstrom's clients, ours ignore a
- * reply that they are not waiting for, but such replies often explain timeouts.
+ * Collects replies that a client could not use. As in Maelstrom, a client
+ * ignores any reply that it is not waiting for. Such replies are recorded
+ * because they often explain timeouts.
  *
  * @module
  */
@@ -8,9 +9,10 @@ import { type Packet } from "./journal.ts";
 import { type Mismatch } from "./reply_shape.ts";
 
 /**
- * The reason why a reply matches no pending request: its `in_reply_to` is missing
- * (`unaddressed`), is not an integer (`misshapen`), was never sent (`unasked`),
- * has been answered (`twice`), or has timed out (`late`).
+ * The reason why a reply matches no pending request. Its `in_reply_to` may be
+ * missing (`unaddressed`) or not an integer (`misshapen`). Otherwise, it refers
+ * to a request that was never sent (`unasked`), was already answered (`twice`),
+ * or has timed out (`late`).
  */
 export type UnmatchedReason =
   | "unaddressed"

@@ -75,9 +75,9 @@ const builds:
   ];
 
 /**
- * Explains how to build a source file, or returns undefined if the file can run
- * as it is. That includes a source file whose first line is a shell command,
- * such as `//usr/bin/env go run "$0"`.
+ * Explains how to build a source file, or returns undefined if the file can be
+ * run directly. A source file can be run directly if its first line is a shell
+ * command, such as `//usr/bin/env go run "$0"`.
  */
 export function howToBuild(path: string): string | undefined {
   const found = builds.find(([ending]) => ending.test(path));

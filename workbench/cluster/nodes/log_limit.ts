@@ -6,9 +6,12 @@
 
 const MIB = 1 << 20;
 
-/** Bytes that all nodes together may log from the start of a run. */
+/** The initial log allowance of a run, in bytes, shared by all nodes. */
 const BASE = 256 * MIB;
-/** Further bytes for each second of the run, so that long runs fit. */
+/**
+ * The number of bytes added to the allowance each second, so that long runs do
+ * not exceed it.
+ */
 const PER_SECOND = 8 * MIB;
 
 /** Returns how many bytes the nodes may have logged after `ms` of a run. */
@@ -57,9 +60,10 @@ const DROPS_PER_THROW = 1000;
 /**
  * Applies a budget to the `log` function of a TypeScript program.
  *
- * The run can only end once the program returns control, so an endless loop has
- * to be broken by an exception. Most calls over the limit return normally,
- * because the library logs that exception through the same function.
+ * The run cannot end until the program returns control, so the function throws
+ * an exception to break out of an endless logging loop. It throws only
+ * occasionally, because the node library logs that exception through the same
+ * function, and that call must return normally.
  */
 export function limitedLog(
   id: string,

@@ -5,7 +5,10 @@
  */
 import { Lines } from "../../../checkers/util/lines.ts";
 
-/** Length at which an unterminated line is passed on, in characters. */
+/**
+ * The length, in characters, at which a line is returned even though its
+ * newline has not arrived.
+ */
 const MAX_PENDING = 1 << 20;
 
 export class LogLines {

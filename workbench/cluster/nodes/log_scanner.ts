@@ -1,5 +1,5 @@
 /**
- * Finds exceptions and refused messages in the logs of a run's nodes.
+ * Scans the nodes' logs for exceptions and for reports of rejected messages.
  *
  * @module
  */
@@ -25,15 +25,23 @@ const MAX_LINE = 1000;
 /** The number of characters to keep from an exception's message. */
 const MAX_TEXT = 200;
 
-/** The wording of this project's library, Maelstrom's libraries and others. */
+/**
+ * Matches the ways in which node libraries, including ours and Maelstrom's,
+ * report a message type that has no handler.
+ */
 const NO_HANDLER =
   /\b(?:no handler|don't know how to handle|(?:unknown|unhandled|unsupported) (?:message|msg|request)(?: type)?)\b(?<rest>.*)/i;
-/** The wording of this project's library. */
+/**
+ * Matches the line that this project's library logs for a malformed message.
+ */
 const MALFORMED =
   /: ignored a message from \S+: (?<text>malformed (?<type>\S+): .*)/;
 /** A message's type in JSON, or in a Python or Ruby dictionary. */
 const TYPE_FIELD = /\btype["']?\s*(?::|=>)\s*["']([^"']+)["']/;
-/** A message's type as the first word after the complaint. */
+/**
+ * Matches a message type that directly follows a phrase such as "no handler
+ * for".
+ */
 const TYPE_WORD =
   /^(?:\W+(?:for|messages?|msg|a|request|of|type)\b)*[\s:='"`]+([\w.-]*\w)/;
 // deno-lint-ignore no-control-regex
@@ -139,7 +147,10 @@ export class LogScanner {
   }
 }
 
-/** Recognizes a line in which a node refuses a message of a named type. */
+/**
+ * Recognizes a log line which reports that the node rejected a message of a
+ * specific type.
+ */
 function refusalIn(line: string): Sighting | undefined {
   const malformed = MALFORMED.exec(line)?.groups;
   if (malformed !== undefined) {
@@ -148,7 +159,8 @@ function refusalIn(line: string): Sighting | undefined {
   }
   const match = NO_HANDLER.exec(line);
   if (match === null) return undefined;
-  // Some libraries log every message, and an error reply has the same words.
+  // Ignore a match inside a JSON message. Some libraries log every message, and
+  // an error reply may contain the same words.
   if (line.slice(0, match.index).includes("{")) return undefined;
   const rest = match.groups?.rest ?? "";
   const messageType = (TYPE_FIELD.exec(rest) ?? TYPE_WORD.exec(rest))?.[1];

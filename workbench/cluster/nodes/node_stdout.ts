@@ -13,7 +13,10 @@ import { isObject } from "../../../lib/shapes.ts";
 import { type NodeEvents } from "./node_host.ts";
 import { type Envelope, parseEnvelope } from "./node_output.ts";
 
-/** The maximum length of a node's output line that a message quotes. */
+/**
+ * The maximum number of characters that an error message quotes from a line of
+ * a node's output.
+ */
 export const MAX_QUOTED_LINE = 400;
 
 /** The maximum length of a message, 64 MiB. */
@@ -127,7 +130,8 @@ export class NodeStdout {
 }
 
 /**
- * Replaces a body that has no type with an empty body for clients and services.
+ * Returns the body if it has a `type`, and otherwise an empty body, because
+ * clients and services require that field.
  */
 const asBody = (body: unknown): Body =>
   isObject(body) && isBody(body) ? body : { type: "" };

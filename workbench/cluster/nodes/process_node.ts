@@ -201,7 +201,8 @@ export class ProcessNode implements NodeHost {
       this.events.failed(finding + this.evidence);
     const decoder = new TextDecoder();
     const wholeLines = new LogLines();
-    // Chunks are not joined into lines, so that a prompt appears immediately.
+    // Forward each chunk without waiting for a newline, so that partial lines
+    // such as prompts appear immediately.
     for await (const chunk of child.stderr) {
       if (logBudget?.admit(this.id, chunk.length, fail) === false) continue;
       log.writeBytes(chunk);
@@ -301,8 +302,8 @@ function explainStartError(bin: string, error: unknown): string {
 }
 
 /**
- * Waits for streams to close. It times out because a process outside the group
- * may hold them open.
+ * Waits for streams to close. The wait has a timeout, because a process outside
+ * the node's process group may hold them open.
  */
 async function closed(streams: Promise<unknown>): Promise<void> {
   let timer: ReturnType<typeof setTimeout> | undefined;

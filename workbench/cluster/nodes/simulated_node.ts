@@ -82,7 +82,8 @@ export class SimulatedNode implements NodeHost {
         ? error
         : new Error(`${error}`);
       const { failed, refused = failed, exited = failed } = this.events;
-      // A program or a command line that the library refuses is not a finding.
+      // If the library rejects the program or its command line, report a usage
+      // error instead of a failed run.
       if (isUsageError(cause)) return refused(`The program ${text}`);
       if (cause instanceof Error) {
         this.events.logged?.(`${cause}\n${cause.stack}`);
@@ -92,7 +93,8 @@ export class SimulatedNode implements NodeHost {
   }
 
   /**
-   * Creates the runtime of one incarnation, which has no effects after a kill.
+   * Creates the runtime for one incarnation of the node. Calls to this runtime
+   * have no effect once that incarnation is killed.
    */
   #runtime(incarnation: number): Runtime {
     const { scheduler } = this;
@@ -110,8 +112,9 @@ export class SimulatedNode implements NodeHost {
       random: () => random.float(),
       setTimer: (callback, ms) => {
         const delay = clock?.delay(ms, scheduler.now()) ?? ms;
-        // Without a minimum, rounding could leave a remainder that never
-        // elapses.
+        // Enforce a minimum delay. Otherwise, a tiny delay could be lost to
+        // rounding, and a program that waits for the remaining time would loop
+        // forever.
         return after(ms > 0 ? Math.max(delay, MIN_DELAY) : delay, callback);
       },
       send: (src, dest, text) => {

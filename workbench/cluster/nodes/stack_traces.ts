@@ -50,13 +50,19 @@ const JVM_LOCATION = /\((?<file>[\w$]+\.\w+):(?<line>\d+)\)$/;
 const JVM_LIBRARY = /^\s+at (?:java|javax|jdk|sun|kotlin|scala|clojure|com)\./;
 const EXCEPTION =
   /(?:^|\s)((?:[\w$]+\.)*[\w$]*(?:Error|Exception)(?: \[\w+\])?(?::.*)?)$/;
-/** An error whose class has any other name. It must directly precede its frames. */
+/**
+ * Matches an error whose class name does not end in "Error" or "Exception".
+ * Such a line is recognized only directly before the stack frames.
+ */
 const NAMED_ERROR = /(?:^|\s)([A-Z]\w*: .*)$/;
-/** The runtime's own modules, bundles, installed packages and this project. */
+/**
+ * Matches files that are not the node's own code: runtime modules, bundles,
+ * installed packages, and this project's library and workbench.
+ */
 const SCRIPT_LIBRARY =
   /^[a-z]{2,}:|\/node_modules\/|\/workbench\/|\/lib\/(?:blocks\/\w+|node|kv|rpc|retry|stdio|shapes|json|messages|errors|command_line)\.ts$/;
 
-/** Returns the location that a frame of a JavaScript stack trace names. */
+/** Extracts the source location from a frame of a JavaScript stack trace. */
 export function frameLocation(frame: string): SourceLocation | undefined {
   return locationsIn([frame], SCRIPT_LOCATION).at(0);
 }

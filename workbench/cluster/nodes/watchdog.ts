@@ -44,8 +44,8 @@ export class Watchdog implements AsyncDisposable {
   }
 
   /**
-   * Adds a process group. Call it right after spawning the group, which is
-   * orphaned if this process dies in between.
+   * Adds a process group. Call it right after spawning the group, because the
+   * group would be orphaned if this process died before the call.
    *
    * @param group the process ID of the group's leader
    */

@@ -18,8 +18,8 @@
 const WAITING = ["os_signal.loop", "os_signal.signalWaitUntilIdle"];
 
 /**
- * A function body without locals that returns as Go does, by adding 8 to the
- * stack pointer (global 0) and returning 0.
+ * The bytecode of an empty function. It follows Go's calling convention by
+ * adding 8 to the stack pointer (global 0) and returning 0.
  */
 const RETURN = [0, 0x23, 0, 0x41, 8, 0x6a, 0x24, 0, 0x41, 0, 0x0f];
 const NOP = 0x01;

@@ -12,13 +12,14 @@ const MIB = 1 << 20;
 /** Size of a WebAssembly page, in bytes. */
 const PAGE = 1 << 16;
 
-/** Bytes that all running nodes may have together. */
+/** The maximum total memory of all running nodes, in bytes. */
 const MAX_TOTAL = 2048 * MIB;
 
 /**
- * The size at which the engine should refuse to grow a single memory, in pages.
- * It stops a module that allocates without making any WASI call. It is a quarter
- * above the limit, so that such a module normally exceeds the limit first.
+ * The size, in pages, beyond which the engine should refuse to grow one
+ * module's memory. This cap stops a module that allocates without making any
+ * WASI call. It is 25% above `MAX_TOTAL`, so that such a module has normally
+ * exceeded the total limit by the time an allocation fails.
  */
 export const MAX_PAGES_PER_MODULE: number = 1.25 * MAX_TOTAL / PAGE;
 
@@ -54,7 +55,10 @@ export class MemoryBudget {
     );
   }
 
-  /** Frees the share of a node that was killed or has ended. */
+  /**
+   * Removes a node's memory from the total after the node was killed or has
+   * exited.
+   */
   release(id: string): void {
     this.#total -= this.#bytesByNode.get(id) ?? 0;
     this.#bytesByNode.delete(id);

@@ -50,7 +50,10 @@ const SPINS = "calls sched_yield endlessly and never waits for input or a " +
   "timer. In Go, signal.Notify causes this. Remove the call, or build the " +
   "module without -ldflags=-s";
 
-/** How Go, Rust, C and the engine report a refused allocation. */
+/**
+ * Matches the messages with which Go, Rust, C and the engine report a failed
+ * allocation.
+ */
 const OUT_OF_MEMORY = /out of memory|memory allocation of \d+ bytes failed/i;
 
 export class ModuleNode implements NodeHost {
@@ -65,9 +68,9 @@ export class ModuleNode implements NodeHost {
   /** The machine's clock, which a restart does not reset. */
   readonly #clock: Clock | undefined;
   /**
-   * This machine's clock offset, in ms. Programs seed their random number
-   * generators with the time, so they rely on machines differing by some
-   * microseconds.
+   * This machine's clock offset, in ms. Programs often seed their random number
+   * generators with the time, so the nodes' clocks must differ by a few
+   * microseconds or all nodes would draw the same numbers.
    */
   readonly #ahead: number;
   readonly #disk: SimulatedFolders | undefined;
@@ -150,7 +153,10 @@ export class ModuleNode implements NodeHost {
     });
   }
 
-  /** Reports the end of the module, which is allowed if its disk has failed. */
+  /**
+   * Reports that the module has exited. An exit fails the run unless the node's
+   * disk is full or corrupted.
+   */
   #ended(wasi: Wasi, how: string): void {
     this.#wasi = undefined;
     this.options.memoryBudget.release(this.id);

@@ -82,9 +82,10 @@ const EPOCH = Date.UTC(2024, 0, 1);
  */
 const UPTIME = 1000;
 /**
- * The random and the fixed part of the time, in ms, that passes when a module
- * reads the clock or is woken by input. Some time must always pass, or a module
- * that busy-waits on the clock would never finish.
+ * The time that passes when a module reads the clock or is woken by input, in
+ * ms. It consists of a random part, scaled by `STEP`, and the fixed part
+ * `SHORTEST_STEP`. Some time must always pass, or a module that busy-waits on
+ * the clock would never finish.
  */
 const [STEP, SHORTEST_STEP] = [0.01, 0.0002];
 /** The range of rates of the monotonic clock, which drifts but never jumps. */
@@ -97,8 +98,9 @@ const [SLOWEST, FASTEST] = [0.98, 1.02];
 const LATE = 0.001;
 
 /**
- * The limit on yields without a wait. It takes about a second if each yield
- * reads the clock.
+ * The maximum number of consecutive yields without waiting for input or a
+ * timer. Reaching it takes about a second if the module reads the clock at each
+ * yield.
  */
 const MAX_YIELDS = 250_000;
 
@@ -163,7 +165,8 @@ export class Wasi {
       if (error instanceof Exit) return error.code;
       throw error;
     } finally {
-      // If the module ended for lack of memory, the limit is the cause to report.
+      // Check the memory once more, so that a module that ran out of memory is
+      // reported as exceeding the limit.
       this.#checkMemory();
     }
   }

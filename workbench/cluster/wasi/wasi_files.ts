@@ -187,8 +187,8 @@ export class WasiFiles {
         const opened = this.#descriptor(fd);
         const { entry } = opened;
         if (!(entry instanceof Folder)) return errno.noFolder;
-        // Take a snapshot, so that deleting entries during a listing skips no
-        // others.
+        // Take a snapshot, so that deleting entries during a listing does not
+        // cause other entries to be skipped.
         if (from === 0n) opened.list = [...entry.entries];
         const { list: entries = [] } = opened;
         const bytes = memory.bytes(list, length);
@@ -418,7 +418,8 @@ export class WasiFiles {
 
   /**
    * Fills a buffer with a folder's entries, starting at index `from`. The last
-   * entry may be truncated, which shows the caller that there are more.
+   * entry may be truncated, because a full buffer is how WASI signals that more
+   * entries remain.
    */
   #list(
     entries: readonly (readonly [string, Entry])[],

@@ -1,5 +1,6 @@
 /**
- * The checks that every run gets, whether it has just ended or was stored.
+ * The checks that apply to every run, whether it has just ended or is read from
+ * the store.
  *
  * @module
  */
@@ -41,7 +42,10 @@ export function checkRun(
   };
 }
 
-/** Combines the results. If nothing succeeded, that finding comes first. */
+/**
+ * Combines the results. If no operation succeeded, the finding that reports
+ * this is listed first.
+ */
 export function overall(
   { stats, availability, workload }: Results,
 ): CheckResult {

@@ -1,5 +1,6 @@
 /**
- * Detects partitions that a node survives without any fault tolerance.
+ * Detects partitions that are so mild that even a node program without fault
+ * tolerance passes the run.
  *
  * @module
  */
@@ -11,7 +12,10 @@ import {
 import { type History, NEMESIS } from "../../../checkers/history.ts";
 import { type RunOptions } from "../../cluster/run_options.ts";
 
-/** The workloads in which any path between two nodes is sufficient. */
+/**
+ * The workloads in which values can be relayed, so two nodes need only an
+ * indirect path between them.
+ */
 const spreading: ReadonlySet<string> = new Set(["broadcast", "g-set"]);
 
 /** Returns a note if all faults were partitions and none of them mattered. */

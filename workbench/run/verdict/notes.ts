@@ -7,7 +7,10 @@ import { counted } from "../../../checkers/findings/words.ts";
 import { type RunOptions } from "../../cluster/run_options.ts";
 import { type Stop } from "../lifecycle.ts";
 
-/** Returns a note if faults were requested but the run ended before the first. */
+/**
+ * Returns a note if faults were requested but the run ended before any fault
+ * was injected.
+ */
 export function noFaultNotes(
   { nemesis, nemesisInterval, timeLimit, keepFaults }: RunOptions,
   faultCounts: readonly string[],
@@ -25,8 +28,9 @@ export function noFaultNotes(
 const MAX_REASONS = 10;
 
 /**
- * Returns a note for each reason why nodes stopped. A damaged disk stops its node
- * after every restart, so repetitions are only counted.
+ * Returns a note for each distinct reason why nodes stopped. Repeated reasons
+ * are counted instead of listed, because a node with a damaged disk stops again
+ * after every restart.
  */
 export function stopNotes(stops: readonly Stop[]): string[] {
   const groups = [...Map.groupBy(stops, ({ why }) => why).values()];

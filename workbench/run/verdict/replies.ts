@@ -73,10 +73,10 @@ export function unmatchedDraft(
 }
 
 /**
- * Builds a finding for each type of request that got a malformed reply.
+ * Builds a finding for each type of request that received a malformed reply.
  *
- * @param recorded the replies that did not have their declared shape. A workload
- * may reject others, which only the history shows.
+ * @param recorded the replies that did not match their declared shape. A
+ * workload may also reject other replies, which appear only in the history.
  */
 export function malformedDrafts(
   history: History,

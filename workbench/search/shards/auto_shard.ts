@@ -1,6 +1,6 @@
 /**
- * Works out which shard a machine runs from its scheduler's environment
- * variables, for `--shard auto`.
+ * Implements `--shard auto`, which uses the scheduler's environment variables
+ * to determine which shard this machine should run.
  *
  * @module
  */
@@ -37,7 +37,7 @@ export const schedulers: readonly Scheduler[] = [
     last: "SLURM_ARRAY_TASK_MAX",
   },
   {
-    name: "GitLab's parallel",
+    name: "a GitLab parallel job",
     index: "CI_NODE_INDEX",
     first: 1,
     count: "CI_NODE_TOTAL",
@@ -49,7 +49,7 @@ export const schedulers: readonly Scheduler[] = [
     count: "JOB_COMPLETIONS",
   },
   {
-    name: "GitHub's matrix",
+    name: "a GitHub Actions matrix job",
     index: "JOB_INDEX",
     first: 0,
     count: "JOB_TOTAL",
@@ -97,7 +97,7 @@ export function detectShard(environment: Environment): Shard | undefined {
     index >= 1 && index <= count;
   if (!isInRange) {
     throw refuse(
-      "this task's index is not in the range. Number the tasks evenly",
+      "this task's index is not in the range. Use consecutive or evenly spaced task indexes",
     );
   }
   return { index, count };

@@ -13,7 +13,10 @@ import {
 import { type Origin } from "./origin.ts";
 import { type TallyFile } from "./tally.ts";
 
-/** The values of flags that did not exist yet when a result file was written. */
+/**
+ * The default values to assume for flags that did not exist yet when a result
+ * file was written.
+ */
 const DEFAULTS: readonly (readonly [setting: string, value: unknown])[] = Object
   .entries({ ...maelstromRunFlags, ...workbenchRunFlags, ...virtualTimeFlags })
   .map(([name, flag]) => [camel(name), flag.default]);
@@ -31,8 +34,9 @@ export function differenceBetween(
 }
 
 /**
- * Returns each setting of a search as JSON. If an origin is given, placeholders
- * replace the paths of its inputs, which {@linkcode differentInput} compares.
+ * Returns each setting of a search as JSON. If an origin is given, the paths of
+ * input files are replaced by placeholders, because {@linkcode differentInput}
+ * compares those files separately.
  */
 function settingsOf(
   { search, shard }: TallyFile,
@@ -70,9 +74,10 @@ function differentSetting(
 }
 
 /**
- * Two inputs match if they have the same contents and the same path, either
- * absolute or relative to the shard's folder. Equal contents are not enough,
- * because the two files may import different neighbors.
+ * Describes the first input file that differs between two shards. Two inputs
+ * match if they have the same contents and the same path, either absolute or
+ * relative to the shard's folder. Equal contents are not enough, because files
+ * in different folders may import different modules.
  */
 function differentInput(a: Origin, b: Origin): string | undefined {
   if (a.inputs.length !== b.inputs.length) return "they read different files";

@@ -16,7 +16,7 @@ import { isAbsolute, join } from "node:path";
 import process from "node:process";
 import { type SimulatedRun } from "../../cluster/run_options.ts";
 
-/** A file or folder that a flag names. */
+/** A file or folder that was passed to a flag. */
 export interface Input {
   /** The absolute path on the shard's machine. */
   readonly path: string;
@@ -27,7 +27,10 @@ export interface Input {
 export interface Origin {
   /** The shard's working directory. */
   readonly folder: string;
-  /** The run's inputs, starting with the program. Empty for a soak. */
+  /**
+   * The run's inputs, starting with the program. Empty for the `soak` command,
+   * which runs the project's own solutions.
+   */
   readonly inputs: readonly Input[];
 }
 
@@ -37,7 +40,7 @@ const SOURCE_FILE = /\.(go|rs)$|^(go\.mod|Cargo\.toml)$/;
 /** Folders that hold tool output, which differs between machines. */
 const GENERATED_FOLDER = /^(\..*|node_modules|target)$/;
 
-/** Describes the working directory and the files that a run names. */
+/** Describes the working directory and the files that a run uses. */
 export function originOf(run?: SimulatedRun): Origin {
   const paths = run === undefined ? [] : inputPaths(run);
   return {
@@ -46,7 +49,10 @@ export function originOf(run?: SimulatedRun): Origin {
   };
 }
 
-/** Flags resolve the files that they name, so other values are not absolute. */
+/**
+ * Returns the absolute paths among a run's options. File arguments are made
+ * absolute during parsing, which distinguishes them from other values.
+ */
 function inputPaths(run: SimulatedRun): string[] {
   return stringsIn([
     run.program,
@@ -92,7 +98,10 @@ function sourcesIn(folder: string): string[] {
   });
 }
 
-/** Treats an unreadable folder as empty, because no compiler can use it. */
+/**
+ * Lists a folder's entries. An unreadable folder is treated as empty, because a
+ * compiler could not read it either.
+ */
 function entriesOf(folder: string): Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true });

@@ -15,9 +15,9 @@ import { pathArgument } from "../../run/path_argument.ts";
 import { digestOf, type Input, type Origin } from "./origin.ts";
 
 /**
- * A replay command and its arguments. It follows a label on an unindented line,
- * and only a quoted newline continues it. The label's wording is not matched,
- * because it differs between releases.
+ * Matches a replay command and its arguments. The command follows a label on an
+ * unindented line, and ends at the first newline outside quotes. The pattern
+ * accepts any label, because the wording differs between releases.
  */
 const REPLAY =
   /(?<=^\S[^:\n]*: +)\S.*? simulate (?=-)((?:'[^']*'|\\'|[^'\n])*)/m;
@@ -38,8 +38,9 @@ export function relocateReplay(
 }
 
 /**
- * Prefers the copies of the inputs in the working directory, then the shard's
- * own folder. If neither has them, adds a line that lists the required files.
+ * Rewrites a command to use the copies of its input files in the working
+ * directory, or else the originals in the shard's folder. If neither folder
+ * contains the files, adds a line that lists them.
  */
 function relocate(
   command: string,
@@ -58,7 +59,8 @@ function relocate(
   const missing: string[] = [];
   for (const input of inputs) {
     const name = pathArgument(relative(folder, input.path));
-    // A command names a file outside the shard's folder by its absolute path.
+    // A file outside the shard's folder appears in the command with its
+    // absolute path.
     const isOutside = name.startsWith("..");
     if (isOutside && isCopyOf(input, input.path)) continue;
     if (!isCopyOf(input, name)) missing.push(name);

@@ -39,7 +39,9 @@ export interface Search {
   readonly seeds: number;
   /** Whether the search continues after a failure. */
   readonly keepGoing: boolean;
-  /** The rows and columns of a soak's table. Empty for `simulate`. */
+  /**
+   * The rows and columns of the `soak` command's table. Empty for `simulate`.
+   */
   readonly rows: readonly string[];
   readonly columns: readonly string[];
   /** The options of each run. Set only for `simulate`. */
@@ -122,8 +124,9 @@ export class Tally {
   }
 
   /**
-   * A soak keeps every failure as an example. Other searches keep the first
-   * seed with each anomaly and the first unknown seed.
+   * Decides whether to keep a seed as an example. The `soak` command keeps
+   * every failure. Other searches keep the first seed with each anomaly, and
+   * the first seed with an unknown verdict.
    */
   #isExample(valid: Validity, kinds: readonly string[]): boolean {
     if (this.search.command === "soak") return true;

@@ -44,8 +44,8 @@ export class KeyPool {
       if (entry.writes < this.maxWrites) {
         return { key: entry.key, value: ++entry.writes };
       }
-      // Retire the key only on the next write, so that its last value can be
-      // read.
+      // Retire a full key only when it is next picked for a write, so that
+      // clients can still read its last value until then.
       this.#keys[i] = { key: this.#next++, writes: 0 };
     }
   }

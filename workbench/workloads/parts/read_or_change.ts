@@ -7,7 +7,10 @@ import {
 } from "../workload.ts";
 import { type RpcResult } from "../../cluster/network/rpc_client.ts";
 
-/** The two request types of a workload, and their conversions. */
+/**
+ * The read and update requests of a workload, with functions that convert
+ * between operations and messages.
+ */
 interface Requests<R> {
   readonly read: RequestShape<R>;
   /** Extracts the value from the reply to a read. */

@@ -1,5 +1,6 @@
 /**
- * Checks that each reply to a transaction is well formed and repeats its request.
+ * Checks that each reply to a transaction is well formed and contains the same
+ * operations as its request.
  *
  * @module
  */
@@ -28,7 +29,10 @@ const ERROR_PREFIX = "MalformedReply: ";
 export interface Mismatch {
   /** A description of the correct reply. */
   readonly expected: string;
-  /** A key or value that came back with another type. */
+  /**
+   * A key or value whose type in the reply differs from its type in the
+   * request.
+   */
   readonly retyped?: { readonly sent: unknown; readonly returned: unknown };
 }
 
@@ -77,9 +81,9 @@ function isMalformed({ error }: Op): boolean {
 /**
  * Runs a checker, and rejects the history if any reply was malformed.
  *
- * Such a transaction is indeterminate, so its reads cannot be checked. Maelstrom
- * ignores a reply of the wrong shape, and believes one that differs from its
- * request.
+ * A transaction with a malformed reply is indeterminate, so its reads cannot be
+ * checked. Maelstrom is more lenient. It ignores a reply of the wrong shape,
+ * and it accepts a reply whose operations differ from the request.
  */
 export function checkReplies(
   history: History,
@@ -111,7 +115,8 @@ export function checkReplies(
     details: { ...result.details, ...found.details },
     ...reported([
       describedDraft(type, describeMalformed(history), explanation),
-      // An unknown verdict is only a consequence of the malformed replies.
+      // If the checker's verdict is unknown, omit its findings, because they
+      // are only a consequence of the malformed replies.
       ...result.valid === false ? result.findings ?? [] : [],
     ]),
   };

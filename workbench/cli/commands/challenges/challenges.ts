@@ -72,9 +72,10 @@ function listChallenges(): string {
 }
 
 /**
- * Returns how many challenges run concurrently. Running two is faster and gives
- * the same verdicts, but distorts the latencies. Maelstrom writes all results
- * to one place, so it runs one challenge at a time.
+ * Returns how many challenges run concurrently. Running two at a time is faster
+ * and gives the same verdicts, but distorts the latencies. With a real
+ * Maelstrom, challenges run one at a time because Maelstrom writes all results
+ * to the same place.
  */
 const concurrencyOf = ({ pace, maelstrom }: Request) =>
   pace === "full" || maelstrom ? 1 : 2;
@@ -257,7 +258,8 @@ async function main(
   const failed = lines.filter((line) => !line.passed);
   if (output.quiet && failed.length > 0) divert("stdout");
   if (lines.length > 0) {
-    // The table keeps its color codes because it contains no text from a node.
+    // The table is printed unescaped to preserve its colors. This is safe
+    // because it contains no text from a node.
     const shown = request.isBeyond
       ? table(lines, ["workload", ""])
       : table(lines);

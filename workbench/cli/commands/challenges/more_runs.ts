@@ -1,5 +1,6 @@
 /**
- * Suggests the next command after the user's program has run a challenge.
+ * Suggests which command to run next after the user's program has been tested
+ * on a challenge.
  *
  * @module
  */

@@ -73,7 +73,11 @@ export const challengeSyntax: Command = {
   explainUnknownFlag,
 };
 
-/** Returns undefined for a misspelled flag, so that the parser corrects it. */
+/**
+ * Explains where to use a flag that the challenge commands do not accept.
+ * Returns undefined for a misspelled flag, so that the parser suggests a
+ * correction.
+ */
 function explainUnknownFlag(
   name: string,
   [challenge = "CHALLENGE"]: readonly string[],
@@ -107,8 +111,8 @@ function commandNames(): string[] {
 
 /** @throws {UsageError} */
 export function parseChallengeOptions(args: readonly string[]) {
-  // The value of --maelstrom is optional, so accept the next word only if it is
-  // a path.
+  // The value of --maelstrom is optional, so treat the next argument as its
+  // value only if that argument is a path.
   const end = commandArgumentsOf(args).length;
   const given = new Arguments(
     args.map((arg, i) =>
@@ -125,7 +129,10 @@ export function parseChallengeOptions(args: readonly string[]) {
 
 /** The challenges to run, and how to run them. */
 export interface Request {
-  /** Whether they are Maelstrom's workloads instead of fly.io's challenges. */
+  /**
+   * Whether the `beyond` command was given, which runs Maelstrom's workloads
+   * instead of fly.io's challenges.
+   */
   readonly isBeyond: boolean;
   readonly challenges: readonly Challenge[];
   readonly pace: Pace;

@@ -13,7 +13,10 @@ import { type OutputOptions } from "../../terminal/output.ts";
 import { writeTrusted } from "../../terminal/standard_streams.ts";
 import { type Line, paint } from "./table.ts";
 
-/** Prints a line for each finished run and, on a terminal, each running one. */
+/**
+ * Prints a line for each finished run. On a terminal, it also shows a progress
+ * line for each run in progress.
+ */
 export class Progress {
   readonly #live: boolean;
   readonly #running = new Map<Challenge, { began: number; about: number }>();
@@ -66,7 +69,10 @@ export class Progress {
     }`;
   }
 
-  /** Replaces the lines of running challenges, below a new permanent line. */
+  /**
+   * Prints `permanent`, then redraws the progress lines of the running
+   * challenges below it.
+   */
   #draw(permanent = ""): void {
     const up = this.#shown > 0 ? `\x1b[${this.#shown}A\x1b[J` : "";
     const lines = this.#live
@@ -79,7 +85,8 @@ export class Progress {
       })
       : [];
     this.#shown = lines.length;
-    // A line that wrapped would count as two, so wrapping is disabled.
+    // Disable wrapping, because a wrapped line would occupy two rows and the
+    // next redraw would not erase both.
     const live = lines.length > 0 ? `\x1b[?7l${lines.join("")}\x1b[?7h` : "";
     const text = up + permanent + live;
     if (text === "" || this.output.quiet) return;

@@ -95,8 +95,8 @@ export function table(
   const fixed = (digits: number) => (n?: number) => n?.toFixed(digits) ?? "-";
   const ms = (n?: number) => n === undefined ? "-" : fixed(n < 10 ? 1 : 0)(n);
   const rows = lines.map((line) => {
-    // The figures leave out lost values and failed operations, so they would
-    // flatter a run that is not valid.
+    // Hide the figures of a run that is not valid. They exclude lost values and
+    // failed operations, so they would look misleadingly good.
     const figures: Partial<Summary> = line.valid === true ? line : {};
     return [
       label(line.challenge),

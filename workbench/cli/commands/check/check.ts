@@ -123,8 +123,8 @@ export function summaryOf(
 }
 
 /**
- * Checks several histories, prints a line for each and a total, and stores
- * those that are not valid.
+ * Checks several histories, and prints one line per history followed by the
+ * totals. Histories that are not valid are saved in the store.
  */
 async function checkAll(
   options: CheckOptions,
@@ -185,8 +185,8 @@ interface Checked {
   readonly history: History;
   readonly verdict: Verdict;
   /**
-   * The updated result of a stored run, including findings that only the run
-   * could make.
+   * The updated result of a stored run. It keeps the original findings that
+   * cannot be derived from the history alone.
    */
   readonly again?: TestResult;
 }

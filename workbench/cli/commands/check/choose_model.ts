@@ -1,5 +1,5 @@
 /**
- * The choice of a model when the command line names none.
+ * Chooses a model for a history when the command line does not specify a model.
  *
  * @module
  */
@@ -18,7 +18,10 @@ import { workloadNamed } from "./options.ts";
 import { namingFile, type Source } from "./source.ts";
 import { judgeNamed } from "./workload_models.ts";
 
-/** The maximum number of functions that an error message lists. */
+/**
+ * The maximum number of operation types (functions, in Jepsen's terms) that an
+ * error message lists.
+ */
 const MAX_LISTED = 8;
 
 /**

@@ -55,7 +55,7 @@ const mapFlag: Flag<readonly string[]> = {
 
 const formatNames = formats.map(({ name }) => name);
 
-/** The flags of `check`, apart from those of models. */
+/** The flags of `check`, excluding model-specific flags. */
 export const checkFlags = {
   "workload": text({
     short: "w",
@@ -88,7 +88,7 @@ export const checkFlags = {
   ...reportFlags,
 };
 
-/** The syntax of `check`, apart from the flags of models. */
+/** The syntax of `check`, excluding model-specific flags. */
 export const checkSyntax: Command = {
   name: "workbench check",
   synopsis: "FILE OR FOLDER ... [-w WORKLOAD | --model NAME] [FLAGS]",
@@ -109,7 +109,9 @@ export interface CheckOptions extends ReportOptions {
   readonly strict: boolean;
   readonly dryRun: boolean;
   readonly asMaelstrom: boolean;
-  /** Whether one of the flags of a model was given. */
+  /**
+   * Returns whether the command line includes the given model-specific flag.
+   */
   has(flag: string): boolean;
   /**
    * Returns the values of a model's flags.
@@ -121,19 +123,19 @@ export interface CheckOptions extends ReportOptions {
   valuesFor(judge: Judge, known?: ModelOptions): ModelOptions;
 }
 
-/** Flags that some of the models have, by name. */
+/** The model-specific flags, by name. */
 export const modelFlags: Flags = Object.assign(
   {},
   ...judges.map(({ flags }) => flags ?? {}),
 );
 
-/** Lists the models that have a flag. */
+/** Lists the models that accept a flag. */
 export const ownersOf = (flag: string): string =>
   judges.filter(({ flags = {} }) => Object.hasOwn(flags, flag))
     .map(({ name }) => name).join(", ");
 
 /**
- * Loads the workload or model that a command line names, if it is a file.
+ * Loads the workload or model if the command line specifies it as a file.
  *
  * @throws {RunError} if the file cannot be loaded
  */

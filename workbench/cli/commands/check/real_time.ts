@@ -12,7 +12,8 @@ import {
 import { plain } from "../../../../checkers/findings/sentence.ts";
 
 /**
- * The size of the largest history that is checked a second time for the note.
+ * The maximum number of events for which a history is checked a second time,
+ * with real-time order required, to add detail to the note.
  */
 const MAX_EVENTS = 1000;
 

@@ -18,7 +18,10 @@ export function judgeOfWorkload(name: string): Judge | undefined {
   return found && judgeOf(found);
 }
 
-/** The schemas of workloads whose operations are those of a model. */
+/**
+ * The operation schema of each workload that uses the same operations as one of
+ * the models.
+ */
 const schemaOf: Readonly<Record<string, Schema>> = {
   "lin-kv": { ...schemas.casRegister, keys: "required", versions: false },
   "txn-list-append": schemas.listAppend,

@@ -34,9 +34,9 @@ export interface SimulateOptions extends SimulatedRun, ReportOptions {
   readonly shrink: boolean;
   /** The CPU time that one seed may take, in seconds. */
   readonly seedTimeout: number;
-  /** The part of the seeds to run, if not all. */
+  /** The subset of the seeds to run, or undefined to run all seeds. */
   readonly shard: Shard | undefined;
-  /** A file or folder for the counts. */
+  /** The file or folder to which `--save-counts` writes the results. */
   readonly results: string | undefined;
 }
 
@@ -66,7 +66,7 @@ const searchFlags = {
   }),
 };
 
-/** The flags that `simulate` has and `test` does not. */
+/** The flags that `simulate` accepts and `test` does not. */
 export const simulationFlags = {
   ...program,
   ...searchFlags,
@@ -78,7 +78,7 @@ const replacements: ReadonlyMap<string, string> = new Map([
   ["test-count", "--test-count is a flag of test; simulate uses --seeds"],
 ]);
 
-/** The syntax of `simulate`, apart from the flags of workloads. */
+/** The syntax of `simulate`, excluding workload-specific flags. */
 export const simulateSyntax: Command = {
   name: "workbench simulate",
   synopsis: "-w WORKLOAD --program FILE [FLAGS] [-- NODE ARGUMENTS]",

@@ -21,9 +21,11 @@ import { formatNotes } from "../../terminal/run_text.ts";
 import { type SimulateOptions } from "./options.ts";
 
 /**
- * Runs seeds until one fails, or counts the failures with `--keep-going`.
+ * Runs seeds until a seed fails. With `--keep-going`, runs all seeds and counts
+ * the failures.
  *
- * @param advise detects from the first seed that `-w` is missing
+ * @param advise returns advice if the first seed's verdict suggests that the
+ * user forgot `-w`
  * @returns the exit code
  */
 export async function search(
@@ -72,7 +74,8 @@ export async function search(
       if (advice) progress.say(`${advice.hint}\n  ${advice.next}`);
     }
     const { skippedFaultNotes = [] } = verdict;
-    // These notes are usually the same for every seed.
+    // Print the notes about skipped faults only once, because they are usually
+    // the same for every seed.
     if (skippedFaultNotes.length > 0 && !hasPrintedNotes) {
       progress.say(formatNotes(skippedFaultNotes).join("\n"));
       hasPrintedNotes = true;

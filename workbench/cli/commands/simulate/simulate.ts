@@ -138,8 +138,9 @@ function modulesOf(run: SimulatedRun): string[] {
 }
 
 /**
- * Suggests more seeds after a valid run, shrinking after an invalid one, and
- * logging if the run is unknown or has already been shrunk.
+ * Suggests the next command: more seeds after a valid run, or shrinking after
+ * an invalid run. If the verdict is unknown or the run has already been shrunk,
+ * it suggests logging instead.
  */
 function nextCommand(
   replayed: SimulatedRun,
