@@ -5,7 +5,10 @@
  * @module
  */
 
-/** The area and name of a benchmark's row, and the label that the page gives it. */
+/**
+ * A benchmark area, a pattern that selects one of its rows by name, and the
+ * label for that row in results.md.
+ */
 type Selection = readonly [area: string, figure: RegExp, label: string];
 
 /** The figures in each section of the page. The first matching row is used. */

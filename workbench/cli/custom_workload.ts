@@ -9,8 +9,8 @@ import { loadWorkload } from "../workloads/load.ts";
 import { workloadIn } from "../run/run_flags.ts";
 
 /**
- * Loads the workload that a command line names, if it is a file. This must happen
- * before parsing, because a workload defines flags of its own.
+ * Loads the workload if the command line specifies it as a file. This must
+ * happen before parsing, because a workload defines its own flags.
  *
  * @throws {RunError} if the file cannot be loaded
  */

@@ -34,9 +34,9 @@ export class ReportQueue {
   }
 
   /**
-   * Writes the queued reports. A signal ends the process immediately during
-   * rendering, because the verdict has been printed and `workbench report` can
-   * write the report later.
+   * Writes the queued reports. A signal during rendering ends the process
+   * immediately. This is safe because the verdict has already been printed and
+   * `workbench report` can write the report later.
    */
   async writeAll(): Promise<void> {
     const status = new StatusLine();

@@ -7,15 +7,15 @@
 
 /** The requirements for a module's default export. */
 export interface ExportRequirements<T> {
-  /** The flag that names the module, for error messages. */
+  /** The flag that specifies the module, for error messages. */
   readonly flag: string;
   /** A noun for the expected export, such as "function". */
   readonly kind: string;
   /** Sample code for a valid export. */
   readonly example: string;
   /**
-   * Names a missing part of the export, or returns undefined if the export is
-   * valid or of the wrong type altogether.
+   * Describes a missing part of the export. Returns undefined if the export is
+   * valid, or if it has the wrong type altogether.
    */
   lacks?(value: unknown): string | undefined;
   is(value: unknown): value is T;

@@ -17,7 +17,8 @@ const { setTimeout, clearTimeout } = globalThis;
 const IMPORT_TIMEOUT = 10_000;
 
 /**
- * Returns a choice by its name or absolute path, and loads the file if necessary.
+ * Returns a workload, model, nemesis or latency distribution, given its
+ * built-in name or the absolute path of its file. Loads the file if necessary.
  *
  * @throws {RunError} if the file cannot be used
  */
@@ -85,8 +86,8 @@ async function importInTime(path: string, limit: number): Promise<unknown> {
 }
 
 /**
- * Formats an import error. An exception from the module's code includes its
- * stack.
+ * Formats an import error. If the module's own code threw the error, the text
+ * includes the stack trace.
  */
 function formatImportError(error: unknown): string {
   if (!(error instanceof Error)) return `${error}`;

@@ -11,8 +11,9 @@ export const minorityThird = (n: number) =>
   Math.max(0, Math.floor((n - 1) / 3));
 
 /**
- * Picks a random subset whose size is random, one, under a third, a minority, a
- * majority or all of the nodes.
+ * Picks a random subset of the nodes. Its size is chosen from these options: a
+ * random number of nodes, one node, fewer than a third, a minority, a majority,
+ * or all nodes.
  */
 export function subset(ids: readonly string[], random: Random): string[] {
   const n = ids.length;
@@ -31,8 +32,8 @@ export function subset(ids: readonly string[], random: Random): string[] {
 export const kill: Nemesis = (victim, random) => ({
   begin() {
     const value = subset(victim.nodeIds, random);
-    // The kind is picked here and not in `apply`, so that it stays the same
-    // when shrinking leaves out earlier kills.
+    // Pick the kind of kill here instead of in `apply`, so that it stays the
+    // same when shrinking a failed run skips earlier kills.
     const kind = victim.nextKillKind?.() ?? "power-failure";
     return { f: "kill", value, kind, apply: () => victim.kill(value, kind) };
   },
