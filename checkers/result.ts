@@ -54,7 +54,7 @@ export interface CycleStep {
   readonly key?: unknown;
   /** The value that the earlier operation wrote to the key or read from it. */
   readonly value?: unknown;
-  /** The value with which the later operation replaced it, if any. */
+  /** The value that the later operation wrote in place of `value`, if any. */
   readonly next?: unknown;
 }
 
@@ -89,7 +89,10 @@ export type Evidence =
     readonly why: string;
     readonly operations: readonly number[];
     readonly key: unknown;
-    /** The values that are involved. If this is absent, all values are. */
+    /**
+     * The values that are involved. If this field is absent, all values are
+     * involved.
+     */
     readonly values?: readonly unknown[];
     /** The offset that is involved, if the key is a log. */
     readonly offset?: unknown;
@@ -132,7 +135,8 @@ export type Form =
   | "float";
 
 /**
- * The forms of fields by name. An entry applies at any depth of the details.
+ * The EDN form of each field, by name. An entry applies to fields with that
+ * name at any depth in `details`.
  */
 export type Forms = Readonly<Record<string, Form>>;
 
@@ -157,7 +161,7 @@ export interface CheckResult {
    * may leave this out and set `explanation` instead.
    */
   readonly findings?: readonly Finding[];
-  /** The readable parts of the findings. */
+  /** The human-readable parts of the findings. */
   readonly stories?: readonly Story[];
   /**
    * Hints for writing the details as EDN.
@@ -306,7 +310,8 @@ export function formatMaelstromVerdict(
 }
 
 /**
- * Lists the types of the anomalies, or `wrong` if an invalid result names none.
+ * Lists the types of the anomalies. Returns `wrong` as the only type if the
+ * result is invalid but lists no anomalies.
  */
 export function anomalyTypes({ valid, anomalies = [] }: CheckResult): string[] {
   if (anomalies.length === 0 && valid === false) return ["wrong"];
@@ -315,7 +320,8 @@ export function anomalyTypes({ valid, anomalies = [] }: CheckResult): string[] {
 
 /**
  * Lists the types of the anomalies with their common names, as in `write skew
- * (G2-item)`. Types without a finding are omitted, unless no type has one.
+ * (G2-item)`. Types without a finding are omitted, unless that would omit every
+ * type.
  */
 export function explainedTypes(result: CheckResult): string[] {
   const types = anomalyTypes(result);
@@ -346,7 +352,10 @@ export const median = (values: readonly number[]): number =>
 const quantile = (sorted: readonly number[], q: number): number =>
   sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * q))];
 
-/** Fields that Maelstrom's results have no place for. */
+/**
+ * The fields that are omitted from stored results, because Maelstrom's result
+ * format has no equivalent for them.
+ */
 const UNWRITTEN: ReadonlySet<string> = new Set<keyof CheckResult>([
   "anomalies",
   "evidence",

@@ -25,7 +25,10 @@ import { stringifyJson } from "../util/json.ts";
 /** An inclusive range of consecutive sums. */
 export type Range = readonly [lower: bigint, upper: bigint];
 
-/** Returns the sums of `definite` and any subset of `maybe`. */
+/**
+ * Returns every total that results from adding a subset of `maybe` to
+ * `definite`.
+ */
 export function acceptableSums(
   definite: bigint,
   maybe: readonly bigint[],
@@ -86,12 +89,14 @@ export interface CounterOptions {
 }
 
 /**
- * Checks that each final read is the sum of all acknowledged adds and a subset of
- * the indeterminate ones. Nodes must agree on that subset only with
- * `checkConvergence`, because an add may still be in flight.
+ * Checks that each final read is the sum of all acknowledged adds and a subset
+ * of the indeterminate adds. Different nodes may include different subsets,
+ * because an indeterminate add may still be in flight. With `checkConvergence`,
+ * their final reads must also be equal.
  *
- * Earlier reads may be arbitrarily stale. Unlike Maelstrom, this checker requires
- * them to be within the bounds of the adds that had begun.
+ * Earlier reads may be arbitrarily stale. Unlike Maelstrom, this checker
+ * requires each of them to be within the range that the adds invoked so far can
+ * produce.
  */
 export function checkCounter(
   history: History,
@@ -217,8 +222,9 @@ function finalReadHeadline(value: unknown, { acceptable }: Sums): Sentence {
 }
 
 /**
- * Finds two final reads that differ. An indeterminate add may take effect during
- * the first round of final reads, so then only the second round counts.
+ * Finds two final reads that differ. An indeterminate add may take effect
+ * during the first round of final reads, so if there is a second round, only
+ * its reads are compared.
  */
 function findDivergence(
   reads: readonly Op[],
@@ -237,8 +243,9 @@ function findDivergence(
 }
 
 /**
- * Checks whether final reads differ while indeterminate adds could explain it. If
- * so, the workload repeats them and marks the second round as `again`.
+ * Checks whether the final reads differ and indeterminate adds could explain
+ * the difference. If so, the workload repeats the final reads and marks the
+ * second round as `again`.
  */
 export function mayHavePendingAdds(history: History): boolean {
   const reads = history.filter(({ f, type, final }) =>
@@ -250,7 +257,9 @@ export function mayHavePendingAdds(history: History): boolean {
   return hasUnknown && findDivergence(reads, false) !== undefined;
 }
 
-/** A read that is outside the bounds of the adds that had begun. */
+/**
+ * A read that is outside the range that the adds invoked so far can produce.
+ */
 interface OutOfBounds {
   readonly read: Op;
   readonly least: bigint;

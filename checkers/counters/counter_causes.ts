@@ -21,10 +21,16 @@ import { compare, isInteger } from "../util/integers.ts";
 /** The maximum number of adds, and of reads, in a timeline. */
 const MAX_STEPS = 3;
 
-/** The number of adds below which a pattern in all reads may be a coincidence. */
+/**
+ * The minimum number of adds for a pattern in the reads to be reported. With
+ * fewer adds, the pattern may be a coincidence.
+ */
 const MIN_ADDS_FOR_PATTERN = 5;
 
-/** The maximum number of optional adds whose subsets are enumerated. */
+/**
+ * The maximum number of adds that may or may not have taken effect for which
+ * all subsets are tried.
+ */
 const MAX_OPTIONAL_ADDS = 6;
 
 interface Add extends Pair {
@@ -46,7 +52,10 @@ interface WrongRead {
   readonly reads: readonly Read[];
   /** All adds, whatever their outcome. */
   readonly adds: readonly Add[];
-  /** Checks whether the read would be valid with this change instead. */
+  /**
+   * Checks whether the read would be valid if it had returned the initial value
+   * plus `change`.
+   */
   readonly allows: (change: bigint) => boolean;
 }
 
@@ -205,9 +214,9 @@ function failedAdds(wrong: WrongRead): Description | undefined {
 }
 
 /**
- * Tests whether the read exceeds all adds together by an amount that repeating
- * some of them produces. A negative add that was lost would have the same effect,
- * so all adds must be nonnegative.
+ * Tests whether the read exceeds the sum of all adds by an amount that applying
+ * some adds again would explain. Losing a negative add would have the same
+ * effect, so the test applies only if all adds are nonnegative.
  */
 function appliedTwice(wrong: WrongRead): Description | undefined {
   const { read, reads, adds } = wrong;
@@ -233,7 +242,8 @@ function appliedTwice(wrong: WrongRead): Description | undefined {
     ? `${read.change / sum} times the sum of all adds`
     : `${excess} more than all adds together`;
   return {
-    // If several adds have the same delta, the history does not identify one.
+    // If several adds have the same delta, the history does not show which of
+    // them was repeated.
     steps: timeline(wrong, isUnambiguous(repeated, effective) ? repeated : []),
     ...causedBy(
       "applied-twice",
@@ -243,7 +253,10 @@ function appliedTwice(wrong: WrongRead): Description | undefined {
   };
 }
 
-/** Greedily finds adds whose repetition produces a sum, preferring single use. */
+/**
+ * Greedily finds adds whose deltas total `sum`. An add may be used several
+ * times, but a solution that uses each add once is preferred.
+ */
 function addsWithSum(adds: readonly Add[], sum: bigint): Add[] | undefined {
   const descending = adds.toSorted((a, b) => compare(b.delta, a.delta));
   let rest = sum % total(adds);

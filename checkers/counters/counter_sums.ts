@@ -17,7 +17,10 @@ export function hasSum(event: Op): boolean {
   return event.f === "add" && event.type === "ok" && isInteger(event[SUM]);
 }
 
-/** Returns the lowest value that an add found, if any add reports its sum. */
+/**
+ * Returns the lowest value that the counter had just before an add, or
+ * undefined if no add reports its sum.
+ */
 export function lowestPreviousSum(history: History): bigint | undefined {
   let lowest: bigint | undefined;
   for (const add of history.filter(hasSum)) {

@@ -43,7 +43,10 @@ interface Read {
   most: bigint;
 }
 
-/** The anomalies that Jepsen does not look for, with the properties it ignores. */
+/**
+ * Maps each anomaly that Jepsen does not look for to a description of the
+ * property that Jepsen ignores.
+ */
 const ignoredByJepsen: Readonly<Record<string, string>> = {
   "non-monotonic": "whether the reads have a consistent order",
   "no-order": "whether the reads have a consistent order",
@@ -132,7 +135,7 @@ export function checkLinearizableCounter(
   return resultOf(adds, reads, anomalies);
 }
 
-/** Sets the bounds of each read. */
+/** Sets the lowest and the highest value that each read may return. */
 function bound(
   adds: readonly Add[],
   reads: readonly Read[],
@@ -234,7 +237,10 @@ function unitOf(adds: readonly Add[]): bigint | undefined {
   return adds.every(({ delta }) => delta === unit) ? unit : undefined;
 }
 
-/** Reports reads that are behind a read that completed before they began. */
+/**
+ * Reports reads that reflect fewer adds than another read that completed before
+ * they began.
+ */
 function findRegressions(
   reads: readonly Read[],
   sign: bigint,
@@ -306,8 +312,9 @@ function countersOrder(
 ): Misfit | undefined {
   const last = reads.reduce((most, { count }) => Math.max(most, count), 0);
   const total = last + adds.length;
-  // For each v, the last read of less than v to begin, and the first read of at
-  // least v to complete.
+  // For each count v, find the last read to begin among those that saw fewer
+  // than v adds, and the first read to complete among those that saw at least
+  // v.
   const after: (Counted | undefined)[] = Array(total + 2);
   const before: (Counted | undefined)[] = Array(total + 2);
   for (const read of reads) {
@@ -341,7 +348,10 @@ interface Window {
   readonly last: number;
 }
 
-/** Returns a window that a maximum matching leaves without a step. */
+/**
+ * Returns the window of an add to which a maximum matching assigns no step, if
+ * there is such an add.
+ */
 function unmatched(
   windows: readonly Window[],
   steps: number,
@@ -361,7 +371,10 @@ function unmatched(
   });
 }
 
-/** Finds a range of steps, around an unmatched window, with too many adds. */
+/**
+ * Finds a range of steps that contains the unmatched window and into which more
+ * adds must fit than there are steps.
+ */
 function findOverfullRange(
   { first, last }: Window,
   windows: readonly Window[],

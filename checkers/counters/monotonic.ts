@@ -36,16 +36,18 @@ interface Observation {
 const ONLY = "";
 
 /**
- * The maximum number of operations at which the search for a shortest cycle
- * starts.
+ * The maximum number of operations that are tried as the starting point of a
+ * shortest cycle.
  */
 const MAX_STARTS = 64;
 
 /**
- * Checks that the operations have an order that respects real time and in which no
- * counter decreases. An `inc` counts as a read of the value that it produced.
+ * Checks that the operations have an order that respects real time and in which
+ * no counter decreases. An `inc` is treated as a read of the value that it
+ * produced.
  *
- * Runs in O(m log m) time for m counts that were read.
+ * Runs in O(m log m) time, where m is the number of counter values that were
+ * read.
  */
 export function checkMonotonic(history: History): CheckResult {
   const observations: Observation[] = [];
@@ -120,9 +122,10 @@ const nameOf = (key: unknown) =>
   typeof key === "string" ? key : stringifyJson(key);
 
 /**
- * Finds a short cycle in each strongly connected component. Each count and each
- * instant is an auxiliary vertex between the operations before and after it, so the
- * number of edges is linear.
+ * Finds a short cycle in each strongly connected component of the dependency
+ * graph. To keep the number of edges linear, each counter value and each
+ * instant is represented by an auxiliary vertex, which links the operations
+ * before it to the operations after it.
  */
 function findCycles(observations: readonly Observation[]): Observation[][] {
   const edges = new EdgeList();
@@ -195,7 +198,10 @@ class ShortestCycle {
     return best ?? [];
   }
 
-  /** Searches breadth-first, counting only operations as steps. */
+  /**
+   * Finds the shortest cycle through `first` by breadth-first search. Auxiliary
+   * vertices do not add to a cycle's length.
+   */
   #through(first: number): number[] {
     const { start, to } = this.graph;
     const cameFrom = this.#cameFrom;

@@ -1,6 +1,6 @@
 /**
- * Collects the anomalies of a history. All are counted, and the first few of each
- * type are described.
+ * Collects the anomalies of a history. Every instance is counted, but only the
+ * first few instances of each type are described.
  *
  * @module
  */
@@ -88,7 +88,10 @@ export function verdictOf(
   };
 }
 
-/** Returns the result for a history with nothing to check, which Jepsen passes. */
+/**
+ * Returns the result for a history with nothing to check. Jepsen would report
+ * such a history as valid.
+ */
 export function nothingRead(what: string): CheckResult {
   return {
     valid: "unknown",
@@ -112,7 +115,10 @@ const MAX_DIAGRAMS = 40;
 export class Anomalies {
   readonly #shown = new Map<string, Instance[]>();
   readonly #evidence = new Map<string, Evidence[]>();
-  /** Maps the reduced instances that results include to the complete ones. */
+  /**
+   * Maps each instance as it appears in a result, where some fields are
+   * omitted, to the complete instance.
+   */
   readonly #whole = new Map<Instance, Instance>();
   readonly counts = new Map<string, number>();
 

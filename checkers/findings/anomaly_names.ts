@@ -11,10 +11,10 @@ export interface AnomalyName {
   /** The definition, in one sentence. */
   readonly meaning: string;
   /**
-   * Headline templates, each of which must be true of every instance. The first
-   * one whose placeholders are all known is used. `{value}` and `{other}` are the
-   * values involved, `{key}` is their key, and `{who}` is the client of the
-   * operation that completed last.
+   * Headline templates, each of which must be true of every instance. A finding
+   * uses the first template whose placeholders can all be filled in. `{value}`
+   * and `{other}` are the values involved, `{key}` is their key, and `{who}` is
+   * the client of the operation that completed last.
    */
   readonly headlines: readonly string[];
 }
@@ -53,7 +53,10 @@ const undecided = entry(
   "The checker could not reach a verdict",
 );
 
-/** The anomalies, by the type that results use. */
+/**
+ * The descriptions of the anomalies, keyed by the type name that appears in
+ * results.
+ */
 export const anomalyNames = {
   // Sets, queues and registers.
   "lost": entry(

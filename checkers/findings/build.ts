@@ -112,7 +112,10 @@ export const stepsOf = (
   operationsIn(history, indices)
     .map((operation) => stepOf(operation, describeOperation(operation, focus)));
 
-/** Returns the step for an operation's completion, or else its invocation. */
+/**
+ * Returns the step for an operation's completion, or for its invocation if it
+ * never completed.
+ */
 export function stepOf(operation: Pair, text: Sentence): Step {
   return eventStep(endOf(operation), text);
 }
@@ -120,7 +123,8 @@ export function stepOf(operation: Pair, text: Sentence): Step {
 /**
  * Returns the name and definition of an anomaly.
  *
- * @param resultType its type in results, or an empty string to omit that
+ * @param resultType the anomaly's type name in results, or an empty string to
+ * omit the type name
  */
 export function meaningOf(
   type: string,
@@ -135,8 +139,8 @@ export function meaningOf(
 }
 
 /**
- * Returns the keys and values that a finding is about, using `affected` if the
- * instance names no value.
+ * Returns the keys and values that a finding is about. If the instance
+ * specifies no value, `affected` is used instead.
  */
 function focusOf(instance: Instance, affected: unknown): Focus {
   const { evidence, skipped, messages, element, value } = instance;

@@ -1,6 +1,7 @@
 /**
- * Describes a dependency cycle. Its transactions are named T1, T2, ... in the
- * order of the instance, as in its explanation and its picture.
+ * Describes a dependency cycle. Its transactions are named T1, T2 and so on, in
+ * the order in which the anomaly's instance lists them. The explanation and the
+ * diagram use the same names.
  *
  * @module
  */
@@ -35,11 +36,14 @@ interface Dependency {
   readonly value?: unknown;
   /** The value that the second transaction wrote. */
   readonly next?: unknown;
-  /** A transaction that had to see the first write, but read the second. */
+  /**
+   * A transaction that was required to see the first write but read the second
+   * write instead.
+   */
   readonly witness?: number;
 }
 
-/** A named transaction. */
+/** A transaction in the cycle, with its name. */
 interface Member {
   readonly name: string;
   readonly operation: Pair;
@@ -60,7 +64,8 @@ export function describeCycle(
   if (dependencies.length === 0 || members.length === 0) return undefined;
   const shown = members.slice(0, MAX_MEMBERS);
   const omitted = members.length - shown.length;
-  // A proof by cases lists `txns`. Its cycle rests on an assumed order of writes.
+  // An instance that was proved by cases lists `txns`. Its cycle depends on an
+  // assumed order of writes.
   const isByCases = instance.cycle === undefined ||
     dependencies.some(({ type, next }) => type === "ww" && next === undefined);
   const steps = [

@@ -7,7 +7,10 @@ import { sameJson } from "../util/json.ts";
 import { and, list, say, type Sentence } from "./sentence.ts";
 import { displayValue, isNothing, nameOf } from "./words.ts";
 
-/** The keys and values that a finding is about. Long lists are reduced to them. */
+/**
+ * The keys and values that a finding is about. Descriptions of long lists
+ * mention only these keys and values.
+ */
 export interface Focus {
   readonly key?: unknown;
   /** The keys to describe. It defaults to `key` alone. */
@@ -31,7 +34,10 @@ export const isTransaction = (
 /** The maximum number of parts of a transaction, or messages of a poll, to list. */
 const PARTS = 5;
 
-/** Describes a transaction, limited to the keys in focus if it accesses any. */
+/**
+ * Describes a transaction. If it accesses any of the keys in `focus`, only its
+ * accesses to those keys are described.
+ */
 export function describeTransaction(
   microOperations: readonly MicroOperation[],
   focus: Focus,

@@ -25,7 +25,10 @@ export type HistoryFact =
     readonly kind: "observed" | "missed";
     readonly operation: number;
     readonly value: unknown;
-    /** The key that was read. The default is the finding's key, or else any key. */
+    /**
+     * The key that was read. The default is the finding's key, or any key if
+     * the finding has no key.
+     */
     readonly key?: unknown;
   }
   /** A fault began or ended. `nodes` lists some of the nodes that it affected. */
@@ -51,7 +54,10 @@ export type JournalFact =
   /** No message that matches the pattern was sent, or none was delivered. */
   | ({ readonly kind: "never-sent" | "never-delivered" } & MessagePattern);
 
-/** Conditions on a message. A message matches if it meets all that are given. */
+/**
+ * Conditions on a message. A message matches if it meets every condition that
+ * is present.
+ */
 export interface MessagePattern {
   /** The possible senders. */
   readonly from?: readonly string[];
@@ -61,7 +67,7 @@ export interface MessagePattern {
   readonly type?: string;
   /** A value that occurs in the body, apart from `msg_id` and `in_reply_to`. */
   readonly value?: unknown;
-  /** The ID in the journal of the request that the message replies to. */
+  /** The journal ID of the request that the message answers. */
   readonly replyTo?: number;
   /** A time in ms. The message was sent, or delivered, later than this. */
   readonly after?: number;

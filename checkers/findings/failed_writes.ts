@@ -16,10 +16,11 @@ import { timeoutCause } from "./timeouts.ts";
 export type Recheck = (history: History) => Validity;
 
 /**
- * Returns the cause, if the history proves one.
+ * Returns the reason that a failed write was read, if the history proves a
+ * reason.
  *
  * @param writer the completion of the failed operation
- * @param reader the completion of the operation that returned its value
+ * @param reader the completion of the operation that returned the written value
  */
 export function failedWriteCause(
   history: History,
@@ -27,7 +28,8 @@ export function failedWriteCause(
   reader: Op,
   recheck: Recheck | undefined,
 ): Cause | undefined {
-  // A value that was read before the write began has another source.
+  // If the value was read before this write began, it must have come from a
+  // different write.
   const invocation = operationAt(history, writer.index)?.invoke ?? writer;
   if (reader.index < invocation.index) return undefined;
   const facts = [eventFact(writer), eventFact(reader)];

@@ -20,7 +20,10 @@ export interface Finding {
   readonly called?: string;
   /** One line that states what went wrong. */
   readonly headline: Sentence;
-  /** The reason. It is present only if the history or the journal proves it. */
+  /**
+   * The reason for the problem. It is present only if the history or the
+   * journal proves that reason.
+   */
   readonly cause?: Cause;
   /** The events that demonstrate the problem, in order of time. */
   readonly steps: readonly Step[];
@@ -28,7 +31,10 @@ export interface Finding {
   readonly remarks?: readonly Sentence[];
   /** The definition of the anomaly. */
   readonly meaning?: Sentence;
-  /** The evidence for the headline and the remarks, beyond that of the steps. */
+  /**
+   * The evidence for the headline and the remarks, in addition to the facts in
+   * the steps.
+   */
   readonly facts?: readonly Fact[];
   /** The operations involved, as indices in the history. */
   readonly operations: readonly number[];
@@ -48,7 +54,7 @@ export interface Finding {
 
 /** A position in a source file. Lines and columns start at 1. */
 export interface SourceLocation {
-  /** The path as the stack trace gives it. */
+  /** The path as it appears in the stack trace. */
   readonly file: string;
   /** The line number, from 1. */
   readonly line: number;

@@ -34,8 +34,9 @@ export function findingsOf(result: Described): readonly Finding[] {
 }
 
 /**
- * Checks whether the findings account for the explanation. A user's checker may
- * copy a built-in result and then replace its explanation.
+ * Checks whether a result's findings match its explanation. They may not match,
+ * because a user's checker can copy a built-in result and then replace only the
+ * explanation.
  */
 export function isConsistent(
   { findings = [], explanation }: Described,
@@ -47,8 +48,9 @@ export function isConsistent(
 }
 
 /**
- * Replaces the findings of a stored run that came from its checkers. The stored
- * results of individual checkers identify their findings only by their prose.
+ * Replaces those findings of a stored run that its checkers produced. The
+ * findings are matched by their text, because the stored result of an
+ * individual checker has no other reference to them.
  */
 export function replaceFindings(
   run: Described,

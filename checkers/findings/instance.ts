@@ -29,15 +29,18 @@ export interface Instance {
    */
   readonly evidence?: Evidence;
   /**
-   * The keys that the timeline describes. An empty list means that `key` is only
-   * a label for diagrams, such as `set`.
+   * The keys that the timeline describes. An empty list means that `key` is not
+   * a real key but only a label for diagrams, such as `set`.
    *
-   * @default its key
+   * @default a list that contains only `key`
    */
   readonly keys?: readonly unknown[];
   /** Further operations for the timeline. */
   readonly senders?: readonly number[];
-  /** Returns the custom parts of the finding. Called only if one is built. */
+  /**
+   * Returns the custom parts of the finding. It is called only if a finding is
+   * built for this instance.
+   */
   readonly describe?: () => Description;
   readonly [detail: string]: unknown;
 }

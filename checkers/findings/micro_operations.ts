@@ -38,13 +38,19 @@ export function readsOf(event: Op, key: unknown): unknown[] {
     .map(({ value }) => value);
 }
 
-/** Checks whether the result of a read is a value, or a list that contains it. */
+/**
+ * Checks whether the result of a read equals `value` or is a list that contains
+ * `value`.
+ */
 export function shows(result: unknown, value: unknown): boolean {
   return sameJson(result, value) ||
     Array.isArray(result) && result.some((element) => sameJson(element, value));
 }
 
-/** Checks whether any of a transaction's reads of a key shows a value. */
+/**
+ * Checks whether any of a transaction's reads of a key returned `value`, by
+ * itself or in a list.
+ */
 export function hasRead(event: Op, key: unknown, value: unknown): boolean {
   return readsOf(event, key).some((result) => shows(result, value));
 }
@@ -73,7 +79,10 @@ export function readClause(event: Op, key: unknown): Clause {
   };
 }
 
-/** Describes a transaction's reads of a key that lack another one's write. */
+/**
+ * Describes a transaction's reads of a key that missed another transaction's
+ * write.
+ */
 export function missClause(event: Op, key: unknown, value: unknown): Clause {
   const read = readClause(event, key);
   if (hasRead(event, key, value)) return read;
@@ -90,10 +99,12 @@ const WRITE_VERBS = {
 } as const;
 
 /**
- * Describes a write. It is only an attempt unless the transaction succeeded.
+ * Describes a write. Unless the transaction succeeded, the write is described
+ * as an attempt.
  *
  * @param invocation the event that states the kind of write
- * @param end the completion, or the invocation if there is none
+ * @param end the completion, or the invocation if the transaction never
+ * completed
  */
 export function writeClause(
   invocation: Op,

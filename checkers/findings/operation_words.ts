@@ -88,7 +88,8 @@ export function describeAction(
   }
   const phrase = verbOf(invoke.f)
     .success(valueOf(invoke), valueOf(complete), focus);
-  // An increment that returns the new sum can be wrong only because of that sum.
+  // If an increment returns the new sum, only that sum can be wrong, so the
+  // description must include it.
   const { sumAfter } = complete;
   return sumAfter === undefined
     ? phrase
@@ -98,7 +99,10 @@ export function describeAction(
 /** The maximum number of micro-operations listed for an attempted transaction. */
 const MAX_REQUESTS = 5;
 
-/** Describes the requests of a transaction, preferring the keys in focus. */
+/**
+ * Describes the micro-operations that a transaction requested, preferring those
+ * on the keys in `focus`.
+ */
 function describeRequests(
   transaction: readonly (readonly unknown[])[],
   { key, keys = key === undefined ? [] : [key] }: Focus,
@@ -121,7 +125,10 @@ function describeRequests(
   );
 }
 
-/** The two ways to describe the operations that have one function. */
+/**
+ * The two ways to describe operations with a given function (`f`): as an
+ * attempt and as a success.
+ */
 interface Verb {
   /** Returns a phrase in the infinitive, which follows "tried to". */
   attempt(input: unknown, focus: Focus): Sentence;
@@ -129,7 +136,10 @@ interface Verb {
   success(input: unknown, output: unknown, focus: Focus): Sentence;
 }
 
-/** Returns a verb whose object depends only on the request. */
+/**
+ * Returns a verb whose grammatical object depends only on the request, not on
+ * the result.
+ */
 function regular(
   infinitive: string,
   past: string,

@@ -24,8 +24,8 @@ export interface StoryStep {
 }
 
 /**
- * The readable parts of a finding. New code should use {@linkcode Finding}
- * instead.
+ * An older form of a finding, which contains only its human-readable parts. New
+ * code should use {@linkcode Finding} instead.
  */
 export interface Story {
   /** The type of anomaly, such as `lost` or `G1a`. */

@@ -10,7 +10,7 @@ import { counted } from "./words.ts";
 
 /** The number of findings that the short form mentions below the first one. */
 const MAX_FURTHER_FINDINGS = 2;
-/** The number of steps that the short form keeps of a long timeline. */
+/** The number of steps that the short form shows when a timeline is long. */
 const MAX_STEPS = 6;
 /** The number of other affected values that are listed. */
 const MAX_VALUES = 8;
@@ -65,7 +65,8 @@ function formatBriefly(finding: Finding): string[] {
     return withHeadline(finding, details.slice(0, 1));
   }
   if (finding.called === "crash") {
-    // The details have the node's stderr, which a timeline cannot replace.
+    // The details include the node's stderr output, which the timeline does not
+    // show.
     const [first, ...rest] = withHeadline(finding, details.slice(0, 1));
     return [first, ...remarks.map(plain), ...rest, ...timeline(steps)];
   }

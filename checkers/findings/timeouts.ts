@@ -38,8 +38,9 @@ const ABORTED_READS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Returns the cause of an aborted read whose writer timed out. Counting the write
- * removes the anomaly, provided that it began before it was observed.
+ * Returns the cause of an aborted read whose writer timed out. Treating the
+ * write as successful removes the anomaly, provided that the write began before
+ * its value was observed.
  */
 export function abortedReadCause(
   type: string,

@@ -61,7 +61,10 @@ interface Access {
   readonly value: unknown;
 }
 
-/** Finds reads of a value that was written to the same key only in another type. */
+/**
+ * Finds reads that returned a value that was never written to their key,
+ * although the same value with a different type was.
+ */
 function findChangedType(history: History): Draft | undefined {
   const isKeyed = looksKeyed(history);
   const operations = pairs(history);
@@ -98,7 +101,7 @@ function findChangedType(history: History): Draft | undefined {
   return describeChange(changes[0], changes.length, readCount);
 }
 
-/** A read that returned a written value in another type. */
+/** A read that returned a written value, but with a different type. */
 interface Change {
   readonly write: Access;
   readonly read: Access;

@@ -11,7 +11,9 @@ import { type Cause, type Step } from "./finding.ts";
 import { say } from "./sentence.ts";
 import { withoutType } from "./types_differ.ts";
 
-/** Returns a step for each of the operations to which some events belong. */
+/**
+ * Returns a step for each operation that one of the given events belongs to.
+ */
 export function operationSteps(
   history: History,
   events: readonly (Op | undefined)[],

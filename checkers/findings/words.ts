@@ -45,13 +45,19 @@ export function brief(
 
 const MAX_VALUE_LENGTH = 200;
 
-/** Truncates the text of a value for a message. A missing text is "nothing". */
+/**
+ * Truncates the text of a value for a message. Returns "nothing" if the text is
+ * undefined.
+ */
 export function shorten(text: string | undefined): string {
   if (text === undefined) return "nothing";
   return truncate(text, MAX_VALUE_LENGTH);
 }
 
-/** Lists longer than this are shown by their first and last elements. */
+/**
+ * The maximum length of a list that is shown in full. For a longer list, only
+ * the first and last elements are shown.
+ */
 const SHOWN_ELEMENTS = 8;
 
 /** Formats a transaction or value as JSON, in about 200 characters at most. */
@@ -73,7 +79,7 @@ export const capital = (text: string): string =>
 /** The maximum length of the JSON of an object that is shown in full. */
 const MAX_TOKEN_LENGTH = 60;
 
-/** Returns a value for display. A long one is shortened. */
+/** Returns a value for display, shortened if it is long. */
 export function displayValue(value: unknown): Token | string {
   const isLong = typeof value === "object" && value !== null &&
     stringifyJson(value).length > MAX_TOKEN_LENGTH;

@@ -31,19 +31,26 @@ export class EdnError extends Error {
   }
 }
 
-/** The text ends in the middle of a form, which more input could complete. */
+/**
+ * The error for a text that ends in the middle of a form. More input could
+ * complete the form.
+ */
 export class EdnEndError extends EdnError {
   override readonly name = "EdnEndError";
 }
 
-/** The text exceeds a limit of the reader, although it may be valid EDN. */
+/**
+ * The error for a text that exceeds a limit of the reader, although it may be
+ * valid EDN.
+ */
 export class EdnLimitError extends EdnError {
   override readonly name = "EdnLimitError";
 }
 
 /**
- * The limit on the ratio of a map key's JSON to its EDN. Escaping doubles the
- * length each time a map that is a key has a map as its own key.
+ * The maximum ratio of a map key's length as JSON to its length as EDN. When
+ * maps are nested as the keys of other maps, escaping doubles the length at
+ * every level.
  */
 const MAX_KEY_GROWTH = 16;
 
@@ -122,10 +129,10 @@ export class EdnReader {
   }
 
   /**
-   * * Reads the next form.
-   * *
-   * * @throws {EdnError} if the form is malformed
-   * * @throws {EdnEndError} if the form is incomplete
+   * Reads the next form.
+   *
+   * @throws {EdnError} if the form is malformed
+   * @throws {EdnEndError} if the form is incomplete
    */
   read(): unknown {
     this.skip();
@@ -170,7 +177,10 @@ export class EdnReader {
     );
   }
 
-  /** Reads the form after a tag, a quote, `^` or `#_`, which count as a level. */
+  /**
+   * Reads the form after a tag, a quote, `^` or `#_`. Each of these prefixes
+   * adds one level of nesting.
+   */
   #prefixed(): unknown {
     this.#descend();
     const form = this.read();

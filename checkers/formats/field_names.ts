@@ -4,7 +4,10 @@
  * @module
  */
 
-/** The names of each role. The first is the standard one. */
+/**
+ * The field names that are recognized for each role. The first name in each
+ * list is the standard name.
+ */
 const NAMES = {
   type: "type event eventtype phase",
   process: "process processid proc pid client clientid cid thread threadid " +
@@ -110,7 +113,7 @@ export function unitOfName(name: string): TimeUnit | undefined {
     : undefined;
 }
 
-/** Returns the role that a field has by its name, in any letter case. */
+/** Returns the role that a field's name implies, ignoring letter case. */
 export function roleOfName(name: string): Role | AmbiguousRole | undefined {
   return roleByName.get(fold(name)) ?? roleOfTimeName(name);
 }

@@ -167,7 +167,10 @@ export function parseColumns(text: string, line: number): Fields {
   return isError ? { ...fields, error: value } : { ...fields, value };
 }
 
-/** Reads the value and the forms after it. An error that is not EDN stays text. */
+/**
+ * Parses the value column and the EDN forms after it. An error message that is
+ * not valid EDN is kept as text.
+ */
 function formsIn(text: string, line: number): unknown[] {
   const reader = new EdnReader(text);
   const forms: unknown[] = [];

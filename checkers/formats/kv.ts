@@ -26,7 +26,8 @@ export const kv: TextFormat = {
   matches: (head) =>
     /^\s*\{[^{}]*:f :(get|put|append)\b[^{}]*:key\b/.test(head),
   reader: (emit) => {
-    // Files that only resemble Porcupine's are left to the normalize stage.
+    // If a file only resembles a Porcupine log, its records are passed on
+    // unchanged for normalization to interpret.
     let isPorcupine: boolean | undefined;
     return new EdnEvents((record, line) => {
       isPorcupine ??= isOpType(record.type) && record.value !== undefined;
@@ -39,7 +40,8 @@ export const kv: TextFormat = {
 function withKey(record: Fields): Fields {
   const { key, value, ...fields } = record;
   if (key === undefined || record.process === NEMESIS) return record;
-  // A successful get without any result did not read nil.
+  // A successful get that has no result field must not be treated as having
+  // read nil.
   const lacksResult = record.type === "ok" && record.f === "get" &&
     value === undefined && !Object.keys(fields).some(isResultName);
   return lacksResult ? record : { ...fields, value: [key, value ?? null] };

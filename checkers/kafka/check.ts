@@ -35,8 +35,10 @@ export interface KafkaOptions {
 }
 
 /**
- * Anomalies that are noted but allowed. The messages of an operation need not be
- * adjacent, and a client that starts below the committed offset misses nothing.
+ * Anomalies that are noted but allowed. `int-send-skip` is allowed because the
+ * messages of an operation need not be adjacent in the log. `stale-commit` is
+ * allowed because a client that starts below the committed offset misses no
+ * messages.
  */
 const allowed: ReadonlySet<string> = new Set(["int-send-skip", "stale-commit"]);
 
@@ -46,7 +48,10 @@ const allowedWithSubscribe: ReadonlySet<string> = new Set([
   "nonmonotonic-poll",
 ]);
 
-/** Anomalies that Maelstrom does not look for, with the property that it ignores. */
+/**
+ * Maps each anomaly that Maelstrom does not look for to a description of the
+ * property that Maelstrom ignores.
+ */
 const ignoredByMaelstrom: Readonly<Record<string, string>> = {
   "commit-skip": "committed offsets",
   "lost-commit": "committed offsets",
@@ -55,7 +60,10 @@ const ignoredByMaelstrom: Readonly<Record<string, string>> = {
   "unseen-at-node": "what a single node shows in the end",
 };
 
-/** Anomalies that make the verdict unknown. Jepsen's checker reports invalid. */
+/**
+ * Anomalies that make the verdict unknown here, although Jepsen's checker
+ * reports them as invalid.
+ */
 const undecided: ReadonlySet<string> = new Set(["empty-transaction-graph"]);
 
 /**

@@ -1,16 +1,19 @@
 /**
- * Checks committed offsets, which Jepsen ignores. A client that starts consuming a
- * key must get an offset from which it misses no message.
+ * Checks committed offsets, which Jepsen ignores. A client that starts
+ * consuming a key at its committed offset must not miss any message.
  *
- * By default the requirement is weak: in the end, a node that acknowledged commits
- * must return some offset that was committed. It may be the latest instead of the
- * highest, and need not come from another node, because many programs keep offsets
- * in seq-kv or overwrite them. If convergence is checked, every node must return
- * the highest offset in the end, and no node's offset may ever decrease.
+ * By default the requirement is weak: at the end of the run, a node that
+ * acknowledged commits must return some offset that was committed. The node may
+ * return the most recently committed offset instead of the highest, and it need
+ * not know of commits made at other nodes, because many programs keep offsets
+ * in seq-kv or overwrite them. If convergence is checked, every node must
+ * return the highest offset at the end, and the offset that a node reports must
+ * never decrease.
  *
- * A successful `assign` records the node's reply in `committed`. An unsuccessful
- * poll records the offsets that it tried to commit in `commit`. Operations marked
- * `final` begin after the nodes have had time to recover from the faults.
+ * A successful `assign` records the node's reply in `committed`. An
+ * unsuccessful poll records the offsets that it tried to commit in `commit`.
+ * Operations marked `final` begin after the nodes have had time to recover from
+ * the faults.
  *
  * @module
  */
@@ -53,7 +56,8 @@ export function findCommitAnomalies(
   // The lowest offset that any client tried to commit, for each key.
   const lowest: Integer[] = [];
   const acknowledged: Commits = [];
-  // The commits that each node acknowledged, and those that it also reported.
+  // For each node, the commits that it acknowledged, and the commits that it
+  // either acknowledged or reported.
   const acknowledgedAt = new Map<string, Commits>();
   const knownAt = new Map<string, Commits>();
   const known = new Map<Call, Known>();
@@ -135,7 +139,10 @@ export function findCommitAnomalies(
     );
   }
 
-  /** Returns a commit, and the lowest offset that a final assign may report for it. */
+  /**
+   * Returns the commit that a final assign must reflect, together with the
+   * lowest offset that the assign may report.
+   */
   function dueOf(call: Call, key: number): [Commit, Integer] | undefined {
     if (!isFinal(call)) return undefined;
     const commit = checkConvergence

@@ -11,9 +11,11 @@ import { capital, counted } from "../findings/words.ts";
 import { type Describer } from "./descriptions.ts";
 import { type Formatter } from "./words.ts";
 
-/** The number of a key's unseen messages that a result lists. */
+/** The maximum number of unseen messages that a result lists for each key. */
 const UNSEEN_SHOWN = 32;
-/** The number of a duplicate's offsets that a result lists. */
+/**
+ * The maximum number of offsets that a result lists for a duplicated message.
+ */
 const PLACES_SHOWN = 8;
 
 /** Finds offsets with several messages, and messages with several offsets. */
@@ -141,15 +143,16 @@ export function findPrecommittedReads(
 }
 
 /**
- * Finds messages that must be in a log, but that no successful poll returned. Such
- * a message is *lost* if a later message of its key was polled, and *unseen* if it
- * was acknowledged.
+ * Finds messages that must be in a log but that no successful poll returned.
+ * Such a message is *lost* if a later message of its key was polled, and
+ * *unseen* if its send was acknowledged.
  *
- * If a message has several offsets, the first determines how far the log was
- * polled, and the last whether the message should have been seen.
+ * A message may appear at several offsets. Its first offset is then used to
+ * determine how far the log was polled, and its last offset is used to
+ * determine whether the message should have been seen.
  *
- * @returns the number of messages that are excused because they were acknowledged
- * after the last poll had begun
+ * @returns the number of messages that are not reported because they were
+ * acknowledged after the last poll had begun
  */
 export function findMissing(
   logs: Logs,
@@ -214,7 +217,8 @@ export function findMissing(
     }
     unseen.getOrInsertComputed(logs.keyOf.at(m), () => []).push(m);
   });
-  // Lost messages have their own finding, so prefer others as examples.
+  // Lost messages have their own finding, so prefer messages that are not lost
+  // as examples.
   const byKey = [...unseen].map(([key, messages]) => ({
     key,
     messages,
@@ -240,7 +244,7 @@ export function findMissing(
   return late;
 }
 
-/** Checks whether a call polls. */
+/** Checks whether a call includes a poll. */
 function polls({ invocation: { f, value } }: Call): boolean {
   return f === "poll" || f === "txn" && Array.isArray(value) &&
       value.some((mop) => Array.isArray(mop) && mop[0] === "poll");

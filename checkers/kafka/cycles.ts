@@ -1,7 +1,8 @@
 /**
- * Finds dependency cycles between operations, as Jepsen does. The edges are wr (one
- * operation polled a message of another) and real time. Offsets do not order
- * operations, because sends are never isolated from each other.
+ * Finds dependency cycles between operations, as Jepsen does. The graph has
+ * write-read (wr) edges, where one operation polled a message that another
+ * sent, and real-time edges. Offsets are not used to order operations, because
+ * sends are never isolated from each other.
  *
  * @module
  */
@@ -66,7 +67,10 @@ export function findKafkaCycles(
   }
 }
 
-/** Yields each pair of calls in which the second polled a message of the first. */
+/**
+ * Yields each pair of calls in which the second call polled a message that the
+ * first call sent.
+ */
 function* writersAndReaders(
   { calls, messages, runIsSend, runStart, writer }: Logs,
 ): Iterable<readonly [writer: number, reader: number]> {

@@ -28,7 +28,10 @@ import { callStep, inOrder, pollStep, sendSteps } from "./steps.ts";
 /** The maximum number of messages or offsets that a finding compares. */
 const MAX_COMPARED = 3;
 
-/** The behavior of all polls that make a mistake. */
+/**
+ * For each systematic polling mistake, a phrase that describes what the polls
+ * do wrong.
+ */
 const POLL_MISTAKES: Readonly<Record<PollMistake, string>> = {
   "ignores-offset": "ignore the requested offset: each one starts at the " +
     "beginning of the log",
@@ -99,7 +102,9 @@ export class Describer {
       ),
     ]);
     const subject = token(logs.values[message]);
-    // Polls that number messages inconsistently also put others at these offsets.
+    // A duplicate need not mean that the send was applied twice. Polls that
+    // number messages inconsistently also produce duplicates, but they put
+    // other messages at the same offsets too.
     const isAppliedAgain = logs.writer[message] !== NONE &&
       !polls.has(undefined) &&
       shown.every((entry) => logs.entriesAt(entry).length === 1);
@@ -280,7 +285,10 @@ export class Describer {
     };
   }
 
-  /** Describes final polls that never returned an entry which others had polled. */
+  /**
+   * Describes final polls that never returned an entry, although earlier polls
+   * had returned it.
+   */
   missingAtNode(entry: number, emptyPolls: readonly Call[]): Description {
     const { logs } = this;
     const message = logs.messageAt.at(entry);
@@ -322,7 +330,7 @@ export class Describer {
     };
   }
 
-  /** Returns the send or poll that places a message at an entry. */
+  /** Returns the step for the send or poll that reported an entry's offset. */
   #source(entry: number): Step[] {
     const { logs } = this;
     const message = logs.messageAt.at(entry);

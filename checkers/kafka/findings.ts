@@ -15,8 +15,9 @@ import { type History } from "../history.ts";
 import { meanings } from "./words.ts";
 
 /**
- * Anomalies that cause others. For example, a message that is overwritten at its
- * offset is also lost, and a poll in reverse order also skips messages.
+ * Anomalies that cause other anomalies. For example, a message that is
+ * overwritten at its offset is also lost, and a poll that returns messages in
+ * reverse order also skips messages.
  */
 const ROOT_ANOMALIES: readonly string[] = [
   "garbage-read",
@@ -58,7 +59,8 @@ export function kafkaFindings(
       const instance = anomalies.complete(anomalies.of(type)[0]);
       return findingOf(history, type, instance, paragraphOf(anomalies, type));
     });
-  // A failed send that took effect does not explain the anomalies before it.
+  // Findings with a known cause come first. G1a is an exception, because a
+  // failed send that took effect does not explain the other anomalies.
   const isSystematic = ({ type, cause }: Draft): boolean =>
     cause !== undefined && type !== "G1a";
   return [

@@ -22,10 +22,11 @@ export interface Lag {
 }
 
 /**
- * Finds the poll with the largest lag. The lag of a poll is the time from when
- * a message that its process has not seen was known to exist until the poll
- * began. While a process makes no progress on a key, its last poll lags the
- * most, so only that poll is examined.
+ * Finds the poll with the largest lag. Consider the oldest message that a
+ * process has not yet seen. The lag of a poll is the time from when that
+ * message was first known to exist until the poll began. While a process makes
+ * no progress on a key, its last poll has the largest lag, so only that poll is
+ * examined.
  */
 export function worstLag(logs: Logs): Lag {
   const growth = logs.keys.map((): Growth => ({ offsets: [], times: [] }));
@@ -72,7 +73,8 @@ export function worstLag(logs: Logs): Lag {
         measure(process, consumer, key, place);
         if (!assigned.has(key)) places.delete(key);
       }
-      // Earlier polls cannot lag on keys that are only now assigned.
+      // Earlier polls cannot have lagged on keys that were not yet assigned to
+      // the client.
       consumer.lastPoll = -Infinity;
       for (const key of assigned) {
         if (f !== "assign" || key === NONE || places.has(key)) continue;

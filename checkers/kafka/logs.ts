@@ -41,7 +41,10 @@ export const touchesMessages = (f: string): boolean =>
 export const assigns = (f: string): boolean =>
   f === "assign" || f === "subscribe";
 
-/** Checks whether an assignment restarts at offset 0. Jepsen's field ends in `?`. */
+/**
+ * Checks whether an assignment restarts at offset 0. In Jepsen's histories, the
+ * name of this field ends in `?`.
+ */
 export const seeksToBeginning = (op: Op): boolean =>
   op.seek_to_beginning === true || op["seek-to-beginning?"] === true;
 
@@ -66,8 +69,8 @@ type Pair = readonly [offset: Integer | null, message: unknown];
  * A *message* is a value that was sent to one key. An *entry* is an offset at
  * which a message was observed. A correct log has one entry for each message.
  * Messages and entries are each numbered across all keys. A *run* is the part
- * of a micro-operation that concerns one key, which is either one sent message
- * or several polled ones.
+ * of a micro-operation that concerns one key. It consists of either one sent
+ * message or a sequence of polled messages.
  */
 export class Logs {
   /** The calls in order of invocation. */
@@ -113,14 +116,18 @@ export class Logs {
   readonly runEnd: Integer[] = [];
 
   /**
-   * For each message that has several entries, the ranks of its first and last.
+   * For each message that has several entries, the ranks of its first and last
+   * entry.
    */
   readonly #ends = new Map<number, readonly [first: number, last: number]>();
   /** All entries, sorted by key and then by offset. */
   #log = new Int32Array(0);
   #logStart = new Int32Array(0);
 
-  /** @throws {UncheckableError} if the history is not one of sends and polls */
+  /**
+   * @throws {UncheckableError} if the history does not consist of sends and
+   * polls
+   */
   constructor(history: History) {
     this.runStart.push(0);
     this.#readCalls(history);
@@ -171,7 +178,7 @@ export class Logs {
       if (!Array.isArray(mop)) throw malformed(op);
       if (mop[0] === "send") {
         const key = this.#keyNumber(`${mop[1]}`);
-        // Some clients get no offset and record only the message.
+        // Some clients do not receive an offset and record only the message.
         const [offset, value]: Pair = isPair(mop[2]) ? mop[2] : [null, mop[2]];
         const m = this.#messageNumber(key, value);
         this.writer[m] = c;
@@ -246,9 +253,10 @@ export class Logs {
   }
 
   /**
-   * Records the offsets that polls and acknowledged sends report. A poll counts even
-   * if its operation failed. An indeterminate send counts if any message of its
-   * operation was polled, because the whole operation then took effect.
+   * Records the offsets that polls and acknowledged sends report. A poll is
+   * included even if its operation failed. An indeterminate send is included if
+   * any message of its operation was polled, because the whole operation then
+   * took effect.
    */
   #noteOffsets(): void {
     const { calls, messages, offsets, runIsSend, runStart } = this;
@@ -342,7 +350,10 @@ export class Logs {
     return entry === NONE ? [] : [entry];
   }
 
-  /** Returns the entry of a message, using the offset if it has several. */
+  /**
+   * Returns the entry of a message. If the message has several entries,
+   * `offset` selects among them.
+   */
   entryOf(message: number, offset: Integer): number {
     return this.moved.get(message)?.get(offset) ?? this.#entryOf[message];
   }
@@ -399,17 +410,25 @@ export class Logs {
     return this.#rankAt[entry];
   }
 
-  /** Returns the rank of the first entry of a message that has one. */
+  /**
+   * Returns the rank of a message's first entry. The message must have an
+   * entry.
+   */
   firstRank(message: number): number {
     return this.#ends.get(message)?.[0] ?? this.#rankAt[this.#entryOf[message]];
   }
 
-  /** Returns the rank of the last entry of a message that has one. */
+  /**
+   * Returns the rank of a message's last entry. The message must have an entry.
+   */
   lastRank(message: number): number {
     return this.#ends.get(message)?.[1] ?? this.#rankAt[this.#entryOf[message]];
   }
 
-  /** Checks whether a call succeeded, or is indeterminate with a polled message. */
+  /**
+   * Checks whether a call must have taken effect, either because it succeeded
+   * or because it is indeterminate and one of its messages was polled.
+   */
   mustHaveHappened({ status, firstRun, endRun }: Call): boolean {
     if (status === Status.ok) return true;
     if (status === Status.fail) return false;
@@ -422,7 +441,10 @@ export class Logs {
   }
 }
 
-/** The numbers of a key's messages, which may be any JSON but are usually 1, 2, 3, ... */
+/**
+ * Maps the values sent to one key to their message numbers. A value may be any
+ * JSON, but the values are usually 1, 2, 3 and so on.
+ */
 class MessageNumbers {
   readonly #ofIntegers: number[] = [];
   #ofOthers: Map<unknown, number> | undefined;
@@ -450,7 +472,10 @@ class MessageNumbers {
   }
 }
 
-/** Returns a map key that only equal values share. */
+/**
+ * Returns a `Map` key for a value. Two values get the same key only if they are
+ * equal.
+ */
 function nameOf(value: unknown): unknown {
   return typeof value === "object" && value !== null
     ? `\u0000${stringifyJson(value)}`

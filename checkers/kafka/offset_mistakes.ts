@@ -8,7 +8,10 @@ import { Status } from "../findings/anomalies.ts";
 import { type Op } from "../history.ts";
 import { assigns, type Call, type Logs, seeksToBeginning } from "./logs.ts";
 
-/** The number of operations that distinguishes a pattern from an accident. */
+/**
+ * The minimum number of operations that must show a mistake for it to be
+ * considered systematic.
+ */
 const MIN_SAMPLES = 3;
 
 /** The ways in which polls can misinterpret the requested offset. */
@@ -30,13 +33,17 @@ interface Continuation {
   readonly first: number;
 }
 
-/** Returns the mistake that all polls make when they continue earlier ones. */
+/**
+ * Returns the mistake that every poll makes when it continues from an earlier
+ * poll, if there is such a mistake.
+ */
 export function findPollPattern(logs: Logs): PollPattern | undefined {
   // Ranks show where a poll started only if each message has a single offset.
   if (logs.moved.size > 0) return undefined;
   const all = [...continuations(logs)];
   const polls = new Set(all.map(({ call }) => call.op.index));
-  // After only the first message, starting early looks like ignoring the offset.
+  // If the client has polled only the first message, starting one message early
+  // is indistinguishable from ignoring the offset.
   const decisive = all.filter(({ previous }) => previous > 0);
   if (decisive.length < MIN_SAMPLES) return undefined;
   if (all.every(({ first }) => first === 0)) {
@@ -82,8 +89,9 @@ function* continuations(logs: Logs): Iterable<Continuation> {
 }
 
 /**
- * Returns the constant by which polls report a higher offset than the send did,
- * if it is the same for all acknowledged messages and is not zero.
+ * Returns the difference between the offset that polls report for a message and
+ * the offset that its send returned, if that difference is nonzero and the same
+ * for all acknowledged messages.
  */
 export function findOffsetShift(logs: Logs): number | undefined {
   const shifts = new Set<number>();

@@ -128,7 +128,10 @@ export function findDisorder(
     return logs.entryOf(logs.messages.at(i), logs.offsets[i]);
   }
 
-  /** Reports that the message at index `j` is `delta` ranks after the one at `i`. */
+  /**
+   * Reports that a client went from the message at index `i` to the message at
+   * index `j`, which is `delta` positions further on in the log.
+   */
   function report(isSend: boolean, i: number, j: number, delta: number): void {
     const before = logs.callAt(i);
     const call = logs.callAt(j);
@@ -176,7 +179,7 @@ export function findDisorder(
     });
   }
 
-  /** Returns the first few entries between two others. */
+  /** Returns the first few entries that lie between two given entries. */
   function between(key: number, from: number, to: number): number[] {
     const log = logs.log(key);
     const result: number[] = [];
@@ -197,9 +200,10 @@ function describeJump(delta: number): string {
 }
 
 /**
- * Records where a client must start after an assignment. Seeking to the beginning
- * starts at 0. Otherwise a key without a position starts at its committed offset.
- * The message at that offset was processed, so a poll may include or omit it.
+ * Records where a client must start polling after an assignment. A client that
+ * seeks to the beginning starts at offset 0. Otherwise, if the client has no
+ * position for a key yet, it starts at the key's committed offset. The message
+ * at that offset was already processed, so a poll may include or omit it.
  */
 function restart(
   starts: Starts,

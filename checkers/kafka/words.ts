@@ -13,7 +13,9 @@ import { seconds, shorten } from "../findings/words.ts";
 import { countLeading } from "../util/count_leading.ts";
 import { type Logs, NONE } from "./logs.ts";
 
-/** The number of offsets that an excerpt shows on each side of a marked one. */
+/**
+ * The number of offsets that an excerpt shows on each side of a marked offset.
+ */
 const AROUND = 2;
 /** The maximum number of entries in an excerpt. */
 const MAX_LINES = 12;
@@ -24,7 +26,10 @@ export class Formatter {
     private readonly faults: readonly FaultPeriod[],
   ) {}
 
-  /** Describes the faults between some operations, with a leading space. */
+  /**
+   * Describes the faults that occurred between the given operations. The text
+   * begins with a space.
+   */
   meanwhile(...ops: readonly Op[]): string {
     return ` ${meanwhile(this.faults, ops)}`.trimEnd();
   }
@@ -62,13 +67,16 @@ export class Formatter {
     return `first polled by ${this.whoAndWhen(this.logs.calls[reader].op)}`;
   }
 
-  /** Returns the first offset of a message, which must have one. */
+  /** Returns the first offset of a message. The message must have an offset. */
   offset(message: number): Integer {
     const [entry] = this.logs.entriesOf(message);
     return this.logs.offsetAt[entry];
   }
 
-  /** Formats the entries of a log around some ranks, which are marked. */
+  /**
+   * Formats an excerpt of a log around the given ranks (positions in the log),
+   * and marks the entries at those ranks.
+   */
   excerpt(key: number, ranks: readonly number[]): string {
     const { logs } = this;
     const log = logs.log(key);
@@ -78,7 +86,8 @@ export class Formatter {
     const lines: string[] = [];
     const from = Math.max(0, Math.min(...ranks) - AROUND);
     let hidden = false;
-    // A rank is not an index if an offset holds several messages.
+    // Ranks differ from array indices if an offset holds several messages, so
+    // search for the rank.
     const first = countLeading(log.length, (i) => logs.rankAt(log[i]) < from);
     const end = Math.max(...ranks) + AROUND;
     for (let i = first; i < log.length; i++) {

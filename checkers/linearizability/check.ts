@@ -109,7 +109,10 @@ function checkModel<State, Operation>(
   return resultOf(decisions, byKey, hasKeys ? parts.length : undefined);
 }
 
-/** Adds the default `operation`, which passes on every call that did not fail. */
+/**
+ * Gives a model the default `operation` function, which omits failed calls and
+ * returns all other calls unchanged.
+ */
 function withDefaultOperation<State>(
   model: Model<State>,
 ): HistoryModel<State, Call> {
@@ -124,7 +127,7 @@ function withDefaultOperation<State>(
  *
  * @param decisions the decisions that determine the verdict and the findings
  * @param byKey the decisions that are shown in the details and the evidence
- * @param keyCount undefined if there is only one object
+ * @param keyCount the number of keys, or undefined if there is only one object
  */
 export function resultOf(
   decisions: readonly Decision[],
@@ -164,7 +167,10 @@ export function resultOf(
   };
 }
 
-/** The number of objects for which a finding of one type is reported. */
+/**
+ * The maximum number of objects for which findings of the same type are
+ * reported.
+ */
 const MAX_REPORTED = 3;
 
 function withVerdict(

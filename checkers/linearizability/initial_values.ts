@@ -26,7 +26,10 @@ export interface Inferred {
 export interface Traces<Operation> {
   /** Returns the only state that explains the operation's result. */
   readonly found?: (operation: Operation) => string | undefined;
-  /** Returns the state after the operation, if the previous one is irrelevant. */
+  /**
+   * Returns the state after the operation, if it does not depend on the
+   * previous state.
+   */
   readonly left?: (operation: Operation) => string | undefined;
 }
 
@@ -35,14 +38,15 @@ export interface Decided<Operation> {
   readonly parts: readonly Part<Operation, string>[];
   readonly decisions: readonly Decision[];
   /**
-   * The observed initial states of a key that the model's own initial state
-   * does not explain.
+   * The initial states that were observed for a key whose history is not valid
+   * from the model's default initial state.
    */
   readonly candidates: readonly string[];
 }
 
 /**
- * The state of a key that holds 0, in both models that infer initial states.
+ * The state of a key that holds 0. It is the same in both of the models that
+ * infer initial states.
  */
 const ZERO = "0";
 
@@ -50,10 +54,10 @@ const ZERO = "0";
 const SHOWN = 8;
 
 /**
- * Decides each key from the model's initial state and, if that fails, from each
- * initial state that an operation observed. If none explains a key, the key
- * keeps the state with the longest order, which gives the most plausible
- * explanation.
+ * Checks each key starting from the model's initial state and, if that fails,
+ * from each initial state that an operation observed. If no initial state makes
+ * a key valid, the state that allows the longest valid order is kept, because
+ * it gives the most plausible explanation.
  */
 export function decideFromAnyStart<Operation>(
   history: History,
@@ -90,7 +94,8 @@ export function decideFromAnyStart<Operation>(
       decisions[i] = results[position];
     }
   }
-  // `decide` abandons hard keys once another key has a violation.
+  // `decide` stops searching expensive keys once another key has a violation.
+  // If that violation is now gone, those keys must be searched again.
   if (hadViolation && !decisions.some(isViolation)) {
     const hard = unexplained();
     decide(model, hard.map((i) => parts[i]), limits)
@@ -104,7 +109,10 @@ function isViolation({ linearizable }: Decision): boolean {
   return linearizable === false;
 }
 
-/** Ranks valid over undecided over invalid, and then by the order's length. */
+/**
+ * Checks whether `next` is better than `best`. Valid is better than undecided,
+ * which is better than invalid. Ties go to the longer order.
+ */
 function isBetter(next: Decision, best: Decision): boolean {
   if (next.linearizable === best.linearizable) {
     return next.order.length > best.order.length;
@@ -142,8 +150,9 @@ function plausibleStarts<Operation>(
 }
 
 /**
- * Returns the states found by operations that could have run first, each with
- * the index at which the first such operation completed.
+ * Returns the states that were observed by operations that could have run
+ * first. Each state comes with the index at which the first operation to
+ * observe it completed.
  */
 function observedStarts<Operation>(
   { isRead }: HistoryModel<string, Operation>,

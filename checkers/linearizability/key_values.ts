@@ -61,7 +61,8 @@ export function inferKeyValues(history: History): Inferred {
   );
   return {
     result: report(history, keyValue, parts, decisions),
-    // The model does not distinguish 7 from "7", and 7 needs no quotes.
+    // The model does not distinguish 7 from "7", so suggest the number, which
+    // the user can type without quotes.
     candidates: candidates.map((text) =>
       Number.isSafeInteger(Number(text)) && textOf(Number(text)) === text
         ? Number(text)

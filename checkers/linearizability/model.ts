@@ -91,19 +91,22 @@ export interface Model<State, Operation = Call> {
    */
   result?(operation: Operation): State | undefined;
   /**
-   * Checks whether a state may lead to an operation without being overwritten
-   * first. It may return false only if the operation is impossible in this
-   * state and in every state that operations without a {@linkcode result} can
-   * reach from it. If it returns true for an operation that is possible in the
-   * {@linkcode lost} state, the operation must be possible in all of those
-   * states.
+   * Checks whether an operation could become possible from a state without the
+   * state being overwritten first.
+   *
+   * Consider the given state and every state that is reachable from it through
+   * operations that have no {@linkcode result}. This function may return false
+   * only if the operation is impossible in all of these states. If it returns
+   * true for an operation that is possible in the {@linkcode lost} state, the
+   * operation must be possible in all of these states.
    *
    * @default true
    */
   mayLeadTo?(state: State, operation: Operation): boolean;
   /**
-   * Returns the only state in which an operation is possible, if there is just
-   * one. {@linkcode mayLeadTo} must then be true for that state alone.
+   * Returns the state in which an operation is possible, if there is exactly
+   * one such state. {@linkcode mayLeadTo} must then return true only for that
+   * state.
    *
    * @default undefined
    */
@@ -136,10 +139,10 @@ export interface HistoryModel<State, Operation>
    */
   operation(call: Call): Operation | undefined;
   /**
-   * Decides special cases without a search.
+   * Returns a verdict without a search in special cases.
    *
    * @internal
-   * @returns undefined for other cases
+   * @returns undefined if a search is needed
    */
   shortcut?(intervals: readonly Interval<Operation>[]): Shortcut | undefined;
 }

@@ -38,8 +38,9 @@ export function inferMultiRegisters(history: History): Inferred {
 }
 
 /**
- * Returns the values, as JSON, that were read before a write to their key had
- * completed. Values that no transaction wrote to the key come first.
+ * Returns, as JSON, the values that were read from a key before any write to
+ * that key had completed. Values that no transaction wrote to the key come
+ * first.
  */
 function valuesReadFirst(history: History): string[] {
   const unwritten = new Set<string>();

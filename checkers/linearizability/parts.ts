@@ -43,10 +43,13 @@ export interface KeyDecision {
   readonly decision: Decision;
 }
 
-/** The number of operations at the end of an order that the text lists. */
+/**
+ * The number of operations that an explanation lists from the end of the
+ * longest order.
+ */
 const SHOWN = 6;
 
-/** The number of keys whose evidence has a long order. */
+/** The maximum number of keys for which the evidence includes a long order. */
 const MAX_DETAILED_KEYS = 10;
 /** The length of the order in the evidence for those keys. */
 const LONG_ORDER_LENGTH = 1000;
@@ -63,8 +66,10 @@ const FIRST_ROUND_CONFIGURATIONS = 5 * SHORT_SEARCH_CONFIGURATIONS;
 const INDETERMINATE_COST = 20;
 
 /**
- * Decides each part. Every part first gets a short search. The undecided parts
- * then share the remaining budget, cheapest first, until a violation is found.
+ * Checks the linearizability of each part, which consists of the operations on
+ * one object. Every part first gets a short search. The parts that are still
+ * undecided then share the remaining budget, cheapest first, until a violation
+ * is found.
  */
 export function decide<State, Operation>(
   model: HistoryModel<State, Operation>,
@@ -142,7 +147,10 @@ function decisionOf<State, Operation>(
   };
 }
 
-/** Returns the model's own verdict for a part whose search did not finish. */
+/**
+ * Returns the verdict of the model's shortcut for a part whose search did not
+ * finish.
+ */
 function decisionWithoutOrder<State, Operation>(
   model: Model<State, Operation>,
   part: Part<Operation, State>,

@@ -26,10 +26,11 @@ interface Versioned {
 }
 
 /**
- * Checks versions in linear time. A write must have a larger version than every
- * operation that completed before it began, and a read must not have a smaller
- * one (`old-version`). A version must belong to one write and one value
- * (`ambiguous-version`). Gaps between versions are allowed.
+ * Checks versions in linear time. A write must return a larger version than
+ * every operation that completed before the write began, and a read must not
+ * return a smaller version than any such operation (`old-version`). Each
+ * version must belong to only one write and one value (`ambiguous-version`).
+ * Gaps between versions are allowed.
  *
  * @param history a history whose `ok` events may have a version number in the
  * {@linkcode VERSION_FIELD} field
@@ -39,7 +40,7 @@ export function checkVersions(history: History, isKeyed: boolean): CheckResult {
   const registers = isKeyed ? byKey(history) : [{ key: undefined, history }];
   for (const { key, history: ofKey } of registers) {
     const at = key === undefined ? "" : `key ${stringifyJson(key)}: `;
-    /** An operation that returned each version, preferably a write. */
+    /** For each version, an operation that returned it, preferably a write. */
     const known = new Map<string, Versioned>();
     /** The highest version at the time of each client's current invocation. */
     const before = new Map<Op["process"], Versioned | undefined>();

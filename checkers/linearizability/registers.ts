@@ -146,7 +146,8 @@ function report(
     ...part,
     calls: part.calls.filter(({ operation }) => !isIgnoredByKnossos(operation)),
   }));
-  // If Knossos sees every operation, the decisions above apply unchanged.
+  // If Knossos would ignore none of the operations, it would reach the same
+  // decisions, so no second search is needed.
   const isSeen = suspects.every(({ calls }, i) =>
     calls.length === seenByKnossos[i].calls.length
   );
@@ -171,7 +172,7 @@ function report(
     );
     return { key, decision: first ?? basic[i] };
   });
-  // Maelstrom does not count keys whose operations were all refused.
+  // Maelstrom does not count keys whose operations were all rejected.
   const keyCount =
     parts.filter(({ calls }) =>
       !calls.every(({ operation }) => isRefusal(operation))
@@ -318,7 +319,10 @@ function describeForgotten(
   }, key);
 }
 
-/** Returns the first operation to complete, after which the key has a value. */
+/**
+ * Returns the earliest-completing operation that proves that the key has a
+ * value.
+ */
 function firstToEnd(
   calls: readonly Call[],
   isKeyed: boolean,

@@ -46,7 +46,9 @@ export interface CheckOptions {
    * those given to {@linkcode readHistory}.
    */
   readonly map?: MapEntries;
-  /** Whether to refuse a history that needs any interpretation. @default false */
+  /**
+   * Whether to reject a history that needs any interpretation. @default false
+   */
   readonly strict?: boolean;
   /** Model-specific options, which {@linkcode models} lists. */
   readonly [name: string]: unknown;

@@ -20,12 +20,12 @@ type CheckCounters = (
 ) => CheckResult;
 
 /**
- * Returns the checks of counters from different initial values. An empty
- * counter is 0.
+ * Returns functions that check counters under different initial values. A
+ * counter without a value is treated as 0.
  *
- * An initial value is observed by a read that completed before any add began,
- * or by an add that returned its sum. Later reads are not used, because a value
- * derived from them could hide a lost or repeated add.
+ * An initial value can be inferred from a read that completed before any add
+ * began, or from an add that returned its sum. Later reads are not used,
+ * because a value derived from them could hide a lost or repeated add.
  */
 export function counterStarts(check: CheckCounters): Starts {
   return {

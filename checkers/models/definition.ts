@@ -23,17 +23,23 @@ export interface Judge<F extends Flags = Flags> {
    * period.
    */
   readonly about: string;
-  /** The operations of the model, or the kind of consumer if it has no schema. */
+  /**
+   * The schema of the model's operations or, if the model has no schema, the
+   * kind of checker that consumes the history.
+   */
   readonly schema: Schema | Schemaless;
-  /** Whether the model treats a value and its text, such as 7 and "7", as equal. */
+  /**
+   * Whether the model treats a value and its string form, such as 7 and "7", as
+   * equal.
+   */
   readonly comparesAsText?: boolean;
   /** The only functions that a model without a schema accepts. @default any */
   readonly functions?: readonly string[];
   /** The model's own flags. @default none */
   readonly flags?: F;
   /**
-   * Returns whether the model requires real-time order. Such a model cannot check
-   * a history that has none.
+   * Returns whether the model requires real-time order. Such a model cannot
+   * check a history that does not record this order.
    *
    * @default true
    */
@@ -45,7 +51,10 @@ export interface Judge<F extends Flags = Flags> {
   check(history: History, options: Values<F>): CheckResult;
 }
 
-/** Infers the types of a judge's options from its flags. */
+/**
+ * Returns a model definition unchanged. Calling it lets TypeScript infer the
+ * types of the options from the flags.
+ */
 export function judge<F extends Flags>(definition: Judge<F>): Judge<F> {
   return definition;
 }

@@ -14,7 +14,9 @@ import { reported } from "../findings/stories.ts";
 import { nameOf } from "../findings/words.ts";
 import { type Judge } from "./definition.ts";
 
-/** Returns a judge that treats each key as an independent object. */
+/**
+ * Returns a version of a model that treats each key as an independent object.
+ */
 export function perKey<F extends Flags>(judge: Judge<F>): Judge<F> {
   return {
     ...judge,
@@ -26,8 +28,8 @@ export function perKey<F extends Flags>(judge: Judge<F>): Judge<F> {
 /**
  * Checks each key separately, or the whole history if it has no keys.
  *
- * @param isConstrained whether the model requires anything of a key. By default
- * it does if an operation on the key succeeded.
+ * @param isConstrained whether the model has anything to check for a key. By
+ * default, this is the case if an operation on the key succeeded.
  */
 export function checkEachKey(
   history: History,

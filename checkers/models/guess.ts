@@ -18,7 +18,8 @@ export function guessModel(history: History): string | undefined {
   const functions = new Set<string>();
   const micro = new Set<unknown>();
   /**
-   * Whether acquires name an owner or a fence, as several lock models allow.
+   * Whether any `acquire` specifies an owner or a fencing token. Several lock
+   * models allow these, so the model is then ambiguous.
    */
   let hasHolders = false;
   /** Whether a read returned a list, which suggests a set. */

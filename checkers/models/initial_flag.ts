@@ -10,7 +10,10 @@ import { parseJson, stringifyJson } from "../util/json.ts";
 /** The option value that allows each key to have a different initial value. */
 export const ANY = "any";
 
-/** A value that is meant as data although it looks like {@linkcode ANY}. */
+/**
+ * A wrapper for an initial value that would otherwise be mistaken for the
+ * option value {@linkcode ANY}.
+ */
 interface Literal {
   readonly literal: unknown;
 }
@@ -20,12 +23,15 @@ function isLiteral(option: unknown): option is Literal {
     Object.keys(option).join() === "literal";
 }
 
-/** Returns the initial value that an option other than `"any"` states. */
+/**
+ * Returns the initial value that an option specifies. The option must not be
+ * `"any"`.
+ */
 export function statedValue(option: unknown): unknown {
   return isLiteral(option) ? option.literal : option;
 }
 
-/** Returns the option that states an initial value. */
+/** Returns the option value that specifies the given initial value. */
 export function optionStating(value: unknown): unknown {
   return value === ANY || isLiteral(value) ? { literal: value } : value;
 }

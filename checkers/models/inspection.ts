@@ -21,7 +21,7 @@ export interface Inspection {
   readonly fields: Readonly<Record<string, readonly string[]>>;
   /**
    * The number of operations by function and outcome. Incomplete operations
-   * count as `info`.
+   * are counted as `info`.
    */
   readonly counts: Readonly<
     Record<string, Readonly<Record<"ok" | "fail" | "info", number>>>

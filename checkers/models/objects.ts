@@ -79,8 +79,8 @@ const casRegister = judge({
 });
 
 /**
- * Returns a judge that checks linearizability against a model and has the
- * model's name.
+ * Returns the definition of a check for linearizability against a sequential
+ * model. The check takes its name from that model.
  */
 function linearizable<State, Operation>(
   model: HistoryModel<State, Operation>,

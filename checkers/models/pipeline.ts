@@ -1,6 +1,6 @@
 /**
- * Turns a recording into a verdict. Both the command line and the library use
- * this pipeline.
+ * Turns a recording (the paired and ordered operations of a history file) into
+ * a verdict. Both the command line and the library use this pipeline.
  *
  * @module
  */
@@ -20,7 +20,10 @@ import { unknownResult } from "./unknown_result.ts";
 /** A verdict and the history that it applies to. */
 export interface Judgment {
   readonly history: History;
-  /** The options that were checked, which may be weaker without real time. */
+  /**
+   * The options that were used. They may be weaker than the requested options
+   * if the history has no real-time order.
+   */
   readonly options: ModelOptions;
   /** The checker's result, without the notes below. */
   readonly result: CheckResult;
@@ -35,9 +38,9 @@ export interface Requested {
 }
 
 /**
- * * Normalizes a recording and checks it against a model.
- * *
- * * @throws {HistoryError} if the history cannot be checked against the model
+ * Normalizes a recording and checks it against a model.
+ *
+ * @throws {HistoryError} if the history cannot be checked against the model
  */
 export function judgeRecording(
   recording: Recording,
@@ -50,7 +53,8 @@ export function judgeRecording(
   const weaker = withoutRealTime(recording, judge, requested);
   const options = { ...requested.options, ...weaker };
   const { strict, isVerbatim } = recording.interpretation;
-  // Without a value, a checker would also try an initial value of 0.
+  // If no initial value were passed, the checker would also try an initial
+  // value of 0, which strict mode must not assume.
   const assumesEmpty = strict && options.initial === undefined;
   const checked = assumesEmpty ? { ...options, initial: null } : options;
 
@@ -60,7 +64,8 @@ export function judgeRecording(
       result = inDoubt(result, doubts);
     }
   }
-  // A run of the workbench has its own check that some operation succeeded.
+  // For histories that the workbench recorded, a separate check already
+  // requires that some operation succeeded.
   if (!isVerbatim) {
     if (!judge.comparesAsText) result = withTypes(history, result);
     result = requireSuccess(history, result);
@@ -78,7 +83,10 @@ export function judgeRecording(
   };
 }
 
-/** Normalizes a recording, and refuses functions that the model does not have. */
+/**
+ * Normalizes a recording, and rejects it if it uses a function that the model
+ * does not support.
+ */
 export function normalizeFor(recording: Recording, judge: Judge): Normalized {
   const { name, functions } = judge;
   const unknown = functions &&
@@ -95,7 +103,7 @@ export function normalizeFor(recording: Recording, judge: Judge): Normalized {
   );
 }
 
-/** Interprets the same file again, with further entries of `--map`. */
+/** Interprets the same file again, with additional `--map` entries. */
 export function withEntries(
   { file, interpretation }: Recording,
   entries: readonly string[],
@@ -104,7 +112,10 @@ export function withEntries(
   return interpret(file, { ...interpretation, map });
 }
 
-/** Checks whether a violation remains under the lenient reading of all doubts. */
+/**
+ * Checks whether the history is still invalid when every ambiguity in the file
+ * is given its lenient interpretation.
+ */
 function isInvalidEitherWay(
   recording: Recording,
   doubts: readonly Doubt[],
@@ -116,13 +127,17 @@ function isInvalidEitherWay(
     const { history } = normalize(lenient, judge);
     return judge.check(history, options).valid === false;
   } catch (error) {
-    // The file contradicts the lenient reading, which settles the doubts.
+    // The file contradicts the lenient interpretation, so the strict
+    // interpretation must be the right one.
     if (error instanceof HistoryError) return true;
     throw error;
   }
 }
 
-/** Returns the verdict for a violation that depends on a doubtful reading. */
+/**
+ * Returns the verdict for a violation that exists only under the strict
+ * interpretation of an ambiguous file.
+ */
 function inDoubt(strict: CheckResult, doubts: readonly Doubt[]): CheckResult {
   const flags = asFlags(...doubts.map(({ entry }) => entry));
   const violation = strict.explanation?.at(0);
@@ -168,8 +183,8 @@ function requireSuccess(history: History, result: CheckResult): CheckResult {
 }
 
 /**
- * Returns the options to use instead if the requested ones need real time and
- * the history has none.
+ * Returns fallback options for the case in which the requested options need
+ * real-time order but the history does not record it.
  *
  * @throws {HistoryError} if the model has no fallback, or the user chose the
  * options explicitly

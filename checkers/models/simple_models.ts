@@ -45,7 +45,10 @@ function isRead(counter: History): boolean {
   return counter.some(({ f, type }) => f === "read" && type === "ok");
 }
 
-/** Checks the reads first, because that needs no search and explains more. */
+/**
+ * Checks one counter. It checks the reads before the sums that adds return,
+ * because checking reads needs no search and gives better explanations.
+ */
 function checkOneCounter(counter: History, initial: bigint): CheckResult {
   const reads = checkLinearizableCounter(counter, { initial });
   return reads.valid === false || !counter.some(hasSum)

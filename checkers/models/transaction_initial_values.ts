@@ -25,7 +25,8 @@ interface InitialRead {
 }
 
 /**
- * The initial values, as JSON, that need no confirmation if all keys share one.
+ * The initial values, as JSON, that may be assumed without the user's
+ * confirmation, provided that all keys start with the same value.
  */
 const DEFAULT_STARTS: readonly string[] = ["null", "0"];
 
@@ -47,7 +48,8 @@ export function checkRwRegisterFromInitial(
     if (isStated) return sameJson(value, statedValue(initial));
     return initial === ANY || isZeroValue(value);
   });
-  // If every key was only ever found empty, the reads already agree.
+  // If no read returned a value that was never written, every key started
+  // empty, so the reads already agree.
   if (result.valid === false || !hasUnwrittenValue && !isStated) return result;
 
   const anomalies = new Anomalies(history);

@@ -25,8 +25,8 @@ export interface Gap {
 }
 
 /**
- * Wraps a judge so that a valid verdict becomes unknown if any operation was
- * skipped.
+ * Wraps a model so that a valid verdict becomes unknown if its checker skipped
+ * any operation.
  */
 export function withGaps<F extends Flags>(
   judge: Judge<F>,

@@ -12,7 +12,10 @@ export interface Assumption {
   readonly rule: string;
   /** A description, as one or more sentences. */
   readonly text: string;
-  /** The lines of the affected records. It is empty if all are affected. */
+  /**
+   * The lines of the affected records. The list is empty if all records are
+   * affected.
+   */
   readonly lines: readonly number[];
 }
 
@@ -22,9 +25,12 @@ export interface Assumption {
 export interface Doubt {
   /** The ambiguity, as a sentence. */
   readonly text: string;
-  /** The entry of `--map` that selects the more lenient reading. */
+  /** The `--map` entry that selects the more lenient interpretation. */
   readonly entry: string;
-  /** The entry that confirms the strict reading, if there is one. */
+  /**
+   * The `--map` entry that confirms the strict interpretation, if there is such
+   * an entry.
+   */
   readonly confirmation: string | undefined;
 }
 
@@ -33,7 +39,7 @@ export class Assumptions {
   readonly #observations = new Set<string>();
   readonly #doubts = new Map<string, Doubt>();
 
-  /** @param isStrict whether to refuse a history that needs interpretation */
+  /** @param isStrict whether to reject a history that needs interpretation */
   constructor(readonly isStrict: boolean) {}
 
   /**
@@ -80,7 +86,10 @@ export class Assumptions {
   }
 }
 
-/** Returns one note per rule, which says what it did to which records. */
+/**
+ * Returns one note for each rule that was applied. The note describes the
+ * rule's effect and the records that it affected.
+ */
 export function describeAssumptions(
   assumptions: readonly Assumption[],
 ): string[] {

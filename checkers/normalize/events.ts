@@ -21,7 +21,10 @@ export interface EventOptions {
   readonly origin: number;
   /** Whether values have keys, or undefined if the checker must infer that. */
   readonly isKeyed: boolean | undefined;
-  /** Whether events keep every field of their records, even interpreted ones. */
+  /**
+   * Whether events keep every field of their records, including the fields that
+   * were interpreted.
+   */
   readonly keepsFields: boolean;
 }
 
@@ -90,7 +93,10 @@ export function buildHistory(
   return history;
 }
 
-/** Adds what an operation has observed apart from its value. */
+/**
+ * Adds the fields that record what an operation observed in addition to its
+ * value.
+ */
 function withObservations(
   completion: Op,
   { outcome, version, sum }: Operation,
@@ -127,7 +133,10 @@ function completedValue(operation: Operation): unknown {
   }
 }
 
-/** Returns `[key, value]`, as the recorded array if that is the same. */
+/**
+ * Returns `[key, value]`. The recorded array is reused if it already has these
+ * elements.
+ */
 function withKey(key: unknown, value: unknown, recorded: unknown): unknown {
   if (key === undefined) return value;
   const pair = [key, value ?? null];

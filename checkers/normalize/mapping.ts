@@ -1,6 +1,6 @@
 /**
- * Parses the entries of `--map`, with which the user states what a file's
- * fields and words mean.
+ * Parses `--map` entries, which let the user specify what a file's fields and
+ * words mean.
  *
  * @module
  */
@@ -30,10 +30,16 @@ export type Meaning = typeof MEANINGS[number];
 /** The values of `key=` that do not name a field. */
 const KEY_PLACES = ["none", "value.0"] as const;
 
-/** The word of an entry that applies to every word without another meaning. */
+/**
+ * The wildcard word. An entry with this word applies to every word that has no
+ * other meaning.
+ */
 export const ANY_WORD = "*";
 
-/** Scopes that stand for the same group of fields. */
+/**
+ * Alternative names for scopes. A scope is the part of an entry before the dot,
+ * such as `status` in `status.acked=ok`.
+ */
 const SCOPE_ALIASES: Readonly<Record<string, string>> = {
   type: "status",
   outcome: "status",
@@ -53,10 +59,16 @@ export function entriesOf(map: MapEntries = []): readonly string[] {
 }
 
 export class Mapping {
-  /** The location of keys, if the user has given one that is not a field. */
+  /**
+   * The location of keys, if the user has specified a location other than a
+   * field.
+   */
   readonly keyPlace: typeof KEY_PLACES[number] | undefined;
   readonly #roles = new Map<string, Role | "ignore">();
-  /** The targets of word entries, by scope and then by word. */
+  /**
+   * The right-hand sides of entries such as `status.acked=ok`, indexed by scope
+   * (`status`) and then by word (`acked`).
+   */
   readonly #words = new Map<string, Map<string, string>>();
 
   /** @throws {TypeError} if an entry is malformed */
@@ -72,7 +84,8 @@ export class Mapping {
       const place = KEY_PLACES.find((place) => place === right);
       if (left === "key" && place !== undefined) this.keyPlace = place;
       else if (left.includes(".")) {
-        // Both a nested field and a word can contain dots.
+        // Both the path of a nested field and a word can contain dots, so it is
+        // unclear which dot separates them.
         this.#addWord(left, left.indexOf("."), right);
         if (isMeaning(right)) this.#addWord(left, left.lastIndexOf("."), right);
       } else this.#addFields(left, right);
@@ -115,7 +128,9 @@ export class Mapping {
     return this.#roles.get(folded) ?? this.#roles.get(name);
   }
 
-  /** Returns the roles that entries give to the fields inside this one. */
+  /**
+   * Returns the roles that entries assign to the fields nested inside `path`.
+   */
   rolesInside(path: string): readonly string[] {
     const prefix = `${fold(path)}.`;
     return [...this.#roles].filter(([field]) => field.startsWith(prefix))
@@ -127,7 +142,10 @@ export class Mapping {
     return this.#words.get("f")?.get(fold(word));
   }
 
-  /** Returns a word's meaning in the first scope that gives it one. */
+  /**
+   * Returns a word's meaning from the first of the given scopes that defines
+   * the word.
+   */
   meaningOf(word: string, ...scopes: readonly string[]): Meaning | undefined {
     if (this.#words.size === 0) return undefined;
     return scopes
@@ -145,13 +163,14 @@ export function asFlags(...entries: readonly string[]): string {
   return quoted(entries.flatMap((entry) => ["--map", entry]));
 }
 
-/** An error about a history that entries of `--map` can resolve. */
+/** An error about a history that `--map` entries can resolve. */
 export class MappingError extends HistoryError {
   /**
    * @param problem the cause, without a final period
-   * @param suggestions the entries that most likely resolve it
-   * @param condition when they apply, as in "If it means success"
-   * @param alternatives a sentence about other ways to resolve it
+   * @param suggestions the entries that are most likely to resolve the problem
+   * @param condition the condition under which the suggestions apply, such as
+   * "If it means success"
+   * @param alternatives a sentence about other ways to resolve the problem
    */
   constructor(
     problem: string,

@@ -1,6 +1,7 @@
 /**
- * Converts a recording into the standard form of a model, or rejects it. This
- * is the only stage that interprets its input.
+ * Converts a recording (the paired and ordered operations of a history file)
+ * into the standard form that a model requires, or rejects the recording.
+ * Normalization is the only stage that interprets its input.
  *
  * @module
  */
@@ -93,22 +94,22 @@ export interface Normalized {
   /** The assumptions and other facts about the file, as sentences. */
   readonly notes: readonly string[];
   readonly doubts: readonly Doubt[];
-  /** The roles of the file's fields. An unused field has none. */
+  /** The roles of the file's fields. An unused field has no roles. */
   readonly fields: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
 const UNDECLARED: OperationSchema = { kind: "opaque" };
 
 /**
- * The time in ns above which a first timestamp shows that the clock started
- * before the history.
+ * A threshold in ns. If the first timestamp is above it, the clock is assumed
+ * to have started before the history began.
  */
 const LATE_START = 1e10;
 
 /**
- * * Applies a model's rules to a recording and builds its history.
- * *
- * * @throws {HistoryError} if the history cannot be read without guessing
+ * Applies a model's rules to a recording and builds its history.
+ *
+ * @throws {HistoryError} if the history cannot be read without guessing
  */
 export function normalize(
   recording: Recording,
@@ -184,7 +185,11 @@ function operationsOf({ operations }: Recording): Operation[] {
   return result;
 }
 
-/** Returns the first time if it is negative or far from the clock's start. */
+/**
+ * Returns the time to subtract from every event. This is the time of the first
+ * event if that time is negative or long after the clock started, and 0
+ * otherwise.
+ */
 function originOf(
   { timeline: { times } }: Recording,
   log: Assumptions,

@@ -22,9 +22,11 @@ export interface Operation {
   schema: OperationSchema;
   /** The key, or undefined if there is none. */
   key: unknown;
-  /** The argument without the key. It is undefined if the file has none. */
+  /**
+   * The argument without the key, or undefined if the file gives no argument.
+   */
   argument: unknown;
-  /** The result without the key. It is undefined if the file has none. */
+  /** The result without the key, or undefined if the file gives no result. */
   result: unknown;
   /**
    * The origin of the result.
@@ -36,7 +38,10 @@ export interface Operation {
   resultFrom: "value" | "output" | "payload";
   /** The evidence about the outcome. */
   signals: readonly Signal[];
-  /** The fields of either record, or of a result, that have no role. */
+  /**
+   * The fields that have no role, collected from the invocation, the completion
+   * and the result.
+   */
   unused: Fields | undefined;
   outcome: Outcome;
   error: unknown;
@@ -54,9 +59,14 @@ export interface Context {
   readonly mapping: Mapping;
   readonly decoder: Decoder;
   readonly log: Assumptions;
-  /** Whether a checker receives the history, and so can resolve doubts. */
+  /**
+   * Whether the history will be passed to a checker, which can determine
+   * whether an ambiguity affects the verdict.
+   */
   readonly isChecked: boolean;
-  /** The client operations. A rule may remove those that have no effect. */
+  /**
+   * The client operations. A rule may remove operations that have no effect.
+   */
   operations: Operation[];
   /** Whether operations have keys. The rule `keys` decides this. */
   isKeyed: boolean;
@@ -69,15 +79,19 @@ export type Assume = (text: string, operation?: Operation) => void;
 export interface Rule {
   readonly name: string;
   /**
-   * Refines the operations. A rule may look at names and at the shapes of
-   * values, but never at whether a reading makes the history valid.
+   * Refines the operations. A rule may depend on names and on the shapes of
+   * values, but never on whether an interpretation would make the history
+   * valid.
    *
    * @throws {HistoryError} if the history cannot be read without guessing
    */
   apply(context: Context, assume: Assume): void;
 }
 
-/** Returns the line of an operation's completion, or else its invocation. */
+/**
+ * Returns the line of an operation's completion, or of its invocation if it
+ * never completed.
+ */
 export function lineOf({ recorded }: Operation): number {
   return recorded.responseLine;
 }
@@ -87,7 +101,7 @@ export function refusal(operation: Operation, problem: string): HistoryError {
   return new HistoryError(problem, lineOf(operation));
 }
 
-/** Adds fields without a role to those of an operation. */
+/** Adds fields that have no role to an operation's `unused` fields. */
 export function addUnused(operation: Operation, fields?: Fields): void {
   if (fields === undefined) return;
   operation.unused = { ...operation.unused, ...fields };

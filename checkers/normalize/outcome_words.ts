@@ -1,5 +1,6 @@
 /**
- * The closed list of words that describe an event's type or an outcome.
+ * Lists the words that are recognized as an event's type or an operation's
+ * outcome.
  *
  * @module
  */
@@ -11,10 +12,10 @@ import { type Meaning } from "./mapping.ts";
  * The meaning of a word.
  *
  * - `invoke`: the operation begins.
- * - `return`: the operation ends, and other fields say how.
+ * - `return`: the operation ends, and other fields give its outcome.
  * - `ok`, `fail`, `info`: it happened, did not happen, or may have happened.
  * - `absent`: the key did not exist, or the queue was empty.
- * - `mismatch`: a compare-and-set found another value.
+ * - `mismatch`: a compare-and-set found an unexpected value.
  * - `error`: the same as `info`, unless another field is more specific.
  */
 export type WordMeaning = Meaning | "return" | "error";
@@ -111,7 +112,10 @@ const meanings: ReadonlyMap<string, WordMeaning> = new Map(
   ),
 );
 
-/** The length above which a string is a message or a value, and not a word. */
+/**
+ * The maximum length of a word. A longer string is treated as a message or a
+ * value.
+ */
 const MAX_WORD_LENGTH = 200;
 
 /** Returns a string, an integer or a boolean as a word to look up. */
@@ -124,7 +128,10 @@ export function asWord(value: unknown): string | undefined {
   return isWord ? `${value}` : undefined;
 }
 
-/** Looks up a word. The names of errors, such as `ErrNoKey`, count too. */
+/**
+ * Returns the meaning of a word. Error names such as `ErrNoKey` are also
+ * recognized.
+ */
 export function meaningOfWord(value: unknown): WordMeaning | undefined {
   const word = asWord(value);
   if (word === undefined) return undefined;
@@ -145,7 +152,9 @@ const TRANSPORT_FAULT =
   /conn|socket|network|pipe|eof|reset|closed|unreachable|unavailable|leader|cancel|abort/i;
 const ABSENCE = /not[ _]?found|no[ _]?such|does ?n[o']t exist|key ?error/i;
 
-/** Returns what an error message of several words is about, if that is known. */
+/**
+ * Returns the topic of a free-text error message, if the topic is recognized.
+ */
 export function topicOf(
   message: string,
 ): "absence" | "timeout" | "transport" | undefined {

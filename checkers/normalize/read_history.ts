@@ -20,13 +20,17 @@ export interface ReadHistory {
   /** The model that the format implies, if any. */
   readonly model?: string;
   /**
-   * Whether an operation that completes before another's invocation really came
-   * first. If not, only the order within each process is known.
+   * Whether the file records real-time order, so that an operation that
+   * completes before another is invoked really happened first. If not, only the
+   * order within each process is known.
    */
   readonly hasRealTime: boolean;
   /** Whether the file identifies the process of each event. */
   readonly hasProcesses: boolean;
-  /** Whether the file has times. If not, events are 1 ms apart. */
+  /**
+   * Whether the file has timestamps. If not, events are assigned times 1 ms
+   * apart.
+   */
   readonly hasTimes: boolean;
 }
 
@@ -39,11 +43,14 @@ export interface ReadOptions {
    * `{ f: "kind", "status.acked": "ok" }`.
    */
   readonly map?: MapEntries;
-  /** Whether to refuse a file that needs any interpretation. @default false */
+  /** Whether to reject a file that needs any interpretation. @default false */
   readonly strict?: boolean;
 }
 
-/** The recordings behind the histories that `readHistory` has returned. */
+/**
+ * For each history that `readHistory` has returned, the recording from which it
+ * was built.
+ */
 const origins = new WeakMap<History, { recording: Recording; copy: History }>();
 
 /**
@@ -93,9 +100,9 @@ export function eventsOf(recording: Recording): Normalized {
 }
 
 /**
- * Returns the recording behind a history from `readHistory`, unless the caller
- * has changed the history. The recording distinguishes missing values from those
- * that were filled in, which the events cannot.
+ * Returns the recording from which `readHistory` built a history, unless the
+ * caller has since changed the history. Unlike the events, the recording shows
+ * which values were missing from the file and were filled in.
  */
 export function recordingBehind(history: History): Recording | undefined {
   const { recording, copy } = origins.get(history) ?? {};

@@ -18,11 +18,14 @@ interface Declared {
 export interface Query extends Declared {
   readonly kind: "query";
   /**
-   * The shape of the result. An `id` is any value but `null`, and `balances`
-   * are the integers of several accounts.
+   * The shape of the result. `id` means any value except `null`, and `balances`
+   * means an integer for each of several accounts.
    */
   readonly result: "any" | "id" | "integer" | "list" | "balances";
-  /** Whether it removes the result from the object, as a dequeue does. */
+  /**
+   * Whether the operation removes the returned value from the object, as a
+   * dequeue does.
+   */
   readonly removes?: boolean;
 }
 
@@ -35,14 +38,14 @@ export interface Update extends Declared {
    */
   readonly argument: "any" | "integer" | "from-to" | "transfer" | "holder";
   /**
-   * The meaning of a result other than the argument itself.
+   * The meaning of a result that is not simply a copy of the argument.
    *
    * - `acknowledgement`: `false` is a failure.
-   * - `length`: the same, and an integer is the new length.
+   * - `length`: `false` is a failure, and an integer is the new length.
    * - `count`: an integer or boolean counts elements, and is never a failure.
-   * - `sum`: the same, but an integer may be the value of the counter.
-   * - `decision`: `false` or 0 means that the operation was refused.
-   * - `fence`: `false` is a refusal, and an integer is a fencing token.
+   * - `sum`: like `count`, but an integer may be the value of the counter.
+   * - `decision`: `false` or 0 means that the operation was rejected.
+   * - `fence`: `false` is a rejection, and an integer is a fencing token.
    */
   readonly result:
     | "acknowledgement"
@@ -51,16 +54,18 @@ export interface Update extends Declared {
     | "sum"
     | "decision"
     | "fence";
-  /** Aliases whose argument is 1 unless one is given, such as `incr`. */
+  /** Aliases, such as `incr`, whose argument defaults to 1. */
   readonly increments?: readonly string[];
 }
 
 /** An operation that removes its key. It is checked as a write of `null`. */
 export interface Deletion extends Declared {
   readonly kind: "deletion";
-  /** The update that it is equivalent to. */
+  /** The name of the update that replaces the deletion. */
   readonly write: string;
-  /** The query that it is equivalent to if the key was not found. */
+  /**
+   * The name of the query that replaces the deletion if the key was not found.
+   */
   readonly read: string;
 }
 
@@ -76,7 +81,10 @@ export interface Transaction extends Declared {
 /** An operation whose values only its checker can interpret. */
 export interface Opaque extends Declared {
   readonly kind: "opaque";
-  /** The shape of the result, if it is known. `steps` is also the argument's. */
+  /**
+   * The shape of the result, if it is known. If it is `steps`, the argument is
+   * also a list of steps.
+   */
   readonly result?: "list" | "steps" | "balances";
 }
 

@@ -11,7 +11,10 @@ export function isNothing(value: unknown): value is null | undefined {
   return value === undefined || value === null;
 }
 
-/** Checks for an object with fields. A float such as 2.0 is not one. */
+/**
+ * Checks whether a value is an object with fields. The objects that represent
+ * floats such as 2.0 are excluded.
+ */
 export function isRecord(value: unknown): value is Fields {
   return isObject(value) && floatText(value) === undefined;
 }
@@ -20,13 +23,19 @@ export function isScalar(value: unknown): boolean {
   return !isNothing(value) && !Array.isArray(value) && !isRecord(value);
 }
 
-/** Checks for the default that a language such as Go gives an unset field. */
+/**
+ * Checks whether a value is the default that a language such as Go gives to an
+ * unset field.
+ */
 export function isZeroValue(value: unknown): boolean {
   if (Array.isArray(value)) return value.length === 0;
   return isRecord(value) ? Object.keys(value).length === 0 : !value;
 }
 
-/** Checks for `null`, or a list with a `null` that a result will fill in. */
+/**
+ * Checks whether a value is `null`, or a list that contains a `null` as a
+ * placeholder for a result.
+ */
 export function hasPlaceholder(value: unknown): boolean {
   return value === null || Array.isArray(value) && value.some(hasPlaceholder);
 }

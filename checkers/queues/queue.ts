@@ -1,7 +1,7 @@
 /**
- * Unordered queues: histories of `enqueue`, `dequeue` and `drain`, which removes
- * all remaining messages and returns them as a list. A dequeue that failed or
- * returned null removed nothing.
+ * Checks unordered queues. Their operations are `enqueue`, `dequeue` and
+ * `drain`. A `drain` removes all remaining messages and returns them as a list.
+ * A dequeue that failed or returned null removed nothing.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/checker.clj
  *
@@ -28,7 +28,7 @@ import { counted, displayValue, eventName, times } from "../findings/words.ts";
 import { canonicalJson, stringifyJson } from "../util/json.ts";
 import { type History, type Op, type Pair, pairs } from "../history.ts";
 
-/** The operations on the messages that have one value. */
+/** The operations on all messages that have the same value. */
 interface Message {
   readonly value: unknown;
   /** The invocations of the enqueues that did not fail. */
@@ -85,7 +85,10 @@ function queueOf(history: History): Queue {
   return { messages: [...messages.values()], lastTry, mayBeTaken };
 }
 
-/** Returns the removed messages, or their maximum number if they are unknown. */
+/**
+ * Returns the messages that an operation removed. If they are unknown, returns
+ * the maximum number of messages that it may have removed.
+ */
 function takenBy({ invoke, complete }: Pair): readonly unknown[] | number {
   if (complete?.type === "fail") return [];
   const isDrain = invoke.f === "drain";
@@ -186,7 +189,8 @@ export function checkTotalQueue(history: History): CheckResult {
       if (recovered > 0) found.recovered.push(value);
       if (addDuplicates(message, duplicates) > 0) found.duplicated.push(value);
     }
-    // Blame the earliest enqueues, because later ones may still be queued.
+    // Report the earliest enqueues as lost, because the messages of later
+    // enqueues may still be in the queue.
     const gone = acknowledged.toSorted((a, b) => a.index - b.index)
       .slice(0, Math.max(0, acknowledged.length - taken.length));
     for (const end of gone) {

@@ -19,8 +19,8 @@ export interface FaultPeriod {
    */
   readonly end?: Op;
   /**
-   * The affected nodes, if they differ from those in `begin`, for example
-   * because the fault was ended manually for some nodes.
+   * The affected nodes, if they differ from the nodes listed in `begin`, for
+   * example because the fault was ended manually for some nodes.
    */
   readonly only?: readonly string[];
   /**
@@ -31,8 +31,9 @@ export interface FaultPeriod {
 
 /**
  * The requests of `--nemesis membership`. Each request is recorded as two
- * events, and the second has the outcome in its `ended` field. The events in
- * `plans` surround them and record what the nemesis intended.
+ * events, and the second event has the outcome in its `ended` field. The events
+ * listed in `plans` come before and after the requests, and record what the
+ * nemesis intended to do.
  */
 const REMOVAL = "remove-member";
 const ADDITION = "add-member";
@@ -94,8 +95,8 @@ export function faultPeriods(history: History): FaultPeriod[] {
     active.delete(key);
   };
   /**
-   * Ends a fault of the nemesis for one node. It stays active for the other
-   * nodes.
+   * Ends a fault that the nemesis injected, but only for one node. The fault
+   * stays active for the other nodes.
    */
   const release = (end: string, node: string, op: Op) => {
     for (const period of active.get(end) ?? []) {
@@ -266,7 +267,7 @@ const unreachableFrom = (node: string, period: FaultPeriod) =>
     ? victimsOf(period).filter((peer) => unheardBy(peer, period).includes(node))
     : [];
 
-/** Returns the affected nodes that a fault's event names. */
+/** Returns the affected nodes that are listed in a fault's event. */
 export function victimsOf(
   { begin, only }: Pick<FaultPeriod, "begin" | "only">,
 ): string[] {

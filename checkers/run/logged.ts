@@ -8,13 +8,13 @@ import { type SourceLocation } from "../findings/finding.ts";
 /** A problem in the nodes' logs, with all of its occurrences. */
 export interface LoggedProblem {
   /**
-   * `exception` is a stack trace or a panic. `no-handler` and `malformed` are
-   * messages that a node library refused to handle.
+   * The kind of problem. `exception` is a stack trace or a panic. `no-handler`
+   * and `malformed` mean that a node library rejected a message.
    */
   readonly kind: "exception" | "no-handler" | "malformed";
   /** The exception's class and message, or the line that was logged. */
   readonly text: string;
-  /** The type of the refused message, if the log names it. */
+  /** The type of the rejected message, if the log includes it. */
   readonly messageType?: string;
   /** The innermost stack frame that belongs to the node's own code. */
   readonly location?: SourceLocation;

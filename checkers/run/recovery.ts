@@ -1,6 +1,7 @@
 /**
  * Checks that nodes serve their clients again after the faults end. A node that
- * refuses every request never violates safety, so no other checker notices it.
+ * rejects every request never violates safety, so no other checker would detect
+ * the problem.
  *
  * @module
  */
@@ -108,10 +109,12 @@ function faultFreeSince(history: History): Op | undefined {
 const DEFAULT_LIMIT = 10;
 
 /**
- * Checks that each node serves each type of request soon after the last fault. A
- * node is only judged on the types that it receives after that time.
+ * Checks that each node serves each type of request soon after the last fault.
+ * A node is judged only on the types of request that it receives after that
+ * fault.
  *
- * @param within the limit in seconds. Without it, a stuck node only gets a note.
+ * @param within the time limit in seconds. If it is omitted, a node that does
+ * not recover causes only a note, not a failure.
  * @param neverOk the types of operation that are not expected to succeed
  */
 export function checkRecovery(

@@ -13,9 +13,10 @@ interface Counts {
 }
 
 /**
- * Counts operations. The result is unknown unless each type of operation succeeded
- * at least once, because there is nothing to check otherwise. Jepsen calls such a
- * run invalid, and calls a run without any operations valid.
+ * Counts operations. The result is unknown unless each type of operation
+ * succeeded at least once, because there is nothing to check otherwise. Jepsen
+ * differs: it reports a run as invalid if some type never succeeded, and as
+ * valid if the run has no operations at all.
  */
 export function checkStats(
   history: History,

@@ -1,8 +1,8 @@
 /**
  * Checks two session guarantees for sets and counters: read your writes and
  * monotonic reads. Eventual consistency implies neither, so they are checked
- * only with `--check-sessions`. For transactions, consistency models cover
- * them.
+ * only with `--check-sessions`. For transactions, these guarantees are checked
+ * as part of the consistency models instead.
  *
  * A session consists of one client's operations on one node. It ends when that
  * node is killed, because the node loses its memory.
@@ -48,7 +48,8 @@ function eachInSession<S>(
     }
     if (op.process !== NEMESIS) {
       if (op.type !== "ok") continue;
-      // A reply from an earlier incarnation is not part of the new session.
+      // A reply that the node sent before it was killed is not part of the new
+      // session.
       const since = invocations.get(op.process) ?? op.index;
       const isOld = [kills, delays].every((indices) =>
         (indices.get(op.node) ?? -1) > since
@@ -120,8 +121,8 @@ interface CounterSession {
 
 /**
  * Checks that every read includes its session's own adds, plus some of the adds
- * that other clients had begun. Unless an add is negative, a read must not be lower
- * than the session's previous read.
+ * that other clients had begun. If no add is negative, a read must also not be
+ * lower than the session's previous read.
  */
 export function checkCounterSessions(history: History): CheckResult {
   const found: Violation[] = [];

@@ -6,7 +6,10 @@
 import { canonicalJson } from "../util/json.ts";
 import { type History, type Op, type Pair, pairs } from "../history.ts";
 
-/** The identity of an element: a number itself, or else canonical JSON. */
+/**
+ * The identity of an element. A number identifies itself, and any other value
+ * is identified by its canonical JSON.
+ */
 export type ElementKey = number | string;
 
 export const keyOf = (value: unknown): ElementKey =>

@@ -36,7 +36,10 @@ const ADD_VERBS: Readonly<Partial<Record<string, string>>> = {
   write: "wrote",
 };
 
-/** Returns the step for the acknowledged add, or the read, that had a value. */
+/**
+ * Returns the step for an event that shows a value to be in the set: an
+ * acknowledged add, or a read that returned the value.
+ */
 export function presenceStep(event: Op, value: unknown): Step {
   if (event.f === "read") {
     const predicate = say`read a set that contains ${displayValue(value)}`;
@@ -55,7 +58,7 @@ export function absenceStep(read: Op, value: unknown): Step {
   return clientStep(read, predicate, missed(read, value));
 }
 
-/** Returns the step for a read that has one value and lacks another. */
+/** Returns the step for a read that contains one value but lacks another. */
 export function partialReadStep(
   read: Op,
   present: unknown,
@@ -93,11 +96,13 @@ function nestedCause(element: unknown, facts: readonly Fact[]): Cause {
 /** A read that lacks a value which was known before the read began. */
 export interface Absence {
   readonly value: unknown;
-  /** The acknowledgment, or the first read that had the value. */
+  /**
+   * The acknowledgment of the add, or the first read that returned the value.
+   */
   readonly known: Op;
-  /** Either event of the read that lacks the value. */
+  /** The invocation or completion of the read that lacks the value. */
   readonly read: Op;
-  /** Either event of another read that has the value. */
+  /** The invocation or completion of another read that contains the value. */
   readonly present?: Op;
 }
 
@@ -211,9 +216,10 @@ export class SetFindings {
   }
 
   /**
-   * Checks whether conversion explains the unexpected elements that have the type
-   * of `example`, in this read and the last one. Otherwise a match may be a
-   * coincidence, as when a node stores array indices in place of values.
+   * Checks whether a type conversion explains all unexpected elements that have
+   * the same type as `example`, both in this read and in the last read. If it
+   * explains only some of them, the match may be a coincidence, as when a node
+   * stores array indices in place of values.
    */
   #isConversion(example: unknown, read: Op): boolean {
     const last = this.history.findLast(({ f, type }) =>
@@ -234,7 +240,10 @@ export class SetFindings {
       );
   }
 
-  /** Returns the timeline of an absence, and a change of form if that explains it. */
+  /**
+   * Returns the timeline for a value that a read lacks. If the read contains
+   * the value in a different form, that is given as the cause.
+   */
   #absence({ value, known, read: event, present }: Absence): Description {
     const read = this.#completionOf(event);
     const subject = token(value);
@@ -294,7 +303,10 @@ export class SetFindings {
     );
   }
 
-  /** Recognizes an element that is a list of values which were added singly. */
+  /**
+   * Recognizes an element that is a list of values that were added
+   * individually.
+   */
   #nestingCause(value: unknown, read: Op): Cause | undefined {
     const items: unknown[] = Array.isArray(value) ? value.flat(Infinity) : [];
     const wasAdded = (item: unknown): boolean =>

@@ -43,15 +43,18 @@ interface Element {
   /** Whether a final read lacked the element although it was already known. */
   isMissing: boolean;
   /**
-   * Like `known`, but not reset when the element is added again. Jepsen's checker
-   * resets the fields above.
+   * Like `known`, but not reset when the element is added again. The fields
+   * above are reset in that case, to match Jepsen's checker.
    */
   everKnown?: Op;
   /** The latest read that began after `everKnown` and lacked the element. */
   missedBy?: Op;
 }
 
-/** An element that was known before a read that lacks it began. */
+/**
+ * An element that is missing from a read although it was known before the read
+ * began.
+ */
 type AbsentElement = Element & { readonly known: Op; readonly lastAbsent: Op };
 
 /** A value and the completion of a read that contains it. */
@@ -77,7 +80,10 @@ interface Observations {
 
 /** A run's record of which nodes knew each element. */
 export interface Knowers {
-  /** The reason why no loss can be excused, if there is one. */
+  /**
+   * The reason that no loss can be excused in this run, or undefined if losses
+   * can be excused.
+   */
   readonly doubt: string | undefined;
   /** Checks whether every node that knew an element was killed. */
   diedWithVictims(element: unknown): boolean;
@@ -103,20 +109,22 @@ export interface SetFullOptions {
 
 /**
  * Classifies each element as stable, lost or never read, as Jepsen's `set-full`
- * does. It also checks that:
+ * does. An element is *known* once its add has been acknowledged or a read has
+ * returned it. This function also checks that:
  *
  * - No read contains an element twice. Jepsen's test for this never fires.
- * - Every final read, not only the last one, contains the elements that were known
- *   before the final reads. The order of final reads is random, so a program that
- *   always passes Maelstrom meets this condition too.
+ * - Every final read, not only the last one, contains the elements that were
+ *   known before the final reads. The order of final reads is random, so a
+ *   program that always passes Maelstrom meets this condition too.
  * - No read contains an element that was never added or whose add failed.
  * - The set is linearizable, if that is requested. Jepsen only looks for reads
  *   that are stale by at least a millisecond.
  *
- * With `knowledge`, elements that only killed nodes knew may be lost.
+ * With `knowledge`, an element may be lost if every node that knew it was
+ * killed.
  *
- * Latencies are in ms, from when an element is known until the last read that
- * lacks it.
+ * Latencies are in ms. They are measured from when an element becomes known
+ * until the last read that lacks it.
  */
 export function checkSetFull(
   history: History,
@@ -176,7 +184,10 @@ export function checkSetFull(
   return { ...result, ...reported([textDraft("nothing-read", text)]) };
 }
 
-/** The anomalies that Jepsen does not look for, with the properties it ignores. */
+/**
+ * Maps each anomaly that Jepsen does not look for to a description of the
+ * property that Jepsen ignores.
+ */
 const ignoredByJepsen: Readonly<Record<string, string>> = {
   aborted: "elements whose add failed",
   "stale-within-ms": "reads that are stale by less than a millisecond",
@@ -185,7 +196,10 @@ const ignoredByJepsen: Readonly<Record<string, string>> = {
   "long-fork": "the order in which elements became visible",
 };
 
-/** Reports the first read of each element whose adds up to then all failed. */
+/**
+ * Reports the first read that returned an element although every attempt to add
+ * the element up to that point had failed.
+ */
 function findAborted(
   history: History,
   added: SetElements["added"],
@@ -218,7 +232,10 @@ function findAborted(
   }
 }
 
-/** Reports elements that a read lacks although they were known before it began. */
+/**
+ * Reports elements that are missing from a read although they were known before
+ * the read began.
+ */
 function findStale(
   elements: readonly Element[],
   findings: SetFindings,
@@ -253,7 +270,10 @@ const isStable = ({ lastPresent, lastAbsent }: Element) =>
 const wasAbsent = (element: Element): element is AbsentElement =>
   element.known !== undefined && element.lastAbsent !== undefined;
 
-/** Checks whether the last read lacks an element that was known before it began. */
+/**
+ * Checks whether an element is missing from the last read although it was known
+ * before that read began.
+ */
 const isLost = (element: Element): element is AbsentElement =>
   wasAbsent(element) &&
   Math.max(element.known.index, index(element.lastPresent)) <
@@ -468,7 +488,8 @@ function addViolation(
   { ignores, drafts, ...anomaly }: Violation,
 ): CheckResult {
   if (drafts.length === 0) return result;
-  // A changed type or nesting makes one value both lost and unexpected. Report it once.
+  // If a value comes back with a different type or nesting, it appears to be
+  // both lost and unexpected. Report it only once.
   const isTypeChange = ({ cause }: Draft) =>
     cause?.type === "changed-types" || cause?.type === "nested-values";
   const distinct = result.findings?.some(isTypeChange)
@@ -568,7 +589,10 @@ function phantomDraft(
   );
 }
 
-/** Returns the ms from when an element is known until just after a read. */
+/**
+ * Returns the time in ms from when an element became known until just after the
+ * read `last`.
+ */
 function latency(known: Op | undefined, last: Op | undefined): number {
   if (known === undefined || last === undefined) return 0;
   return Math.floor(Math.max(0, last.time + 1 - known.time) / 1e6);

@@ -1,16 +1,21 @@
 /**
  * Checks the order in which elements entered a grow-only set.
  *
- * A set is linearizable exactly if no read contains an element too early, no read
- * is stale, and the two checks in this module find nothing. Without a long fork,
- * reads are totally ordered by their contents, and adds by the first read that
- * contains them. That order can contradict real time in four ways:
+ * A set is linearizable if and only if no read contains an element before its
+ * add began, no read is stale, and the two checks in this module find nothing.
+ * The first check looks for a causal reverse, which is described below. The
+ * second looks for a long fork: two reads that each contain an element that the
+ * other lacks.
  *
- * - A read precedes a read with fewer elements, so the second is stale.
- * - A read precedes an add whose element it contains, which is too early.
+ * Without a long fork, reads are totally ordered by their contents, and each
+ * add is ordered by the first read that contains its element. That order can
+ * contradict real time in four ways:
+ *
+ * - A read precedes a read with fewer elements, so the second read is stale.
+ * - A read contains an element although it precedes the add of that element.
  * - An add precedes a read that lacks its element, so the read is stale.
- * - An add precedes another add whose element is read without the first one's,
- *   which is a causal reverse.
+ * - One add precedes another, but a read contains the second element without
+ *   the first. This is a causal reverse.
  *
  * @module
  */
@@ -45,8 +50,8 @@ export interface Reversal {
 const MAX_MISSING = 32;
 
 /**
- * Finds reads that contain an element but lack one that was acknowledged before
- * its add began, as in Jepsen's `causal-reverse`.
+ * Finds reads that contain an element A but lack an element B that was
+ * acknowledged before the add of A began, as Jepsen's `causal-reverse` does.
  *
  * Runs in O(m + n log n) time for n operations that return m elements.
  */

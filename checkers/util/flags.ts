@@ -14,15 +14,16 @@ export class UsageError extends Error {
 /** The declaration of a command-line flag whose value has the type `T`. */
 export interface Flag<T> {
   /**
-   * A clearer name, which the help and printed commands use. The flag's original
-   * name is still accepted, and names its value in options and stored runs.
+   * A clearer name, which appears in the help and in printed commands. The
+   * flag's original name is still accepted, and remains the key for the flag's
+   * value in options and stored runs.
    */
   readonly alias?: string;
   /** A single-letter abbreviation. */
   readonly short?: string;
   /**
-   * The placeholder for the value in the help, such as `FILE`. A switch has
-   * none.
+   * The placeholder for the value in the help, such as `FILE`. A switch has no
+   * placeholder.
    */
   readonly value?: string;
   /** The description in the help. It may contain Markdown code spans. */

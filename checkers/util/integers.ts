@@ -1,6 +1,7 @@
 /**
- * Handles integers of any size. An integer is a number if that is exact and a
- * bigint otherwise, so `===` and `<` work on any two of them.
+ * Handles integers of any size. An integer is represented as a number if a
+ * number can hold it exactly, and as a bigint otherwise. Each integer therefore
+ * has one representation, so `===` and `<` work on any two integers.
  *
  * @module
  */
@@ -11,7 +12,7 @@ export function isInteger(value: unknown): value is Integer {
   return Number.isInteger(value) || typeof value === "bigint";
 }
 
-/** Converts a bigint to a number if that is exact. */
+/** Converts a bigint to a number if no precision is lost. */
 export function integerOf(value: bigint): Integer {
   const number = Number(value);
   return Number.isSafeInteger(number) ? number : value;

@@ -73,7 +73,10 @@ function isDeep(text: string): boolean {
   return false;
 }
 
-/** Matches `[` and `{`, whose character codes differ in one bit. */
+/**
+ * Checks whether a character code is `[` or `{`. These two codes differ in only
+ * one bit.
+ */
 const isOpening = (code: number) => (code | 32) === 123;
 const isClosing = (code: number) => (code | 32) === 125;
 

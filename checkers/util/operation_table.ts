@@ -20,7 +20,8 @@ export interface OperationTable {
   /** The distinct keys, as canonical JSON. */
   readonly keys: readonly string[];
   /**
-   * Whether values are `[key, value]`, or undefined if no schema specifies it.
+   * Whether values are `[key, value]` pairs, or undefined if no schema
+   * specifies this.
    */
   readonly isKeyed: boolean | undefined;
   /** Whether the order of the events of different processes is known. */

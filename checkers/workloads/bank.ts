@@ -47,14 +47,16 @@ export interface BankOptions {
   readonly allowNegativeBalances?: boolean;
 }
 
-/** The index in the history from which each account is known to exist. */
+/**
+ * For each account, the history index from which the account is known to exist.
+ */
 type Accounts = ReadonlyMap<string, number>;
 
 /** A successful read of all balances. */
 interface BankRead {
   readonly op: Op;
   readonly balances: Balances;
-  /** The sum of the balances, or undefined if one is missing. */
+  /** The sum of the balances, or undefined if a balance is missing. */
   readonly total: bigint | undefined;
 }
 
@@ -64,10 +66,11 @@ type Balances = readonly (readonly [account: string, balance: unknown])[];
  * Checks that each read has only known accounts (otherwise `unexpected-key`), a
  * balance for each (`nil-balance`), the right total (`wrong-total`) and no negative
  * balance (`negative-value`). Only the first error of each read is reported. An
- * account that a read omits counts as empty.
+ * account that a read omits is treated as empty.
  *
  * Missing options are inferred from the history, and a note says so. If reads then
- * disagree on the total, one of them is certainly wrong, but which one is a guess.
+ * disagree on the total, one of them is certainly wrong, but the checker can
+ * only guess which read it is.
  *
  * Runs in O(m) time for m balances.
  *
@@ -216,7 +219,10 @@ function rowIn(row: unknown): Balances[number] | undefined {
     : [String(account), balance];
 }
 
-/** Returns the exact total. It avoids bigints while the sum is a safe integer. */
+/**
+ * Returns the exact total of the balances. For speed, it avoids bigints while
+ * the sum is a safe integer.
+ */
 function sum(balances: Balances): bigint | undefined {
   let exact = 0n;
   let total = 0;
@@ -354,8 +360,9 @@ function suspectsOf(
 }
 
 /**
- * Describes a wrong total. A transfer is named as the cause only if it is the one
- * recent transfer whose amount equals the difference.
+ * Describes a wrong total. A transfer is reported as the cause only if it is
+ * the only recent transfer whose amount equals the difference from the expected
+ * total.
  *
  * @param correct the last correct read
  */

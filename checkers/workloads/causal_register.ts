@@ -18,7 +18,7 @@ import { type History, NEMESIS, type Op } from "../history.ts";
 interface Register {
   value: unknown;
   isWritten: boolean;
-  /** The number of writes, or undefined if one failed. */
+  /** The number of writes, or undefined if a write failed. */
   writes: number | undefined;
   /** The `position` of the previous operation. */
   position: unknown;
@@ -101,7 +101,10 @@ export function checkCausalRegister(history: History): CheckResult {
   };
 }
 
-/** Applies an operation to the register, and returns its error if it has one. */
+/**
+ * Applies an operation to the register, and returns a description of the
+ * violation if the operation is wrong.
+ */
 function step(
   register: Register,
   { f, value, position, link }: Op,

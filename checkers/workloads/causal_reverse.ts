@@ -16,12 +16,13 @@ import { addReversals, findReversals } from "../sets/set_order.ts";
 import { type History } from "../history.ts";
 
 /**
- * Checks that no read contains a value while lacking one whose write completed
- * before that value's write began, which strict serializability forbids. Each read
- * returns all values. If values are `[key, value]`, each key is checked separately.
+ * Checks that no read contains a value A while lacking a value B whose write
+ * completed before the write of A began. Strict serializability forbids such a
+ * read. Each read returns all values. If values are `[key, value]`, each key is
+ * checked separately.
  *
- * As in Jepsen, values that the history does not write are ignored, because they
- * may predate it.
+ * As in Jepsen, values that no operation in the history writes are ignored,
+ * because they may have been written before the history began.
  *
  * Runs in O(m + n log n) time for n operations that return m values.
  */

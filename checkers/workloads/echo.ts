@@ -28,9 +28,10 @@ interface Exchange {
 }
 
 /**
- * Checks that every request gets a reply with its payload. A request is excused if
- * it was in flight while its node was killed or paused, or while an injected fault
- * dropped or delayed messages between that node and its clients.
+ * Checks that every request gets a reply that echoes its payload. A request may
+ * go unanswered if it was in flight while its node was killed or paused, or
+ * while an injected fault dropped or delayed messages between that node and its
+ * clients.
  */
 export function checkEcho(history: History): CheckResult {
   const faults = faultPeriods(history);
@@ -108,7 +109,8 @@ function describeFailure({ invoke, complete }: Exchange): Description {
   if (isTimeout(complete)) {
     return { headline: say`${request} ended in a timeout` };
   }
-  // An error without a code, such as a malformed reply, describes itself.
+  // An error without a code, such as the error for a malformed reply, already
+  // includes its own description.
   const { error } = complete;
   const isDescribed = codeOf(complete) === undefined &&
     typeof error === "string";

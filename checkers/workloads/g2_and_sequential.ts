@@ -59,9 +59,10 @@ export function checkG2(history: History): CheckResult {
 }
 
 /**
- * Checks CockroachDB's `sequential` test. One client writes the parts of a key in
- * order, and another reads them in reverse order, as `[key, parts]`. A read that
- * finds a part must find all earlier ones, so no null may follow a value
+ * Checks CockroachDB's `sequential` test. One client writes the parts of a key
+ * in order, and another client reads them in reverse order and records the
+ * result as `[key, parts]`. A read that finds a part must also find all parts
+ * that were written earlier, so a null must never follow a value in the result
  * (`trailing-nil`). Runs in linear time.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/cockroachdb/src/jepsen/cockroach/sequential.clj

@@ -42,11 +42,12 @@ interface GroupRead {
 const COMPARED = 64;
 
 /**
- * Checks the operations whose value is a list of reads `["r", key, value]` or one
- * write `["w", key, value]`, whatever their function. The result is unknown if a
- * key has several values or the groups differ in size.
+ * Checks the operations whose value is either a list of reads `["r", key,
+ * value]` or a single write `["w", key, value]`, regardless of their function.
+ * The result is unknown if a key has several values or the groups differ in
+ * size.
  *
- * Runs in O(m log m) time for m values that were read.
+ * Runs in O(m log m) time, where m is the number of values that were read.
  */
 export function checkLongFork(
   history: History,
@@ -155,9 +156,10 @@ const isMop = (value: unknown): value is Mop =>
   (value[0] === "r" || value[0] === "w");
 
 /**
- * Yields pairs of reads in which each observed a write that the other missed.
- * Comparing neighbors in order of size finds a pair if there is any. In a small
- * group, all pairs are compared.
+ * Yields pairs of reads in which each read observed a write that the other
+ * missed. If any such pair exists, sorting the reads by size and comparing
+ * neighbors finds at least one. If a group has few reads, all pairs are
+ * compared.
  */
 function* forksIn(
   reads: readonly GroupRead[],

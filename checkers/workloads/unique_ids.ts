@@ -68,9 +68,9 @@ export function checkUniqueIds(history: History): CheckResult {
 }
 
 /**
- * * Builds the finding for one duplicate ID.
- * *
- * * @param groups the occurrences of each duplicate ID, including `group`
+ * Builds the finding for one duplicate ID.
+ *
+ * @param groups the occurrences of each duplicate ID, including `group`
  */
 function duplicateDraft(
   history: History,
@@ -101,7 +101,10 @@ function duplicateDraft(
   };
 }
 
-/** Tests whether every duplicate is a large integer that a float would produce. */
+/**
+ * Tests whether every duplicate is a large integer that could result from
+ * rounding to a 64-bit float.
+ */
 function roundingCause(groups: readonly (readonly Op[])[]): Cause | undefined {
   if (!groups.every(([{ value }]) => looksRounded(value))) return undefined;
   return {
@@ -116,7 +119,8 @@ function looksRounded(id: unknown): boolean {
   if (!isInteger(id)) return false;
   const float = Number(id);
   if (!Number.isFinite(float) || Number.isSafeInteger(float)) return false;
-  // A float is printed either exactly or with its shortest identifying digits.
+  // A float is printed either exactly or with the fewest digits that identify
+  // it uniquely.
   return BigInt(float) === BigInt(id) || `${float}` === `${id}`;
 }
 

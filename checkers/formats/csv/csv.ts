@@ -45,7 +45,10 @@ class Table implements Reader {
   #columns: readonly Column[] = [];
   /** The line of the first row that has fewer cells than the header. */
   #firstShortRow: number | undefined;
-  /** The previous row's time, or NaN once the times have not been ascending. */
+  /**
+   * The previous row's time, or NaN if the times so far are not in ascending
+   * order.
+   */
   #previousTime = -Infinity;
   #text = "";
   /** The length that the text must reach before it is parsed again. */
@@ -159,7 +162,10 @@ class Table implements Reader {
     return Object.fromEntries(record);
   }
 
-  /** Detects a final time that has lost digits, which would reorder the events. */
+  /**
+   * Throws if the time in the last row appears to be truncated, because its
+   * missing digits would reorder the events.
+   */
   #refuseTruncatedTime({ time }: Fields, endsWithoutNewline: boolean): void {
     if (typeof time !== "number" || this.#columns.at(-1)?.name !== "time") {
       return;

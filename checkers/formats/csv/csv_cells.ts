@@ -37,10 +37,10 @@ export class Column {
   }
 
   /**
-   * * Converts the text of a cell to a value.
-   * *
-   * * @throws {HistoryError} if the cell is a malformed or too deeply nested
-   * collection
+   * Converts the text of a cell to a value.
+   *
+   * @throws {HistoryError} if the cell contains a collection that is malformed
+   * or nested too deeply
    */
   read(text: string, line: number): unknown {
     if (text === "") return null;
@@ -60,9 +60,10 @@ export class Column {
   }
 
   #number(value: number, text: string, line: number): number | string {
-    // A data frame writes 2 as 2.0 if the column has gaps.
+    // A data frame writes 2 as 2.0 if the column has missing values.
     if (text === `${value}` || text === `${value}.0`) return value;
-    // The keys 1.1 and 1.10 differ, and 12e345 is a hexadecimal ID.
+    // Keep the text if conversion would lose information. The keys 1.1 and 1.10
+    // are different, and 12e345, which overflows, is probably a hexadecimal ID.
     if (this.#isKey || !Number.isFinite(value)) return text;
     this.#note("number", text, line, `the number ${value}`);
     return value;

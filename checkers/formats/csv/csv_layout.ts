@@ -49,7 +49,8 @@ interface Sample {
 /** Returns the layout of a table, or undefined if the text is not a table. */
 export function layoutOf(head: string): Layout | undefined {
   const samples = DELIMITERS.map((delimiter) => sampleOf(head, delimiter));
-  // Known names come first, because a title can look like unknown names.
+  // Look for known column names first, because a title line can look like a
+  // header with unknown names.
   for (const sample of samples) {
     const position = sample.rows.slice(0, MAX_ABOVE).findIndex(isKnownHeader);
     if (position >= 0) return withHeader(sample, position);
@@ -83,8 +84,8 @@ function sampleOf(head: string, delimiter: string): Sample {
 }
 
 /**
- * Checks for a row of known column names. A row with a number is a record, such
- * as `0,invoke,put,k,v`.
+ * Checks whether a row is a header with known column names. A row that contains
+ * a number, such as `0,invoke,put,k,v`, is a record instead.
  */
 function isKnownHeader(row: Row): boolean {
   return row.filter(roleOfName).length >= MIN_NAMES &&
@@ -95,7 +96,10 @@ function isStandardEvent([, type, f]: Row): boolean {
   return f !== undefined && isOpType(type.toLowerCase());
 }
 
-/** Checks for a row of distinct names that is as wide as the next row. */
+/**
+ * Checks whether a row consists of distinct names and has as many cells as the
+ * next row.
+ */
 function isUnknownHeader(
   { rows, isTruncated }: Sample,
   position: number,

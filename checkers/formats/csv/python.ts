@@ -33,7 +33,8 @@ interface OpenCollection {
 }
 
 /**
- * Parses a literal. Lists, tuples and sets become arrays, and dicts objects.
+ * Parses a Python literal. Lists, tuples and sets become arrays, and dicts
+ * become objects.
  *
  * @throws {SyntaxError} if the text is not a literal, or is nested too deeply
  * @throws {HistoryError} if a dict has two values for one key
@@ -87,7 +88,10 @@ function tokenAt(text: string, position: number): string {
   return text.slice(position, end + 1);
 }
 
-/** Rewrites the quotes and the escapes that JSON does not have. */
+/**
+ * Converts a Python string literal to JSON by rewriting the quotes and escapes
+ * that JSON does not support.
+ */
 function stringToJson(literal: string): string {
   const content = literal.slice(1, -1).replaceAll(/\\.|"/gs, (found) => {
     if (found === '"') return '\\"';

@@ -36,7 +36,9 @@ export function refuseDuplicateKeys(
   parsed: unknown,
   line: number,
 ): void {
-  // Each key is followed by a colon, so most records need no scan.
+  // Each key is followed by a colon. If the text has no more such colons than
+  // the parsed value has keys, no key is repeated and the slower scan can be
+  // skipped.
   if (countPossibleKeys(text) === countKeys(parsed)) return;
   const open: OpenCollection[] = [];
   let lastString = "";

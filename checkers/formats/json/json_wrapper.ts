@@ -59,7 +59,8 @@ function withUnknownFields(
   { candidates, end }: Scan,
 ): Candidate | undefined {
   if (end !== undefined) {
-    // In JSON Lines, such an array holds the steps of the first transaction.
+    // More text after the first object suggests JSON Lines. The array then
+    // holds the steps of the first transaction, not the history.
     if (head.slice(end).trim() !== "") return undefined;
     if (isRecord(tryParse(head.slice(0, end)) ?? {})) return undefined;
   }
@@ -69,7 +70,10 @@ function withUnknownFields(
       .sort((a, b) => width(b) - width(a)).at(0);
 }
 
-/** Lists the arrays of objects, up to the first one that certainly has events. */
+/**
+ * Lists the arrays of objects in the file's first object. It stops at the first
+ * array that certainly contains events.
+ */
 function scanFirstObject(head: string): Scan {
   const candidates: Candidate[] = [];
   let closing = "";
@@ -95,7 +99,10 @@ function scanFirstObject(head: string): Scan {
   return { candidates };
 }
 
-/** Checks whether an object is a record, so that its arrays are only values. */
+/**
+ * Checks whether an object is itself a record rather than a wrapper. The arrays
+ * in a record are values, not histories.
+ */
 function isRecord(object: Fields): boolean {
   return isEvent(object) || "process" in object || "f" in object;
 }
@@ -133,7 +140,10 @@ export function refuseOtherEvents(
   );
 }
 
-/** Returns the name of an array of events, or of objects with most of the fields. */
+/**
+ * Returns the name of a field that holds another array of records: either
+ * events, or objects that share most of their fields with the first record.
+ */
 function arrayOfRecordsIn(
   value: unknown,
   fields: readonly string[],

@@ -1,6 +1,6 @@
 /**
- * Limits the searches that explain a violation. The limits count work instead of
- * time, so an explanation is the same on every machine.
+ * Limits the searches that explain a violation. The limits measure work instead
+ * of time, so an explanation is the same on every machine.
  *
  * @module
  */
@@ -12,8 +12,8 @@ import { search } from "../search/search.ts";
 /** The default amount of work, in operations and configurations. */
 const DEFAULT_WORK = 1_000_000;
 /**
- * The configurations that one search may visit, plus an allowance per
- * operation.
+ * The base number of configurations that one search may visit. An allowance for
+ * each operation is added to it.
  */
 const BASE_CONFIGURATIONS = 50_000;
 const CONFIGURATIONS_PER_OPERATION = 10;
@@ -33,7 +33,10 @@ export class Budget {
     return this.#remaining > 0;
   }
 
-  /** Searches for a linearization. Returns `"unknown"` at a limit. */
+  /**
+   * Searches for a linearization. Returns `"unknown"` if the search reaches a
+   * limit.
+   */
   isLinearizable<State, Operation>(
     model: Model<State, Operation>,
     intervals: readonly Interval<Operation>[],
@@ -52,10 +55,12 @@ export class Budget {
 }
 
 /**
- * Shrinks a list that has a monotone property until no element can be removed.
- * Earlier elements are removed first.
+ * Removes elements from a list for as long as the list still passes a test. The
+ * test must be monotone, so that adding elements never makes it fail. Earlier
+ * elements are removed first.
  *
- * @returns undefined if a test that minimality depends on was inconclusive
+ * @returns undefined if an inconclusive test leaves it unknown whether the
+ * result is minimal
  */
 export function minimize<T>(
   items: readonly T[],

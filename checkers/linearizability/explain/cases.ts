@@ -1,6 +1,6 @@
 /**
- * Explains a small conflict case by case, giving the state in which each order
- * fails.
+ * Explains a conflict, a small set of operations that cannot be linearized,
+ * case by case. Each case gives the state in which a possible order fails.
  *
  * @module
  */
@@ -11,7 +11,9 @@ import { type DeadEnd, deadEnds } from "./dead_ends.ts";
 import { type Violation } from "./first_violation.ts";
 import { type Subject } from "./subject.ts";
 
-/** The maximum number of cases that is still readable. */
+/**
+ * The maximum number of cases. An explanation with more cases is hard to read.
+ */
 const MAX_CASES = 3;
 /** The largest number of operations that the cases may involve. */
 const MAX_OPERATIONS = 6;
@@ -20,7 +22,10 @@ const MAX_OPERATIONS = 6;
 export interface Argument {
   /** The sentences of the argument, such as one for each case. */
   readonly remarks: readonly Sentence[];
-  /** The positions of the conflict's members and of the other operations used. */
+  /**
+   * The positions of the conflicting operations and of any other operations
+   * that the argument mentions.
+   */
   readonly involved: readonly number[];
 }
 

@@ -1,10 +1,11 @@
 /**
  * Finds a minimal set of operations that cannot be linearized.
  *
- * A set of completed operations is a conflict if no linearization contains all of
- * them, whichever of the other operations it contains. An operation outside the
- * set is optional: it takes effect between its invocation and its completion, or
- * not at all. A conflict is minimal if making any member optional resolves it.
+ * A set of completed operations is a conflict if no linearization contains all
+ * of them, regardless of which other operations the linearization includes. An
+ * operation outside the set is optional: it takes effect between its invocation
+ * and its completion, or not at all. A conflict is minimal if making any one of
+ * its members optional allows a linearization.
  *
  * @module
  */
@@ -38,7 +39,8 @@ export function minimalConflict<State, Operation>(
     isConflict(model, intervals, new Set([...others, last]), budget);
   for (let size = 0;; size = Math.max(1, 2 * size)) {
     const recent = earlier.slice(Math.max(0, earlier.length - size));
-    // With all of its operations, the prefix is known to be a conflict.
+    // The complete prefix is already known to be a conflict, so it needs no
+    // search.
     if (size >= earlier.length || conflicts(recent) === true) {
       const others = minimize(recent, conflicts);
       return others && [...others, last];
@@ -81,7 +83,8 @@ function isConflict<State, Operation>(
   if (old.length > 0) {
     // Omitting old operations can only remove linearizations.
     if (search([model.init], recent) === true) return false;
-    // Starting from every state that they could leave can only add some.
+    // Conversely, starting from every state that the old operations could
+    // produce can only add linearizations.
     const results = old.map(({ operation }) => model.result?.(operation));
     const starts = results.filter((state) => state !== undefined);
     const areKnown = starts.length === results.length;
@@ -103,7 +106,10 @@ function withRequirement<Operation>(
   };
 }
 
-/** Checks whether an operation can happen in every state and overwrites it. */
+/**
+ * Checks whether an operation is possible in every state and overwrites the
+ * state.
+ */
 export function isUnconditional<State, Operation>(
   model: Model<State, Operation>,
   operation: Operation,
@@ -113,9 +119,10 @@ export function isUnconditional<State, Operation>(
 }
 
 /**
- * Returns the optional operations that could enable a required one. Reads never
- * do. If the model names the state that each operation needs, only operations
- * that lead to such a state do.
+ * Returns the optional operations that could make a required operation
+ * possible. Reads are never included, because they do not change the state. If
+ * the model specifies the state that each operation needs, only the operations
+ * that lead to such a state are included.
  */
 function relevantOperations<State, Operation>(
   model: Model<State, Operation>,

@@ -21,13 +21,13 @@ const MAX_OPERATIONS = 8;
 const MAX_ORDERS = 200;
 
 /**
- * Enumerates the orders of a conflict's members, together with the operations
- * that may determine the states they see. The resulting states are therefore
- * the same as in the whole history.
+ * Enumerates the orders of the conflicting operations, together with the
+ * updates that may determine the states in which they run. The resulting states
+ * are therefore the same as in the whole history.
  *
  * @param intervals the whole history
- * @param conflict the operations that are checked against the model. The others
- * are assumed to be possible.
+ * @param conflict the operations that are checked against the model. All other
+ * operations are assumed to be possible.
  * @returns undefined if there are too many orders, or if one of them succeeds
  */
 export function deadEnds<State, Operation>(

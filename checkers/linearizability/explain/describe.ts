@@ -34,7 +34,7 @@ import {
   timelineOf,
 } from "./subject.ts";
 
-/** The largest number of operations that a remark names one by one. */
+/** The maximum number of operations that a remark lists individually. */
 const MAX_NAMED = 4;
 
 /** A history and the settings with which it is checked. */
@@ -181,7 +181,8 @@ function describeConflict<State, Operation>(
   const members = conflict.map((id) => calls[id]);
   const others = members.slice(0, -1);
   const clause = clauseOf(calls[violation.last], key);
-  // A plain write cannot be wrong, but any other member could be the faulty one.
+  // A plain write is possible in every state, so it cannot be wrong. Any other
+  // operation in the conflict could be the faulty one.
   const isSingledOut = others.every(({ operation }) =>
     isUnconditional(model, operation)
   );
@@ -243,7 +244,10 @@ function latestSource<State, Operation>(
   return source < 0 ? undefined : source;
 }
 
-/** Returns a remark if the last operation needs a state that nothing produces. */
+/**
+ * Returns a remark if the last operation needs a state that no operation
+ * produces.
+ */
 function unreachableState<State, Operation>(
   { model }: Subject<State, Operation>,
   { intervals, last }: Violation<Operation>,

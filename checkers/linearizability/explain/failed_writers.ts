@@ -42,13 +42,14 @@ function hasIndefiniteError({ complete }: Placeable<unknown>): boolean {
 
 /**
  * Returns a minimal set of failed operations that make the history linearizable
- * if they are counted as indeterminate, or undefined if none is found.
+ * if they are treated as indeterminate, or undefined if no such set is found.
  *
- * An operation with a definite error is a suspect only if no other operation
+ * An operation with a definite error is considered only if no other operation
  * wrote its value. In a history with few distinct values, some rejected write
  * would otherwise explain almost any stale read by coincidence.
  *
- * @param failures the object's failed operations, as if they were indeterminate
+ * @param failures the object's failed operations, converted as if they were
+ * indeterminate
  */
 export function findFailedWriters<State, Operation>(
   { model, key, calls }: Subject<State, Operation>,
@@ -60,8 +61,9 @@ export function findFailedWriters<State, Operation>(
     removed: readonly Placeable<Operation>[] = included,
   ): Validity => {
     if (!budget.spend(calls.length)) return "unknown";
-    // A failed operation may already be in `calls` as a refusal, which must be
-    // replaced.
+    // A failed operation, such as a rejected compare-and-set, may already be in
+    // `calls` because its rejection says something about the state. That entry
+    // must be replaced.
     const replaced = new Set(indicesOf(removed));
     const intervals = intervalsOf([
       ...calls.filter(({ invoke }) => !replaced.has(invoke.index)),
@@ -88,8 +90,9 @@ export function findFailedWriters<State, Operation>(
   );
   const minimal = sufficient && minimize(sufficient, isValid);
   if (minimal === undefined) return undefined;
-  // Making an operation indeterminate also removes its refusal. That alone may
-  // fix the history, even if the operation had no effect.
+  // Treating an operation as indeterminate also removes the constraint that its
+  // rejection put on the state. That alone may make the history valid, even if
+  // the operation had no effect.
   const refusals = new Set(indicesOf(calls));
   const allTookEffect = minimal.every((call) =>
     !refusals.has(call.invoke.index) ||
@@ -110,7 +113,8 @@ function writtenBy(invoke: Op, key: unknown): string {
 /**
  * Describes failed operations that explain a violation.
  *
- * @param observer the first operation that is impossible without them, if known
+ * @param observer the first operation that is impossible unless the failed
+ * operations took effect, if it is known
  */
 export function describeFailedWriters(
   key: unknown,

@@ -10,7 +10,8 @@ import { type Budget } from "./budget.ts";
 export interface Violation<Operation> {
   /**
    * The operations invoked in the prefix, at their positions in the history.
-   * Those that are still running at its end are indeterminate.
+   * Operations that are still running at the end of the prefix are treated as
+   * indeterminate.
    */
   readonly intervals: readonly Interval<Operation>[];
   /**
@@ -53,10 +54,10 @@ export function firstViolation<State, Operation>(
 }
 
 /**
- * Looks for a running operation that is itself impossible and that produced the
- * state that the last operation saw. For example, if a compare-and-set to 5
- * wrongly succeeds but is acknowledged only after a read of 5, the read is
- * merely a consequence.
+ * Looks for an earlier cause of the violation: a running operation that
+ * produced the state observed by the last operation, and that is itself
+ * impossible. For example, if a compare-and-set to 5 wrongly succeeds but is
+ * acknowledged only after a read of 5, the read is merely a consequence.
  */
 function impossibleSource<State, Operation>(
   model: Model<State, Operation>,

@@ -1,8 +1,8 @@
 /**
- * Decides histories in which some operations may be skipped. The search runs on
- * sets of states, as in the subset construction for automata. An optional
- * operation adds its successor states to the set, and a required operation
- * replaces the set with them.
+ * Checks the linearizability of histories in which some operations may be
+ * skipped. The search runs on sets of states, as in the subset construction for
+ * automata. An optional operation adds its successor states to the set, and a
+ * required operation replaces the set with its successor states.
  *
  * @module
  */
@@ -19,12 +19,13 @@ export interface Requirement<Operation> {
 
 /** The maximum size of a set of states. */
 const MAX_STATES = 1024;
-/** The length of a state's key that costs one unit of work. */
+/** The number of characters in a state's key that cost one unit of work. */
 const CHARACTERS_PER_UNIT = 16;
 
 /**
- * Aborts a search from within `step`, which must be deterministic and so cannot
- * signal a limit through its result.
+ * The error that aborts a search from within `step`. An exception is needed
+ * because `step` must be deterministic, so its result cannot signal that a
+ * limit was reached.
  */
 class LimitReached extends Error {}
 

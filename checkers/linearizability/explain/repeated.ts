@@ -21,7 +21,10 @@ import {
   valueIn,
 } from "./subject.ts";
 
-/** The functions that remove an element, with the words for adding and removing. */
+/**
+ * The functions that remove an element, each with the words that messages use
+ * for adding and removing that element.
+ */
 const REMOVALS: ReadonlyMap<
   string,
   { readonly adder: string; readonly added: string; readonly removed: string }

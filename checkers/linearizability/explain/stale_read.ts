@@ -8,7 +8,10 @@ import { type Violation } from "./first_violation.ts";
 
 /** The positions of the operations that show a read to be stale. */
 export interface StaleRead {
-  /** The last write of the value, or undefined if it is the initial value. */
+  /**
+   * The last write of the value that was read, or undefined if the read
+   * returned the initial value.
+   */
   readonly writer: number | undefined;
   /**
    * A write of another value that began after every write of this value had

@@ -9,7 +9,8 @@ import { type ElementOperation, NULL_ELEMENT } from "./empty_takes.ts";
 import { queueContents, queueOrder } from "./queue_order.ts";
 
 /**
- * An add of one element or a read of all elements. Elements are JSON strings.
+ * An operation that adds one element or reads all elements. Elements are JSON
+ * strings.
  */
 export type SetOperation =
   | { readonly f: "add"; readonly element: string }
@@ -64,9 +65,9 @@ export const set: HistoryModel<Elements, SetOperation> = {
 };
 
 /**
- * * Converts a call to an operation on a queue or stack.
- * *
- * * @throws {TypeError} if the function is not in `names`
+ * Converts a call to an operation on a queue or stack.
+ *
+ * @throws {TypeError} if the function is not in `names`
  */
 function elementOperation(
   names: Readonly<Record<string, ElementOperation["f"]>>,
@@ -79,7 +80,8 @@ function elementOperation(
   }
   if (type === "fail") return undefined;
   if (kind === "put") return { f: kind, element: canonicalJson(input) };
-  // The invocation of an indeterminate take may name its element.
+  // An indeterminate dequeue or pop has no result, but its invocation may
+  // specify the element.
   const element = output ?? (type === "info" ? input : undefined) ?? null;
   if (type === "ok" && element === null) return { f: "empty", element };
   return {
@@ -116,8 +118,9 @@ interface Bag {
   /** The elements, sorted. */
   readonly elements: readonly string[];
   /**
-   * The number of indeterminate dequeues that have no element yet. They can take
-   * effect at any later time, so they wait until the queue has to be empty.
+   * The number of indeterminate dequeues that have not been assigned an element
+   * yet. Such a dequeue can take effect at any later time, so the model
+   * postpones it until an operation requires the queue to be empty.
    */
   readonly spareTakes: number;
 }

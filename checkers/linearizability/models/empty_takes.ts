@@ -7,7 +7,10 @@
 import { countLeading } from "../../util/count_leading.ts";
 import { type Interval, type Shortcut } from "../model.ts";
 
-/** An operation on a queue or stack. */
+/**
+ * An operation on a queue or stack. A put is an enqueue or a push, and a take
+ * is a dequeue or a pop.
+ */
 export interface ElementOperation {
   /** `empty` is a completed take that returned `null`. */
   readonly f: "put" | "take" | "empty";
@@ -35,7 +38,10 @@ export interface QueueOperations {
   readonly empties: readonly Numbered[];
 }
 
-/** Groups operations by kind. Returns undefined if elements are ambiguous. */
+/**
+ * Groups operations by kind. Returns undefined if the enqueued elements cannot
+ * be distinguished from each other or from an empty result.
+ */
 export function queueOperations(
   intervals: readonly Interval<ElementOperation>[],
 ): QueueOperations | undefined {
@@ -99,9 +105,10 @@ const SHOWN = 3;
 
 /**
  * Finds a take that returned nothing although the queue was never empty while
- * it ran. An element is definitely present from the end of its put to the start
- * of its take, so an empty result is wrong if and only if these stays cover the
- * take's whole interval. The check takes O(n log n) time.
+ * the take ran. An element is definitely present from the end of its put to the
+ * start of its take, a period called its stay. An empty result is therefore
+ * wrong if and only if the stays cover the take's whole interval. The check
+ * runs in O(n log n) time.
  */
 export function findImpossibleEmpty(
   { puts, empties }: QueueOperations,

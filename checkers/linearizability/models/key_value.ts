@@ -13,7 +13,8 @@ export interface KeyValueOperation {
 }
 
 /**
- * The sentinel for strings that are not a prefix of any remaining `get` result.
+ * The sentinel state that replaces any string that is not a prefix of a
+ * remaining `get` result.
  */
 const LOST = "\uffff lost";
 

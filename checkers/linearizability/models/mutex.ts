@@ -69,7 +69,7 @@ interface Holding {
   readonly count: number;
   /** The highest known fence, or null if there is none yet. */
   readonly fence: Fence | null;
-  /** Whether `fence` is the current owner's. */
+  /** Whether `fence` belongs to the current owner. */
   readonly isOwnersFence: boolean;
 }
 
@@ -180,9 +180,9 @@ export function semaphore(
 }
 
 /**
- * * Converts a call to an operation on a mutex.
- * *
- * * @throws {TypeError} if the function is neither `acquire` nor `release`
+ * Converts a call to an operation on a mutex.
+ *
+ * @throws {TypeError} if the function is neither `acquire` nor `release`
  */
 function mutexOperation(call: Call): MutexOperation | undefined {
   const { f, input, output, type, process } = call;

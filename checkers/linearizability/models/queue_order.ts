@@ -1,5 +1,6 @@
 /**
- * Decides queues without a search if each element is enqueued once.
+ * Checks the linearizability of a queue without a search, which is possible if
+ * each element is enqueued only once.
  *
  * @module
  */
@@ -18,13 +19,12 @@ export { type ElementOperation } from "./empty_takes.ts";
 const LINEARIZABLE: Shortcut = { linearizable: true, why: "", stuck: [] };
 
 /**
- * Decides a FIFO queue in O(n log n) time. Its history is linearizable unless
- * an
+ * Checks a FIFO queue in O(n log n) time. Its history is linearizable unless an
  * element is dequeued twice or before it is enqueued, an element overtakes an
- * earlier one, or a dequeue finds nothing while the queue is never empty
- * (Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs",
- * CONCUR 2013; Bouajjani, Emmi, Enea and Hamza, "On Reducing Linearizability to
- * State Reachability", ICALP 2015).
+ * earlier element, or a dequeue finds nothing although the queue is never empty
+ * while it runs (Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented
+ * Linearizability Proofs", CONCUR 2013; Bouajjani, Emmi, Enea and Hamza, "On
+ * Reducing Linearizability to State Reachability", ICALP 2015).
  *
  * @returns undefined if an element is enqueued twice, or if indeterminate
  * dequeues might explain an element that was overtaken
@@ -47,7 +47,7 @@ export function queueOrder(
 }
 
 /**
- * Decides an unordered queue in O(n log n) time.
+ * Checks an unordered queue in O(n log n) time.
  *
  * @returns undefined if an element is enqueued twice
  */
@@ -101,8 +101,8 @@ function findImpossibleTake(
 }
 
 /**
- * Finds an element that was enqueued before another but was dequeued after it
- * or never.
+ * Finds an element that was enqueued before another element but was dequeued
+ * after that element, or was never dequeued.
  */
 function findOvertaken(
   puts: ReadonlyMap<string | null, Numbered>,

@@ -92,9 +92,9 @@ export const casRegister: HistoryModel<string, RegisterOperation> = {
 };
 
 /**
- * * Converts a call to an operation on a register.
- * *
- * * @throws {TypeError} if the function is not `read`, `write` or `cas`
+ * Converts a call to an operation on a register.
+ *
+ * @throws {TypeError} if the function is not `read`, `write` or `cas`
  */
 function registerOperation(call: Call): RegisterOperation | undefined {
   const { f, input, output, type } = call;

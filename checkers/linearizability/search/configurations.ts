@@ -42,10 +42,12 @@ export interface Draft {
 }
 
 /**
- * A set of configurations, numbered in insertion order. Two configurations are
- * alike if they differ only in their `used` sets. A configuration is not added
- * if an alike one has used a subset of its indeterminate operations, because
- * that one can reach everything that it can.
+ * A set of configurations (partial linearizations), numbered in insertion
+ * order. Two configurations are *alike* if they differ only in their `used`
+ * sets. A new configuration is not added if an existing configuration is alike
+ * and has used a subset of the same indeterminate operations. The existing
+ * configuration *subsumes* the new one, because it can reach everything that
+ * the new one can.
  */
 export class Configurations {
   readonly #placedWords: number;
@@ -127,7 +129,10 @@ export class Configurations {
     return id;
   }
 
-  /** Checks whether a configuration that was added later subsumes this one. */
+  /**
+   * Checks whether the configuration `id` is subsumed by a configuration that
+   * was added later.
+   */
   isSubsumed(id: number): boolean {
     if (this.#usedWords === 0) return false;
     const draft = this.#scratch ??= this.draft();
@@ -197,8 +202,8 @@ export class Configurations {
   }
 
   /**
-   * Returns the table slot of the alike records, or the empty slot where they
-   * belong.
+   * Returns the table slot of the records that are alike to `draft`, or the
+   * empty slot where such records belong.
    */
   #slotOf(draft: Draft): number {
     const table = this.#table;

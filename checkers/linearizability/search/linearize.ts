@@ -12,7 +12,10 @@ import { ModelTransitions } from "./transitions.ts";
 /** The base number of configurations for a short search. */
 export const SHORT_SEARCH_CONFIGURATIONS = 10_000;
 
-/** The number of configurations for the search that finds the longest order. */
+/**
+ * The maximum number of configurations for the second search, which finds the
+ * longest valid order in a history that is not linearizable.
+ */
 const LONGEST_ORDER_CONFIGURATIONS = 5 * SHORT_SEARCH_CONFIGURATIONS;
 
 /**
@@ -57,7 +60,8 @@ export function linearize<State, Operation>(
   const [transitions, operations] = numbered(model, intervals);
   const found = search(transitions, operations, limits);
   if (found.linearizable === true) return found;
-  // Pruning shortens the longest order, so search again without it.
+  // Pruning can shorten the longest order that the search reports, so search
+  // again without pruning.
   const configurations = Math.min(
     LONGEST_ORDER_CONFIGURATIONS,
     limits.configurations,

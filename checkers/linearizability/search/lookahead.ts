@@ -11,8 +11,8 @@ import { type Timeline } from "./timeline.ts";
 import { IMPOSSIBLE, type Transitions } from "./transitions.ts";
 
 /**
- * Lookahead is disabled if more distinct operations than this are possible in
- * several states, because it would be too slow.
+ * The maximum number of distinct operations that are possible in more than one
+ * state. Above this number, lookahead would be too slow and is disabled.
  */
 const MAX_OPERATIONS = 5000;
 
@@ -55,7 +55,10 @@ interface Kind {
  */
 interface Sources {
   readonly ids: readonly number[];
-  /** The running maximum of the intervals' completion times. */
+  /**
+   * For each position, the latest completion time among the intervals up to
+   * that position.
+   */
   readonly lastEnds: readonly number[];
 }
 
@@ -76,7 +79,8 @@ export class Lookahead {
   /** For each operation, the intervals whose result may lead to it. */
   readonly #sources = new Map<number, Sources>();
   /**
-   * For each state, the intervals that overwrite the previous state with it.
+   * For each state, the intervals whose operation overwrites the object with
+   * that state.
    */
   readonly #results = new Map<number, number[]>();
 
@@ -97,7 +101,8 @@ export class Lookahead {
     for (const [operation, ids] of idsByOperation) {
       const isPossibleIfLost =
         transitions.step(this.#lost, operation) !== IMPOSSIBLE;
-      // Such an update is possible in every state.
+      // An update that is possible in the lost state is possible in every
+      // state, so it does not depend on the state.
       if (isPossibleIfLost && !isRead[ids[0]]) continue;
       const lastEnd = ends[ids[ids.length - 1]];
       const finished = ids.filter((id) => ends[id] < Infinity);
@@ -123,8 +128,8 @@ export class Lookahead {
   }
 
   /**
-   * Returns the lost state if no remaining operation distinguishes `state` from
-   * it, and `state` otherwise.
+   * Returns the lost state if no remaining operation can distinguish the two
+   * states. Otherwise, returns `state`.
    */
   settled(state: number, level: number): number {
     if (state === this.#lost) return state;

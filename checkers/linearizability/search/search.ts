@@ -104,8 +104,9 @@ class Search {
   readonly #outlook: Lookahead | undefined;
   readonly #seen: Configurations;
   /**
-   * The heads of the lists of open configurations, indexed by level, number of
-   * used operations, and first or second visit.
+   * The heads of the lists of open configurations, which are waiting to be
+   * expanded. There is one list for each combination of level, number of used
+   * indeterminate operations, and visit (first or second).
    */
   readonly #open: Int32Array;
   readonly #openCounts: Int32Array;
@@ -120,8 +121,8 @@ class Search {
   #isFound = false;
   #attempts = 0;
   /**
-   * For each operation, the last expansion that considered it. This detects
-   * equal operations.
+   * For each operation, the last expansion that considered it. This lets an
+   * expansion skip an operation that is equal to one that it has already tried.
    */
   readonly #met: Int32Array;
   #moment = 0;
@@ -216,7 +217,7 @@ class Search {
 
   /**
    * Checks whether this expansion has already considered an equal operation,
-   * and marks it.
+   * and marks the operation as considered.
    */
   #isMet(interval: number, moment: number): boolean {
     const operation = this.#timeline.operations[interval];

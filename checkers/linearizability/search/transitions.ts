@@ -19,14 +19,17 @@ export const INITIAL = 0;
 export interface Transitions {
   /** Returns the state after an operation, or {@linkcode IMPOSSIBLE}. */
   step(state: number, operation: number): number;
-  /** The lost state, or {@linkcode IMPOSSIBLE} if the model has none. */
+  /**
+   * The ID of the sentinel state {@linkcode Model.lost}, or {@linkcode
+   * IMPOSSIBLE} if the model has no such state.
+   */
   readonly lost: number;
   /** See {@linkcode Model.mayLeadTo}. */
   mayLeadTo(state: number, operation: number): boolean;
   isRead(operation: number): boolean;
   /**
-   * Returns the state after an operation, or {@linkcode IMPOSSIBLE} if it
-   * depends on the previous state.
+   * Returns the state after an operation, or {@linkcode IMPOSSIBLE} if the new
+   * state depends on the previous state.
    */
   result(operation: number): number;
   /**
@@ -62,7 +65,8 @@ export class ModelTransitions<State, Operation> implements Transitions {
   #bytes = 0;
 
   /**
-   * @param expected the approximate number of operations, which sizes the cache
+   * @param expected the approximate number of operations, which determines the
+   * size of the cache
    */
   constructor(model: Model<State, Operation>, expected: number) {
     this.#model = model;
@@ -147,9 +151,10 @@ export class ModelTransitions<State, Operation> implements Transitions {
 }
 
 /**
- * * Returns the default key of a state.
- * *
- * * @throws {TypeError} if the state is a Map or Set, whose contents JSON omits
+ * Returns the default key of a state.
+ *
+ * @throws {TypeError} if the state is a Map or Set, because JSON would omit its
+ * contents
  */
 function keyOf(state: unknown): string | number {
   if (typeof state === "string" || typeof state === "number") return state;

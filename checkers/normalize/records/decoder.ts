@@ -38,7 +38,10 @@ const IN_RESULT = new Set(
 const TIME_ROLES = new Set(["time", "start", "end", "duration"]);
 const SIGNAL_ROLES = new Set(["status", "error", "success", "found", "flag"]);
 
-/** The strength of a field's claim to a role. The lowest one wins. */
+/**
+ * The strength of a field's claim to a role. If several fields claim a role,
+ * the lowest value wins.
+ */
 enum Claim {
   Mapped,
   StandardName,
@@ -46,7 +49,7 @@ enum Claim {
   VagueAlias,
 }
 
-/** The role that a field has by its name alone. */
+/** The role that a field's name implies, regardless of its value. */
 interface Named {
   readonly role: Role | AmbiguousRole | "flag" | "ignore" | undefined;
   readonly claim: Claim;
@@ -62,7 +65,10 @@ interface Field {
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 export class Decoder {
-  /** The roles that each field has had. Unused fields have none. */
+  /**
+   * The roles that have been assigned to each field in any record. An unused
+   * field has no roles.
+   */
   readonly roles = new Map<string, Set<string>>();
   readonly #named = new Map<string, Named>();
   readonly #mapping: Mapping;
@@ -74,9 +80,10 @@ export class Decoder {
   }
 
   /**
-   * * Assigns roles to the fields of a record.
-   * *
-   * * @throws {MappingError} if two fields have the same role and disagree
+   * Assigns roles to the fields of a record.
+   *
+   * @throws {MappingError} if two fields have the same role but different
+   * values
    */
   decode(record: Fields, line: number): Parts {
     if (!this.#mapping.hasFields && this.#isStandard(record)) {
@@ -166,7 +173,10 @@ export class Decoder {
     return fields;
   }
 
-  /** Returns the fields of a nested record, which can only have some roles. */
+  /**
+   * Returns the fields of a nested record. These fields can have only the
+   * `allowed` roles.
+   */
   #nested(record: Fields, path: string, allowed: ReadonlySet<string>): Field[] {
     const fields = this.#fieldsOf(record, `${path}.`);
     for (const field of fields) {
@@ -205,7 +215,10 @@ export class Decoder {
     return isRequest ? nested : [field];
   }
 
-  /** Decides which of `type`, `kind`, `op` and so on names the function. */
+  /**
+   * Decides which of the fields `type`, `kind`, `op` and so on holds the event
+   * type and which holds the function.
+   */
   #resolveTypeAndFunction(fields: readonly Field[]): void {
     const candidates = [
       ...fields.filter(({ role }) => role === "type"),
@@ -278,7 +291,10 @@ export class Decoder {
     return parts;
   }
 
-  /** Returns the type of an event, unless its word needs the outcome rule. */
+  /**
+   * Returns the type of an event, or undefined if the field's word must be
+   * interpreted later by the rule for outcomes.
+   */
   #eventType(field: Field): OpType | "return" | undefined {
     const word = asWord(field.value);
     if (word === undefined) return undefined;
@@ -338,7 +354,10 @@ function isOutcome(type: OpType | "return"): boolean {
   return type !== "invoke" && type !== "return";
 }
 
-/** Checks whether a field has exactly the standard name, or was mapped. */
+/**
+ * Checks whether a field has exactly the standard name of a role, or was
+ * assigned its role with `--map`.
+ */
 function isSpelledAs({ path, claim }: Field, role: string): boolean {
   return claim === Claim.Mapped || path === role;
 }
@@ -392,8 +411,8 @@ function byShape(field: Field): Field {
 }
 
 /**
- * Decides whether `return`, `response` and so on are times or results, and
- * whether a duration replaces the end.
+ * Decides whether fields such as `return` and `response` hold times or results,
+ * and whether a duration is used in place of a missing end time.
  */
 function resolveTimes(fields: readonly Field[]): void {
   const has = (role: Role) => fields.some((field) => field.role === role);
@@ -406,8 +425,9 @@ function resolveTimes(fields: readonly Field[]): void {
     const end = ends.find(isReturn) ?? ends.at(0);
     if (end !== undefined) end.role = "end";
   }
-  // Only the user can say that a plain `time` is the start, or that a duration
-  // without a unit has the unit of the start.
+  // A field named just `time` is treated as the start only if the user
+  // specifies this. Likewise, only the user can specify that a duration without
+  // a unit has the same unit as the start.
   const needsDuration = has("start") && !has("end");
   for (const field of fields) {
     if (field.role !== "duration" || field.claim === Claim.Mapped) continue;
@@ -421,7 +441,10 @@ function resolveTimes(fields: readonly Field[]): void {
   }
 }
 
-/** Reads `args: [x]` as `x`, and `input: ["write", 1]` as a call. */
+/**
+ * Interprets `args: [x]` as the argument `x`, and `input: ["write", 1]` as a
+ * function and its argument.
+ */
 function listOfArguments(
   field: Field,
   list: readonly unknown[],

@@ -12,9 +12,9 @@ import {
 } from "./recording.ts";
 
 /**
- * The largest backward step in time that threads racing to write one log can
- * cause. It is limited both in ns and, because the unit may be unknown, as a
- * fraction of the history's duration.
+ * The largest backward step in time that is attributed to threads racing to
+ * write to one log. The limit is given both in ns and, because the time unit
+ * may be unknown, as a fraction of the history's duration.
  */
 const MAX_JITTER = 1e7;
 const MAX_JITTER_SHARE = 0.001;
@@ -35,10 +35,10 @@ export interface Disorder {
 }
 
 /**
- * Compares the order of events with their times. Events are sorted only if those
- * of each process are already in order.
+ * Compares the order of events with their times. Events are sorted only if each
+ * process's events are already in chronological order.
  *
- * @param times in ns, or NaN for an event without a time
+ * @param times the time of each event in ns, or NaN for an event without a time
  * @param restarts the positions at which the file's indices start again
  */
 export function disorderOf(
@@ -70,7 +70,10 @@ export function disorderOf(
   return { steppedBack, at, order: sortByTime(processes, events, times) };
 }
 
-/** Checks whether time steps back only where all earlier processes have ended. */
+/**
+ * Checks whether time goes backward only at points where all earlier processes
+ * have ended, as it does between concatenated logs.
+ */
 function stepsBackOnlyBetweenLogs(
   processes: readonly Process[],
   times: readonly number[],
@@ -85,10 +88,11 @@ function stepsBackOnlyBetweenLogs(
 }
 
 /**
- * Sorts events by time. Simultaneous operations overlap as far as the order
- * within each process allows.
+ * Sorts events by time. Events with equal times are ordered so that their
+ * operations overlap as much as the order within each process allows.
  *
- * @returns undefined if the events of some process are not in order of time
+ * @returns undefined if the events of some process are not in chronological
+ * order
  */
 function sortByTime(
   processes: readonly Process[],
@@ -96,7 +100,10 @@ function sortByTime(
   times: readonly number[],
 ): number[] | undefined {
   const latest = new Map<Process, { time: number; completed: number }>();
-  /** The number of completions of the same process at the same time. */
+  /**
+   * For each event, the number of earlier completions that have the same
+   * process and the same time.
+   */
   const completedBefore = new Float64Array(events.length);
   const rank = (position: number) => Number(isCompletion(events[position]));
   for (const [position, process] of processes.entries()) {

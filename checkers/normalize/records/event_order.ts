@@ -23,7 +23,7 @@ const MAX_STEP_BACK = 1e9;
 
 /** The indices of a file's events. */
 interface Indices {
-  /** The index of every event, or undefined if some have none. */
+  /** The index of every event, or undefined if some events have no index. */
   readonly all: readonly number[] | undefined;
   readonly count: number;
   /** The positions at which the index does not increase. */
@@ -145,7 +145,10 @@ function readIndices(
   return { all: count === length ? all : undefined, count, restarts };
 }
 
-/** Replaces missing and decreasing times with the latest time before them. */
+/**
+ * Replaces each missing or decreasing time with the highest time that precedes
+ * it.
+ */
 function nonDecreasing(times: readonly number[]): number[] {
   let latest = times[0] < 0 ? times[0] : 0;
   return times.map((time) => {

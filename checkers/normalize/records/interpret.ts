@@ -1,6 +1,6 @@
 /**
- * The first half of normalization, which needs no model. It gives fields their
- * roles, pairs events into operations, and puts the events in order.
+ * Performs the first half of normalization, which needs no model. It assigns
+ * roles to fields, pairs events into operations, and puts the events in order.
  *
  * @module
  */
@@ -21,11 +21,14 @@ import {
 
 /** The user's instructions for reading a history. */
 export interface Interpretation {
-  /** The entries of `--map`. */
+  /** The `--map` entries. */
   readonly map: readonly string[];
-  /** Whether to refuse a history that needs any interpretation. */
+  /** Whether to reject a history that needs any interpretation. */
   readonly strict: boolean;
-  /** Whether the workbench wrote the file, so that extra fields are data. */
+  /**
+   * Whether the workbench wrote the file. If so, extra fields are kept as they
+   * are instead of being interpreted.
+   */
   readonly isVerbatim?: boolean;
 }
 

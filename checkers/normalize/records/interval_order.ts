@@ -22,13 +22,18 @@ import {
 import { missingField, unusedFields } from "./suggestions.ts";
 import { Times } from "./times.ts";
 
-/** The largest time in Go, Java and Rust, which stands for "never". */
+/**
+ * The largest 64-bit time in Go, Java and Rust. Recorders use it as the end of
+ * an operation that never completed.
+ */
 const NEVER = 2 ** 63;
 
 /**
- * Turns each operation into an invocation and a completion, in order of time.
+ * Turns each operation into an invocation and a completion, in chronological
+ * order.
  *
- * @throws {HistoryError} if times are missing or an operation ends too early
+ * @throws {HistoryError} if times are missing or an operation ends before it
+ * starts
  */
 export function orderIntervals(
   operations: readonly RecordedOperation[],
@@ -68,7 +73,7 @@ export function orderIntervals(
   };
 }
 
-/** Returns the times in ns by event id. A missing end is NaN. */
+/** Returns the times in ns, indexed by event ID. A missing end time is NaN. */
 function readTimes(
   operations: readonly RecordedOperation[],
   log: Assumptions,
@@ -143,10 +148,10 @@ function asNumber(time: unknown): number {
 }
 
 /**
- * Handles operations without an end, and those that end after the next one of
- * their process starts. Both are legal only if they did not succeed, which the
- * outcome rule checks. Their end time then does not matter, so they are closed
- * at their start.
+ * Handles operations that have no end time, and operations that end after the
+ * same process has started its next operation. Both kinds are allowed only if
+ * they did not succeed, which the rule for outcomes checks later. The end time
+ * of an unsuccessful operation does not matter, so it is set to the start time.
  */
 function closeIrregularOperations(
   operations: readonly RecordedOperation[],
@@ -170,8 +175,9 @@ function closeIrregularOperations(
 }
 
 /**
- * Orders events that have the same time. Intervals are closed, so invocations
- * come first wherever the order within each process allows it.
+ * Orders events that have the same time. An operation's interval includes both
+ * endpoints, so invocations are placed before completions wherever the order
+ * within each process allows it.
  */
 function orderSimultaneous(
   operations: readonly RecordedOperation[],

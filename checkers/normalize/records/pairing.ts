@@ -2,8 +2,9 @@
  * Pairs invocations with completions in one pass over the records.
  *
  * A history is well formed if each process performs one operation at a time
- * (Herlihy and Wing, "Linearizability", 1990). A file that is not has lost
- * events or contains two histories, so no verdict on it would be meaningful.
+ * (Herlihy and Wing, "Linearizability", 1990). If a file is not well formed, it
+ * is missing events or contains two histories, so a verdict on it would be
+ * meaningless.
  *
  * @module
  */
@@ -44,8 +45,9 @@ export class Pairing {
   /** The processes that have completed an operation with `info`. */
   readonly #crashed = new Set<number>();
   /**
-   * The error for a first completion without an invocation. It is thrown only
-   * if an invocation follows.
+   * The error to throw if the file begins with a completion that has no
+   * invocation. It is thrown only if an invocation appears later, because a
+   * file that has only completions is allowed.
    */
   #orphan: HistoryError | undefined;
   readonly #mapping: Mapping;
@@ -67,8 +69,8 @@ export class Pairing {
   }
 
   /**
-   * Adds a record, and throws a `HistoryError` if it cannot follow the earlier
-   * ones.
+   * Adds a record, and throws a `HistoryError` if the record is inconsistent
+   * with the earlier records.
    */
   add(parts: Parts, line: number): void {
     if (parts.process === NEMESIS) {
@@ -238,7 +240,10 @@ export class Pairing {
       );
   }
 
-  /** Finds the only open operation that a record without a process can end. */
+  /**
+   * For a completion without a process, finds the process of the only open
+   * operation that it could belong to.
+   */
   #matchingProcess(parts: Parts, line: number): number {
     const f = isNothing(parts.f) ? undefined : this.#functionOf(parts, line);
     const matches = [...this.#open.values()]
@@ -320,7 +325,10 @@ export function isListOfSteps(value: unknown): value is readonly unknown[] {
     );
 }
 
-/** Checks whether a completion's value only fills in an invocation's gaps. */
+/**
+ * Checks whether a completion's value matches an invocation's value, except for
+ * filling in its placeholders.
+ */
 function mayComplete(invoked: unknown, completed: unknown): boolean {
   if (isNothing(invoked) || isNothing(completed)) return true;
   if (!Array.isArray(invoked) || !Array.isArray(completed)) {

@@ -7,7 +7,7 @@ import { type Role } from "../../formats/field_names.ts";
 import { type Fields } from "../../formats/format.ts";
 import { type OpType } from "../../history.ts";
 
-/** A field that says something about an operation's outcome. */
+/** A field that provides evidence about an operation's outcome. */
 export interface Signal {
   /** The field's name in the file, as a path if it is nested. */
   readonly field: string;
@@ -21,7 +21,10 @@ export interface Signal {
  * shape and is used as it is.
  */
 export interface Parts {
-  /** `return` is a completion whose outcome is left to other fields. */
+  /**
+   * The event type. `return` is a completion whose outcome is given by other
+   * fields.
+   */
   readonly type?: OpType | "return";
   readonly process?: unknown;
   readonly f?: unknown;
@@ -43,9 +46,15 @@ export interface Parts {
   readonly names?: Readonly<Partial<Record<Role, string>>>;
   /** Fields without a role. */
   readonly unused?: Fields;
-  /** Fields without a role that are expected, such as `node`, or ignored. */
+  /**
+   * Fields that have no role but are either expected, such as `node`, or
+   * explicitly ignored.
+   */
   readonly kept?: Fields;
-  /** The record as it was written. It is absent for the standard form. */
+  /**
+   * The record as it was written. It is absent if the record was already in the
+   * standard form.
+   */
   readonly source?: Fields;
 }
 
@@ -54,7 +63,10 @@ export function fieldOf(parts: Parts, role: Role): string {
   return parts.names?.[role] ?? role;
 }
 
-/** Returns the signals of a record, in either form. */
+/**
+ * Returns the fields of a record that indicate its outcome, whether or not the
+ * record is in the standard form.
+ */
 export function signalsOf(parts: Parts): readonly Signal[] {
   if (parts.source !== undefined) return parts.signals ?? [];
   const { error } = parts;

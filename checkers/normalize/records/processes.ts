@@ -16,7 +16,10 @@ import { type RecordedOperation } from "./recording.ts";
 const NAMES_SHOWN = 8;
 
 export class Processes {
-  /** Provisional negative numbers, until the highest real number is known. */
+  /**
+   * The provisional number of each named process. These numbers are negative,
+   * and are replaced once the highest process number in the file is known.
+   */
   readonly #byName = new Map<string, number>();
   #highest = -1;
   #first: { readonly parts: Parts; readonly line: number } | undefined;
@@ -27,9 +30,11 @@ export class Processes {
   }
 
   /**
-   * Returns a provisional number, or undefined if the file has no processes.
+   * Returns a provisional number for a record's process, or undefined if the
+   * file has no processes.
    *
-   * @throws {HistoryError} if the process is malformed or only sometimes given
+   * @throws {HistoryError} if the process is malformed, or if only some records
+   * have a process
    */
   numberOf(parts: Parts, line: number): number | undefined {
     const process = withoutFraction(parts.process);
@@ -68,13 +73,19 @@ export class Processes {
     return number;
   }
 
-  /** Returns the name of a provisional number, for messages. */
+  /**
+   * Returns the name of the process that has a provisional number, for use in
+   * messages.
+   */
   nameOf(process: number): string {
     const named = this.#byName.entries().find((entry) => entry[1] === process);
     return named?.[0] ?? `${process}`;
   }
 
-  /** Gives named processes the numbers that follow the numbered ones. */
+  /**
+   * Assigns final numbers to named processes, starting after the highest
+   * process number in the file.
+   */
   finish(operations: readonly RecordedOperation[], log: Assumptions): void {
     if (!this.areRecorded) {
       log.apply(

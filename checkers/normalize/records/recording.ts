@@ -19,7 +19,10 @@ export type Style = "events" | "operations" | "completions";
 export interface RecordedOperation {
   process: number | typeof NEMESIS;
   readonly f: string;
-  /** The invocation. Unless the style is `events`, it is also the response. */
+  /**
+   * The invocation. Unless the style is `events`, the same record is also the
+   * `response`.
+   */
   readonly request: Parts;
   /** The completion, or undefined if the file ends first. */
   response: Parts | undefined;
@@ -27,7 +30,10 @@ export interface RecordedOperation {
   readonly line: number;
   /** The line of the response. */
   responseLine: number;
-  /** The reason why a record of a whole operation has no usable end time. */
+  /**
+   * If one record describes the whole operation but has no usable end time, the
+   * reason for that.
+   */
   irregularEnd?: "missing" | "overlapping";
 }
 
@@ -47,11 +53,17 @@ export interface Timeline {
   readonly events: readonly EventId[];
   /** The time of each event, in ns. */
   readonly times: readonly number[];
-  /** The index of each event, or undefined if it is the position. */
+  /**
+   * The index of each event, or undefined if every index equals the event's
+   * position.
+   */
   readonly indices?: readonly number[];
   /** Whether the times come from the file. */
   readonly hasTimes: boolean;
 }
 
-/** The spacing of events without times, in ns. */
+/**
+ * The interval, in ns, between the times that are assigned to events without
+ * timestamps.
+ */
 export const DEFAULT_SPACING = 1e6;

@@ -1,6 +1,6 @@
 /**
  * Builds the errors for records that lack a required field. Each error suggests
- * the entries of `--map` that would most likely supply the field.
+ * the `--map` entries that would most likely supply the field.
  *
  * @module
  */
@@ -67,8 +67,8 @@ export function unclassifiable(parts: Parts, line: number): HistoryError {
 }
 
 /**
- * Returns an error if the record seems to have a start and an end under unknown
- * names.
+ * Returns an error if the record seems to have a start time and an end time in
+ * fields whose names are not recognized.
  */
 export function missingInterval(
   parts: Parts,

@@ -1,7 +1,8 @@
 /**
  * Converts recorded times to nanoseconds. Only their order affects a verdict,
  * so a wrong guess about the unit changes nothing but the times in a report. A
- * duration is never added to a time in a guessed unit.
+ * duration is never added to a time whose unit was guessed, because a wrong
+ * guess could then change the order.
  *
  * @module
  */
@@ -31,10 +32,16 @@ const UNITS: Record<TimeUnit, Unit> = {
 const SINCE = Date.UTC(2010) / 1000;
 const UNTIL = Date.UTC(2050) / 1000;
 
-/** An average distance between events that is too short to be in ns. */
+/**
+ * If the average interval between events is below this value, the times are
+ * assumed not to be in ns.
+ */
 const TOO_DENSE = 5000;
 
-/** The average distance above which fractional times are ms, not seconds. */
+/**
+ * If times are fractional and the average interval between events is above this
+ * value, the times are assumed to be in ms rather than seconds.
+ */
 const SPARSE = 10;
 
 export class Times {
@@ -42,11 +49,17 @@ export class Times {
   readonly #times: number[] = [];
   #count = 0;
   #kind: "number" | "date" | undefined;
-  /** The first time, if it is too large for a number. */
+  /**
+   * The first time, if it is too large to be represented exactly as a
+   * JavaScript number.
+   */
   #begin: bigint | undefined;
   #hasFractions = false;
   #chosenUnit = NANOSECONDS;
-  /** Whether a name, a date or a Unix time shows the unit. */
+  /**
+   * Whether the unit is known from a field name, or because the times are dates
+   * or Unix times.
+   */
   #isUnitKnown = false;
   #lacksZones = false;
   #hasZones = false;
@@ -64,8 +77,8 @@ export class Times {
   }
 
   /**
-   * Adds a time, and throws a `HistoryError` unless it is of the same kind as
-   * the others.
+   * Adds a time. Throws a `HistoryError` if it is not of the same kind (number
+   * or date) as the earlier times.
    */
   add(time: unknown, field: string, line: number): void {
     if (time === undefined || time === null) {
@@ -133,9 +146,11 @@ export class Times {
   }
 
   /**
-   * Returns a duration in ns, or NaN if there is none. Call it after `end`.
+   * Returns a duration in ns, or NaN if the record has no duration. Call this
+   * method after `end`.
    *
-   * @throws {HistoryError} if its unit cannot be related to that of the times
+   * @throws {HistoryError} if the duration cannot be converted to the unit of
+   * the times
    */
   durationOf(duration: unknown, field: string, line: number): number {
     if (duration === undefined || duration === null) return NaN;

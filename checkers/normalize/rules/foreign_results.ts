@@ -10,11 +10,15 @@ import { isInteger } from "../../util/integers.ts";
 import { type Operation, refusal } from "../operation.ts";
 import { isNothing, isScalar } from "../values.ts";
 
-/** The number of such results that rules out a single corrupt read. */
+/**
+ * The minimum number of results with the wrong type for a history to be
+ * rejected. A single such result could be a corrupt read.
+ */
 const MIN_RESULTS = 2;
 
 /**
- * Throws a `HistoryError` if only integers are written but no read returns one.
+ * Throws a `HistoryError` if only integers are written but no read returns an
+ * integer.
  */
 export function refuseForeignResults(operations: readonly Operation[]): void {
   const reads: Operation[] = [];
@@ -39,7 +43,7 @@ export function refuseForeignResults(operations: readonly Operation[]): void {
   );
 }
 
-/** Checks for a string that does not spell a number. */
+/** Checks whether a value is a string that does not represent a number. */
 function isText(value: unknown): boolean {
   return typeof value === "string" && isNaN(Number(value));
 }

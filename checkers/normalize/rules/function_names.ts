@@ -1,6 +1,6 @@
 /**
- * The rule that maps each operation's function to the model's name and schema
- * for it.
+ * The rule that maps each operation's function to the name and schema that the
+ * model uses for that function.
  *
  * @module
  */
@@ -51,7 +51,10 @@ export const functionNames: Rule = {
   },
 };
 
-/** Returns the model's function for each of its names and aliases, folded. */
+/**
+ * Maps each function name and alias, in lower case and without punctuation, to
+ * the model's name for the function.
+ */
 export function namesOf({ operations }: Schema): ReadonlyMap<string, string> {
   const entries = Object.entries(operations);
   const aliases = entries.flatMap(([name, schema]) => {

@@ -86,11 +86,12 @@ function splitResult(operation: Operation): ReturnType<typeof splitKey> {
     return splitKey(result, operation) ?? (isPair(result) ? result : undefined);
   }
   const pair = splitKey(result, operation);
-  // A list of two elements is not a key and a result.
+  // If the result is supposed to be a list, a list of two elements must not be
+  // mistaken for a `[key, result]` pair.
   return schema.result === "list" && isScalar(pair?.[1]) ? undefined : pair;
 }
 
-/** Checks whether an argument cannot be anything but `[key, value]`. */
+/** Checks whether an argument can only be interpreted as `[key, value]`. */
 function provesKeys(operation: Operation): boolean {
   const { schema, argument } = operation;
   const pair = splitKey(argument, operation);
@@ -230,7 +231,10 @@ function refuseArgument(operation: Operation): void {
   );
 }
 
-/** Flags the arguments of a lock that could be the names of several locks. */
+/**
+ * Records an ambiguity if the arguments of lock operations could be the names
+ * of several different locks.
+ */
 function doubtLockNames(
   operations: readonly Operation[],
   { log }: Context,

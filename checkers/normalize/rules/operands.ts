@@ -45,7 +45,10 @@ export const operands: Rule = {
   },
 };
 
-/** Checks whether even the queries have a value such as `{key: "x"}`. */
+/**
+ * Checks whether values contain key fields, such as `{key: "x"}`, even for
+ * queries, which have no other argument.
+ */
 function haveKeyFieldsInValues({ operations, decoder }: Context): boolean {
   const hasKeyField = ({ recorded: { request: { value } } }: Operation) =>
     isRecord(value) &&
@@ -95,7 +98,7 @@ function readWholeRecord(operation: Operation, record: Parts): void {
   }
 }
 
-/** Reads a completion that has both a value of its own and an output. */
+/** Interprets a completion that has both a value field and an output field. */
 function readValueAndOutput(operation: Operation, response: Parts): void {
   const { value, output } = response;
   const field = fieldOf(response, "output");
@@ -140,7 +143,10 @@ function readKey(operation: Operation, request: Parts): void {
   operation.key = invoked ?? completed;
 }
 
-/** Reads a write as a cas if the user has named its expected value. */
+/**
+ * Interprets a write as a compare-and-set if the user has specified which field
+ * holds its expected value.
+ */
 function readConditionalWrite(
   operation: Operation,
   request: Parts,
@@ -199,7 +205,10 @@ function readNamedArguments(
   }
 }
 
-/** Returns the error for a write whose new value may be an unset field. */
+/**
+ * Returns the error for a write whose argument could be in either of two
+ * fields, because one of them may merely be unset.
+ */
 function refuseUnsetArgument(
   { f, recorded: { line } }: Operation,
   named: Parts,
@@ -214,7 +223,10 @@ function refuseUnsetArgument(
   );
 }
 
-/** Finds the argument of an update whose invocation has none. */
+/**
+ * Finds the argument of an update whose invocation does not include an
+ * argument.
+ */
 function findMissingArgument(
   operation: Operation,
   { mapping }: Context,
@@ -250,7 +262,10 @@ function findMissingArgument(
   );
 }
 
-/** Returns the first value that is not `null`, or else any that is given. */
+/**
+ * Returns the first value that is neither `null` nor undefined. Otherwise,
+ * returns `null` if either value is `null`.
+ */
 function firstGiven(first: unknown, second: unknown): unknown {
   return first ?? (second === undefined ? first : second);
 }

@@ -1,7 +1,8 @@
 /**
- * The rule that decides whether each operation happened, from a closed list of
- * words. An unknown word is refused, because treating its operation as
- * indeterminate would remove the evidence of a violation.
+ * The rule that decides whether each operation took effect, using a fixed list
+ * of outcome words. A history with an unknown word is rejected, because
+ * treating that operation as indeterminate could remove the evidence of a
+ * violation.
  *
  * @module
  */
@@ -32,10 +33,12 @@ import { isCompareAndSet } from "../schema.ts";
 import { isNothing, isRecord, isZeroValue } from "../values.ts";
 
 /**
- * The interpretation of one signal, which is a word's meaning or one of these:
+ * The interpretation of one signal (a field that indicates the outcome). It is
+ * either the meaning of an outcome word or one of the following:
  *
  * - `unsuccessful`: a flag such as `success: false`, without a reason.
- * - `not-found`: a flag `found: false`, which is also the default of a struct.
+ * - `not-found`: a flag `found: false`, which may also be an unset struct
+ *   field.
  * - `timeout-message`: an error in free text that mentions a timeout.
  * - `message`: any other error in free text.
  * - `unknown`: a word that is not in the list.
@@ -48,7 +51,10 @@ type Reading =
   | "message"
   | "unknown";
 
-/** The readings in order of precedence. The first one present decides. */
+/**
+ * The interpretations in order of precedence. If an operation has several, the
+ * first in this list determines its outcome.
+ */
 const PRECEDENCE: readonly Reading[] = [
   "info",
   "absent",
@@ -98,9 +104,9 @@ export const outcomes: Rule = {
 };
 
 /**
- * Reads an event such as `{type: "fail", error: "empty"}`. Jepsen discards such
- * an operation, but its error claims that it found nothing, and that claim can
- * be checked.
+ * Interprets an event such as `{type: "fail", error: "empty"}`. Jepsen discards
+ * such an operation, but the error claims that the operation found nothing, and
+ * that claim can be checked.
  */
 function readErrorOfFailure(
   operation: Operation,
@@ -243,7 +249,7 @@ function refuseWord(
   return unknownWord(field, value, lineOf(operation), { scope });
 }
 
-/** Reads an error in free text, which leaves the outcome indeterminate. */
+/** Interprets an error in free text, which leaves the outcome indeterminate. */
 function readMessage(
   operation: Operation,
   signal: Signal,
@@ -286,8 +292,8 @@ function readMessage(
 }
 
 /**
- * Reads a flag such as `success: false`, which can mean a refusal or a timeout.
- * The stricter reading is used, and the other one is recorded as a doubt.
+ * Interprets a flag such as `success: false`, which can mean a rejection or a
+ * timeout. The stricter interpretation is used, and the ambiguity is recorded.
  */
 function readUnsuccessful(
   operation: Operation,
@@ -334,7 +340,10 @@ function readUnsuccessful(
   );
 }
 
-/** Marks an operation as refused. A refused cas shows that the value differed. */
+/**
+ * Marks an operation as rejected. A rejected compare-and-set shows that the
+ * value differed from the expected value.
+ */
 export function setRefused(operation: Operation): void {
   operation.outcome = "fail";
   if (isCompareAndSet(operation.schema)) {
@@ -373,7 +382,9 @@ function setError(operation: Operation, code: number): void {
   operation.error = [code, operation.error ?? errorName(code)];
 }
 
-/** Checks an operation that seems to have succeeded without a usable end. */
+/**
+ * Checks an operation that seems to have succeeded but has no usable end time.
+ */
 function checkIrregularEnd(operation: Operation, isStatedOk: boolean): void {
   const { f, recorded: { request, irregularEnd } } = operation;
   if (irregularEnd === "overlapping") {

@@ -60,7 +60,10 @@ class Unwrapper {
     return this.#written ??= new WrittenValues(this.#context.operations);
   }
 
-  /** Whether results have no declared shape, so that rows could be data. */
+  /**
+   * Whether results have no declared shape, in which case a list such as `[5]`
+   * could be the value itself rather than a row.
+   */
   get #isSchemaless(): boolean {
     return Object.keys(this.#context.schema.operations).length === 0;
   }
@@ -83,7 +86,10 @@ class Unwrapper {
     }
   }
 
-  /** Removes rows and replies, which can be nested, as in `{value: [5]}`. */
+  /**
+   * Unwraps a result from its rows and replies, which can be nested, as in
+   * `{value: [5]}`.
+   */
   #unwrapLayers(operation: Operation): void {
     const { schema, result } = operation;
     if (typeof result !== "object" || result === null) return;
@@ -228,7 +234,8 @@ class Unwrapper {
         return resultFrom === "output" && meaning !== undefined &&
           (isFailure(meaning) || !isNothing(argument));
       default:
-        // The value inside a reply may be the previous one, such as "failed".
+        // A value inside a reply may be the key's previous value, so a string
+        // such as "failed" does not indicate a failure there.
         if (resultFrom === "payload") return meaning === "ok";
         if (isInteger(result)) {
           return resultFrom === "output" && this.#areStatusCodes();
@@ -283,7 +290,10 @@ function withoutFields(
   );
 }
 
-/** Checks for a value that an account cannot have, so its record is a reply. */
+/**
+ * Checks whether a value cannot be an account balance. A record that contains
+ * such a value must be a reply rather than a map of balances.
+ */
 function isNotBalance(value: unknown): boolean {
   if (typeof value === "string") return !/^\s*[-+]?\d/.test(value);
   return typeof value === "boolean" || isRecord(value) ||

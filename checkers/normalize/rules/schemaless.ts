@@ -1,7 +1,7 @@
 /**
- * The rules for histories without a schema: those checked by the user's own
- * model or by a workload, and the events that `readHistory` returns. Values are
- * passed on as they are wherever possible.
+ * The rules for histories without a schema. These are the histories that the
+ * user's own model or a workload checks, and those that `readHistory` returns.
+ * Values are passed on unchanged wherever possible.
  *
  * @module
  */
@@ -22,7 +22,10 @@ const UPDATE_NAME =
 const QUERY: OperationSchema = { kind: "query", result: "any" };
 const OPAQUE: OperationSchema = { kind: "opaque" };
 
-/** Finds arguments and results, and decodes only the outputs of whole records. */
+/**
+ * The rule that finds arguments and results. It decodes an output only if one
+ * record describes the whole operation.
+ */
 export const genericOperands: Rule = {
   name: "operands",
   apply({ operations, style }) {
@@ -52,7 +55,10 @@ function readEvents(
   operation.resultFrom = "output";
 }
 
-/** Returns an event's argument, and keeps a record such as `{key, value}` whole. */
+/**
+ * Returns an event's argument. A record such as `{key, value}` is kept whole
+ * instead of being split into its fields.
+ */
 function argumentOf({ value, input, names = {}, source }: Parts): unknown {
   const [parent, nested] = (names.key ?? names.value ?? "").split(".");
   if (nested !== undefined && !names.f?.includes(".")) return source?.[parent];
@@ -82,10 +88,10 @@ function withoutResult(step: unknown): unknown {
 }
 
 /**
- * Returns the rule that gives each completion one value.
+ * Returns the rule that gives each completion a single value.
  *
- * @param keepsOutputs whether an update's completion has its output, instead of
- * repeating its argument
+ * @param keepsOutputs whether the value of an update's completion is its output
+ * rather than a copy of its argument
  */
 export function genericResults(keepsOutputs: boolean): Rule {
   return {
@@ -115,7 +121,8 @@ function chooseResult(operation: Operation, keepsOutputs: boolean): void {
   if (isWhole && !expectsResult && !keepsOutputs) operation.result = undefined;
   if (operation.outcome !== "ok" || !Array.isArray(argument)) return;
   if (!hasPlaceholder(argument)) return;
-  // A `null` in the argument of a `delete` or an `insert` is not a placeholder.
+  // A `null` in an argument is a placeholder for a result only in a query or a
+  // transaction, not in an operation such as `delete` or `insert`.
   const reads = QUERY_NAME.test(f) || isListOfSteps(argument);
   const isSilent = isNothing(result) && resultFrom === "value" &&
     operation.signals.every(({ role }) => role !== "found");

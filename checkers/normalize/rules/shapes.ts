@@ -68,7 +68,8 @@ function lacksKey(
 
 function lacksArgument({ schema, argument }: Operation): boolean {
   if (schema.kind !== "update") return false;
-  // The checker of a bank looks only at balances.
+  // The bank checker looks only at balances, so the arguments of transfers need
+  // no validation.
   if (schema.argument === "holder" || schema.argument === "transfer") {
     return false;
   }
@@ -106,8 +107,8 @@ function unusedFieldsOf({ unused = {} }: Operation): string[] {
 }
 
 /**
- * Refuses a function whose values are all missing. They are then probably in a
- * field whose name is not known.
+ * Rejects a history in which every operation with some function lacks its
+ * value. The values are then probably in a field whose name is not recognized.
  */
 function refuseMisplacedValues(
   operations: readonly Operation[],
@@ -124,7 +125,8 @@ function refuseMisplacedValues(
     isQuery ? operation.result : operation.argument
   );
   if (succeeded.length === 0 || !values.every(isNothing)) return;
-  // A field that every function has, such as a request id, is not the value.
+  // A field that appears with every function, such as a request ID, is not the
+  // missing value.
   const others = context.operations.filter((operation) => operation.f !== f);
   const isOwn = (name: string) =>
     others.length === 0 ||
@@ -242,7 +244,10 @@ function checkResult(
   }
 }
 
-/** Reads one step, such as `["send", "k", 1]`, as a list of that step. */
+/**
+ * Interprets a single step, such as `["send", "k", 1]`, as a list that contains
+ * only that step.
+ */
 function wrapSingleSteps(operation: Operation, assume: Assume): void {
   for (const part of ["argument", "result"] as const) {
     const value = operation[part];
@@ -272,7 +277,10 @@ function checkOpaqueResult(
   );
 }
 
-/** Converts strings and floats that spell integers, at any depth. */
+/**
+ * Converts strings and floats that represent integers to integers, at any
+ * depth.
+ */
 function withIntegers(
   value: unknown,
   operation: Operation,

@@ -1,5 +1,6 @@
 /**
- * The rule that writes every transaction as a list of `[name, key, value]`.
+ * The rule that converts every transaction to a list of `[name, key, value]`
+ * steps.
  *
  * @module
  */
@@ -147,7 +148,9 @@ class StepReader {
     }
   }
 
-  /** Returns the steps of a value, or undefined if it does not hold any. */
+  /**
+   * Returns the steps in a value, or undefined if the value contains no steps.
+   */
   #stepsOf(value: unknown): readonly Step[] | undefined {
     const isSingleStep = isRecord(value) ||
       Array.isArray(value) && typeof value[0] === "string";

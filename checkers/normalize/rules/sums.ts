@@ -45,7 +45,10 @@ export const sums: Rule = {
   },
 };
 
-/** Checks for a result that repeats the argument, or counts changed rows. */
+/**
+ * Checks whether a result could be a mere acknowledgment, because it repeats
+ * the argument or could be the number of changed rows.
+ */
 function couldBeAcknowledgement({ argument, result }: Operation): boolean {
   return result === 0 || result === 1 || sameJson(result, argument);
 }

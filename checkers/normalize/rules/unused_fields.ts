@@ -1,7 +1,7 @@
 /**
- * The rule for fields without a role. A field that looks like a key, a value, a
- * time, a process, an outcome or a condition causes an error if it could change
- * the verdict. Other such fields are listed in one note.
+ * The rule for fields without a role. A field causes an error if ignoring it
+ * could change the verdict and it looks like a key, value, time, process,
+ * outcome or condition. All other fields without a role are listed in one note.
  *
  * @module
  */
@@ -52,8 +52,9 @@ const TELLTALE_WORDS: Readonly<Record<Resemblance, RegExp>> = {
 const MAX_LISTED = 20;
 
 /**
- * Refuses a word such as `timeout` in an unused field, if it contradicts the
- * assumed outcome. It runs early, because later rules expect results of a success.
+ * The rule that rejects a history if an unused field contains a word, such as
+ * `timeout`, that contradicts the assumed outcome. It runs early, because later
+ * rules expect every successful operation to have a result.
  */
 export const unusedOutcomes: Rule = {
   name: "unused-fields",
@@ -190,7 +191,8 @@ function neededRole(
         ? "output"
         : undefined;
     case "condition": {
-      // Outside a request, a version or a lifetime may be part of the result.
+      // Outside a request, a field that looks like a version or a time to live
+      // may be part of the result rather than an argument.
       const isArgument = (name.includes(".") || isExpectation(name)) &&
         recorded.request.unused?.[name] !== undefined;
       return isArgument && schema.kind === "update" && !isZeroValue(value)

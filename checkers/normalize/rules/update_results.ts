@@ -1,6 +1,6 @@
 /**
  * The rule that interprets the result of an update as an acknowledgment, a
- * count, a refusal or a fencing token. Each result is interpreted
+ * count, a rejection or a fencing token. Each result is interpreted
  * independently, based on its shape.
  *
  * @module
@@ -165,8 +165,9 @@ function refuseDecision(operation: Operation): Error {
 }
 
 /**
- * Refuses `null` beside explicit acknowledgements of the same function, because
- * clients such as Redis's report a refusal that way.
+ * Rejects a history in which a function sometimes returns `null` and sometimes
+ * an explicit acknowledgment. The `null` is ambiguous, because some clients,
+ * such as those for Redis, use it to report that the operation was rejected.
  */
 function refuseNullDecisions(operations: readonly Operation[]): void {
   const decisions = operations.filter(({ schema, outcome }) =>

@@ -1,6 +1,7 @@
 /**
  * The rule for values of the form `[version, value]`, as in Jepsen's test of
- * etcd. An invocation leaves the version open, and a completion reports it.
+ * etcd. An invocation does not specify the version, and the completion reports
+ * it.
  *
  * @module
  */

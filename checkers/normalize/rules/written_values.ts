@@ -1,6 +1,7 @@
 /**
- * The shapes of the values that a history writes. They distinguish data from the
- * rows, replies and outcome words that a client library wraps around it.
+ * Collects the shapes of the values that a history writes. These shapes help to
+ * distinguish stored data from the rows, replies and outcome words that a
+ * client library adds to its results.
  *
  * @module
  */
