@@ -1,7 +1,8 @@
 /**
- * Checks that every node eventually returns every message. Jepsen only requires
- * that some client polled each message, so it detects neither a node that lacks
- * the messages of others nor a log that loses messages after returning them.
+ * Checks that every node eventually returns every message. Jepsen requires only
+ * that each message be polled by some client. It therefore does not detect a
+ * node that is missing messages sent to other nodes, or a log that loses
+ * messages after returning them.
  *
  * @module
  */
@@ -21,16 +22,22 @@ import { capital, counted, seconds } from "../findings/words.ts";
 import { type Describer } from "./descriptions.ts";
 import { type Formatter } from "./words.ts";
 
-/** The number of consecutive empty polls after which a node has no more messages. */
+/**
+ * The number of consecutive empty polls required to conclude that a node has no
+ * more messages.
+ */
 const MIN_EMPTY_POLLS = 5;
-/** The time in ns that those polls must span. A node may lag or rotate among keys. */
+/**
+ * The minimum time, in ns, that the empty polls must span. The wait is needed
+ * because a node may lag or serve a different subset of keys in each poll.
+ */
 const MIN_WAIT = 3e9;
 
 /** The progress of a client in the final phase. */
 interface Reader {
   /** The offset of the next poll of each key. */
   readonly positions: Map<number, Integer>;
-  /** The polls since the last one that returned a message. */
+  /** The empty polls since the last poll that returned a message. */
   empty: Call[];
 }
 
@@ -46,11 +53,13 @@ export function findMissingAtNodes(
   for (const event of logs.events.view()) {
     const call = logs.calls[event < 0 ? ~event : event];
     if (isFinal(call)) settled = Math.min(settled, call.invocation.index);
-    // The client is replaced by a new one, which starts again.
+    // After an indeterminate operation, the client is replaced by a new client,
+    // which does not keep the old positions.
     if (call.status === Status.info) readers.delete(call.op.process);
     if (event >= 0 || call.status !== Status.ok) continue;
     if (assigns(call.op.f)) {
-      // A final assign only queries committed offsets and keeps the positions.
+      // An assign in the final phase only queries committed offsets, so it does
+      // not reset the client's positions.
       if (!isFinal(call)) assign(call);
     } else if (isFinal(call)) poll(call);
   }
@@ -98,9 +107,9 @@ export function findMissingAtNodes(
         op: last.op.index,
         describe: () => describer.missingAtNode(missing[0], empty),
         explanation: `${capital(who(last.op))} polled ` +
-          `${format.key(key)} from offset ${position} and got nothing, ` +
-          `${empty.length} times from ${seconds(first.invocation)} to ` +
-          `${seconds(last.op)}, op ${last.op.index}. ` +
+          `${format.key(key)} ${empty.length} times from offset ${position} ` +
+          `between ${seconds(first.invocation)} and ${seconds(last.op)}, ` +
+          `and every poll was empty (the last was op ${last.op.index}). ` +
           `${counted(missing.length, "message")} from that offset on ` +
           `had been polled earlier.\n` +
           format.excerpt(key, [logs.rankAt(missing[0])]),
