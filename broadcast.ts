@@ -45,12 +45,14 @@ import {
 type Runs = Run<unknown>[];
 
 /**
- * The way that values travel. A longer `--max-wait` allows a cheaper mode.
+ * How values travel between nodes. A longer `--max-wait` allows a mode that
+ * sends fewer messages.
  *
  * - `direct`: each node sends its own values to all others immediately.
  * - `batched`: followers submit values immediately, and the root batches them.
- * - `synchronized`: followers also hold values back, then all submit at the
- *   same moment, so that a round costs one message to and from each follower.
+ * - `synchronized`: followers also buffer their values and then all submit them
+ *   at the same moment, so that a round costs one message to and from each
+ *   follower.
  */
 type Mode = "direct" | "batched" | "synchronized";
 
@@ -60,7 +62,10 @@ interface Root {
   readonly index: number;
   /** The root's version vector, as of its last message. */
   readonly has: VersionVector;
-  /** This node's values that should have reached the root by that message. */
+  /**
+   * The values of this node that should have reached the root by the time it
+   * sent that message.
+   */
   readonly shouldHave: VersionVector;
   /**
    * The number of ticks since that message. On the root itself, the number of
@@ -71,16 +76,24 @@ interface Root {
 
 /** The default `--max-wait` and the shortest time between batches, in ms. */
 const BATCH_INTERVAL = 115;
-/** The `--max-wait` above which `synchronized` sends fewer messages, in ms. */
+/**
+ * The `--max-wait`, in ms, above which `synchronized` mode sends fewer messages
+ * than `batched` mode.
+ */
 const SYNCHRONIZE_ABOVE = 600;
 /** How long the root waits for the rest of a round's submissions, in ms. */
 const ROUND_WINDOW = 50;
-/** How long a follower expects a batch in response to a round, in ms. */
+/**
+ * How long a follower waits for the root's batch after submitting a round's
+ * values, in ms.
+ */
 const ROUND_TIMEOUT = 300;
 
 /**
- * The time between two calls of `tick`, in ms. Longer ticks save heartbeats.
- * Silence is counted in ticks because they stop while a node is paused.
+ * The time between two calls of `tick`, in ms. A longer tick means fewer
+ * heartbeats. The root's silence is measured in ticks instead of clock time
+ * because ticks stop while this node is paused, so a pause is not mistaken for
+ * a failure of the root.
  */
 const TICK: Record<Mode, number> = {
   direct: 450,
@@ -109,14 +122,19 @@ export default function broadcast(node: Node): void {
   const fanOut = node.option("fan-out", { default: 24, min: 1, integer: true });
   const isDurable = node.flag("durable");
   /**
-   * The routes of batches. Each node is at the top of one tree, which has that
-   * node's index. By default, a tree is flat for up to 25 nodes.
+   * The trees along which batches are forwarded. There is one tree for each
+   * node, with that node at the top, and it is identified by that node's index.
+   * By default, in a cluster of up to 25 nodes, the top node sends directly to
+   * all others.
    */
   const trees = new HeapTrees(node, fanOut);
 
   /** New values, from a follower to the root. */
   const submit = message("submit", { runs: runsOf(json) });
-  /** New values on their way down a tree. Only a root includes `have`. */
+  /**
+   * New values that are being forwarded down a tree. Only batches from a root
+   * include the version vector `have`.
+   */
   const batch = message("batch", {
     tree: trees.index,
     runs: runsOf(json),
@@ -127,9 +145,14 @@ export default function broadcast(node: Node): void {
 
   // --------------------------------------------------------------------- state
 
-  /** The values that clients read, by canonical JSON to remove duplicates. */
+  /**
+   * The values that clients read, keyed by canonical JSON to remove duplicates.
+   */
   const values = new Map<string, unknown>();
-  /** The same values as nodes exchange them: numbered, for each origin. */
+  /**
+   * The same values in the form in which nodes exchange them, as a numbered
+   * sequence for each origin.
+   */
   const known = new Sequences<unknown>();
   /** Values from this node's clients that are not yet numbered or sent. */
   let held: unknown[] = [];
@@ -137,11 +160,15 @@ export default function broadcast(node: Node): void {
 
   /** This node's version vector at the last tick. */
   let versionsAtLastTick: VersionVector = {};
-  /** The vector one tick earlier. Its values should no longer be in flight. */
+  /**
+   * The version vector from one tick before that. Its values should no longer
+   * be in flight.
+   */
   let settledVersions: VersionVector = {};
 
   /**
-   * The current root. It starts as n0, whose first heartbeat is due in 2 ticks.
+   * The current root. Initially this is n0, whose first heartbeat is due in 2
+   * ticks.
    */
   let root: Root = {
     index: 0,
@@ -186,11 +213,15 @@ export default function broadcast(node: Node): void {
     }
   }
 
-  /** Numbers the held values, which makes them visible to other nodes. */
+  /**
+   * Assigns sequence numbers to the held values, so that other nodes can
+   * receive them.
+   */
   function releaseHeld(): Runs {
     if (held.length === 0) return [];
-    // Numbering restarts at 0 after a crash, so it needs a new origin, unless
-    // the log replays the same values in the same order.
+    // Numbering restarts at 0 after a crash, so a restarted node must use a new
+    // origin. A durable node can keep its origin, because its log replays the
+    // same values in the same order.
     const origin = isDurable ? node.id : node.incarnation;
     const runs: Runs = [[origin, nextNumber, held]];
     nextNumber += held.length;
@@ -201,7 +232,10 @@ export default function broadcast(node: Node): void {
 
   // ------------------------------------------------------------------- clients
 
-  /** With `--durable`, a log in lin-kv that values pass through first. */
+  /**
+   * With `--durable`, a log in lin-kv to which each value is written before it
+   * is broadcast.
+   */
   const log = isDurable
     ? new WriteAheadLog(node, {
       kv: node.linKv,
@@ -237,11 +271,14 @@ export default function broadcast(node: Node): void {
     }
   }
 
-  /** Restores the log after a restart. Repair sends the root what it lacks. */
+  /**
+   * Restores the logged values after a restart. The next repair sends the root
+   * any of them that it lacks.
+   */
   function recover(logged: readonly unknown[]): void {
     hold(logged);
     releaseHeld();
-    // None of these values is in flight, so repair need not wait for them.
+    // None of these values is in flight, so a repair can send them immediately.
     versionsAtLastTick = known.versions();
     settledVersions = versionsAtLastTick;
   }
@@ -338,13 +375,17 @@ export default function broadcast(node: Node): void {
     onValues(runs, { isBulk }) {
       const fresh = learn(runs);
       if (!isRoot()) return;
-      // A bulk transfer is only announced. Followers pull the part they lack.
+      // After a large transfer, send only the new version vector. Each follower
+      // then requests the values that it lacks.
       if (isBulk) publishWithin(batchDelay());
       else enqueue(fresh);
     },
   });
 
-  /** Repairs both directions, but pushes only the values in `pushOnly`. */
+  /**
+   * Exchanges missing values with a peer in both directions, but sends only
+   * values that are included in `pushOnly`.
+   */
   function repair(
     peer: string,
     has: VersionVector,
@@ -368,8 +409,9 @@ export default function broadcast(node: Node): void {
     if (index <= root.index || isMyRootOverdue) {
       follow(index, has);
     } else if (src === node.ids[index]) {
-      // This rival has not stepped down, so it may be unable to hear our root.
-      // Exchanging values with it bridges the two groups.
+      // The sender is a second root that has not stepped down, so it may be cut
+      // off from this node's root. Exchanging values with it connects the two
+      // groups of nodes.
       repair(src, has);
     }
   }

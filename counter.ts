@@ -1,19 +1,16 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * * Counters: https://fly.io/dist-sys/4/
- * *
- * * Each node stores the sum of its own adds in seq-kv, under a key that no
- * other
- * * node writes. The counter is the total of all these sums. Nodes gossip their
- * * sums to each other, so they can serve reads from memory.
- * *
- * * Guarantees under partitions, loss, duplication, reordering, pauses and
- * kills:
- * * an acknowledged add is durable and counts exactly once, and any other add
- * * counts at most once. A read includes every add that the same node has
- * * acknowledged. It includes another node's adds once they arrive through
- * gossip
- * * or seq-kv.
+ * Counters: https://fly.io/dist-sys/4/
+ *
+ * Each node stores the sum of its own adds in seq-kv, under a key that no other
+ * node writes. The counter is the total of all these sums. Nodes gossip their
+ * sums to each other, so they can serve reads from memory.
+ *
+ * Even under partitions, message loss, duplication, reordering, pauses and
+ * kills, an acknowledged add is durable and is counted exactly once, and any
+ * other add is counted at most once. A read includes every add that the same
+ * node has acknowledged. It includes another node's adds once they arrive
+ * through gossip or seq-kv.
  */
 import {
   bigInteger,
@@ -31,7 +28,11 @@ import {
   tuple,
 } from "./lib/maelstrom.ts";
 
-/** The value of a node's key: its write count, its sum, and the last writer. */
+/**
+ * The value of a node's key: the number of writes so far, the node's sum, and
+ * the incarnation that wrote it. A node starts a new incarnation on every
+ * restart.
+ */
 type Sum = [version: number, total: number | bigint, incarnation: string];
 /** A stored version. Version 0 is reserved for a key that does not exist. */
 const positive: Shape<number> = {
@@ -41,7 +42,7 @@ const positive: Shape<number> = {
 const sum = tuple<Sum>(positive, bigInteger, string);
 const NO_SUM: Sum = [0, 0, ""];
 
-/** The newest durable sum of each node that the sender knows of. */
+/** The newest durable sum that the sender has seen for each node. */
 const gossip = message("gossip", { sums: record(sum) });
 
 /** The time between heartbeats, in ms. */
@@ -87,8 +88,9 @@ export default function counter(node: Node): void {
   // ------------------------------------------------------------- storing adds
 
   /**
-   * Writes to seq-kv so that this node sees the store's latest state. The next
-   * read is then as fresh as a read from a linearizable store.
+   * Writes a random value to seq-kv, which forces the store to show this node
+   * its latest state. The next read is then as fresh as a read from a
+   * linearizable store.
    */
   const sync = () => node.seqKv.write(`sync/${node.id}`, node.random(), retry);
 
@@ -106,8 +108,8 @@ export default function counter(node: Node): void {
     for (;;) {
       const from = sums.get(id) ?? NO_SUM;
       const to: Sum = [from[0] + 1, exactSum([from[1], ...deltas]), me];
-      // The first write expects its own value, so it can create the key but
-      // cannot overwrite another program's value.
+      // The first write uses its new value as the expected value. It can
+      // therefore create the key, but cannot overwrite another program's value.
       const expected = from === NO_SUM ? to : from;
       try {
         await node.seqKv.cas(id, expected, to, { create: true, ...retry });
@@ -141,7 +143,7 @@ export default function counter(node: Node): void {
     lastHeardAt.set(src, node.now());
     const wasUpToDate = !outdatedPeers.has(src);
     for (const [owner, sum] of Object.entries(peerSums)) learn(owner, sum);
-    if (wasUpToDate) outdatedPeers.delete(src); // Do not echo its own updates.
+    if (wasUpToDate) outdatedPeers.delete(src); // The peer has these updates.
     // The peer may still be behind if an earlier message to it was lost.
     const isBehind = sums.entries().some(([owner, [version]]) =>
       version > (Object.hasOwn(peerSums, owner) ? peerSums[owner] : NO_SUM)[0]

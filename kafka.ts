@@ -1,22 +1,19 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * * Replicated log: https://fly.io/dist-sys/5a/
- * *
- * * Sends and offset commits are commands to a replicated state machine. They
- * are
- * * written to a shared log of write-once slots in lin-kv, and every node
- * applies
- * * them in order. All nodes therefore agree on the offsets and can serve polls
- * * from memory. One node, the owner, normally writes for the whole cluster. A
- * * node that gets no reply from the owner writes to the log itself.
- * *
- * * Guarantees under partitions, loss, duplication, reordering, pauses and
- * kills:
- * * an acknowledged send or commit is durable and is applied exactly once.
- * Offsets
- * * have no gaps and identify the same message on every node. Committed offsets
- * * never decrease. A poll may omit messages that the node has not received
- * yet.
+ * Replicated log: https://fly.io/dist-sys/5a/
+ *
+ * Sends and offset commits are commands to a replicated state machine. The
+ * commands are written to a shared log of write-once slots in lin-kv, and every
+ * node applies them in order. All nodes therefore agree on the offsets and can
+ * serve polls from memory. One node, the owner, normally writes for the whole
+ * cluster. If a node gets no reply from the owner, it writes to the log
+ * directly.
+ *
+ * Even under partitions, message loss, duplication, reordering, pauses and
+ * kills, an acknowledged send or commit is durable and is applied exactly once.
+ * Offsets have no gaps and identify the same message on every node. Committed
+ * offsets never decrease. A poll may omit messages that the node has not
+ * received yet.
  */
 import {
   either,
@@ -32,7 +29,10 @@ import {
   tuple,
 } from "./lib/maelstrom.ts";
 
-/** A send, or offsets to commit. */
+/**
+ * A command, which is either a message to append under a key or a map of
+ * offsets to commit.
+ */
 type Command = [key: string, message: unknown] | Record<string, number>;
 
 const offsetsByKey = record(natural);
@@ -93,7 +93,8 @@ export default function kafka(node: Node): void {
     },
     commit_offsets: async ({ offsets }) => {
       validateOffsets(offsets);
-      // Offsets at or below the committed ones are already durable.
+      // An offset at or below the committed offset is already durable, so it
+      // needs no write.
       const advanced = Object.entries(offsets)
         .filter(([key, offset]) => offset > (committed.get(key) ?? -1));
       if (advanced.length > 0) {

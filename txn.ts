@@ -2,15 +2,17 @@
 /**
  * Totally available transactions: https://fly.io/dist-sys/6a/
  *
- * Each node runs transactions on its own copy of the data, without coordination.
- * A Lamport clock orders the transactions, and the last write to a key wins. A
- * node numbers the changes to its copy and sends each peer the changes that the
- * peer lacks: a delta-state CRDT (Almeida et al., JPDC 2018).
+ * Each node runs transactions on its own copy of the data, without
+ * coordination. A Lamport clock orders the transactions, and the last write to
+ * a key wins. A node numbers the changes to its copy and sends each peer a
+ * delta, which contains the changes that the peer lacks. This design is a
+ * delta-state CRDT (Almeida et al., JPDC 2018).
  *
- * Guarantees under partitions, loss, duplication, reordering and pauses: every
- * transaction is answered at once, transactions are causally consistent ("Cure",
- * ICDCS 2016), and all copies converge. A killed node loses the writes that it
- * has not sent yet. Writes from before a kill never override later ones.
+ * Even under partitions, message loss, duplication, reordering and pauses,
+ * every transaction is answered immediately, transactions are causally
+ * consistent ("Cure", ICDCS 2016), and all copies converge. A killed node loses
+ * the writes that it has not sent yet. It restarts as a new incarnation, and
+ * writes from before the kill never override later ones.
  */
 import {
   array,
@@ -26,32 +28,45 @@ import {
   tuple,
 } from "./lib/maelstrom.ts";
 
-/** Time between two rounds of polls, in ms. */
+/**
+ * The time between two rounds of polls, in ms. A poll asks a peer for a delta.
+ */
 const POLL_INTERVAL = 500;
-/** The average number of peers in a round of polls, in a large cluster. */
+/**
+ * The average number of peers that a node polls per round in a large cluster.
+ */
 const POLL_FANOUT = 9;
-/** Time between the extra polls that follow a gap, in ms. */
+/**
+ * The time between the extra polls that a node sends after it detects a gap in
+ * a peer's changes, in ms.
+ */
 const GAP_POLL_INTERVAL = 100;
-/** The number of extra polls that follow a gap. */
+/** The number of extra polls that a node sends after it detects a gap. */
 const GAP_POLLS = 10;
 /**
  * The assumed transfer rate, in characters per ms. A delta is not resent until
  * it has had time to arrive at this rate.
  */
 const RESEND_RATE = 50;
-/** The upper limit of that delay, in ms. */
+/** The longest time that a resend is delayed for that reason, in ms. */
 const MAX_RESEND_DELAY = 1000;
-/** Writes of fewer characters than this are resent without evidence of a loss. */
+/**
+ * The size, in characters, below which unacknowledged writes are resent even
+ * without evidence that they were lost.
+ */
 const SMALL_DELTA = 1000;
-/** Time between two polls of a starting node, in ms. */
+/** The time between the polls that a node sends during startup, in ms. */
 const STARTUP_POLL_INTERVAL = 200;
-/** The number of polls before a node starts without a peer's data. */
+/**
+ * The number of unanswered polls after which a node starts without a peer's
+ * data.
+ */
 const STARTUP_POLLS = 5;
 /** The longest wait for lin-tso, in ms. Maelstrom waits 10 s for `init_ok`. */
 const TIMESTAMP_TIMEOUT = 8000;
 /**
- * The range of clock values reserved for each incarnation, which must run fewer
- * transactions than this.
+ * The size of the range of clock values that is reserved for each incarnation.
+ * An incarnation must run fewer transactions than this.
  */
 const TICKS_PER_START = 1e10;
 /** The number of incarnations per peer whose links are kept. */
@@ -65,12 +80,16 @@ type Write = [key: string, value: unknown, time: Time];
 
 const isAfter = ([a, x]: Time, [b, y]: Time) => a > b || (a === b && x > y);
 
-/** A stored write. `change` is its position among this node's changes, from 1. */
+/**
+ * A stored write. `change` is its position among this node's changes, starting
+ * at 1.
+ */
 type Version = { key: string; value: unknown; time: Time; change: number };
 
 /**
- * The fields of every message between nodes: the incarnations of its sender and
- * its receiver, and a number that grows with each message of the sender.
+ * The fields of every message between nodes. `from` and `to` are the
+ * incarnations of the sender and the receiver. `serial` increases with each
+ * message that the sender sends.
  */
 const header = { from: string, to: string, serial: integer };
 
@@ -92,22 +111,37 @@ type Progress = Of<typeof poll.request>;
 
 /** The state of replication between this node and one incarnation of a peer. */
 class Link {
-  /** The peer's last change that this node has merged, with all before it. */
+  /**
+   * The number of the peer's last change that this node has merged. All earlier
+   * changes have been merged too.
+   */
   received = 0;
-  /** The serial of the last delta rejected for a gap, or 0 once it is filled. */
+  /**
+   * The serial number of the last delta that was rejected because earlier
+   * changes were missing, or 0 once that gap is filled.
+   */
   gap = 0;
   /** The timer of the next extra poll. */
   gapTimer: Timer | undefined;
 
-  /** This node's last change that was sent. The delta may have been lost. */
+  /**
+   * The number of the last change that this node has sent to the peer. The
+   * delta that carried it may have been lost.
+   */
   sent = 0;
-  /** The `received` of the peer's latest progress report. */
+  /** The `received` field of the peer's latest progress report. */
   acknowledged = 0;
-  /** The serial of that report. */
+  /** The serial number of that report. */
   reportSerial = 0;
-  /** Unacknowledged versions that the peer has sent to this node, by key. */
+  /**
+   * The versions that the peer itself sent to this node, by key, so that they
+   * are not sent back. Each is kept until the peer acknowledges that change.
+   */
   readonly shared = new Map<string, Version>();
-  /** The last delta that started at `acknowledged`, and so could fill any gap. */
+  /**
+   * The last repair, which is a delta that starts at `acknowledged` and can
+   * therefore fill any gap.
+   */
   repair = { serial: 0, sentAt: 0, delay: 0 };
 
   constructor(readonly peer: string, readonly incarnation: string) {}
@@ -122,14 +156,20 @@ export default function transactions(node: Node): void {
   const store = new Map<string, Version>();
   /** The Lamport clock, which is at least as high as every stored time. */
   let clock = 0;
-  /** Versions in the order of their changes, including some overwritten ones. */
+  /**
+   * The versions in the order in which they were stored, including some that
+   * have since been overwritten.
+   */
   let changes: Version[] = [];
   let lastChange = 0;
   node.reveal("txn", { changes: () => changes });
 
   const isCurrent = (version: Version) => store.get(version.key) === version;
 
-  /** Stores a write, unless the key already has the same or a later one. */
+  /**
+   * Stores a write, unless the key already has a write with the same or a later
+   * timestamp.
+   */
   function write(key: string, value: unknown, time: Time): void {
     clock = Math.max(clock, time[0]);
     const old = store.get(key);
@@ -157,14 +197,18 @@ export default function transactions(node: Node): void {
 
   // -------------------------------------------------------------------- links
 
-  /** The links to each peer, starting with the incarnation heard from last. */
+  /**
+   * The links to each peer, starting with the incarnation that sent the most
+   * recent message.
+   */
   const links = new Map<string, Link[]>();
   let lastSerial = 0;
 
   /**
-   * Returns the link to an incarnation and makes it the peer's current one. The
-   * previous link is kept, because a late message from before a restart would
-   * otherwise look like another restart and cause another full copy.
+   * Returns the link to an incarnation of a peer and makes it the current link.
+   * The previous link is kept, because a late message from before a restart
+   * would otherwise look like another restart and cause all data to be sent
+   * again.
    */
   function selectLink(peer: string, incarnation: string): Link {
     const known = links.get(peer) ?? [];
@@ -190,7 +234,10 @@ export default function transactions(node: Node): void {
 
   // ----------------------------------------------------------- sending deltas
 
-  /** Returns the writes after a change, except those that the peer already has. */
+  /**
+   * Returns the writes after change number `since`, except those that the peer
+   * already has.
+   */
   function writesFor({ shared, incarnation }: Link, since: number): Write[] {
     const first = changes.findLastIndex(({ change }) => change <= since) + 1;
     return changes.slice(first)
@@ -232,11 +279,13 @@ export default function transactions(node: Node): void {
 
   node.on(delta, ({ from, to, serial, since, upTo, writes }, { src }) => {
     const link = selectLink(src, from);
-    // A delta for an earlier incarnation omits writes that this one may lack.
+    // A delta that was addressed to an earlier incarnation of this node omits
+    // writes that the current incarnation may lack.
     if (to !== node.incarnation && to !== UNKNOWN) {
       return sendProgress(nack, link);
     }
-    // The changes in a gap may be the causes of the writes in this delta.
+    // Reject a delta that follows a gap, because its writes may causally depend
+    // on the missing changes.
     if (since > link.received) return reportGap(link, serial);
 
     for (const [key, value, time] of writes) write(key, value, time);
@@ -296,10 +345,10 @@ export default function transactions(node: Node): void {
   }
 
   /**
-   * Decides whether a gap calls for another repair. A peer keeps reporting a gap
-   * while the repair is in flight, so only the rejection of a later delta
-   * suggests a loss. That delta may also have overtaken the repair, so a large
-   * repair gets extra time to arrive.
+   * Decides whether a gap calls for another repair. A peer keeps reporting a
+   * gap while the repair is in flight, so the repair is presumed lost only if
+   * the peer rejects a delta that was sent after it. That delta may merely have
+   * overtaken the repair, so a large repair gets extra time to arrive.
    */
   function needsRepair({ repair }: Link, gap: number): boolean {
     const elapsed = Math.abs(node.now() - repair.sentAt); // Clocks may jump.
@@ -331,13 +380,14 @@ export default function transactions(node: Node): void {
 
   node.onInit(async () => {
     if (node.peers.length === 0) return;
-    // The timestamps of lin-tso only grow, so this puts the clock ahead of every
-    // write from before a kill.
+    // Timestamps from the lin-tso service always increase, so this puts the
+    // clock ahead of every write from before a kill.
     const clockIsSet = node.timestamp().then((start) => {
       clock = Math.max(clock, start * TICKS_PER_START);
     });
-    // Wait for every peer, because only one of them may have the last writes of
-    // the previous incarnation. A new link starts with a full copy of the data.
+    // Wait for every peer, because the last writes of this node's previous
+    // incarnation may have reached only one of them. A peer's first delta on a
+    // new link contains all of its data.
     for (let round = 0; round < STARTUP_POLLS; round++) {
       for (const peer of node.peers) {
         if (!synced.has(peer)) sendProgress(poll, currentLink(peer));

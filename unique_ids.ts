@@ -1,18 +1,15 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * * Unique ID generation: https://fly.io/dist-sys/2/
- * *
- * * An ID consists of the node's incarnation (its name and a random tag chosen
- * at
- * * startup) and a counter. The name distinguishes nodes, the tag distinguishes
- * * restarts, and the counter distinguishes the IDs of one incarnation. This
- * needs
- * * no coordination, disk or clock.
- * *
- * * IDs are unique under every fault. Two incarnations of a node choose the
- * same
- * * 104-bit tag with a probability of 2^-104. After a million restarts, the
- * * probability of any collision is still below 10^-19.
+ * Unique ID generation: https://fly.io/dist-sys/2/
+ *
+ * An ID consists of the node's incarnation (its name and a random tag chosen at
+ * startup) and a counter. The name distinguishes nodes, the tag distinguishes
+ * restarts, and the counter distinguishes the IDs of one incarnation. This
+ * needs no coordination, disk or clock.
+ *
+ * IDs are unique under every fault. Two incarnations of a node choose the same
+ * 104-bit tag with a probability of 2^-104. After a million restarts, the
+ * probability of any collision is still below 10^-19.
  */
 import { type Node, run } from "./lib/maelstrom.ts";
 

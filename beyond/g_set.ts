@@ -1,21 +1,17 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * * A grow-only set, the simplest state-based CRDT (Shapiro, Preguiça, Baquero
- * and
- * * Zawirski, "Conflict-free Replicated Data Types", 2011).
- * *
- * * Each node periodically sends its whole set to a random peer, which merges
- * it
- * * into its own. Set union is commutative, associative and idempotent, so the
- * * protocol needs no sequence numbers, acknowledgments or retries. Later
- * gossip
- * * makes up for any lost message.
- * *
- * * Guarantees under partitions, loss, duplication, reordering and pauses:
- * every
- * * request is answered immediately, and every accepted element reaches all
- * nodes.
- * * A kill loses only the elements that no other node has received.
+ * A grow-only set, the simplest state-based CRDT (Shapiro, Preguiça, Baquero
+ * and Zawirski, "Conflict-free Replicated Data Types", 2011).
+ *
+ * Each node periodically sends its whole set to a random peer, which merges it
+ * into its own. Set union is commutative, associative and idempotent, so the
+ * protocol needs no sequence numbers, acknowledgments or retries. Later gossip
+ * makes up for any lost message.
+ *
+ * Even under partitions, message loss, duplication, reordering and pauses,
+ * every request is answered immediately, and every accepted element eventually
+ * reaches all nodes. Killing a node loses only the elements that no other node
+ * has received.
  */
 import {
   array,
@@ -38,7 +34,10 @@ export default function gSet(node: Node): void {
   /** The time between a node's gossip messages, in ms. */
   const interval = node.option("gossip-interval", { default: 500, min: 1 });
 
-  /** The elements, keyed by canonical JSON so that equal values count once. */
+  /**
+   * The elements, keyed by canonical JSON so that equal values are stored only
+   * once.
+   */
   const set = new Map<string, unknown>();
   node.reveal("sets", { elements: set, isLasting: false });
 

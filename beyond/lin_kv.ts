@@ -1,21 +1,20 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt --allow-read=data --allow-write=data
 /**
- * * A linearizable key-value store for Maelstrom's lin-kv workload.
- * *
- * * The nodes replicate a log with Raft (Ongaro and Ousterhout, 2014; see
- * * lib/blocks/raft.ts) and apply its commands to the store. Any node accepts
- * * requests and forwards them to the leader in batches, through a relay node
- * if
- * * it cannot reach the leader directly. Writes go through the log. Reads wait
- * * for a round of messages that confirms that the leader is still in charge.
- * *
- * * Guarantees under partitions, loss, duplication, reordering, pauses and
- * clock
- * * skew: operations are linearizable, each request takes effect at most once,
- * and
- * * a node that can reach a majority serves its clients. With `--data-dir`, the
- * * guarantees also survive kills, even of all nodes. Without it, a killed node
- * * forgets its votes and its log, so kills are not tolerated.
+ * A linearizable key-value store for Maelstrom's lin-kv workload.
+ *
+ * The nodes replicate a log with Raft (Ongaro and Ousterhout, 2014; see
+ * lib/blocks/raft.ts) and apply its commands to the store. Any node accepts
+ * requests and forwards them to the leader in batches. If it cannot reach the
+ * leader directly, it sends them through another node, called a relay. Writes
+ * go through the log. Reads wait until a round of messages has confirmed that
+ * the leader is still in charge.
+ *
+ * Even under partitions, message loss, duplication, reordering, pauses and
+ * clock skew, operations are linearizable, each request takes effect at most
+ * once, and a node that can reach a majority serves its clients. With
+ * `--data-dir`, these guarantees also apply when nodes are killed, even all at
+ * once. Without that flag, a killed node forgets its votes and its log, so
+ * kills are not tolerated.
  */
 import {
   array,
@@ -63,17 +62,21 @@ interface BatchResults {
   readonly read: Result[];
 }
 
-/** A batch of one node's writes. Each incarnation numbers its writes from 1. */
+/**
+ * A batch of one node's writes. The node numbers its writes from 1 each time
+ * that it starts.
+ */
 const batch = object({
   /**
-   * The sender's node ID, or its incarnation if it has no disk on which to
-   * count restarts.
+   * The sender's node ID. A sender without a disk cannot count its restarts, so
+   * it uses its incarnation ID instead, which changes on every restart.
    */
   by: string,
   /** The number of times that the sender has started. */
   life: natural,
   /**
-   * The sender's oldest write in flight. Earlier results are no longer needed.
+   * The number of the sender's oldest write in flight. The results of earlier
+   * writes are no longer needed.
    */
   since: natural,
   writes: array(tuple<NumberedOp>(natural, op)),
@@ -84,7 +87,10 @@ type Batch = Of<typeof batch>;
 const forward = message("forward", {
   batch,
   reads: array(op),
-  /** Whether a relay has forwarded this request. It is not forwarded again. */
+  /**
+   * Whether a relay has already forwarded this request. If so, it is not
+   * forwarded again.
+   */
   isPassedOn: optional(boolean),
 }, { written: array(result), read: array(result) });
 type Forwarded = Of<typeof forward.request>;
@@ -129,8 +135,9 @@ export function serveClients(
 
 /**
  * How long a node keeps retrying a request, in ms. This is the default timeout
- * of Maelstrom's clients. Clients of lin-kv wait for 1 s or ten times the
- * network latency instead, but a node does not know that latency.
+ * of Maelstrom's clients. Clients of the lin-kv workload actually wait for 1 s
+ * or ten times the network latency, but a node cannot use that timeout because
+ * it does not know the latency.
  */
 const RETRY_LIMIT = 5000;
 /** How long a node uses a relay before it tries the leader again, in ms. */
@@ -151,8 +158,8 @@ export default function linKv(
    */
   const interval = node.option("batch-interval", { default: 10, max: 1000 });
   /**
-   * The election timeout, in ms. A node starts an election when the leader has
-   * been silent for one to two times this long.
+   * The election timeout, in ms. A node starts an election when it has not
+   * heard from the leader for between one and two timeouts.
    */
   const timeout = node.option("election-timeout", { default: 1000, min: 10 });
   /**
@@ -195,7 +202,8 @@ export default function linKv(
   const inFlight = new Set<number>();
 
   /**
-   * Submits operations to the current leader. Retried writes take effect once.
+   * Submits operations to the current leader. A write takes effect only once,
+   * even if it is retried.
    */
   async function submit(ops: readonly Op[]): Promise<Result[]> {
     const reads = ops.filter((op) => !isWrite(op));
@@ -223,7 +231,8 @@ export default function linKv(
   }
 
   /**
-   * The node that relays requests to an unreachable leader, and for how long.
+   * The node that relays requests while the leader is unreachable, and the time
+   * until which it is used.
    */
   let relay: { readonly id: string; readonly until: number } | undefined;
   let relaysTried = 0;
@@ -271,8 +280,8 @@ export default function linKv(
     const replyTimeout = isRelay
       ? Math.min(roundTrip.timeout, timeout)
       : roundTrip.timeout;
-    // A single timeout may be a lost or late reply, so only a second one
-    // triggers a relay.
+    // A single timeout may be caused by a lost or late reply, so switch to a
+    // relay only after a second timeout.
     const hasTimedOutBefore = roundTrip.hasExpired;
     const start = node.now();
     try {
@@ -294,7 +303,10 @@ export default function linKv(
     }
   }
 
-  /** Submits an operation in a batch with others from the same interval. */
+  /**
+   * Submits an operation. Operations that arrive within the same interval are
+   * sent as one batch.
+   */
   const perform = groupCommit(node, interval, submit, { patience: interval });
 
   // ----------------------------------------------------------------- leader
@@ -387,8 +399,8 @@ export class Values {
 interface Session {
   readonly life: number;
   /**
-   * The oldest write whose result is kept. Earlier writes were answered or
-   * abandoned.
+   * The number of the oldest write whose result is kept. Earlier writes were
+   * answered or abandoned.
    */
   since: number;
   readonly answers: Map<number, Result>;

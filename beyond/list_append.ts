@@ -1,31 +1,28 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * * Transactions on lists and registers under a choice of consistency models
- * * (`--consistency MODEL`; see https://jepsen.io/consistency).
- * *
- * * Three models order writes through a shared log in lin-kv:
- * *
- * * - `strict-serializable`: every transaction runs at its position in the log.
- * * - `serializable`: the same, but read-only transactions run locally.
- * * - `snapshot-isolation`: a transaction runs on the local snapshot, and runs
- * * again at its position in the log if a concurrent write conflicts with it.
- * *
- * * The other four run transactions locally and replicate their writes later:
- * *
- * * - `causal`: writes become visible together, and only after their causes.
- * * - `monotonic-atomic-view`: writes become visible together.
- * * - `read-committed`: each key's final write is replicated separately.
- * * - `read-uncommitted`: every write is replicated separately.
- * *
- * * The first three keep their guarantees and all acknowledged writes under
- * every
- * * fault, even if all nodes are killed, but they must wait for lin-kv. The
- * other
- * * four reply immediately during a partition, but they keep their data in
- * memory
- * * and do not tolerate kills. As an exception, `causal` sends transactions
- * with
- * * appends through the log, because appends need an agreed order.
+ * Transactions on lists and registers under a choice of consistency models
+ * (`--consistency MODEL`; see https://jepsen.io/consistency).
+ *
+ * Three models order writes through a shared log in lin-kv:
+ *
+ * - `strict-serializable`: every transaction runs at its position in the log.
+ * - `serializable`: the same, but read-only transactions run locally.
+ * - `snapshot-isolation`: a transaction runs on the local snapshot, and runs
+ *   again at its position in the log if a concurrent write conflicts with it.
+ *
+ * The other four run transactions locally and replicate their writes later:
+ *
+ * - `causal`: writes become visible together, and only after their causes.
+ * - `monotonic-atomic-view`: writes become visible together.
+ * - `read-committed`: each key's final write is replicated separately.
+ * - `read-uncommitted`: every write is replicated separately.
+ *
+ * The first three keep their guarantees and lose no acknowledged write under
+ * any fault, even if all nodes are killed, but they must wait for lin-kv. The
+ * other four reply immediately even during a partition, but they keep their
+ * data in memory and do not tolerate kills. As an exception, `causal` sends any
+ * transaction that appends to a list through the log, because all nodes must
+ * agree on the order of appends.
  */
 import {
   array,
@@ -56,24 +53,31 @@ const nameOf = ([, key]: Op) => canonicalJson(key);
 const isWrite = ([f]: Op) => f !== "r";
 const isAppend = ([f]: Op) => f === "append";
 
-/** A write's position in the order of writes. Of two writes, the later wins. */
+/**
+ * A write's position in the order of writes. If two writes conflict, the write
+ * with the later stamp wins.
+ */
 type Stamp = [time: number, origin: string];
 
-/** An append that no list shows yet. */
+/** An append that has been received but not yet added to its list. */
 interface PendingAppend {
   readonly stamp: Stamp;
   readonly op: Op;
 }
 
-/** The state that a simulation checks (`workbench/cluster/invariants/lists.ts`). */
+/**
+ * The state that the node exposes to the simulator's invariant checks
+ * (`workbench/cluster/invariants/lists.ts`).
+ */
 interface Revealed {
   /** Whether a node recovers its lists after a kill. */
   readonly isLasting: boolean;
   readonly unsettled: readonly PendingAppend[];
   /**
    * Reports a write, the key's new value, and the stamp of that value. A stamp
-   * from the log has no origin. The stamp is omitted when the writes of one
-   * transaction to a register, which share a stamp, become visible one by one.
+   * that is a log position has no origin. The stamp is omitted if a
+   * transaction's writes to one register become visible one at a time, because
+   * those writes all have the same stamp.
    */
   came?(write: Op, shown: unknown, version?: Stamp): void;
 }
@@ -122,13 +126,15 @@ class State {
   /** The appends that are not visible yet, by origin and in stamp order. */
   readonly pending = new Map<string, Queue<PendingAppend>>();
 
-  /** Returns a key's value, which later appends leave unchanged. */
+  /** Returns a key's value. Later appends do not modify the returned list. */
   read(name: string): unknown {
     this.#unshared.delete(name);
     return this.#values.get(name) ?? null;
   }
 
-  /** Returns a key's value, which later appends may extend. */
+  /**
+   * Returns a key's value. Later appends may modify the returned list in place.
+   */
   peek(name: string): unknown {
     return this.#values.get(name) ?? null;
   }
@@ -154,7 +160,7 @@ class State {
   }
 }
 
-/** Copies a list. Any other value counts as an empty list. */
+/** Copies a list. Any other value is treated as an empty list. */
 const copyList = (value: unknown): unknown[] =>
   Array.isArray(value) ? [...value] : [];
 
@@ -274,16 +280,17 @@ function createOrderedRunner(
   });
 
   /**
-   * Runs a transaction at its position in the log, which is assigned between
-   * its request and its reply.
+   * Runs a transaction at its position in the log. That position is assigned
+   * after the request arrives and before the reply is sent, so the log respects
+   * real-time order.
    */
   const strictly = async (txn: Op[]) => (await log.submit([null, txn])).result;
 
   /**
-   * Runs a transaction on the local snapshot. The first committer wins
-   * (Berenson et al., "A Critique of ANSI SQL Isolation Levels", 1995). After a
-   * conflict, the loser returns the result of running at its position in the
-   * log instead.
+   * Runs a transaction on the local snapshot. If two transactions conflict, the
+   * first committer wins (Berenson et al., "A Critique of ANSI SQL Isolation
+   * Levels", 1995). The other transaction runs again at its position in the log
+   * and returns that result instead.
    */
   async function onSnapshot(txn: Op[]): Promise<Op[]> {
     const snapshotResult = execute(txn, state);
@@ -299,12 +306,16 @@ function createOrderedRunner(
 
 /**
  * A group of writes that become visible atomically. `time` is their Lamport
- * time, and `after` counts the units of each origin that must be visible first.
+ * time. For each origin, `after` gives the number of its units that must be
+ * visible before this unit.
  */
 type Unit = [time: number, after: Record<string, number>, writes: Op[]];
 
 const units = array(tuple<Unit>(integer, record(natural), ops));
-/** Consecutive units from the incarnation `by`, starting at index `first`. */
+/**
+ * Consecutive units, starting at index `first`. `by` is the sender's
+ * incarnation ID, which changes on every restart.
+ */
 const news = message("news", { by: string, first: natural, units });
 /** Acknowledges the first `count` units from the incarnation `by`. */
 const received = message("received", { by: string, count: natural });
@@ -322,7 +333,10 @@ interface Link {
 const compare = ([a, x]: Stamp, [b, y]: Stamp): number =>
   a - b || (x < y ? -1 : Number(x > y));
 
-/** Drops each write to a register that a later write to the same key replaces. */
+/**
+ * Drops each register write that is overwritten by a later write to the same
+ * key.
+ */
 function finalWrites(writes: readonly Op[]): Op[] {
   const lastIndex = new Map(writes.map((op, i) => [nameOf(op), i]));
   return writes.filter((op, i) =>
@@ -456,8 +470,8 @@ function createAvailableRunner(
 
   node.on(news, ({ by, first, units }, { src }) => {
     const known = receivedCounts.get(by) ?? 0;
-    // After a restart, skip the units that the previous incarnation
-    // acknowledged.
+    // After a restart, skip the units that this node acknowledged before it was
+    // killed.
     if (first > known) visible.set(by, first);
     const fresh = units.slice(Math.max(0, known - first));
     for (const unit of fresh) queueOf(waiting, by).push({ src, unit });
@@ -505,10 +519,11 @@ function createAvailableRunner(
   }
 
   /**
-   * Adds pending appends to their lists in stamp order. An append must wait until
-   * every peer has sent a later unit, because no earlier append can arrive after
-   * that (Lamport, "Time, Clocks, and the Ordering of Events", 1978). Lists are
-   * therefore stale during a partition, but never in the wrong order.
+   * Adds pending appends to their lists in stamp order. An append must wait
+   * until every peer has sent a unit with a later time, because only then is it
+   * certain that no earlier append can still arrive (Lamport, "Time, Clocks,
+   * and the Ordering of Events", 1978). Lists are therefore stale during a
+   * partition, but never in the wrong order.
    */
   function settle(): void {
     const horizon = Math.min(...node.peers.map((id) => latest.get(id) ?? 0));
@@ -526,7 +541,7 @@ function createAvailableRunner(
     node.every(interval, () => {
       if ((latest.get(node.id) ?? 0) > newest) return;
       time++;
-      publish([]); // An empty unit lets peers settle earlier appends.
+      publish([]); // An empty unit lets peers apply their pending appends.
     });
   });
 

@@ -23,7 +23,8 @@ export class UsageError extends Error {
 
 /**
  * A parser for a program's arguments. The program requests each argument that
- * it supports, and {@linkcode end} rejects all others.
+ * it supports, and {@linkcode end} then rejects any argument that was not
+ * requested.
  */
 export class CommandLine {
   readonly #args: readonly string[];
@@ -47,7 +48,8 @@ export class CommandLine {
   }
 
   /**
-   * Reads a number without limits. It may be called at any time and repeatedly.
+   * Reads a numeric option without checking its range. This method may be
+   * called at any time, and more than once for the same option.
    */
   anyNumber(name: string, byDefault: number): number {
     const isNew = !this.#ended && !this.#known.includes(`--${name}`);
@@ -142,8 +144,8 @@ export class CommandLine {
 }
 
 /**
- * Formats a startup error as one line. For a bug, the line includes the source
- * location.
+ * Formats a startup error as one line. If the error is a bug and not a usage
+ * error, the line includes the source location.
  */
 export function formatStartupError(error: unknown): string {
   if (error instanceof UsageError) return error.message;

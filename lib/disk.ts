@@ -15,15 +15,15 @@
 export interface Disk {
   /**
    * Reads a whole file, or returns undefined if it does not exist. The result
-   * includes unsynced data, even that of an earlier process, so call
-   * {@linkcode sync} before relying on it.
+   * includes data that has not been synced, even if an earlier process wrote
+   * it, so call {@linkcode sync} before relying on it.
    */
   read(file: string): Promise<Uint8Array | undefined>;
   /** Adds bytes to the end of a file, and creates the file if necessary. */
   append(file: string, bytes: Uint8Array): void;
   /**
-   * Resolves when the file's name and current content will survive a power
-   * failure, whichever process wrote them.
+   * Resolves when the file's directory entry and current content are durable
+   * enough to survive a power failure, even if an earlier process wrote them.
    */
   sync(file: string): Promise<void>;
   /**

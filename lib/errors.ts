@@ -35,7 +35,10 @@ export const ErrorCode = {
   notAMember: 40,
 } as const;
 
-/** Errors after which the operation may have happened, or may still happen. */
+/**
+ * The error codes that leave the outcome indeterminate, because the operation
+ * may have happened or may still happen.
+ */
 const indefinite: readonly number[] = [ErrorCode.timeout, ErrorCode.crash];
 
 const namesOfErrors = new Map<number, string>(

@@ -28,8 +28,9 @@ export function openFileDisk(folder: string, owner: string): Disk {
     let handle = files.get(file);
     if (handle === undefined) {
       handle = Deno.openSync(path(file), { append: true, create: true });
-      // Needed for an existing file too, because an earlier process may have
-      // crashed between creating or renaming the file and syncing the folder.
+      // Sync the folder even if the file already existed, because an earlier
+      // process may have crashed after creating or renaming the file but before
+      // syncing the folder.
       syncFolder(nodeFolder);
       files.set(file, handle);
     }
@@ -90,8 +91,8 @@ async function write(path: string, bytes: Uint8Array): Promise<void> {
 }
 
 /**
- * Syncs a folder, which a new file needs in order to survive a crash (Pillai et
- * al., "All File Systems Are Not Created Equal", OSDI 2014).
+ * Syncs a folder. A new file survives a crash only after its folder has been
+ * synced (Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014).
  */
 function syncFolder(path: string): void {
   using folder = Deno.openSync(path);

@@ -23,7 +23,8 @@ const ProbeState = { starting: 0, waiting: 1, free: 2 } as const;
 /**
  * Locks a file until this process ends, creating the file if necessary.
  *
- * @param timeout how long to wait for another process to release it, in ms
+ * @param timeout how long to wait for another process to release the lock, in
+ * ms
  * @returns false if another process still holds the lock after the timeout
  */
 export function lockFile(path: string, timeout: number): boolean {
@@ -34,7 +35,8 @@ export function lockFile(path: string, timeout: number): boolean {
       Atomics.wait(sharedInteger(), 0, 0, RETRY_INTERVAL);
     }
   } else if (becomesFree(path, timeout)) {
-    // If another process takes the lock first, this call waits for it to end.
+    // If another process takes the lock first, this call blocks until that
+    // process exits.
     file.lockSync(true);
     return true;
   }
@@ -44,7 +46,8 @@ export function lockFile(path: string, timeout: number): boolean {
 
 /**
  * Waits until no other process holds a file's lock. `lockSync` has no timeout,
- * so a worker makes the blocking call and releases the lock at once.
+ * so a worker makes the blocking call instead, and releases the lock as soon as
+ * it has acquired it.
  */
 function becomesFree(path: string, timeout: number): boolean {
   const source = `self.onmessage = ({ data: { path, state } }) => {

@@ -1,6 +1,6 @@
 /**
- * Parses and serializes JSON with exact integers of any size, and detects any
- * other number that a double would change.
+ * Parses and serializes JSON. Integers of any size are preserved exactly, and
+ * other numbers that a double cannot preserve can be detected.
  *
  * @module
  */
@@ -16,8 +16,9 @@ export function parse(text: string): unknown {
 
 /**
  * Parses JSON like {@linkcode parse}, but never rounds. A number becomes `NaN`
- * if writing its double would produce a different decimal value, and an
- * infinity if it is too large. The shapes of `shapes.ts` reject both.
+ * if converting it to a double and back would change its decimal value, and it
+ * becomes an infinity if it is too large for a double. The validators in
+ * `shapes.ts` reject both results.
  */
 export function parseExact(text: string): unknown {
   if (!mayBeInexact(text)) return JSON.parse(text);
@@ -28,10 +29,10 @@ export function parseExact(text: string): unknown {
 }
 
 /**
- * Returns false if `JSON.parse` certainly rounds no number in the text. A
- * double
- * preserves 15 significant digits down to about 1e-308, so only long numbers
- * and those with a large negative exponent are at risk.
+ * Checks whether `JSON.parse` might round a number in the text. A result of
+ * false means that it certainly does not. A double preserves 15 significant
+ * digits down to about 1e-308, so only long numbers and those with a large
+ * negative exponent are at risk.
  */
 export function mayBeInexact(text: string): boolean {
   return hasLongNumber(text) || hasTinyNumber(text);
@@ -56,8 +57,9 @@ function parseWith(
 const SAMPLE_STEP = 8;
 
 /**
- * Checks for 16 consecutive characters that are digits or a decimal point. Such
- * a run covers two consecutive samples, so most texts need no full scan.
+ * Checks for 16 consecutive characters that are digits or a decimal point. The
+ * function first samples every eighth character. Such a run must include two
+ * consecutive samples, so most texts need no full scan.
  */
 function hasLongNumber(text: string): boolean {
   let hits = 0;
@@ -89,7 +91,10 @@ function isSameMagnitude(a: string, b: string): boolean {
   return a === b || normalize(a) === normalize(b);
 }
 
-/** Spells a magnitude without redundant zeros: `-1.50` becomes `15e-1`. */
+/**
+ * Returns a number's absolute value in a canonical form without redundant
+ * zeros. For example, `-1.50` becomes `15e-1`.
+ */
 function normalize(number: string): string {
   const [mantissa, exponent = "0"] = number.split(/[eE]/);
   const [whole, fraction = ""] = mantissa.split(".");

@@ -14,14 +14,15 @@ import { boolean, json, optional, type Shape, string } from "./shapes.ts";
 /** The options of a request to a key-value service. */
 export interface KVOptions extends RpcOptions {
   /**
-   * Whether to retry until a reply arrives. Each retry is sent after the usual
-   * reply time, and a reply to any attempt is accepted. `timeout` then applies
-   * to each attempt and defaults to 10,000 ms. An unresponsive service receives
-   * about 30 attempts in the first 10 s, and then one per second.
+   * Whether to retry until a reply arrives. A retry is sent whenever the
+   * service takes longer than usual to reply, and a reply to any attempt is
+   * accepted. With retries, `timeout` applies to each attempt and defaults to
+   * 10,000 ms. An unresponsive service receives about 30 attempts in the first
+   * 10 s, and then one per second.
    *
-   * If the reply to a compare-and-set is lost, the next attempt finds the value
-   * already changed. With retries, `preconditionFailed` may therefore mean that
-   * the compare-and-set succeeded.
+   * If the reply to a successful compare-and-set is lost, the next attempt
+   * finds that the value has already changed. With retries,
+   * `preconditionFailed` may therefore mean that the compare-and-set succeeded.
    *
    * @default false
    */
@@ -88,8 +89,8 @@ export class KV {
   }
 
   /**
-   * A generous estimate of the service's reply time, in ms. It is learned from
-   * requests that use `retry`.
+   * A conservative estimate of how long the service takes to reply, in ms. It
+   * is based on the requests that use `retry`.
    */
   get usualDelay(): number {
     return this.#retry.usual;

@@ -46,8 +46,8 @@ export interface OutgoingRequest<R extends Body> extends Outgoing {
 }
 
 /**
- * The arguments that create a message. The fields may be omitted if all are
- * optional.
+ * The arguments of a function that creates a message. The `fields` argument may
+ * be omitted if every field is optional.
  */
 export type Arguments<B> = Record<never, never> extends B ? [fields?: B]
   : [fields: B];

@@ -59,7 +59,10 @@ interface PendingRpc {
 const MIN_TIMEOUT = 1000;
 const MAX_TIMEOUT = 4000;
 const MAX_TIMED_OUT = 1000;
-/** The number of message types for which a node logs that it ignores them. */
+/**
+ * The maximum number of distinct message types for which a node logs an
+ * "ignored a message" warning.
+ */
 const MAX_WARNINGS = 100;
 /** The deadline for a reply to a client, in ms. Clients time out after 5 s. */
 const MAX_ANSWER_TIME = 4500;
@@ -98,7 +101,8 @@ export class Node implements RpcClient {
   #ids: readonly string[] = [];
   #peers: readonly string[] = [];
   /**
-   * Whether the program function is running. The node has no ID at that point.
+   * Whether the program function is running. The node has no ID yet while that
+   * function runs.
    */
   #isSettingUp = false;
 
@@ -114,10 +118,11 @@ export class Node implements RpcClient {
   }
 
   /**
-   * A unique name for this start of the node, made of its ID and 104 random
-   * bits. It is empty before `init`. A restarted node keeps its ID but has a
-   * new incarnation, from which its peers can detect that it has lost its
-   * memory. The probability of a collision in a million starts is below 10^-19.
+   * A unique ID for this run of the node, made of the node's ID and 104 random
+   * bits. It is empty before `init`. A restarted node keeps its node ID but
+   * gets a new incarnation, so its peers can detect that it has lost its
+   * in-memory state. The probability of a collision in a million starts is
+   * below 10^-19.
    *
    * @throws {UsageError} if it is read too early, like {@linkcode id}
    *
@@ -197,8 +202,8 @@ export class Node implements RpcClient {
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
     this.#commandLine = new CommandLine(runtime.args);
-    // Start at a random message ID, so that a late reply to an earlier
-    // incarnation is not mistaken for the reply to a new request.
+    // Start at a random message ID, so that a late reply to a request from
+    // before a restart is not mistaken for the reply to a new request.
     this.#lastMsgId = Math.floor(runtime.random() * 2 ** 40);
   }
 
@@ -445,9 +450,9 @@ export class Node implements RpcClient {
    * the node sends it as an error reply. Any other error is logged and answered
    * with {@linkcode ErrorCode.crash}.
    *
-   * The node does not reply to a client's request that took more than 4.5 s.
-   * Maelstrom's clients time out after 5 s, and Maelstrom stops reading a
-   * node's output after a reply to a client that no longer exists.
+   * If a client's request takes more than 4.5 s, the node does not send the
+   * reply. Maelstrom's clients time out after 5 s, and Maelstrom stops reading
+   * a node's output if the node replies to a client that no longer exists.
    *
    * @throws {UsageError} if the type already has a handler
    *
@@ -530,9 +535,9 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Holds client requests until a promise resolves, while messages from peers
-   * are still handled. A request that has waited for 4 s is dropped. At most
-   * 10,000 requests can wait, and further requests are rejected with
+   * Delays client requests until a promise resolves. Messages from peers are
+   * still handled meanwhile. A request that has waited for 4 s is dropped. At
+   * most 10,000 requests can wait, and further requests are rejected with
    * {@linkcode ErrorCode.temporarilyUnavailable}. If the promise rejects, the
    * requests are held forever.
    *
@@ -607,7 +612,10 @@ export class Node implements RpcClient {
     return body.type !== "init" && !this.ids.includes(src);
   }
 
-  /** Handles or holds a request that has already waited for `age` ms. */
+  /**
+   * Handles a request that has already waited for `age` ms, or puts it on hold
+   * if the node is not ready.
+   */
   #dispatch(message: Message, age: number): void {
     if (this.#isHeld(message)) return this.#hold(message, age);
     let result: Awaitable<Body | void>;
@@ -698,7 +706,10 @@ export class Node implements RpcClient {
     return ready.then(() => reply);
   }
 
-  /** Sends a reply, unless the message has no `msg_id` and so expects none. */
+  /**
+   * Sends a reply, unless the request has no `msg_id` and therefore expects no
+   * reply.
+   */
   #reply(request: Message, reply: Body | void): void {
     const { src, dest, body: { msg_id } } = request;
     if (reply === undefined || msg_id === undefined) return;
@@ -884,8 +895,8 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Removes and returns a pending request, or undefined if it has already
-   * completed.
+   * Removes and returns a pending request. Returns undefined if the request has
+   * already completed.
    */
   #end(id: number): PendingRpc | undefined {
     const pending = this.#pending.get(id);
@@ -898,8 +909,8 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Sets the destination's timeout to three times this reply's latency, within
-   * limits.
+   * Sets the destination's timeout to three times this reply's latency, clamped
+   * between `MIN_TIMEOUT` and `MAX_TIMEOUT`.
    */
   #updateTimeout(dest: string, start: number): void {
     const usual = Math.max(MIN_TIMEOUT, 3 * (this.now() - start));
@@ -1221,7 +1232,10 @@ function checkDestination(dest: unknown, { type }: Body): void {
   );
 }
 
-/** Detects swapped arguments, because `setTimeout` takes the function first. */
+/**
+ * Throws if the task is not a function. The arguments are easy to swap, because
+ * `setTimeout` takes them in the opposite order.
+ */
 function checkTask(method: string, task: unknown): void {
   if (typeof task === "function") return;
   throw new TypeError(
@@ -1230,7 +1244,9 @@ function checkTask(method: string, task: unknown): void {
   );
 }
 
-/** Returns a copy of a message that expects no reply. */
+/**
+ * Returns a copy of a message without its `msg_id`, so that no reply is sent.
+ */
 function withoutReply(message: Message): Message {
   return { ...message, body: { ...message.body, msg_id: undefined } };
 }

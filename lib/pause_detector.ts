@@ -6,15 +6,20 @@
 
 /** How often the process must call {@linkcode PauseDetector.observe}, in ms. */
 export const OBSERVE_INTERVAL = 250;
-/** The shortest time between two observations that counts as a pause, in ms. */
+/**
+ * The shortest time between two observations that is treated as a pause, in ms.
+ */
 const MIN_PAUSE = 1000;
-/** How long after a pause its backlog of input may still arrive, in ms. */
+/**
+ * How long after a pause the process may still be reading input that was queued
+ * during the pause, in ms.
+ */
 const BACKLOG_WINDOW = 250;
 
 /**
- * Estimates how long input has waited for a stopped process. Messages have no
- * timestamps, so any input that is read just after a pause may be as old as the
- * whole pause.
+ * Estimates how long input has been waiting while the process was paused.
+ * Messages have no timestamps, so any input that is read just after a pause may
+ * have been waiting since the pause began.
  */
 export class PauseDetector {
   readonly #now: () => number;
@@ -27,7 +32,10 @@ export class PauseDetector {
     this.#lastRunning = now();
   }
 
-  /** Records that the process is running, and any pause that has just ended. */
+  /**
+   * Records that the process is running. If the previous observation was long
+   * ago, also records the interval as a pause.
+   */
   observe(): void {
     const now = this.#now();
     if (now - this.#lastRunning >= MIN_PAUSE) {
@@ -39,14 +47,17 @@ export class PauseDetector {
     this.#lastRunning = now;
   }
 
-  /** Runs a blocking call whose duration does not count as a pause. */
+  /** Runs a blocking call without treating its duration as a pause. */
   excluding(call: () => void): void {
     this.observe();
     call();
     this.#lastRunning = this.#now();
   }
 
-  /** The longest time that input read at the last observation has waited, in ms. */
+  /**
+   * An upper bound on how long the input that was read at the last observation
+   * had been waiting, in ms.
+   */
   get inputAge(): number {
     const { start, end } = this.#pause;
     const isBacklog = this.#lastRunning - end < BACKLOG_WINDOW;

@@ -19,10 +19,11 @@ const MAX_USUAL = 2000;
 const MAX_GAP = 1000;
 
 /**
- * Sends requests to one destination and retries each until a reply arrives. A
- * retry is sent after the usual reply time, and a reply to any attempt is
- * accepted. A lost message therefore delays only its own request, and only
- * briefly, while a slow destination receives a few extra messages.
+ * Sends requests to one destination and retries each request until a reply
+ * arrives. A retry is sent whenever the destination takes longer than usual to
+ * reply, and a reply to any attempt is accepted. A lost message therefore
+ * causes only a brief delay and affects no other request. The cost is that a
+ * slow destination receives a few extra messages.
  *
  * The interval between attempts grows to one second, or to the usual reply time
  * if that is longer. An unresponsive destination receives about 30 attempts in
@@ -33,7 +34,10 @@ export class Retry {
 
   constructor(private readonly client: RpcClient) {}
 
-  /** A generous estimate of the usual reply time, in ms. */
+  /**
+   * A conservative estimate of how long the destination usually takes to reply,
+   * in ms.
+   */
   get usual(): number {
     return this.#usual;
   }

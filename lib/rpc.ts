@@ -15,7 +15,8 @@ export interface RpcOptions {
    */
   readonly timeout?: number;
   /**
-   * A signal that cancels the wait. The promise then rejects with its reason.
+   * A signal that cancels the wait. The request's promise then rejects with the
+   * signal's abort reason.
    */
   readonly signal?: AbortSignal;
 }
@@ -23,8 +24,9 @@ export interface RpcOptions {
 /** The options of a request with retries. */
 export interface RetryOptions extends RpcOptions {
   /**
-   * The initial delay between attempts, in ms. It doubles each time. @default
-   * 100
+   * The initial delay between attempts, in ms. It doubles after each attempt.
+   *
+   * @default 100
    */
   readonly minDelay?: number;
   /** The maximum delay between attempts, in ms. @default 2000 */

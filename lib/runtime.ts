@@ -18,15 +18,15 @@ export interface Runtime {
    */
   now(): number;
   /**
-   * Returns an upper bound on how long the message that the node is receiving
-   * has waited to be read, in ms.
+   * Returns an upper bound on how long the current incoming message waited
+   * before the node read it, in ms.
    *
    * @default messages have not waited
    */
   inputAge?(): number;
   /**
-   * Returns a random number in [0, 1). Each incarnation must get a different
-   * sequence.
+   * Returns a random number in [0, 1). A node must get a different sequence
+   * each time that it starts.
    */
   random(): number;
   /** Calls a function once, in about `ms` ms. */
@@ -35,7 +35,10 @@ export interface Runtime {
   send(src: string, dest: string, body: string): void;
   /** Writes to the node's log. */
   log(text: string): void;
-  /** Reports a message that was ignored without an error reply to its sender. */
+  /**
+   * Reports that the node ignored a message and sent no error reply to its
+   * sender.
+   */
   warn?(text: string): void;
   /**
    * Opens a node's disk in the folder of `--data-dir`.

@@ -13,10 +13,10 @@ import { integer, object, optional, string } from "./shapes.ts";
 
 /**
  * Parses a line as a message, without rounding any number. Integers outside the
- * safe range become bigints. Any other number whose decimal value a double
- * would
- * change, such as `1e-400`, becomes `NaN`, or an infinity if it is too large.
- * The library's shapes reject both, so the request is refused with error 12.
+ * safe range become bigints. Any other number that a double cannot preserve,
+ * such as `1e-400`, becomes `NaN`, or an infinity if it is too large. The
+ * library's validators reject both, so the request fails with error 12
+ * (malformed request).
  *
  * @throws {TypeError} if the line is not a message
  *
@@ -54,7 +54,10 @@ const envelope = object({
   }),
 });
 
-/** Reads stdin and yields the complete lines of each read as one array. */
+/**
+ * Reads stdin in chunks, and yields the complete lines of each chunk as one
+ * array.
+ */
 async function* readLines(): AsyncGenerator<string[]> {
   const decoder = new TextDecoder();
   let buffer = new Uint8Array(1 << 18);
@@ -119,7 +122,8 @@ class Output {
     const bytes = this.#encode(this.#text);
     this.#text = "";
     // A slow reader, such as a pager, blocks the write but still needs every
-    // reply.
+    // reply. Exclude this time from pause detection so that no requests are
+    // dropped.
     this.#pauses.excluding(() => this.#write(bytes));
   }
 
@@ -144,9 +148,10 @@ class Output {
 
 /**
  * Returns the end of the chunk that begins at `start`. A nonblocking pipe
- * accepts up to PIPE_BUF bytes atomically or not at all. It may accept part of
- * a longer chunk, and Deno does not report how much. A chunk also ends at its
- * last newline, because Deno would buffer the rest.
+ * accepts up to PIPE_BUF bytes atomically or not at all. It may accept only
+ * part of a longer chunk, and Deno does not report how much, so chunks are
+ * limited to that size. A chunk also ends at its last newline, because Deno
+ * would buffer any bytes after it.
  */
 function pieceEnd(bytes: Uint8Array, start: number): number {
   const end = Math.min(start + PIPE_BUF, bytes.length);
@@ -170,8 +175,9 @@ function log(text: string): void {
 }
 
 /**
- * Blocks this process, so that no more output piles up. A full pipe does the
- * same, unless another process that shares it has made it non-blocking.
+ * Blocks this process, so that no more output piles up. Writing to a full pipe
+ * normally blocks in the same way, but not if another process that shares the
+ * pipe has made it nonblocking.
  */
 function waitSync(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);

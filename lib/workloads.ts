@@ -41,8 +41,8 @@ const registerOp = either(read, write);
 const appendOp = either(read, append);
 
 /**
- * A transaction's operation on a register: `["r", key, null]` or `["w", key,
- * value]`.
+ * A transaction's operation on a register, which is either `["r", key, null]`
+ * or `["w", key, value]`.
  */
 export type RegisterOp = ["r", unknown, unknown] | ["w", unknown, unknown];
 /**
@@ -58,7 +58,10 @@ const counter = {
   read: message("read", {}, { value: bigInteger }),
 };
 
-/** The requests of both counters, which differ only in what clients add. */
+/**
+ * The requests of the `g-counter` and `pn-counter` workloads, which differ only
+ * in whether clients may add negative numbers.
+ */
 export type Counter = {
   readonly add: RequestType<"add", { readonly delta: number }, Empty>;
   readonly read: RequestType<
@@ -73,7 +76,7 @@ export type Empty = Record<never, never>;
 
 /** The requests of each workload, by workload and by type. */
 export type Workloads = {
-  /** A service that replies with the value of the request. */
+  /** A service that replies with the value that it received. */
   readonly "echo": {
     readonly echo: RequestType<
       "echo",

@@ -1,5 +1,7 @@
 /**
- * `deno task ladder` measures the cost of each consistency setting of beyond/list_append.ts. It also checks that each setting satisfies its model and violates the next stronger model. The results go to docs/data/ladder.md.
+ * `deno task ladder` measures the cost of each consistency setting of
+ * beyond/list_append.ts. It also checks that each setting satisfies its model
+ * and violates the next stronger model. The results go to docs/data/ladder.md.
  *
  * @module
  */
@@ -42,8 +44,8 @@ export function parseLadderOptions(args: readonly string[]) {
 }
 
 /**
- * The models from weakest to strongest, as named by the solution and by the
- * checkers.
+ * The consistency models from weakest to strongest, each with its name in the
+ * solution and its name in the checkers.
  */
 const models = [
   ["read-uncommitted", "read-uncommitted"],
@@ -75,8 +77,8 @@ export interface Claim {
 }
 
 /**
- * The settings that satisfy a stronger model with lists, because appends are
- * ordered.
+ * The settings that satisfy a stronger model on lists than on registers,
+ * because the solution applies appends in the same order on every node.
  */
 const listModels: Readonly<Record<string, string>> = {
   "read-uncommitted": "monotonic-atomic-view",
@@ -104,8 +106,8 @@ const isBelowSnapshotIsolation = ({ rung }: Claim) =>
     models.findIndex(([model]) => model === "snapshot-isolation");
 
 /**
- * Returns a run that checks a claim against `model` under every fault that the
- * setting tolerates.
+ * Returns a run that checks a claim's consistency setting against `model`,
+ * under every fault that the setting tolerates.
  */
 export function runOf(claim: Claim, model: string, seed: string): SimulatedRun {
   const { workload, rung } = claim;
@@ -169,7 +171,9 @@ async function costOf(
 }
 
 /**
- * Returns the fraction of transactions that a node answers within a second while it is partitioned from its peers, and from lin-kv too if `isWithoutLinKv` is set.
+ * Returns the fraction of transactions that a node answers within a second
+ * while it is partitioned from its peers. If `isWithoutLinKv` is set, the node
+ * cannot reach lin-kv either.
  */
 export async function answered(
   { workload, rung }: Claim,
@@ -201,8 +205,8 @@ interface ClaimResult {
   valid: number;
   seeds: number;
   /**
-   * The number of seeds tried against the stronger model, up to the first
-   * violation.
+   * The number of seeds that were checked against the stronger model, up to and
+   * including the first that violated it.
    */
   tried: number;
   rejected?: { readonly run: SimulatedRun; readonly verdict: Verdict };

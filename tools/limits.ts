@@ -1,9 +1,11 @@
 /**
- * `deno task limits` raises message loss, latency, clock skew, load and cluster size, one at a time, until a solution's guarantees fail. The results go to docs/data/limits.md.
+ * `deno task limits` raises message loss, latency, clock skew, load and cluster
+ * size, one at a time, until a solution's guarantees fail. The results go to
+ * docs/data/limits.md.
  *
- * A few seeds per value locate the approximate limit. Only the highest passing
- * value is then confirmed with many seeds, which is much cheaper than
- * confirming every value.
+ * Each value is first tested with a few seeds to find the approximate limit.
+ * Only the highest passing value is then confirmed with many seeds, which is
+ * much cheaper than confirming every value.
  *
  * @module
  */
@@ -50,8 +52,8 @@ interface Baseline extends Subject {
   /** The number of operations per second. */
   readonly rate: number;
   /**
-   * The highest rate to try. Runs whose reads return every value become too
-   * large at higher rates.
+   * The highest rate to try. If a workload's reads return every value, its runs
+   * become too large at higher rates.
    */
   readonly maxRate?: number;
   /** The faults that the solution tolerates. */
@@ -111,7 +113,8 @@ const subjects: readonly Baseline[] = [
 ];
 
 /**
- * A parameter to raise, from the range that the soak covers to extreme values.
+ * A parameter to raise. Its values start in the range that `deno task soak`
+ * covers and go up to extremes.
  */
 interface Parameter {
   readonly name: string;
@@ -159,7 +162,10 @@ const parameters: readonly Parameter[] = [
 /** The fault interval and the duration of every run, in seconds. */
 const COMMON = "--nemesis-interval 4 --time-limit 20";
 
-/** One solution at one value of a parameter. */
+/**
+ * One cell of a results table, which is one solution at one value of a
+ * parameter.
+ */
 interface Cell {
   readonly subject: Baseline;
   readonly withFaults: boolean;
@@ -168,10 +174,11 @@ interface Cell {
 }
 
 /**
- * The number of seeds that must pass to confirm a cell. They detect a failure rate of 1% with a probability of 95%.
+ * The number of seeds that must pass to confirm a cell. This many seeds detect
+ * a failure rate of 1% with a probability of 95%.
  */
 const CONFIRMING_SEEDS = 300;
-/** The number of failures after which a cell gets no more seeds. */
+/** The number of failures after which no more seeds are run for a cell. */
 const MAX_FAILURES = 5;
 
 interface Count {
@@ -218,7 +225,9 @@ const isClean = ({ valid, unknown, seeds }: Count): boolean =>
   valid + unknown === seeds && unknown <= seeds / 20;
 
 /**
- * Returns how many cells of a row pass, counting from the easiest. The last passing cell is the hardest cell before the first failure that `prove` confirms.
+ * Returns how many cells of a row pass, counting from the easiest. The cells
+ * before the first failure are candidates, and the hardest candidate that
+ * `prove` confirms is the last passing cell.
  *
  * @param clean whether each cell passed its initial seeds, easiest first
  * @param prove runs many more seeds for a cell and returns whether they pass

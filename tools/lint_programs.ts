@@ -1,5 +1,7 @@
 /**
- * Lint rules for node programs: the solutions in the project root and in `beyond/`, and the lessons' programs. The rules forbid code that works in a real process but breaks a simulation.
+ * Lint rules for node programs, which are the solutions in the project root and
+ * in `beyond/`, and the programs of the lessons. The rules forbid code that
+ * works in a real process but breaks a simulation.
  *
  * @module
  */

@@ -34,8 +34,9 @@ function isNoOp({ argument, parent }: Spread): boolean {
 }
 
 /**
- * Forbids `{ ...{ a, b } }`, `[...[a, b]]`, `f(...[a, b])` and `<A {...{ a }} />`.
- * Such a spread only defeats the formatter and the check for excess properties.
+ * Forbids `{ ...{ a, b } }`, `[...[a, b]]`, `f(...[a, b])` and `<A {...{ a }}
+ * />`. Such a spread has no effect except to bypass the formatter's line
+ * breaking and TypeScript's check for excess properties.
  */
 const noLiteralSpread: Deno.lint.Rule = {
   create(context) {

@@ -1,8 +1,8 @@
 /**
- * `deno task mutants`: plants one-line bugs in copies of the project, one at a
- * time. Simulations must catch a bug in a solution or the library, and a test
- * file must catch a bug in a checker. `--update` writes the results to
- * docs/data/mutants.md.
+ * `deno task mutants` injects one-line bugs, called mutants, into copies of the
+ * project, one at a time. A bug in a solution or the library must be caught by
+ * a simulation, and a bug in a checker must be caught by a test file.
+ * `--update` writes the results to docs/data/mutants.md.
  *
  * @module
  */
@@ -42,7 +42,10 @@ export function parseMutantsOptions(args: readonly string[]) {
   return { ...given.values(commandFlags), names: given.words };
 }
 
-/** The share of the simulated mutants that must be caught. Seeds are random. */
+/**
+ * The share of the simulated mutants that must be caught. It is below 100%
+ * because the seeds are random, so a search may miss a rare bug.
+ */
 const MUST_BE_CAUGHT = 0.95;
 
 /** The result of searching seeds for a mutant's bug. */
@@ -74,9 +77,10 @@ function* jobs(
 }
 
 /**
- * * Runs seeds until one fails, and then reruns them without the bug.
- * *
- * * @throws {UnusableProgram} if the mutated program cannot run
+ * Runs seeds until one fails, and then reruns the same seeds without the bug to
+ * detect false alarms.
+ *
+ * @throws {UnusableProgram} if the mutated program cannot run
  */
 export async function hunt(
   mutant: Mutant,
@@ -138,7 +142,10 @@ function describe(result: Catch | TestCatch): string {
   return `${name.padEnd(WIDTH)}${outcome}\n  ${bug}${warning}`;
 }
 
-/** The outcome of a hunt, and the text to add if it had a false alarm. */
+/**
+ * The outcome of the search for a mutant's bug, and the text to add if the
+ * search had a false alarm.
+ */
 type Description = readonly [outcome: string, alarm: string];
 
 function describeSeeds({ seeds, verdict, falseAlarms }: Catch): Description {

@@ -1,5 +1,6 @@
 /**
- * `deno task scenarios` runs the solutions under many latencies, cluster sizes and faults. It writes docs/data/scenarios.md and its charts.
+ * `deno task scenarios` runs the solutions under many latencies, cluster sizes
+ * and faults. It writes docs/data/scenarios.md and its charts.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * `deno task soak` runs thousands of seeds across all solutions and combinations of faults.
+ * `deno task soak` runs thousands of seeds across all solutions and
+ * combinations of faults.
  *
  * @module
  */
@@ -328,12 +329,12 @@ const mixes: readonly Mix[] = [
 const COMMON = "--time-limit 20 --nemesis-interval 4";
 
 /**
- * The share of kills that are process crashes; the rest are power failures. The
- * kind only matters to nodes that have a disk.
+ * The share of kills that are process crashes. The rest are power failures. The
+ * difference matters only to nodes that have a disk.
  */
 const CRASH_SHARE = 0.5;
 
-/** A subject under a mix of faults. */
+/** One combination of a solution and a mix of faults. */
 interface Cell {
   readonly subject: Subject;
   readonly mix: Mix;
@@ -359,8 +360,8 @@ function runOf({ subject, mix }: Cell): SimulatedRun {
 }
 
 /**
- * Returns every cell except those whose only fault the solution does not
- * tolerate.
+ * Returns every combination of a solution and a mix of faults, except where the
+ * mix consists of a single fault that the solution does not tolerate.
  */
 function cellsOf(subjects: readonly Subject[]): Cell[] {
   return subjects.flatMap((subject) =>
@@ -384,7 +385,8 @@ export interface SoakOptions {
 }
 
 /**
- * Runs the seeds on all cores and prints each failure with the command that replays it.
+ * Runs the seeds on all cores and prints each failure with the command that
+ * replays it.
  *
  * @returns the exit code: 0 if all runs are valid, 1 if any is invalid, and 2
  * if some verdicts are unknown

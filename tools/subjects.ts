@@ -22,7 +22,10 @@ export interface Subject {
   /** The names of the fault mixes to run. @default all */
   readonly mixes?: readonly string[];
   /**
-   * The number of rounds per seed, which is above 1 for slow runs. @default 1
+   * How often the solution runs. With a value of n, it gets a seed only in
+   * every nth round of the soak, which saves time on slow runs.
+   *
+   * @default 1
    */
   readonly every?: number;
   /** The arguments for the node program. */

@@ -1,5 +1,5 @@
 /**
- * Flags of the tools that measure a table for the docs.
+ * Flags shared by the tools that generate tables of measurements for the docs.
  *
  * @module
  */

@@ -35,11 +35,12 @@ const canonicalNames: Readonly<Record<string, string>> = {
 };
 
 /**
- * Models that clients cannot distinguish from another model. A history fixes
- * the version order only where it was observed, so every view-serializable
- * history (Bernstein et al., Concurrency Control and Recovery in Database
- * Systems, 1987) is also conflict-serializable. Clients cannot observe the
- * number of replicas or the database's internal start timestamps either.
+ * Models that clients cannot distinguish from another model. A history
+ * determines the version order only where clients observed it, so every
+ * view-serializable history (Bernstein et al., Concurrency Control and Recovery
+ * in Database Systems, 1987) can also be interpreted as conflict-serializable.
+ * Clients also cannot observe the number of replicas or the database's internal
+ * start timestamps.
  */
 const indistinguishable: Readonly<Record<string, string>> = {
   "1SR": "PL-3",
@@ -123,12 +124,13 @@ const weakerModels: Relation = {
 };
 
 /**
- * Implications that Elle does not have. Transactional causal consistency and
- * the models with session order follow Biswas and Enea (On the Complexity of
- * Checking Transactional Consistency, OOPSLA 2019). Strong partition
- * serializability follows Abadi (Correctness Anomalies Under Serializable
- * Isolation, 2019). It requires a serial order that respects real time between
- * transactions that share a partition. Here, each key is a partition.
+ * Implications that are missing from Elle's tables. Transactional causal
+ * consistency and the models with session order follow Biswas and Enea (On the
+ * Complexity of Checking Transactional Consistency, OOPSLA 2019). Strong
+ * partition serializability follows Abadi (Correctness Anomalies Under
+ * Serializable Isolation, 2019). It requires a serial order that respects real
+ * time between transactions that share a partition. Here, each key is a
+ * partition.
  */
 const weakerBeyondElle: Relation = {
   "PL-SS": ["strong-partition-serializable"],
@@ -153,7 +155,8 @@ const weakerBeyondElle: Relation = {
  * models.
  */
 const directlyProhibited: Relation = {
-  // Elle cannot distinguish these two from read-atomic and read-committed.
+  // Elle cannot distinguish the next two models from read-atomic and
+  // read-committed.
   "causal-cerone": ["internal", "G1a", "causality-violation"],
   "monotonic-atomic-view": ["observed-transaction-vanishes"],
   "PL-CS": ["G1", "G-cursor", "lost-update"],
@@ -165,7 +168,7 @@ const directlyProhibited: Relation = {
   "PL-3": ["G1", "G2", "internal", "predicate-read-miss"],
   "PL-2": ["G1"],
   // No version order can explain these anomalies. Elle does not check for the
-  // last one.
+  // last anomaly in this list.
   "PL-1": [
     "G0",
     "duplicate-elements",

@@ -74,11 +74,12 @@ export interface Search {
 
 /**
  * Finds a short cycle of each type in each strongly connected component. A type
- * is skipped if a cycle that was already found implies it.
+ * is skipped if it is implied by a cycle that was already found.
  *
  * @param asksCausality whether to report a cycle of wr edges and one rw edge as
  * a `causality-violation`. Causal consistency prohibits these cycles but allows
- * other G-single cycles. If set, `isIncomplete` refers only to this search.
+ * other G-single cycles. If this is true, `isIncomplete` refers only to the
+ * search for causality violations.
  * @param isTimeOfKeys whether real-time edges link only transactions that share
  * a key
  */
@@ -112,8 +113,8 @@ export function findCycles(
 }
 
 /**
- * Returns the name of a cycle whose real-time edges link only transactions that
- * share a key.
+ * Returns the anomaly type to report for a cycle when real-time edges link only
+ * transactions that share a key.
  */
 export const toKeyRealtimeType = (type: string): string =>
   type.replace(/-realtime$/, "-key-realtime");
@@ -173,8 +174,8 @@ class ComponentSearch {
   }
 
   /**
-   * Searches for each type, most severe first, also allowing edges labeled
-   * `extra`.
+   * Searches for each type of cycle, starting with the most severe. The cycles
+   * may also use edges labeled `extra`.
    */
   #search(extra: number, suffix: string): void {
     const wanted = (type: string) => this.#isWanted(type + suffix);
@@ -190,7 +191,8 @@ class ComponentSearch {
 
   /**
    * Returns a short cycle whose edges all have a label in `allowed`. At least
-   * one edge has the label `needed` and no label in `without`.
+   * one of its edges must have the label `needed` and none of the labels in
+   * `without`.
    */
   #shortest(
     allowed: number,
@@ -248,10 +250,12 @@ class ComponentSearch {
   }
 
   /**
-   * Finds a cycle with exactly one rw edge, which consists of u -rw-> v and a
-   * path of other edges from v back to u. The components of those other edges
-   * are numbered in reverse topological order, so the component numbers never
-   * increase along the path. This rules out most rw edges without a search.
+   * Finds a cycle with exactly one rw edge. Such a cycle consists of u -rw-> v
+   * and a path of other edges from v back to u. In the graph of those other
+   * edges, the strongly connected components are numbered in reverse
+   * topological order, so the component numbers never increase along the path.
+   * Comparing the numbers of u and v therefore rules out most rw edges without
+   * a search.
    */
   #single(others: number): Step[] | undefined {
     const { size, start, to, mask } = this.graph;
@@ -401,8 +405,8 @@ export function classify(steps: readonly Step[]): string {
 }
 
 /**
- * Returns the most informative label in a mask, which is used to display the
- * edge.
+ * Returns the most informative label in a mask. The edge is displayed with this
+ * label.
  */
 export function nameOf(mask: number): RelName {
   if (mask & ww) return "ww";

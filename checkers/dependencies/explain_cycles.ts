@@ -130,7 +130,9 @@ function summarize(
   return isShort ? `\nIn short, ${why} before ${before} began.` : "";
 }
 
-/** Returns the line that names a transaction, starting with `T1`. */
+/**
+ * Returns the line that introduces a transaction under a label such as `T1`.
+ */
 export function introduce(op: ReturnType<typeof brief>, place: number): string {
   return `  T${place + 1} = op ${op.index} of ${who(op)}, ${op.type}: ` +
     show(op.value);
@@ -166,7 +168,10 @@ function elide(lines: readonly string[]): string[] {
   );
 }
 
-/** Returns the reason for a session or real-time edge, and undefined for others. */
+/**
+ * Returns the reason for a session or real-time edge, or undefined for any
+ * other edge.
+ */
 export function timeReason(
   { ops, invocations }: Operations,
   before: number,

@@ -24,8 +24,8 @@ export class IntList {
   }
 
   /**
-   * Returns a view of the items without copying. The next `push` invalidates
-   * it.
+   * Returns a view of the items without copying them. The next `push`
+   * invalidates the view.
    */
   view(): Int32Array {
     return this.#items.subarray(0, this.length);
@@ -57,9 +57,9 @@ export class EdgeList {
   /**
    * Appends the edges of another list.
    *
-   * @param numberOf maps their vertices to the vertices of this list. An edge
-   * is dropped if either end maps to a negative number. By default, vertices
-   * keep their numbers.
+   * @param numberOf maps the vertices of `edges` to the vertices of this list.
+   * An edge is dropped if either end maps to a negative number. By default,
+   * vertices keep their numbers.
    */
   pushAll(edges: EdgeList, numberOf?: Int32Array): void {
     edges.forEach((from, to, mask) => {

@@ -13,7 +13,8 @@ export interface PathStep {
 }
 
 /**
- * The number of vertices per component from which a shortest cycle is searched.
+ * The number of starting vertices to try in each component when searching for a
+ * short cycle.
  */
 const TRIES = 64;
 /** The maximum number of components for which a cycle is returned. */

@@ -26,10 +26,10 @@ import { canonicalJson, sameJson } from "../util/json.ts";
 
 /** The maximum number of transactions in a timeline. */
 const MAX_STEPS = 6;
-/** The maximum number of reads and writes in a step. */
+/** The maximum number of reads and writes that one step of a timeline lists. */
 const MAX_CLAUSES = 6;
 
-/** An anomaly that one read demonstrates. */
+/** An anomaly that is evident from a single read. */
 interface BadRead {
   readonly history: History;
   readonly instance: Instance;
@@ -49,7 +49,8 @@ export function describeAnomaly(
 ): Description {
   const cycle = describeCycle(history, instance);
   if (cycle !== undefined) return cycle;
-  // Anomalies of visibility name the key and the missed value in their evidence.
+  // For visibility anomalies, the evidence specifies the key and the value that
+  // was missed.
   const evidence = instance.evidence?.kind === "operations"
     ? instance.evidence
     : undefined;
@@ -211,7 +212,7 @@ function describeMissed(
   reason: string,
 ): Description {
   const subject = token(value);
-  // Another read of the same transaction may have shown the value.
+  // Another read in the same transaction may have returned the value.
   const verb = hasRead(reader, key, value) ? "did not always see" : "missed";
   return {
     subject,
@@ -276,10 +277,14 @@ function describeUnwritten(read: BadRead): Description {
   };
 }
 
-/** States the assumption under which a value cannot be the initial state. */
+/**
+ * Returns a remark that keys are assumed to start empty, because the
+ * unexplained value could otherwise be the initial state.
+ */
 function initialStateRemarks({ reader }: BadRead): Sentence[] {
-  // Only workbench histories name nodes, and they always start from an empty
-  // store.
+  // Omit the remark for histories that glomers recorded itself, because those
+  // always start from an empty store. Only they record the node of an
+  // operation.
   if (reader.node !== undefined) return [];
   return [
     say`Keys are assumed to begin empty. If the value was there before, begin the history with a transaction that writes it, and write no value twice.`,
@@ -291,7 +296,8 @@ function describeDuplicate(read: BadRead): Description {
   const times = count === 2 ? "twice" : `${count} times`;
   const element = token(value);
   const write = findWrite(history, key, (written) => sameJson(written, value));
-  // The writer's own read may merely combine its buffer with the stored list.
+  // The writer's own read does not show what was stored, because it may combine
+  // uncommitted appends with the stored list.
   const isStored = write !== undefined &&
     history.some((event) =>
       event !== write.operation.complete &&

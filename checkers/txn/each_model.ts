@@ -27,7 +27,7 @@ type Judge = (
 /**
  * Checks a history against each requested model.
  *
- * @param write the name of the writing micro-operation
+ * @param write the name of the micro-operation that writes, such as `append`
  */
 export function judgeHistory(
   history: History,
@@ -53,8 +53,8 @@ function judgeEach(
   judge: (model: string) => CheckResult,
 ): CheckResult {
   const verdicts = withoutImplied(modelsOf(options)).map(judge);
-  // A history may have dependencies only under a model that adds session or
-  // real-time edges.
+  // A history may have no dependencies under one model but have some under
+  // another, because certain models add session or real-time edges.
   const related = verdicts.filter((result) => !hasNoDependencies(result));
   const results = related.length > 0 ? related : verdicts;
   if (results.length === 1) return results[0];
@@ -69,13 +69,18 @@ function judgeEach(
   };
 }
 
-/** Checks whether a verdict is unknown only for lack of dependencies. */
+/**
+ * Checks whether a verdict is unknown only because no dependencies were found.
+ */
 function hasNoDependencies({ anomalies = [] }: CheckResult): boolean {
   return anomalies.length > 0 &&
     anomalies.every(({ type }) => type === "empty-transaction-graph");
 }
 
-/** Removes duplicate models and models that another requested model implies. */
+/**
+ * Removes duplicate models and models that are implied by another requested
+ * model.
+ */
 function withoutImplied(models: readonly string[]): string[] {
   const names = new Map(models.map((model) => [canonical(model), model]));
   return [...names].filter(([name]) =>

@@ -17,8 +17,8 @@ import { describeAnomaly } from "./descriptions.ts";
 import { visibilityAnomalies } from "./visibility.ts";
 
 /**
- * The maximum number of anomaly types that get a finding. The rest are only
- * listed.
+ * The maximum number of anomaly types that are explained in a finding. Any
+ * further types are only listed by name.
  */
 const MAX_FINDINGS = 3;
 
@@ -55,7 +55,7 @@ export interface FindingContext {
   readonly recheck?: Recheck;
 }
 
-/** Returns findings for the most important of the prohibited types. */
+/** Returns findings for the most important of the prohibited anomaly types. */
 export function anomalyFindings(
   types: readonly string[],
   anomalies: Anomalies,
@@ -97,7 +97,10 @@ export function anomalyFindings(
   });
 }
 
-/** Appends the models that forbid an anomaly to its definition. */
+/**
+ * Returns an anomaly's definition, followed by the models that forbid the
+ * anomaly.
+ */
 export function forbidden(
   definition: Sentence,
   models: readonly string[],
@@ -113,7 +116,7 @@ function modelInWords(model: string): string {
 }
 
 /**
- * Returns the finding for a reason why the verdict is unknown.
+ * Returns a finding that explains why the verdict is unknown.
  *
  * @param undecided the models that could be neither proven nor refuted
  */

@@ -15,7 +15,10 @@ import { transactionStep } from "./descriptions.ts";
 import { isZeroValue } from "./register/versions.ts";
 import { anomalyFields } from "./result.ts";
 
-/** The minimum number of missed writes that a slow store cannot explain. */
+/**
+ * The number of missed writes that is required for a violation. Fewer misses
+ * could be explained by a slow store.
+ */
 const MIN_MISSED_WRITES = 50;
 
 /** A client's latest acknowledged write to a key. */
@@ -30,7 +33,10 @@ interface MissedWrite extends Write {
   readonly reader: Op;
 }
 
-/** Checks for the values that nodes return for a key that was never written. */
+/**
+ * Checks whether a value is one that nodes return for a key that was never
+ * written.
+ */
 export function isEmptyValue(value: unknown): boolean {
   return isNothing(value) || isZeroValue(value);
 }
@@ -39,10 +45,11 @@ export function isEmptyValue(value: unknown): boolean {
  * Checks that reads depend on writes at all.
  *
  * A store that returns the initial state for every read technically satisfies
- * read committed. The history is therefore rejected if all reads return an empty
- * value or all return the same constant, although many of them follow their own
- * client's write to the key. Reads of a key that the same transaction has written
- * are ignored, because a node can answer them without storing anything.
+ * read committed. To catch such a store, this check rejects a history in which
+ * all reads return an empty value or the same constant, even though many of
+ * those reads follow a write to the key by the same client. Reads of a key that
+ * the same transaction has written are ignored, because a node can answer them
+ * without storing anything.
  */
 export function checkNothingStored(history: History): CheckResult {
   const writes = new Map<Op["process"], Map<unknown, Write>>();

@@ -54,7 +54,10 @@ export function addTimeOrders(
   }
 }
 
-/** Checks whether real time orders only transactions that share a key. */
+/**
+ * Checks whether the models require real-time order only between transactions
+ * that share a key.
+ */
 export const requiresKeyRealtime = (prohibited: ReadonlySet<string>): boolean =>
   prohibited.has("G0-key-realtime") && !prohibited.has("G0-realtime");
 
@@ -80,17 +83,20 @@ const lengthOf = ({ cycle = [] }: Instance): number =>
 export interface Subject {
   readonly history: History;
   readonly options: TxnOptions;
-  /** Absent if the check is itself a recheck or part of another check. */
+  /**
+   * Returns the verdict on a modified history. Absent if this check is itself a
+   * recheck or part of another check.
+   */
   readonly recheck?: Recheck;
 }
 
 /**
- * Returns the verdict. `valid` is false if one of the models forbids an anomaly
- * that was found. Other anomalies count only toward `not` and `alsoNot`, which
- * list the models that the history violates.
+ * Returns the verdict. `valid` is false if one of the requested models forbids
+ * an anomaly that was found. Other anomalies affect only `not` and `alsoNot`,
+ * which list the models that the history violates.
  *
  * @param beyondElle the anomalies that Elle does not look for, each with a noun
- * phrase for the property that it ignores
+ * phrase that describes what Elle ignores
  */
 export function verdict(
   anomalies: Anomalies,
@@ -99,8 +105,8 @@ export function verdict(
     /** The models that could be neither proven nor refuted. */
     readonly undecided?: readonly string[];
     /**
-     * Write cycles that disappear if an indeterminate transaction was aborted. In
-     * that case, other transactions read aborted writes instead.
+     * Write cycles that disappear if an indeterminate transaction was aborted.
+     * In that case, other transactions read aborted writes instead.
      */
     readonly perhapsUndone?: ReadonlySet<string>;
   },
@@ -121,9 +127,9 @@ export function verdict(
   const isEmpty = doubts.isEmpty && !anomalies.counts.has("G1a");
   const unsure = [
     ...(isEmpty ? ["empty-transaction-graph"] : []),
-    // Only the G-single search can be abandoned. If G-nonadjacent is also
-    // prohibited, that search finds every cycle that the G-single search
-    // missed.
+    // Only the G-single search can be abandoned. That does not matter if
+    // G-nonadjacent is also prohibited, because the G-nonadjacent search finds
+    // every cycle that the G-single search missed.
     ...(doubts.isIncomplete && prohibited.has("causality-violation") &&
         !prohibited.has("G-nonadjacent-item")
       ? ["cycle-search-timeout"]

@@ -1,6 +1,6 @@
 /**
- * The compact form of a transactional history. Keys and values are small integers,
- * and micro-operations are stored in typed arrays.
+ * The compact form of a transactional history. Keys and values are small
+ * integers, and micro-operations are stored in typed arrays.
  *
  * @module
  */
@@ -37,8 +37,8 @@ export interface Transactions {
    */
   readonly events: Int32Array;
   /**
-   * The micro-operations of `t` are numbered from `start[t]` to `start[t + 1] -
-   * 1`.
+   * The index of each transaction's first micro-operation. The micro-operations
+   * of `t` run from `start[t]` up to, but not including, `start[t + 1]`.
    */
   readonly start: Int32Array;
   /**
@@ -207,8 +207,9 @@ function malformed(op: Op, write: string): UncheckableError {
 }
 
 /**
- * Rejects a reply that changes the type of a key. The keys 1 and "1" differ, so it
- * would be unclear which one the node accessed.
+ * Rejects a reply in which a key has a different type than in the request. The
+ * keys 1 and "1" are distinct, so it would be unclear which of them the node
+ * accessed.
  */
 function checkKeyTypes(request: Op, reply: Op): void {
   if (!Array.isArray(request.value) || !Array.isArray(reply.value)) return;

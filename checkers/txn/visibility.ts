@@ -1,16 +1,19 @@
 /**
- * Finds writes that a transaction missed although its model requires it to see them:
+ * Finds writes that a transaction missed although the consistency model
+ * requires it to see them. There are two kinds:
  *
- * - the other writes of a transaction that it saw in part, either in any order
- *   (fractured reads: Bailis et al., Scalable Atomic Visibility with RAMP
- *   Transactions, SIGMOD 2014) or after seeing that part (Bailis et al., Highly
- *   Available Transactions, VLDB 2014);
- * - writes that its session made or saw earlier (Terry et al., Session Guarantees for
- *   Weakly Consistent Replicated Data, PDIS 1994).
+ * - The transaction saw some writes of another transaction but missed others. A
+ *   fractured read may miss them at any point (Bailis et al., Scalable Atomic
+ *   Visibility with RAMP Transactions, SIGMOD 2014). An observed transaction
+ *   "vanishes" if a write is missed after another was seen (Bailis et al.,
+ *   Highly Available Transactions, VLDB 2014).
+ * - The transaction missed a write that its own session had made or seen
+ *   earlier (Terry et al., Session Guarantees for Weakly Consistent Replicated
+ *   Data, PDIS 1994).
  *
- * Elle finds these anomalies only as cycles, which weak models allow. A session
- * is the sequence of one client's operations. It uses one node and ends with
- * its first indeterminate operation.
+ * Elle finds these anomalies only as dependency cycles, and weak models allow
+ * those cycles. A session is the sequence of one client's operations. It uses
+ * one node and ends with its first indeterminate operation.
  *
  * @module
  */
@@ -34,8 +37,8 @@ export const visibilityAnomalies: Readonly<Record<string, string>> = {
 };
 
 /**
- * Checks whether an anomaly must be searched for. That is unnecessary if `other`,
- * which always accompanies it, is forbidden too.
+ * Checks whether an anomaly requires its own search. No search is needed if the
+ * anomaly `other`, which always accompanies it, is also forbidden.
  */
 export function needsSearch(
   prohibited: ReadonlySet<string>,
@@ -51,7 +54,10 @@ export interface Versions {
   readonly isCumulative?: boolean;
   /** Returns the writer of a visible version, or a negative number. */
   writerOf(version: number): number;
-  /** Returns the version of a read, or the elements of a list. */
+  /**
+   * Returns the version that a register read returned, or the elements that a
+   * list read returned.
+   */
   shownBy(read: number): Iterable<number>;
   /**
    * Checks whether a read is known to have returned a state that precedes a
@@ -131,8 +137,8 @@ class Search {
   }
 
   /**
-   * Returns the first read of each key. For a register, it must precede the
-   * transaction's own writes.
+   * Returns the first read of each key. A read of a register is included only
+   * if it precedes the transaction's own writes to that key.
    */
   #externalReads(t: number): Map<number, number> {
     const { start, isWrite, key } = this.txns;
@@ -191,7 +197,10 @@ class Search {
     });
   }
 
-  /** Finds writes that are missed after another write of their transaction was seen. */
+  /**
+   * Finds reads that miss a write even though an earlier read saw another write
+   * of the same transaction.
+   */
   #findVanished(t: number): void {
     const { start, isWrite, key } = this.txns;
     const writtenKeys = new Set<number>();
@@ -205,7 +214,10 @@ class Search {
     this.#findUnseen("observed-transaction-vanishes", t, reads, true);
   }
 
-  /** Finds a read that misses a write of a transaction that another read observed. */
+  /**
+   * Finds a read that misses a write whose transaction was observed by another
+   * read.
+   */
   #findUnseen(
     type: string,
     t: number,

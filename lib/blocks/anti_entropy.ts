@@ -22,11 +22,20 @@ const RETRY_INTERVAL = 250;
 /** The number of unanswered repetitions after which a transfer is abandoned. */
 const MAX_RETRIES = 10;
 
-/** The sender's version vector. The receiver pushes what the sender lacks. */
+/**
+ * The sender's version vector. The receiver replies with the values that the
+ * sender lacks.
+ */
 const digest = message("digest", { have: versionVector });
-/** The sender's version vector. The receiver pulls what it lacks itself. */
+/**
+ * The sender's version vector. The receiver uses it to request the values that
+ * the receiver lacks.
+ */
 const offer = message("offer", { have: versionVector });
-/** A request for a bulk transfer. Repetitions have the same number. */
+/**
+ * A request for a bulk transfer. A repeated request carries the same number as
+ * the original.
+ */
 const transfer = message("transfer", {
   incarnation: string,
   number: natural,
@@ -49,17 +58,19 @@ export interface AntiEntropyOptions<T> {
 
 /**
  * Push-pull anti-entropy (Demers et al., "Epidemic algorithms for replicated
- * database maintenance", 1987). The caller decides when to compare with which
- * peer, and calls again if a message may have been lost.
+ * database maintenance", 1987). The caller decides when to synchronize and with
+ * which peer, and must call again if a message may have been lost.
  *
- * A gap of up to 100 values is filled on every call. A larger gap is filled by
- * a bulk transfer, which is sent about once however often it is requested. The
- * receiver runs one transfer at a time and repeats its numbered request. The
- * sender answers the first copy with the values and later copies without them.
- * If an empty answer arrives first, the values were probably lost, so the next
- * request gets a new number. This works without an estimate of the latency.
+ * If up to 100 values are missing, they are sent on every call. More values are
+ * sent in a bulk transfer, which normally happens only once, no matter how
+ * often it is requested. The receiver runs one transfer at a time and keeps
+ * repeating a numbered request. The sender answers the first copy of that
+ * request with the values, and later copies with an empty reply. If the
+ * receiver gets an empty reply first, the values were probably lost, so it
+ * requests them again under a new number. This works without an estimate of the
+ * latency.
  *
- * It uses the message types `digest`, `offer`, `repair`, `transfer` and
+ * This class uses the message types `digest`, `offer`, `repair`, `transfer` and
  * `transfer_data`.
  *
  * @example
@@ -91,7 +102,10 @@ export class AntiEntropy<T> {
   readonly #node: Node;
   readonly #known: Sequences<T>;
   readonly #sendRepair: (peer: string, runs: Run<T>[]) => void;
-  /** The number of the next or current transfer. Only an answer advances it. */
+  /**
+   * The number of the next or current transfer. It increases only when a reply
+   * arrives.
+   */
   #transferNumber = 0;
   /** The timer that repeats the request while a transfer is in progress. */
   #retryTimer: Timer | undefined;

@@ -23,7 +23,7 @@ export interface DiskLogOptions<T> {
   readonly owner: string;
   /** The version of the records. Increase it when their meaning changes. */
   readonly version: number;
-  /** The shape of a record, which is JSON. */
+  /** The shape of a record. Records must be JSON values. */
   readonly record: Shape<T>;
   /**
    * Advice to append to the error message if the log is damaged.
@@ -32,8 +32,9 @@ export interface DiskLogOptions<T> {
    */
   readonly ifDamaged?: string;
   /**
-   * Whether the log is only rewritten, and never appended to. No crash can then
-   * interrupt the write of a record, so a missing or damaged end is an error.
+   * Whether the log is only ever rewritten as a whole, and never appended to. A
+   * rewrite is atomic, so a crash cannot leave a partial record, and a missing
+   * or damaged last record is treated as an error.
    *
    * @default false
    */
@@ -45,10 +46,11 @@ export interface Found<T> {
   /** The records, in the order in which they were written. */
   readonly records: readonly T[];
   /**
-   * Whether completely written, and possibly synced, records were lost from the
-   * end of the log. A partially written record does not count, because nothing
-   * can have relied on it. Later starts also report the loss until
-   * {@linkcode DiskLog.repair} is called.
+   * Whether records that had been written completely, and possibly synced, were
+   * lost from the end of the log. Losing a partially written record is not
+   * considered damage, because nothing can have relied on it. The loss is
+   * reported again after every restart until {@linkcode DiskLog.repair} is
+   * called.
    */
   readonly isDamaged: boolean;
 }
@@ -119,7 +121,8 @@ export class DiskLog<T> {
   /** Whether any records were appended since the last sync started. */
   #isDirty = false;
   /**
-   * Whether records were truncated, in any incarnation, and are still missing.
+   * Whether records were truncated, during this or an earlier startup, and are
+   * still missing.
    */
   #isDamaged = false;
   #length = 0;
@@ -186,8 +189,9 @@ export class DiskLog<T> {
       this.#length = end;
       // Detect an unwritable file now rather than at the first append.
       this.#disk.append(file, new Uint8Array());
-      // If only the process crashed, the records or the file's name may have
-      // come from the page cache, and a power failure could still lose them.
+      // If the process crashed but the machine did not, the records or the
+      // file's directory entry may exist only in the page cache, where a power
+      // failure could still lose them.
       await this.#disk.sync(file);
     }
     return { records: records as T[], isDamaged: this.#isDamaged };

@@ -16,8 +16,8 @@ interface Waiting<T, R> {
 /** The options of {@linkcode groupCommit}, which control pipelining. */
 export interface GroupCommitOptions {
   /**
-   * The time that a commit waits for the previous commit, in ms. After this
-   * timeout, the commits run concurrently and may finish in any order.
+   * The longest time that a commit waits for the previous commit, in ms. After
+   * this timeout, the commits run concurrently and may finish in any order.
    *
    * @default Infinity
    */
@@ -65,8 +65,9 @@ const MAX_WAITING = 100_000;
  *
  * @param interval the minimum time between the starts of two commits, in ms
  * @param commit commits a nonempty group of values, given in order of arrival.
- * It may resolve to an array with one result per value. Its second argument is
- * the lowest index, starting at 0, that no other running commit is using.
+ * It may resolve to an array with one result per value. Its second argument
+ * distinguishes concurrent commits. It is the lowest index, starting at 0, that
+ * no other running commit is using.
  * @returns a function that commits a value. Its promise resolves to the value's
  * result or rejects with the error that `commit` threw.
  */

@@ -52,8 +52,9 @@ export interface RaftOptions {
    */
   readonly disk?: Disk;
   /**
-   * How long the leader may be silent before an election, in ms. The actual
-   * time is random, and up to twice as long.
+   * How long a server waits without hearing from the leader before it starts an
+   * election, in ms. The actual wait is randomized, and is up to twice this
+   * long.
    *
    * @default 1000
    */
@@ -74,7 +75,8 @@ export interface RaftOptions {
    */
   readonly eager?: boolean;
   /**
-   * The number of applied entries after which a snapshot replaces them.
+   * The number of applied entries after which the log is compacted into a
+   * snapshot.
    *
    * @default 2000
    */
@@ -101,15 +103,15 @@ const voted = message("voted", {
 });
 
 /**
- * Entries of the leader's log (AppendEntries). Without entries, it is a
- * heartbeat.
+ * A message with entries of the leader's log (AppendEntries in the paper). A
+ * message without entries is a heartbeat.
  */
 const append = <C>(command: Shape<C>) =>
   message("append", {
     term: natural,
     /**
-     * The number of the leader's round. A reply confirms that this server was
-     * the leader in that round.
+     * The number of the leader's current round of messages. A reply confirms
+     * that the follower still accepted the sender as leader in that round.
      */
     round: natural,
     /** The position of the entry that precedes `entries`. */
@@ -130,8 +132,9 @@ const appended = message("appended", {
    */
   match: optional(natural),
   /**
-   * A report that the follower lacks the entry `prev` at index `at`. Its log
-   * may match the leader's up to index `hint`.
+   * A report that the follower's log does not contain the `prev` entry of the
+   * append message, whose index is `at`. The follower's log may match the
+   * leader's up to index `hint`.
    */
   conflict: optional(tuple<[at: number, hint: number]>(natural, natural)),
 });
@@ -165,9 +168,9 @@ interface Follower {
 }
 
 /**
- * One period of leadership, from an election until the server steps down. Code
- * that has waited for a disk, a reply or a timer may continue only if the
- * leadership is still the same.
+ * One period of leadership, from an election until the server steps down. After
+ * waiting for a disk, a reply or a timer, the leader's code may continue only
+ * if the same period of leadership is still in progress.
  */
 interface Leadership {
   readonly term: number;
@@ -189,8 +192,8 @@ interface Change extends Waiting<void> {
 
 interface Read extends Waiting<void> {
   /**
-   * The read is answered once a majority has confirmed this round and this
-   * index is applied.
+   * The round that a majority must confirm before the read is answered. The
+   * read also waits until the entry at its index has been applied.
    */
   readonly round: number;
   readonly index: number;
@@ -277,8 +280,8 @@ export class Raft<C, R> {
 
   // Followers and candidates
   /**
-   * The ticks since the leader was last heard, and the election timeout in
-   * ticks.
+   * The number of ticks since the last message from the leader. The next field
+   * is the election timeout, also in ticks.
    */
   #silence = 0;
   #electionTicks = 0;
@@ -286,7 +289,7 @@ export class Raft<C, R> {
   #failures = 0;
   /**
    * The servers whose vote or pre-vote for this server has arrived since the
-   * last election began, even if it came too late to count.
+   * last election began, even if it came too late for that election.
    */
   readonly #supporters = new Set<string>();
   #isPreVote = false;
@@ -495,8 +498,9 @@ export class Raft<C, R> {
 
   /**
    * Calls a function once all changes so far are on disk, unless the term has
-   * changed. A server must wait for this before it reports a vote or a match,
-   * because both apply to one term and must survive a crash.
+   * changed in the meantime. A server must wait for this before it reports a
+   * vote or a matching log index, because both reports are valid for only one
+   * term and must remain true after a crash.
    */
   async #whenSaved(then: () => void): Promise<void> {
     const { term } = this.#log;
@@ -523,12 +527,12 @@ export class Raft<C, R> {
   }
 
   /**
-   * Sets a new election timeout. It doubles if a majority supported this server
-   * and still no leader was elected, because then the replies come too late or
-   * there are several candidates (the paper, 5.2). Silence and refusals, such
-   * as
-   * those of a server with a damaged log, do not lengthen it. Waiting longer
-   * would not help, and would delay the election once a majority can vote.
+   * Sets a new election timeout. The timeout doubles if a majority supported
+   * this server and still no leader was elected, because that means that
+   * replies arrive too late or that there are several candidates (section 5.2
+   * of the paper). It does not grow if servers fail to reply or deny their
+   * votes, as a server with a damaged log does. In those cases, waiting longer
+   * would not help and would only delay the election once a majority can vote.
    */
   #resetElectionTimeout(): void {
     const backoff = 2 ** Math.min(this.#failures, MAX_BACKOFF);
@@ -615,7 +619,7 @@ export class Raft<C, R> {
   #onVoted({ term, pre, granted }: Of<typeof voted.request>, from: string) {
     if (granted) this.#supporters.add(from);
     const asked = this.#log.term + (this.#isPreVote ? 1 : 0);
-    // A granted pre-vote names the next term, which has not begun.
+    // A granted pre-vote carries the next term, which has not begun yet.
     if (term > (granted ? asked : this.#log.term)) return this.#follow(term);
     if (this.#role !== "candidate" || pre !== this.#isPreVote) return;
     if (term !== asked || !granted) return;
@@ -623,9 +627,7 @@ export class Raft<C, R> {
     this.#count();
   }
 
-  /**
-   * Begins a later term, either with a vote for this server or without a vote.
-   */
+  /** Begins a later term, optionally casting this server's vote in it. */
   #beginTerm(term: number, vote?: string): void {
     this.#log.cast(term, vote);
     // Ask again for the last index, because the new leader's log may be
@@ -662,11 +664,13 @@ export class Raft<C, R> {
     this.#setLeader(this.#node.id);
     const [index] = this.#log.last;
     this.#saved = 0;
-    // The first replies may take as long as the votes did.
+    // Allow extra time for the first replies, which may take as long to arrive
+    // as the votes did.
     const grace = 2 * this.#silence;
     for (const id of this.#others) this.#addFollower(id, index + 1, -grace);
     this.#first = index + 1;
-    // An entry of its own term shows the leader what is committed (5.4.2).
+    // A new leader learns which entries are committed by committing an entry of
+    // its own term (5.4.2).
     this.#add(leadership, [{}]);
     this.#beginRound();
     this.#sendAll();
@@ -694,8 +698,8 @@ export class Raft<C, R> {
     const heard = silence.filter((ticks) => ticks <= ELECTION).length;
     if (heard < this.#needed) return this.#follow(this.#log.term);
     for (const [id, follower] of this.#followers) {
-      // Keep sending to a removed server until it has the entry that removes
-      // it.
+      // Keep sending to a removed server until it has received the entry that
+      // records its removal.
       const isGone = !this.members.includes(id) &&
         (follower.match >= this.#log.changedAt || follower.silence > ELECTION);
       if (isGone && this.#commit >= this.#log.changedAt) {
@@ -887,7 +891,10 @@ export class Raft<C, R> {
     });
   }
 
-  /** Begins a new round. The replies to all later messages count for it. */
+  /**
+   * Begins a new round. A reply to any message sent from now on confirms this
+   * round.
+   */
   #beginRound(): number {
     this.#roundSince = this.#node.now();
     return ++this.#round;
@@ -941,21 +948,22 @@ export class Raft<C, R> {
       id,
       this.#append({ term, round, prev, entries, commit: this.#commit }),
     );
-    // Pipeline further entries, unless the reply to a probe decides which to
-    // send.
+    // Pipeline further entries, unless the leader is probing. In that case, the
+    // reply to the probe determines which entries to send next.
     if (!follower.isProbed) follower.next += entries.length;
   }
 
   /**
-   * Handles a follower's reply. A match stays valid for the whole term, because
-   * the entries are on the follower's disk. A late reply never lowers the
-   * match, and only rounds of this term count.
+   * Handles a follower's reply. The follower's match index stays valid for the
+   * whole term, because the entries are on its disk. A late reply therefore
+   * never lowers the match index. Replies to rounds of other terms are ignored.
    *
-   * The exception is a follower that has lost part or all of its log. It
-   * reports a conflict below its match, in a round after the one in which the
-   * match was learned, and then does not count toward a majority until it has
-   * the entries again. Entries that were committed with its help stay
-   * committed, because a server that has detected a loss does not vote.
+   * The exception is a follower that has lost part or all of its log. The
+   * leader detects this when the follower reports a conflict below its match
+   * index, in a later round than the one in which that index was recorded. The
+   * follower then does not count toward a majority until it has the entries
+   * again. Entries that were committed with its help stay committed, because a
+   * server that has detected a loss does not vote.
    */
   #onAppended(
     { term, round, match, conflict }: Of<typeof appended.request>,
@@ -984,8 +992,8 @@ export class Raft<C, R> {
       const [at, hint] = conflict;
       if (at <= follower.match) {
         if (round > follower.matchedIn) follower.match = 0;
-        // The reply may be old. If it is not, the reply to a later round shows
-        // the loss.
+        // This reply may be outdated. If the follower really has lost entries,
+        // its reply to a later round will report the conflict again.
         else if (this.#round === follower.matchedIn) {
           this.#beginRound();
           this.#send(from, follower);
@@ -1008,7 +1016,7 @@ export class Raft<C, R> {
   #advance(): void {
     if (!this.isLeader) return;
     const index = this.#reached(this.#saved, ({ match }) => match);
-    // Entries of earlier terms are committed only together with one of the
+    // Entries of earlier terms are committed only together with an entry of the
     // leader's own term (5.4.2, Figure 8).
     if (index <= this.#commit || this.#log.termAt(index) !== this.#log.term) {
       return;
@@ -1087,8 +1095,8 @@ export class Raft<C, R> {
   }
 
   /**
-   * Returns the index up to which this log may match the leader's, which is
-   * that of the last entry before the conflicting term.
+   * Returns the index up to which this log may match the leader's. This is the
+   * index of the last entry before the conflicting term.
    */
   #hint(index: number): number {
     const term = this.#log.termAt(index);
@@ -1098,13 +1106,15 @@ export class Raft<C, R> {
   }
 
   /**
-   * Accepts the sender as the leader unless its term is outdated, in which case
-   * the reply carries the current term. Returns whether it was accepted.
+   * Accepts the sender as the leader, unless its term is outdated. An outdated
+   * sender gets a reply with the current term. Returns whether the sender was
+   * accepted.
    */
   #acceptLeader(term: number, from: string): boolean {
     if (term < this.#log.term) {
-      // The message's round belongs to another term, and perhaps to another
-      // incarnation of its sender. Round 0 confirms no round of this term.
+      // The message's round number belongs to another term, and its sender may
+      // have restarted since. Reply with round 0, which cannot be mistaken for
+      // a confirmation of any round in this term.
       this.#node.send(from, appended({ term: this.#log.term, round: 0 }));
       return false;
     }
@@ -1187,7 +1197,7 @@ export class Raft<C, R> {
     const log = this.#log;
     const { snapshotEvery } = this.#options;
     if (this.#applied - (log.snapshot?.at[0] ?? 0) < snapshotEvery) return;
-    // The leader keeps entries that reachable followers lack.
+    // The leader keeps the entries that reachable followers still need.
     const matches = this.isLeader
       ? [...this.#followers.values()]
         .filter(({ silence }) => silence <= ELECTION)
@@ -1203,7 +1213,10 @@ export class Raft<C, R> {
     log.compact({ at, members: [...this.#appliedMembers], state }, upTo);
   }
 
-  /** Rethrows a rejection in a task, so that a `DiskError` stops the node. */
+  /**
+   * Reports a rejected promise by rethrowing its error in a task of the node,
+   * so that a `DiskError` stops the node.
+   */
   #fail(work: Promise<void>): void {
     work.catch((error) =>
       this.#node.after(0, () => {

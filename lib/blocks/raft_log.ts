@@ -55,10 +55,9 @@ export interface Snapshot {
 }
 
 /**
- * The state in a snapshot, which only the state machine can validate. The shape
- * `json` would be too strict: its depth limit is meant for a client's value,
- * and
- * a state wraps such values in further levels.
+ * The shape of the state in a snapshot, which only the state machine can
+ * validate. The `json` shape would be too strict, because its depth limit is
+ * meant for a client's value, and the state nests such values more deeply.
  */
 const machineState: Shape<unknown> = {
   expected: "any",
@@ -74,7 +73,10 @@ export const snapshot: Shape<Snapshot> = object({
 /** Increase this when the records below change. */
 const VERSION = 1;
 
-/** The current term, the vote in that term, and the number of starts. */
+/**
+ * The current term, the vote in that term, and the number of times that the
+ * server has started.
+ */
 const ballot = object({
   term: natural,
   vote: optional(string),
@@ -85,9 +87,9 @@ const ballot = object({
 const NEW: Of<typeof ballot> = { term: 0, lives: 0 };
 
 /**
- * The advice for a lost file. The node's entries or vote may have counted
- * toward a majority, so the node must not restart under the same ID without
- * them.
+ * The advice that is shown when a file has been lost. The node's entries or
+ * vote may have counted toward a majority, so the node must not restart under
+ * the same ID without them.
  */
 const REMEDY = "so restore the file or replace the node with a new one";
 const ifLost = {
@@ -100,7 +102,10 @@ const ifLost = {
  */
 const beginning = object({ after: position, snapshot: optional(snapshot) });
 
-/** An entry with its index. It replaces all entries from this index on. */
+/**
+ * An entry with its index. When the log is read back, the entry replaces all
+ * earlier records at this or a higher index.
+ */
 interface Placed<C> {
   readonly index: number;
   readonly entry: RaftEntry<C>;
@@ -188,11 +193,12 @@ export class RaftLog<C> implements RaftLogView<C> {
   constructor(private readonly command: Shape<C>) {}
 
   /**
-   * Loads the state that earlier incarnations saved. The ballot is written
-   * before the log is created, and the log is created before the ballot has a
-   * term. A crash therefore cannot leave a log without a ballot or a term
-   * without a log, so either case means that a file was lost. The loss of both
-   * files cannot be detected.
+   * Loads the state that was saved before the last restart. The ballot file
+   * (the term and vote) is written before the log file is created, and the log
+   * file is created before the ballot records a nonzero term. A crash therefore
+   * cannot leave a log without a ballot or a nonzero term without a log, so
+   * either case means that a file was lost. The loss of both files cannot be
+   * detected.
    *
    * @returns whether saved entries were lost from the end of the log
    * @throws {DiskError} if a file is missing or unusable. The files are left
@@ -237,8 +243,9 @@ export class RaftLog<C> implements RaftLogView<C> {
       if ("index" in record) this.#put(record.index, [record.entry]);
       else [this.#after, this.#snapshot] = [record.after, record.snapshot];
     }
-    // A leader keeps entries that its snapshot already includes. If damage has
-    // cut the log among those, the log must continue from the snapshot.
+    // A leader keeps some entries that its snapshot already includes. If a
+    // damaged log was truncated within those entries, it must continue from the
+    // snapshot's position.
     const { snapshot } = this;
     if (snapshot && this.last[0] < snapshot.at[0]) this.install(snapshot);
     this.#save();

@@ -14,15 +14,17 @@ export interface ReplicatedLogOptions<T> {
   /** The shape of an entry. Invalid entries in the store are skipped. */
   readonly shape: Shape<T>;
   /**
-   * Applies an entry to this node's state and returns the part that had an
-   * effect. That part omits anything that duplicates an earlier entry.
+   * Applies an entry to this node's state and returns the part of the entry
+   * that had an effect. Anything that duplicates an earlier entry must be left
+   * out of the result.
    */
   readonly apply: (entry: T) => T;
   /** Merges entries into one that has the same effect. */
   readonly merge: (entries: readonly T[]) => T;
   /**
-   * Called with each valid entry that a running node had to read from lin-kv.
-   * Its peers may be missing the same entry.
+   * Called with each valid entry that a running node had to read from lin-kv
+   * because no message reported it. The node's peers may have missed the same
+   * entry.
    */
   readonly onRead?: (slot: number, entry: T) => void;
 }
@@ -33,13 +35,18 @@ export interface ReplicatedLogOptions<T> {
  */
 type Chosen<T> = [proposal: string, entry: T];
 
-/** The number of slots in a segment. */
+/**
+ * The number of slots that are merged into one segment, to speed up restarts.
+ */
 const SEGMENT_SLOTS = 128;
 /** The maximum number of slots after the last segment. */
 const MAX_BACKLOG = 2 * SEGMENT_SLOTS;
 /** The time without a new slot after which a node reads the log, in ms. */
 const SILENCE = 1000;
-/** How long a slot may be late before the node reads it from lin-kv, in ms. */
+/**
+ * How long a node waits for a missing slot to arrive in a message before
+ * reading it from lin-kv, in ms.
+ */
 const REORDERING = 100;
 
 /**
@@ -51,12 +58,12 @@ const REORDERING = 100;
  * own proposals and from other nodes' messages. They fall back to reading
  * lin-kv when a slot is missing or when no new slot has arrived for a second.
  *
- * A restarted node is ready after a number of round trips that does not grow
- * with the log. For this, the entries of 128 slots are merged into one and
- * written again, as a segment. Each segment is written before any node writes
- * to the segment after the next. A restarted node reads the segments first, and
- * then the remaining slots. Clients' requests wait until all of them are
- * applied.
+ * The number of round trips that a restarted node needs does not grow with the
+ * log. To achieve this, the entries of every 128 slots are merged and stored
+ * again as a *segment*. Segment `i` is stored before any node writes to a slot
+ * of segment `i + 2`. A restarted node reads the segments first, and then the
+ * remaining slots. Client requests wait until the node has applied the whole
+ * log.
  *
  * @example
  * ```ts
@@ -92,7 +99,10 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
 
   /** The next slot to apply. */
   #next = 0;
-  /** The applied entries of segments that may not be durable, by segment. */
+  /**
+   * The applied entries of each segment that may not be durable yet, keyed by
+   * segment number.
+   */
   readonly #unsaved = new Map<number, T[]>();
   /**
    * The slots that are waiting for an earlier slot before they can be applied.
@@ -103,11 +113,13 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   #unproposed = 0;
   /** Settles when all proposals so far have completed. */
   #lastProposal: Promise<unknown> = Promise.resolve();
-  /** Resolves when the segment before that of the last proposal is durable. */
+  /**
+   * Resolves when segment `i - 1` is durable, where `i` is the segment of the
+   * last proposal.
+   */
   #saving: Promise<void> = Promise.resolve();
   /**
-   * Resolves when the segment before that one is durable. Proposals wait for
-   * it.
+   * Resolves when segment `i - 2` is durable. Proposals wait for this promise.
    */
   #saved: Promise<void> = Promise.resolve();
 
@@ -195,7 +207,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     const saved = this.#saved;
     const choose = async () => {
       await saved;
-      const name = this.#node.incarnation; // It proposes only once per slot.
+      const name = this.#node.incarnation; // A node proposes once per slot.
       const chosen = await this.#slots.claim(slot, [name, entry]);
       await before;
       const isChosen = chosen !== null && chosen[0] === name;
@@ -235,7 +247,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     this.#learn(slot, entry);
     if (!this.#isApplying || this.#early.size === 0) return;
     this.#gapTimer ??= this.#node.after(REORDERING, async () => {
-      await Promise.allSettled([this.#reading]); // It may fill the gaps.
+      await Promise.allSettled([this.#reading]); // That read may fill the gaps.
       if (this.#early.size > 0) await this.#fillGaps();
       this.#gapTimer = undefined;
     });
@@ -258,7 +270,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
       const segment = Math.floor(this.#next / SEGMENT_SLOTS);
       if (this.#next++ % SEGMENT_SLOTS === 0) {
         this.#unsaved.set(segment, []);
-        this.#unsaved.delete(segment - 2); // This slot's writer has saved it.
+        this.#unsaved.delete(segment - 2); // That segment is already saved.
       }
       this.#isFresh = true;
       if (entry === null) continue;
@@ -292,12 +304,13 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    * ```
    */
   catchUp(): Promise<void> {
-    // The running read may have reached the log's end before this call.
+    // A read that is already running may have reached the end of the log before
+    // this call, so queue another read.
     return this.#nextReading ??= this.#readAfter(this.#reading);
   }
 
   async #readAfter(reading: Promise<void> | undefined): Promise<void> {
-    await Promise.allSettled([reading]); // Its own caller handles errors.
+    await Promise.allSettled([reading]); // That read's caller handles errors.
     this.#nextReading = undefined;
     this.#reading = this.#readToEnd();
     await this.#reading;
@@ -320,8 +333,8 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
 
   /**
    * Reads to the end with few messages, for a node that is probably only a few
-   * slots behind. The number of slots per round trip grows with the number
-   * found, so the node also catches up with a busy writer.
+   * slots behind. The more slots it finds, the more it requests in the next
+   * round trip, so the node can also catch up with a busy writer.
    */
   async #readRecentSlots(): Promise<void> {
     for (let found = 0;;) {
@@ -366,7 +379,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   /** Applies all segments. After that, slots can be applied. */
   async #readSegments(): Promise<void> {
     for (const segment of await this.#segments.readFrom(0)) {
-      if (segment === null) break; // Read the slots of an invalid segment.
+      if (segment === null) break; // The segment is invalid, so read its slots.
       this.#options.apply(segment);
       this.#next += SEGMENT_SLOTS;
     }

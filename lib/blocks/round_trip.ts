@@ -24,8 +24,8 @@ export interface RoundTripOptions {
 
 /**
  * An estimator of the round-trip time to another node. Its timeout is the
- * smoothed round-trip time plus four times the mean deviation, and doubles
- * after each consecutive expiry.
+ * smoothed round-trip time plus four times the mean deviation. The timeout
+ * doubles each time that it expires without a reply in between.
  *
  * See Jacobson and Karels, "Congestion avoidance and control" (1988), and RFC
  * 6298.

@@ -33,9 +33,9 @@ export interface Sending {
  * retransmitted. The timeout is estimated from earlier acknowledgments (see
  * {@linkcode RoundTrip}) and doubles after each consecutive expiry.
  *
- * The receiver must tolerate duplicates. An item is only a key, such as a
- * sequence number or a node ID, and the sender keeps it until it is
- * acknowledged.
+ * The receiver must tolerate duplicates. An item is not the data itself but a
+ * key that identifies it, such as a sequence number or a node ID. The sender
+ * keeps each item until it is acknowledged.
  *
  * @example
  * ```ts

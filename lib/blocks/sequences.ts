@@ -93,8 +93,8 @@ const difference = (a: Ranges, b: Ranges) =>
   combine(a, b, (inA, inB) => inA && !inB);
 
 /**
- * Returns the numbers that `keep` accepts, given their membership in `a` and
- * `b`.
+ * Combines two sets of ranges. `keep` decides whether a number is in the
+ * result, based on whether it is in `a` and whether it is in `b`.
  */
 function combine(
   a: Ranges,
@@ -155,8 +155,9 @@ export interface MissingOptions {
   /** The maximum number of values to return. @default Infinity */
   readonly limit?: number;
   /**
-   * A vector that restricts which values are returned. @default all known
-   * values
+   * A version vector that restricts the result to the values that it includes.
+   *
+   * @default all known values
    */
   readonly among?: VersionVector;
 }

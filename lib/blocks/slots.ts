@@ -107,9 +107,11 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
   async claim(index: number, value: T): Promise<T | Other> {
     for (;;) {
       try {
-        // The store has no way to expect an absent key: `create` also succeeds
-        // if the key holds `from`, and another program could have written any
-        // placeholder. With `from` equal to `to`, that case changes nothing.
+        // A compare-and-set cannot require a key to be absent. Even with
+        // `create`, it also succeeds if the key holds `from`, and another
+        // program could have written any value that we might choose as a
+        // placeholder. Passing the same value as `from` and `to` makes that
+        // case harmless.
         const options = { ...retry, create: true };
         await this.kv.cas(this.#key(index), value, value, options);
         return value;
@@ -123,9 +125,10 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
 
   /**
    * Reads all slots from `first` up to the first empty slot in three round
-   * trips. The first reads slot `first`, the second probes the offsets 1, 2, 4,
-   * 8 and so on, and the third reads up to twice the highest offset found. Each
-   * further `expected` slots take three more round trips.
+   * trips. The first round trip reads slot `first`, the second probes the
+   * offsets 1, 2, 4, 8 and so on, and the third reads up to twice the highest
+   * offset found. If there are more than `expected` slots, each additional
+   * group of that size takes three more round trips.
    *
    * @param expected the maximum number of slots to read at once, which must be
    * a power of two

@@ -13,24 +13,29 @@ import { type Timer } from "../runtime.ts";
 import { array, natural, type Shape, string, tuple } from "../shapes.ts";
 import { WriterChoice } from "./writer_choice.ts";
 
-/** A batch of one node's commands. Batch numbers increase within each lane. */
+/**
+ * A batch of one node's commands. A node that has several batches in flight
+ * sends each in its own lane, and batch numbers increase within each lane.
+ */
 type Batch<C> = [lane: string, number: number, commands: C[]];
 type Slot<C> = [index: number, batches: Batch<C>[]];
 
 /**
- * The delay before a slot is reported to nodes that have no batch in it, in ms.
+ * How long a writer waits before it reports a slot to the nodes that have no
+ * batch in that slot, in ms.
  */
 const SHARE_INTERVAL = 50;
 /**
- * The time that a commit waits for the previous one before it is pipelined, in
- * ms.
+ * How long a commit waits for the previous commit before the two run
+ * concurrently, in ms.
  */
 const PIPELINE_DELAY = 100;
 /** The maximum number of batches that a node may have in flight. */
 const LANES = 16;
 /**
- * How long a writer waits after it loses a slot, in ms. Batches that arrive
- * meanwhile share the retry, so competing writers need fewer slots.
+ * How long a writer waits after another writer has taken its slot, in ms.
+ * Batches that arrive in the meantime are included in the retry, so competing
+ * writers need fewer slots.
  */
 const BACKOFF = 4;
 /**
@@ -52,7 +57,7 @@ export interface StateMachineOptions<C, R> {
    * same state.
    */
   readonly apply: (command: C) => R;
-  /** The minimum time between two slots of the log, in ms. @default 2 */
+  /** The minimum time between writes to the log, in ms. @default 2 */
   readonly interval?: number;
   /**
    * The time that a node's batch of commands waits for the previous batch, in
@@ -141,9 +146,10 @@ export class StateMachine<C, R> {
    */
   readonly #applied = new Map<string, number>();
   /**
-   * The startup that batches must wait for. A batch submitted earlier could
-   * reuse a number of the previous incarnation, or be read back as part of a
-   * segment, which yields no results.
+   * Resolves when startup is complete. Batches must wait for it, because a
+   * batch submitted earlier could reuse a number from before the restart. It
+   * could also be read back as part of a merged segment of the log, which
+   * yields no results for individual commands.
    */
   #starting: Promise<void> | undefined;
   #isReady = false;
@@ -155,11 +161,16 @@ export class StateMachine<C, R> {
   /** The callbacks that wait for results of this node's batches, by number. */
   readonly #inFlight = new Map<number, (results: R[]) => void>();
   readonly #writers: WriterChoice;
-  /** The last peer to report a slot, unless this node has won one since. */
+  /**
+   * The last peer to report a slot. It is cleared when this node wins a slot.
+   */
   #lastWriter: string | undefined;
   /** Writes batches into one of the next slots. */
   readonly #write: (batches: Batch<C>[]) => Promise<void>;
-  /** The slots written by this node that each peer has not been sent yet. */
+  /**
+   * For each peer, the slots that this node has written but not yet reported to
+   * that peer.
+   */
   readonly #unsent = new Map<string, Slot<C>[]>();
   #sendTimer: Timer | undefined;
   /** Other writers' slots that this node has read since it last wrote one. */
@@ -176,8 +187,9 @@ export class StateMachine<C, R> {
     this.#apply = apply;
     this.#writers = new WriterChoice(node);
     const batch = tuple<Batch<C>>(string, natural, array(command));
-    // Another program's `[]` must not be mistaken for a segment, because a
-    // restarted node would skip that segment's slots.
+    // Reject empty lists. Otherwise, a `[]` written by another program could be
+    // mistaken for a segment, and a restarted node would skip that segment's
+    // slots.
     const batches = nonEmptyArray(batch);
     this.#append = message("append", { batch });
     this.#written = message("written", {
@@ -296,7 +308,8 @@ export class StateMachine<C, R> {
   // ----------------------------------------------------------- writing batches
 
   async #writeSlot(candidates: readonly Batch<C>[]): Promise<void> {
-    // A batch that was handed over may come back, so remove duplicates.
+    // A batch that was handed over to another writer may be sent back, so
+    // remove duplicates.
     const byName = new Map(
       candidates.map((batch) => [`${batch[0]} ${batch[1]}`, batch]),
     );
@@ -316,7 +329,10 @@ export class StateMachine<C, R> {
     this.#write(batches);
   }
 
-  /** Also sends the batches to the last writer, which may win every slot. */
+  /**
+   * Sends the batches to the last writer as well, because that writer might
+   * keep winning every slot.
+   */
   #handOver(batches: readonly Batch<C>[]): void {
     const writer = this.#lastWriter;
     if (writer === undefined) return;
@@ -333,9 +349,10 @@ export class StateMachine<C, R> {
   }
 
   /**
-   * Reports a slot at once to peers with batches in it, and later to the
-   * others. The report includes the slots that this node had to read first,
-   * because peers on its side of a partition have missed them too.
+   * Reports a slot immediately to the peers that have batches in it, and later
+   * to the other peers. The report includes the slots that this node had to
+   * read from lin-kv first, because the peers on this node's side of a
+   * partition have missed them too.
    */
   #share(slot: Slot<C>): void {
     const relayed = this.#toRelay.splice(0);

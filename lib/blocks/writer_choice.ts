@@ -26,10 +26,11 @@ export interface Writer {
  *
  * The writer is normally the *owner*, the first node of the cluster. After the
  * owner times out, the writer is a *deputy*: the first node, in cluster order,
- * that has reported a slot since then. Without a deputy before it in that
- * order, a node writes its own batches. So each side of a partition settles on
- * one writer without an election. After the partition heals, the owner's next
- * report makes it everyone's deputy.
+ * that has reported a slot since then. A node writes its own batches if no such
+ * node precedes it in that order. Each side of a partition therefore settles on
+ * one writer without an election. After the partition heals, the next slot that
+ * the owner reports makes it the deputy of every node, because it comes first
+ * in the order.
  *
  * Nodes do not have to agree, because safety never depends on the choice.
  */
@@ -45,7 +46,10 @@ export class WriterChoice {
     this.#node = node;
   }
 
-  /** Returns the writer of the next batch, or undefined for this node. */
+  /**
+   * Returns the writer of the next batch, or undefined if this node should
+   * write the batch itself.
+   */
   choose(): Writer | undefined {
     const { id, ids: [owner], linKv } = this.#node;
     if (id === owner) return undefined;
@@ -76,7 +80,8 @@ export class WriterChoice {
         this.#ownerTimer = undefined;
       });
     } else if (writer.id === this.#deputy) {
-      // Its reports may still arrive, if the link fails in one direction only.
+      // If the link has failed in only one direction, the deputy's reports may
+      // still arrive, so ignore all deputies for a while.
       this.#deputy = undefined;
       this.#deputyTimer = node.after(AVOID_DEPUTIES, () => {
         this.#deputyTimer = undefined;

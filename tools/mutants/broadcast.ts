@@ -14,7 +14,7 @@ const durable = `-w broadcast --node-count 5 --rate 30 ${all}`;
 export const broadcastBugs: readonly Bug[] = [
   {
     name: "broadcast-holes-are-known",
-    bug: "a gap is marked as known when later values arrive",
+    bug: "missing values are marked as received when later values arrive",
     file: "lib/blocks/sequences.ts",
     from:
       "sequence.known = union(sequence.known, [start, start + values.length]);",

@@ -1,4 +1,4 @@
-/** A planted bug, expressed as one replacement in one source file. */
+/** A deliberate bug, expressed as one text replacement in one source file. */
 export interface Replacement {
   readonly name: string;
   /** A description of the faulty behavior. */
@@ -7,7 +7,9 @@ export interface Replacement {
   readonly file: string;
   /** The text to replace. It must occur exactly once in the file. */
   readonly from: string;
-  /** The replacement, with the same number of lines. */
+  /**
+   * The replacement text, which must have the same number of lines as `from`.
+   */
   readonly to: string;
 }
 

@@ -1,5 +1,6 @@
 /**
- * Mutants of `checkers/`: bugs that pass a broken history or reject a good one.
+ * Mutants of `checkers/`. Each is a bug that makes a checker accept an invalid
+ * history or reject a valid one.
  *
  * @module
  */
@@ -26,7 +27,7 @@ const linearizabilityBugs: readonly CheckerBug[] = [
   },
   {
     name: "check-fence-repeats",
-    bug: "two holders of a lock may get the same fence",
+    bug: "two holders of a lock may get the same fencing token",
     file: "checkers/linearizability/models/mutex.ts",
     from: "fence <= last",
     to: "fence < last",
@@ -69,7 +70,7 @@ const transactionBugs: readonly CheckerBug[] = [
   },
   {
     name: "check-own-intermediate-read",
-    bug: "a transaction may not read its own intermediate append",
+    bug: "a transaction that reads its own intermediate append is rejected",
     file: "checkers/txn/list/reads.ts",
     from: "if (writer === t) return;",
     to: "if (writer === NOBODY) return;",
@@ -88,7 +89,7 @@ const kafkaBugs: readonly CheckerBug[] = [
   },
   {
     name: "check-failed-send-lost",
-    bug: "a message counts as lost although its send was not acknowledged",
+    bug: "a message is reported as lost although its send was not acknowledged",
     file: "checkers/kafka/contents.ts",
     from: "if (!logs.mustHaveHappened(calls[writer[m]])) continue;",
     to: "if (calls[writer[m]] === undefined) continue;",
@@ -123,7 +124,7 @@ const setBugs: readonly CheckerBug[] = [
   },
   {
     name: "check-unread-key",
-    bug: "a set that is never read passes if another key is read",
+    bug: "a set that is never read is accepted if another set is read",
     file: "checkers/models/each_key.ts",
     from: '({ type }) => type === "ok"',
     to: '({ f, type }) => f === "read" && type === "ok"',
@@ -170,7 +171,7 @@ const queueBugs: readonly CheckerBug[] = [
   {
     name: "check-queue-empty-between",
     bug:
-      "a queue counts as empty unless one element stays for the whole dequeue",
+      "an empty dequeue is accepted unless a single element was queued throughout it",
     file: "checkers/linearizability/models/empty_takes.ts",
     from: "if (stay.from >= occupiedUntil) periods.push([]);",
     to: "periods.push([]);",
@@ -178,7 +179,7 @@ const queueBugs: readonly CheckerBug[] = [
   },
   {
     name: "check-queue-loses-one",
-    bug: "total-queue does not report a single lost message",
+    bug: "total-queue misses a loss of exactly one message",
     file: "checkers/queues/queue.ts",
     from: "missing.length > mayBeTaken;",
     to: "missing.length > mayBeTaken + 1;",

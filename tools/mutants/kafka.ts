@@ -8,7 +8,10 @@ import { all, recovery } from "./faults.ts";
 
 const kafka = `-w kafka --node-count 3 --concurrency 2n --rate 100 ` +
   `--check-convergence ${all}`;
-/** Flags that produce logs several pages long. */
+/**
+ * Flags that produce logs so long that a consumer needs several polls to read
+ * them.
+ */
 const longKafka = `-w kafka --node-count 3 --concurrency 8n --rate 200 ` +
   `--key-count 1 --max-writes-per-key 10000 --check-convergence ${all}`;
 /** Flags that run long enough to fill several log segments. */
@@ -148,7 +151,7 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-incarnations-alike",
-    bug: "a restarted node numbers its batches from the beginning",
+    bug: "a restarted node reuses its earlier batch numbers",
     file: "lib/blocks/state_machine.ts",
     from: "this.#number = timestamp * INCARNATION;",
     to: "this.#number = timestamp * 0;",
@@ -161,14 +164,15 @@ export const kafkaBugs: readonly Bug[] = [
     from: "return number <= (this.#applied.get(lane) ?? 0);",
     to: "const last = this.#applied.get(lane) ?? 0; return number <= last && " +
       "Math.floor(number / INCARNATION) === Math.floor(last / INCARNATION);",
-    // A paused owner still has batches from nodes that were killed during the
-    // pause.
+    // The bug needs a paused writer that later processes batches from nodes
+    // that were killed during its pause.
     flags: "-w kafka --node-count 2 --concurrency 2n --rate 20 --latency 5 " +
       "--nemesis pause,kill --nemesis-interval 3 --time-limit 300",
   },
   {
     name: "kafka-lower-commits",
-    bug: "a lower commit overwrites a concurrent higher commit",
+    bug:
+      "a lower committed offset overwrites a higher offset that was committed concurrently",
     file: "kafka.ts",
     from: "Math.max(offset, committed.get(key) ?? 0)",
     to: "offset",
@@ -177,7 +181,7 @@ export const kafkaBugs: readonly Bug[] = [
   {
     name: "kafka-old-message-ends-log",
     bug:
-      "a restarted node that hears of an old slot stops reading at that slot",
+      "a restarted node stops reading the log at an old slot that a peer reports",
     file: "lib/blocks/replicated_log.ts",
     from: "this.#reading = this.#readToEnd();",
     to: "this.#reading = this.#early.size > 0 ? this.#fillGaps() : " +
@@ -204,7 +208,8 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "lib-ids-reused",
-    bug: "requests share two IDs, so replies reach the wrong caller",
+    bug:
+      "all requests use one of only two IDs, so replies reach the wrong caller",
     file: "lib/node.ts",
     from: "const id = ++this.#lastMsgId;",
     to: "const id = ++this.#lastMsgId % 2;",

@@ -8,34 +8,43 @@ import { all, recovery } from "./faults.ts";
 
 const raft = `-w lin-kv --node-count 5 --concurrency 2n --rate 100 --disk ` +
   `${all} --nemesis-interval 2`;
-/** An even number of nodes, which can split into equal halves. */
+/**
+ * Flags for an even number of nodes, so that a partition can split them into
+ * equal halves.
+ */
 const evenRaft = raft.replace("--node-count 5", "--node-count 4");
-/** A single node, so that no replica can supply a lost entry. */
+/** Flags for a single node, so that no replica can supply a lost entry. */
 const alone = `-w lin-kv --node-count 1 --concurrency 4 --rate 100 --disk ` +
   `--disk-latency 20 --nemesis kill --nemesis-interval 1 --time-limit 20`;
 const snapshots = `${raft} -- --snapshot-every 5`;
 /**
- * Slow disks, so that a membership change takes longer than its client's
- * timeout.
+ * Flags for disks so slow that a membership change takes longer than its
+ * client's timeout.
  */
 const members = "-w lin-kv --node-count 5 --concurrency 2n --rate 20 --disk " +
   "--disk-latency 700 --latency 20 --nemesis membership " +
   "--nemesis-interval 0.5 --time-limit 30 -- --election-timeout 3000";
-/** Leader changes during membership changes. */
+/**
+ * Flags that trigger leader elections while a membership change is in progress.
+ */
 const changes = "-w lin-kv --node-count 3 --concurrency 2n --rate 20 --disk " +
   "--latency 50 --nemesis pause,membership --nemesis-interval 0.5 " +
   "--time-limit 60 -- --election-timeout 200";
-/** Disks that are slower than elections. */
+/** Flags that make a disk sync take longer than an election. */
 const slowDisks = raft.replace("--disk", "--disk --disk-latency 100") +
   " -- --election-timeout 100";
 /**
- * Process crashes during slow syncs, followed by power failures. The load is low
- * because the sync of any later entry would hide a missing one.
+ * Flags for process crashes during slow syncs, followed by power failures. The
+ * request rate is low because syncing a later entry would also persist the
+ * earlier entries and hide the missing sync.
  */
 const crashes = "-w lin-kv --node-count 3 --concurrency 2n --rate 2 --disk " +
   "--disk-latency 100 --nemesis kill --nemesis-interval 0.3 --p-process-crash 0.5 " +
   "--time-limit 60";
-/** Disk corruption in short logs, where it often hits the last record. */
+/**
+ * Flags for disk corruption. The logs are kept short so that the corruption
+ * often hits the last record.
+ */
 const rot = "-w lin-kv --node-count 3 --concurrency 2n --rate 5 --disk " +
   "--nemesis kill --nemesis-interval 2 --p-corrupt 0.3 --time-limit 20 " +
   "-- --snapshot-every 2";
@@ -53,7 +62,8 @@ export const raftBugs: readonly Bug[] = [
   },
   {
     name: "raft-change-early",
-    bug: "membership changes before the leader commits an entry of its term",
+    bug:
+      "a leader starts a membership change before committing an entry in its current term",
     file: "lib/blocks/raft.ts",
     from: "await this.confirm(); // This also",
     to: "await this.#log.saved(); // This also",

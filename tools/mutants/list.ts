@@ -1,6 +1,7 @@
 /**
- * All mutants: one-line bugs in the solutions and the library that the
- * simulator must detect, and in the checkers that their tests must detect.
+ * Lists all mutants, which are deliberate one-line bugs. The simulator must
+ * detect the bugs in the solutions and the library, and tests must detect the
+ * bugs in the checkers.
  *
  * @module
  */
@@ -15,7 +16,7 @@ import { listBugs } from "./list_append.ts";
 import { txnBugs } from "./txn.ts";
 import { idsBugs } from "./unique_ids.ts";
 
-/** A bug and the solution that runs with it. */
+/** A bug and the solution that is simulated to detect it. */
 export interface Mutant extends Bug {
   readonly script: string;
 }

@@ -1,5 +1,5 @@
 /**
- * Temporary copies of the project with a bug in them.
+ * Creates temporary copies of the project that contain a deliberate bug.
  *
  * @module
  */

@@ -15,7 +15,9 @@ export interface TestCatch {
   readonly falseAlarms: number;
 }
 
-/** A failed test in the Test Anything Protocol. */
+/**
+ * A pattern that matches a failed test in Test Anything Protocol (TAP) output.
+ */
 const FAILED_TEST = /^not ok \d+ - (.*)$/m;
 
 /**

@@ -28,8 +28,8 @@ export const txnBugs: readonly Bug[] = [
     file: "txn.ts",
     from: "clock = Math.max(clock, time[0]);",
     to: "",
-    // At this rate conflicts are so rare that the correct solution is
-    // serializable.
+    // At this rate, conflicts are so rare that the solution without the bug
+    // produces serializable histories.
     flags: "-w txn-rw-register --node-count 3 --rate 2 --time-limit 40 " +
       "--consistency-models strong-session-serializable -- --interval 1",
   },

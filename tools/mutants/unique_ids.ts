@@ -19,7 +19,7 @@ export const idsBugs: readonly Bug[] = [
   },
   {
     name: "ids-without-node",
-    bug: "IDs omit the node, so two nodes can generate the same ID",
+    bug: "IDs consist only of a counter, so two nodes can generate the same ID",
     file: "unique_ids.ts",
     from: "id: `${node.incarnation}-${++count}`,",
     to: "id: `${++count}`,",

@@ -1,5 +1,6 @@
 /**
- * Defines the settings under which solutions are measured, and aggregates the results.
+ * Defines the settings under which solutions are measured, and aggregates the
+ * results.
  *
  * @module
  */
@@ -86,8 +87,8 @@ const key = ({ latency, spread, nodes, fault }: Setting) =>
   `${latency} ${spread} ${nodes} ${fault}`;
 
 /**
- * Returns the distinct settings of a grid. Each varies at most two axes from
- * the baseline.
+ * Returns the distinct settings of a grid. Each setting differs from the
+ * baseline along at most two axes.
  */
 export function settingsOf(grid: Grid): Setting[] {
   const settings = [
@@ -142,12 +143,14 @@ export interface Figures {
   /** The mean fraction of operations that were answered. */
   readonly answered: number;
   /**
-   * The mean number of messages per operation between servers, including
-   * services.
+   * The mean number of messages between servers per operation, including
+   * messages to and from services.
    */
   readonly messages: number;
   /**
-   * The median of the runs' medians and the maximum of their other quantiles. Absent if no operation ended with `ok`.
+   * The latency quantiles. The median is the median of the runs' medians, and
+   * each other quantile is the maximum across the runs. Absent if no operation
+   * ended with `ok`.
    */
   readonly latency?: Times;
   readonly stable?: Times;

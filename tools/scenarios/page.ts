@@ -122,8 +122,8 @@ function availabilityTable(rows: Rows, { faults }: Grid): string {
 }
 
 /**
- * Lists a command that reproduces one invalid run for each solution that had
- * any.
+ * Lists, for each solution that had invalid runs, a command that reproduces one
+ * of those runs.
  */
 function examples(rows: Rows): string {
   const lines = [...rows].flatMap(([{ name }, measured]) => {

@@ -87,7 +87,8 @@ interface Panels {
     at(x: number): number | undefined;
   };
   /**
-   * Returns the warning label for a point on the first line, if it needs one.
+   * Returns the warning label for a point of the first data series, or
+   * undefined if the point needs no warning.
    */
   mark(measured: Measured, x: number): string | undefined;
   readonly markName: string;

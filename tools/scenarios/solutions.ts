@@ -1,5 +1,6 @@
 /**
- * The solutions that the scenarios measure. Each entry becomes a row in the tables.
+ * The solutions that the scenarios measure. Each entry becomes a row in the
+ * tables.
  *
  * @module
  */

@@ -9,10 +9,12 @@
  * the last one. Because the commit order determines the lists, an append that a
  * read missed must be ordered after the reader.
  *
- * For each key, the check propagates the highest list position in each causal
- * past along a topological order, from the key's first append to the last read
- * that lacks an element. The running time is proportional to the number of
- * transactions times the number of keys that are in use at the same time.
+ * The check handles one key at a time. It visits the transactions in
+ * topological order and computes, for each, the highest list position that was
+ * appended in its causal past. It starts at the key's first append and stops at
+ * the last read that lacks an element. The running time is proportional to the
+ * number of transactions times the number of keys that are in use at the same
+ * time.
  *
  * @module
  */
@@ -33,15 +35,20 @@ import { needsSearch } from "../visibility.ts";
 const BUDGET = 2_000_000_000;
 /** The maximum number of violations that are reported. */
 const MAX_REPORTED = 16;
-/** The position of an unobserved append, which follows all observed appends. */
+/**
+ * The position assigned to an append that no read returned. It is later than
+ * the positions of all observed appends.
+ */
 const LAST = 2 ** 30;
 /**
- * A read length greater than every position, for vertices that read nothing.
+ * The read length assigned to vertices that did not read the key. It is greater
+ * than every position.
  */
 const NEVER = 2 ** 30 + 1;
 
 /**
- * Adds causality violations, including session order if the model requires it.
+ * Adds causality violations to the anomalies. Session order is treated as
+ * causal if the model requires it.
  *
  * @param prohibited the anomalies that the requested model forbids
  * @returns true if the check was abandoned because it exceeded its budget
@@ -112,8 +119,8 @@ class Search {
   }
 
   /**
-   * Visits the reads of committed transactions. Each length excludes the
-   * reader's own appends.
+   * Visits the reads of committed transactions. The length reported for a read
+   * excludes the reader's own appends.
    */
   #reads(
     found: (txn: number, key: number, length: number, read: number) => void,
@@ -132,8 +139,9 @@ class Search {
   }
 
   /**
-   * Propagates, for each key, the highest list position in each causal past,
-   * and reports the reads that end before that position.
+   * For each key, computes the highest list position that was appended in each
+   * transaction's causal past, and reports the reads that end before that
+   * position.
    */
   run(): "decided" | "too much" {
     const order = this.#order();
@@ -258,8 +266,8 @@ class Search {
   }
 
   /**
-   * Reports that `t` read only `length` elements of key `k`, although its
-   * causal past contains more.
+   * Reports that `t` read only `length` elements of key `k`, although more
+   * elements were appended in its causal past.
    */
   #report(t: number, k: number, length: number): void {
     if (this.#reported++ >= MAX_REPORTED) return;
@@ -282,8 +290,8 @@ class Search {
   }
 
   /**
-   * Returns a shortest path to `target` from a transaction whose append it
-   * missed.
+   * Returns a shortest path to `target` from the writer of an append that
+   * `target` missed.
    */
   #path(target: number, k: number, length: number): Step[] {
     const { lists } = this;

@@ -28,8 +28,8 @@ const MAX_WORK = 20_000_000;
 type Orders = readonly (readonly number[])[];
 
 /**
- * Contradictory reads are not attributed to rollbacks if they exceed both this
- * count and this share of all reads.
+ * Contradictory reads are not attributed to rollbacks if their number exceeds
+ * this limit and they also make up more than the following share of all reads.
  */
 const MAX_DISPUTED_READS = 10;
 const MAX_DISPUTED_SHARE = 0.05;
@@ -81,7 +81,7 @@ export function keepCertainOrders(lists: ListVersions): void {
  * as aborted and then by choosing other version orders for keys with
  * contradictory reads.
  *
- * @param prohibited see {@linkcode addTimeOrders}
+ * @param prohibited the anomalies that the requested models forbid
  * @returns undefined if the longest reads produce no write cycle
  */
 export function chooseOrders(
@@ -126,8 +126,8 @@ export function chooseOrders(
 
 /**
  * Returns the candidate orders of each key whose reads contradict each other.
- * If a key's reads differ only in aborted appends, the key gets the order
- * without those appends and is not returned.
+ * If a key's reads differ only in aborted appends, those appends are removed
+ * from its version order and the key is omitted from the result.
  */
 function contradictions(lists: ListVersions): ReadonlyMap<number, Orders> {
   const candidates = candidateOrders(lists);
@@ -184,8 +184,8 @@ function* observedOrders(lists: ListVersions): Generator<[number, number[]]> {
 }
 
 /**
- * Returns the order of each key that most reads agree with, and whether too
- * many reads disagree.
+ * Returns, for each key, the order that agrees with the most reads. Also
+ * reports whether too many reads disagree with those orders.
  */
 function countVotes(
   lists: ListVersions,
@@ -216,8 +216,9 @@ function countVotes(
 }
 
 /**
- * Returns the maximal reads, without aborted appends, of each key whose reads
- * are not all prefixes of the longest one.
+ * Returns the candidate orders of each key whose reads are not all prefixes of
+ * its longest read. A candidate is a read, with aborted appends removed, that
+ * is not a prefix of another read.
  */
 function candidateOrders(
   lists: ListVersions,
@@ -265,8 +266,8 @@ function commonPrefix(orders: Orders): number[] {
 }
 
 /**
- * Adds a note about the chosen orders to a result, or Maelstrom's verdict if it
- * differs.
+ * Adds a note about the chosen orders to a result. If Maelstrom would reach a
+ * different verdict, adds that verdict instead.
  */
 export function withChoice(
   result: CheckResult,

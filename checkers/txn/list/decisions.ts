@@ -1,7 +1,8 @@
 /**
- * Defines which models the list checker decides completely. A history without
- * anomalies satisfies such a model. Any other model is satisfied if a stronger
- * model is, and is otherwise undecided.
+ * Defines the consistency models for which the list checker is complete, which
+ * means that a history satisfies the model if no anomaly is found. Any other
+ * model is reported as satisfied if a stronger model is satisfied, and as
+ * undecided otherwise.
  *
  * @module
  */
@@ -17,7 +18,7 @@ export const consistentViews: ReadonlySet<string> = new Set([
   "parallel-snapshot-isolation",
 ]);
 
-/** The models that the absence of anomalies does not prove. */
+/** The models that a history may violate even if no anomaly is found. */
 const undecidable: ReadonlySet<string> = new Set([
   "PL-2L",
   "PL-3U",

@@ -143,7 +143,10 @@ class ListAppend {
     return choice === undefined ? result : withChoice(result, choice);
   }
 
-  /** Adds any further violations of a model. Returns the model if it is undecided. */
+  /**
+   * Adds any further violations of a model to the anomalies. The returned list
+   * contains the model if it remains undecided.
+   */
   #undecidedModels(
     model: string,
     prohibited: ReadonlySet<string>,
@@ -177,8 +180,9 @@ class ListAppend {
   }
 
   /**
-   * Finds cycles. If reads contradict each other, it also tries version orders
-   * other than the longest read.
+   * Finds dependency cycles. A key's version order is normally taken from its
+   * longest read, but other orders are also tried if reads contradict each
+   * other.
    */
   #findCycles(
     prohibited: ReadonlySet<string>,

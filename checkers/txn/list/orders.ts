@@ -10,7 +10,7 @@ import { type ListVersions, NOBODY, startsWith } from "./versions.ts";
 import { eachUpdate, lostUpdate } from "../lost_updates.ts";
 import { NIL, transactionOf } from "../transactions.ts";
 
-/** Adds the anomalies in the order of versions. */
+/** Adds the anomalies that concern the order of a list's versions. */
 export function checkOrders(lists: ListVersions, anomalies: Anomalies): void {
   const orders = new Orders(lists, anomalies);
   orders.findIncompatible();

@@ -9,7 +9,8 @@ import { brief, show } from "../../findings/words.ts";
 import { type ListVersions } from "./versions.ts";
 
 /**
- * Adds an anomaly for each transaction's first read that lacks its own append.
+ * Adds an anomaly for the first read in each transaction that lacks an element
+ * that the same transaction appended earlier.
  */
 export function findMissedAppends(
   lists: ListVersions,

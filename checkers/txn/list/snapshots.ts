@@ -49,7 +49,8 @@ export function decideUnseen(
   const { txns } = lists;
   const happened = happenedOf(lists);
   if (!hasFreeOrder(lists, happened)) return nothing;
-  // Without any cycle, the history is even serializable.
+  // A history without any cycle is serializable, which implies snapshot
+  // isolation.
   const { ww, wr, rw, process, realtime } = Rel;
   const graph = Graph.of(txns.count, edges);
   const { sizes } = components(graph, ww | wr | rw | process | realtime);
@@ -70,7 +71,10 @@ export function decideUnseen(
   };
 }
 
-/** Returns 1 for each transaction that was acknowledged or observed. */
+/**
+ * Returns an array that holds 1 for each transaction that was acknowledged or
+ * whose appends were read.
+ */
 export function happenedOf(lists: ListVersions): Uint8Array {
   const { count, start, isWrite, key, version, status } = lists.txns;
   const happened = status.map((outcome) => outcome === Status.ok ? 1 : 0);

@@ -1,8 +1,8 @@
 /**
  * Infers the version order of each list.
  *
- * A list records the order of its appends, so the longest read of a key gives the
- * order of its versions. Appends that this read lacks come after it.
+ * A list records the order of its appends, so the longest read of a key gives
+ * the order of its versions. Appends that this read lacks come after it.
  *
  * @module
  */
@@ -19,7 +19,10 @@ export class ListVersions implements Versions {
   readonly isCumulative = true;
   /** The transaction that appended each element, whatever its outcome. */
   readonly writer: Int32Array;
-  /** The same transaction's previous append to the key, or NIL. */
+  /**
+   * For each element, the same transaction's previous append to the key, or
+   * NIL.
+   */
   readonly previousOwnAppend: Int32Array;
   /** 1 for elements that are not their transaction's last append to the key. */
   readonly isIntermediate: Uint8Array;
@@ -125,7 +128,8 @@ export class ListVersions implements Versions {
   misses(read: number, version: number): boolean {
     const { list } = this.txns;
     const place = this.place[version];
-    // Each read is a prefix of the longest. Exceptions are reported separately.
+    // Assume that each read is a prefix of the longest read. Reads that are not
+    // are reported separately.
     return place === UNSEEN || place >= list[read + 1] - list[read];
   }
 

@@ -44,7 +44,7 @@ interface Unseen {
 
 /**
  * Checks whether some order of the unobserved appends avoids all prohibited
- * cycles. If no order does, it adds a cycle to the anomalies.
+ * cycles. If there is no such order, adds a cycle to the anomalies.
  *
  * @param edges the known dependencies, which must not contain a prohibited
  * cycle
@@ -101,7 +101,10 @@ export function hasConsistentView(
   return isKnown ? true : undefined;
 }
 
-/** Returns the writers of unobserved appends for each key that has several. */
+/**
+ * Returns the writers of unobserved appends, for each key that has more than
+ * one such writer.
+ */
 function unseenOf(lists: ListVersions): Unseen[] {
   const { keys, keyOf, values } = lists.txns;
   const happened = happenedOf(lists);
@@ -125,8 +128,8 @@ interface Assumption {
 type ConditionalCycle = Cycle & { readonly assumed: readonly Assumption[] };
 
 /**
- * Returns the least severe of the prohibited cycles if every order has one, and
- * undefined if some order has none.
+ * Tries every order of the writers. If every order produces a prohibited cycle,
+ * returns the least severe of those cycles. Otherwise, returns undefined.
  *
  * @param graph the known dependencies
  */

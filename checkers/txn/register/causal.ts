@@ -8,14 +8,15 @@
  * past but not in that of `t1` must commit before `t1`. For n reads and writes
  * and k sessions, this takes O(n·k) binary searches (Møldrup and Pavlogiannis,
  * AWDIT, PLDI 2025). The number of sessions can be large because a client that
- * crashes continues under a new ID, so clocks share the chunks in which they
- * are equal.
+ * crashes continues under a new ID. To save memory, clocks are split into
+ * chunks, and equal chunks are shared between clocks.
  *
  * Without sessions, a clock would need an entry for every transaction. A
  * history that is causally consistent with sessions is also consistent without
- * them, so the caller checks that first. Otherwise, for one key at a time, the
- * relevant writers are propagated along `wr` edges until a transaction reads or
- * writes that key.
+ * them, so the caller first checks the history with sessions. If that check
+ * fails, this module handles one key at a time, and propagates the key's
+ * writers along `wr` edges until they reach a transaction that reads or writes
+ * the key.
  *
  * @module
  */
@@ -27,7 +28,7 @@ const BUDGET = 400_000_000;
 
 /**
  * Adds the inferred constraints to `pairs`. If `wr` and session edges already
- * form a cycle, it adds nothing because that cycle is itself a violation.
+ * form a cycle, nothing is added because that cycle is itself a violation.
  *
  * @param before each transaction's predecessor in its session, or undefined to
  * ignore sessions
@@ -118,8 +119,8 @@ function join(clock: Clock, other: Clock): void {
 }
 
 /**
- * A partition of the transactions into chains that are totally ordered by
- * session.
+ * A partition of the transactions into chains. Within a chain, the session
+ * order is total.
  */
 interface Chains {
   /** The chain of each transaction. */
@@ -204,8 +205,8 @@ function inferBySession(
     }
   };
   /**
-   * Finds the last writer in a chain whose position is at most `maxPlace`, or
-   * -1.
+   * Finds the last writer in a chain whose position is at most `maxPlace`.
+   * Returns -1 if there is no such writer.
    */
   const lastWriter = (
     begin: number,
@@ -285,16 +286,16 @@ function writersByKey(
 const noWriters: readonly number[] = [];
 
 /**
- * * Infers the constraints without sessions, one key `x` at a time. Each
- * transaction passes along its `wr` edges the writers of `x` that reach it with
- * no read or write of `x` in between. If a transaction reads `x` from `t1`, all
- * the other writers that reach it must commit before `t1`. It then passes on
- * only `t1`, or only itself if it also writes `x`.
- * *
- * * This is complete. Suppose that the writer `t2` reaches `t3`, which reads
- * `x` from `t1`. By induction, each transaction on the path that accesses `x`
- * passes on `t2` or a writer ordered after `t2`. The writer that arrives at
- * `t3` is either `t1` or is inferred to precede `t1`.
+ * Infers the constraints without sessions, one key `x` at a time. The writers
+ * of `x` are propagated along `wr` edges, and pass unchanged through
+ * transactions that do not access `x`. If a transaction reads `x` from `t1`,
+ * all the other writers that reach the transaction must commit before `t1`. The
+ * transaction then propagates only `t1`, or only itself if it also writes `x`.
+ *
+ * This finds every constraint. Suppose that the writer `t2` reaches `t3`, which
+ * reads `x` from `t1`. By induction, each transaction on the path that accesses
+ * `x` propagates `t2` or a writer ordered after `t2`. The writer that arrives
+ * at `t3` either is `t1` or is inferred to precede `t1`.
  */
 function inferByKey(
   registers: Registers,
@@ -304,7 +305,7 @@ function inferByKey(
   const { count, keyCount, readStart, readKey, readFrom } = registers;
   const position = new Int32Array(count);
   order.forEach((t, i) => position[t] = i);
-  // The last position in that order at which each key is read.
+  // The last position in the topological order at which each key is read.
   const last = new Int32Array(keyCount).fill(-1);
   const isInitialRead = new Uint8Array(keyCount);
   for (const t of order) {

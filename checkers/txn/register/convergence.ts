@@ -29,11 +29,14 @@ interface Round {
   readonly readCount: number;
   /** The distinct values of each key. */
   readonly found: ReadonlyMap<string, readonly FinalValue[]>;
-  /** For each divergent key, two values whose difference no late write explains. */
+  /**
+   * For each divergent key, two values whose difference cannot be explained by
+   * an indeterminate write that took effect late.
+   */
   readonly divergent: ReadonlyMap<string, readonly [FinalValue, FinalValue]>;
 }
 
-/** An acknowledged write to a key that a final read found empty. */
+/** An acknowledged write to a key for which a final read returned no value. */
 interface Forgotten {
   readonly key: unknown;
   readonly value: unknown;
@@ -49,8 +52,8 @@ interface Forgotten {
  *
  * An indeterminate write may still take effect between two final reads. The
  * reads may therefore differ by such a write, unless a client had already
- * observed it. A second round ({@linkcode needsSecondRound}) shows whether those
- * writes reach every node.
+ * observed it. A second round ({@linkcode needsSecondRound}) shows whether
+ * those writes reach every node.
  *
  * This check is necessary because consistency models restrict which writes are
  * seen together, not how soon. A node that never replicates its writes
@@ -243,7 +246,10 @@ function lateWrites(history: History, start: number): Map<string, Set<string>> {
   return late;
 }
 
-/** Finds two values of a key that differ by more than late writes. */
+/**
+ * Finds two values of a key whose difference cannot be explained by late
+ * writes.
+ */
 function findDifference(
   values: readonly FinalValue[],
   late: ReadonlySet<string>,
@@ -279,7 +285,8 @@ function isSame(
 }
 
 /**
- * Returns the last acknowledged write of each key that a final read found empty.
+ * Returns the last acknowledged write of each key for which a final read
+ * returned no value.
  *
  * @param emptyRead returns the empty final read of a JSON-encoded key, if there
  * is one

@@ -1,6 +1,7 @@
 /**
  * Selects the decision procedure for each consistency model of register
- * transactions. A model that is satisfied also settles every weaker model.
+ * transactions. A history that satisfies a model also satisfies every weaker
+ * model, so those need no separate check.
  *
  * @module
  */
@@ -19,10 +20,10 @@ import { type Transactions } from "../transactions.ts";
 import { decideWeak } from "./weak_models.ts";
 
 /**
- * Models that have no decision procedure here. They concern predicates,
- * cursors, start times or single objects, or they lie between the decidable
- * models, and some have several competing definitions. Such a model is
- * satisfied if a stronger model is.
+ * Models for which this checker has no decision procedure. Some concern
+ * predicates, cursors, start times or single objects. Others lie between two
+ * decidable models in strength or have several competing definitions. Such a
+ * model is reported as satisfied if a stronger model is satisfied.
  */
 const undecidable: ReadonlySet<string> = new Set([
   "PL-2+",

@@ -28,11 +28,14 @@ const kindNumber = { so: 0, wr: 1, ww: 2, rw: 3 } as const;
 /** Ordered pairs of transactions, each with the reason for its order. */
 export class Pairs {
   /**
-   * The constraints. A label packs the read, the kind and a lowest bit that is
-   * always set.
+   * The constraints. Each edge label encodes the index of the read and the kind
+   * of the step. Its lowest bit is always set.
    */
   readonly edges = new EdgeList();
-  /** Reads of the initial state, each with a writer that it had to see. */
+  /**
+   * Reads that returned the initial state, each paired with a writer that
+   * should have been visible to the read.
+   */
   readonly missed = { write: new IntList(), read: new IntList() };
 
   add(from: number, to: number, kind: WeakStep["kind"], read = -1): void {

@@ -14,12 +14,13 @@ import { NOBODY, type RegisterVersions } from "./versions.ts";
 import { NIL, type Transactions } from "../transactions.ts";
 
 /**
- * Adds the anomalies that do not depend on the order of transactions. It also
+ * Adds the anomalies that do not depend on the order of transactions. Also
  * records which transactions took effect and which versions represent the
  * initial state.
  *
- * @param checksOwnWrites whether to look for missed own writes. This is
- * unnecessary if the model forbids `internal`, which covers them.
+ * @param checksOwnWrites whether to look for reads that miss a write of their
+ * own transaction. This is unnecessary if the model forbids the `internal`
+ * anomaly, which includes such reads.
  * @throws {UncheckableError} if a value that was read was written twice
  */
 export function checkRegisters(
@@ -109,7 +110,8 @@ class Check {
           "which no transaction wrote",
         );}
     }
-    // A transaction that read its own write observed no other transaction.
+    // A read of the transaction's own write does not depend on any other
+    // transaction.
     if (this.#hasWritten(t, m)) return;
     if (aborted !== NOBODY) {
       this.#report("G1a", t, m, aborted, "which failed");

@@ -16,14 +16,14 @@ export const INITIAL = -1;
 /**
  * The transactions that took effect, renumbered in invocation order. An
  * indeterminate transaction is included only if another transaction read from
- * it. The outcome of the others is unknown, and omitting them cannot cause a
- * violation.
+ * it. The remaining indeterminate transactions may have been aborted, and
+ * omitting them cannot cause a violation.
  */
 export interface Registers {
   readonly count: number;
   /**
-   * Whether reads of null were omitted because they may have returned a written
-   * null.
+   * Whether some reads of null were omitted because they could have returned
+   * either the initial state or a null that a transaction wrote.
    */
   readonly isAmbiguous: boolean;
   readonly keyCount: number;

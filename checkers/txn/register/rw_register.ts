@@ -69,8 +69,8 @@ import {
 import { inferredAnomalies } from "./weak_models.ts";
 
 /**
- * The description of what Elle ignores when writes are replaced without being
- * read.
+ * Describes the evidence that Elle ignores when a transaction overwrites a
+ * value without reading it first.
  */
 const unordered = "version orders that are inferred from other reads";
 const asInferredOrders = (types: readonly string[]) =>
@@ -116,7 +116,10 @@ function judge(
 
 class RwRegister {
   readonly #anomalies: Anomalies;
-  /** The external reads and the final writes of committed transactions. */
+  /**
+   * The reads of committed transactions, except reads of their own writes. The
+   * next field holds their final writes.
+   */
   readonly #reads = new Accesses();
   readonly #writes = new Accesses();
   /** Versions that transactions read before they wrote the same key. */
@@ -182,8 +185,8 @@ class RwRegister {
   }
 
   /**
-   * Reports a stale read ahead of a long cycle, because it is easier to
-   * understand.
+   * Reports a stale read before a long cycle, because the stale read is easier
+   * to understand.
    */
   #withStaleRead(result: CheckResult, options: TxnOptions): CheckResult {
     const prohibited = prohibitedBy(options);
@@ -205,8 +208,9 @@ class RwRegister {
 
   /**
    * Decides the models that no cycle has refuted. The cycle search uses only
-   * the known version order of each key, but the keys together may still rule
-   * out a model.
+   * the known version order of each key, so it can miss a violation that
+   * appears only when the possible orders of several keys are considered
+   * together.
    */
   #decide(options: TxnOptions, prohibited: ReadonlySet<string>): Decision {
     if (this.#anomalies.hasAny(prohibited)) {
@@ -360,7 +364,7 @@ class RwRegister {
     return edges;
   }
 
-  /** Returns 1 for each key whose versions form a cycle. */
+  /** Returns an array that holds 1 for each key whose versions form a cycle. */
   #findCyclicVersions(): Uint8Array {
     const { keys, keyOf, ops, values } = this.txns;
     const order = new EdgeList();

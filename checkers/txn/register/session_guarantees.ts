@@ -110,8 +110,8 @@ function findViolations(
     if (step.to === INITIAL) found.push([step]);
     else edges.push(step.from, step.to, label(step));
   };
-  // Each write has an auxiliary vertex that represents it and its session's
-  // earlier writes to the key.
+  // Each write has an auxiliary vertex, which represents that write together
+  // with the same session's earlier writes to the key.
   const upTo = (write: number) => writeKey.length + write;
   const written = sessionMaps<number[]>(sessionCount);
   const lastRead = sessionMaps<number>(sessionCount);

@@ -27,8 +27,8 @@ interface Write {
 
 /**
  * Returns a finding for the first stale read. A read is stale if another write
- * to the key began after the value's writer completed and itself completed
- * before the reader began. The search takes O(m log m) time for m reads and
+ * to the key ran entirely between the completion of the value's writer and the
+ * invocation of the reader. The search takes O(m log m) time for m reads and
  * writes.
  *
  * @param isInitial whether a read of null from a key returns its initial state
@@ -127,8 +127,8 @@ function staleReadFinding(
 }
 
 /**
- * Sorts writes by completion, and pairs each completion with the
- * latest-starting write completed so far.
+ * Sorts writes by completion. For each completion, records which of the writes
+ * that have completed by then was invoked last.
  */
 function latestOf(
   writes: readonly Write[],

@@ -167,10 +167,10 @@ function withTime(
 
 /**
  * Guesses a commit order for the solver to try first, which is normally the
- * order of completion. If the history lists one client after another, it
- * contains no timing information, so the clients are assumed to have run
- * concurrently from start to finish. An indeterminate transaction is placed
- * directly before its first reader.
+ * order of completion. A history that lists all transactions of one client
+ * before those of the next contains no timing information, so its clients are
+ * assumed to have run concurrently from start to finish. An indeterminate
+ * transaction is placed directly before its first reader.
  */
 function likeliestOrder(
   { events, status }: Transactions,

@@ -14,7 +14,7 @@ export const NOBODY = -1;
 /** Decides whether a value that no transaction wrote can be an initial value. */
 export type CanBeInitial = (value: unknown) => boolean;
 
-/** Checks for the values that some nodes return for a missing key. */
+/** Checks whether a value is one that some nodes return for a missing key. */
 export function isZeroValue(value: unknown): boolean {
   return value === 0 || value === "" || value === false;
 }
@@ -39,7 +39,10 @@ export class RegisterVersions implements Versions {
   readonly happened: Uint8Array;
   /** 1 for keys to which null was written, so that a read of null is ambiguous. */
   readonly hasNulls: Uint8Array;
-  /** Versions without a writer that were read and represent the initial state. */
+  /**
+   * Versions that were read but never written, and that are assumed to
+   * represent the initial state.
+   */
   readonly zeros = new Set<number>();
 
   constructor(
@@ -100,8 +103,8 @@ export class RegisterVersions implements Versions {
   }
 
   /**
-   * Yields the pairs of writers where the second is known to have replaced the
-   * first's version.
+   * Yields each pair of writers in which the second writer is known to have
+   * replaced the version of the first.
    */
   *replaced(): Generator<Replaced> {
     for (const [version, predecessors] of this.before) {
@@ -145,7 +148,10 @@ export class RegisterVersions implements Versions {
     }
   }
 
-  /** Records a writer. A read cannot distinguish two writers, even if one failed. */
+  /**
+   * Records a writer of a version. Failed writers are recorded too, because a
+   * read cannot distinguish two writers of the same value.
+   */
   #noteWriter(v: number, t: number): void {
     const { status } = this.txns;
     const first = this.first[v];

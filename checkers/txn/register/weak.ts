@@ -92,8 +92,8 @@ export function violations(
 function inferMonotonic(registers: Registers, pairs: Pairs): void {
   const { count, keyCount, readStart, readKey, readFrom } = registers;
   const writes = new Writes(registers);
-  // For each key: its next read, its next read from a different writer, and the
-  // transaction to which these two entries belong.
+  // For each key, these arrays hold its next read, its next read from a
+  // different writer, and the transaction to which those two entries belong.
   const next = new Int32Array(keyCount);
   const other = new Int32Array(keyCount);
   const of = new Int32Array(keyCount).fill(-1);
@@ -238,9 +238,9 @@ class Writes {
   }
 
   /**
-   * Calls `found` for at least the keys in `keys` that `t` wrote, and possibly
-   * for other keys that it wrote. Iterating over the smaller of the two sets
-   * gives the O(n^1.5) bound.
+   * Calls `found` for every key in `keys` that `t` wrote. It may also be called
+   * for other keys that `t` wrote, because this method iterates over the
+   * smaller of the two sets to achieve the O(n^1.5) bound.
    */
   each(t: number, keys: readonly number[], found: (key: number) => void): void {
     const { writeStart } = this.registers;

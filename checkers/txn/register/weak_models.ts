@@ -29,8 +29,9 @@ interface Model {
 
 /**
  * The models in the order in which they are checked. The first violated model
- * names the anomaly. The models with session order follow Biswas and Enea, and
- * the others follow Adya, Bailis et al. and Cerone et al.
+ * determines the type of the reported anomaly. The models with session order
+ * follow Biswas and Enea, and the others follow Adya, Bailis et al. and Cerone
+ * et al.
  */
 const models: Readonly<Record<string, Model>> = {
   "monotonic-atomic-view": {
@@ -95,8 +96,8 @@ export function decideWeak(
       if (implies(strong, models[name])) satisfied.add(name);
     }
   };
-  // Causal consistency is cheap to decide with sessions and is usually
-  // satisfied, so check it first.
+  // Causal consistency with sessions is cheap to decide, is usually satisfied,
+  // and implies the other models, so check it first.
   const isCausalAsked = names.some((name) => models[name].level === "causal");
   const strongest = isCausalAsked
     ? violations(registers, "causal", before)

@@ -1,8 +1,8 @@
 /**
- * Reduces an unsatisfiable problem to a minimal core, from which no transaction
- * and no known ordering edge can be removed. The reduction uses delta debugging
- * (Zeller and Hildebrandt, Simplifying and Isolating Failure-Inducing Input,
- * IEEE TSE 2002).
+ * Reduces an unsatisfiable problem to a minimal core, which would become
+ * satisfiable if any transaction or known ordering edge were removed. The
+ * reduction uses delta debugging (Zeller and Hildebrandt, Simplifying and
+ * Isolating Failure-Inducing Input, IEEE TSE 2002).
  *
  * @module
  */

@@ -32,7 +32,10 @@ import { schedule } from "./schedule.ts";
 
 /** The result of {@linkcode decide}. */
 export type Decision =
-  /** A witness, which is an order of moments that explains every read. */
+  /**
+   * A witness, which is an order of moments (the starts and commits of
+   * transactions) that explains every read.
+   */
   | { readonly valid: true; readonly order: Int32Array }
   /**
    * A set of cycles such that every order contains at least one. Each edge is
@@ -111,8 +114,8 @@ export function decide(
 }
 
 /**
- * The SAT encoding of the order of those writer pairs that have appeared in a
- * constraint.
+ * The SAT encoding of the order of writers. It has a variable for each pair of
+ * writers that has appeared in a constraint.
  */
 class Choices {
   readonly #sat = new Sat();
@@ -128,8 +131,8 @@ class Choices {
   /** The explanations of the inferred unit clauses, by clause number. */
   readonly #certain = new Map<number, () => (readonly Edge[])[]>();
   /**
-   * Each transaction's position in the hint, which determines the initial phase
-   * of new variables.
+   * Each transaction's position in the guessed commit order. It determines
+   * which value the SAT solver tries first for a new variable.
    */
   readonly #rank: Int32Array;
 

@@ -50,8 +50,8 @@ export interface Problem {
    */
   readonly hint: Int32Array;
   /**
-   * Whether the hint is based on timing. If not, the solver looks for a better
-   * hint.
+   * Whether the hint is based on the timing of the transactions. If not, the
+   * solver looks for a better hint.
    */
   readonly hasTimes: boolean;
 }
@@ -63,8 +63,9 @@ export class IndexedProblem {
   readonly moments: number;
   readonly isSnapshot: boolean;
   /**
-   * The number of versions. A written version has its index in `writeKey` as
-   * its number. The initial versions follow, one per key.
+   * The number of versions. Each written version is numbered by its index in
+   * `writeKey`. The initial versions, one per key, take the numbers after
+   * those.
    */
   readonly versionCount: number;
   /** The writer of each version, or {@linkcode INITIAL}. */
@@ -156,8 +157,8 @@ export interface Edge {
   /** A single `Rel` label. */
   readonly rel: number;
   /**
-   * The key that causes the dependency, or -1 for time edges and assumed
-   * orders.
+   * The key that causes the dependency. It is -1 for session and real-time
+   * edges, and for an assumed order of two writers.
    */
   readonly key: number;
   /**
@@ -184,7 +185,10 @@ export function isWitness(
   const current = new Int32Array(keyCount).fill(INITIAL);
   /** The number of commits to each key. */
   const commits = new Int32Array(keyCount);
-  /** For each write, its key's commit count when the transaction began. */
+  /**
+   * For each write, the number of commits to its key at the time when its
+   * transaction began.
+   */
   const seen = new Int32Array(writeKey.length);
   const state = new Uint8Array(count);
   const begin = (t: number): boolean => {

@@ -1,8 +1,8 @@
 /**
- * Builds a human-readable proof that a few transactions have no valid order.
- * The proof first infers the order of writer pairs whose opposite order would
- * immediately create a cycle. It ends either with a cycle or with a case split
- * in which both cases lead to cycles.
+ * Builds a human-readable proof that a small set of transactions has no valid
+ * order. The proof first infers the order of each pair of writers whose
+ * opposite order would immediately create a cycle. It ends either with a cycle
+ * or with a case split in which both cases lead to cycles.
  *
  * @module
  */
@@ -40,8 +40,8 @@ export interface Proof {
 }
 
 /**
- * Returns a proof that the problem is unsatisfiable, or undefined if it has a
- * solution.
+ * Returns a proof that the problem is unsatisfiable, or undefined if the
+ * problem has a solution.
  */
 export function prove(problem: Problem, level: Level): Proof | undefined {
   return new Prover(new IndexedProblem(problem, level)).prove([]);
@@ -62,8 +62,9 @@ const kinds = ["G0", "G1c", "G-single-item", "G-nonadjacent-item", "G2-item"];
 const suffixes = ["", "-process", "-realtime"];
 
 /**
- * Returns the anomaly type that covers all cycles of a proof. It combines their
- * least severe type with the strongest time order that they use.
+ * Returns the anomaly type that covers all cycles of a proof. The result
+ * combines the least severe type among the cycles with the strongest time order
+ * (session or real-time) that any of them uses.
  */
 export function typeOfProof(proof: Proof): string {
   const types = cyclesOf(proof).map((cycle) => classify(cycle.map(stepOf)));
@@ -265,8 +266,9 @@ class Prover {
 }
 
 /**
- * Returns the length of an inference's cycle. Ties favor fewer rw edges, which
- * are harder to follow.
+ * Returns the cost of an inference, which is the length of its cycle. Among
+ * cycles of equal length, those with fewer rw edges cost less, because rw edges
+ * are harder for a reader to follow.
  */
 function costOf({ otherwise }: Inference): number {
   const subtle = otherwise.filter(({ rel }) => rel === Rel.rw).length;

@@ -96,8 +96,8 @@ export class Sat {
   }
 
   /**
-   * Returns the numbers of the input clauses in an unsatisfiable core. Requires
-   * that `solve` returned false.
+   * Returns the numbers of the input clauses in an unsatisfiable core. Call
+   * this only after `solve` has returned false.
    */
   core(): number[] {
     const seen = new Set<number>([this.#emptyClause]);
@@ -121,8 +121,8 @@ export class Sat {
    */
   #attach(literals: Int32Array, parents: readonly number[]): number {
     const number = this.#clauses.push({ literals, parents }) - 1;
-    // Watch literals that are not false, or else those that became false most
-    // recently.
+    // Prefer to watch literals that are not false. If there are not enough,
+    // watch the literals that became false most recently.
     const rank = (literal: number) =>
       this.#valueOf(literal) < 0 ? this.#level[literal >> 1] : Infinity;
     literals.sort((a, b) => rank(b) === rank(a) ? a - b : rank(b) - rank(a));
@@ -265,8 +265,8 @@ export class Sat {
 }
 
 /**
- * The move-to-front queue of variables, with those of the latest conflicts
- * first.
+ * The move-to-front queue of variables. The variables involved in the most
+ * recent conflicts come first.
  */
 class VariableQueue {
   readonly #newer: number[] = [];
@@ -275,7 +275,10 @@ class VariableQueue {
   readonly #moved: number[] = [];
   #first = NONE;
   #moves = 0;
-  /** The search cursor. All newer variables are assigned. */
+  /**
+   * The search cursor. All variables ahead of it in the queue are already
+   * assigned.
+   */
   #cursor = NONE;
 
   add(): void {

@@ -36,9 +36,14 @@ export interface Saturation {
   readonly steps: number;
 }
 
-/** The maximum total number of clock entries, which take 200 MB. */
+/**
+ * The maximum total number of vector clock entries. This many entries take 200
+ * MB.
+ */
 const MAX_CLOCK_ENTRIES = 50_000_000;
-/** The maximum number of writer and reader pairs that one pass examines. */
+/**
+ * The maximum number of pairs of a writer and a reader that one pass examines.
+ */
 const MAX_PAIRS = 20_000_000;
 const MAX_PASSES = 50;
 const NONE = -1;
@@ -52,17 +57,20 @@ interface Inference {
   readonly pair: Pair;
   /** The edge that would close a cycle under the opposite order. */
   readonly closing: Edge;
-  /** The first and last moments of the path that this edge would close. */
+  /**
+   * The first and last moments of the path that `closing` would turn into a
+   * cycle.
+   */
   readonly from: number;
   readonly to: number;
-  /** The number of inferences that the path may use. */
+  /** The number of earlier inferences whose edges the path may use. */
   readonly known: number;
 }
 
 class Saturator {
   /**
-   * The edges between moments. A label encodes a relation and a key, or is `~i`
-   * for inference `i`.
+   * The edges between moments. A label either encodes a relation and a key, or
+   * is `~i` if the edge comes from inference `i`.
    */
   readonly #edges = new EdgeList();
   readonly #inferences: Inference[] = [];
@@ -117,7 +125,10 @@ class Saturator {
     };
   }
 
-  /** Returns the number of writer and reader pairs that a pass must examine. */
+  /**
+   * Returns the number of pairs of a writer and a reader that a pass must
+   * examine.
+   */
   #size(): number {
     const { start, to } = this.#writersOf;
     const { readers } = this.s;
@@ -157,7 +168,7 @@ class Saturator {
         if (writer >= 0) this.#add(writer, t, Rel.wr, key);
         if (written[key] !== t) continue;
         // This transaction overwrote the version that it read, so all other
-        // readers precede it.
+        // readers of that version precede this transaction.
         const { start, to } = s.readers;
         for (let r = start[version]; r < start[version + 1]; r++) {
           if (to[r] !== t) this.#add(to[r], t, Rel.rw, key);

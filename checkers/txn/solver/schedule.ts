@@ -1,6 +1,7 @@
 /**
- * Builds an order of moments greedily, following the hint. Before a moment is
- * scheduled, its prerequisites are scheduled recursively:
+ * Builds an order of moments (the begins and commits of transactions) greedily,
+ * following the hint, which is the most likely order of the transactions.
+ * Before a moment is scheduled, its prerequisites are scheduled recursively:
  *
  * - A transaction begins after its known predecessors and the writers that it
  *   read from have committed.
@@ -10,11 +11,11 @@
  *   transactions that write the same keys have committed.
  *
  * Every extension of the current partial schedule must meet these
- * prerequisites, so a cycle among them proves that it cannot be completed. Each
- * edge of the cycle is either unconditional or depends on the order of two
- * writers, which gives the SAT solver a clause for the next attempt. The
- * schedule is invalid after the first cycle, but the scheduler continues in
- * order to find more cycles.
+ * prerequisites, so a cycle among them proves that the schedule cannot be
+ * completed. Each edge of the cycle is either unconditional or depends on the
+ * order of two writers, which gives the SAT solver a clause for the next
+ * attempt. The schedule is invalid after the first cycle, but the scheduler
+ * continues in order to find more cycles.
  *
  * @module
  */
@@ -64,8 +65,8 @@ class Scheduler {
    */
   readonly #nextReader: Int32Array;
   /**
-   * Under snapshot isolation, the last transaction to begin that writes each
-   * key.
+   * For each key, the most recently begun transaction that writes it. Used only
+   * under snapshot isolation.
    */
   readonly #writing: Int32Array;
   /** The assumed predecessors of each transaction. */
@@ -77,7 +78,8 @@ class Scheduler {
   #edges = 0;
   #steps = 0;
   /**
-   * The pending moments. Each waits for the next, for the reason in `#reasons`.
+   * The pending moments. Each moment waits for the next one on the stack, and
+   * `#reasons` records why.
    */
   readonly #stack: number[] = [];
   readonly #place: Int32Array;
