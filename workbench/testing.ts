@@ -394,8 +394,7 @@ export class TestCluster {
    * const cluster = new TestCluster((node) =>
    *   node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) })
    * );
-   * const answers = [1, 2].map((n) => cluster.request("n0", echo({ echo: n
-   * })));
+   * const answers = [1, 2].map((n) => cluster.request("n0", echo({ echo: n })));
    * await cluster.pass(1);
    * assert.deepEqual(answers.map(({ replies }) => replies[0].echo), [1, 2]);
    * ```

@@ -52,10 +52,10 @@ function inLinKv({ linKv }: Node): Logs {
 }
 
 /**
- * * Creates a Kafka node whose operations are overridden by the result of
+ * Creates a Kafka node whose operations are overridden by the result of
  * `change`.
- * *
- * * @param empty The value that a poll returns for a key without messages.
+ *
+ * @param empty The value that a poll returns for a key without messages.
  */
 export function node(
   change: (logs: Logs, node: Node) => Partial<Logs>,

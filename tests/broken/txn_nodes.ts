@@ -205,9 +205,9 @@ export function forgetful(): Program {
 }
 
 /**
- * * Creates nodes whose read-only transactions see an old state.
- * *
- * * @param isMonotonic Whether each node's reads only move forward in time.
+ * Creates nodes whose read-only transactions see an old state.
+ *
+ * @param isMonotonic Whether each node's reads only move forward in time.
  */
 function stale(isMonotonic: boolean): Program {
   const states: State[] = [new Map()];

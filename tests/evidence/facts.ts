@@ -146,9 +146,9 @@ function refuteAbsence(
 }
 
 /**
- * * Returns whether a message matches a pattern.
- * *
- * * @param times the times of the message that `after` and `until` apply to
+ * Returns whether a message matches a pattern.
+ *
+ * @param times the times of the message that `after` and `until` apply to
  */
 function matches(
   message: Message,

@@ -69,9 +69,9 @@ class Shards {
 }
 
 /**
- * * Creates the store's program for a workload.
- * *
- * * @param handsOver Whether a removed member's data moves to the other
+ * Creates the store's program for a workload.
+ *
+ * @param handsOver Whether a removed member's data moves to the other
  * members.
  */
 export const members = (

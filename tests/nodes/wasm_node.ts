@@ -1,10 +1,10 @@
 /**
- * * Assembles a node as a WebAssembly module, so that the tests need no
+ * Assembles a node as a WebAssembly module, so that the tests need no
  * compiler. The module is a few hundred bytes long and starts instantly.
- * *
- * * The encoding follows https://webassembly.github.io/spec/core/binary/.
- * *
- * * @module
+ *
+ * The encoding follows https://webassembly.github.io/spec/core/binary/.
+ *
+ * @module
  */
 
 /** The node's behavior just before it finishes writing a reply. */

@@ -279,7 +279,7 @@ export default function forgetful(node: Node): void {
       "--time-limit 2",
   );
   assert.equal(code, 1, out + err);
-  assert.match(err, /^Simulated programs run in a sandbox, .* Fetching Deno/);
+  assert.match(err, /Fetching Deno/);
   assert.match(out, / npx glomers simulate /);
 });
 

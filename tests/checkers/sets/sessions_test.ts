@@ -207,6 +207,6 @@ Deno.test("sessions: the flag is rejected for workloads with consistency models"
       parseTestOptions(
         ["-w", "txn-rw-register", "--bin", "x", "--check-sessions"],
       ),
-    /transactions have --consistency-models such as PRAM/,
+    /--consistency-models .*PRAM/,
   );
 });

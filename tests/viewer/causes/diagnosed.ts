@@ -26,9 +26,9 @@ export interface Diagnosed {
 }
 
 /**
- * * Simulates a program and returns its verified diagnosis.
- * *
- * * @param flags the flags of `simulate`, without `--program`
+ * Simulates a program and returns its verified diagnosis.
+ *
+ * @param flags the flags of `simulate`, without `--program`
  */
 export async function diagnosed(
   program: Program,
