@@ -23,6 +23,7 @@ Deno.test("echoes: a missing reply is excused if its node was paused", async () 
   assert.equal(result.valid, true);
   const verdicts = new Set(echoesOf(run).map(({ verdict }) => verdict));
   assert(!verdicts.has("wrong") && !verdicts.has("silent"));
+  assert(verdicts.has("excused"));
 });
 
 /** Truncates every other reply. */
