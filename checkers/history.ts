@@ -47,7 +47,10 @@ export interface Op {
    * outcome.
    */
   readonly type: OpType;
-  /** The number of a single-threaded client, or `"nemesis"` for a fault. */
+  /**
+   * The ID of the single-threaded client that ran the operation, or `"nemesis"`
+   * for an injected fault.
+   */
   readonly process: number | typeof NEMESIS;
   /** The operation's function, such as `read`, `add` or `txn`. */
   readonly f: string;
@@ -62,8 +65,8 @@ export interface Op {
    */
   readonly final?: boolean;
   /**
-   * Whether this is a final read that was repeated some time after the first
-   * round.
+   * Whether this is a repeated final read, which is made some time after the
+   * first round of final reads.
    */
   readonly again?: boolean;
   /** Additional fields that are specific to a workload. */

@@ -62,11 +62,13 @@ export function addCycles(
   return { isEmpty: edges.length === 0, isIncomplete };
 }
 
-/** The reasons why a history without anomalies may still be invalid. */
+/**
+ * The reasons why a history may be invalid even though no anomaly was found.
+ */
 export interface Doubts {
   /** Whether no dependency between transactions was found. */
   readonly isEmpty: boolean;
-  /** Whether a search was abandoned that might have found another cycle. */
+  /** Whether the cycle search stopped early and may have missed a cycle. */
   readonly isIncomplete: boolean;
 }
 
@@ -115,7 +117,8 @@ export function describe(
 }
 
 /**
- * Summarizes a cycle of one wr or rw edge and one session or real-time edge.
+ * Returns a one-line summary if the cycle consists of a wr or rw edge followed
+ * by a session or real-time edge. Returns an empty string for any other cycle.
  */
 function summarize(
   steps: readonly {

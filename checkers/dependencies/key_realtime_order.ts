@@ -7,8 +7,8 @@ import { EdgeList } from "./graph.ts";
 import { addRealtimeOrder, type Timeline } from "./time_order.ts";
 
 /**
- * A timeline with keys. Transaction `t` accesses `key.subarray(start[t],
- * start[t + 1])`.
+ * A timeline that also records the keys that each transaction accesses. The
+ * keys of transaction `t` are `key.subarray(start[t], start[t + 1])`.
  */
 interface Keyed extends Timeline {
   readonly start: Int32Array;
@@ -39,7 +39,7 @@ export function addKeyRealtimeOrder(
       if (keyEvents.at(-1) !== event) keyEvents.push(event);
     }
   }
-  // Transactions are renumbered for each key.
+  // For each key, the transactions that access it are renumbered from 0.
   const numberOf = new Int32Array(count);
   for (const keyEvents of eventsOf) {
     const txnOf = Int32Array.from(keyEvents.filter((event) => event >= 0));

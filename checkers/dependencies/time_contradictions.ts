@@ -1,8 +1,8 @@
 /**
  * Finds pairs of transactions whose data dependency contradicts their session
  * or real-time order. Such a pair is the shortest possible proof of an anomaly.
- * The cycle search misses most of these pairs because the graph omits time
- * edges that follow by transitivity.
+ * The general cycle search misses most of these pairs because the dependency
+ * graph omits the session and real-time edges that follow by transitivity.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import { type EdgeList } from "./graph.ts";
 const TIME_LABELS = Rel.process | Rel.realtime;
 
 /**
- * Returns one two-transaction cycle of each anomaly type.
+ * Returns at most one two-transaction cycle for each anomaly type.
  *
  * @param edges the dependencies, including session or real-time edges if the
  * model requires that order

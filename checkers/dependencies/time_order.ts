@@ -21,8 +21,9 @@ export interface Timeline {
 
 /**
  * Adds an edge from each committed transaction to the next transaction of the
- * same client. The next transaction may be indeterminate, because if it
- * committed, it did so later.
+ * same client. The next transaction may have an indeterminate outcome. The edge
+ * is still correct, because if that transaction committed, it did so after its
+ * predecessor.
  *
  * @param label the label of the new edges
  * @param isVertex 1 for each transaction that committed or may have committed

@@ -1,13 +1,17 @@
 /**
- * Shortens huge values for display. A result repeats a value in its
- * explanations, stories and evidence, so one value of many megabytes would
- * otherwise exceed the longest string that the runtime can build.
+ * Shortens huge values for display. A check result repeats each value in
+ * several explanations and diagrams. Without shortening, a single value of many
+ * megabytes could make the serialized result exceed the runtime's maximum
+ * string length.
  *
  * @module
  */
 import { stringifyJson } from "../util/json.ts";
 
-/** The longest string value, or word in a text, that is kept whole. */
+/**
+ * The maximum length of a string value, or of a single word in a text, before
+ * it is shortened.
+ */
 const MAX_WORD = 2_000;
 
 const LONG_WORD = new RegExp(
@@ -15,10 +19,16 @@ const LONG_WORD = new RegExp(
   "g",
 );
 
-/** The longest text that is kept whole. Real explanations are much shorter. */
+/**
+ * The maximum length of a text before it is shortened. Typical explanations are
+ * much shorter.
+ */
 const MAX_TEXT = 50_000;
 
-/** The largest collection from a history that is kept whole, in characters. */
+/**
+ * The maximum JSON length, in characters, of an array or object from a history
+ * before it is shortened.
+ */
 const MAX_COLLECTION = 1_000_000;
 
 /** The number of characters that remain at each end of a shortened value. */
@@ -69,12 +79,18 @@ export function abridgeData(value: unknown): unknown {
   return json.length > MAX_COLLECTION ? elide(json, KEPT_OF_VALUE) : short;
 }
 
-/** Shortens a string value. Different strings remain distinguishable. */
+/**
+ * Shortens a long string value. The result includes a hash of the original, so
+ * that different strings remain distinguishable.
+ */
 export function abridgeString(text: string): string {
   return text.length > MAX_WORD ? elide(text, KEPT_OF_VALUE) : text;
 }
 
-/** Shortens the values in a text, and keeps the words between them if possible. */
+/**
+ * Shortens each overlong word in a text. If the text is still too long, removes
+ * its middle.
+ */
 export function abridgeText(text: string): string {
   if (text.length <= MAX_WORD) return text;
   const short = text.replaceAll(LONG_WORD, abridgeString);

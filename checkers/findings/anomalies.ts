@@ -16,7 +16,9 @@ export { type Instance } from "./instance.ts";
 /** The outcome of an operation, as a number. */
 export const Status = { ok: 0, info: 1, fail: 2 } as const;
 
-/** The error for a history that does not have the form a checker requires. */
+/**
+ * The error thrown when a history is not in the form that a checker requires.
+ */
 export class UncheckableError extends Error {
   override readonly name = "UncheckableError";
 }
@@ -63,8 +65,8 @@ export const MAX_FINDINGS = 3;
 /**
  * Returns a result that is valid if no anomaly was found.
  *
- * @param ignoredByJepsen the types that Jepsen's checker does not look for, each with a
- * noun phrase for the property that it ignores
+ * @param ignoredByJepsen maps each anomaly type that Jepsen's checker does not
+ * detect to a noun phrase that describes what Jepsen ignores
  */
 export function verdictOf(
   anomalies: Anomalies,
@@ -126,8 +128,8 @@ export class Anomalies {
   constructor(private readonly history: History) {}
 
   /**
-   * Counts an anomaly. `describe` is called only for the first few of each
-   * type.
+   * Counts an anomaly. `describe` is called only for the first few instances of
+   * each type.
    */
   add(type: string, describe: () => Instance): void {
     const count = this.counts.get(type) ?? 0;
@@ -161,7 +163,10 @@ export class Anomalies {
     return this.#shown.get(type) ?? [];
   }
 
-  /** Returns an instance together with the fields that results omit. */
+  /**
+   * Returns the complete instance, including the fields that are omitted from
+   * check results.
+   */
   complete(instance: Instance): Instance {
     return this.#whole.get(instance) ?? instance;
   }

@@ -196,7 +196,7 @@ export const anomalyNames = {
   ),
   "non-monotonic": entry(
     "non-monotonic read",
-    "A counter that moves in only one direction was observed to move back.",
+    "A counter that should change in only one direction changed in the opposite direction.",
     "The counter went back from {value} to {other}",
     "In every order of the operations, a counter decreases",
   ),
@@ -235,7 +235,7 @@ export const anomalyNames = {
   "never-ok": entry(
     "no success",
     "One type of request never succeeded, so it could not be checked.",
-    "No request of some type succeeded",
+    "One type of request never succeeded",
   ),
   "unavailable": entry(
     "low availability",
@@ -271,7 +271,7 @@ export const anomalyNames = {
   ),
   "incompatible-order": entry(
     "incompatible order",
-    "Of two reads of a list, neither is a prefix of the other.",
+    "Two reads of a list disagree, and neither result is a prefix of the other.",
     "Two reads of {key} disagree, and neither is a prefix of the other",
   ),
   "cyclic-versions": entry(
@@ -281,18 +281,18 @@ export const anomalyNames = {
   ),
   "G0": entry(
     "dirty write",
-    "Transactions overwrote each other's writes in a cycle, so none came first.",
+    "Transactions overwrote each other's writes in a cycle, so no serial order explains the result.",
     "Transactions overwrote each other's writes",
   ),
   "G1a": abortedRead,
   "dirty-update": entry(
     "dirty update",
     "A committed write was applied on top of a failed transaction's write.",
-    "A transaction built on a failed write",
+    "A transaction's write was applied on top of a failed write",
   ),
   "G1b": entry(
     "intermediate read",
-    "A transaction read a value that the writing transaction later overwrote itself.",
+    "A transaction read a value that another transaction wrote and then overwrote before committing.",
     "A read observed an intermediate state of another transaction",
   ),
   "future-read": entry(
@@ -315,7 +315,7 @@ export const anomalyNames = {
   "fractured-read": entry(
     "fractured read",
     "A transaction observed some writes of another transaction but missed others.",
-    "A transaction observed only part of another",
+    "A transaction observed only some of another transaction's writes",
   ),
   "observed-transaction-vanishes": entry(
     "observed transaction vanishes",
@@ -365,7 +365,7 @@ export const anomalyNames = {
   ),
   "G2-item": entry(
     "write skew",
-    "Transactions missed each other's writes: a cycle with adjacent anti-dependencies.",
+    "Transactions missed each other's writes, which forms a cycle with adjacent anti-dependencies.",
     "Transactions missed each other's writes",
   ),
   "G2": entry(

@@ -18,8 +18,9 @@ import { say, type Sentence, token } from "./sentence.ts";
 const MAX_STEPS = 8;
 
 /**
- * Builds the finding for one instance of an anomaly. By default it has the
- * headline of its type and a step for each of its operations.
+ * Builds the finding for one instance of an anomaly. Unless the instance
+ * provides its own description, the finding uses the default headline of the
+ * anomaly type and has one step for each operation involved.
  *
  * @param others other values that have the same problem
  */
@@ -88,7 +89,10 @@ export function textDraft(type: string, text: string): Draft {
   return { type, headline: [headline], details: [text] };
 }
 
-/** Returns the distinct operations of some events, in order of completion. */
+/**
+ * Returns the distinct operations that the events at `indices` belong to, in
+ * order of completion.
+ */
 export function operationsIn(
   history: History,
   indices: readonly number[],

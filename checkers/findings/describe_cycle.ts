@@ -37,8 +37,8 @@ interface Dependency {
   /** The value that the second transaction wrote. */
   readonly next?: unknown;
   /**
-   * A transaction that was required to see the first write but read the second
-   * write instead.
+   * The history index of a third transaction that should have observed the
+   * first transaction's write but read the second transaction's write instead.
    */
   readonly witness?: number;
 }
@@ -47,7 +47,7 @@ interface Dependency {
 interface Member {
   readonly name: string;
   readonly operation: Pair;
-  /** The completion, or the invocation if there is none. */
+  /** The transaction's completion, or its invocation if it never completed. */
   readonly end: Op;
 }
 
@@ -64,8 +64,9 @@ export function describeCycle(
   if (dependencies.length === 0 || members.length === 0) return undefined;
   const shown = members.slice(0, MAX_MEMBERS);
   const omitted = members.length - shown.length;
-  // An instance that was proved by cases lists `txns`. Its cycle depends on an
-  // assumed order of writes.
+  // If the anomaly was proved by case analysis over the possible orders of
+  // writes, the instance has `txns` instead of `cycle`. The cycle shown then
+  // assumes one of those orders.
   const isByCases = instance.cycle === undefined ||
     dependencies.some(({ type, next }) => type === "ww" && next === undefined);
   const steps = [
@@ -85,7 +86,7 @@ export function describeCycle(
   }
   if (new Set(members.map(({ end }) => end)).size < members.length) {
     remarks.push(
-      say`This model orders the parts of a transaction separately, so some of these names refer to the same transaction.`,
+      say`This consistency model orders the parts of a transaction separately, so one transaction may appear under several labels (T1, T2 and so on).`,
     );
   }
   if (omitted > 0) {
@@ -135,7 +136,10 @@ function memberStep(
   };
 }
 
-/** Describes which transaction a member follows in time. */
+/**
+ * Returns a clause for each transaction that precedes this member in session
+ * order or real-time order.
+ */
 function timeClauses(
   { name }: Member,
   shown: readonly Member[],
@@ -152,7 +156,10 @@ function timeClauses(
   });
 }
 
-/** Describes the reads and writes of a member that the cycle depends on. */
+/**
+ * Describes those reads and writes of a member that create the cycle's
+ * dependencies.
+ */
 function dataClauses(
   member: Member,
   dependencies: readonly Dependency[],
@@ -269,8 +276,9 @@ function witnessSteps(
 }
 
 /**
- * Finds a transaction that read a list in which `value` precedes `next`, or else
- * one that contains only `value`.
+ * Finds a transaction that read a list in which `value` precedes `next`. If
+ * there is none, finds a transaction that read a list that contains `value` but
+ * not `next`.
  */
 function findListInOrder(
   history: History,
@@ -289,7 +297,10 @@ function findListInOrder(
   return withoutNext;
 }
 
-/** Returns the headline of a cycle whose dependencies are all certain. */
+/**
+ * Returns the headline for a cycle whose dependencies all follow from the
+ * history, without assuming an order of writes.
+ */
 function summarize(
   history: History,
   members: readonly Member[],
@@ -309,7 +320,7 @@ function summarize(
     return {
       headline: say`${capital(who(witness))} missed ${before}'s write of ${
         token(value)
-      } to ${nameOf(key)}, which it had to see`,
+      } to ${nameOf(key)}, although it was required to see that write`,
       facts: [readFact(witness, key, value)],
     };
   }
@@ -325,7 +336,8 @@ function summarize(
   const isInTimeline = (name: string): boolean =>
     members.slice(0, MAX_MEMBERS).some((member) => member.name === name);
   if (!antiDependencies.every(isMissed)) {
-    // A transaction read the key both with and without the write.
+    // One transaction read the key more than once, and only some of those reads
+    // observed the write.
     if (dependencies.length > 2 || antiDependencies.length > 1) return cycle;
     const { before, after, key } = missed;
     return {

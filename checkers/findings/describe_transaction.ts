@@ -13,7 +13,7 @@ import { displayValue, isNothing, nameOf } from "./words.ts";
  */
 export interface Focus {
   readonly key?: unknown;
-  /** The keys to describe. It defaults to `key` alone. */
+  /** The keys to describe. The default is a list that contains only `key`. */
   readonly keys?: readonly unknown[];
   readonly values: readonly unknown[];
 }
@@ -31,7 +31,10 @@ export const isTransaction = (
     ["r", "w", "append", "send", "poll"].includes(item[0])
   );
 
-/** The maximum number of parts of a transaction, or messages of a poll, to list. */
+/**
+ * The maximum number of items that a description lists, whether they are parts
+ * of a transaction or messages returned by a poll.
+ */
 const PARTS = 5;
 
 /**
@@ -71,7 +74,7 @@ function part(some: readonly MicroOperation[], focus: Focus): Sentence {
   const [[f, key]] = some;
   const values = list(some.map(([, , value]) => {
     if (f === "r" && isNothing(value)) return "nothing";
-    // Once a send is acknowledged, it has an offset.
+    // The value of an acknowledged send is an `[offset, message]` pair.
     return displayValue(
       f === "send" && Array.isArray(value) ? value[1] : value,
     );

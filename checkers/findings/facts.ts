@@ -1,7 +1,7 @@
 /**
- * Defines facts, the statements about a history or a journal that support a
- * finding. Each fact can be verified against the recorded events alone, as
- * `tests/evidence/` does.
+ * Defines facts, which are the statements about a history or a journal that
+ * support a finding. Each fact can be verified using only the recorded events.
+ * The tests in `tests/evidence/` perform this verification.
  *
  * @module
  */
@@ -45,7 +45,9 @@ export type JournalFact =
   | ({ readonly kind: "sent"; readonly message: number } & MessagePattern)
   /** A message was delivered. */
   | { readonly kind: "delivered"; readonly message: number }
-  /** A message was dropped. `reason` is the journal's `why`. */
+  /**
+   * A message was dropped. `reason` is the `why` field of the journal event.
+   */
   | {
     readonly kind: "dropped";
     readonly message: number;
@@ -65,17 +67,22 @@ export interface MessagePattern {
   readonly to?: readonly string[];
   /** The `type` of the body. */
   readonly type?: string;
-  /** A value that occurs in the body, apart from `msg_id` and `in_reply_to`. */
+  /**
+   * A value that occurs in the body, in any field other than `msg_id` and
+   * `in_reply_to`.
+   */
   readonly value?: unknown;
   /** The journal ID of the request that the message answers. */
   readonly replyTo?: number;
-  /** A time in ms. The message was sent, or delivered, later than this. */
+  /**
+   * The time after which the message was sent or delivered, in ms (exclusive).
+   */
   readonly after?: number;
-  /** A time in ms. The message was sent, or delivered, no later than this. */
+  /** The time by which the message was sent or delivered, in ms (inclusive). */
   readonly until?: number;
 }
 
-/** Returns the fact that an event is in the history. */
+/** Returns a fact that asserts that this event occurs in the history. */
 export function eventFact({ index, type, process, f }: Op): HistoryFact {
   if (typeof process !== "number") {
     return { kind: "fault", operation: index, f };

@@ -16,8 +16,9 @@ import { timeoutCause } from "./timeouts.ts";
 export type Recheck = (history: History) => Validity;
 
 /**
- * Returns the reason that a failed write was read, if the history proves a
- * reason.
+ * Explains why a read returned the value of a failed write. Returns undefined
+ * if
+ * the history does not prove a cause.
  *
  * @param writer the completion of the failed operation
  * @param reader the completion of the operation that returned the written value

@@ -16,7 +16,10 @@ export interface Finding {
   readonly id: string;
   /** The type of anomaly, such as `lost` or `G1a`. */
   readonly type: string;
-  /** A more specific type, if one describes this instance better. */
+  /**
+   * A more specific anomaly type to display, if it describes this instance
+   * better than `type` does.
+   */
   readonly called?: string;
   /** One line that states what went wrong. */
   readonly headline: Sentence;
@@ -25,9 +28,12 @@ export interface Finding {
    * journal proves that reason.
    */
   readonly cause?: Cause;
-  /** The events that demonstrate the problem, in order of time. */
+  /** The events that demonstrate the problem, in chronological order. */
   readonly steps: readonly Step[];
-  /** Further reasoning, such as the cases of a proof. */
+  /**
+   * Further reasoning, such as the individual cases of a proof by case
+   * analysis.
+   */
   readonly remarks?: readonly Sentence[];
   /** The definition of the anomaly. */
   readonly meaning?: Sentence;
@@ -46,7 +52,7 @@ export interface Finding {
   readonly subject?: Token;
   /** Other values that have the same problem. */
   readonly others?: readonly Token[];
-  /** The line of the node's source code that is at fault, if it is known. */
+  /** The location of the bug in the node's source code, if it is known. */
   readonly location?: SourceLocation;
   /** The checker's full description, in one or more paragraphs. */
   readonly details: readonly string[];
@@ -56,9 +62,9 @@ export interface Finding {
 export interface SourceLocation {
   /** The path as it appears in the stack trace. */
   readonly file: string;
-  /** The line number, from 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
-  /** The column, from 1, if the trace has one. */
+  /** The column number, starting at 1, if the stack trace includes it. */
   readonly column?: number;
 }
 
@@ -73,8 +79,9 @@ export interface Step {
   /** The ID of the message, if the event is in the journal. */
   readonly message?: number;
   /**
-   * The evidence for the text. The first fact is the event itself. Only findings
-   * that were converted from prose lack this field.
+   * The evidence for the text. The first fact asserts that the event itself
+   * occurred. This field is absent only in findings that were converted from a
+   * plain-text explanation (see `from_prose.ts`).
    */
   readonly facts?: readonly Fact[];
 }
@@ -83,7 +90,7 @@ export interface Step {
 export interface Cause {
   /** The type of cause, such as `never-repeated`. */
   readonly type: string;
-  /** One or two sentences. */
+  /** An explanation of the cause, in one or two sentences. */
   readonly text: Sentence;
   /** The lesson that covers this cause, such as `echo/1_no_answer`. */
   readonly lesson?: string;
@@ -105,8 +112,9 @@ export type Description = Partial<
 >;
 
 /**
- * Numbers the findings of each type, and adds the messages of each timeline to
- * its finding. The operations default to those of the timeline.
+ * Turns drafts into findings. Each finding gets an ID, numbered per anomaly
+ * type, and the messages in its steps are added to its `messages`. If a draft
+ * has no `operations`, the operations in its steps are used.
  */
 export function completeFindings(drafts: readonly Draft[]): Finding[] {
   const counts = new Map<string, number>();

@@ -22,10 +22,15 @@ interface DescribedAnomaly {
   readonly operations?: readonly number[];
 }
 
-/** The type of a finding whose paragraph belongs to no anomaly. */
+/**
+ * The type given to a finding that is derived from a paragraph that matches
+ * none of the result's anomalies.
+ */
 export const UNCLASSIFIED = "unclassified";
 
-/** The maximum length of a headline that is cut from a paragraph. */
+/**
+ * The maximum length of a headline that is taken from a paragraph's first line.
+ */
 const MAX_HEADLINE = 160;
 
 /** Returns the findings of a result, converting its prose if necessary. */
@@ -48,9 +53,10 @@ export function isConsistent(
 }
 
 /**
- * Replaces those findings of a stored run that its checkers produced. The
- * findings are matched by their text, because the stored result of an
- * individual checker has no other reference to them.
+ * Returns the findings of a stored run, with those that its checkers produced
+ * replaced by `replacements`. The findings to replace are identified by their
+ * text, because a checker's stored result does not refer to them in any other
+ * way.
  */
 export function replaceFindings(
   run: Described,
@@ -81,7 +87,8 @@ function fromParagraph(
   text: string,
   { stories = [], anomalies = [] }: Described,
 ): Draft {
-  // Checkers of keyed histories put the key in front of each paragraph.
+  // Checkers of multi-key histories prefix each paragraph with its key, so
+  // compare only the end of the text.
   const story = stories.find(({ exactly }) => text.endsWith(exactly));
   const anomaly = anomalies.find(({ explanation = [] }) =>
     explanation.some((paragraph) => text.endsWith(paragraph))

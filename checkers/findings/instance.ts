@@ -1,5 +1,5 @@
 /**
- * One occurrence of an anomaly, as a checker reports it.
+ * Defines the type that a checker uses to report one occurrence of an anomaly.
  *
  * @module
  */
@@ -12,7 +12,10 @@ type OpReference = number | { readonly index: number };
 /** One instance of an anomaly, with a sentence that explains it. */
 export interface Instance {
   readonly explanation: string;
-  /** The operations that demonstrate the anomaly, by their roles. */
+  /**
+   * The operations that demonstrate the anomaly. This field and the next seven
+   * each hold the operations that play a particular role.
+   */
   readonly op?: OpReference;
   readonly ops?: readonly OpReference[];
   readonly txns?: readonly OpReference[];

@@ -1,6 +1,6 @@
 /**
- * Looks up what a recorded transaction read and wrote, and describes it together
- * with the facts that support the description.
+ * Looks up the reads and writes of a recorded transaction, and describes them
+ * in clauses that carry their supporting facts.
  *
  * @module
  */
@@ -61,7 +61,7 @@ export function readFact(event: Op, key: unknown, value: unknown): Fact {
   return { kind, operation: event.index, key, value };
 }
 
-/** The maximum number of results of one key that a clause lists. */
+/** The maximum number of read results that a clause lists for one key. */
 const MAX_RESULTS = 3;
 
 /** Describes a transaction's reads of a key: `read 1 and then 2 from x`. */
@@ -102,7 +102,8 @@ const WRITE_VERBS = {
  * Describes a write. Unless the transaction succeeded, the write is described
  * as an attempt.
  *
- * @param invocation the event that states the kind of write
+ * @param invocation the transaction's invocation, which determines whether the
+ * verb is "write", "append" or "send"
  * @param end the completion, or the invocation if the transaction never
  * completed
  */

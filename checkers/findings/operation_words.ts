@@ -21,8 +21,8 @@ import { capital, displayValue, isNothing, nameOf } from "./words.ts";
 /**
  * Returns the operation to which an event belongs.
  *
- * @param index the event's `index` field, which differs from its position if the
- * history is a part of a longer one
+ * @param index the event's `index` field, which differs from its position in
+ * `history` if `history` is an excerpt of a longer history
  */
 export function operationAt(history: History, index: number): Pair | undefined {
   const at = countLeading(history.length, (i) => history[i].index < index);
@@ -49,7 +49,10 @@ export function describeOperation(operation: Pair, focus: Focus): Sentence {
   }.`;
 }
 
-/** Returns a clause about the outcome, or nothing if the operation succeeded. */
+/**
+ * Returns a clause that describes the outcome, or an empty string if the
+ * operation succeeded or was a read of a missing key.
+ */
 export function outcome({ complete }: Pair): string {
   if (complete?.type === "ok" || isMissingKey(complete)) return "";
   if (complete?.type !== "fail") return ", with an unknown outcome";
@@ -88,8 +91,8 @@ export function describeAction(
   }
   const phrase = verbOf(invoke.f)
     .success(valueOf(invoke), valueOf(complete), focus);
-  // If an increment returns the new sum, only that sum can be wrong, so the
-  // description must include it.
+  // If an increment returns the new sum, that sum is the only part of the
+  // operation that can be wrong, so the description must include it.
   const { sumAfter } = complete;
   return sumAfter === undefined
     ? phrase
@@ -153,7 +156,9 @@ function regular(
   };
 }
 
-/** Returns a verb that removes an element from a collection. */
+/**
+ * Returns the verb for an operation that removes an element from a collection.
+ */
 function removal(infinitive: string, past: string): Verb {
   return {
     attempt: () => say`${infinitive} a value`,
@@ -214,7 +219,10 @@ const verbs: ReadonlyMap<string, Verb> = new Map(Object.entries<Verb>({
   },
 }));
 
-/** Returns the verb for a function, or a generic one if the function is unknown. */
+/**
+ * Returns the verb for an operation's `f` field, or a generic verb if `f` is
+ * not recognized.
+ */
 function verbOf(f: string): Verb {
   const request = (input: unknown): Sentence =>
     isNothing(input) ? say`${f}` : say`${f} ${displayValue(input)}`;

@@ -1,12 +1,16 @@
 /**
- * Sentences that keep their values as data, so that a page can draw a value and
- * a terminal can print it.
+ * Builds sentences in which values remain structured data instead of being
+ * converted to text. A web page can then render each value graphically, while a
+ * terminal prints it as text.
  *
  * @module
  */
 import { stringifyJson } from "../util/json.ts";
 
-/** A client's value within a sentence, such as a number that was lost. */
+/**
+ * A value from the history that is embedded in a sentence, such as a number
+ * that was lost.
+ */
 export interface Token {
   /** The value as the client wrote or read it. */
   readonly value: unknown;
@@ -58,7 +62,7 @@ function joined(parts: readonly (string | Token)[]): Sentence {
   return result;
 }
 
-/** Marks a value for use in a sentence. */
+/** Wraps a value in a token, so that it can be embedded in a sentence. */
 export const token = (value: unknown): Token => ({ value });
 
 /** Joins items as in `n1`, `n1 and n2` or `n1, n2 and n3`. */

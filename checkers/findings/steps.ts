@@ -38,7 +38,7 @@ export function clientStep(
   return eventStep(event, say`${capital(who(event))} ${predicate}.`, ...facts);
 }
 
-/** Sorts steps that describe events of the history. */
+/** Sorts steps by the position of their events in the history. */
 export function inHistoryOrder(steps: readonly Step[]): Step[] {
   return steps.toSorted((a, b) => (a.operation ?? 0) - (b.operation ?? 0));
 }

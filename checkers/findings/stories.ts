@@ -30,15 +30,21 @@ export interface StoryStep {
 export interface Story {
   /** The type of anomaly, such as `lost` or `G1a`. */
   readonly type: string;
-  /** A more specific type, if one describes this instance better. */
+  /**
+   * A more specific anomaly type to display, if it describes this instance
+   * better than `type` does.
+   */
   readonly called?: string;
   /** One line that states what went wrong. */
   readonly headline: Sentence;
-  /** The events that demonstrate the problem, in order of time. */
+  /** The events that demonstrate the problem, in chronological order. */
   readonly steps: readonly StoryStep[];
-  /** Further reasoning, such as the cases of a proof. */
+  /**
+   * Further reasoning, such as the individual cases of a proof by case
+   * analysis.
+   */
   readonly remarks?: readonly Sentence[];
-  /** The reason, if it is proven. */
+  /** The cause of the problem, if the recorded events prove it. */
   readonly cause?: Cause;
   /** The definition of the anomaly. */
   readonly meaning?: Sentence;
@@ -59,7 +65,10 @@ export interface Reported {
   readonly stories?: readonly Story[];
 }
 
-/** Returns the fields through which a result reports these findings. */
+/**
+ * Builds the `findings`, `explanation` and `stories` fields of a result from
+ * draft findings.
+ */
 export function reported(drafts: readonly Draft[]): Reported {
   const findings = completeFindings(drafts);
   return {

@@ -8,11 +8,14 @@ import { type Finding, type Step } from "./finding.ts";
 import { list, plain } from "./sentence.ts";
 import { counted } from "./words.ts";
 
-/** The number of findings that the short form mentions below the first one. */
+/**
+ * The maximum number of additional findings that non-verbose output lists after
+ * the first finding.
+ */
 const MAX_FURTHER_FINDINGS = 2;
-/** The number of steps that the short form shows when a timeline is long. */
+/** The number of steps that non-verbose output shows from a long timeline. */
 const MAX_STEPS = 6;
-/** The number of other affected values that are listed. */
+/** The maximum number of values in the "Also affected" line. */
 const MAX_VALUES = 8;
 
 /** Options of {@linkcode formatFindings}. */
@@ -26,8 +29,9 @@ export interface FormatOptions {
 }
 
 /**
- * Formats findings as paragraphs. The short form has the headline, cause and
- * timeline of the first finding, and one line for each other type of finding.
+ * Formats findings as paragraphs. Unless `verbose` is set, the output has the
+ * headline, cause and timeline of the first finding, followed by the headlines
+ * of a few findings of other types.
  */
 export function formatFindings(
   findings: readonly Finding[],
@@ -47,7 +51,11 @@ export function formatFindings(
     ...further.map(({ headline }) => `Also: ${plain(headline)}`),
   ];
   if (omitted > 0) {
-    lines.push(`(${counted(omitted, "more finding")}; --verbose prints all)`);
+    lines.push(
+      `(${
+        counted(omitted, "more finding")
+      }; use --verbose to see all findings)`,
+    );
   }
   return [lines.join("\n")];
 }
@@ -92,7 +100,10 @@ function formatFully(finding: Finding): string {
   ]).join("\n");
 }
 
-/** Puts the headline above some lines, unless they already begin with it. */
+/**
+ * Prepends the finding's headline to `lines`, unless the first line already
+ * begins with the headline.
+ */
 function withHeadline({ headline }: Finding, lines: string[]): string[] {
   const text = plain(headline);
   const isRepeated = lines[0]?.startsWith(text.replace(/…$/, ""));

@@ -13,9 +13,10 @@ const isFailedTimeout = (event: Op | undefined): event is Op =>
   event?.type === "fail" && mentionsTimeout(event);
 
 /**
- * Returns the cause if every one of the operations timed out and was recorded as
- * failed. The caller must have shown that the finding disappears if these
- * operations took effect.
+ * Returns a `timeout-recorded-as-failure` cause if all of the given operations
+ * timed out and were recorded as `fail`, and undefined otherwise. The caller
+ * must already have verified that the finding would disappear if these
+ * operations had taken effect.
  */
 export function timeoutCause(failed: readonly Pair[]): Cause | undefined {
   const completions = failed.map(({ complete }) => complete);
@@ -30,7 +31,10 @@ export function timeoutCause(failed: readonly Pair[]): Cause | undefined {
   };
 }
 
-/** The anomalies that consist of observing the effect of a failed write. */
+/**
+ * The anomaly types in which an operation observes the effect of a failed
+ * write.
+ */
 const ABORTED_READS: ReadonlySet<string> = new Set([
   "aborted",
   "G1a",

@@ -19,9 +19,9 @@ import { reported } from "./stories.ts";
 import { capital, counted, displayValue } from "./words.ts";
 
 /**
- * Adds a finding about a value that changed its type, unless the result is
- * valid. The finding comes first, because the others are often its
- * consequences.
+ * If the result is not valid and a value changed its type between a write and a
+ * read, adds a finding about that value. This finding is listed first, because
+ * the type change often causes the other findings.
  *
  * @example
  * ```ts
@@ -62,8 +62,9 @@ interface Access {
 }
 
 /**
- * Finds reads that returned a value that was never written to their key,
- * although the same value with a different type was.
+ * Looks for reads that returned a written value with a different type, such as
+ * `"2"` when only 2 was written to the key. Returns a finding for the first
+ * such read.
  */
 function findChangedType(history: History): Draft | undefined {
   const isKeyed = looksKeyed(history);
@@ -178,7 +179,8 @@ function accessesOf(operation: Pair, event: Op, isKeyed: boolean): Access[] {
 }
 
 /**
- * Strips type information from JSON, so that `"2"`, `2.0` and `2` are equal.
+ * Strips type information from JSON text, so that `"2"`, `2.0` and `2` all
+ * produce the same string.
  */
 export function withoutType(json: string): string {
   return json.replaceAll("\\", "").replace(/^"+|"+$/g, "")

@@ -1,5 +1,6 @@
 /**
- * Steps and causes that the checkers of sets and queues share.
+ * Builds the timeline steps and causes that both the set checker and the queue
+ * checker use in their findings.
  *
  * @module
  */
@@ -28,7 +29,10 @@ export function differsOnlyInType(a: unknown, b: unknown): boolean {
   return first !== second && withoutType(first) === withoutType(second);
 }
 
-/** Returns the cause for a value that came back with another type. */
+/**
+ * Returns the cause to report when a value was read with a different type than
+ * it was written with.
+ */
 export function changedTypeCause(
   returned: unknown,
   facts: readonly Fact[],

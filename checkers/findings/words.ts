@@ -35,7 +35,9 @@ export function seconds({ time }: Pick<Op, "time">): string {
   return `${(time / 1e9).toFixed(3)} s`;
 }
 
-/** Returns the fields of an event that results include. */
+/**
+ * Returns the subset of an event's fields that is included in check results.
+ */
 export function brief(
   op: Op,
 ): Pick<Op, "index" | "process" | "node" | "type" | "value"> {

@@ -83,7 +83,8 @@ function read(bytes: Uint8Array, transactions: Transactions): void {
   };
   const count = (): number => {
     const found = integer();
-    // Each item takes at least one byte.
+    // Each item takes at least one byte, so a count that exceeds the number of
+    // remaining bytes means that the file is truncated.
     if (typeof found === "number") need(found);
     else need(Infinity);
     return Number(found);

@@ -100,7 +100,7 @@ function stepIn(event: unknown, where: string): Step {
   }
   throw new HistoryError(
     `${show(event)} in ${where} is neither a Read nor a Write with ` +
-      "integers as its variable and its version",
+      'integer "variable" and "version" fields',
   );
 }
 

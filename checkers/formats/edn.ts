@@ -32,25 +32,25 @@ export class EdnError extends Error {
 }
 
 /**
- * The error for a text that ends in the middle of a form. More input could
- * complete the form.
+ * The error thrown when the text ends in the middle of a form (an EDN value).
+ * More input could complete the form.
  */
 export class EdnEndError extends EdnError {
   override readonly name = "EdnEndError";
 }
 
 /**
- * The error for a text that exceeds a limit of the reader, although it may be
- * valid EDN.
+ * The error thrown when the text exceeds one of the reader's limits, such as
+ * the nesting depth. The text may still be valid EDN.
  */
 export class EdnLimitError extends EdnError {
   override readonly name = "EdnLimitError";
 }
 
 /**
- * The maximum ratio of a map key's length as JSON to its length as EDN. When
- * maps are nested as the keys of other maps, escaping doubles the length at
- * every level.
+ * The maximum ratio of a map key's length as JSON to its length as EDN. A key
+ * that is a collection is converted to a JSON string. If that key contains
+ * other such keys, escaping doubles the length at every level of nesting.
  */
 const MAX_KEY_GROWTH = 16;
 
@@ -76,8 +76,8 @@ const OPEN_BRACE = 123;
 const CLOSE_BRACE = 125;
 
 /**
- * Parses a text, and throws an {@linkcode EdnError} unless it is exactly one
- * form.
+ * Parses a text that contains exactly one form. Throws an {@linkcode EdnError}
+ * for any other text.
  */
 export function parseEdn(text: string): unknown {
   const reader = new EdnReader(text);
@@ -97,12 +97,15 @@ export class EdnReader {
   #top = 0;
 
   /**
-   * @param isWhole whether the input ends with this text, so that its last atom
-   * is complete
+   * @param isWhole whether `text` extends to the end of the input. If it does
+   * not, the last token may continue in the next chunk.
    */
   constructor(readonly text: string, private readonly isWhole = true) {}
 
-  /** Skips white space, comments and forms that `#_` discards. */
+  /**
+   * Skips white space, comments, and any form that is prefixed with the discard
+   * marker `#_`.
+   */
   skip(): void {
     const { text } = this;
     for (;;) {
@@ -201,8 +204,8 @@ export class EdnReader {
   }
 
   /**
-   * Checks whether another form precedes the closing bracket, and consumes the
-   * bracket if not.
+   * Checks whether the current collection has another item. If it does not,
+   * consumes the closing bracket.
    */
   #hasNext(closing: number): boolean {
     // The separator is usually one space, so avoid the slower loop in `skip`.
@@ -221,7 +224,8 @@ export class EdnReader {
 
   #sequence(closing: number): unknown[] {
     this.#enter();
-    // Collect items on a shared stack, because a growing array reserves unused
+    // Collect the items on a shared stack and then copy them into an array of
+    // the exact size. An array that grows by `push` would waste memory on spare
     // capacity.
     const stack = this.#stack;
     const begin = this.#top;
@@ -260,7 +264,10 @@ export class EdnReader {
     return map;
   }
 
-  /** Reads a map key as a field name. A collection is written as JSON. */
+  /**
+   * Reads a map key and converts it to a property name. A key that is a
+   * collection is serialized as JSON.
+   */
   #key(): string {
     const begin = this.position;
     const form = this.read();
@@ -356,7 +363,7 @@ export class EdnReader {
   }
 
   /**
-   * Returns a keyword's name from a cache, because a history repeats a few
+   * Returns a keyword's name. Names are cached, because a history repeats a few
    * keywords many times.
    *
    * @throws {EdnError} if the name is empty
@@ -400,7 +407,8 @@ export class EdnReader {
 }
 
 /**
- * Copies a substring, because V8 would otherwise keep the whole source text in
+ * Copies a substring. V8 represents a substring of 13 or more characters as a
+ * reference into the original string, which would keep the whole source text in
  * memory.
  */
 const copied = (part: string) => part.length < 13 ? part : ` ${part}`.slice(1);
@@ -447,7 +455,8 @@ function isDelimiter(char: number): boolean {
 }
 
 /**
- * Parses a number, and throws an {@linkcode EdnError} if the token is not one.
+ * Parses a numeric token. Throws an {@linkcode EdnError} if the token is not a
+ * valid number.
  */
 function parseNumber(
   token: string,

@@ -34,18 +34,22 @@ export const edn: TextFormat = {
   reader: (emit) => new EdnEvents(emit),
 };
 
-/** The maximum length of a tag before the enclosing vector. */
+/** The maximum length of an EDN tag that precedes the vector of events. */
 const MAX_TAG = 200;
 
 export class EdnEvents implements Reader {
   /** The unparsed text, and the line on which it begins. */
   #text = "";
   #line = 1;
-  /** The length that the text must reach before it is parsed again. */
+  /**
+   * The length that the buffered text must reach before the next attempt to
+   * parse it.
+   */
   #retryLength = 0;
   /**
-   * The bracket that ends the events. It is undefined if they are at the top
-   * level, and "" once it has been read.
+   * The closing bracket of the vector or list that contains the events. This
+   * field is undefined if there is no enclosing collection, and "" after the
+   * closing bracket has been read.
    */
   #closing: "]" | ")" | "" | undefined;
   #hasBegun = false;
@@ -101,8 +105,8 @@ export class EdnEvents implements Reader {
   }
 
   /**
-   * Consumes the bracket of an enclosing vector or list, if any. Returns false
-   * if more text is needed.
+   * Consumes the opening bracket of the vector or list that contains the
+   * events, if there is one. Returns false if more text is needed.
    */
   #begin(reader: EdnReader, isWhole: boolean): boolean {
     const { text, position } = reader;

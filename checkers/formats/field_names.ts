@@ -1,5 +1,6 @@
 /**
- * The names that recorders give to the fields of a record.
+ * Recognizes the field names that different tools use in history records, and
+ * maps each name to its role, such as `process` or `time`.
  *
  * @module
  */
@@ -39,10 +40,12 @@ export type Role = keyof typeof NAMES;
 export const ROLES = Object.keys(NAMES) as readonly Role[];
 
 /**
- * Roles that depend on the field's value.
+ * The roles of fields whose meaning cannot be determined from the name alone.
  *
- * - `type-or-f`: an event type such as `invoke`, or else a function.
- * - `end-or-output`: a time if the record has a start and no other end.
+ * - `type-or-f`: the field is the event type if its value is a type such as
+ *   `invoke`. Otherwise, it is the operation's function.
+ * - `end-or-output`: the field is the end time if the record has a start time
+ *   and no other end time. Otherwise, it describes the operation's result.
  */
 export type AmbiguousRole = "type-or-f" | "end-or-output";
 
@@ -85,7 +88,10 @@ const UNITS: Readonly<Record<string, TimeUnit>> = {
   nanos: "ns",
 };
 
-/** Words that can follow the name of a time, as in `start_time_ms`. */
+/**
+ * Words that can be appended to the name of a timestamp field, such as `time`
+ * in `start_time_ms`.
+ */
 const TIME_SUFFIXES = new Set(["time", "timestamp", "ts", "at", "t", "unix"]);
 
 /** Returns a name or word in lower case, without spaces and punctuation. */

@@ -27,7 +27,10 @@ import { stringifyJson } from "../util/json.ts";
 export class HistoryError extends Error {
   /** The name of the error class. */
   override readonly name = "HistoryError";
-  /** Entries for the option `map` that would most likely resolve the problem. */
+  /**
+   * Suggested entries for the `map` option of `readHistory` that are likely to
+   * resolve the problem.
+   */
   readonly suggestions: readonly string[] = [];
 
   /**
@@ -64,8 +67,8 @@ export interface Reader<Content = string> {
   /** Signals the end of the file. */
   end(): void;
   /**
-   * Sentences about the assumptions that the reader made. They are complete
-   * after `end`.
+   * Notes for the user about the assumptions that the reader made. The list is
+   * complete only after `end` has been called.
    */
   readonly notes?: readonly string[];
 }
@@ -88,8 +91,8 @@ export interface FormatInfo {
    */
   readonly hasRealTime?: boolean;
   /**
-   * Whether the order of the lines takes precedence over the timestamps, which
-   * can go backward if they come from a wall clock.
+   * Whether events are ordered by their position in the file rather than by
+   * their timestamps. Wall-clock timestamps can go backward.
    *
    * @default {false}
    */
@@ -136,7 +139,9 @@ export function throwTooLong(
   );
 }
 
-/** The number of characters of a value that a message shows. */
+/**
+ * The maximum number of characters of a value to include in an error message.
+ */
 const EXCERPT_LENGTH = 60;
 
 /** Shortens a text for a message. */

@@ -1,7 +1,7 @@
 /**
- * Reads events as Jepsen prints them, in columns for the process, type,
- * function, value and an optional error. They appear among other lines in a
- * log, or by themselves in `history.txt`.
+ * Reads events in the columnar format that Jepsen prints: process, type,
+ * function, value and an optional error. The events are either mixed with other
+ * lines in a log file or listed by themselves in `history.txt`.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/print.clj
  *
@@ -32,7 +32,10 @@ const DATE = /\d{4}-\d\d-\d\d \d\d:\d\d:\d\d[,.]\d{3}/;
 /** The three required columns, followed by the rest of the line. */
 const COLUMNS = /^(:?\w+)\s+:(\w+)\s+:(\S+)(?:\s+(\S.*))?$/s;
 
-/** The type and function columns, on a line from any logger or from none. */
+/**
+ * Matches the type and function columns of an event, regardless of which
+ * logger, if any, wrote the line.
+ */
 const RESEMBLES_OPERATION = /\s:(?:invoke|ok|fail|info)\s+:/;
 
 const jepsenLog: TextFormat = {
@@ -52,14 +55,17 @@ INFO  jepsen.util - 1\t:info\t:read\t:timed-out
   reader: (emit) => new JepsenLog(emit),
 };
 
-/** The setup lines of a Jepsen log, which come long before the first event. */
+/**
+ * Matches the lines that Jepsen logs during setup. They identify a Jepsen log
+ * whose first event is too far into the file for format detection to see.
+ */
 const SETUP = /(\bINFO\b|\d{4}-\d\d-\d\d \d\d:\d\d:\d\d).*\bjepsen\./;
 
 class JepsenLog implements Reader {
   readonly #lines = new LineReader((text, line) => this.#parseLine(text, line));
   /** The time of the first event, in ms since 1970. */
   #begin: number | undefined;
-  /** The numbers of the ignored lines that resemble operations. */
+  /** The line numbers of ignored lines that resemble operations. */
   readonly #ignoredLines: number[] = [];
 
   constructor(private readonly emit: Emit) {}
@@ -79,7 +85,7 @@ class JepsenLog implements Reader {
       `Ignored ${
         counted(this.#ignoredLines.length, "line")
       } that may describe ` +
-      `operations but could not be read as such, first on line ${first}.`,
+      `operations but could not be parsed. The first is on line ${first}.`,
     ];
   }
 
@@ -89,12 +95,16 @@ class JepsenLog implements Reader {
     const fields = parseColumns(found.columns, line);
     const { time } = found;
     if (Number.isNaN(time)) return this.emit(fields, line);
-    // Use relative times, because ns since 1970 exceed the safe integer range.
+    // Use times relative to the first event, because a Unix timestamp in
+    // nanoseconds exceeds the safe integer range.
     this.#begin ??= time;
     this.emit({ ...fields, time: (time - this.#begin) * MS }, line);
   }
 
-  /** Skips a line, but throws a `HistoryError` if it is a damaged operation. */
+  /**
+   * Skips a line that could not be parsed as an event. Throws a `HistoryError`
+   * if the line appears to be a malformed event.
+   */
   #skipLine(text: string, line: number): void {
     const at = text.search(LOGGER);
     const message = text.slice(Math.max(at, 0));
@@ -162,7 +172,8 @@ export function parseColumns(text: string, line: number): Fields {
     f,
   };
   if (error !== undefined) return { ...fields, value, error };
-  // Old versions print the error in place of an unsuccessful operation's value.
+  // Old versions of Jepsen print the error in the value column if the operation
+  // did not succeed.
   const isError = type !== "ok" && type !== "invoke" && /^:[a-z]/.test(rest);
   return isError ? { ...fields, error: value } : { ...fields, value };
 }

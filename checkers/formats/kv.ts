@@ -1,7 +1,7 @@
 /**
- * Reads Porcupine's logs of a key-value store. They contain Jepsen events with
- * a separate `key` field, whose functions `get`, `put` and `append` act on a
- * string.
+ * Reads Porcupine's logs of a key-value store. These logs contain Jepsen events
+ * that have a separate `key` field. The operations are `get`, `put` and
+ * `append`, and the values are strings.
  *
  * https://github.com/anishathalye/porcupine
  *
@@ -26,8 +26,9 @@ export const kv: TextFormat = {
   matches: (head) =>
     /^\s*\{[^{}]*:f :(get|put|append)\b[^{}]*:key\b/.test(head),
   reader: (emit) => {
-    // If a file only resembles a Porcupine log, its records are passed on
-    // unchanged for normalization to interpret.
+    // The first record determines whether this really is a Porcupine log. If it
+    // is not, the records are passed on unchanged, and the normalization stage
+    // interprets them.
     let isPorcupine: boolean | undefined;
     return new EdnEvents((record, line) => {
       isPorcupine ??= isOpType(record.type) && record.value !== undefined;
@@ -36,7 +37,10 @@ export const kv: TextFormat = {
   },
 };
 
-/** Moves the key into the value, as in other histories with keys. */
+/**
+ * Replaces a record's value with a `[key, value]` pair, which is how other
+ * multi-key histories represent keys.
+ */
 function withKey(record: Fields): Fields {
   const { key, value, ...fields } = record;
   if (key === undefined || record.process === NEMESIS) return record;

@@ -51,8 +51,9 @@ export class LineReader implements Reader {
       this.#finish();
     } catch (error) {
       if (!(error instanceof HistoryError)) throw error;
-      // A recorder that is killed leaves a partial line, so a malformed last
-      // line without a newline is probably truncated.
+      // If the program that records the history is killed, it can leave a
+      // partial line. A malformed last line without a newline is therefore
+      // probably truncated.
       throw new HistoryError(
         `${error.fault} (the file ends without a newline after ` +
           `${rest.length} characters of this line, so it may be truncated)`,

@@ -1,6 +1,7 @@
 /**
- * Applies the nesting limit to records that did not come from a file. The
- * checkers compare and print values recursively, so depth must be bounded.
+ * Enforces the maximum nesting depth for records that are passed in as objects
+ * instead of being parsed from a file. The checkers compare and print values
+ * recursively, so unbounded nesting could overflow the stack.
  *
  * @module
  */

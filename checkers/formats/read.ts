@@ -34,15 +34,18 @@ export interface Records {
   readonly records: readonly Fields[];
   /** The line on which each record starts. */
   readonly lines: readonly number[];
-  /** The file's format, or undefined for an array of events. */
+  /**
+   * The file's format, or undefined if the events were passed in as an array
+   * instead of being read from a file.
+   */
   readonly format?: FormatInfo;
-  /** The assumptions of the format's reader, as sentences. */
+  /** Notes for the user about the assumptions that the format's reader made. */
   readonly notes: readonly string[];
 }
 
 /**
- * The maximum number of records. A million operations take about 1.3 GB to
- * check.
+ * The maximum number of records. Checking a million operations takes about 1.3
+ * GB of memory.
  */
 const MAX_RECORDS = 5_000_000;
 
@@ -90,7 +93,8 @@ const TEXT_PROBE_LENGTH = 1 << 16;
 /**
  * Parses a file into records.
  *
- * @param name the name of a format, which is otherwise detected
+ * @param name the name of the file's format. If it is omitted, the format is
+ * detected automatically.
  * @throws {HistoryError} if the file is malformed or too large
  */
 export async function readRecords(
@@ -138,7 +142,7 @@ class Reading<Content> {
       if (this.#records.length === maxRecords) {
         throw new HistoryError(
           `the file has more than ${maxRecords} records, which is the limit. ` +
-            "Check a part of the history, such as some of its keys",
+            "Check only part of the history, such as the operations on a subset of its keys",
           line,
         );
       }
@@ -156,8 +160,8 @@ class Reading<Content> {
 }
 
 /**
- * Reads enough bytes to detect a binary file. Returns them with a stream of the
- * whole file.
+ * Reads enough bytes to detect a binary file. Returns those bytes, together
+ * with a stream that yields the whole file from the beginning.
  */
 async function peek(
   chunks: AsyncIterable<Uint8Array> | ReadableStream<Uint8Array>,
@@ -191,7 +195,7 @@ function formatNamed(name: string): Format {
 }
 
 function textFormatOf(head: string): TextFormat {
-  // Try DBCop first, because its events would also match the other JSON
+  // Try DBCop first, because a DBCop file would also match the other JSON
   // formats.
   const found = [dbcopJson, ...textFormats].find((candidate) =>
     candidate.matches(head)

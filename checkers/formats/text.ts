@@ -29,7 +29,8 @@ const magicNumbers:
   ];
 
 /**
- * The byte order marks of UTF-16, which Windows PowerShell writes, for example.
+ * The byte order marks of UTF-16. Some tools, such as Windows PowerShell, write
+ * files in this encoding.
  */
 const byteOrderMarks:
   readonly (readonly [bytes: readonly number[], encoding: string])[] = [[[
@@ -62,8 +63,8 @@ export async function* decodeText(
         name === "UTF-8" ? line + linesBeforeInvalidBytes(bytes) : undefined,
       );
     }
-    // A "\r\n" may be split across chunks, and its "\r" has already been
-    // converted.
+    // If a "\r\n" is split across chunks, the "\r" has already been converted
+    // to a newline, so drop the "\n".
     if (endsInReturn && text.startsWith("\n")) text = text.slice(1);
     else if (text === "") continue;
     endsInReturn = text.endsWith("\r");

@@ -30,16 +30,16 @@ export class Transactions {
   constructor(private readonly emit: Emit) {}
 
   /**
-   * Sentences about the assumptions that were made. They are complete after
-   * `end`.
+   * Notes for the user about the assumptions that were made in building the
+   * history. The list is complete only after `end` has been called.
    */
   get notes(): readonly string[] {
     return [
-      "The file has no times. Only the order within each session " +
+      "The file has no timestamps. Only the order within each session " +
       "is known, so models that depend on real time cannot be checked.",
       ...this.#hasInitialReads
         ? [
-          "A read of 0 is treated as finding no value if no " +
+          "A read that returned 0 is treated as a read of an unset key if no " +
           "transaction wrote 0 to that key.",
         ]
         : [],
@@ -49,8 +49,8 @@ export class Transactions {
   /**
    * Adds a step to a transaction.
    *
-   * @param id the transaction's ID, or undefined for a separate, aborted
-   * transaction
+   * @param id the transaction's ID. If it is undefined, the step is recorded as
+   * an aborted transaction of its own.
    * @throws {HistoryError} if the transaction belongs to another session
    */
   add(

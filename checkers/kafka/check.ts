@@ -35,14 +35,18 @@ export interface KafkaOptions {
 }
 
 /**
- * Anomalies that are noted but allowed. `int-send-skip` is allowed because the
- * messages of an operation need not be adjacent in the log. `stale-commit` is
- * allowed because a client that starts below the committed offset misses no
- * messages.
+ * Anomalies that are reported in a note but do not make the history invalid.
+ * `int-send-skip` is allowed because the messages of an operation need not be
+ * adjacent in the log. `stale-commit` is allowed because a client that resumes
+ * from an outdated committed offset may read messages again but does not miss
+ * any.
  */
 const allowed: ReadonlySet<string> = new Set(["int-send-skip", "stale-commit"]);
 
-/** Anomalies that are allowed with `subscribe`, because partitions may be reassigned. */
+/**
+ * Anomalies that are allowed if the history contains `subscribe` operations,
+ * because Kafka may then reassign topic partitions between consumers.
+ */
 const allowedWithSubscribe: ReadonlySet<string> = new Set([
   "poll-skip",
   "nonmonotonic-poll",
@@ -57,7 +61,7 @@ const ignoredByMaelstrom: Readonly<Record<string, string>> = {
   "lost-commit": "committed offsets",
   "nonmonotonic-commit": "committed offsets",
   "start-skip": "where a client's first poll begins",
-  "unseen-at-node": "what a single node shows in the end",
+  "unseen-at-node": "which messages each individual node returns at the end",
 };
 
 /**

@@ -1,6 +1,7 @@
 /**
- * Reads a table with one record per row, as spreadsheets and data frames save
- * it: with commas, semicolons or tabs, and usually with a header.
+ * Reads a table with one record per row, as exported by a spreadsheet or a data
+ * frame library. Cells are separated by commas, semicolons or tabs, and the
+ * header row is optional.
  *
  * @module
  */
@@ -51,7 +52,10 @@ class Table implements Reader {
    */
   #previousTime = -Infinity;
   #text = "";
-  /** The length that the text must reach before it is parsed again. */
+  /**
+   * The length that the buffered text must reach before the next attempt to
+   * parse it.
+   */
   #retryLength = 0;
   #row = 0;
   #line = 1;
@@ -66,8 +70,8 @@ class Table implements Reader {
     if (this.#firstShortRow === undefined) return notes;
     return [
       ...notes,
-      "Some rows have fewer cells than the header, first on line " +
-      `${this.#firstShortRow}. Their last columns are read as empty.`,
+      "Some rows have fewer cells than the header. The first such row is on line " +
+      `${this.#firstShortRow}. The missing cells are treated as empty.`,
     ];
   }
 
@@ -127,8 +131,8 @@ class Table implements Reader {
     );
     if (!isHeader) return;
     throw new HistoryError(
-      "the row repeats the header. Remove it if the tables are logs of one " +
-        "run, and otherwise check each table separately",
+      "the row repeats the header. If the file combines several logs of the same " +
+        "run, remove this row. Otherwise, check each table separately",
       this.#line,
     );
   }
@@ -163,8 +167,9 @@ class Table implements Reader {
   }
 
   /**
-   * Throws if the time in the last row appears to be truncated, because its
-   * missing digits would reorder the events.
+   * Throws if the file appears to end in the middle of the last row's
+   * timestamp. A timestamp with missing digits would sort that event before
+   * earlier ones.
    */
   #refuseTruncatedTime({ time }: Fields, endsWithoutNewline: boolean): void {
     if (typeof time !== "number" || this.#columns.at(-1)?.name !== "time") {
@@ -176,7 +181,7 @@ class Table implements Reader {
       `${time}`.length < `${previous}`.length;
     if (!endsWithoutNewline || !hasLostDigits) return;
     throw new HistoryError(
-      `the file ends without a newline, and its last time drops from ${previous} ` +
+      `the file ends without a newline, and the timestamp in its last row drops from ${previous} ` +
         `to ${time}. If the file is not truncated, add a newline at its end`,
       this.#line,
     );

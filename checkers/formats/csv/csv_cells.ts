@@ -1,6 +1,7 @@
 /**
- * Converts the cells of a table to values. CSV has no types, so every
- * conversion that could surprise the user gets a note.
+ * Converts the cells of a table to values. CSV has no types, so the type of
+ * each cell is inferred. A note informs the user of any conversion that could
+ * be surprising.
  *
  * @module
  */
@@ -22,7 +23,10 @@ export class Column {
   readonly #isKey: boolean;
   readonly #isTime: boolean;
   readonly #allowsDecimalComma: boolean;
-  /** The note about the first conversion of each kind. */
+  /**
+   * One note for each kind of conversion, describing its first occurrence in
+   * this column.
+   */
   readonly #notes = new Map<"null" | "number" | "text", string>();
 
   constructor(name: string, delimiter: string) {
@@ -60,10 +64,11 @@ export class Column {
   }
 
   #number(value: number, text: string, line: number): number | string {
-    // A data frame writes 2 as 2.0 if the column has missing values.
+    // Data frame libraries write 2 as 2.0 if the column has missing values.
     if (text === `${value}` || text === `${value}.0`) return value;
-    // Keep the text if conversion would lose information. The keys 1.1 and 1.10
-    // are different, and 12e345, which overflows, is probably a hexadecimal ID.
+    // Keep the text if converting it to a number would lose information. For
+    // example, 1.1 and 1.10 are different keys, and 12e345, which overflows to
+    // Infinity, is probably a hexadecimal ID.
     if (this.#isKey || !Number.isFinite(value)) return text;
     this.#note("number", text, line, `the number ${value}`);
     return value;

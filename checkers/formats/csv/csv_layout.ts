@@ -20,7 +20,9 @@ const MAX_ABOVE = 10;
 /** The number of characters that are searched for the header. */
 const SAMPLE_LENGTH = 1 << 16;
 
-/** The smallest number of column names that identifies a header. */
+/**
+ * The minimum number of column names that a row must have to count as a header.
+ */
 const MIN_NAMES = 3;
 
 /** The shape of a column name: a short text that starts with a letter. */
@@ -32,7 +34,10 @@ export interface Layout {
   readonly hasHeader: boolean;
   /** The number of rows before the first record, including the header. */
   readonly above: number;
-  /** The assumptions behind this layout, as sentences. */
+  /**
+   * Notes for the user about the assumptions that were made in detecting this
+   * layout.
+   */
   readonly notes: readonly string[];
 }
 
@@ -97,8 +102,9 @@ function isStandardEvent([, type, f]: Row): boolean {
 }
 
 /**
- * Checks whether a row consists of distinct names and has as many cells as the
- * next row.
+ * Checks whether a row looks like a header even though its column names are not
+ * recognized. It must contain enough distinct names and have as many cells as
+ * one of the next few rows.
  */
 function isUnknownHeader(
   { rows, isTruncated }: Sample,
@@ -137,7 +143,10 @@ function withoutHeader(sample: Sample, position: number): Layout {
   };
 }
 
-/** Names an unnamed column by its position, so that `--map` can refer to it. */
+/**
+ * Returns the name of a column, given its header cell. An unnamed column is
+ * named after its position, so that `--map` can refer to it.
+ */
 function columnName(cell: string, position: number): string {
   if (cell === "") return `column${position + 1}`;
   return STANDARD_COLUMNS.find((name) => name === cell.toLowerCase()) ?? cell;

@@ -1,6 +1,6 @@
 /**
- * The result of Papa Parse's incremental parser, the only part of it that we
- * use.
+ * The result of Papa Parse's incremental parser. This file declares only that
+ * parser, because we use nothing else from the library.
  */
 interface Rows {
   readonly data: string[][];

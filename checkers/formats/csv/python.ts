@@ -1,6 +1,7 @@
 /**
- * Parses Python literals, which data frames write into CSV cells: `['a', None]`,
- * `('x', 1)`, `{1, 2}`.
+ * Parses the Python literals that data frame libraries write into CSV cells,
+ * such
+ * as `['a', None]`, `('x', 1)` and `{1, 2}`.
  *
  * @module
  */

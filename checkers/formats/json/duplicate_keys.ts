@@ -1,12 +1,14 @@
 /**
- * Detects repeated keys in JSON objects. `JSON.parse` silently keeps the last
- * value, which could hide the one that shows a violation.
+ * Detects repeated keys in JSON objects. `JSON.parse` silently keeps only the
+ * last value of a repeated key, and a discarded value could be the evidence of
+ * a
+ * consistency violation.
  *
  * @module
  */
 import { excerpt, HistoryError, show } from "../format.ts";
 
-/** An object or array whose end the scan has not reached. */
+/** An object or array whose closing bracket has not been scanned yet. */
 interface OpenCollection {
   /** The JSON text of each completed field's value. */
   readonly fields: Map<string, string>;
@@ -14,7 +16,10 @@ interface OpenCollection {
   current?: { readonly key: string; readonly start: number };
 }
 
-/** Describes a key that has two different values, which are given as JSON. */
+/**
+ * Returns the error text for a key that has two different values. `first` and
+ * `second` are the values as JSON text.
+ */
 export function describeDuplicate(
   key: string,
   first: string,
@@ -28,7 +33,7 @@ export function describeDuplicate(
  * Checks that no object in a JSON text has conflicting values for a key.
  *
  * @param text valid JSON, except perhaps for trailing commas
- * @param parsed the value of that text
+ * @param parsed the result of parsing `text`
  * @throws {HistoryError} if an object has two different values for one key
  */
 export function refuseDuplicateKeys(
@@ -36,9 +41,9 @@ export function refuseDuplicateKeys(
   parsed: unknown,
   line: number,
 ): void {
-  // Each key is followed by a colon. If the text has no more such colons than
-  // the parsed value has keys, no key is repeated and the slower scan can be
-  // skipped.
+  // Each key in the text is followed by a colon. If the number of colons that
+  // could follow a key equals the number of keys in the parsed value, no key is
+  // repeated and the slower scan can be skipped.
   if (countPossibleKeys(text) === countKeys(parsed)) return;
   const open: OpenCollection[] = [];
   let lastString = "";
@@ -109,7 +114,8 @@ function countKeys(value: unknown): number {
   if (Array.isArray(value)) {
     for (const item of value) count += countKeys(item);
   } else if (Object.getPrototypeOf(value) !== null) {
-    // The only objects without a prototype are floats such as 2.0.
+    // An object without a prototype is a wrapper that preserves a float such as
+    // 2.0. It has no keys in the JSON text, so it is not counted.
     for (const item of Object.values(value)) count += 1 + countKeys(item);
   }
   return count;

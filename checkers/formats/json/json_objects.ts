@@ -18,17 +18,18 @@ export class JsonObjects {
   #isEscaped = false;
 
   /**
-   * @param onObject receives the text of each object and its first line number
-   * @param between receives each character between objects that is not white
-   * space, and a function that returns the text from there on. If it returns
-   * false, the rest of the chunk is not read.
+   * @param onObject receives the text of each object and the line on which it
+   * begins
+   * @param between receives each non-whitespace character between objects,
+   * along with a function that returns the rest of the chunk starting at that
+   * character. If `between` returns false, the rest of the chunk is not read.
    */
   constructor(
     private readonly onObject: (text: string, line: number) => void,
     private readonly between: (char: string, rest: () => string) => boolean,
   ) {}
 
-  /** Whether an object has begun and not ended. */
+  /** Whether the text read so far ends inside an object. */
   get isOpen(): boolean {
     return this.#depth > 0;
   }

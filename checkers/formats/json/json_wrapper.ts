@@ -17,7 +17,10 @@ import { parseLeniently } from "./json_text.ts";
 const USUAL_NAME =
   /^(?:history|events|ops|operations|records|entries|rows|log|trace|calls)$/;
 
-/** The smallest number of fields that can describe an operation. */
+/**
+ * The minimum number of fields that an object needs in order to describe an
+ * operation.
+ */
 const MIN_FIELDS = 3;
 
 /** An array of objects that may be the history. */
@@ -25,7 +28,9 @@ interface Candidate {
   readonly name: string;
   readonly position: number;
   readonly first: Fields;
-  /** The brackets that close the objects and arrays around it. */
+  /**
+   * The closing brackets of all the objects and arrays that enclose this array.
+   */
   readonly closing: string;
 }
 
@@ -53,7 +58,10 @@ export function findEventArray(head: string): number | undefined {
   return around === undefined || isRecord(around) ? undefined : chosen.position;
 }
 
-/** Chooses among arrays whose objects are not recognizable as events. */
+/**
+ * Chooses the array that is most likely the history when no candidate's first
+ * object is recognizable as an event.
+ */
 function withUnknownFields(
   head: string,
   { candidates, end }: Scan,
@@ -71,8 +79,8 @@ function withUnknownFields(
 }
 
 /**
- * Lists the arrays of objects in the file's first object. It stops at the first
- * array that certainly contains events.
+ * Lists the arrays of objects in the file's first object. The scan stops at the
+ * first array whose first element is recognized as an event.
  */
 function scanFirstObject(head: string): Scan {
   const candidates: Candidate[] = [];
@@ -108,10 +116,12 @@ function isRecord(object: Fields): boolean {
 }
 
 /**
- * Checks the wrapper object after its records have been removed.
+ * Checks that the wrapper object is valid JSON and contains no second array of
+ * records.
  *
- * @param first the first of those records
- * @throws {HistoryError} if the wrapper is damaged or has more records
+ * @param around the text of the wrapper, with the array of records emptied
+ * @param first the first record of that array
+ * @throws {HistoryError} if the wrapper is malformed or contains more records
  */
 export function refuseOtherEvents(
   around: string,
@@ -165,7 +175,10 @@ function arrayOfRecordsIn(
   return undefined;
 }
 
-/** Checks whether a value is certainly an event or a whole operation. */
+/**
+ * Checks whether a value is recognizable as an event, or as a record that
+ * describes an operation from start to end.
+ */
 export function isEvent(value: unknown): boolean {
   return isObject(value) && (isOpType(value.type) || hasStartField(value) ||
     Object.values(value).some((field) =>
@@ -173,7 +186,10 @@ export function isEvent(value: unknown): boolean {
     ));
 }
 
-/** Returns the first object of an array, if the text contains all of it. */
+/**
+ * Returns the first object of an array, or undefined if the text does not
+ * contain that object in full.
+ */
 function firstObjectIn(text: string, begin: number): Fields | undefined {
   if (!/^\s*\{/.test(text.slice(begin, begin + 100))) return undefined;
   let first: string | undefined;
@@ -182,7 +198,10 @@ function firstObjectIn(text: string, begin: number): Fields | undefined {
   return first === undefined ? undefined : tryParse(first);
 }
 
-/** Parses an object. The format's reader reports malformed text later. */
+/**
+ * Parses a JSON object. Returns undefined for malformed text, because the
+ * format's reader reports the error later.
+ */
 function tryParse(text: string): Fields | undefined {
   try {
     const value = parseLeniently(text);

@@ -40,8 +40,8 @@ class JsonLines implements Reader {
   readonly #lines = new LineReader((text, line) => this.#parseLine(text, line));
   readonly #objects: JsonObjects;
   /**
-   * Whether every line so far was exactly one event, which allows a faster
-   * parser.
+   * Whether every line so far has contained exactly one event. While this is
+   * true, a faster parser is used.
    */
   #isPlain = true;
 
