@@ -18,7 +18,7 @@ import { NIL, type Transactions } from "./transactions.ts";
  * Adds an anomaly for each group of transactions that read the same version of
  * a register and then wrote to it.
  *
- * @param isInitial whether a read of null from a key returns its initial state
+ * @param isInitial returns whether null represents the key's initial state
  */
 export function findLostUpdates(
   txns: Transactions,
@@ -48,7 +48,7 @@ export function findLostUpdates(
       const key = keys[isNil ? name - versions : txns.keyOf[name]];
       const value = isNil ? null : txns.values[name];
       const action = `read ${stringifyJson(value)} of key ` +
-        `${stringifyJson(key)} and then wrote it`;
+        `${stringifyJson(key)} and then wrote to that key`;
       return lostUpdate(group.map((t) => ops[t]), key, value, action);
     });
   }
@@ -77,8 +77,9 @@ export function lostUpdate(
 }
 
 /**
- * Calls `found` for each key that a committed transaction read and then wrote,
- * passing the first read of that key.
+ * Calls `found` for each key that a committed transaction read and then wrote.
+ * The arguments are the indexes of the transaction and of its first read of
+ * that key.
  */
 export function eachUpdate(
   { count, start, isWrite, key, status, keys }: Transactions,

@@ -1,5 +1,6 @@
 /**
- * Detects a store that acknowledges writes but never returns them.
+ * Detects a store that acknowledges writes but never returns the written
+ * values.
  *
  * @module
  */
@@ -16,8 +17,8 @@ import { isZeroValue } from "./register/versions.ts";
 import { anomalyFields } from "./result.ts";
 
 /**
- * The number of missed writes that is required for a violation. Fewer misses
- * could be explained by a slow store.
+ * The minimum number of reads that must miss their own client's write before a
+ * violation is reported. Fewer misses could be explained by a slow store.
  */
 const MIN_MISSED_WRITES = 50;
 
@@ -85,7 +86,7 @@ export function checkNothingStored(history: History): CheckResult {
     `${who(reader)}, which read key ${stringifyJson(key)}.`;
   const finding = describedDraft("nothing-stored", {
     headline:
-      say`Nothing is stored: reads return ${result}, whatever earlier transactions wrote`,
+      say`Nothing is stored: reads return ${result}, regardless of what earlier transactions wrote`,
     remarks: [
       say`${missed.length} of these reads followed an acknowledged write to the same key by the same client.`,
     ],

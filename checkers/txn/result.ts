@@ -29,7 +29,9 @@ import { type Transactions } from "./transactions.ts";
 /** The consistency models to check, by their names in Elle. */
 export interface TxnOptions {
   /**
-   * @default ["strict-serializable"], which is also used if the list is empty
+   * The model names. An empty list selects the default.
+   *
+   * @default ["strict-serializable"]
    */
   readonly consistencyModels: readonly string[];
 }
@@ -74,7 +76,8 @@ export function modelsOf({ consistencyModels }: TxnOptions): readonly string[] {
 }
 
 /**
- * Returns the number of transactions in an instance's cycle, but at least 2.
+ * Returns the number of transactions in an anomaly's cycle. An anomaly without
+ * a cycle counts as 2.
  */
 const lengthOf = ({ cycle = [] }: Instance): number =>
   Math.max(2, cycle.length);
@@ -84,8 +87,8 @@ export interface Subject {
   readonly history: History;
   readonly options: TxnOptions;
   /**
-   * Returns the verdict on a modified history. Absent if this check is itself a
-   * recheck or part of another check.
+   * A function that checks a modified copy of the history. It is absent if the
+   * current check is already such a recheck, or is part of another check.
    */
   readonly recheck?: Recheck;
 }
@@ -105,8 +108,9 @@ export function verdict(
     /** The models that could be neither proven nor refuted. */
     readonly undecided?: readonly string[];
     /**
-     * Write cycles that disappear if an indeterminate transaction was aborted.
-     * In that case, other transactions read aborted writes instead.
+     * The types of write cycles that disappear if an indeterminate transaction
+     * was in fact aborted. In that case, the history contains aborted reads
+     * instead.
      */
     readonly perhapsUndone?: ReadonlySet<string>;
   },
@@ -123,13 +127,15 @@ export function verdict(
       severityOf(a) - severityOf(b)
     );
   const { undecided = [], perhapsUndone } = doubts;
-  // An aborted read is evidence about isolation even without dependencies.
+  // A history without dependencies normally gets an unknown verdict, but an
+  // aborted read (G1a) shows that transactions did interact.
   const isEmpty = doubts.isEmpty && !anomalies.counts.has("G1a");
   const unsure = [
     ...(isEmpty ? ["empty-transaction-graph"] : []),
-    // Only the G-single search can be abandoned. That does not matter if
-    // G-nonadjacent is also prohibited, because the G-nonadjacent search finds
-    // every cycle that the G-single search missed.
+    // The search for G-single cycles is the only one that can stop early. An
+    // incomplete search does not matter if G-nonadjacent is also prohibited,
+    // because the G-nonadjacent search finds every cycle that the G-single
+    // search missed.
     ...(doubts.isIncomplete && prohibited.has("causality-violation") &&
         !prohibited.has("G-nonadjacent-item")
       ? ["cycle-search-timeout"]

@@ -1,7 +1,8 @@
 /**
  * Checks transactions against single-object consistency models by splitting
- * them into parts. These models do not define transactions, but any
- * interpretation of them implies the following:
+ * each transaction into parts, either by key or into individual reads and
+ * writes. These models are not defined for transactions, but any extension of
+ * them to transactions implies the following:
  *
  * - linearizable: the accesses to each key have an order that respects real
  *   time. Keys can be checked independently (Herlihy and Wing, TOPLAS 1990).
@@ -49,8 +50,8 @@ export const singleObjectAnomalies: Readonly<Record<string, string>> = {
 };
 
 /**
- * Adds the anomalies of the split transactions if a single-object model is
- * requested.
+ * If `model` is a single-object model, splits the transactions into parts and
+ * adds the anomalies found among those parts.
  *
  * @param judge returns the anomalies of transactions under a model
  */
@@ -77,12 +78,15 @@ export function findSingleObjectAnomalies(
   }
 }
 
-/** Turns each part into a transaction that is concurrent with the other parts. */
+/**
+ * Splits each transaction into parts, and turns each part into a separate
+ * transaction. Parts of the same transaction are concurrent with each other.
+ */
 function split(txns: Transactions, by: Interpretation["parts"]): Transactions {
   const { count, key, list, elements } = txns;
   const wholes = new IntList();
   const start = new IntList();
-  /** The micro-operations, part by part. */
+  /** The indices of the micro-operations, grouped by part. */
   const order = new IntList();
   /** The parts of `t` are numbered from `first[t]` to `first[t + 1] - 1`. */
   const first = new Int32Array(count + 1);

@@ -42,19 +42,19 @@ export interface Transactions {
    */
   readonly start: Int32Array;
   /**
-   * 1 for a write and 0 for a read. Only committed transactions have read
-   * results.
+   * A flag per micro-operation, which is 1 for a write and 0 for a read. The
+   * result of a read is known only if its transaction committed.
    */
   readonly isWrite: Uint8Array;
   readonly key: Int32Array;
   /**
-   * The version that was written or read. For a list read, this is the last
-   * element.
+   * The version that each micro-operation wrote or read. For a read of a list,
+   * this is the version of the list's last element.
    */
   readonly version: Int32Array;
   /**
-   * The offsets into `elements`. List read `m` returned the elements from
-   * `list[m]` to `list[m + 1] - 1`.
+   * The offsets into `elements`. If micro-operation `m` reads a list, its
+   * result is stored at indices `list[m]` to `list[m + 1] - 1`.
    */
   readonly list: Int32Array;
   readonly elements: Int32Array;
@@ -65,8 +65,8 @@ export interface Transactions {
 }
 
 /**
- * Returns the transaction that owns an item, given the index of each
- * transaction's first item.
+ * Returns the transaction to which an item, such as a read or a write, belongs.
+ * `starts` holds the index of each transaction's first item.
  */
 export function transactionOf(starts: Int32Array, item: number): number {
   return countLeading(starts.length - 1, (t) => starts[t + 1] <= item);
@@ -94,7 +94,8 @@ class Interner {
  * Converts a history to the compact form. The micro-operations must be reads,
  * named `r`, or writes, whose name is given by `write`.
  *
- * @throws {UncheckableError} if a value is not such a transaction
+ * @throws {UncheckableError} if an operation's value is not a list of such
+ * micro-operations
  */
 export function transactions(
   history: History,
@@ -228,7 +229,7 @@ function checkKeyTypes(request: Op, reply: Op): void {
         stringifyJson(key)
       }, but its reply, op ` +
         `${reply.index}, has key ${stringifyJson(other)}, which has ` +
-        `another type`,
+        `a different type`,
     );
   }
 }

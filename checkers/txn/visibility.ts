@@ -2,18 +2,20 @@
  * Finds writes that a transaction missed although the consistency model
  * requires it to see them. There are two kinds:
  *
- * - The transaction saw some writes of another transaction but missed others. A
- *   fractured read may miss them at any point (Bailis et al., Scalable Atomic
- *   Visibility with RAMP Transactions, SIGMOD 2014). An observed transaction
- *   "vanishes" if a write is missed after another was seen (Bailis et al.,
- *   Highly Available Transactions, VLDB 2014).
+ * - The transaction saw some writes of another transaction but missed others.
+ *   This is a fractured read, regardless of the order of the reads (Bailis et
+ *   al., Scalable Atomic Visibility with RAMP Transactions, SIGMOD 2014). If
+ *   the read that misses a write comes after the read that saw one, the
+ *   observed transaction is said to "vanish" (Bailis et al., Highly Available
+ *   Transactions, VLDB 2014).
  * - The transaction missed a write that its own session had made or seen
  *   earlier (Terry et al., Session Guarantees for Weakly Consistent Replicated
  *   Data, PDIS 1994).
  *
- * Elle finds these anomalies only as dependency cycles, and weak models allow
- * those cycles. A session is the sequence of one client's operations. It uses
- * one node and ends with its first indeterminate operation.
+ * Elle finds these anomalies only as dependency cycles. Weak models allow those
+ * cycles, so this module searches for the anomalies directly. A session is the
+ * sequence of one client's operations. Each session uses a single node and ends
+ * with its first indeterminate operation.
  *
  * @module
  */
@@ -37,8 +39,9 @@ export const visibilityAnomalies: Readonly<Record<string, string>> = {
 };
 
 /**
- * Checks whether an anomaly requires its own search. No search is needed if the
- * anomaly `other`, which always accompanies it, is also forbidden.
+ * Checks whether the anomaly `type` is forbidden and requires its own search.
+ * The search is unnecessary if `other` is also forbidden, because every
+ * instance of `type` is then reported as `other`.
  */
 export function needsSearch(
   prohibited: ReadonlySet<string>,
@@ -50,7 +53,10 @@ export function needsSearch(
 
 /** The known order of versions. */
 export interface Versions {
-  /** Whether a read contains all earlier writes, as a list does. */
+  /**
+   * Whether a read returns all earlier writes to the key, as a read of a list
+   * does.
+   */
   readonly isCumulative?: boolean;
   /** Returns the writer of a visible version, or a negative number. */
   writerOf(version: number): number;
@@ -60,8 +66,8 @@ export interface Versions {
    */
   shownBy(read: number): Iterable<number>;
   /**
-   * Checks whether a read is known to have returned a state that precedes a
-   * version.
+   * Checks whether a read is known to have returned a state older than the
+   * given version.
    */
   misses(read: number, version: number): boolean;
 }
@@ -215,8 +221,8 @@ class Search {
   }
 
   /**
-   * Finds a read that misses a write whose transaction was observed by another
-   * read.
+   * Finds a read in transaction `t` that misses a write of another transaction,
+   * although another read in `t` observed that transaction.
    */
   #findUnseen(
     type: string,
@@ -266,8 +272,10 @@ class Search {
         written,
         `although it saw ${this.#value(shown)} of key ` +
           `${this.#key(keyOf[shown])}. Both were written by op ` +
-          `${ops[writer].index} ${show(ops[writer].value)}, which it must ` +
-          `see as a whole or not at all.`,
+          `${ops[writer].index} ${
+            show(ops[writer].value)
+          }, whose writes must be ` +
+          `seen together or not at all.`,
         [keyOf[shown], keyOf[written]],
       );
     });

@@ -37,20 +37,20 @@ export interface Flag<T> {
   /** The value that is used if the flag is not given. */
   readonly default: T;
   /**
-   * A description of the default, for cases in which the value itself is
-   * unclear.
+   * The text that the help shows as the default, for cases in which the value
+   * itself would be unclear.
    */
   readonly defaultText?: string;
   /**
-   * Whether this workload-specific flag is accepted, as in Maelstrom, with
-   * every workload. Workloads that do not declare the flag ignore it.
+   * Whether every workload accepts this workload-specific flag, as in
+   * Maelstrom. Workloads that do not declare the flag ignore it.
    *
    * @default false
    */
   readonly anywhere?: boolean;
   /**
-   * A hint that is added to the error when this flag is used with another
-   * workload.
+   * A hint that is added to the error message when this flag is used with a
+   * workload that does not accept it.
    */
   readonly besides?: string;
   /**
@@ -157,7 +157,8 @@ export function number(
 }
 
 /**
- * Throws an error for the flag's author if the flag rejects its own default.
+ * Throws an error if a flag rejects its own default value, which indicates a
+ * mistake in the flag's declaration.
  */
 function validateDefault<T>(
   factoryName: string,
@@ -229,7 +230,8 @@ export function numberOr<W extends string>(
   };
 }
 
-// Accept a leading colon, because users copy keywords from results.edn.
+// Accept a leading colon, because users may copy a name from results.edn, where
+// names are written as EDN keywords such as `:serializable`.
 const findName = <T extends string>(text: string, names: readonly T[]) =>
   names.find((name) => name === text.replace(/^:/, ""));
 
@@ -328,7 +330,10 @@ export function list(text: string): string[] {
 export const camel = (name: string) =>
   name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 
-/** A word that needs no quotes. In zsh, a leading `=` expands to a path. */
+/**
+ * Matches a word that needs no shell quoting. A word that starts with `=` is
+ * excluded because zsh expands it to the path of a command.
+ */
 const PLAIN_WORD = /^(?!=)[\w@%+=:,./-]+$/;
 
 /** Joins words into a command line, with quotes where a shell needs them. */

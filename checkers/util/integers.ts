@@ -1,7 +1,7 @@
 /**
- * Handles integers of any size. An integer is represented as a number if a
- * number can hold it exactly, and as a bigint otherwise. Each integer therefore
- * has one representation, so `===` and `<` work on any two integers.
+ * Handles integers of any size. A safe integer is represented as a `number`,
+ * and any other integer as a `bigint`. Each integer therefore has exactly one
+ * representation, so `===` and `<` work on any two integers.
  *
  * @module
  */

@@ -10,7 +10,9 @@ import { isRawJSON, parse, rawJSON, stringify } from "../../lib/json.ts";
 export { canonicalJson } from "../../lib/json.ts";
 
 /**
- * Patterns that detect floats. The second is slower but does not match UUIDs.
+ * Patterns that detect floats in JSON text. `mayBeFloat` is a fast filter that
+ * also matches parts of UUIDs. `looksLikeFloat` is slower but excludes those
+ * false matches.
  */
 const mayBeFloat = /\d[.eE][-+\d]/;
 const looksLikeFloat = /(?:^|[\s:,[])-?\d+[.eE]/;
@@ -18,7 +20,10 @@ const looksLikeFloat = /(?:^|[\s:,[])-?\d+[.eE]/;
 const hasFloat = (text: string) =>
   mayBeFloat.test(text) && looksLikeFloat.test(text);
 
-/** The nesting limit for values, which the checkers traverse recursively. */
+/**
+ * The maximum nesting depth of a value. A limit is needed because the checkers
+ * traverse values recursively.
+ */
 export const MAX_DEPTH = 500;
 
 /** The error for a value that is nested deeper than {@linkcode MAX_DEPTH}. */
@@ -74,15 +79,15 @@ function isDeep(text: string): boolean {
 }
 
 /**
- * Checks whether a character code is `[` or `{`. These two codes differ in only
- * one bit.
+ * Checks whether a character code is `[` or `{`. The two codes differ only in
+ * the bit with value 32, so one comparison covers both.
  */
 const isOpening = (code: number) => (code | 32) === 123;
 const isClosing = (code: number) => (code | 32) === 125;
 
 /**
- * Parses JSON like {@linkcode parseJson}, but treats 2.0 as 2, as a JavaScript
- * node would.
+ * Parses JSON like {@linkcode parseJson}, but treats 2.0 as 2, as a node
+ * program written in JavaScript would.
  */
 export const parseNumbers: (text: string) => unknown = parse;
 
@@ -138,8 +143,8 @@ export function copyJson(value: unknown): unknown {
 /** Checks whether two JSON values are equal, ignoring the order of keys. */
 export function sameJson(a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  // The same integer is a number if written as 1e20 and a bigint if written in
-  // full.
+  // Use loose equality, because the same large integer is parsed as a number if
+  // it is written as 1e20, but as a bigint if all its digits are written out.
   if (isNumber(a) && isNumber(b)) return a == b;
   if (typeof a !== "object" || typeof b !== "object") return false;
   if (a === null || b === null) return false;

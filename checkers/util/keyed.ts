@@ -1,6 +1,8 @@
 /**
- * Splits histories that cover several independent objects. Their values have
- * the form `[key, value]`, as produced by `jepsen.independent`.
+ * Splits a history that covers several independent objects into one history per
+ * object. In such a history, each operation's value has the form `[key,
+ * value]`,
+ * as produced by `jepsen.independent`.
  *
  * @module
  */
@@ -17,17 +19,17 @@ export interface Keyed {
 }
 
 /**
- * Functions that take no argument, so a pair in their invocation must contain a
- * key.
+ * The names of operations that take no argument. If such an operation is
+ * invoked with a pair, the pair's first element must be a key.
  */
 const READS: ReadonlySet<string> = new Set(["read", "get"]);
 
 /**
- * Checks whether values have the form `[key, value]`. A normalized history
- * declares this. In any other history, every invocation must have that form,
- * and at least one must be unambiguous: `[key, null]`, a read with a pair as
- * its argument, or a compare-and-set of `[key, [from, to]]` or `[key, from,
- * to]`.
+ * Checks whether the operations' values have the form `[key, value]`. If a
+ * normalized history records the answer, that answer is used. Otherwise, every
+ * invocation must have that form, and at least one invocation must clearly
+ * contain a key: `[key, null]`, a read with a pair as its argument, or a
+ * compare-and-set of `[key, [from, to]]` or `[key, from, to]`.
  *
  * @param mayBePairs whether values without a key can also be pairs
  */
@@ -91,8 +93,8 @@ export function byKey(history: History): Keyed[] {
 }
 
 /**
- * Checks whether a value is null or a list of nulls, such as an empty
- * `[version, value]`.
+ * Checks whether a value is null or a list of nulls, such as `[null, null]` in
+ * place of a `[version, value]` pair.
  */
 function isPlaceholder(value: unknown): boolean {
   return value === null ||

@@ -3,8 +3,9 @@
  * Only a newline ends a line. `node:readline` is unsuitable because it also
  * splits at U+2028 and U+2029, which may occur in JSON strings.
  *
- * The node library (`lib/stdio.ts`) does not use this module. It reads stdin
- * directly into a buffer, because that loop limits a node's throughput.
+ * The node library (`lib/stdio.ts`) does not use this module. The library reads
+ * stdin directly into a buffer, because the speed of its input loop limits a
+ * node's throughput.
  *
  * @module
  */
@@ -12,8 +13,8 @@
 export class Lines {
   readonly #decoder = new TextDecoder();
   /**
-   * The chunks of the current line. A long line has many, so they are joined
-   * only once.
+   * The chunks of the current, incomplete line. A long line can span many
+   * chunks, so they are collected here and joined once the line is complete.
    */
   #pieces: string[] = [];
   #length = 0;

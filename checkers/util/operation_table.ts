@@ -1,7 +1,8 @@
 /**
- * The operations of a normalized history in compact form. `normalize` pairs
- * invocations with completions once and attaches the result to the history, so
- * that the checkers neither pair them again nor infer whether there are keys.
+ * Stores the operations of a normalized history in a compact table. `normalize`
+ * pairs invocations with completions once and attaches the table to the
+ * history. The checkers then do not have to repeat the pairing or infer whether
+ * the operations' values contain keys.
  *
  * @module
  */
@@ -20,8 +21,8 @@ export interface OperationTable {
   /** The distinct keys, as canonical JSON. */
   readonly keys: readonly string[];
   /**
-   * Whether values are `[key, value]` pairs, or undefined if no schema
-   * specifies this.
+   * Whether the operations' values are `[key, value]` pairs, or undefined if
+   * the history's format does not specify this.
    */
   readonly isKeyed: boolean | undefined;
   /** Whether the order of the events of different processes is known. */

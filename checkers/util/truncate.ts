@@ -4,12 +4,18 @@
  * @module
  */
 
-/** Returns at most `maxLength` characters, and an ellipsis if any are omitted. */
+/**
+ * Truncates text to `maxLength` characters, and appends an ellipsis if any
+ * characters were removed.
+ */
 export function truncate(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength)}…`;
 }
 
-/** Truncates a text, and appends its full length if any of it is omitted. */
+/**
+ * Truncates text like `truncate`, and appends the original length if any
+ * characters were removed.
+ */
 export function truncateWithLength(text: string, maxLength: number): string {
   return text.length <= maxLength
     ? text

@@ -63,14 +63,16 @@ interface BankRead {
 type Balances = readonly (readonly [account: string, balance: unknown])[];
 
 /**
- * Checks that each read has only known accounts (otherwise `unexpected-key`), a
- * balance for each (`nil-balance`), the right total (`wrong-total`) and no negative
- * balance (`negative-value`). Only the first error of each read is reported. An
- * account that a read omits is treated as empty.
+ * Checks that each read contains only known accounts, has a balance for every
+ * account that it lists, adds up to the expected total, and has no negative
+ * balance. Violations are reported as `unexpected-key`, `nil-balance`,
+ * `wrong-total` and `negative-value`, respectively. Only the first error of
+ * each read is reported. An account that a read omits is treated as empty.
  *
- * Missing options are inferred from the history, and a note says so. If reads then
- * disagree on the total, one of them is certainly wrong, but the checker can
- * only guess which read it is.
+ * If the accounts or the total are not given, they are inferred from the
+ * history, and the result includes a note about the assumption. When the total
+ * is inferred and two reads disagree on it, one read is certainly wrong, but
+ * the checker can only guess which.
  *
  * Runs in O(m) time for m balances.
  *
@@ -119,7 +121,7 @@ export function checkBank(
   }
   if (reads.length === 0) {
     return nothingRead(
-      'No read returned balances, as {"account": balance} or a list of them',
+      'No read returned balances in the form {"account": balance} or as a list',
     );
   }
   const notes: string[] = [];
@@ -164,7 +166,7 @@ export function checkBank(
         `${eventName(unreadable)} read ${
           stringifyJson(unreadable.value ?? null)
         }, ` +
-          'but balances look like {"account": balance}',
+          'but balances must have the form {"account": balance}',
       ),
     );
   }
@@ -188,8 +190,9 @@ const isMissing = (balance: unknown) =>
   balance === null || balance === undefined;
 
 /**
- * Parses `{account: balance}`, a list of such pairs, a list of rows with a
- * `balance`, or a list of balances whose accounts are numbered from 0.
+ * Parses the result of a read. The accepted forms are an `{account: balance}`
+ * object, a list of `[account, balance]` pairs, a list of rows with a `balance`
+ * field, and a list of balances whose accounts are numbered from 0.
  */
 function balancesOf(value: unknown): Balances | undefined {
   if (typeof value !== "object" || value === null) return undefined;
@@ -246,7 +249,7 @@ function inferTotal(
     `bank: the total is assumed to be ${read.total}, from ${
       eventName(read.op)
     }. ` +
-      "To set another, use --total-amount (in code: `totalAmount`).",
+      "To specify a different total, use --total-amount (in code: `totalAmount`).",
   );
   return read.total;
 }
@@ -256,7 +259,10 @@ const isNamed = (value: unknown): value is { from: unknown; to: unknown } =>
   typeof value === "object" && value !== null && "from" in value &&
   "to" in value;
 
-/** Infers the accounts, or returns undefined if transfers have another form. */
+/**
+ * Infers the accounts from the first read and from the transfers. Returns
+ * undefined if a transfer lacks the `from` and `to` fields.
+ */
 function inferAccounts(
   history: History,
   { op, balances }: BankRead,
@@ -276,10 +282,10 @@ function inferAccounts(
     accounts.getOrInsert(String(value.to), index);
   }
   notes.push(
-    `bank: the accounts are assumed to be the ${accounts.size} that ${
+    `bank: the accounts are assumed to be the ${accounts.size} that appear in ${
       eventName(op)
     }` +
-      " read and that transfers name. If there are others, list them all with " +
+      " or in a transfer. If there are other accounts, list all accounts with " +
       "--accounts (in code: `accounts`).",
   );
   return accounts;

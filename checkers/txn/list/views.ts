@@ -1,12 +1,14 @@
 /**
- * Decides consistent view (PL-2+ in Adya, Weak Consistency, MIT 1999) for
- * histories with unobserved appends.
+ * Checks a list-append history against the consistent view model (PL-2+ in
+ * Adya, Weak Consistency, MIT 1999) when the history contains unobserved
+ * appends, which are appends that no read returned.
  *
- * The model forbids cycles with a single rw edge, and such a cycle may depend
- * on the order of appends that no read returned. That order matters only within
- * a strongly connected component, because other transactions can append in any
- * order that the dependencies allow. Within each component, the check tries
- * every order, up to a limit.
+ * The model forbids dependency cycles with a single read-write (rw) edge, and
+ * whether such a cycle exists may depend on the order of the unobserved
+ * appends. That order matters only within a strongly connected component of the
+ * dependency graph, because appends in different components can be ordered
+ * topologically without creating a cycle. Within each component, the check
+ * tries every order, up to a limit.
  *
  * @module
  */
@@ -30,7 +32,7 @@ import { type ListVersions, NOBODY, UNSEEN } from "./versions.ts";
 
 /** The maximum number of orders that are tried per component. */
 const MAX_ORDERS = 720;
-/** The maximum number of transactions visited across those orders. */
+/** The limit on the number of orders tried times the size of the component. */
 const MAX_WORK = 1_000_000;
 
 /** The prohibited cycle types, most severe first. */
@@ -92,7 +94,7 @@ export function hasConsistentView(
         key,
         format: (a: string, b: string) =>
           `both made unobserved appends to key ${name}, and ${a} is assumed to be ` +
-          `first (the order with ${b} first also has such a cycle)`,
+          `first (assuming that ${b} was first also produces a prohibited cycle)`,
       };
     };
     anomalies.add(type, () => describe(txns, { type, steps: cycle }, why));

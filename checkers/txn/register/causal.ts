@@ -23,7 +23,7 @@
 import { type Pairs } from "./pairs.ts";
 import { INITIAL, type Registers } from "./registers.ts";
 
-/** The maximum number of steps for the check without sessions. */
+/** The maximum number of steps that `inferByKey` may take. */
 const BUDGET = 400_000_000;
 
 /**
@@ -132,9 +132,10 @@ interface Chains {
 function chainsOf(count: number, before: Int32Array): Chains {
   const of = new Int32Array(count);
   const place = new Int32Array(count);
-  // Several transactions have the same predecessor if all but one of them are
-  // indeterminate. They are not ordered among themselves, so only the first
-  // extends the chain and the others start new chains.
+  // An indeterminate transaction is never a session predecessor, so several
+  // transactions can share the same predecessor. These transactions are not
+  // ordered among themselves, so only the first extends the predecessor's
+  // chain, and the others start new chains.
   const isFollowed = new Uint8Array(count);
   let chains = 0;
   for (let t = 0; t < count; t++) {
@@ -265,7 +266,7 @@ function byChain({ of }: Chains): Int32Array {
   return sorted;
 }
 
-/** Returns the writers of each key in the given order. */
+/** Groups the writers by key. Each key's writers are sorted as in `order`. */
 function writersByKey(
   { keyCount, writeStart, writeKey }: Registers,
   order: Int32Array,
@@ -348,7 +349,8 @@ function inferByKey(
 }
 
 /**
- * Merges two sorted lists, and reuses an input that already equals the result.
+ * Returns the union of two sorted lists. If the union equals one of the inputs,
+ * returns that input instead of a copy.
  */
 function union(a: readonly number[], b: readonly number[]): readonly number[] {
   if (a === b || b.length === 0) return a;

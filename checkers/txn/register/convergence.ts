@@ -11,7 +11,7 @@ import { reported } from "../../findings/stories.ts";
 import { isEmptyValue } from "../nothing_stored.ts";
 import { anomalyFields } from "../result.ts";
 
-/** The number of keys that an explanation lists. */
+/** The maximum number of keys that an explanation lists. */
 const MAX_LISTED_KEYS = 3;
 
 /** A value of a key, and the first final read that returned it. */
@@ -47,17 +47,18 @@ interface Forgotten {
 /**
  * Checks that the final reads agree and that they return a value for every key
  * that was written. The final reads begin after the faults have ended and the
- * nodes have had time to replicate. If nodes were killed, empty keys are
- * accepted because durability is a separate guarantee.
+ * nodes have had time to replicate. If nodes were killed, a written key may be
+ * empty, because durability is a separate guarantee.
  *
- * An indeterminate write may still take effect between two final reads. The
- * reads may therefore differ by such a write, unless a client had already
- * observed it. A second round ({@linkcode needsSecondRound}) shows whether
- * those writes reach every node.
+ * An indeterminate write may still take effect between two final reads. One
+ * read may therefore reflect such a write while another does not, unless a
+ * client observed the write before the final reads began. A second round of
+ * final reads (see {@linkcode needsSecondRound}) shows whether those writes
+ * reach every node.
  *
  * This check is necessary because consistency models restrict which writes are
- * seen together, not how soon. A node that never replicates its writes
- * satisfies most models.
+ * seen together, but not how soon a write must become visible. A store that
+ * never replicates its writes satisfies most models.
  */
 export function checkConvergence(history: History): CheckResult {
   const first = roundOf(history, false);
@@ -247,8 +248,9 @@ function lateWrites(history: History, start: number): Map<string, Set<string>> {
 }
 
 /**
- * Finds two values of a key whose difference cannot be explained by late
- * writes.
+ * Finds two values of a key whose difference cannot be explained by the
+ * indeterminate writes in `late`, which may have taken effect between the
+ * reads.
  */
 function findDifference(
   values: readonly FinalValue[],

@@ -1,7 +1,7 @@
 /**
- * Selects the decision procedure for each consistency model of register
- * transactions. A history that satisfies a model also satisfies every weaker
- * model, so those need no separate check.
+ * Selects the decision procedure for each consistency model that applies to
+ * transactions on registers. A history that satisfies a model also satisfies
+ * every weaker model, so the weaker models need no separate check.
  *
  * @module
  */
@@ -52,7 +52,7 @@ const strong = [
 export interface Decision {
   /** The models that are satisfied. */
   readonly satisfied: readonly string[];
-  /** The models without a verdict, each with the reason. */
+  /** The names of the undecided models, followed by the reason if known. */
   readonly undecided: readonly string[];
   /** Whether `causal-cerone` is satisfied. */
   readonly isCausal: boolean;

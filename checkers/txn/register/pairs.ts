@@ -43,8 +43,9 @@ export class Pairs {
   }
 
   /**
-   * Records that a read had to see a write of `t2` but returned a write of
-   * `t1`.
+   * Records that transaction `t2` must commit before `t1`, because a read that
+   * had to see a write of `t2` returned a write of `t1`. If `t1` is the initial
+   * state, the read is recorded in `missed` instead.
    */
   infer(t2: number, t1: number, read: number): void {
     if (t1 !== INITIAL) this.add(t2, t1, "ww", read);
@@ -55,9 +56,7 @@ export class Pairs {
   }
 }
 
-/**
- * The maximum number of invalid reads of the initial state that are recorded.
- */
+/** The maximum number of reads that `Pairs.missed` records. */
 const MAX_MISSED = 64;
 
 export function stepOf({ from, to, label }: PathStep): WeakStep {

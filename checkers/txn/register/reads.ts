@@ -124,7 +124,10 @@ class Check {
     }
   }
 
-  /** Checks whether a transaction wrote a value before reading it. */
+  /**
+   * Checks whether transaction `t` had already written the value that its read
+   * `m` returned.
+   */
   #hasWritten(t: number, m: number): boolean {
     const { start, isWrite, version } = this.txns;
     for (let i = start[t]; i < m; i++) {

@@ -14,10 +14,11 @@ import { NIL, type Transactions } from "../transactions.ts";
 export const INITIAL = -1;
 
 /**
- * The transactions that took effect, renumbered in invocation order. An
- * indeterminate transaction is included only if another transaction read from
- * it. The remaining indeterminate transactions may have been aborted, and
- * omitting them cannot cause a violation.
+ * The reads, writes and sessions of the transactions that took effect, with the
+ * transactions renumbered in invocation order. An indeterminate transaction is
+ * included only if another transaction read one of its writes. The remaining
+ * indeterminate transactions may have been aborted, and omitting them cannot
+ * cause a violation.
  */
 export interface Registers {
   readonly count: number;
@@ -50,8 +51,8 @@ export interface Registers {
   /** The writer of each value that was read, or {@linkcode INITIAL}. */
   readonly readFrom: Int32Array;
   /**
-   * The start of each transaction's distinct written keys in `writeKey`. The
-   * keys of `t` end before `writeStart[t + 1]`.
+   * The offset in `writeKey` of the distinct keys that each transaction wrote.
+   * The keys of `t` end before `writeStart[t + 1]`.
    */
   readonly writeStart: Int32Array;
   readonly writeKey: Int32Array;

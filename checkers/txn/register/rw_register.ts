@@ -3,10 +3,11 @@
  * (Kingsbury and Alvaro, Elle: Inferring isolation anomalies from experimental
  * observations, VLDB 2020).
  *
- * As with lists, an intermediate write also counts as a version. A transaction
- * that reads such a version and then writes the key is ordered between the two
- * writes of the other transaction (P0, dirty write, in Berenson et al., A
- * Critique of ANSI SQL Isolation Levels, SIGMOD 1995).
+ * As in the list-append checker, a write that its own transaction later
+ * overwrites (an intermediate write) also counts as a version. If another
+ * transaction reads that version and then writes the key, its write falls
+ * between the two writes of the first transaction. This is a dirty write (P0 in
+ * Berenson et al., A Critique of ANSI SQL Isolation Levels, SIGMOD 1995).
  *
  * The version order of a key is only partially known. The initial `null`
  * precedes all other versions, and a version that a transaction read precedes
@@ -76,7 +77,9 @@ const unordered = "version orders that are inferred from other reads";
 const asInferredOrders = (types: readonly string[]) =>
   Object.fromEntries(types.map((type) => [type, unordered]));
 
-/** Anomalies that Elle looks for in lists only, or not at all. */
+/**
+ * Anomalies that Elle checks only in list-append histories, or never checks.
+ */
 const beyondElle = {
   ...asInferredOrders(inferredAnomalies),
   ...visibilityAnomalies,
@@ -116,11 +119,11 @@ function judge(
 
 class RwRegister {
   readonly #anomalies: Anomalies;
-  /**
-   * The reads of committed transactions, except reads of their own writes. The
-   * next field holds their final writes.
-   */
+  /** The reads of committed transactions, except reads of their own writes. */
   readonly #reads = new Accesses();
+  /**
+   * Each transaction's last write to each key, if the transaction took effect.
+   */
   readonly #writes = new Accesses();
   /** Versions that transactions read before they wrote the same key. */
   readonly #replaced = new Accesses();
@@ -185,8 +188,9 @@ class RwRegister {
   }
 
   /**
-   * Reports a stale read before a long cycle, because the stale read is easier
-   * to understand.
+   * If the first finding is a long cycle and the history also contains a stale
+   * read, puts the stale read first, because it is easier to understand.
+   * Applies only to models that require real-time order.
    */
   #withStaleRead(result: CheckResult, options: TxnOptions): CheckResult {
     const prohibited = prohibitedBy(options);
@@ -245,7 +249,7 @@ class RwRegister {
       `Key ${stringifyJson(keys[keyOf[first]])} was read as ` +
       `${stringifyJson(values[first])}, which no transaction wrote to it. ` +
       "That value is treated as the initial state, like null." +
-      (size > 1 ? ` The same applies to ${size} values in all.` : ""),
+      (size > 1 ? ` In total, ${size} values are treated this way.` : ""),
     ];
   }
 
@@ -329,7 +333,8 @@ class RwRegister {
     const nilReaders = groups(keys.length, nilKeys, nilTxns);
     const isCyclic = this.#findCyclicVersions();
     /**
-     * 1 for each version that is known to follow another transaction's write.
+     * A flag per version, which is 1 if the version is known to follow another
+     * transaction's write.
      */
     const follows = new Uint8Array(values.length);
     for (let i = 0; i < this.#replaced.length; i++) {
@@ -351,8 +356,9 @@ class RwRegister {
         if (readers.to[r] !== t) edges.push(readers.to[r], t, Rel.rw);
       }
     }
-    // Every version follows the initial state. A version that follows another
-    // write needs no rw edge because the order is implied transitively.
+    // Every version follows the initial state, so add an rw edge from each
+    // reader of the initial state to each writer of the key. Skip versions that
+    // follow another write, because their order is implied transitively.
     for (let i = 0; i < this.#writes.length; i++) {
       if (follows[this.#writes.version.at(i)] === 1) continue;
       const t = this.#writes.txn.at(i);
@@ -459,8 +465,8 @@ class RwRegister {
           v,
           v2,
           (a, b) =>
-            `${a} ${verb} ${text(v)} of key ${name(k)}, and ${b}, which read ` +
-            `that, replaced it with ${text(v2)}`,
+            `${a} ${verb} ${text(v)} of key ${name(k)}, and ${b} read that ` +
+            `value and replaced it with ${text(v2)}`,
         );
       }
     }

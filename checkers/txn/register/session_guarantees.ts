@@ -15,12 +15,13 @@
  * then wrote.
  *
  * These rules define a graph of versions, and a guarantee is satisfied per key
- * if and only if that graph is acyclic. This decides read-your-writes and
- * monotonic-reads. PRAM, monotonic-writes and writes-follow-reads also
- * constrain the order across keys, for which transactions have several
- * competing definitions. Causal consistency implies all of the guarantees. If
- * the history is not causally consistent and no key has a cycle, those three
- * remain undecided.
+ * if and only if that graph is acyclic. This test is sufficient to decide
+ * read-your-writes and monotonic-reads. PRAM, monotonic-writes and
+ * writes-follow-reads also constrain the order across keys, and there are
+ * several competing definitions of those constraints for transactions. These
+ * three guarantees are reported as satisfied if the history is causally
+ * consistent, because causal consistency implies them. If the history is not
+ * causally consistent and no key has a cycle, they remain undecided.
  *
  * @module
  */
@@ -65,13 +66,13 @@ interface VersionStep {
    */
   readonly to: number;
   /**
-   * The index in `readKey` of the first version's read, or -1 if the session
-   * wrote it.
+   * The index in `readKey` of the read that returned the first version, or -1
+   * if the session wrote that version.
    */
   readonly earlier: number;
   /**
-   * The index in `readKey` of the second version's read, or -1 if the session
-   * wrote it.
+   * The index in `readKey` of the read that returned the second version, or -1
+   * if the session wrote that version.
    */
   readonly later: number;
   /**

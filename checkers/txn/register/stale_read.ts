@@ -17,7 +17,10 @@ import { transactionStep } from "../descriptions.ts";
 import { forbidden } from "../findings.ts";
 import { NIL, type Transactions } from "../transactions.ts";
 
-/** A committed write, with the indices of its transaction's two events. */
+/**
+ * A committed write, with the history indices of its transaction's invocation
+ * and completion.
+ */
 interface Write {
   readonly txn: number;
   readonly version: number;
@@ -78,7 +81,7 @@ export function findStaleRead(
 /**
  * Builds the finding for a stale read.
  *
- * @param read the micro-operation with which the reader returned the old value
+ * @param read the index of the micro-operation that returned the old value
  * @param old the write of that value, or undefined for the initial state
  */
 function staleReadFinding(

@@ -72,7 +72,7 @@ export interface OrderDecision {
  * @param prohibited the anomalies that the requested models forbid
  * @param known `ww` edges between writers whose order is known, numbered as in
  * `registers`
- * @param budget see {@linkcode decide}
+ * @param budget the solver's work limit (see {@linkcode decide})
  */
 export function decideOrder(
   txns: Transactions,
@@ -95,9 +95,10 @@ export function decideOrder(
       known: withTime(txns, registers, known, time),
       ...likeliest,
     });
-    // Most databases preserve session order even if the model does not require
-    // it, and the extra edges make the problem easier. A failure with session
-    // order proves nothing, so the problem is then solved without it.
+    // Try with session order first, because most databases preserve it even if
+    // the model does not require it, and the extra edges make the problem
+    // easier. If that attempt fails, the model may still be satisfied, so solve
+    // the problem again without session order.
     if (time === "any") {
       const { valid } = decide(problemWith("process"), level, budget);
       if (valid === true) {

@@ -21,11 +21,13 @@ export function isZeroValue(value: unknown): boolean {
 
 export class RegisterVersions implements Versions {
   /**
-   * For each version, the committed or indeterminate transaction that wrote it
-   * as its final write.
+   * For each version, the committed or indeterminate transaction that wrote the
+   * version as its last write to the key.
    */
   readonly writer: Int32Array;
-  /** The transaction that wrote a version and then overwrote it itself. */
+  /**
+   * For each version, its writer if that same transaction later overwrote it.
+   */
   readonly overwriter: Int32Array;
   /** The failed transaction that wrote a version. */
   readonly aborted: Int32Array;
@@ -35,9 +37,15 @@ export class RegisterVersions implements Versions {
   readonly first: Int32Array;
   /** The versions that each version replaced, for keys without cyclic versions. */
   readonly before = new Map<number, number[]>();
-  /** 1 for transactions that certainly took effect. Set by `checkRegisters`. */
+  /**
+   * A flag per transaction, which is 1 if the transaction is known to have
+   * taken effect. `checkRegisters` sets these flags.
+   */
   readonly happened: Uint8Array;
-  /** 1 for keys to which null was written, so that a read of null is ambiguous. */
+  /**
+   * A flag per key, which is 1 if null was written to the key. A read of null
+   * from such a key is ambiguous.
+   */
   readonly hasNulls: Uint8Array;
   /**
    * Versions that were read but never written, and that are assumed to
@@ -96,7 +104,10 @@ export class RegisterVersions implements Versions {
     return version === NIL ? null : this.txns.values[version];
   }
 
-  /** Returns the writer of a version that others may read, if it is known. */
+  /**
+   * Returns the transaction whose final write produced a version, `INITIAL` if
+   * the version represents the initial state, or undefined otherwise.
+   */
   seenWriter(version: number): number | undefined {
     if (this.writer[version] !== NOBODY) return this.writer[version];
     return this.zeros.has(version) ? INITIAL : undefined;

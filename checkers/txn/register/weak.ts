@@ -6,13 +6,14 @@
  * Each model requires a total commit order that contains the read-from relation
  * `wr` and, optionally, the session order `so`. Every read must return the last
  * write to its key, in commit order, among the transactions that are visible to
- * it. The levels differ in which transactions `t2` are visible when `t3` reads
- * `x` from `t1`:
+ * the read. Each model corresponds to a visibility level. The levels differ in
+ * which transactions `t2` are visible when `t3` reads key `x` from `t1`:
  *
- * - monotonic: `t2` is visible if an earlier read of `t3` read from it.
- * - atomic: `t2` is visible if any read of `t3` reads from it, or if it
- *   precedes `t3` in the same session.
- * - causal: `t2` is visible if a path of `wr` and `so` edges leads from it to
+ * - monotonic: `t2` is visible if an earlier read in `t3` returned a write of
+ *   `t2`.
+ * - atomic: `t2` is visible if any read in `t3` returns a write of `t2`, or if
+ *   `t2` precedes `t3` in the same session.
+ * - causal: `t2` is visible if a path of `wr` and `so` edges leads from `t2` to
  *   `t3`.
  *
  * If a visible `t2` also writes `x`, it must commit before `t1`. Visibility
@@ -56,9 +57,9 @@ export type Violations = readonly (readonly WeakStep[])[];
 
 /**
  * Finds the violations of a level. The caller must already have excluded
- * aborted and intermediate reads. For `atomic` and `causal`, a transaction's
- * external reads of a key must also precede its own write and come from a
- * single writer.
+ * aborted and intermediate reads. For `atomic` and `causal`, the caller must
+ * also have checked that a transaction reads each key from at most one other
+ * transaction, and only before it writes that key itself.
  *
  * @param before each transaction's predecessor in its session (negative for
  * none), or undefined to ignore sessions
@@ -92,8 +93,9 @@ export function violations(
 function inferMonotonic(registers: Registers, pairs: Pairs): void {
   const { count, keyCount, readStart, readKey, readFrom } = registers;
   const writes = new Writes(registers);
-  // For each key, these arrays hold its next read, its next read from a
-  // different writer, and the transaction to which those two entries belong.
+  // Reads are scanned backward. For each key, `next` holds the next read of the
+  // key, `other` holds the first read after that with a different writer, and
+  // `of` holds the transaction to which those two entries belong.
   const next = new Int32Array(keyCount);
   const other = new Int32Array(keyCount);
   const of = new Int32Array(keyCount).fill(-1);
@@ -238,9 +240,10 @@ class Writes {
   }
 
   /**
-   * Calls `found` for every key in `keys` that `t` wrote. It may also be called
-   * for other keys that `t` wrote, because this method iterates over the
-   * smaller of the two sets to achieve the O(n^1.5) bound.
+   * Calls `found` for every key in `keys` that `t` wrote. The callback may also
+   * receive other keys that `t` wrote, because this method iterates over `t`'s
+   * writes instead of `keys` when that is cheaper. The O(n^1.5) bound depends
+   * on this choice.
    */
   each(t: number, keys: readonly number[], found: (key: number) => void): void {
     const { writeStart } = this.registers;

@@ -227,8 +227,8 @@ class ViolationFormatter {
   }
 
   /**
-   * Returns a label such as `T1` for a member of the cycle, and a description
-   * otherwise.
+   * Returns a label such as `T1` for a transaction in the cycle. For any other
+   * transaction, returns its operation index, client and contents.
    */
   #name(t: number, names: Names): string {
     const op = this.#op(t);

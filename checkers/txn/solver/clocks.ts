@@ -66,8 +66,8 @@ export class Clocks {
   }
 
   /**
-   * Computes each vertex's clock, which holds the last position in each chain
-   * that reaches the vertex.
+   * Computes each vertex's clock. For each chain, the clock holds the position
+   * of the chain's last vertex that has a path to this vertex.
    */
   tick({ start, to }: Graph, order: Int32Array): void {
     const width = this.#width;
@@ -94,9 +94,9 @@ export class Clocks {
   }
 
   /**
-   * Returns the number of ancestors minus the number of descendants of each
-   * vertex. This overwrites the clocks, so `tick` must be called before the
-   * next query.
+   * Returns, for each vertex, its number of ancestors minus its number of
+   * descendants. This method overwrites the clocks, so `tick` must be called
+   * again before `isBefore`.
    */
   lateness({ start, to }: Graph, order: Int32Array): Float64Array {
     const width = this.#width;

@@ -19,7 +19,10 @@ export interface Core {
   readonly txns: readonly number[];
 }
 
-/** The budget for deciding one candidate core, which has few transactions. */
+/**
+ * The work limit for deciding one candidate core. It is low because a candidate
+ * has few transactions.
+ */
 const BUDGET = 1_000_000;
 
 /**

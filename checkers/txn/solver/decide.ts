@@ -4,17 +4,19 @@
  * (Papadimitriou, The serializability of concurrent database updates, JACM
  * 1979; Biswas and Enea, OOPSLA 2019).
  *
- * The solver first tries to build an order greedily (`schedule.ts`). This takes
- * linear time and usually succeeds if the database is correct. Otherwise, each
- * obstacle is a cycle that depends on the order of some pairs of writers, so at
- * least one of those pairs must be reversed. The cycle becomes a clause, a SAT
- * solver (`sat.ts`) chooses new orders for the pairs, and the scheduler runs
- * again. This lazily generates the constraints that Cobra (Tan et al., OSDI
- * 2020) and PolySI (Huang et al., VLDB 2023) encode up front.
+ * The solver first tries to build an order greedily with a scheduler
+ * (`schedule.ts`). This takes linear time and usually succeeds if the database
+ * is correct. When the scheduler fails, it returns the dependency cycles that
+ * blocked it. Each cycle depends on the order of some pairs of writers, so at
+ * least one of those pairs must be reversed. This requirement becomes a clause,
+ * a SAT solver (`sat.ts`) chooses new orders for the pairs, and the scheduler
+ * runs again. The loop thus generates on demand the constraints that Cobra (Tan
+ * et al., OSDI 2020) and PolySI (Huang et al., VLDB 2023) encode up front.
  *
  * Each round excludes at least one of finitely many assignments, so the loop
- * terminates. The result is a witness order that is verified by replay, an
- * unsatisfiable set of cycles, or "unknown" if the budget runs out.
+ * terminates. The result is a valid order (a witness) that has been verified by
+ * replaying it, a set of cycles that no order can avoid, or "unknown" if the
+ * budget runs out.
  *
  * @module
  */
@@ -45,14 +47,15 @@ export type Decision =
   | { readonly valid: "unknown"; readonly why: string };
 
 /**
- * The default work limit, counted in visits to transactions and clauses.
- * Roughly ten million visits take a second.
+ * The default work limit, in steps. A step is one visit to a transaction or
+ * clause, and ten million steps take roughly a second.
  */
 export const BUDGET = 100_000_000;
 
 /**
- * The cost in steps of storing one edge of a cycle. This limits the stored
- * cycles to several million edges, or less than a gigabyte.
+ * The number of steps charged to the budget for storing one edge of a cycle.
+ * This charge limits the stored cycles to several million edges, which take
+ * less than a gigabyte of memory.
  */
 const STEPS_PER_STORED_EDGE = 30;
 
@@ -106,7 +109,9 @@ export function decide(
         valid: "unknown",
         why: `${tries} order${tries > 1 ? "s" : ""} of the ` +
           `${problem.registers.count} transactions ` +
-          `${tries > 1 ? "were" : "was"} tried without success; the best ` +
+          `${
+            tries > 1 ? "were" : "was"
+          } tried without success; the best order ` +
           `violated ${fewest} constraint${fewest > 1 ? "s" : ""}`,
       };
     }
@@ -166,7 +171,10 @@ class Choices {
     this.#cycles.set(this.#sat.addClause(literals), cycle);
   }
 
-  /** Adds a unit clause for each order that saturation inferred. */
+  /**
+   * Adds a unit clause for each pair of writers whose order `saturate`
+   * inferred.
+   */
   require({ inferred, explain }: Pick<Saturation, "inferred" | "explain">) {
     inferred.forEach((pair, i) => {
       const clause = this.#sat.addClause([this.#literal(pair)]);

@@ -62,7 +62,7 @@ export class ProofFormatter {
       `${indent}- either ${first} wrote key ${this.#sharedKey(a, b)} before ` +
       `${second} did:`,
       ...this.#lines(end.before, `${indent}  `),
-      `${indent}- or after it:`,
+      `${indent}- or ${second} wrote it first:`,
       ...this.#lines(end.after, `${indent}  `),
     ];
   }

@@ -1,6 +1,7 @@
 /**
- * Defines the ordering problem, which consists of transactions that read and
- * wrote versions of keys, and of the known constraints on their order.
+ * Defines the ordering problem that the solver decides. A problem consists of
+ * transactions, the versions of keys that they read and wrote, and the known
+ * constraints on the order of the transactions.
  *
  * A transaction has two moments: its begin, when it reads, and its commit, when
  * it writes. Under serializability they coincide, and under snapshot isolation
@@ -15,9 +16,10 @@
  *
  * Any topological order of the moments is then a witness. For snapshot
  * isolation, this is Adya's G-SI (Weak Consistency, MIT 1999) as formulated by
- * Cerone and Gotsman (Analysing Snapshot Isolation, PODC 2016). Only cycles of
- * transactions with two adjacent rw edges are allowed, because no edge leads
- * from a transaction's commit to its own begin.
+ * Cerone and Gotsman (Analysing Snapshot Isolation, PODC 2016). A cycle of
+ * transactions is allowed only if it contains two adjacent rw edges. The first
+ * of those edges ends at a transaction's commit and the second starts at the
+ * same transaction's begin, so the moments themselves do not form a cycle.
  *
  * @module
  */
@@ -45,8 +47,8 @@ export interface Problem {
    */
   readonly known: EdgeList;
   /**
-   * All transactions in their most likely order, normally that of completion.
-   * The hint affects only the solver's speed.
+   * All transactions in their most likely commit order, which is normally the
+   * order in which they completed. The hint affects only the solver's speed.
    */
   readonly hint: Int32Array;
   /**

@@ -47,7 +47,10 @@ export function prove(problem: Problem, level: Level): Proof | undefined {
   return new Prover(new IndexedProblem(problem, level)).prove([]);
 }
 
-/** Returns all cycles of a proof. Every order contains at least one of them. */
+/**
+ * Returns all cycles of a proof. Every possible order of the writers produces
+ * at least one of these cycles.
+ */
 export function cyclesOf({ inferred, end }: Proof): Cycle[] {
   return [
     ...("cycle" in end
@@ -89,8 +92,8 @@ function nameOf(rel: number): RelName {
 }
 
 /**
- * The number of pairs that are tried for the first case split, to find a short
- * proof.
+ * The maximum number of writer pairs to try for the first case split. The pair
+ * that gives the shortest proof is used.
  */
 const SPLIT_CANDIDATES = 8;
 
@@ -268,7 +271,7 @@ class Prover {
 /**
  * Returns the cost of an inference, which is the length of its cycle. Among
  * cycles of equal length, those with fewer rw edges cost less, because rw edges
- * are harder for a reader to follow.
+ * make a proof harder to understand.
  */
 function costOf({ otherwise }: Inference): number {
   const subtle = otherwise.filter(({ rel }) => rel === Rel.rw).length;

@@ -23,8 +23,8 @@ interface Clause {
 }
 
 /**
- * An incremental solver. Clauses can be added between calls to `solve`, which
- * keeps its learned clauses.
+ * An incremental SAT solver. Clauses can be added between calls to `solve`, and
+ * learned clauses are kept from one call to the next.
  */
 export class Sat {
   readonly #clauses: Clause[] = [];
@@ -33,7 +33,10 @@ export class Sat {
    * The value of each variable: 1 for true, -1 for false and 0 for unassigned.
    */
   readonly #value: number[] = [];
-  /** The saved phase of each variable, which the next decision tries first. */
+  /**
+   * The saved phase (last assigned value) of each variable. The solver tries
+   * this value first when it next decides the variable.
+   */
   readonly #phase: number[] = [];
   readonly #level: number[] = [];
   readonly #reason: number[] = [];
@@ -43,7 +46,9 @@ export class Sat {
   readonly #order = new VariableQueue();
   /** The number of literals on the trail that have been propagated. */
   #propagated = 0;
-  /** The number of the empty clause, once it has been derived. */
+  /**
+   * The index of the empty clause in `#clauses`, or `NONE` until it is derived.
+   */
   #emptyClause = NONE;
   /** The work done so far, counted in visits to watched clauses. */
   steps = 0;
@@ -210,8 +215,9 @@ export class Sat {
   }
 
   /**
-   * Learns the first-UIP clause of a conflict, and backjumps to the level at
-   * which it becomes unit.
+   * Analyzes a conflict and learns the clause at its first unique implication
+   * point. Then backjumps to the decision level at which the learned clause
+   * becomes a unit clause.
    */
   #learn(conflict: number): void {
     const level = this.#levels.length;

@@ -37,12 +37,13 @@ export interface Saturation {
 }
 
 /**
- * The maximum total number of vector clock entries. This many entries take 200
- * MB.
+ * The maximum total number of vector clock entries, which limits the clocks to
+ * 200 MB of memory.
  */
 const MAX_CLOCK_ENTRIES = 50_000_000;
 /**
- * The maximum number of pairs of a writer and a reader that one pass examines.
+ * The maximum number of writer-writer and writer-reader pairs per pass.
+ * Saturation is skipped for larger problems.
  */
 const MAX_PAIRS = 20_000_000;
 const MAX_PASSES = 50;
@@ -58,8 +59,8 @@ interface Inference {
   /** The edge that would close a cycle under the opposite order. */
   readonly closing: Edge;
   /**
-   * The first and last moments of the path that `closing` would turn into a
-   * cycle.
+   * The start of the path that `closing` would turn into a cycle. The path ends
+   * at `to`. Both are moments (the begin or commit of a transaction).
    */
   readonly from: number;
   readonly to: number;
@@ -69,8 +70,8 @@ interface Inference {
 
 class Saturator {
   /**
-   * The edges between moments. A label either encodes a relation and a key, or
-   * is `~i` if the edge comes from inference `i`.
+   * The edges between moments. An edge that comes from inference `i` has the
+   * label `~i`. Any other label encodes a relation and a key.
    */
   readonly #edges = new EdgeList();
   readonly #inferences: Inference[] = [];
@@ -126,8 +127,8 @@ class Saturator {
   }
 
   /**
-   * Returns the number of pairs of a writer and a reader that a pass must
-   * examine.
+   * Returns the number of writer-writer and writer-reader pairs that a pass
+   * must examine.
    */
   #size(): number {
     const { start, to } = this.#writersOf;
@@ -195,7 +196,8 @@ class Saturator {
   }
 
   /**
-   * Sorts the moments topologically. Moments in or after a cycle are omitted.
+   * Sorts the moments topologically. Moments that are on a cycle or reachable
+   * from a cycle are omitted.
    */
   #topological(): Int32Array {
     const { size, start, to } = this.#graph;
@@ -370,7 +372,10 @@ class Saturator {
 
 const labelOf = (rel: number, key: number) => rel + 32 * (key + 1);
 
-/** The labels of the edges within a session, which chains prefer to follow. */
+/**
+ * The labels of the edges within a session. `Clocks` prefers these edges when
+ * it splits the graph into chains.
+ */
 const sessionLabels: ReadonlySet<number> = new Set([
   0,
   labelOf(Rel.process, NONE),

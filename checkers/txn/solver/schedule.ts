@@ -3,8 +3,8 @@
  * following the hint, which is the most likely order of the transactions.
  * Before a moment is scheduled, its prerequisites are scheduled recursively:
  *
- * - A transaction begins after its known predecessors and the writers that it
- *   read from have committed.
+ * - A transaction begins only after its known predecessors have committed, and
+ *   after every transaction whose writes it read has committed.
  * - A transaction overwrites the current version of a key only after all
  *   readers of that version have begun.
  * - Under snapshot isolation, a transaction begins only after all running
@@ -13,9 +13,10 @@
  * Every extension of the current partial schedule must meet these
  * prerequisites, so a cycle among them proves that the schedule cannot be
  * completed. Each edge of the cycle is either unconditional or depends on the
- * order of two writers, which gives the SAT solver a clause for the next
- * attempt. The schedule is invalid after the first cycle, but the scheduler
- * continues in order to find more cycles.
+ * order of two writers. The SAT solver receives a clause that requires at least
+ * one of those orders to be reversed in the next attempt. The schedule is
+ * invalid after the first cycle, but the scheduler continues so that it can
+ * find more cycles.
  *
  * @module
  */
@@ -28,7 +29,10 @@ import { type Edge, type IndexedProblem, type Pair } from "./problem.ts";
 export interface Schedule {
   /** The moments in the order in which they were scheduled. */
   readonly order: Int32Array;
-  /** The cycles that were found. If there are none, the order is a witness. */
+  /**
+   * The cycles that were found. If there are none, `order` is a valid
+   * execution.
+   */
   readonly cycles: readonly (readonly Edge[])[];
   /** The number of prerequisites that could not be met. */
   readonly violations: number;
@@ -36,7 +40,7 @@ export interface Schedule {
   readonly steps: number;
 }
 
-/** The number of cycle edges after which no more cycles are recorded. */
+/** The limit on the total number of edges in the recorded cycles. */
 const MAX_EDGES = 20_000;
 /** The cost in steps of recording one edge. */
 const EDGE_STEPS = 40;
@@ -61,7 +65,8 @@ class Scheduler {
   readonly #current: Int32Array;
   readonly #isDone: Uint8Array;
   /**
-   * For each version, the index of its first reader that may not have begun.
+   * For each version, the position in its list of readers at which to resume
+   * searching. All earlier readers have already begun.
    */
   readonly #nextReader: Int32Array;
   /**
