@@ -29,12 +29,15 @@ import {
 } from "./lib/maelstrom.ts";
 
 /**
- * The value of a node's key: the number of writes so far, the node's sum, and
- * the incarnation that wrote it. A node starts a new incarnation on every
- * restart.
+ * The value stored under a node's key: a version that counts the writes so far,
+ * the node's sum, and the incarnation that wrote the value. A node starts a new
+ * incarnation on every restart.
  */
 type Sum = [version: number, total: number | bigint, incarnation: string];
-/** A stored version. Version 0 is reserved for a key that does not exist. */
+/**
+ * The shape of a stored version, which is positive because version 0 means that
+ * the key does not exist.
+ */
 const positive: Shape<number> = {
   expected: "a positive integer",
   test: (value): value is number => integer.test(value) && value > 0,
@@ -42,10 +45,13 @@ const positive: Shape<number> = {
 const sum = tuple<Sum>(positive, bigInteger, string);
 const NO_SUM: Sum = [0, 0, ""];
 
-/** The newest durable sum that the sender has seen for each node. */
+/**
+ * A message that carries the newest durable sum that the sender has seen for
+ * each node.
+ */
 const gossip = message("gossip", { sums: record(sum) });
 
-/** The time between heartbeats, in ms. */
+/** The time between heartbeats (gossip sent even without updates), in ms. */
 const HEARTBEAT = 2000;
 const retry = { retry: true };
 
@@ -98,18 +104,20 @@ export default function counter(node: Node): void {
     learn(owner, await node.seqKv.readOr(owner, NO_SUM, sum, retry));
 
   /**
-   * Adds to this node's sum in seq-kv. Versions never repeat, so a retried or
-   * delayed write takes effect at most once. If the compare-and-set fails, the
-   * key was changed either by this same write, whose reply was lost, or by a
-   * write of an earlier incarnation.
+   * Adds the deltas to this node's sum in seq-kv with a compare-and-set.
+   * Versions never repeat, so a retried or delayed write takes effect at most
+   * once. If the compare-and-set fails, then either an earlier attempt at this
+   * write succeeded and its reply was lost, or an earlier incarnation of this
+   * node changed the key.
    */
   async function commit(deltas: readonly number[]): Promise<void> {
     const { id, incarnation: me } = node;
     for (;;) {
       const from = sums.get(id) ?? NO_SUM;
       const to: Sum = [from[0] + 1, exactSum([from[1], ...deltas]), me];
-      // The first write uses its new value as the expected value. It can
-      // therefore create the key, but cannot overwrite another program's value.
+      // The first write passes its new value as the expected value. This lets
+      // the write create a missing key, but prevents it from overwriting a
+      // different value that is already stored.
       const expected = from === NO_SUM ? to : from;
       try {
         await node.seqKv.cas(id, expected, to, { create: true, ...retry });
@@ -117,21 +125,23 @@ export default function counter(node: Node): void {
       } catch (error) {
         if (!isCode(error, ErrorCode.preconditionFailed)) throw error;
       }
-      await fetch(id); // seq-kv never returns an older state than before.
+      // This read sees the conflicting value, because seq-kv never shows a node
+      // an older state than the node has already observed.
+      await fetch(id);
       const [version, , by] = sums.get(id) ?? NO_SUM;
       if (version >= to[0] && by === me) return;
     }
   }
 
   /**
-   * Stores an add. Adds that arrive while a write is in flight share the next
-   * write.
+   * Stores an add durably. Adds that arrive while a write is in flight are
+   * batched into the next write.
    */
   const add = groupCommit(node, commitInterval, commit);
 
   // ------------------------------------------------------------------- gossip
 
-  /** The time of the last message from each peer, in ms. */
+  /** The time at which the last message from each peer arrived, in ms. */
   const lastHeardAt = new Map<string, number>();
 
   function sendGossip(peer: string): void {
@@ -143,7 +153,9 @@ export default function counter(node: Node): void {
     lastHeardAt.set(src, node.now());
     const wasUpToDate = !outdatedPeers.has(src);
     for (const [owner, sum] of Object.entries(peerSums)) learn(owner, sum);
-    if (wasUpToDate) outdatedPeers.delete(src); // The peer has these updates.
+    // `learn` marks every peer as outdated, but the sender already has the
+    // updates that it just sent.
+    if (wasUpToDate) outdatedPeers.delete(src);
     // The peer may still be behind if an earlier message to it was lost.
     const isBehind = sums.entries().some(([owner, [version]]) =>
       version > (Object.hasOwn(peerSums, owner) ? peerSums[owner] : NO_SUM)[0]

@@ -1,6 +1,7 @@
 #!/usr/bin/env -S deno run --quiet --allow-all
 /**
- * The entry point of the workbench's commands and the lab.
+ * The entry point of the `glomers` command, which runs the test workbench and
+ * serves the lab (the browser app).
  *
  * @module
  */

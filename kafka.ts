@@ -93,8 +93,8 @@ export default function kafka(node: Node): void {
     },
     commit_offsets: async ({ offsets }) => {
       validateOffsets(offsets);
-      // An offset at or below the committed offset is already durable, so it
-      // needs no write.
+      // Skip offsets that do not exceed the key's committed offset, because the
+      // committed offset is already durable and never decreases.
       const advanced = Object.entries(offsets)
         .filter(([key, offset]) => offset > (committed.get(key) ?? -1));
       if (advanced.length > 0) {

@@ -88,7 +88,10 @@ for (const [name, { program, flags, act }] of Object.entries(pictures)) {
   await take(page, name);
 }
 
-/** Captures a lesson in the lab at the first moment that its text links to. */
+/**
+ * Takes a screenshot of a lesson in the lab, with playback paused at the first
+ * timestamp that the lesson's text links to.
+ */
 async function captureLab(): Promise<void> {
   await using site = new Site();
   await using shown = await open(
@@ -102,7 +105,10 @@ async function captureLab(): Promise<void> {
   await take(page, "lab");
 }
 
-/** Captures each anomaly in docs/data/ladder.md by running the command below it. */
+/**
+ * Regenerates each anomaly picture in docs/data/ladder.md by running the
+ * command that appears below the picture.
+ */
 async function captureAnomalies(): Promise<void> {
   const text = await Deno.readTextFile(
     new URL("data/ladder.md", import.meta.url),

@@ -1,5 +1,6 @@
 /**
- * Defines `global`, which the command-line parsing library expects and browsers lack. Import this module first.
+ * Defines `global`, which the command-line parsing library expects but browsers
+ * do not provide. Import this module before any module that uses that library.
  *
  * @module
  */

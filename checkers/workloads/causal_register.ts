@@ -1,6 +1,6 @@
 /**
  * Checks Jepsen's `causal` test. On each register, a client reads 0, writes 1,
- * reads it, writes 2 and reads it. Causal consistency guarantees that these
+ * reads 1, writes 2 and reads 2. Causal consistency guarantees that these
  * operations appear to happen in that order.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/tests/causal.clj
@@ -18,7 +18,7 @@ import { type History, NEMESIS, type Op } from "../history.ts";
 interface Register {
   value: unknown;
   isWritten: boolean;
-  /** The number of writes, or undefined if a write failed. */
+  /** The number of writes so far, or undefined once a write has failed. */
   writes: number | undefined;
   /** The `position` of the previous operation. */
   position: unknown;
@@ -26,7 +26,8 @@ interface Register {
 
 /**
  * Checks the successful `read-init`, `read` and `write` operations in order of
- * completion, separately for each key if values are `[key, value]`:
+ * completion against the rules below. If operation values have the form
+ * `[key, value]`, each key is checked separately.
  *
  * - A read returns the last written value, or 0 or null before the first write
  *   (otherwise `wrong-read`).
@@ -34,10 +35,11 @@ interface Register {
  * - If operations have a `position` and a `link`, the link is `init` or the
  *   position of the previous operation (otherwise `wrong-link`).
  *
- * The guarantee applies to a session, so a register is checked until another client
- * uses it or an operation is indeterminate. After a failed write, the sequence of
- * written values is not checked. Jepsen's checker continues in these cases and
- * reports the next operation as wrong.
+ * The guarantee applies only within one client's session, so the checker stops
+ * checking a register as soon as another client uses it or an operation on it
+ * is indeterminate. After a failed write, the checker no longer requires the
+ * nth write to have the value n. In contrast, Jepsen's checker continues in
+ * these cases and reports the next operation as wrong.
  *
  * Runs in O(n) time for n operations.
  */
@@ -81,7 +83,7 @@ export function checkCausalRegister(history: History): CheckResult {
           (key === undefined ? "" : `, on key ${stringifyJson(key)},`) +
           ` ${why}.`,
       }));
-      break; // The register's expected state is unknown from here on.
+      break; // After a violation, the register's expected state is unknown.
     }
   }
   if (readCount === 0 && anomalies.counts.size === 0) {

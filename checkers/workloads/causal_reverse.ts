@@ -16,15 +16,16 @@ import { addReversals, findReversals } from "../sets/set_order.ts";
 import { type History } from "../history.ts";
 
 /**
- * Checks that no read contains a value A while lacking a value B whose write
+ * Checks that no read contains a value A but lacks a value B whose write
  * completed before the write of A began. Strict serializability forbids such a
- * read. Each read returns all values. If values are `[key, value]`, each key is
- * checked separately.
+ * read. In this test, each read returns the list of all values that are visible
+ * to it. If operation values have the form `[key, value]`, each key is checked
+ * separately.
  *
- * As in Jepsen, values that no operation in the history writes are ignored,
- * because they may have been written before the history began.
+ * As in Jepsen, a value is ignored if no operation in the history writes it,
+ * because it may have been written before the history began.
  *
- * Runs in O(m + n log n) time for n operations that return m values.
+ * Runs in O(m + n log n) time for n operations that return a total of m values.
  */
 export function checkCausalReverse(history: History): CheckResult {
   const anomalies = new Anomalies(history);
@@ -70,7 +71,7 @@ export function checkCausalReverse(history: History): CheckResult {
   };
 }
 
-/** The maximum number of wrong reads in the details. */
+/** The maximum number of incorrect reads listed in the result's `details`. */
 const ERRORS_SHOWN = 64;
 
 function countForeign({ added, reads }: SetElements): number {

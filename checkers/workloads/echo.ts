@@ -72,7 +72,7 @@ export function checkEcho(history: History): CheckResult {
   };
 }
 
-/** Returns the fields of a reply, or {} if it is not an object. */
+/** Returns the fields of a reply, or {} if the reply is not an object. */
 function fieldsOf({ value }: Op): Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null ? { ...value } : {};
 }
@@ -109,8 +109,8 @@ function describeFailure({ invoke, complete }: Exchange): Description {
   if (isTimeout(complete)) {
     return { headline: say`${request} ended in a timeout` };
   }
-  // An error without a code, such as the error for a malformed reply, already
-  // includes its own description.
+  // An error without a code, such as the error for a malformed reply, is
+  // recorded as a descriptive string. Show that string as a remark.
   const { error } = complete;
   const isDescribed = codeOf(complete) === undefined &&
     typeof error === "string";

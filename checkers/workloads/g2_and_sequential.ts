@@ -10,10 +10,11 @@ import { canonicalJson, stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
 
 /**
- * Checks Jepsen's `adya` G2 test. Two transactions each `insert` a row under a key,
- * as `[key, ids]`, provided that they find no row there. If both succeed, their
- * predicate reads form an anti-dependency cycle (`G2`), which serializability
- * forbids. Runs in linear time.
+ * Checks Jepsen's `adya` G2 test. Each of two transactions queries for rows
+ * with the same key and inserts a row only if it finds none. The history
+ * records each transaction as an `insert` with the value `[key, ids]`. If both
+ * inserts succeed, the transactions' predicate reads form an anti-dependency
+ * cycle (`G2`), which serializability forbids. Runs in linear time.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/tests/adya.clj
  */
@@ -59,11 +60,12 @@ export function checkG2(history: History): CheckResult {
 }
 
 /**
- * Checks CockroachDB's `sequential` test. One client writes the parts of a key
- * in order, and another client reads them in reverse order and records the
- * result as `[key, parts]`. A read that finds a part must also find all parts
- * that were written earlier, so a null must never follow a value in the result
- * (`trailing-nil`). Runs in linear time.
+ * Checks CockroachDB's `sequential` test, in which each key consists of several
+ * separately written parts. One client writes the parts in order. Another
+ * client reads them in reverse order and records the result as `[key, parts]`,
+ * with null for each part that it did not find. A read that finds a part must
+ * also find all parts that were written earlier, so a null must never follow a
+ * value in the result (`trailing-nil`). Runs in linear time.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/cockroachdb/src/jepsen/cockroach/sequential.clj
  */

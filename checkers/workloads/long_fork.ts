@@ -31,21 +31,30 @@ export interface LongForkOptions {
 
 type Mop = readonly [f: string, key: unknown, value: unknown];
 
-/** The first read of a group that observed a particular set of writes. */
+/**
+ * A read of a group of keys. If several reads observed the same writes, only
+ * the first read is kept.
+ */
 interface GroupRead {
   readonly op: Op;
-  /** The micro-operations that found a value, by key. */
+  /**
+   * The read's micro-operations (single-key reads) that returned a value, by
+   * key.
+   */
   readonly seen: ReadonlyMap<ElementKey, Mop>;
 }
 
-/** The maximum number of distinct reads for which all pairs are compared. */
+/**
+ * The maximum number of distinct reads that a group can have for the checker to
+ * compare every pair of them.
+ */
 const COMPARED = 64;
 
 /**
- * Checks the operations whose value is either a list of reads `["r", key,
- * value]` or a single write `["w", key, value]`, regardless of their function.
- * The result is unknown if a key has several values or the groups differ in
- * size.
+ * Checks a history for long forks. An operation is included if its value is
+ * either a list of reads `["r", key, value]` or a single write `["w", key,
+ * value]`, regardless of its `f` field. The result is unknown if a key is
+ * written more than once or if the groups differ in size.
  *
  * Runs in O(m log m) time, where m is the number of values that were read.
  */
@@ -60,7 +69,7 @@ export function checkLongFork(
   let readCount = 0;
   let earlyReadCount = 0;
   let lateReadCount = 0;
-  /** The only value of each key, and its first reader. */
+  /** The value of each key, and the first operation that read that value. */
   const values = new Map<
     ElementKey,
     { readonly value: unknown; readonly op: Op }
@@ -157,9 +166,9 @@ const isMop = (value: unknown): value is Mop =>
 
 /**
  * Yields pairs of reads in which each read observed a write that the other
- * missed. If any such pair exists, sorting the reads by size and comparing
- * neighbors finds at least one. If a group has few reads, all pairs are
- * compared.
+ * missed. If a group has few reads, all pairs are compared. Otherwise the reads
+ * are sorted by the number of writes that they observed and only neighbors are
+ * compared, which finds at least one such pair if any exists.
  */
 function* forksIn(
   reads: readonly GroupRead[],
@@ -173,7 +182,9 @@ function* forksIn(
   }
 }
 
-/** Returns an identifier for a set of keys that ignores their order. */
+/**
+ * Returns a string that identifies a set of keys, regardless of their order.
+ */
 const nameOf = (keys: Iterable<ElementKey>) => [...keys].sort().join();
 
 /** Returns a write that `other` observed and `read` did not. */

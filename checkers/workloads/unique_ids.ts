@@ -18,10 +18,13 @@ import { canonicalJson } from "../util/json.ts";
 /** The maximum number of occurrences of one ID that a finding lists. */
 const MAX_OCCURRENCES = 4;
 
-/** The maximum number of duplicate IDs in the details. */
+/** The maximum number of duplicate IDs listed in the result's `details`. */
 const MAX_LISTED_IDS = 48;
 
-/** Checks that no ID was generated twice. Without any IDs, the result is unknown. */
+/**
+ * Checks that no ID was generated twice. If no IDs were generated, the result
+ * is unknown.
+ */
 export function checkUniqueIds(history: History): CheckResult {
   let attempted = 0;
   let acknowledged = 0;
@@ -102,8 +105,8 @@ function duplicateDraft(
 }
 
 /**
- * Tests whether every duplicate is a large integer that could result from
- * rounding to a 64-bit float.
+ * Returns rounding as the likely cause if every duplicate is a large integer
+ * that could result from rounding to a 64-bit float.
  */
 function roundingCause(groups: readonly (readonly Op[])[]): Cause | undefined {
   if (!groups.every(([{ value }]) => looksRounded(value))) return undefined;
@@ -119,12 +122,16 @@ function looksRounded(id: unknown): boolean {
   if (!isInteger(id)) return false;
   const float = Number(id);
   if (!Number.isFinite(float) || Number.isSafeInteger(float)) return false;
-  // A float is printed either exactly or with the fewest digits that identify
-  // it uniquely.
+  // Depending on the language, a large float is printed either as its exact
+  // value or with the fewest digits that identify it uniquely. Accept both
+  // forms.
   return BigInt(float) === BigInt(id) || `${float}` === `${id}`;
 }
 
-/** Tests whether duplicates occur only between different nodes. */
+/**
+ * Returns the likely cause if different nodes generated the same IDs but no
+ * node repeated one of its own IDs.
+ */
 function perNodeCause(
   group: readonly Op[],
   groups: readonly (readonly Op[])[],

@@ -105,8 +105,9 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
   const [isSettingsOpen, setSettingsOpen] = useState(false);
   const run = shown?.outcome?.document;
   const isLesson = plan.lesson !== undefined;
-  // On a phone, the whole page scrolls, so scroll to the top when the settings
-  // or another view opens. A lesson restores its own scroll position.
+  // On a phone, the whole page scrolls instead of each panel. Scroll to the top
+  // when the user opens the settings or another view. Lessons are excluded
+  // because they restore their own scroll position.
   const isAside = isSettingsOpen || plan.view !== "play";
   useEffect(() => {
     if (isAside) scrollTo(0, 0);

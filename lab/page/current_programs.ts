@@ -1,5 +1,6 @@
 /**
- * Tracks the available programs. When the lab's server hosts the page, the list follows the files on disk.
+ * Tracks the available programs. If the page is served by the lab's server, the
+ * programs are reloaded whenever their files change on disk.
  *
  * @module
  */

@@ -1,4 +1,4 @@
-/** Downloads a text as a file. @module */
+/** Lets the user download a string as a file. @module */
 export function save(name: string, text: string): void {
   const link = document.createElement("a");
   link.href = URL.createObjectURL(new Blob([text]));

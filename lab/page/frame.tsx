@@ -8,7 +8,10 @@ import { isInLab } from "./current_programs.ts";
 
 export type Screen = "start" | "lessons" | "program" | "hunt" | "runs";
 
-/** The URL and title of each screen. The list of runs is a separate page. */
+/**
+ * The URL and title of each screen in the navigation bar. The list of runs is
+ * not included because it is a separate page.
+ */
 const places: readonly (readonly [Screen, string, string])[] = [
   ["lessons", "#lesson", "Lessons"],
   ["program", "#program", "Program"],
@@ -19,7 +22,10 @@ export function Frame({ now, lab = "", showKeys, children }: {
   readonly now: Screen;
   /** The URL of the lab, relative to the current page. */
   readonly lab?: string;
-  /** Opens the list of keyboard shortcuts. Absent on pages that have none. */
+  /**
+   * Opens the list of keyboard shortcuts. Omitted on pages that have no
+   * shortcuts.
+   */
   readonly showKeys?: () => void;
   /** The progress indicator of the current run. */
   readonly children?: ComponentChildren;

@@ -15,13 +15,13 @@ import { liveCaption } from "../run/live_caption.ts";
 import { hasMouse } from "./has_mouse.ts";
 
 /**
- * Virtual ms per real ms. At this speed, a message takes about a second to
- * arrive.
+ * The playback speed, in ms of virtual time per ms of real time. At this speed,
+ * a message takes about a second to arrive.
  */
 const SPEED = 0.5;
 /** How long the cluster runs before it is first shown, in virtual ms. */
 const WARM_UP = 12_000;
-/** How far one manual step advances the cluster, in virtual ms. */
+/** How far the cluster advances when the user steps forward, in virtual ms. */
 const STEP = 300;
 /** How often the caption is updated, in ms. */
 const CAPTION_INTERVAL = 150;
@@ -87,8 +87,8 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
   const click = hasMouse() ? "Click" : "Tap";
   const { state, title, next, button, mood } = liveCaption(live, click);
   const { latest } = live;
-  // Once the link to the lesson has appeared, keep it after the cluster
-  // recovers.
+  // The link to the lesson appears when values go missing. Keep showing it
+  // after the cluster recovers.
   const wasBad = useRef(false);
   wasBad.current ||= mood === "bad";
   return (

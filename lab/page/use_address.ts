@@ -19,15 +19,18 @@ const DEBOUNCE = 150;
 
 interface AddressOptions {
   readonly place: Place | undefined;
-  /** The most recent plan, which short URLs such as `#hunt` refer to. */
+  /**
+   * The most recent plan (settings, program edits and injected faults). Short
+   * URLs such as `#hunt` reuse this plan.
+   */
   readonly last: { readonly current: Plan | undefined };
   setPlace(place: StateUpdater<Place | undefined>): void;
   setErrorMessage(why: string): void;
 }
 
 /**
- * Syncs the URL and returns a function that navigates to a place, adding a
- * history entry.
+ * Keeps the URL in sync with the current place. Returns a function that
+ * navigates to another place and adds an entry to the browser history.
  */
 export function useAddress(
   { place, last, setPlace, setErrorMessage }: AddressOptions,
@@ -45,7 +48,8 @@ export function useAddress(
   useEffect(() => {
     let newest = 0;
     const open = async (event?: HashChangeEvent) => {
-      // The lab may have rewritten the URL since the link was clicked.
+      // The lab may have overwritten the URL between the click on a link and
+      // this event, so read the link's URL from the event.
       const hash = event ? new URL(event.newURL).hash : location.hash;
       if (hash !== location.hash) history.replaceState(null, "", event?.newURL);
       const turn = ++newest;

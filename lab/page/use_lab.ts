@@ -33,7 +33,10 @@ import { useAddress } from "./use_address.ts";
 import { JobCancelled, JobFailed, Runner } from "./worker.ts";
 import { WorkerPool } from "./hunt/worker_pool.ts";
 
-/** How long the plan must stay unchanged before the cluster reruns, in ms. */
+/**
+ * How long the plan (the settings, program edits and injected faults) must stay
+ * unchanged before the simulation runs again, in ms.
+ */
 const DEBOUNCE = 150;
 /**
  * The delay before the worker starts, in ms, so that the start screen loads
@@ -42,14 +45,14 @@ const DEBOUNCE = 150;
 const WARM_UP = 1500;
 
 /**
- * The displayed result. If `plan` could not be run, `outcome` belongs to the
- * last plan that could.
+ * The displayed result. If `plan` failed to run, `outcome` is the outcome of
+ * the last plan that ran.
  */
 export interface Shown {
   readonly plan: Plan;
   /**
-   * A counter that increases with each run, unless only the manual faults
-   * changed.
+   * A counter that increases with each run, except when the run differs from
+   * the previous run only in the faults that the user injected.
    */
   readonly series: number;
   readonly outcome?: Outcome;
@@ -57,7 +60,10 @@ export interface Shown {
 }
 
 export interface Lab {
-  /** The current place, which is undefined until the URL has been parsed. */
+  /**
+   * The current screen and its plan, or undefined until the URL has been
+   * parsed.
+   */
   readonly place: Place | undefined;
   /** The error from reading the URL or a file, or an empty string. */
   readonly error: string;
@@ -68,19 +74,22 @@ export interface Lab {
   readonly hunter: Hunter;
   /** The source code of every program, without the edits made in the page. */
   readonly programs: Catalog["programs"];
-  /** The time to focus on, in ms. Each request creates a new object. */
+  /**
+   * The playback time that the user asked to jump to, in ms. Each jump creates
+   * a new object, even if the time is the same.
+   */
   readonly moment: { readonly time: number } | undefined;
   /** Updates the current plan. */
   change(how: (plan: Plan) => Plan): void;
   /** Navigates to a place and adds a history entry. */
   visit(place: Place): void;
-  /** Navigates to a plan and pauses it at `time`, in ms. */
+  /** Navigates to a plan and pauses playback of its run at `time`, in ms. */
   visitAt(plan: Plan, time: number | undefined): void;
   /** Injects a fault at the playhead. */
   act(action: FaultAction): void;
   /**
-   * Opens a run that a hunt found. If `from` is given, the run is opened only
-   * if `from` is still the current plan.
+   * Opens a run found by a hunt (a search over many seeds). If `from` is given,
+   * the run is opened only if `from` is still the current plan.
    */
   openFound(run: SimulatedRun, from?: Plan): void;
   sourceOf(plan: Plan): ProgramSource;
@@ -106,8 +115,8 @@ export function useLab(catalog: Catalog): Lab {
       runner.close();
     };
   }, [runner]);
-  // The hunter is kept here so that a hunt continues while the user views a
-  // run.
+  // The hunter is owned by this hook instead of the hunt screen, so that a hunt
+  // continues while the user views a run on another screen.
   const hunter = useMemo(
     () => new Hunter((source) => new WorkerPool(source)),
     [],
@@ -123,7 +132,8 @@ export function useLab(catalog: Catalog): Lab {
 
   const visit = useAddress({ place, last, setPlace, setErrorMessage });
 
-  // Only a change to the selected program's file triggers a rerun.
+  // When files change on disk, rerun only if the selected program's file is
+  // among them.
   const main = plan && programOf(plan.run);
   const saved = main === undefined ? undefined : programs[main];
   const latest = useRef(programs);

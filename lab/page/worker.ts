@@ -1,6 +1,6 @@
 /**
- * Controls a worker from the page. It runs one job at a time and terminates
- * jobs that hang.
+ * Controls a web worker from the page. The worker runs one job at a time and is
+ * terminated if a job hangs.
  *
  * @module
  */
@@ -21,7 +21,7 @@ export class JobFailed extends Error {
   constructor(
     readonly failure: Failure,
     /**
-     * Whether the failure is specific to this seed, as with a run that hangs.
+     * Whether the failure may depend on the job's seed, as when a run hangs.
      */
     readonly isSeedSpecific = false,
   ) {
@@ -48,8 +48,8 @@ export interface WorkerOptions {
 const TIMEOUT = 4000;
 
 /**
- * Returns a blob URL for the worker, so that it inherits the page's Content
- * Security Policy.
+ * Returns a blob URL for the worker's script. A worker that is loaded from a
+ * blob URL inherits the page's Content Security Policy.
  */
 function workerAddress(): string {
   const code = document.getElementById("worker")?.textContent ?? "";
@@ -63,9 +63,12 @@ interface RunningJob {
   readonly resolve: (outcome: Outcome) => void;
   readonly reject: (error: Error) => void;
   readonly options: WorkerOptions;
-  /** The virtual time of the worker's last report, in ms. */
+  /** The virtual time in the worker's most recent progress report, in ms. */
   time: number;
-  /** The last message delivered to a node, if deliveries are being reported. */
+  /**
+   * The last message delivered to a node. Set only if the job asks the worker
+   * to report each delivery.
+   */
   last?: {
     readonly node: string;
     readonly time: number;
@@ -98,7 +101,10 @@ export class Runner {
     });
   }
 
-  /** Starts the worker ahead of the first job, because starting is slow. */
+  /**
+   * Starts the worker before the first job arrives, because a worker is slow to
+   * start.
+   */
   warm(): void {
     this.#worker ??= this.#start();
   }
@@ -166,8 +172,8 @@ export class Runner {
   }
 
   /**
-   * Restarts the inactivity timer. A timer is needed because a busy worker
-   * cannot respond to messages.
+   * Restarts the inactivity timer. The page must detect a hang with a timer,
+   * because a worker that is stuck in a loop cannot respond to messages.
    */
   #resetTimer(): void {
     clearTimeout(this.#timer);
@@ -187,8 +193,9 @@ export class Runner {
         reject(new JobFailed({ message: timeoutMessage(timeout, last) }, true))
       );
     }
-    // Runs are deterministic, so repeat this run to find where it hangs. This
-    // time the worker reports every delivery after its last progress report.
+    // Runs are deterministic, so repeat this run to find where it hangs. In the
+    // repeated run, the worker reports every message delivery, starting at the
+    // virtual time of the first run's last progress report.
     this.#current = undefined;
     this.run({ ...job, want: undefined, reportDeliveriesFrom: time }, options)
       .then(

@@ -1,5 +1,6 @@
 /**
- * The programs and lessons that are embedded in the page, so that it needs no network requests.
+ * The programs and lessons, which are embedded in the page so that the browser
+ * does not have to fetch them.
  *
  * @module
  */

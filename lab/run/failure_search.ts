@@ -1,5 +1,7 @@
 /**
- * Searches many seeds for failing runs and shrinks them. This module is independent of the workers and the user interface.
+ * Runs a program with many seeds to find failing runs, and shrinks those runs
+ * to smaller examples. This module is independent of the web workers and the
+ * user interface.
  *
  * @module
  */
@@ -83,7 +85,8 @@ export class Hunter {
     try {
       await Promise.all(Array.from({ length: runs.size }, lane));
     } catch (error) {
-      // Errors are expected after the search has been stopped.
+      // Stopping the search cancels its jobs, which then reject. Ignore those
+      // errors.
       if (!search.isOver) search.error = messageOf(error);
     }
     search.isOver = true;
@@ -135,8 +138,8 @@ export class Hunter {
     };
     publish();
     try {
-      // Check the run again, because the program may have changed since it
-      // failed.
+      // Confirm that the run still fails, because the program may have changed
+      // since the failure was found.
       const verdict = await runs.run({ run: from });
       if (verdict.valid === true) {
         const error = "This run now passes, so there is nothing to shrink.";
@@ -162,7 +165,7 @@ export class Hunter {
     }
   }
 
-  /** Stops shrinking and keeps the runs found so far. */
+  /** Stops shrinking and keeps the smaller failing runs found so far. */
   stopShrinking(): void {
     const runs = this.#shrinkPool;
     this.#shrinkPool = undefined;

@@ -1,5 +1,6 @@
 /**
- * The faults that the user can inject by clicking a node, link or message, and their labels.
+ * Defines and labels the faults that the user can inject by clicking a node,
+ * link or message.
  *
  * @module
  */
@@ -10,7 +11,7 @@ import { Recorded } from "../../viewer/ring/recorded.ts";
 import { linkKey, States } from "../../viewer/ring/state.ts";
 import { type FaultStep } from "../../workbench/cluster/nemeses/fault_script.ts";
 
-/** A fault step without its time. */
+/** A fault to inject: a `FaultStep` without the time at which it occurs. */
 export type FaultAction = FaultStep extends infer S
   ? S extends FaultStep ? Omit<S, "at"> : never
   : never;
@@ -69,8 +70,9 @@ export function availableActions(
 }
 
 /**
- * Returns a target's menu. A link's menu includes a message in flight on that
- * link, so that keyboard users can reach messages.
+ * Returns the entries of a target's context menu. A link's menu also includes
+ * the actions for one message in flight on that link, so that keyboard users
+ * can inject message faults.
  */
 export const menuOf = (
   run: RunDocument,

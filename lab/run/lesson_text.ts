@@ -1,12 +1,13 @@
 /**
- * Finds the places where a lesson's HTML refers to its runs.
+ * Finds the places where a lesson's HTML refers to the lesson's example runs.
  *
  * @module
  */
 
 /**
- * Splits a page at the position of its list of runs. The list follows the last
- * code sample of the introduction, or the whole introduction if it has none.
+ * Splits a lesson page at the point where the list of example runs is inserted.
+ * That point is after the last code sample in the introduction, or at the end
+ * of the introduction if it has no code samples.
  */
 export function splitAtRunList(html: string): readonly [string, string] {
   const [introduction] = html.split("<h2", 1);
@@ -33,8 +34,9 @@ export function firstMentionedTime(
 }
 
 /**
- * Converts a rounded time in seconds to the latest time in ms that rounds to it,
- * so that an event described as "at 4.31 s" has already happened.
+ * Converts a rounded time in seconds to ms. Returns a time near the upper end
+ * of the rounding interval, so that when playback jumps there, an event that
+ * the lesson describes as "at 4.31 s" has already happened.
  */
 export function parseRoundedTime(seconds: string): number {
   const { length } = seconds.split(".")[1] ?? "";

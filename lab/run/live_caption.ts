@@ -1,5 +1,6 @@
 /**
- * Chooses the caption that the start screen shows for the state of its cluster.
+ * Chooses the caption that describes the current state of the demo cluster on
+ * the start screen.
  *
  * @module
  */

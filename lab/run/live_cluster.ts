@@ -21,20 +21,21 @@ import { TestCluster } from "../../workbench/testing.ts";
 const LATENCY = 600;
 /** The minimum and maximum interval between broadcasts. */
 const [SOONEST, LATEST] = [550, 850];
-/** How long a client's request is visible before it arrives. */
+/** How long a client's request is drawn in flight before it reaches a node. */
 const REQUEST_TRAVEL = 220;
-/** The interval at which messages on cut links are checked. */
+/** The time between checks for messages that a cut link should drop. */
 const STEP = 20;
 /** How long a lost message remains visible. */
 const FADE_DURATION = 600;
 /**
- * The number of slots for values in each node's ring. A new value takes the
- * slot of the oldest value that is not missing from any node.
+ * The number of slots in the ring that is drawn around each node. Each slot
+ * displays one value. A new value takes the slot of the oldest value that is
+ * not missing from any node.
  */
 const SLOTS = 24;
 /**
- * The maximum number of slots for missing values, which leaves room for new
- * values.
+ * The maximum number of slots that missing values may occupy. The limit leaves
+ * room for new values.
  */
 const MAX_MISSING_SLOTS = 16;
 /** The time span of the timeline. */
@@ -85,17 +86,17 @@ export class LiveCluster {
   readonly #cuts = new Map<string, readonly [string, string]>();
   /** The number of missing values over time, as a step function. */
   #steps: (readonly [at: number, count: number])[] = [[0, 0]];
-  /** The periods during which a manual fault was active. */
+  /** The periods during which a fault that the user injected was active. */
   #faultPeriods: Period[] = [];
   #next: LiveValue = { value: 1, node: "n2", at: REQUEST_TRAVEL };
   /**
-   * The next slot to use. It stays empty to mark the position of the newest
-   * value.
+   * The slot for the next value. It is drawn empty, so that the gap in the ring
+   * shows where the newest value is.
    */
   #free = 1;
   /**
-   * Whether nodes exchange digests. While this is false, all digests are
-   * dropped.
+   * Whether nodes exchange digests (summaries of the values that they have) to
+   * recover missed values. While this is false, the network drops all digests.
    */
   isGossipOn = false;
 
@@ -137,8 +138,8 @@ export class LiveCluster {
   }
 
   /**
-   * The number of values that each running node has missed, in descending
-   * order.
+   * The running nodes that are missing values, each with the number of values
+   * that it is missing, sorted by that number in descending order.
    */
   get lacking(): readonly (readonly [node: string, count: number])[] {
     return this.nodes.filter((node) => !this.#down.has(node))
@@ -268,8 +269,9 @@ export class LiveCluster {
   }
 
   /**
-   * Frees a slot for the next value. Values that a node is missing remain
-   * tracked.
+   * Frees a slot for the next value and forgets the value that occupied it. A
+   * value that is missing from a node is never forgotten, even if it loses its
+   * slot.
    */
   #makeRoom(): void {
     const lost = new Set(
@@ -342,8 +344,8 @@ export class LiveCluster {
     }
     if (this.#steps.at(-1)?.[1] !== count) this.#steps.push([now, count]);
     const start = now - TIMELINE_SPAN;
-    // Keep the last step before the timeline starts, because it sets the
-    // initial count.
+    // Keep the last data point before the start of the timeline, because it
+    // determines the count at the left edge.
     const first = this.#steps.findLastIndex(([at]) => at <= start);
     if (first > 0) this.#steps = this.#steps.slice(first);
     this.#faultPeriods = this.#faultPeriods.filter(({ end = now }) =>
@@ -370,7 +372,8 @@ export class LiveCluster {
     );
     // Gossip cannot recover a value that every node has lost.
     const isGone = this.isGossipOn && known.size === 0;
-    // Allow a short time for the first node to send the value to its peers.
+    // Do not mark a new value as missing until the node that received it from
+    // the client has had time to send it to its peers.
     return isInFlight || isGone || this.now < soon ? "none" : "lacks";
   }
 

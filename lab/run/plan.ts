@@ -1,5 +1,7 @@
 /**
- * A plan describes what the lab runs: the settings, the edited programs and the manual faults. The URL encodes the whole plan, so sharing it reproduces the run.
+ * A plan describes what the lab runs: the settings, the edited programs and the
+ * manual faults (faults that the user injected). The URL encodes the whole
+ * plan, so anyone who opens the URL gets the same run.
  *
  * @module
  */
@@ -35,7 +37,10 @@ export type View = "play" | "story" | "hunt" | "compare";
 export const programOf = (run: SimulatedRun): string =>
   relative("", run.program);
 
-/** The file name used for a plan's fault script. */
+/**
+ * The name of the file in which the user saves a plan's manual faults, for use
+ * on the command line.
+ */
 export const STEPS_FILE = "faults.jsonl";
 
 /** Returns a plan's run, including its manual faults. */
@@ -45,7 +50,9 @@ export const runOf = ({ run, steps }: Plan): SimulatedRun =>
     : { ...run, scriptOfFaults: { file: STEPS_FILE, steps } };
 
 /**
- * Returns the plan for a run derived from `plan`, such as one of a hunt's seeds. The edits are kept, and the run's fault script becomes the manual faults.
+ * Returns the plan for a run that was derived from `plan`, for example by
+ * changing the seed. The new plan keeps the edits of `plan` and takes its
+ * manual faults from the run's fault script.
  */
 export const planFor = (plan: Plan, run: SimulatedRun): Plan => ({
   ...plan,
@@ -82,7 +89,7 @@ export const planOf = (words: readonly string[]): Plan => ({
   view: "play",
 });
 
-/** Creates the plan that demonstrates a lesson's claim. */
+/** Creates the plan for a claim, which is one of a lesson's example runs. */
 export const planForClaim = (
   step: Step,
   claim: Claim,
@@ -154,7 +161,10 @@ export async function planIn(hash: string): Promise<Plan | undefined> {
   };
 }
 
-/** Keeps only the string entries, because a URL can contain anything. */
+/**
+ * Returns the entries of `value` whose values are strings. The edits must be
+ * validated because they come from a URL, which is untrusted input.
+ */
 function editsIn(value: unknown): Record<string, string> {
   if (typeof value !== "object" || value === null) return {};
   return Object.fromEntries(

@@ -1,5 +1,6 @@
 /**
- * Chooses the time at which playback starts and the time of a manual fault.
+ * Chooses the time at which playback starts and the time at which a fault that
+ * the user injects takes effect.
  *
  * @module
  */
@@ -8,7 +9,10 @@ import { type RunDocument } from "../../viewer/run/document.ts";
 import { Recorded } from "../../viewer/ring/recorded.ts";
 
 /**
- * Returns the time at which playback starts: just before the first step of the first finding. Without a finding, playback starts at the first fault, or else a third of the way through the operations.
+ * Returns the time at which playback starts. If the checker found problems
+ * (findings), playback starts just before the first event of the first finding.
+ * Otherwise it starts at the first fault or, if there are no faults, a third of
+ * the way through the operations.
  */
 export function opensAt(run: RunDocument): number {
   const [finding] = run.findings;

@@ -49,10 +49,14 @@ interface Props {
   readonly run: RunDocument;
   readonly player: Player;
   /**
-   * Whether `run` is the previous run, shown while the next run is computed.
+   * Whether `run` is the previous run, which stays on screen while the next run
+   * is being simulated.
    */
   readonly isOld?: boolean;
-  /** The reason that the plan cannot run. If set, `run` is the previous run. */
+  /**
+   * The reason that `plan` (the settings, program edits and injected faults)
+   * cannot run. If this is set, `run` is the previous run.
+   */
   readonly failure?: string;
   /** Injects a fault. If absent, the panel is read-only. */
   readonly act?: (action: FaultAction) => void;
@@ -87,8 +91,8 @@ export function Cluster(props: Props) {
   const recorded = Recorded.of(run);
   const tokens = useMemo(() => tokensOf(run), [run]);
   const shape = useMemo(() => shapeOf(run), [run]);
-  // A program that cannot run must not inherit the color of the previous
-  // verdict.
+  // If the program cannot run, do not color the panel according to the previous
+  // run's verdict.
   const mood = failure === undefined ? shape.mood : undefined;
   const moments = useMemo(() => momentsOf(run), [run]);
   const now = useCallback(() => recorded.at(player.time), [recorded, player]);
@@ -205,7 +209,10 @@ export function Cluster(props: Props) {
   );
 }
 
-/** Renders a run's verdict and cost. A failing verdict links to the report. */
+/**
+ * Renders a run's verdict and performance figures. A failing verdict links to
+ * the report.
+ */
 function Verdict({ plan, run, explain }: {
   readonly plan: Plan;
   readonly run: RunDocument;

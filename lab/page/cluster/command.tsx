@@ -1,5 +1,6 @@
 /**
- * Shows the command that reproduces a run's journal, byte for byte, outside the browser.
+ * Shows the shell command that reproduces a run outside the browser. The
+ * command produces exactly the same journal (the log of all messages).
  *
  * @module
  */
@@ -16,21 +17,23 @@ import { save } from "../download.ts";
 import { JobCancelled, JobFailed, Runner } from "../worker.ts";
 
 /**
- * The command prefix with which the user invokes `simulate`. The server
- * supplies it.
+ * The shell command that starts `simulate`, without any arguments. The server
+ * supplies it in a meta tag.
  */
 const SIMULATE =
   document.querySelector<HTMLMetaElement>('meta[name="simulate"]')?.content ??
     "./run.sh workbench simulate";
 
 /**
- * How long the settings must stay unchanged before the hash is computed, in ms.
+ * How long the settings must stay unchanged before the journal's hash is
+ * computed, in ms.
  */
 const DEBOUNCE = 400;
 
 /**
- * Renders a plan's command. The journal hash comes from a separate run, so that
- * hashing does not delay the display.
+ * Renders the command that reproduces a plan's run. The command includes the
+ * journal's hash, which is computed in a second run so that hashing does not
+ * delay the display of the first.
  */
 export function Command({ plan, source }: {
   readonly plan: Plan;
@@ -45,7 +48,8 @@ export function Command({ plan, source }: {
         const { verdict } = await runner.run(job);
         setHashed({ plan, hash: shortHash(verdict) });
       } catch (error) {
-        // The main run has already reported any error.
+        // The run shown in the cluster panel has the same plan, so any failure
+        // is already reported there.
         if (error instanceof JobCancelled || error instanceof JobFailed) return;
         throw error;
       }

@@ -343,7 +343,10 @@ function Choice({ name, label, value, all, choose }: {
   );
 }
 
-/** Renders a workload-specific flag, which parses and formats its own value. */
+/**
+ * Renders the field for a workload-specific flag. The flag's definition
+ * supplies the functions that parse and format its value.
+ */
 function WorkloadFlag({ name, flag, value, set }: {
   readonly name: string;
   readonly flag: Flag<unknown>;

@@ -29,8 +29,8 @@ export function Menu({ offers, x, y, choose }: {
     menu.style.left = `${clamp(x, 0, panel.clientWidth - menu.offsetWidth)}px`;
     menu.style.top = `${clamp(y, 0, panel.clientHeight - menu.offsetHeight)}px`;
   }, [x, y, offers]);
-  // Move the focus in a layout effect, so that the next key press reaches the
-  // menu.
+  // Focus the menu in a layout effect, which runs immediately after rendering,
+  // so that the menu receives the very next key press.
   useLayoutEffect(() => {
     const before = document.activeElement;
     ref.current?.querySelector("button")?.focus();

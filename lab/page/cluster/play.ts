@@ -1,5 +1,5 @@
 /**
- * Plays back a run at a pace that a viewer can follow.
+ * Plays back a run slowly enough for the user to follow it.
  *
  * @module
  */

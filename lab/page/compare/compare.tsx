@@ -1,5 +1,6 @@
 /**
- * The comparison screen, which shows two runs side by side and sweeps a setting over a range of values.
+ * The comparison screen, which shows two runs side by side. It can also run a
+ * sweep, which repeats a run with different values of one setting.
  *
  * @module
  */
@@ -45,7 +46,7 @@ interface Side {
 }
 
 interface Props {
-  /** The run on the right, which follows the current settings. */
+  /** The right-hand run, which always uses the current settings. */
   readonly now: Side;
   readonly player: Player;
   readonly sourceOf: (plan: Plan) => ProgramSource;
@@ -118,7 +119,10 @@ export function Compare(props: Props) {
   );
 }
 
-/** Renders one of the two clusters, which share a player. */
+/**
+ * Renders one of the two clusters. Both use the same player, so their playback
+ * is synchronized.
+ */
 function Half({ plan, run, player, isNow }: Side & {
   readonly player: Player;
   readonly isNow: boolean;

@@ -1,5 +1,7 @@
 /**
- * Plots messages per operation against latency for a sweep, together with fly.io's limits and published results.
+ * Plots messages per operation against latency for a sweep, which is a series
+ * of runs that vary one setting. The plot also shows the limits of fly.io's
+ * challenges and the results that other authors have published.
  *
  * @module
  */

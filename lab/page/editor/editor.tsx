@@ -1,5 +1,6 @@
 /**
- * Loads the editor on demand and shows the source as plain text until it is ready.
+ * Loads the editor on demand and shows the source code as plain text until the
+ * editor is ready.
  *
  * @module
  */
@@ -10,7 +11,10 @@ type Module = typeof import("./text_editor.ts");
 
 let loading: Promise<Module> | undefined;
 
-/** Imports the editor's bundle, which is served next to the page. */
+/**
+ * Imports the editor's bundle, which is served from the same directory as the
+ * page.
+ */
 const loadEditor = (): Promise<Module> =>
   loading ??= import(new URL("editor.js", document.baseURI).href);
 

@@ -50,7 +50,8 @@ export function useDroppedFile(take: FileHandler): void {
     const drop = (event: DragEvent) => {
       const file = event.dataTransfer?.files[0];
       if (file === undefined) return;
-      // The editor has already handled a dropped text file.
+      // Ignore a text file that was dropped on the editor, because the editor
+      // has already handled it.
       if (event.defaultPrevented && !isModuleFile(file.name)) return;
       event.preventDefault();
       take(file);

@@ -1,5 +1,6 @@
 /**
- * The program panel, where the user selects and edits the node program. Each edit reruns the cluster.
+ * The program panel, where the user selects and edits the node program. The
+ * simulation runs again after each edit.
  *
  * @module
  */
@@ -17,7 +18,7 @@ import { Editor } from "./editor.tsx";
 import { isModuleFile, ModuleButton, ModulePanel } from "./module_file.tsx";
 import { type EditorProps } from "./text_editor.ts";
 
-/** A suggested first edit for the programs that new users see, by path. */
+/** Hints that suggest a first edit to new users, keyed by program path. */
 const hints: Readonly<Record<string, string>> = {
   "lessons/broadcast/2_until_heard.ts":
     "Try replacing `while` with `if`, so that nodes send each value only once.",
@@ -28,8 +29,8 @@ interface Props {
   readonly plan: Plan;
   readonly change: (how: (plan: Plan) => Plan) => void;
   /**
-   * The reason that the program cannot run, which also appears above the
-   * cluster.
+   * The reason that the program cannot run. The cluster panel also displays
+   * this reason.
    */
   readonly failure: Failure | undefined;
   /** The error that the program threw during the run. */
@@ -126,8 +127,8 @@ export function ProgramPanel(props: Props) {
 }
 
 /**
- * Renders a link that opens the program's lesson in a new tab, which preserves
- * the user's edits.
+ * Renders a link to the program's lesson. The link opens in a new tab, so that
+ * the user's edits in this tab are preserved.
  */
 function LessonLink({ path }: { readonly path: string }) {
   const [, step] = /^lessons\/(.+)\.ts$/.exec(path) ?? [];
@@ -180,7 +181,10 @@ function formatError({ message, file, line }: Failure, path: string): string {
   return `${file === path ? "Line" : `${file}, line`} ${line}: ${message}`;
 }
 
-/** Returns the editor mark for a failure, if the failure is in this file. */
+/**
+ * Returns the position and message of a failure for the editor to highlight, if
+ * the failure is in the file at `path`.
+ */
 function markOf(
   failure: Failure | undefined,
   path: string,

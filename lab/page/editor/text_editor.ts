@@ -1,9 +1,9 @@
 /**
  * The CodeMirror editor, which is bundled separately and loaded on demand.
  *
- * The editor is in a shadow root because CodeMirror uses adopted style sheets
- * there. Elsewhere it adds `<style>` elements, which the page's Content
- * Security Policy forbids.
+ * The editor is mounted in a shadow root to comply with the page's Content
+ * Security Policy. Inside a shadow root, CodeMirror uses adopted style sheets.
+ * Outside a shadow root, it adds `<style>` elements, which the policy forbids.
  *
  * @module
  */
@@ -69,8 +69,8 @@ export interface EditorProps {
   /** The unedited text. Lines that differ from it are marked in the gutter. */
   readonly original: string;
   /**
-   * The error to mark. Pass a new object after each run, even for the same
-   * error, because edits may have removed the mark.
+   * The error to highlight. Pass a new object after each run, even if the error
+   * is the same, because the user's edits may have removed the highlight.
    */
   readonly mark?: Mark;
   readonly change: (text: string) => void;
@@ -81,9 +81,9 @@ export interface EditorProps {
 export class TextEditor {
   readonly #view: EditorView;
   /**
-   * The texts that were passed to `change` but have not yet come back as props.
-   * They are tracked because typing can outpace rendering, and an outdated prop
-   * must not overwrite newer input.
+   * The versions of the text that were passed to `change` but have not yet been
+   * received back in the `text` prop. They are tracked because typing can
+   * outpace rendering, and an outdated prop must not overwrite newer input.
    */
   readonly #emitted: string[];
   #props: EditorProps;
@@ -115,8 +115,8 @@ export class TextEditor {
     const at = this.#emitted.lastIndexOf(text);
     if (at >= 0) this.#emitted.splice(0, at);
     else {
-      // The change came from outside: the file was saved or the edits were
-      // reverted.
+      // The text changed outside this editor, because the file changed on disk
+      // or the user reverted the edits.
       this.#view.dispatch({
         changes: difference(this.#view.state.doc, text),
         // Make this a separate undo step, even if the user has just typed.
@@ -147,8 +147,8 @@ export class TextEditor {
 }
 
 /**
- * Returns the smallest single change from `doc` to `text`, which preserves the
- * cursor where possible.
+ * Returns the smallest single replacement that turns `doc` into `text`.
+ * Replacing only that range preserves the cursor position where possible.
  */
 function difference(doc: Text, text: string) {
   const before = doc.toString();
@@ -175,7 +175,10 @@ function toDiagnostic(
   return { from: at, to, severity: "error" as const, message };
 }
 
-/** Shows an error below its line, so that it can be read without a mouse. */
+/**
+ * An effect that shows an error message below the affected line, so that the
+ * user can read it without hovering.
+ */
 const showError = StateEffect.define<Mark | undefined>();
 
 const errorField = StateField.define<DecorationSet>({
@@ -323,13 +326,14 @@ const theme = EditorView.theme({
     backgroundColor: "var(--page)",
     color: "var(--ink)",
   },
-  // The gutter would hide part of the outline, so the page draws its own.
+  // The gutter would hide part of CodeMirror's focus outline, so the page draws
+  // its own outline instead.
   "&.cm-focused": { outline: "none" },
   ".cm-scroller": {
     fontFamily: "ui-monospace, SFMono-Regular, Menlo, Consolas, monospace",
     lineHeight: "1.5",
   },
-  // Indent wrapped lines further than most code is indented.
+  // Indent the continuation of a wrapped line more deeply than most code.
   ".cm-line": { textIndent: "8ch hanging" },
   ".cm-gutters": {
     backgroundColor: "var(--page)",

@@ -19,8 +19,8 @@ import { play } from "../cluster/play.ts";
 import { JobCancelled, JobFailed, Runner } from "../worker.ts";
 
 /**
- * Repeats a run to obtain the data needed to display it. Returns `undefined`
- * until the run finishes.
+ * Simulates a run again to obtain the data needed to display it. Returns
+ * `undefined` until the simulation finishes.
  */
 export function useRun(
   run: SimulatedRun,

@@ -32,7 +32,10 @@ import { ShrinkPanel } from "./shrinking.tsx";
 import { SeedGrid } from "./seed_grid.tsx";
 import { useHunter } from "./use_failure_search.ts";
 
-/** The maximum number of runs, each of which is drawn as a square. */
+/**
+ * The maximum number of runs in a hunt. Each run is drawn as a square in a
+ * grid.
+ */
 const MAX_RUNS = 10_000;
 /** The default number of runs. */
 const DEFAULT_RUNS = 200;
@@ -41,13 +44,14 @@ const RUNS_PER_KIND = 8;
 
 export interface HuntProps {
   readonly hunter: Hunter;
-  /** The current plan. */
+  /** The current plan: the settings, program edits and injected faults. */
   readonly plan: Plan;
   readonly source: ProgramSource;
   /**
    * Shows a run in the lab.
    *
-   * @param from if given, the run is opened only if this is still the current plan
+   * @param from if given, the run is opened only if `from` is still the current
+   * plan
    */
   readonly open: (run: SimulatedRun, from?: Plan) => void;
   readonly change: (how: (plan: Plan) => Plan) => void;
@@ -257,8 +261,8 @@ function Tally({ search }: { readonly search: Search }) {
   const loses = [...search.kinds.keys()].every((kind) =>
     kind === "lost" || kind === "missing"
   );
-  // Update the screen reader's text after every 25% of the runs instead of
-  // after every run.
+  // Announce the progress to screen readers each time another 25% of the runs
+  // have finished, instead of after every run.
   const spoken = useMemo(
     () =>
       isOver
@@ -353,7 +357,8 @@ function SelectedRun(
 
 /**
  * Returns the base run, which a hunt repeats with different seeds. If the plan
- * is a result of the previous hunt, that hunt's base run is reused.
+ * describes a run that the previous hunt tried or produced by shrinking,
+ * returns the base run of that hunt.
  */
 function baseOf(plan: Plan, { search, shrinking }: Hunter): SimulatedRun {
   const run: SimulatedRun = { ...runOf(plan), journalHash: undefined };
@@ -388,7 +393,10 @@ function OutdatedNotice({ hunter, run, source }: {
   );
 }
 
-/** Renders the failures grouped by finding, with the most frequent first. */
+/**
+ * Renders the failing runs grouped by type of finding, with the most frequent
+ * type first.
+ */
 function Kinds({ search, open }: {
   readonly search: Search;
   readonly open: (at: number) => void;

@@ -16,7 +16,7 @@ import { firstHeadline, type Search, verdictLabel } from "../../run/search.ts";
 const MIN_SIDE = 6;
 /** The minimum number of squares per row on wide and narrow screens. */
 const [ROW, NARROW_ROW] = [25, 14];
-/** The height that the whole grid should fit in, in CSS pixels. */
+/** The preferred maximum height of the grid, in CSS pixels. */
 const HEIGHT = 340;
 
 /** The state that a square shows. */
@@ -47,8 +47,8 @@ export function SeedGrid({ hunter, search, open }: {
   const columns = Math.max(1, Math.floor(width / side + 1e-6));
   const rows = Math.ceil(count / columns);
   const height = rows * side;
-  // Redraw on every render, because the component renders when the search
-  // changes.
+  // This effect has no dependency list because the search object is mutated in
+  // place, so the canvas must be redrawn on every render.
   useEffect(() => {
     const context = blank(canvas.current, width, height);
     if (context === undefined) return;
@@ -61,11 +61,12 @@ export function SeedGrid({ hunter, search, open }: {
   const { chosen } = hunter;
   const at = Math.min(chosen ?? 0, count - 1);
   const row = Math.floor(at / columns);
-  // Each position gets a new element, so that screen readers announce the move.
+  // The button is recreated whenever the selection moves to another square, so
+  // that screen readers announce the new selection.
   const cell = useRef<HTMLButtonElement>(null);
   const hasMoved = useRef(false);
-  // When the user returns from a run, focus its square once the grid is laid
-  // out.
+  // When the user comes back from viewing a run, focus that run's square as
+  // soon as the grid has been laid out.
   useLayoutEffect(() => {
     if (chosen !== undefined) focusIfLost(cell.current);
   }, [width > 0]);
@@ -288,5 +289,7 @@ function drawSquare(
   context.stroke();
 }
 
-/** The number of dots in a passing square, regardless of the cluster's size. */
+/**
+ * The number of dots drawn for a passing run, regardless of the cluster's size.
+ */
 const NODES = 5;

@@ -1,5 +1,6 @@
 /**
- * Shows the progress and the result of shrinking a failing run.
+ * Shows the progress and the result of shrinking a failing run, which means
+ * searching for a smaller run that still fails.
  *
  * @module
  */

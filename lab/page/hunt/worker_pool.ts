@@ -1,5 +1,6 @@
 /**
- * A pool of workers that run seeds in parallel, with one worker per core.
+ * A pool of web workers that run simulations with different seeds in parallel,
+ * with one worker per core.
  *
  * @module
  */
@@ -13,7 +14,10 @@ import { type SeedRunnerPool } from "../../run/failure_search.ts";
 import { type Outcome, type ProgramSource } from "../../run/protocol.ts";
 import { JobCancelled, JobFailed, Runner } from "../worker.ts";
 
-/** The outcome of a seed. A run that did not finish has no measurements. */
+/**
+ * The outcome of the run for one seed. A run that did not finish has no
+ * measurements.
+ */
 export type SeedOutcome =
   & Pick<Outcome, "verdict">
   & Partial<Pick<Outcome, "measured">>;

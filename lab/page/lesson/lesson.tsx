@@ -1,6 +1,7 @@
 /**
- * Displays the list of lessons and the text of a step. Links in the text select
- * a run, jump to a time in it, or change its settings.
+ * Displays the list of lessons and the text of one step of a lesson. A link in
+ * the text can select an example run, jump to a time in that run, or change the
+ * run's settings.
  *
  * @module
  */
@@ -25,7 +26,10 @@ interface Props {
   readonly open: (address: string) => void;
   /** Shows a claim's run, optionally at a given time in ms. */
   readonly show: (claim: Claim, at?: number) => void;
-  /** Opens the program in the editor, with a failing run if the step has one. */
+  /**
+   * Opens the step's program in the editor. If the step has a failing example
+   * run, the editor uses that run's settings.
+   */
   readonly read: () => void;
   /** Changes settings. The keys are flag names without the leading dashes. */
   readonly turn: (flags: URLSearchParams) => void;
@@ -123,8 +127,8 @@ function Steps({ found: { lesson, step }, progress }: Props) {
 }
 
 /**
- * Lists a step's runs. Each result stays hidden until the learner has tried
- * that run.
+ * Lists a step's example runs. Each run's result stays hidden until the learner
+ * has tried the run.
  */
 function Trials({ found: { step }, shown, progress, show, address }: Props & {
   readonly address: string;

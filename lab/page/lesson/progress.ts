@@ -9,8 +9,9 @@ const KEY = "gossip-glomers.lessons";
 
 export interface Progress {
   /**
-   * Checks whether the learner has completed the lesson step, or tried the
-   * example run (claim), at this address.
+   * Returns whether the learner has completed the item that `address`
+   * identifies. An item is either a lesson step or one of the step's example
+   * runs, which are called claims.
    */
   has(address: string): boolean;
   add(address: string): void;
@@ -51,6 +52,7 @@ function save(done: ReadonlySet<string>): void {
   try {
     localStorage.setItem(KEY, JSON.stringify([...done]));
   } catch {
-    // The progress is still kept in memory while the page is open.
+    // Ignore storage errors. The progress is still kept in memory while the
+    // page is open.
   }
 }

@@ -1,5 +1,6 @@
 /**
- * The sparkline of a run in the list, which matches the curve in the run's timeline.
+ * Draws the sparkline for an entry in the list of runs. The sparkline is a
+ * small version of the curve in the run's timeline.
  *
  * @module
  */
@@ -7,8 +8,8 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { type ListedRun, type Signature } from "../../../viewer/run/listing.ts";
 
 /**
- * The latest request. Requests are sent one at a time because each is expensive
- * for the server.
+ * The most recently queued request for a sparkline. Requests are sent one at a
+ * time because each one is expensive for the server.
  */
 let last: Promise<unknown> = Promise.resolve();
 

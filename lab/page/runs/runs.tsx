@@ -1,5 +1,5 @@
 /**
- * The page that lists the runs in a store, newest first.
+ * The page that lists the saved test runs, newest first.
  *
  * @module
  */
@@ -17,7 +17,10 @@ import { Shape } from "./run_shape.tsx";
 
 /** How often to poll the server for new runs, in ms. */
 const INTERVAL = 2000;
-/** The number of rows shown at first and added by each "Show more". */
+/**
+ * The number of rows shown initially, and the number that each click on "Show
+ * more" adds.
+ */
 const ROWS = 200;
 
 const token = document.querySelector<HTMLMetaElement>('meta[name="token"]')
@@ -202,7 +205,7 @@ function Row({ run, isDoomed, doom, remove }: {
   const faultSummary = describeFaultKinds(faults);
   const details = [
     program ?? workload,
-    // A run that consists only of a history has no nodes.
+    // The node count is unknown if only the run's history was stored.
     ...nodes ? [counted(nodes, "node")] : [],
     ...faultSummary === "" ? [] : [faultSummary],
     ...run.mishaps ?? [],
