@@ -97,7 +97,7 @@ export function checkCausalRegister(history: History): CheckResult {
     notes: abandoned > 0
       ? [
         `causal: for ${counted(abandoned, "register")}, only the first ` +
-        "session was checked.",
+        "client session was checked.",
       ]
       : [],
   };

@@ -65,7 +65,7 @@ export function checkCausalReverse(history: History): CheckResult {
         `causal-reverse: reads returned ${
           counted(foreign, "value")
         } that no client wrote in ` +
-        "this history. Their order is not checked.",
+        "this history. The order of these values was not checked.",
       ]
       : [],
   };

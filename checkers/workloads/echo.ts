@@ -160,7 +160,7 @@ function describeReply(
       cause: {
         type: "other-payload",
         text:
-          say`The reply has the payload of another request. Check for a variable that requests share.`,
+          say`The reply has the payload of another request. Check for a variable that is shared between concurrent requests.`,
         facts: [eventFact(other), fact],
       },
     }),

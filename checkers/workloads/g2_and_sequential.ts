@@ -92,7 +92,7 @@ export function checkSequential(history: History): CheckResult {
       values: [parts[first]],
       explanation: `sequential: ${eventName(op)} read ` +
         `${stringifyJson(parts[first])} of key ${stringifyJson(key)}, and ` +
-        `then missed a part that was written earlier.`,
+        `then did not find a part of that key that was written earlier.`,
     }));
   }
   const { all, some, none, bad } = counts;

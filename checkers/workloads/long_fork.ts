@@ -107,7 +107,7 @@ export function checkLongFork(
         new Error(
           `${eventName(op)} read ${
             counted(keys.size, "key")
-          }, but a group has ${size}`,
+          }, but the group size is ${size}`,
         ),
       );
     }
@@ -205,7 +205,7 @@ function addFork(a: GroupRead, b: GroupRead, anomalies: Anomalies): void {
         `but not of ${keyOfB}, and ${
           eventName(b.op)
         } observed the opposite, so ` +
-        "each read must precede the other.",
+        "no single order of the writes explains both reads.",
     };
   });
 }

@@ -78,7 +78,7 @@ function App({ catalog }: { readonly catalog: Catalog }) {
 /** The keyboard shortcuts for injecting faults. */
 const faultKeys: readonly Key[] = [
   ["Faults", ["tab", "⏎"], "select a node or link, then kill or cut it"],
-  ["", ["m"], "open its menu of other faults"],
+  ["", ["m"], "open the fault menu for the selected node or link"],
 ];
 
 function screenOf(place: Place | undefined): Screen {

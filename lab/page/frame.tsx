@@ -32,7 +32,11 @@ export function Frame({ now, lab = "", showKeys, children }: {
 }) {
   return (
     <header class="frame">
-      <a class="name" href={`${lab}#`} aria-label="Gossip Glomers, start">
+      <a
+        class="name"
+        href={`${lab}#`}
+        aria-label="Gossip Glomers, start screen"
+      >
         <Logo />
         <span>Gossip Glomers</span>
       </a>

@@ -71,7 +71,7 @@ export function liveCaption(live: LiveCluster, click: string): LiveCaption {
     return {
       state: "catching-up",
       title: `${node} is asking its peers for the values it missed`,
-      next: `${values} to catch up on.`,
+      next: `${values} left to recover.`,
       mood,
     };
   }

@@ -208,7 +208,7 @@ export function Controls({ run, text, change, replace }: Props) {
           <Field
             id="arguments"
             type="text"
-            placeholder="such as --max-wait 500"
+            placeholder="e.g. --max-wait 500"
             value={run.args.join(" ")}
             take={({ value }) =>
               change({

@@ -97,7 +97,7 @@ export function Compare(props: Props) {
             class="link"
             onClick={() => setBaseline(now)}
           >
-            Use the right run as the baseline
+            Use the right-hand run as the baseline
           </button>
         )}
         <button type="button" class="link" onClick={back}>Done</button>

@@ -50,7 +50,7 @@ export function Frontier({ points, run, dial }: {
         class="frontier"
         viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
         role="img"
-        aria-label="Messages per operation plotted against median latency. The table below lists the figures."
+        aria-label="Messages per operation plotted against median latency. The table below lists the same data."
       >
         {ticks(0, right, 6).map((at) => (
           <g key={at}>

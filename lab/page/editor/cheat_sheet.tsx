@@ -9,7 +9,10 @@ const calls: readonly (readonly [call: string, does: string])[] = [
     'const gossip = message("gossip", { value: json }, {})',
     "declares the fields of a request and of its reply",
   ],
-  ["node.on(gossip, (body, { src }) => reply)", "handles the request"],
+  [
+    "node.on(gossip, (body, { src }) => reply)",
+    "registers a handler for this type of request",
+  ],
   [
     "node.send(to, gossip({ value }))",
     "sends a message once; node.peers lists the other nodes",
@@ -23,7 +26,7 @@ const calls: readonly (readonly [call: string, does: string])[] = [
   ["node.log(text)", "logs a line, which appears below the program"],
   [
     "await node.linKv.read(key), .write(key, value), .cas(key, from, to)",
-    "access a shared key-value store that survives node kills",
+    "accesses a shared key-value store that survives node kills",
   ],
 ];
 

@@ -73,7 +73,7 @@ export function ModuleButton({ take }: { readonly take: FileHandler }) {
       <button
         type="button"
         class="link"
-        title="A node in Go, Rust or C, built for WASI"
+        title="Load a node program written in Go, Rust or C and compiled for WASI"
         onClick={() => input.current?.click()}
       >
         Open a .wasm file

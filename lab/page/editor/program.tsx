@@ -136,7 +136,7 @@ function LessonLink({ path }: { readonly path: string }) {
   return (
     <>
       <a class="link" href={`#lesson/${step}`} target="_blank">
-        Read its lesson
+        Read the lesson for this program
       </a>.{" "}
     </>
   );

@@ -148,8 +148,8 @@ function HuntForm(
       <div class="rest">
         <p>
           A hunt runs the same program {count}{"  "}
-          times, each time with a different seed. The seed decides when requests
-          arrive and which messages are lost.
+          times, each time with a different seed. The seed determines when
+          requests arrive and which messages are lost.
         </p>
         <dl class="asked">
           <dt>Program</dt>
@@ -411,7 +411,7 @@ function Kinds({ search, open }: {
           <tr>
             <th class="number">runs</th>
             <th>finding</th>
-            <th>first runs</th>
+            <th>example runs</th>
           </tr>
         </thead>
         <tbody>

@@ -154,7 +154,7 @@ export function SeedGrid({ hunter, search, open }: {
         {described === undefined
           ? (
             <span class="soft">
-              Each square is a run. Point at a square to see its verdict.
+              Each square is a run. Hover over a square to see its verdict.
             </span>
           )
           : <SeedSummary search={search} at={described} />}

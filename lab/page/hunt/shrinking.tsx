@@ -37,7 +37,9 @@ export function ShrinkPanel({ hunter, plan, open, shrinking }: {
         <p role="status">
           {found.length === 1
             ? `${
-              isOver ? "No smaller run fails" : "No smaller run has failed yet"
+              isOver
+                ? "No smaller failing run was found"
+                : "No smaller run has failed yet"
             }: ${formatSize(smallest)}.`
             : `${describeReduction(found[0], smallest)}.`} {runs}{" "}
           runs were tried.

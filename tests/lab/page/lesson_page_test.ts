@@ -170,7 +170,9 @@ testRun(
 
     await t.step("a lesson's program links to its lesson", async () => {
       await page.getByRole("button", { name: "Read and change" }).click();
-      const link = page.getByRole("link", { name: "Read its lesson" });
+      const link = page.getByRole("link", {
+        name: "Read the lesson for this program",
+      });
       assert.equal(
         await link.getAttribute("href"),
         `#lesson/broadcast/${next.id}`,
