@@ -43,8 +43,8 @@ export interface CycleStep {
   /** The type of dependency: `ww`, `wr`, `rw`, `process` or `realtime`. */
   readonly kind: string;
   /**
-   * An explanation of the dependency, in which `T1` is the first step's
-   * operation.
+   * An explanation of the dependency. In this text, `T1` refers to the
+   * operation of the cycle's first step.
    */
   readonly why: string;
   /**
@@ -127,9 +127,9 @@ export type Form =
    * keywords.
    */
   | "value"
-  /** A list of such values. */
+  /** A list whose items each have the form `value`. */
   | "values"
-  /** An object whose keys are such values, encoded as JSON. */
+  /** An object whose keys are JSON-encoded data from a client or a node. */
   | "by-value"
   /** A floating-point number, even if its value is an integer. */
   | "float";
@@ -145,13 +145,15 @@ export interface CheckResult {
   /** The verdict. */
   readonly valid: Validity;
   /**
-   * Maelstrom's verdict, if it would differ or would cover fewer properties.
+   * Maelstrom's verdict. It is set only if Maelstrom would reach a different
+   * verdict or check fewer properties.
    */
   readonly asMaelstrom?: MaelstromVerdict;
   /** The anomalies that were found, most important first. */
   readonly anomalies?: readonly Anomaly[];
   /**
-   * Checker-specific data, which is written to the result files in this order.
+   * Checker-specific data. Its fields are written to the result files in
+   * insertion order.
    */
   readonly details?: Readonly<Record<string, unknown>>;
   /** The data for diagrams of the findings. */
@@ -221,7 +223,7 @@ export function combine(...results: readonly CheckResult[]): CheckResult {
     (merged, result) => ({ ...merged, ...result }),
     { valid: true },
   );
-  /** Merges a field, unless it is unset. */
+  /** Returns an object with the merged field, or `{}` if the field is unset. */
   const merge = <K extends keyof CheckResult>(
     key: K,
     merged: () => CheckResult[K],
@@ -310,8 +312,8 @@ export function formatMaelstromVerdict(
 }
 
 /**
- * Lists the types of the anomalies. Returns `wrong` as the only type if the
- * result is invalid but lists no anomalies.
+ * Lists the types of the anomalies. Returns `["wrong"]` if the result is
+ * invalid but lists no anomalies.
  */
 export function anomalyTypes({ valid, anomalies = [] }: CheckResult): string[] {
   if (anomalies.length === 0 && valid === false) return ["wrong"];

@@ -1,16 +1,22 @@
 /**
- * Declares the operations of a model, which guide how `normalize` reads a
- * history.
+ * Types that describe the operations of a model. `normalize` uses these
+ * descriptions to interpret a history.
  *
  * @module
  */
 
 interface Declared {
-  /** The value of a completed operation as JSON, for the docs only. */
+  /**
+   * An example of a completed operation's value, as JSON. It is used only in
+   * the documentation.
+   */
   readonly example?: string;
   /** Other names for the operation, in lower case without punctuation. */
   readonly aliases?: readonly string[];
-  /** The step that the operation is equivalent to, in a transactional model. */
+  /**
+   * In a transactional model, the name of the transaction step that is
+   * equivalent to this operation.
+   */
   readonly asStep?: string;
 }
 
@@ -40,9 +46,9 @@ export interface Update extends Declared {
   /**
    * The meaning of a result that is not simply a copy of the argument.
    *
-   * - `acknowledgement`: `false` is a failure.
-   * - `length`: `false` is a failure, and an integer is the new length.
-   * - `count`: an integer or boolean counts elements, and is never a failure.
+   * - `acknowledgement`: `false` means that the operation failed.
+   * - `length`: `false` means failure, and an integer is the new length.
+   * - `count`: the number of affected elements. Even 0 or `false` is a success.
    * - `sum`: like `count`, but an integer may be the value of the counter.
    * - `decision`: `false` or 0 means that the operation was rejected.
    * - `fence`: `false` is a rejection, and an integer is a fencing token.
@@ -61,10 +67,11 @@ export interface Update extends Declared {
 /** An operation that removes its key. It is checked as a write of `null`. */
 export interface Deletion extends Declared {
   readonly kind: "deletion";
-  /** The name of the update that replaces the deletion. */
+  /** The name of the update operation to which the deletion is converted. */
   readonly write: string;
   /**
-   * The name of the query that replaces the deletion if the key was not found.
+   * The name of the query to which the deletion is converted if the key was not
+   * found.
    */
   readonly read: string;
 }
@@ -78,7 +85,10 @@ export interface Transaction extends Declared {
   readonly steps: Readonly<Record<string, readonly string[]>>;
 }
 
-/** An operation whose values only its checker can interpret. */
+/**
+ * An operation whose argument and result can be interpreted only by the model's
+ * checker.
+ */
 export interface Opaque extends Declared {
   readonly kind: "opaque";
   /**

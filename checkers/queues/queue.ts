@@ -278,7 +278,10 @@ export function checkTotalQueue(history: History): CheckResult {
   };
 }
 
-/** Returns the finding for losses that indeterminate dequeues could explain. */
+/**
+ * Returns the finding for missing messages that indeterminate dequeues may have
+ * removed.
+ */
 function undecidedDraft(
   missingCount: number,
   { value }: Message,
@@ -298,7 +301,7 @@ function undecidedDraft(
 /**
  * Describes a message that was acknowledged more often than it was dequeued.
  *
- * @param events its acknowledgment and the last attempt to dequeue
+ * @param events the message's acknowledgment and the last dequeue attempt
  */
 function describeLoss(
   history: History,
@@ -338,8 +341,9 @@ const attempts = (messages: readonly Message[]) =>
   );
 
 /**
- * Reports the message if it was dequeued without a valid enqueue, and returns
- * the anomaly's type.
+ * Reports an anomaly if the message was dequeued without an earlier enqueue
+ * that could have succeeded. Returns the anomaly's type, or undefined if there
+ * is no anomaly.
  */
 function originOf(
   { value, begun, failed, taken }: Message,
@@ -369,7 +373,10 @@ function originOf(
   return type;
 }
 
-/** Reports and counts the dequeues of a message that exceed its enqueues. */
+/**
+ * Reports a duplicate each time a message is dequeued more often than it had
+ * been enqueued. Returns the number of duplicates.
+ */
 function addDuplicates(
   { value, begun, taken }: Message,
   anomalies: Anomalies,
@@ -386,7 +393,8 @@ function addDuplicates(
       continue;
     }
     count++;
-    // The finding is built later, when `begin` may have advanced.
+    // Copy `begin`, because the callback below runs later, when the loop may
+    // have incremented it.
     const enqueued = begin;
     anomalies.add("duplicated", () => ({
       key: "queue",

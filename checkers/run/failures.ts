@@ -4,7 +4,7 @@ import { type History, NEMESIS, type Op, pairs } from "../history.ts";
 import { stringifyJson } from "../util/json.ts";
 import { truncate } from "../util/truncate.ts";
 
-/** Returns the protocol's error code of an operation, if it has one. */
+/** Returns an operation's Maelstrom error code, if it has one. */
 export function codeOf({ error }: Op): number | undefined {
   const [code] = Array.isArray(error) ? error : [];
   return typeof code === "number" ? code : undefined;
@@ -24,7 +24,7 @@ export function isRefused(op: Op): boolean {
     code !== ErrorCode.crash;
 }
 
-/** Names an error code, as in `error 13, crash`. */
+/** Formats an error code with its name, such as `error 13, crash`. */
 export function errorTitle(code: number): string {
   if (code === ErrorCode.timeout) return "timeout";
   if (Number.isNaN(code)) return "error without an integer code";
@@ -36,11 +36,11 @@ export function errorTitle(code: number): string {
 const errorClass = ({ error }: Op): string =>
   `${error ?? "no reason given"}`.split(/[:\n]/, 1)[0];
 
-/** Checks whether a client rejected the reply to an operation. */
+/** Checks whether the client rejected an operation's reply as malformed. */
 export const isMalformedReply = (op: Op): boolean =>
   typeof op.error === "string" && errorClass(op) === "MalformedReply";
 
-/** Names the kind of an operation's error. */
+/** Returns a short label for an operation's error, such as `timeout`. */
 function kindOf(op: Op): string {
   const code = codeOf(op);
   if (code !== undefined) return errorTitle(code);
@@ -98,7 +98,10 @@ export function summarizeFailures(
   ];
 }
 
-/** Counts the errors of one type of operation: `12 x timeout, 1 x error 13, crash`. */
+/**
+ * Counts the errors of one type of operation and returns a summary such as `12
+ * x timeout, 1 x error 13, crash`.
+ */
 export function countErrors(history: History, f: string): string {
   const counts = new Map<string, number>();
   for (const op of history) {

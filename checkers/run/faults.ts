@@ -20,7 +20,7 @@ export interface FaultPeriod {
   readonly end?: Op;
   /**
    * The affected nodes, if they differ from the nodes listed in `begin`, for
-   * example because the fault was ended manually for some nodes.
+   * example because the user ended the fault early on some of those nodes.
    */
   readonly only?: readonly string[];
   /**
@@ -30,10 +30,10 @@ export interface FaultPeriod {
 }
 
 /**
- * The requests of `--nemesis membership`. Each request is recorded as two
- * events, and the second event has the outcome in its `ended` field. The events
- * listed in `plans` come before and after the requests, and record what the
- * nemesis intended to do.
+ * The event names for the requests that `--nemesis membership` sends to remove
+ * or add a node. Each request is recorded as two events, and the second event
+ * has the outcome in its `ended` field. The events listed in `plans` come
+ * before and after the requests and record what the nemesis intended to do.
  */
 const REMOVAL = "remove-member";
 const ADDITION = "add-member";
@@ -51,8 +51,8 @@ function subjectOf({ f, value }: Op): string | undefined {
 }
 
 /**
- * The event that ends each built-in fault. Custom faults are matched by their
- * `fault` number instead.
+ * The event that ends each built-in fault. The start and end events of a custom
+ * fault are paired by their `fault` number instead.
  */
 const ends = new Map([
   ["kill", "start"],
@@ -62,7 +62,9 @@ const ends = new Map([
 ]);
 
 /**
- * The event that ends each manual fault. Other manual faults are instantaneous.
+ * The event that ends each manual fault, which is a fault that the user
+ * injected, for example with a fault script. Manual faults that are not listed
+ * here are instantaneous.
  */
 const manualEnds = new Map([
   ["kill", "start"],
@@ -76,8 +78,9 @@ const namesIn = (value: unknown): string[] =>
   Array.isArray(value) ? value.map(String) : [];
 
 /**
- * Returns the key that matches a manual fault with its end, such as the kill of
- * a node with the restart of the same node, even if other faults overlap it.
+ * Returns the map key that pairs a manual fault with the event that ends it.
+ * The key includes the node names, so that a kill is paired with the restart of
+ * the same node even if several faults overlap.
  */
 const manualKey = (end: string, names: readonly string[]) =>
   JSON.stringify([end, ...names.toSorted()]);
@@ -86,8 +89,8 @@ const manualKey = (end: string, names: readonly string[]) =>
 export function faultPeriods(history: History): FaultPeriod[] {
   const periods: Mutable<FaultPeriod>[] = [];
   /**
-   * The active faults, keyed by the event that ends them or by a custom fault's
-   * number.
+   * The active faults. A built-in fault is keyed by the event that will end it,
+   * and a custom fault by its number.
    */
   const active = new Map<unknown, typeof periods>();
   const close = (key: unknown, op: Op) => {
@@ -201,9 +204,9 @@ const nouns = new Map([
 ]);
 
 /**
- * Counts the faults of each kind, in order of first occurrence: `2 partitions`,
- * `1 kill`, or `3 x slow-disk` for a custom nemesis. Manual faults are counted
- * separately.
+ * Counts the faults of each kind, in order of first occurrence. Returns strings
+ * such as `2 partitions`, `1 kill` or, for a custom nemesis, `3 x slow-disk`.
+ * Manual faults are counted separately.
  */
 export function countFaults(history: History): string[] {
   const begins = new Set(faultPeriods(history).map(({ begin }) => begin));
@@ -312,13 +315,17 @@ export function instantFaultOf(
   return undefined;
 }
 
-/** The maximum number of faults in one sentence. The rest are only counted. */
+/**
+ * The maximum number of faults to describe in one sentence. The rest are only
+ * counted.
+ */
 const MAX_FAULTS = 4;
 
 /**
  * Describes in one sentence the faults that affected the nodes of `ops` between
- * the first and the last of those operations. If there were none, it describes
- * the faults of other nodes in that period, or returns an empty string.
+ * the first and the last of those operations. If there were none, describes the
+ * faults on other nodes in that period. Returns an empty string if no node was
+ * affected.
  */
 export function meanwhile(
   periods: readonly FaultPeriod[],

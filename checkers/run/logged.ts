@@ -22,7 +22,10 @@ export interface LoggedProblem {
   readonly excerpt: string;
   /** The number of occurrences. */
   readonly count: number;
-  /** The first occurrences. Empty if the node and the time are unknown. */
+  /**
+   * The first few occurrences. The list is empty if their nodes and times are
+   * unknown.
+   */
   readonly occurrences: readonly Occurrence[];
 }
 
@@ -32,7 +35,10 @@ export interface Occurrence {
   readonly at: number;
 }
 
-/** Describes an exception as in `KeyError: 'id' (node.py:12)`. */
+/**
+ * Formats an exception with its source location, such as `KeyError: 'id'
+ * (node.py:12)`.
+ */
 export function describeException({ text, location }: LoggedProblem): string {
   if (location === undefined) return text;
   const name = location.file.split(/[\\/]/).at(-1);

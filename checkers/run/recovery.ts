@@ -24,7 +24,10 @@ import { eventStep } from "../findings/steps.ts";
 import { failureStep, requestStep } from "./unanswered.ts";
 import { capital, seconds } from "../findings/words.ts";
 
-/** Errors that only a working node returns. */
+/**
+ * Application-level errors. A node that returns one of them has processed the
+ * request, so the request counts as served.
+ */
 const applicationErrors: ReadonlySet<number | undefined> = new Set([
   ErrorCode.notSupported,
   ErrorCode.malformedRequest,
@@ -97,7 +100,8 @@ export function aftermathOf(
 
 function faultFreeSince(history: History): Op | undefined {
   const ends = faultPeriods(history)
-    // A node that stops by itself is not an injected fault.
+    // Ignore nodes that exited on their own, because such an exit is not an
+    // injected fault.
     .filter(({ begin }) => exitReasonOf(begin) === undefined)
     .map(({ end }) => end);
   return ends.length === 0
@@ -105,7 +109,7 @@ function faultFreeSince(history: History): Op | undefined {
     : ends.reduce((a, b) => a && b && (a.index > b.index ? a : b));
 }
 
-/** The default time to recover, in seconds. */
+/** The default time limit for recovery, in seconds. */
 const DEFAULT_LIMIT = 10;
 
 /**
@@ -135,7 +139,8 @@ export function checkRecovery(
     const possible = new Set(
       history.filter(({ type }) => type === "ok").map(({ f }) => f),
     );
-    // `checkStats` reports the types that never succeeded at all.
+    // Skip operation types that never succeeded in the whole run, because
+    // `checkStats` already reports them.
     const notable = stuck.filter(({ f }) => possible.has(f));
     if (notable.length === 0) return validResult;
     return {
@@ -182,7 +187,10 @@ export function checkRecovery(
   }, validResult);
 }
 
-/** The maximum number of nodes to name. Larger groups are only counted. */
+/**
+ * The maximum number of nodes to list by name. For larger groups, only the
+ * number of nodes is shown.
+ */
 const SHOWN = 3;
 
 function nodesOf(recoveries: readonly Recovery[]): Sentence {

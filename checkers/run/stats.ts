@@ -13,10 +13,11 @@ interface Counts {
 }
 
 /**
- * Counts operations. The result is unknown unless each type of operation
- * succeeded at least once, because there is nothing to check otherwise. Jepsen
- * differs: it reports a run as invalid if some type never succeeded, and as
- * valid if the run has no operations at all.
+ * Counts operations by type and outcome. The verdict is unknown unless each
+ * type of operation succeeded at least once, because otherwise the history has
+ * too little information to check. In contrast, Jepsen reports a run as invalid
+ * if some type never succeeded, and as valid if the run has no operations at
+ * all.
  */
 export function checkStats(
   history: History,

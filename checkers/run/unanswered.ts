@@ -1,6 +1,8 @@
 /**
- * Findings about requests that failed or were never answered. They state only
- * what the history shows. `viewer/causes/protocol/` adds what the journal shows.
+ * Builds findings about requests that failed or were never answered. These
+ * findings use only the history of client operations. The code in
+ * `viewer/causes/protocol/` adds evidence from the journal, which records the
+ * messages of the run.
  *
  * @module
  */
@@ -23,15 +25,15 @@ const failuresIn = (operations: readonly Pair[]): Failure[] =>
       : [{ invoke, complete }]
   );
 
-/** Lists types of operation, as in "`send` or `poll`". */
+/** Formats operation types as a list, such as "`send` or `poll`". */
 const listTypes = (types: readonly string[], word: string): Sentence =>
   list([...new Set(types)].map((type) => `\`${type}\``), word);
 
-/** Returns the step in which a client sends a request. */
+/** Returns the timeline step in which a client sends a request. */
 export const requestStep = (invoke: Op): Step =>
   eventStep(invoke, say`${capital(who(invoke))} sent \`${invoke.f}\`.`);
 
-/** Returns the step in which a request ends without success. */
+/** Returns the timeline step for a request that did not succeed. */
 export const failureStep = (complete: Op): Step =>
   eventStep(
     complete,
@@ -40,7 +42,10 @@ export const failureStep = (complete: Op): Step =>
     }.`,
   );
 
-/** Describes the most frequent error, with its first occurrence as a timeline. */
+/**
+ * Describes the most frequent error, including a timeline of its first
+ * occurrence.
+ */
 function describeFailures(
   failures: readonly Failure[],
 ): Pick<Draft, "steps" | "cause"> {

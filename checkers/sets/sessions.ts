@@ -38,7 +38,10 @@ function eachInSession<S>(
 ): void {
   const sessions = new Map<Op["process"], { node: unknown; state: S }>();
   const invocations = new Map<Op["process"], number>();
-  /** The index of each node's latest kill, and of its latest delayed reply. */
+  /**
+   * For each node, the history index of its latest kill (`kills`) and of its
+   * latest delayed client message (`delays`).
+   */
   const kills = new Map<unknown, number>();
   const delays = new Map<unknown, number>();
   for (const op of history) {
@@ -48,8 +51,8 @@ function eachInSession<S>(
     }
     if (op.process !== NEMESIS) {
       if (op.type !== "ok") continue;
-      // A reply that the node sent before it was killed is not part of the new
-      // session.
+      // Skip a delayed reply that the node may have sent before it was killed,
+      // because such a reply does not belong to the new session.
       const since = invocations.get(op.process) ?? op.index;
       const isOld = [kills, delays].every((indices) =>
         (indices.get(op.node) ?? -1) > since
@@ -120,9 +123,9 @@ interface CounterSession {
 }
 
 /**
- * Checks that every read includes its session's own adds, plus some of the adds
- * that other clients had begun. If no add is negative, a read must also not be
- * lower than the session's previous read.
+ * Checks that every read equals the sum of its session's own adds and some of
+ * the adds that other clients had invoked. If no add is negative, a read must
+ * also not be lower than the session's previous read.
  */
 export function checkCounterSessions(history: History): CheckResult {
   const found: Violation[] = [];

@@ -17,13 +17,15 @@ import { stringifyJson } from "../util/json.ts";
 import { type History } from "../history.ts";
 
 /**
- * Checks the last successful read only. It must contain every element that was
- * acknowledged before it began (otherwise the element is `lost`). It must not
- * contain an element that no client had tried to add (`unexpected`) or whose add
- * failed (`aborted`). `checkSetFull` checks all reads.
+ * Checks only the last successful read. That read must contain every element
+ * whose add was acknowledged before the read began (otherwise the element is
+ * `lost`). It must not contain an element that no client had tried to add
+ * (`unexpected`) or whose add failed (`aborted`). To check all reads, use
+ * `checkSetFull`.
  *
- * Jepsen's checker also reports elements that were acknowledged after the last
- * read began, and accepts elements whose add failed.
+ * Unlike this checker, Jepsen's reports a missing element as lost even if it
+ * was acknowledged after the last read began, and accepts elements whose add
+ * failed.
  *
  * Runs in O(m log m) time for m elements.
  *

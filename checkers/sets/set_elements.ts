@@ -47,14 +47,16 @@ export interface SetElements {
 /**
  * Returns the adds and reads of a history.
  *
- * @param add the function of the operations that add an element
+ * @param add the name (`f`) of the operation that adds an element
  */
 export function setElements(history: History, add: string): SetElements {
   const calls = pairs(history);
   return { added: addsOf(calls, add), reads: readsOf(calls) };
 }
 
-/** Groups the operations whose function is `add` by their element. */
+/**
+ * Groups the add operations by element. `add` is the name of that operation.
+ */
 export function addsOf(
   calls: readonly Pair[],
   add: string,

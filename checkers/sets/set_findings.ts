@@ -27,18 +27,24 @@ import { displayValue, times } from "../findings/words.ts";
 import { type History, type Op } from "../history.ts";
 import { type Added, keyOf, type SetElements } from "./set_elements.ts";
 
-/** The number of elements of a read that are compared with every added value. */
+/**
+ * The maximum number of unexpected elements to compare with the added values
+ * when looking for a type conversion.
+ */
 const MAX_CONVERSIONS = 100;
 
-/** The past tense of the operations that add an element, other than `add`. */
+/**
+ * The past-tense verb for each operation that adds an element. The default is
+ * "added".
+ */
 const ADD_VERBS: Readonly<Partial<Record<string, string>>> = {
   broadcast: "broadcast",
   write: "wrote",
 };
 
 /**
- * Returns the step for an event that shows a value to be in the set: an
- * acknowledged add, or a read that returned the value.
+ * Returns the timeline step for an event which proves that a value is in the
+ * set. The event is an acknowledged add or a read that returned the value.
  */
 export function presenceStep(event: Op, value: unknown): Step {
   if (event.f === "read") {
@@ -125,7 +131,10 @@ export class SetFindings {
     };
   }
 
-  /** Describes a final read that lacks `count` values, including this one. */
+  /**
+   * Describes a final read that lacks `count` values, using `absence.value` as
+   * the example.
+   */
   missing(absence: Absence, count: number): Description {
     const { value, read } = absence;
     const subject = read.node === undefined
@@ -242,7 +251,8 @@ export class SetFindings {
 
   /**
    * Returns the timeline for a value that a read lacks. If the read contains
-   * the value in a different form, that is given as the cause.
+   * the value converted to another type or nested in a list or object, reports
+   * that change as the cause.
    */
   #absence({ value, known, read: event, present }: Absence): Description {
     const read = this.#completionOf(event);
@@ -296,7 +306,7 @@ export class SetFindings {
     };
   }
 
-  /** Finds an earlier add of the same value with another type. */
+  /** Finds an earlier add whose value differs from `value` only in its type. */
   #originalOf(value: unknown, read: Op): Added | undefined {
     return this.added.values().find((added) =>
       added.first.index < read.index && differsOnlyInType(added.value, value)
@@ -304,7 +314,7 @@ export class SetFindings {
   }
 
   /**
-   * Recognizes an element that is a list of values that were added
+   * Returns a cause if the element is a list of values that clients added
    * individually.
    */
   #nestingCause(value: unknown, read: Op): Cause | undefined {

@@ -32,7 +32,10 @@ import { describedDraft, textDraft } from "../findings/build.ts";
 
 interface Element {
   readonly value: unknown;
-  /** The acknowledgment, or the first read that contained the element. */
+  /**
+   * The first event that proved that the element exists: the acknowledgment of
+   * its add, or a read that contained it.
+   */
   known?: Op;
   /** The latest invocation of a read that contained the element. */
   lastPresent?: Op;
@@ -69,7 +72,7 @@ interface Gap {
   readonly missing: readonly AbsentElement[];
 }
 
-/** The problems in reads that Maelstrom does not look for. */
+/** The problems found in reads. Maelstrom does not check for these problems. */
 interface Observations {
   /** For each repeated element, the read that contains it most often. */
   readonly duplicated: Map<ElementKey, Occurrence & { readonly count: number }>;
@@ -78,11 +81,11 @@ interface Observations {
   readonly gaps: Gap[];
 }
 
-/** A run's record of which nodes knew each element. */
+/** A record of which nodes had received each element during a run. */
 export interface Knowers {
   /**
-   * The reason that no loss can be excused in this run, or undefined if losses
-   * can be excused.
+   * The reason why the loss of an element cannot be excused in this run, or
+   * undefined if losses can be excused.
    */
   readonly doubt: string | undefined;
   /** Checks whether every node that knew an element was killed. */
@@ -92,11 +95,11 @@ export interface Knowers {
 }
 
 export interface SetFullOptions {
-  /** The function of the operations that add an element. */
+  /** The name (`f`) of the operation that adds an element. */
   readonly add: "broadcast" | "add";
   /**
-   * The record that is used to excuse the loss of elements that only killed
-   * nodes knew.
+   * The record of which nodes had received each element. If it is given, the
+   * loss of an element is excused if all of those nodes were killed.
    */
   readonly knowledge?: Knowers;
   /**
@@ -112,10 +115,12 @@ export interface SetFullOptions {
  * does. An element is *known* once its add has been acknowledged or a read has
  * returned it. This function also checks that:
  *
- * - No read contains an element twice. Jepsen's test for this never fires.
- * - Every final read, not only the last one, contains the elements that were
- *   known before the final reads. The order of final reads is random, so a
- *   program that always passes Maelstrom meets this condition too.
+ * - No read contains an element twice. Jepsen has a check for duplicates, but
+ *   that check never detects any.
+ * - Every final read (a read in the closing phase of the run) contains the
+ *   elements that were known before that phase. Maelstrom checks only the last
+ *   final read, but their order is random, so a program that always passes
+ *   Maelstrom meets this condition too.
  * - No read contains an element that was never added or whose add failed.
  * - The set is linearizable, if that is requested. Jepsen only looks for reads
  *   that are stale by at least a millisecond.
@@ -142,7 +147,8 @@ export function checkSetFull(
   );
   for (const op of history) {
     if (op.f === add) {
-      // The completion's value may be something else, such as a count.
+      // Take the element from the invocation, because the completion may hold
+      // another value, such as a count.
       const key = keyOf((invocations.get(op) ?? op).value);
       const element = elements.get(key);
       if (op.type === "invoke") {
@@ -262,7 +268,10 @@ function findStale(
   }
 }
 
-/** Checks whether an element is in the last read that could contain it. */
+/**
+ * Checks whether the most recently invoked read that could have contained the
+ * element did contain it.
+ */
 const isStable = ({ lastPresent, lastAbsent }: Element) =>
   index(lastAbsent) < index(lastPresent);
 
@@ -518,7 +527,9 @@ const forms: Forms = {
   duplicated: "by-value",
 };
 
-/** Describes a lost element and the faults at that time. */
+/**
+ * Describes a lost element and the faults that were active when it was lost.
+ */
 function explainLoss(
   { value, known, lastPresent, lastAbsent }: AbsentElement,
   faults: readonly FaultPeriod[],
@@ -536,7 +547,7 @@ function explainLoss(
   ].join(" ").trimEnd();
 }
 
-/** Identifies an event: `op 17, 1.250 s, client 3 (n0)`. */
+/** Formats an event for a message, such as `op 17, 1.250 s, client 3 (n0)`. */
 const locate = (op: Op): string => `op ${op.index}, ${seconds(op)}, ${who(op)}`;
 
 /** A gap without the elements that are excused or reported as lost. */
@@ -548,7 +559,10 @@ interface RemainingGap extends Gap {
   readonly total: number;
 }
 
-/** Returns the first gaps that remain after removing some elements. */
+/**
+ * Removes the `excluded` elements from each gap and returns the first
+ * `MAX_FINDINGS` gaps that are still not empty.
+ */
 const gapsBeyond = (
   gaps: readonly Gap[],
   excluded: ReadonlySet<Element>,

@@ -39,10 +39,16 @@ export interface Reversal {
   readonly read: SetRead;
   /** The element in the read whose add began last. */
   readonly shown: Added & { readonly begin: Op };
-  /** The first few of the `missingCount` elements that the read lacks. */
+  /**
+   * The first few of the earlier elements that the read lacks. `missingCount`
+   * is their total number.
+   */
   readonly missing: readonly Added[];
   readonly missingCount: number;
-  /** The number of elements that were acknowledged before `shown` began. */
+  /**
+   * The number of elements that were acknowledged before the add of `shown`
+   * began.
+   */
   readonly expectedCount: number;
 }
 
@@ -97,7 +103,7 @@ function hasBegun(
 /**
  * Reports the results of {@linkcode findReversals}.
  *
- * @param key the key of the set, if the history has several
+ * @param key the key of the set, if the history contains several sets
  */
 export function addReversals(
   found: readonly Reversal[],
@@ -132,9 +138,10 @@ export function addReversals(
 }
 
 /**
- * Reports pairs of reads in which each has an element that the other lacks. There
- * is such a pair unless the reads are totally ordered. Runs in O(m + n log n)
- * time.
+ * Reports long forks, which are pairs of reads in which each read has an
+ * element that the other lacks. Such a pair exists unless the reads are totally
+ * ordered by set inclusion. Runs in O(m + n log n) time for n reads that return
+ * m elements in total.
  */
 export function addForks(
   { reads }: SetElements,

@@ -48,7 +48,10 @@ const definitions: Readonly<Record<string, string>> = {
     "write of the next one",
 };
 
-/** Removes the suffix for session or real-time order from a type. */
+/**
+ * Removes the `-process`, `-realtime` or `-key-realtime` suffix from an anomaly
+ * type.
+ */
 const baseOf = (type: string): string =>
   type.replace(/-(process|(key-)?realtime)$/, "");
 

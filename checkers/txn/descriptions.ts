@@ -49,8 +49,8 @@ export function describeAnomaly(
 ): Description {
   const cycle = describeCycle(history, instance);
   if (cycle !== undefined) return cycle;
-  // For visibility anomalies, the evidence specifies the key and the value that
-  // was missed.
+  // If the anomaly is a read that missed a write, the evidence specifies the
+  // key and the value that was missed.
   const evidence = instance.evidence?.kind === "operations"
     ? instance.evidence
     : undefined;
@@ -68,7 +68,10 @@ export function describeAnomaly(
   return { steps, ...describeRead(type, read, recheck) };
 }
 
-/** Returns the step that lists a transaction's reads and writes of some keys. */
+/**
+ * Returns the timeline step that lists a transaction's reads and writes of the
+ * given keys.
+ */
 export function transactionStep(
   operation: Pair,
   keys: readonly unknown[],
@@ -282,9 +285,9 @@ function describeUnwritten(read: BadRead): Description {
  * unexplained value could otherwise be the initial state.
  */
 function initialStateRemarks({ reader }: BadRead): Sentence[] {
-  // Omit the remark for histories that glomers recorded itself, because those
-  // always start from an empty store. Only they record the node of an
-  // operation.
+  // Omit the remark for histories that glomers recorded itself, because its
+  // runs always start from an empty store. Only those histories have a `node`
+  // field in their operations.
   if (reader.node !== undefined) return [];
   return [
     say`Keys are assumed to begin empty. If the value was there before, begin the history with a transaction that writes it, and write no value twice.`,
@@ -296,8 +299,9 @@ function describeDuplicate(read: BadRead): Description {
   const times = count === 2 ? "twice" : `${count} times`;
   const element = token(value);
   const write = findWrite(history, key, (written) => sameJson(written, value));
-  // The writer's own read does not show what was stored, because it may combine
-  // uncommitted appends with the stored list.
+  // Ignore reads in the writing transaction, because they may combine its
+  // uncommitted appends with the stored list and so do not prove that the
+  // duplicate was stored.
   const isStored = write !== undefined &&
     history.some((event) =>
       event !== write.operation.complete &&

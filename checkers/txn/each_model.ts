@@ -1,9 +1,10 @@
 /**
  * Checks a history against several consistency models.
  *
- * Each model is checked separately because the models require different time
- * orders (session or real time). A cycle that needs a stronger order could
- * otherwise hide a cycle that a weaker model forbids.
+ * Each model is checked separately, because the models add different ordering
+ * edges (session order or real-time order) to the dependency graph. In a
+ * combined graph, a cycle that uses the edges of a stronger model could hide a
+ * cycle that a weaker model forbids.
  *
  * @module
  */
@@ -111,7 +112,8 @@ function withoutRepetitions(
     evidence: evidence.filter((item) =>
       item.kind === "linearization" || !known.has(item.anomaly)
     ),
-    // Each `undecided` finding is about a different model.
+    // Keep every `undecided` finding, because each one concerns a different
+    // model.
     ...reported(
       findings.filter(({ type }) => type === "undecided" || !known.has(type)),
     ),

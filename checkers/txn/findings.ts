@@ -17,8 +17,8 @@ import { describeAnomaly } from "./descriptions.ts";
 import { visibilityAnomalies } from "./visibility.ts";
 
 /**
- * The maximum number of anomaly types that are explained in a finding. Any
- * further types are only listed by name.
+ * The maximum number of anomaly types that get their own finding. Any further
+ * types are only listed by name.
  */
 const MAX_FINDINGS = 3;
 
@@ -55,7 +55,10 @@ export interface FindingContext {
   readonly recheck?: Recheck;
 }
 
-/** Returns findings for the most important of the prohibited anomaly types. */
+/**
+ * Returns findings for the most important of `types`, which are the detected
+ * anomaly types that the models forbid.
+ */
 export function anomalyFindings(
   types: readonly string[],
   anomalies: Anomalies,
@@ -110,7 +113,10 @@ export function forbidden(
   return say`${definition} ${names} ${verb} it.`;
 }
 
-/** Spells `snapshot-isolation` with a space, but leaves `PL-2` unchanged. */
+/**
+ * Replaces the hyphens in a lowercase model name such as `snapshot-isolation`
+ * with spaces. Names such as `PL-2` are unchanged.
+ */
 function modelInWords(model: string): string {
   return /^[a-z-]+$/.test(model) ? model.replaceAll("-", " ") : model;
 }

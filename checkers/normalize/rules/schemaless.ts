@@ -1,7 +1,7 @@
 /**
- * The rules for histories without a schema. These are the histories that the
- * user's own model or a workload checks, and those that `readHistory` returns.
- * Values are passed on unchanged wherever possible.
+ * The rules for histories without a schema. They apply when a history is
+ * checked by a user-defined model or by a workload, or is loaded with
+ * `readHistory`. Values are passed on unchanged wherever possible.
  *
  * @module
  */
@@ -23,8 +23,7 @@ const QUERY: OperationSchema = { kind: "query", result: "any" };
 const OPAQUE: OperationSchema = { kind: "opaque" };
 
 /**
- * The rule that finds arguments and results. It decodes an output only if one
- * record describes the whole operation.
+ * The rule that extracts each operation's argument and result from its records.
  */
 export const genericOperands: Rule = {
   name: "operands",
@@ -82,7 +81,10 @@ function readWholeRecord(operation: Operation, record: Parts): void {
   operation.argument = null;
 }
 
-/** Returns a step of a transaction as it was before the result was known. */
+/**
+ * Replaces the value of a transaction's read step with `null`. Other steps are
+ * returned unchanged.
+ */
 function withoutResult(step: unknown): unknown {
   return Array.isArray(step) && step[0] === "r" ? ["r", step[1], null] : step;
 }

@@ -107,7 +107,7 @@ function unusedFieldsOf({ unused = {} }: Operation): string[] {
 }
 
 /**
- * Rejects a history in which every operation with some function lacks its
+ * Rejects a history in which none of the successful calls to a function has a
  * value. The values are then probably in a field whose name is not recognized.
  */
 function refuseMisplacedValues(
@@ -125,8 +125,8 @@ function refuseMisplacedValues(
     isQuery ? operation.result : operation.argument
   );
   if (succeeded.length === 0 || !values.every(isNothing)) return;
-  // A field that appears with every function, such as a request ID, is not the
-  // missing value.
+  // A field that also appears in all other operations, such as a request ID, is
+  // unlikely to hold the missing value.
   const others = context.operations.filter((operation) => operation.f !== f);
   const isOwn = (name: string) =>
     others.length === 0 ||

@@ -1,6 +1,6 @@
 /**
- * The rule for an add that returns the counter's value. That value is an
- * observation, so it is kept for the checker.
+ * The rule for `add` operations that return the counter's value. The returned
+ * value reveals the counter's state, so it is kept for the checker.
  *
  * @module
  */
@@ -10,7 +10,10 @@ import { sameJson } from "../../util/json.ts";
 import { ANY_WORD } from "../mapping.ts";
 import { type Operation, type Rule } from "../operation.ts";
 
-/** Functions that are known to return the value after or before the add. */
+/**
+ * Functions known to return the counter's new value (`RETURNS_NEW`) or its
+ * previous value (`RETURNS_OLD`).
+ */
 const RETURNS_NEW = /^(incr|incrby|incrementandget|addandget)$/;
 const RETURNS_OLD = /^(getandincrement|getandadd|fetchadd)$/;
 

@@ -1,7 +1,8 @@
 /**
- * The rule for fields without a role. A field causes an error if ignoring it
- * could change the verdict and it looks like a key, value, time, process,
- * outcome or condition. All other fields without a role are listed in one note.
+ * The rule for record fields that were not assigned a role, such as key, value,
+ * time, process, outcome or condition. Such a field causes an error if it
+ * appears to have one of these roles and ignoring it could change the verdict.
+ * All other unused fields are listed in one note.
  *
  * @module
  */
@@ -48,7 +49,7 @@ const TELLTALE_WORDS: Readonly<Record<Resemblance, RegExp>> = {
     /^(if|expect|expected|condition|nx|xx|version|revision|rev|etag|ttl|expiry)$/,
 };
 
-/** The number of fields that the note lists. */
+/** The maximum number of unused fields to list in the note. */
 const MAX_LISTED = 20;
 
 /**
@@ -131,7 +132,8 @@ function isExpectation(name: string): boolean {
 
 function resemblanceOf(path: string): Resemblance | undefined {
   const words = wordsOf(nameInPath(path));
-  // The name of a client or a node does not identify an object.
+  // Ignore a trailing "name", so that a field such as `client_name` is not
+  // mistaken for a key.
   if (words.length > 1 && words.at(-1) === "name") words.pop();
   const roles = Object.keys(TELLTALE_WORDS) as Resemblance[];
   return roles.find((role) =>

@@ -114,7 +114,7 @@ function readResult(
   }
 }
 
-/** Checks whether a result could be a changed copy of the argument. */
+/** Checks whether a result could be a modified copy of the argument. */
 function haveSameShape(argument: unknown, result: unknown): boolean {
   if (isRecord(argument) && isRecord(result)) {
     return Object.keys(argument).some((name) =>

@@ -1,7 +1,7 @@
 /**
  * The rule for values of the form `[version, value]`, as in Jepsen's test of
- * etcd. An invocation does not specify the version, and the completion reports
- * it.
+ * etcd. The version is `null` in the invocation and is filled in by the
+ * completion.
  *
  * @module
  */

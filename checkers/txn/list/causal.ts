@@ -5,16 +5,16 @@
  * reader's causal past. The causal past is the transitive closure of the read
  * dependencies, and of the session order if the model requires it (Biswas and
  * Enea, On the Complexity of Checking Transactional Consistency, OOPSLA 2019).
- * A read depends on every transaction that appended to the list, not only on
- * the last one. Because the commit order determines the lists, an append that a
- * read missed must be ordered after the reader.
+ * A read depends on the writers of all the elements that it returned, not only
+ * on the writer of the last element. Elements appear in a list in commit order,
+ * so an append that a read missed must be ordered after the reader.
  *
  * The check handles one key at a time. It visits the transactions in
- * topological order and computes, for each, the highest list position that was
- * appended in its causal past. It starts at the key's first append and stops at
- * the last read that lacks an element. The running time is proportional to the
- * number of transactions times the number of keys that are in use at the same
- * time.
+ * topological order and computes, for each transaction, the highest list
+ * position that was appended in its causal past. A key is active from its first
+ * append until the last read that lacks one of its elements, and only that
+ * range is scanned. The running time is proportional to the number of
+ * transactions times the number of keys that are active at the same time.
  *
  * @module
  */
@@ -30,7 +30,7 @@ import { needsSearch } from "../visibility.ts";
 
 /**
  * The maximum number of vertex visits. Each transaction and each append is
- * visited once for every key that is in use at that time.
+ * visited once for every key whose active range includes it.
  */
 const BUDGET = 2_000_000_000;
 /** The maximum number of violations that are reported. */
@@ -47,8 +47,8 @@ const LAST = 2 ** 30;
 const NEVER = 2 ** 30 + 1;
 
 /**
- * Adds causality violations to the anomalies. Session order is treated as
- * causal if the model requires it.
+ * Adds causality violations to `anomalies`. Session order counts as a causal
+ * dependency if the model requires it.
  *
  * @param prohibited the anomalies that the requested model forbids
  * @returns true if the check was abandoned because it exceeded its budget
@@ -217,8 +217,9 @@ class Search {
         const u = order[done];
         for (let e = start[u]; e < start[u + 1]; e++) {
           const w = to[e];
-          // A transaction is added here only if the outer loop has already
-          // passed it.
+          // Add a transaction here only if the loop over `turn` below has
+          // already skipped it. Otherwise that loop adds it later, in history
+          // order.
           if (--waiting[w] === 0 && (w >= count || w < turn)) {
             order[added++] = w;
           }

@@ -28,13 +28,17 @@ const MAX_WORK = 20_000_000;
 type Orders = readonly (readonly number[])[];
 
 /**
- * Contradictory reads are not attributed to rollbacks if their number exceeds
- * this limit and they also make up more than the following share of all reads.
+ * Contradictory reads are not attributed to rollbacks if there are more than
+ * `MAX_DISPUTED_READS` of them and their fraction of all reads exceeds
+ * `MAX_DISPUTED_SHARE`.
  */
 const MAX_DISPUTED_READS = 10;
 const MAX_DISPUTED_SHARE = 0.05;
 
-/** Adds a ww edge to each append from the previous append to the same key. */
+/**
+ * Adds a write-write (ww) edge between the writers of consecutive appends to
+ * each key.
+ */
 export function addWriteOrder(lists: ListVersions, edges: EdgeList): void {
   const { count, start, isWrite, version } = lists.txns;
   for (let t = 0; t < count; t++) {
@@ -49,15 +53,15 @@ export function addWriteOrder(lists: ListVersions, edges: EdgeList): void {
 }
 
 /**
- * How the version orders were chosen after the longest reads produced a write
- * cycle.
+ * The outcome of searching for other version orders, which happens when the
+ * orders inferred from the longest reads produce a write cycle.
  */
 export interface Choice {
   /** The number of keys with contradictory reads. */
   readonly keys: number;
   /**
-   * Whether the longest reads were kept, because there were too many
-   * contradictions or no alternative avoided a cycle.
+   * Whether the orders inferred from the longest reads were kept, because there
+   * were too many contradictions or no alternative avoided a cycle.
    */
   readonly isLongestRight: boolean;
 }
@@ -68,7 +72,8 @@ export const permitsAbortedReads = (prohibited: ReadonlySet<string>): boolean =>
 
 /**
  * Reduces each key's version order to the common prefix of its candidate
- * orders, so that any remaining write cycle is certain.
+ * orders, so that any remaining write cycle exists regardless of which
+ * candidate is correct.
  */
 export function keepCertainOrders(lists: ListVersions): void {
   for (const [k, orders] of candidateOrders(lists)) {
@@ -140,10 +145,10 @@ function contradictions(lists: ListVersions): ReadonlyMap<number, Orders> {
 }
 
 /**
- * Returns the write cycle types that disappear if all indeterminate
- * transactions were aborted. This applies only to models that forbid aborted
- * reads. As a side effect, `lists` may treat those transactions as aborted from
- * then on.
+ * Returns the types of write cycle that would disappear if all indeterminate
+ * transactions had aborted. The result is empty if the model allows aborted
+ * reads. As a side effect, this function may mark those transactions as aborted
+ * in `lists`.
  */
 export function perhapsUndone(
   lists: ListVersions,
@@ -242,8 +247,8 @@ function candidateOrders(
     if (suspect[k] === 0) continue;
     const orders = result.getOrInsertComputed(k, () => []);
     if (orders.length > MAX_CHOICES) {
-      // There are too many candidates to try, so keep only the common prefix of
-      // the rest.
+      // There are too many candidates to try, so merge all further candidates
+      // into one entry that holds their common prefix.
       orders[MAX_CHOICES] = commonPrefix([orders[MAX_CHOICES], order]);
       continue;
     }
@@ -266,8 +271,9 @@ function commonPrefix(orders: Orders): number[] {
 }
 
 /**
- * Adds a note about the chosen orders to a result. If Maelstrom would reach a
- * different verdict, adds that verdict instead.
+ * Adds information about the chosen version orders to a result. An invalid
+ * result gets a note if the longest reads were assumed to be correct. Any other
+ * result records that Maelstrom would report the history as invalid.
  */
 export function withChoice(
   result: CheckResult,

@@ -1,8 +1,9 @@
 /**
  * Defines the consistency models for which the list checker is complete, which
- * means that a history satisfies the model if no anomaly is found. Any other
- * model is reported as satisfied if a stronger model is satisfied, and as
- * undecided otherwise.
+ * means that a history satisfies the model if no anomaly is found. If no
+ * anomaly is found for any other model, that model is reported as satisfied
+ * only if the history satisfies a stronger, decidable model. Otherwise it is
+ * reported as undecided.
  *
  * @module
  */
@@ -12,7 +13,10 @@ import {
   weakerThan,
 } from "../../dependencies/consistency_models.ts";
 
-/** The models that allow every cycle with more than one rw edge. */
+/**
+ * The models that allow any dependency cycle that has more than one read-write
+ * (rw) edge.
+ */
 export const consistentViews: ReadonlySet<string> = new Set([
   "PL-2+",
   "parallel-snapshot-isolation",
@@ -34,8 +38,8 @@ const undecidable: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Per-key session guarantees, which are decided only if the history has no
- * causal anomalies.
+ * The per-key session guarantees. The checker can confirm them only if the
+ * history has no anomalies that causal consistency forbids.
  */
 const perKeyGuarantees: ReadonlySet<string> = new Set([
   "monotonic-reads",
@@ -51,7 +55,7 @@ export const isUndecided = (model: string, anomalies: Anomalies): boolean =>
   perKeyGuarantees.has(model) &&
     anomalies.hasAny(prohibitedAnomalies(["causal"]));
 
-/** The models that can be decided completely, from weakest to strongest. */
+/** The models for which the checker is complete, from weakest to strongest. */
 const decided = [
   "causal",
   "PL-2+",

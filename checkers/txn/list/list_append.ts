@@ -144,8 +144,9 @@ class ListAppend {
   }
 
   /**
-   * Adds any further violations of a model to the anomalies. The returned list
-   * contains the model if it remains undecided.
+   * Runs additional checks for `model` and records any violations. Returns a
+   * list with the model's name if the model is still undecided, or an empty
+   * list otherwise.
    */
   #undecidedModels(
     model: string,
@@ -252,7 +253,9 @@ class ListAppend {
     return edges;
   }
 
-  /** Returns the reason for a dependency. */
+  /**
+   * Explains why the transaction `after` depends on the transaction `before`.
+   */
   #reason(before: number, after: number, rel: RelName): Reason {
     const { start, isWrite, key, keys, version, values } = this.lists.txns;
     const text = (v: number) => stringifyJson(values[v]);

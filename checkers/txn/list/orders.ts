@@ -42,8 +42,8 @@ class Orders {
             [...this.lists.read(read)].map((v) => values[v])
           );
           const other = transactionOf(start, longest);
-          // This read is not longer than the other, so they diverge before it
-          // ends.
+          // This read is neither longer than the longest read nor a prefix of
+          // it, so the two must differ at some position within this read.
           const place = [...this.lists.read(m)]
             .findIndex((v, i) => v !== elements[list[longest] + i]);
           return {
@@ -99,7 +99,10 @@ class Orders {
     });
   }
 
-  /** Finds transactions that read the same list and then appended to it. */
+  /**
+   * Finds cases in which several transactions read the same version of a list
+   * and then appended to it.
+   */
   findLostUpdates(): void {
     const { key, version, list } = this.lists.txns;
     /** The reads, grouped by key, length and last element. */

@@ -16,8 +16,8 @@ import { NIL } from "../transactions.ts";
 /**
  * Adds the anomalies that do not depend on the order of transactions.
  *
- * @param allowsAbortedReads whether the model allows reads of aborted writes,
- * so that part of an indeterminate transaction may be absent
+ * @param allowsAbortedReads whether the model allows reads of aborted writes.
+ * If so, a read may contain only some of an indeterminate transaction's appends.
  */
 export function checkLists(
   lists: ListVersions,
@@ -106,8 +106,9 @@ class Check {
   }
 
   /**
-   * Checks that an element follows its transaction's earlier appends. An
-   * earlier append may be absent only if the transaction was aborted.
+   * Checks that, in a read, an element appears after the elements that its
+   * writer appended earlier in the same transaction. An earlier element may be
+   * absent only if that transaction may have been aborted.
    */
   #checkOwnOrder(t: number, m: number, v: number, seenIn: Int32Array): void {
     const { status, ops, values } = this.lists.txns;

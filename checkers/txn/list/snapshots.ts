@@ -1,12 +1,15 @@
 /**
- * Decides snapshot isolation for lists with appends that no read returned.
+ * Checks snapshot isolation for list histories that contain unobserved appends,
+ * which are appends that no read returned.
  *
- * Such appends follow all others, but their relative order is unknown. Models
- * that only forbid cycles can pick any order that the other dependencies allow.
- * Under snapshot isolation, however, one of two transactions that append to the
- * same key must commit before the other begins, and both orders may be
- * impossible. The register solver therefore decides this case, with the
- * observed list order as a constraint.
+ * Unobserved appends come after all observed appends to the same key, but their
+ * order relative to each other is unknown. For models that only forbid cycles,
+ * any order that is consistent with the other dependencies will do. Under
+ * snapshot isolation, however, one of two transactions that append to the same
+ * key must commit before the other begins, and it may be that neither can go
+ * first. This module therefore passes the problem to the solver that searches
+ * for version orders in read-write register histories, with the observed list
+ * order as a constraint.
  *
  * @module
  */
@@ -21,14 +24,14 @@ import { NIL } from "../transactions.ts";
 
 /** The outcome of {@linkcode decideUnseen}. */
 export interface SnapshotDecision {
-  /** The models without a verdict, each with the reason. */
+  /** The models that could not be decided, each with the reason. */
   readonly undecided: readonly string[];
   /** The types of anomalies that were added. */
   readonly added: readonly string[];
 }
 
 /**
- * Decides snapshot isolation for a history without other violations.
+ * Checks snapshot isolation, unless another violation has already been found.
  *
  * @param edges the known dependencies, including any required session or
  * real-time edges

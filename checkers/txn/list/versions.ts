@@ -2,7 +2,8 @@
  * Infers the version order of each list.
  *
  * A list records the order of its appends, so the longest read of a key gives
- * the order of its versions. Appends that this read lacks come after it.
+ * the order of its versions. Appends that are missing from the longest read are
+ * ordered after all the elements that it contains.
  *
  * @module
  */
@@ -17,14 +18,20 @@ export const UNSEEN = -1;
 
 export class ListVersions implements Versions {
   readonly isCumulative = true;
-  /** The transaction that appended each element, whatever its outcome. */
+  /**
+   * The transaction that appended each element, whether or not that transaction
+   * committed.
+   */
   readonly writer: Int32Array;
   /**
-   * For each element, the same transaction's previous append to the key, or
-   * NIL.
+   * For each element, the element that the same transaction previously appended
+   * to the same key, or NIL if there is none.
    */
   readonly previousOwnAppend: Int32Array;
-  /** 1 for elements that are not their transaction's last append to the key. */
+  /**
+   * A flag for each element, set to 1 if its transaction later appended another
+   * element to the same key.
+   */
   readonly isIntermediate: Uint8Array;
   /** The longest read of each key, or NIL. */
   readonly longest: Int32Array;
@@ -32,7 +39,10 @@ export class ListVersions implements Versions {
   readonly place: Int32Array;
   /** Each key's elements in order, without repetitions. */
   readonly orders: readonly number[][];
-  /** 1 for each transaction that committed or may have committed. */
+  /**
+   * A flag for each transaction, set to 1 if it committed or may have
+   * committed.
+   */
   readonly isPossible: Uint8Array;
 
   /** @throws {UncheckableError} if an element is appended twice */
@@ -128,8 +138,8 @@ export class ListVersions implements Versions {
   misses(read: number, version: number): boolean {
     const { list } = this.txns;
     const place = this.place[version];
-    // Assume that each read is a prefix of the longest read. Reads that are not
-    // are reported separately.
+    // Assume that each read is a prefix of the longest read. A read that
+    // violates this assumption is reported as a separate anomaly.
     return place === UNSEEN || place >= list[read + 1] - list[read];
   }
 
@@ -157,7 +167,10 @@ export class ListVersions implements Versions {
     order.forEach((v, i) => this.place[v] = i);
   }
 
-  /** Returns the element that precedes an append, or NIL for the empty list. */
+  /**
+   * Returns the element that precedes `v` in its list, or NIL if `v` was
+   * appended to an empty list.
+   */
   previous(v: number): number {
     const order = this.orders[this.txns.keyOf[v]];
     const place = this.place[v];
@@ -175,7 +188,10 @@ export class ListVersions implements Versions {
   }
 }
 
-/** Checks whether the `length` elements at `a` equal those at `b`. */
+/**
+ * Checks whether the two ranges of `length` elements that start at indices `a`
+ * and `b` are equal.
+ */
 export function startsWith(
   elements: Int32Array,
   a: number,
