@@ -19,7 +19,7 @@ export function checkAvailability(
   const minimum = required === "total" ? 1 : required ?? 0;
   const valid = okFraction >= minimum;
   const details = `availability: ${ok} of ${invoked} operations succeeded, ` +
-    `but ${required === "total" ? "all" : `${100 * minimum}%`} must`;
+    `but ${required === "total" ? "all" : `${100 * minimum}%`} must succeed`;
   return {
     valid,
     ...(!valid && {

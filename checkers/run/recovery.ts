@@ -216,7 +216,7 @@ function describeLate(since: Op, late: readonly Recovery[]): Sentence {
   const kinds = [...Map.groupBy(late, ({ f }) => f)].map(([f, group]) => {
     const last = Math.max(...group.map(({ served }) => served?.time ?? 0));
     const time = seconds({ time: last - since.time });
-    return say`it took ${time} until a \`${f}\` succeeded at ${nodesOf(group)}`;
+    return say`it took ${time} for a \`${f}\` to succeed at ${nodesOf(group)}`;
   });
   return say`${describeStart(since)}, ${and(kinds)}`;
 }
@@ -227,9 +227,10 @@ function stepsOf(since: Op, { f, asked, served, last }: Recovery): Step[] {
     steps.unshift(eventStep(since, say`The last fault ended.`));
   }
   if (served !== undefined) {
-    const text = say`The node served its first \`${f}\` since then, for ${
-      who(served)
-    }.`;
+    const text =
+      say`The node served its first \`${f}\` since then, in response to ${
+        who(served)
+      }.`;
     steps.push(eventStep(served, text));
   } else if (last !== undefined) steps.push(failureStep(last));
   return steps;

@@ -186,7 +186,7 @@ export function checkSetFull(
   }
   if (result.valid !== "unknown") return result;
   const text =
-    "No element was confirmed by the last read, so the history proves nothing.";
+    "The last read contains none of the added elements, so the history proves nothing.";
   return { ...result, ...reported([textDraft("nothing-read", text)]) };
 }
 
@@ -448,7 +448,9 @@ function summarize(
       lost.map(({ known, lastPresent }) => latency(known, lastPresent)),
     ),
     ...(forgiven.size > 0 && {
-      figures: { forgiven: `${forgiven.size}, known to killed nodes only` },
+      figures: {
+        forgiven: `${forgiven.size}, known only to nodes that were killed`,
+      },
     }),
     ...reported(losses),
   };

@@ -12,14 +12,14 @@ const definitions: Readonly<Record<string, string>> = {
     "the order in which they were made",
   "incompatible-order": "two reads of a list disagree, because neither is a " +
     "prefix of the other",
-  "cyclic-versions": "each of several versions of a key replaced another one " +
-    "of them, so none can be the first",
+  "cyclic-versions": "several versions of a key overwrote each other in a " +
+    "cycle, so none of them can be the first",
   "G0": "the order of the transactions' writes forms a cycle",
   "G1a": "a transaction read a write of a failed transaction",
   "dirty-update": "a committed transaction built on a write of a failed " +
     "transaction",
-  "G1b": "a transaction read a write that was not its writer's final write " +
-    "to that key",
+  "G1b": "a transaction read an intermediate value, which the writing " +
+    "transaction later overwrote",
   "future-read": "a transaction read a value that it wrote only later",
   "G1c": "information flowed between transactions in a cycle",
   "internal": "a read contradicts an earlier read or write of the same " +
@@ -28,7 +28,7 @@ const definitions: Readonly<Record<string, string>> = {
   "fractured-read": "a transaction saw only some of the writes that it had " +
     "to see together",
   "observed-transaction-vanishes": "a transaction saw a write of another " +
-    "transaction, and a later read lacked one of its writes",
+    "transaction, and a later read missed one of the other transaction's writes",
   "causality-violation": "a transaction saw an effect without its cause",
   "missing-your-writes": "a client did not see its own earlier write",
   "non-monotonic-reads": "a client no longer saw a write that it had seen",

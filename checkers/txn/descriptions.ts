@@ -114,7 +114,7 @@ function keyHeadline(type: string, instance: Instance): Sentence {
     case "incompatible-order":
       return say`Two reads of ${key} disagree: neither list is a prefix of the other`;
     case "dirty-update":
-      return say`A list of ${key} contains a failed append, followed by a successful one`;
+      return say`The list in ${key} contains a failed append, followed by a successful one`;
     case "lost-update":
       return say`Several transactions read ${
         displayValue(instance.value)
@@ -124,7 +124,7 @@ function keyHeadline(type: string, instance: Instance): Sentence {
     case "session-order-violation":
       return say`Clients wrote and read the values of ${key} in contradictory orders`;
     default:
-      return say`The operations on ${key} have no possible order`;
+      return say`The operations on ${key} have no valid order`;
   }
 }
 
@@ -167,7 +167,7 @@ function describeRead(
           say`${client} read ${subject} from ${key} before writing it in the same transaction`,
         remarks: "element" in instance
           ? [
-            say`If the node replies with the list that it stores, return a copy, because later appends change that list.`,
+            say`If the node puts its stored list directly in the reply, copy the list first, because later appends modify it.`,
           ]
           : initialStateRemarks(read),
       };
@@ -175,7 +175,7 @@ function describeRead(
       return {
         ...observed,
         headline:
-          say`${client} read ${subject} from ${key}, but not after the element that its transaction appended first`,
+          say`${client} read ${subject} from ${key}, but an element that its writer had appended earlier does not precede it`,
       };
     case "internal":
     case "missed-own-write":
@@ -290,7 +290,7 @@ function initialStateRemarks({ reader }: BadRead): Sentence[] {
   // field in their operations.
   if (reader.node !== undefined) return [];
   return [
-    say`Keys are assumed to begin empty. If the value was there before, begin the history with a transaction that writes it, and write no value twice.`,
+    say`Keys are assumed to begin empty. If the value existed before the test, begin the history with a transaction that writes it. Every value written to a key must be unique.`,
   ];
 }
 
@@ -312,7 +312,7 @@ function describeDuplicate(read: BadRead): Description {
     );
   if (!isStored) {
     return {
-      headline: say`${capital(who(reader))} read a list of ${
+      headline: say`${capital(who(reader))} read a list from ${
         nameOf(key)
       } that contains ${element} ${times}`,
     };

@@ -131,7 +131,9 @@ function chooseResult(operation: Operation, keepsOutputs: boolean): void {
   if (reads && isSilent) {
     throw refusal(
       operation,
-      `the ${f} of ${show(argument)} succeeded, but does not say what it read`,
+      `the ${f} of ${
+        show(argument)
+      } succeeded, but the value that it read was not recorded`,
     );
   }
   const repeatsKey = Array.isArray(result) && sameJson(result[0], argument[0]);

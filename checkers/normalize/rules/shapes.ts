@@ -31,7 +31,7 @@ export const shapes: Rule = {
       }
       if (!isDispensable(operation)) throw refuseIncomplete(operation, context);
       assume(
-        "An unsuccessful operation without its arguments is left out.",
+        "An unsuccessful operation is ignored if its key or argument is missing.",
         operation,
       );
       return false;
@@ -202,7 +202,8 @@ function checkResult(
     if (
       operation.signals.some(({ role, value }) => role === "found" && value)
     ) {
-      const problem = `the ${f} is recorded as finding a value, but has none`;
+      const problem =
+        `the ${f} is marked as having found a value, but no value was recorded`;
       throw missingField(
         problem,
         lineOf(operation),
@@ -212,7 +213,9 @@ function checkResult(
     }
     operation.result = null;
     assume(
-      `${capital(withArticle(f))} without a result found nothing.`,
+      `${
+        capital(withArticle(f))
+      } without a result is assumed to have found nothing.`,
       operation,
     );
   }

@@ -132,7 +132,7 @@ class StepReader {
       : !completed.every(hasValue);
     if (lacksResults) {
       throw missingField(
-        `the ${f} succeeded, but does not say what it read. Its result must be ` +
+        `the ${f} succeeded, but the values that it read were not recorded. Its result must be ` +
           "the list of its steps with the values that were read",
         lineOf(operation),
         "output",
@@ -164,7 +164,7 @@ class StepReader {
     const steps = list.map((step) => this.#stepOf(step));
     if (steps.includes(undefined)) return undefined;
     this.assume(
-      `The steps of a transaction are read as in ${this.schema.example}.`,
+      `The steps of a transaction are converted to the form ${this.schema.example}.`,
       this.operation,
     );
     return steps as readonly Step[];

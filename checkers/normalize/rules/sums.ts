@@ -42,7 +42,10 @@ export const sums: Rule = {
       }
       if (areAmbiguous || !isKnown) {
         const entry = `${group[0].f}.${ANY_WORD}=ok`;
-        log.doubt(`${text} It may only acknowledge the ${name}.`, entry);
+        log.doubt(
+          `${text} However, the result may be just an acknowledgment of the ${name}.`,
+          entry,
+        );
       }
     }
   },

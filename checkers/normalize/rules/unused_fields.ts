@@ -213,7 +213,7 @@ function refuse(
   operation: Operation,
 ): MappingError {
   const ignore = `ignore=${name}`;
-  const problem = `the field "${name}", here ${show(value)}, looks like ` +
+  const problem = `the field "${name}" (value: ${show(value)}) looks like ` +
     `the ${role === "success" ? "outcome" : role} of the ${operation.f}`;
   const { request } = operation.recorded;
   // The field is already the key, but the model has only one object.
@@ -227,7 +227,7 @@ function refuse(
   }
   if (role === "condition") {
     return new MappingError(
-      `${problem}, but the model's ${operation.f} has none`,
+      `${problem}, but the model's ${operation.f} is unconditional`,
       lineOf(operation),
       [ignore],
       "To check the history without it",
@@ -235,7 +235,7 @@ function refuse(
         ? `(if it is the expected value of a compare-and-set, ${
           asFlags(`from=${name}`)
         } with --model cas-register)`
-        : "(to check it too, write your own model)",
+        : "(to check the condition as well, write your own model)",
     );
   }
   return new MappingError(

@@ -71,7 +71,10 @@ function readResult(
     isStatedOk
   ) {
     const text = `The result 0 of a successful ${f} is read as an unset field.`;
-    log.doubt(`${text} It may mean a refusal.`, `${f}.0=mismatch`);
+    log.doubt(
+      `${text} However, 0 may mean that the operation was refused.`,
+      `${f}.0=mismatch`,
+    );
     return assume(text, operation);
   }
   const isRefusal = kind !== "count" &&
@@ -83,7 +86,10 @@ function readResult(
       capital(withArticle(f))
     } that returned ${result} was refused.`;
     if (result === 0 && resultFrom === "payload") {
-      log.doubt(`${text} The 0 may be the default of a field.`, `${f}.0=ok`);
+      log.doubt(
+        `${text} However, 0 may just be the default value of an unset field.`,
+        `${f}.0=ok`,
+      );
     }
     return assume(text, operation);
   }
@@ -110,7 +116,10 @@ function readResult(
   const text = `The result of ${withArticle(f)} is read as an acknowledgement.`;
   assume(text, operation);
   if (result === 0 && kind === "acknowledgement" && resultFrom === "output") {
-    log.doubt(`${text} The result 0 may mean a refusal.`, `${f}.0=fail`);
+    log.doubt(
+      `${text} However, 0 may mean that the operation was refused.`,
+      `${f}.0=fail`,
+    );
   }
 }
 
@@ -183,7 +192,7 @@ function refuseNullDecisions(operations: readonly Operation[]): void {
   );
   if (silent === undefined) return;
   throw new MappingError(
-    `the ${silent.f} returned null, while others returned an acknowledgement`,
+    `the ${silent.f} returned null, while other ${silent.f} operations returned an acknowledgement`,
     lineOf(silent),
     [`${silent.f}.null=fail`],
     "If null means that it was refused",
