@@ -1,7 +1,10 @@
 /**
- * Checks recorded histories for consistency. A checker decides whether a
- * consistency model allows the results that the clients of a database, a queue
- * or a lock received. This module runs in Deno, in Node.js and in browsers.
+ * Checks recorded histories for consistency. A history lists the operations
+ * that
+ * clients performed on a system such as a database, a queue or a lock. A
+ * checker
+ * decides whether a consistency model allows the results of those operations.
+ * This module runs in Deno, in Node.js and in browsers.
  *
  * @example
  * ```ts

@@ -10,8 +10,9 @@ import { checkLinearizability } from "./check.ts";
 import { unorderedQueue, wholeUnorderedQueue } from "./models/collections.ts";
 
 /**
- * Checks each element separately, which is fast. A dequeue that found nothing
- * depends on all elements, so it requires a second check of the whole queue.
+ * Checks the operations on each element separately, which is fast. Whether a
+ * dequeue may find the queue empty depends on all elements, so a history with
+ * such a dequeue is then also checked as a whole.
  */
 export function checkUnorderedQueue(history: History): CheckResult {
   const byElement = checkLinearizability(history, unorderedQueue);

@@ -31,7 +31,7 @@ export interface CheckOptions {
    * {@linkcode consistencyModelNames}.
    *
    * @default {["strict-serializable"]}, or, if the history has no real-time
-   * order, the strongest model that does not need it
+   * order, the strongest model that does not require real-time order
    */
   readonly consistencyModels?: readonly string[];
   /**
@@ -42,12 +42,15 @@ export interface CheckOptions {
    */
   readonly limits?: Limits;
   /**
-   * The meanings of the history's fields and words, as with `--map`. They add to
-   * those given to {@linkcode readHistory}.
+   * Entries that specify what the history's field names and outcome words mean,
+   * as with `--map`. These entries are added to any that were passed to
+   * {@linkcode readHistory}.
    */
   readonly map?: MapEntries;
   /**
-   * Whether to reject a history that needs any interpretation. @default false
+   * Whether to reject a history that cannot be read without making assumptions.
+   *
+   * @default false
    */
   readonly strict?: boolean;
   /** Model-specific options, which {@linkcode models} lists. */
@@ -61,9 +64,9 @@ export interface CheckOptions {
  * assumptions that were made to interpret the history.
  *
  * @param history the result of {@linkcode readHistory}, or an array of events.
- * As in a file, `index` and `time` are optional.
- * @param model the name or an alias of one of {@linkcode models}, or a custom
- * model, against which the history is checked for linearizability
+ * As in a history file, the `index` and `time` of an event are optional.
+ * @param model the name or alias of a built-in model (see {@linkcode models}),
+ * or a custom model against which to check the history for linearizability
  * @throws {HistoryError} if the history is malformed, has operations that the
  * model does not support, or lacks the real-time order that the options require
  * @throws {TypeError} if the model or an option is unknown, or an option's
@@ -131,10 +134,10 @@ export function check<State>(
 }
 
 /**
- * Describes how a history is read, without checking it. This is the library's
- * `--dry-run`.
+ * Describes how a history is interpreted, without checking it. This function is
+ * the library equivalent of `--dry-run`.
  *
- * @param model the name of a model, whose rules are then applied too
+ * @param model the name of a model whose normalization rules are also applied
  * @throws {HistoryError} if the history cannot be read
  * @throws {TypeError} if there is no such model
  *
@@ -233,7 +236,8 @@ function valuesOf(
 }
 
 /**
- * Returns an option's value, or throws a `TypeError` if its flag rejects it.
+ * Returns an option's value, or throws a `TypeError` if the corresponding
+ * command-line flag would reject that value.
  */
 function validateOption(
   name: string,

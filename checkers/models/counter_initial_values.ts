@@ -20,12 +20,13 @@ type CheckCounters = (
 ) => CheckResult;
 
 /**
- * Returns functions that check counters under different initial values. A
- * counter without a value is treated as 0.
+ * Returns functions that check counters under different initial values. An
+ * initial value of `null` is treated as 0.
  *
  * An initial value can be inferred from a read that completed before any add
- * began, or from an add that returned its sum. Later reads are not used,
- * because a value derived from them could hide a lost or repeated add.
+ * began, or from an add that returned the counter's new value. Later reads are
+ * not used, because an initial value derived from them could hide a lost or
+ * repeated add.
  */
 export function counterStarts(check: CheckCounters): Starts {
   return {

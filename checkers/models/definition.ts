@@ -9,7 +9,7 @@ import { type History } from "../history.ts";
 import { type Schemaless } from "../normalize/normalize.ts";
 import { examplesOf, type Schema } from "../normalize/schema.ts";
 
-/** The values of a model's flags, by their names in camel case. */
+/** The values of a model's flags, keyed by the flag name in camel case. */
 export type ModelOptions = Readonly<Record<string, unknown>>;
 
 /** A model, with its checker, flags and documentation. */
@@ -33,13 +33,18 @@ export interface Judge<F extends Flags = Flags> {
    * equal.
    */
   readonly comparesAsText?: boolean;
-  /** The only functions that a model without a schema accepts. @default any */
+  /**
+   * For a model without a schema, the functions (values of an operation's `f`)
+   * that the model accepts.
+   *
+   * @default any function
+   */
   readonly functions?: readonly string[];
   /** The model's own flags. @default none */
   readonly flags?: F;
   /**
-   * Returns whether the model requires real-time order. Such a model cannot
-   * check a history that does not record this order.
+   * Returns whether the model requires real-time order. If it does, it cannot
+   * check a history that does not record real-time order.
    *
    * @default true
    */

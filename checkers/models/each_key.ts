@@ -1,5 +1,5 @@
 /**
- * Applies the checker of a single object to each key of a history.
+ * Applies a single-object checker to each key of a history.
  *
  * @module
  */
@@ -28,8 +28,10 @@ export function perKey<F extends Flags>(judge: Judge<F>): Judge<F> {
 /**
  * Checks each key separately, or the whole history if it has no keys.
  *
- * @param isConstrained whether the model has anything to check for a key. By
- * default, this is the case if an operation on the key succeeded.
+ * @param isConstrained returns whether a key's history contains anything for
+ * the
+ * model to check. The default returns true if any operation on the key
+ * succeeded.
  */
 export function checkEachKey(
   history: History,

@@ -10,16 +10,17 @@ import { type History, NEMESIS } from "../history.ts";
 const SAMPLE_SIZE = 10_000;
 
 /**
- * Returns the name of the only model that fits a history's operations. Returns
- * undefined if several models fit. For example, `add` and `read` could belong
- * to a counter or a set.
+ * Returns the name of the model that fits a history's operations, or undefined
+ * if no model or more than one model fits. For example, `add` and `read` could
+ * belong to either a counter or a set.
  */
 export function guessModel(history: History): string | undefined {
   const functions = new Set<string>();
   const micro = new Set<unknown>();
   /**
    * Whether any `acquire` specifies an owner or a fencing token. Several lock
-   * models allow these, so the model is then ambiguous.
+   * models accept owners and tokens, so the model cannot be inferred in that
+   * case.
    */
   let hasHolders = false;
   /** Whether a read returned a list, which suggests a set. */

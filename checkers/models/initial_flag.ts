@@ -1,6 +1,6 @@
 /**
- * Defines `--initial`, which sets the value of every key before the history
- * begins.
+ * Defines `--initial`, which specifies the value that every key had before the
+ * history began.
  *
  * @module
  */

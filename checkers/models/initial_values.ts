@@ -1,9 +1,10 @@
 /**
- * Decides which initial values a verdict may assume.
+ * Decides which initial values a checker may assume for the keys of a history.
  *
- * Without the user's confirmation, a history is valid only if all keys start
- * empty or all keys start at 0. Neither assumption depends on the history, so
- * appending operations cannot turn a violation into a pass.
+ * Unless the user specifies an initial value, a history passes only if it is
+ * valid with all keys starting empty or with all keys starting at 0. Neither
+ * assumption is derived from the history, so appending operations to an invalid
+ * history cannot make it pass.
  *
  * @module
  */
@@ -17,24 +18,34 @@ import { unknownResult } from "./unknown_result.ts";
 /** Functions that check one history under different initial values. */
 export interface Starts {
   /**
-   * Checks with one initial value for every key. `null` means no value.
+   * Checks the history with the same initial value for every key. `null` means
+   * that the keys start empty.
    *
-   * @param isProbe whether a violation will be discarded, so that it needs no
-   * explanation
+   * @param isProbe whether the caller needs only the verdict, in which case the
+   * checker does not have to explain a violation
    */
   from(value: unknown, isProbe?: boolean): CheckResult;
-  /** Checks with the initial value that the history shows for each key. */
+  /**
+   * Checks the history with each key's initial value inferred from the history
+   * itself.
+   */
   fromObserved(): Inferred;
 }
 
-/** The number of observed values to try as the initial value of every key. */
+/**
+ * The maximum number of observed values to try as an initial value that all
+ * keys share.
+ */
 const MAX_CANDIDATES = 4;
 
 const ZERO_NOTE = "Every key is assumed to start at 0, because the history " +
-  "is invalid if keys start empty. --initial states the initial value (in " +
+  "is invalid if keys start empty. Use --initial to specify the initial value (in " +
   "code: `initial`).";
 
-/** Returns the verdict for the value of `--initial`, which may be undefined. */
+/**
+ * Checks a history using the value of `--initial`, which is undefined if the
+ * flag was not given.
+ */
 export function checkFromInitial(option: unknown, starts: Starts): CheckResult {
   if (option === ANY) return starts.fromObserved().result;
   if (option !== undefined) return starts.from(statedValue(option));
@@ -53,10 +64,11 @@ export function checkFromInitial(option: unknown, starts: Starts): CheckResult {
 }
 
 /**
- * Returns the verdict for a history that needs an initial value that the user
- * did not state.
+ * Returns the unknown verdict for a history that is valid only with an initial
+ * value that the user did not specify.
  *
- * @param common the value that works for every key, if there is one
+ * @param common a single initial value for all keys that makes the history
+ * valid, if there is such a value
  * @param violation the explanation of the violation if the keys start empty
  */
 export function unconfirmedStart(

@@ -15,9 +15,16 @@ const SAMPLE_SIZE = 5;
 export interface Inspection {
   /** The name of the file's format. It is absent for an array of events. */
   readonly format?: string;
-  /** Whether records are events, whole operations, or only completions. */
+  /**
+   * Whether each record in the file is an event (an invocation or a
+   * completion), a whole operation, or a completion with no recorded
+   * invocation.
+   */
   readonly style: "events" | "operations" | "completions";
-  /** The roles of each field. A field that was not used has none. */
+  /**
+   * The roles, such as `value` or `time`, that were assigned to each field of
+   * the file. An unused field has no roles.
+   */
   readonly fields: Readonly<Record<string, readonly string[]>>;
   /**
    * The number of operations by function and outcome. Incomplete operations

@@ -16,8 +16,8 @@ export interface ModelOption {
   /** The value that is used if the option is not given. */
   readonly default: unknown;
   /**
-   * The allowed values, if the option takes one or more names from a fixed
-   * list.
+   * The allowed values, if the option's values must come from a fixed list of
+   * names.
    */
   readonly names?: readonly string[];
 }

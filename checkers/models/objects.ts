@@ -79,8 +79,8 @@ const casRegister = judge({
 });
 
 /**
- * Returns the definition of a check for linearizability against a sequential
- * model. The check takes its name from that model.
+ * Returns a model definition that checks for linearizability against the given
+ * sequential model. The definition has the same name as the sequential model.
  */
 function linearizable<State, Operation>(
   model: HistoryModel<State, Operation>,
@@ -112,7 +112,11 @@ export const objectJudges: readonly Judge[] = [
         fromObserved: () => inferMultiRegisters(history),
       }),
   }),
-  linearizable(mutex, "a lock that one client holds at a time", schemas.mutex),
+  linearizable(
+    mutex,
+    "a lock that only one client can hold at a time",
+    schemas.mutex,
+  ),
   linearizable(
     ownerAwareMutex,
     "a lock that only its holder can release",
@@ -148,18 +152,19 @@ export const objectJudges: readonly Judge[] = [
   },
   linearizable(
     fifoQueue,
-    "a first-in, first-out queue; a dequeue returns `null` if it is empty",
+    "a first-in, first-out queue; a dequeue returns `null` if the queue is empty",
     schemas.queue,
   ),
   judge({
     name: "unordered-queue",
-    about: "a queue in any order; a dequeue returns `null` if it is empty",
+    about:
+      "a queue that may return its elements in any order; a dequeue returns `null` if the queue is empty",
     schema: schemas.queue,
     check: checkUnorderedQueue,
   }),
   linearizable(
     stack,
-    "a stack; a pop returns `null` if it is empty",
+    "a stack; a pop returns `null` if the stack is empty",
     schemas.stack,
   ),
   judge({

@@ -25,13 +25,16 @@ export interface Judgment {
    * if the history has no real-time order.
    */
   readonly options: ModelOptions;
-  /** The checker's result, without the notes below. */
+  /** The checker's result, which does not include the entries of `notes`. */
   readonly result: CheckResult;
   /** The notes about how the file was read. */
   readonly notes: readonly string[];
 }
 
-/** The options of a model, and whether the user chose them. */
+/**
+ * The options for a model, and whether the user specified the consistency
+ * models explicitly.
+ */
 export interface Requested {
   readonly options: ModelOptions;
   readonly isExplicit: boolean;
@@ -53,8 +56,8 @@ export function judgeRecording(
   const weaker = withoutRealTime(recording, judge, requested);
   const options = { ...requested.options, ...weaker };
   const { strict, isVerbatim } = recording.interpretation;
-  // If no initial value were passed, the checker would also try an initial
-  // value of 0, which strict mode must not assume.
+  // Without an explicit initial value, the checker would also try an initial
+  // value of 0. Strict mode must not make that assumption, so pass `null`.
   const assumesEmpty = strict && options.initial === undefined;
   const checked = assumesEmpty ? { ...options, initial: null } : options;
 
@@ -64,8 +67,8 @@ export function judgeRecording(
       result = inDoubt(result, doubts);
     }
   }
-  // For histories that the workbench recorded, a separate check already
-  // requires that some operation succeeded.
+  // Skip these checks for histories that the workbench recorded. The workbench
+  // has its own check that at least one operation succeeded.
   if (!isVerbatim) {
     if (!judge.comparesAsText) result = withTypes(history, result);
     result = requireSuccess(history, result);
@@ -77,8 +80,8 @@ export function judgeRecording(
     result: abridge(result),
     notes: weaker === undefined ? notes : [
       ...notes,
-      `Without real time, the history is checked against ${weakened}. ` +
-      "--consistency-models selects another model.",
+      `The history has no real-time order, so it is checked against ${weakened}. ` +
+      "Use --consistency-models to select another model.",
     ],
   };
 }

@@ -1,5 +1,6 @@
 /**
- * The operations of every model, with their arguments, results and keys.
+ * Declares the operations of every model, with their arguments, results and
+ * keys.
  *
  * @module
  */
@@ -242,7 +243,10 @@ function counterOf(example: string, result: Update["result"]): Schema {
 }
 
 export const counter = counterOf("1", "sum");
-/** A counter whose adds may return a stale sum, which is therefore ignored. */
+/**
+ * A counter whose adds may return a stale total. The results of adds are
+ * therefore ignored.
+ */
 export const pnCounter = counterOf("-1", "count");
 
 const opaque: Opaque = { kind: "opaque" };

@@ -1,5 +1,6 @@
 /**
- * Defines the models of sets, counters, queues and Jepsen's smaller tests.
+ * Defines the models for sets, counters, queues and several small Jepsen
+ * workloads.
  *
  * @module
  */
@@ -34,7 +35,7 @@ import {
   withGaps,
 } from "./unjudged.ts";
 
-/** The flag for histories that mark their final reads. */
+/** A flag that applies to histories in which some reads are marked as final. */
 const convergence = {
   "check-convergence": toggle(
     "require all final reads to return the same value",
@@ -46,8 +47,9 @@ function isRead(counter: History): boolean {
 }
 
 /**
- * Checks one counter. It checks the reads before the sums that adds return,
- * because checking reads needs no search and gives better explanations.
+ * Checks one counter. Reads are checked first, because that check needs no
+ * search and gives better explanations. The totals that adds return are checked
+ * afterward.
  */
 function checkOneCounter(counter: History, initial: bigint): CheckResult {
   const reads = checkLinearizableCounter(counter, { initial });
@@ -68,7 +70,8 @@ const counter = judge({
       checkEachKey(
         history,
         (counter) => checkOneCounter(counter, startOf(counter)),
-        // Adds that return nothing are always linearizable.
+        // Skip counters that have no successful reads and whose adds return no
+        // totals, because such histories are always linearizable.
         (counter) => isRead(counter) || counter.some(hasSum),
       )
     );
@@ -98,8 +101,8 @@ const pnCounter = judge({
 const monotonic = judge({
   name: "monotonic",
   aliases: ["monotonic-key"],
-  about: "the reads have one order in which no counter decreases; " +
-    "an `add` is not constrained",
+  about: "the reads can be put in an order in which no counter decreases; " +
+    "`add` operations are not checked",
   schema: schemas.monotonic,
   check: checkMonotonic,
 });
@@ -117,11 +120,11 @@ const setFull = perKey(judge({
   name: "set-full",
   aliases: ["g-set"],
   about:
-    "every added element is eventually in every read, and no other element is",
+    "every added element eventually appears in all reads, and reads contain no other elements",
   schema: schemas.set,
   flags: {
     "linearizable": toggle(
-      "require each read to contain the elements known when it began, and all reads " +
+      "require each read to contain every element known to be in the set when the read began, and all reads " +
         "to be consistent with a single order of the adds",
     ),
   },

@@ -16,7 +16,7 @@ import { unconfirmedStart } from "./initial_values.ts";
 
 /**
  * A read of a value that no transaction wrote to the key. The key and value are
- * JSON.
+ * encoded as JSON strings.
  */
 interface InitialRead {
   readonly op: Op;
@@ -34,8 +34,9 @@ const DEFAULT_STARTS: readonly string[] = ["null", "0"];
  * Checks the transactions and verifies that their reads agree on the initial
  * values.
  *
- * Without `initial`, only `null`, `0`, `""` and `false` can be initial values.
- * Any other value that no transaction wrote is a `garbage-read`.
+ * If the `initial` option is not given, only `null`, `0`, `""` and `false` can
+ * be initial values. A read of any other value that no transaction wrote is
+ * reported as a `garbage-read` anomaly.
  */
 export function checkRwRegisterFromInitial(
   history: History,

@@ -1,6 +1,6 @@
 /**
- * Finds completed operations that a checker cannot judge. They make the verdict
- * unknown, because skipping them could hide a violation.
+ * Finds completed operations that a checker cannot evaluate. Such operations
+ * make the verdict unknown, because ignoring them could hide a violation.
  *
  * @module
  */
@@ -18,7 +18,10 @@ import { unknownResult } from "./unknown_result.ts";
 
 /** A kind of operation that a checker skips. */
 export interface Gap {
-  /** The reason, as a clause about one such operation. */
+  /**
+   * The reason that such an operation is skipped, phrased to follow "which" in
+   * the error message.
+   */
   readonly reason: string;
   /** Returns the completions of such operations. */
   find(history: History): readonly Op[];
@@ -83,7 +86,7 @@ export const readsWithoutParts: Gap = {
 
 export const unwrittenElements: Gap = {
   reason: "returned an element that no operation in the history could have " +
-    "written. If it was there before, begin the history with its write",
+    "written. If the element existed before the test, add a write of it to the start of the history",
   find: (history) =>
     byKey(history).flatMap(({ history }) => {
       const { added, reads } = setElements(history, "write");
@@ -101,7 +104,8 @@ function stepsOf({ value }: Op): readonly (readonly unknown[])[] {
 }
 
 export const mixedTransactions: Gap = {
-  reason: "is neither a single write nor only reads. The model rw-register " +
+  reason:
+    "is neither a single write nor a read-only transaction. The rw-register model " +
     "checks such transactions",
   find: (history) =>
     successes(history).filter((op) => {
@@ -129,8 +133,9 @@ export const unwrittenValues: Gap = {
 };
 
 export const operationsAfterSession: Gap = {
-  reason: "follows an operation of another process, or an indeterminate one, " +
-    "on its register. The model covers one session for each register",
+  reason:
+    "comes after an indeterminate operation or an operation of another process " +
+    "on the same register. This model checks only one session per register",
   find: (history) =>
     byKey(history).flatMap(({ history }) => {
       const events = history.filter(({ process }) => process !== NEMESIS);

@@ -1,5 +1,5 @@
 /**
- * Builds unknown verdicts that name their cause.
+ * Builds results that have the verdict "unknown" and explain why.
  *
  * @module
  */

@@ -8,13 +8,13 @@ import { counted } from "../findings/words.ts";
 
 /** One interpretation that was applied to a history. */
 export interface Assumption {
-  /** The name of the rule that applied it. */
+  /** The name of the normalization rule that made the assumption. */
   readonly rule: string;
   /** A description, as one or more sentences. */
   readonly text: string;
   /**
-   * The lines of the affected records. The list is empty if all records are
-   * affected.
+   * The line numbers of the affected records. The list is empty if the
+   * assumption applies to the whole file.
    */
   readonly lines: readonly number[];
 }
@@ -39,7 +39,10 @@ export class Assumptions {
   readonly #observations = new Set<string>();
   readonly #doubts = new Map<string, Doubt>();
 
-  /** @param isStrict whether to reject a history that needs interpretation */
+  /**
+   * @param isStrict whether to reject a history that cannot be read without
+   * assumptions
+   */
   constructor(readonly isStrict: boolean) {}
 
   /**

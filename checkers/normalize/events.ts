@@ -1,5 +1,6 @@
 /**
- * Builds the events of a normalized history, and its table of operations.
+ * Builds the events of a normalized history, and a table that gives the
+ * invocation, completion and key of each operation.
  *
  * @module
  */
@@ -19,7 +20,10 @@ import { isNothing, isRecord } from "./values.ts";
 export interface EventOptions {
   /** The time to subtract from every event, in ns. */
   readonly origin: number;
-  /** Whether values have keys, or undefined if the checker must infer that. */
+  /**
+   * Whether each event's value is a `[key, value]` pair, or undefined if the
+   * checker must infer this.
+   */
   readonly isKeyed: boolean | undefined;
   /**
    * Whether events keep every field of their records, including the fields that
@@ -33,7 +37,10 @@ type Core = Pick<
   "index" | "time" | "type" | "process" | "f" | "value" | "error"
 >;
 
-/** Returns the history. Records in the standard form are reused, not copied. */
+/**
+ * Builds the history. Records that are already standard events are reused
+ * rather than copied.
+ */
 export function buildHistory(
   { operations: recorded, timeline, style, hasRealTime }: Recording,
   operations: readonly Operation[],
@@ -94,8 +101,8 @@ export function buildHistory(
 }
 
 /**
- * Adds the fields that record what an operation observed in addition to its
- * value.
+ * Returns the completion with an extra field for the version or counter total
+ * that a successful operation reported, if any.
  */
 function withObservations(
   completion: Op,

@@ -1,6 +1,6 @@
 /**
- * Parses `--map` entries, which let the user specify what a file's fields and
- * words mean.
+ * Parses `--map` entries, which let the user specify the meaning of a history
+ * file's field names and of words in its values, such as the status `acked`.
  *
  * @module
  */
@@ -27,7 +27,11 @@ export const MEANINGS = [
 
 export type Meaning = typeof MEANINGS[number];
 
-/** The values of `key=` that do not name a field. */
+/**
+ * The values of a `key=` entry that are not field names. `none` means that
+ * there are no keys, and `value.0` means that the key is the first element of
+ * the value.
+ */
 const KEY_PLACES = ["none", "value.0"] as const;
 
 /**
@@ -46,13 +50,15 @@ const SCOPE_ALIASES: Readonly<Record<string, string>> = {
   output: "result",
 };
 
-/** Returns the scope of a role, a function or a field, which may be nested. */
+/**
+ * Returns the canonical scope name for a role, a function name or a field path.
+ */
 function scopeOf(path: string): string {
   const scope = fold(nameInPath(path));
   return Object.hasOwn(SCOPE_ALIASES, scope) ? SCOPE_ALIASES[scope] : scope;
 }
 
-/** Returns the entries as a list of `LEFT=RIGHT`. */
+/** Returns the entries as a list of `LEFT=RIGHT` strings. */
 export function entriesOf(map: MapEntries = []): readonly string[] {
   if (Array.isArray(map)) return map;
   return Object.entries(map).map(([left, right]) => `${left}=${right}`);
@@ -84,8 +90,9 @@ export class Mapping {
       const place = KEY_PLACES.find((place) => place === right);
       if (left === "key" && place !== undefined) this.keyPlace = place;
       else if (left.includes(".")) {
-        // Both the path of a nested field and a word can contain dots, so it is
-        // unclear which dot separates them.
+        // Field paths and words can both contain dots, so the separator is
+        // ambiguous. Split at the first dot and, if the right-hand side is a
+        // meaning such as `ok`, also at the last dot.
         this.#addWord(left, left.indexOf("."), right);
         if (isMeaning(right)) this.#addWord(left, left.lastIndexOf("."), right);
       } else this.#addFields(left, right);
@@ -137,7 +144,10 @@ export class Mapping {
       .map(([, role]) => role);
   }
 
-  /** Returns the name that the user has given to a function. */
+  /**
+   * Returns the function name to which an `f.WORD=NAME` entry maps a word, if
+   * any.
+   */
   functionName(word: string): string | undefined {
     return this.#words.get("f")?.get(fold(word));
   }
@@ -163,7 +173,10 @@ export function asFlags(...entries: readonly string[]): string {
   return quoted(entries.flatMap((entry) => ["--map", entry]));
 }
 
-/** An error about a history that `--map` entries can resolve. */
+/**
+ * An error in reading a history that the user can fix by adding `--map`
+ * entries.
+ */
 export class MappingError extends HistoryError {
   /**
    * @param problem the cause, without a final period

@@ -1,7 +1,8 @@
 /**
  * Converts a recording (the paired and ordered operations of a history file)
  * into the standard form that a model requires, or rejects the recording.
- * Normalization is the only stage that interprets its input.
+ * Normalization is the only stage that makes assumptions about what the file
+ * means.
  *
  * @module
  */
@@ -53,11 +54,11 @@ const RULES: readonly Rule[] = [
 ];
 
 /**
- * The consumers of a history that have no schema.
+ * The kinds of consumers that use a history without declaring a schema.
  *
- * - `own-model`: the user's sequential model, which sees keys and outputs.
- * - `workload`: a workload's checker, which sees every field of the events.
- * - `reader`: the caller of `readHistory`, who may still choose a model.
+ * - `own-model`: a custom sequential model, which receives keys and outputs.
+ * - `workload`: a workload's checker, which receives every field of the events.
+ * - `reader`: the caller of `readHistory`, which may choose a model later.
  */
 export type Schemaless = "own-model" | "workload" | "reader";
 
@@ -101,8 +102,9 @@ export interface Normalized {
 const UNDECLARED: OperationSchema = { kind: "opaque" };
 
 /**
- * A threshold in ns. If the first timestamp is above it, the clock is assumed
- * to have started before the history began.
+ * A threshold in ns. If the first timestamp exceeds both this threshold and the
+ * history's duration, the clock is assumed to have started long before the
+ * history began.
  */
 const LATE_START = 1e10;
 

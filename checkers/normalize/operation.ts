@@ -1,5 +1,6 @@
 /**
- * The working form of an operation, which the rules of `normalize` refine.
+ * Defines the intermediate representation of an operation, which the rules of
+ * `normalize` update step by step.
  *
  * @module
  */
@@ -32,11 +33,13 @@ export interface Operation {
    * The origin of the result.
    *
    * - `value`: the completion's value, which may repeat the argument.
-   * - `output`: a field for results alone, which may hold an outcome word.
+   * - `output`: a dedicated result field, which may instead hold an outcome
+   *   word
+   *   such as "timeout".
    * - `payload`: the value inside a reply such as `{value, error}`.
    */
   resultFrom: "value" | "output" | "payload";
-  /** The evidence about the outcome. */
+  /** The fields that indicate the outcome, such as a status or an error. */
   signals: readonly Signal[];
   /**
    * The fields that have no role, collected from the invocation, the completion
@@ -45,7 +48,7 @@ export interface Operation {
   unused: Fields | undefined;
   outcome: Outcome;
   error: unknown;
-  /** The version that an `ok` reports. */
+  /** The version of the value, if a successful operation reported one. */
   version: unknown;
   /** The value of a counter after this add, if the add reports it. */
   sum: number | bigint | undefined;
@@ -72,7 +75,10 @@ export interface Context {
   isKeyed: boolean;
 }
 
-/** Records that the running rule has interpreted an operation. */
+/**
+ * Records an assumption that the current rule made about an operation or about
+ * the whole history.
+ */
 export type Assume = (text: string, operation?: Operation) => void;
 
 /** A named step of normalization. */
@@ -96,7 +102,10 @@ export function lineOf({ recorded }: Operation): number {
   return recorded.responseLine;
 }
 
-/** Returns an error about an operation, with its line. */
+/**
+ * Returns an error that describes a problem with an operation and includes its
+ * line number.
+ */
 export function refusal(operation: Operation, problem: string): HistoryError {
   return new HistoryError(problem, lineOf(operation));
 }

@@ -13,14 +13,19 @@ import { type Meaning } from "./mapping.ts";
  *
  * - `invoke`: the operation begins.
  * - `return`: the operation ends, and other fields give its outcome.
- * - `ok`, `fail`, `info`: it happened, did not happen, or may have happened.
+ * - `ok`, `fail`, `info`: the operation took effect, did not take effect, or
+ *   may
+ *   have taken effect, respectively.
  * - `absent`: the key did not exist, or the queue was empty.
  * - `mismatch`: a compare-and-set found an unexpected value.
  * - `error`: the same as `info`, unless another field is more specific.
  */
 export type WordMeaning = Meaning | "return" | "error";
 
-/** The words of each meaning. Letter case and punctuation do not matter. */
+/**
+ * The recognized words, grouped by meaning. Matching ignores letter case and
+ * punctuation.
+ */
 export const OUTCOME_WORDS = {
   invoke: ["invoke", "invoked", "invocation", "call", "start", "begin"],
   return: ["return", "returned", "response", "end", "finish", "completion"],
@@ -118,7 +123,10 @@ const meanings: ReadonlyMap<string, WordMeaning> = new Map(
  */
 const MAX_WORD_LENGTH = 200;
 
-/** Returns a string, an integer or a boolean as a word to look up. */
+/**
+ * Converts a short string, an integer, a boolean or `null` to a word that can
+ * be looked up. Returns undefined for any other value.
+ */
 export function asWord(value: unknown): string | undefined {
   if (typeof value === "string") {
     return value.length <= MAX_WORD_LENGTH ? value : undefined;
@@ -153,7 +161,8 @@ const TRANSPORT_FAULT =
 const ABSENCE = /not[ _]?found|no[ _]?such|does ?n[o']t exist|key ?error/i;
 
 /**
- * Returns the topic of a free-text error message, if the topic is recognized.
+ * Classifies a free-text error message as a missing key, a timeout or a
+ * transport failure. Returns undefined for any other message.
  */
 export function topicOf(
   message: string,

@@ -1,5 +1,6 @@
 /**
- * Reads a history without a model, for users of the library.
+ * Provides `readHistory`, the library function that reads a history without
+ * applying a model.
  *
  * @module
  */
@@ -20,9 +21,9 @@ export interface ReadHistory {
   /** The model that the format implies, if any. */
   readonly model?: string;
   /**
-   * Whether the file records real-time order, so that an operation that
-   * completes before another is invoked really happened first. If not, only the
-   * order within each process is known.
+   * Whether the file records real-time order. If it does, an operation whose
+   * completion precedes another operation's invocation really happened first.
+   * Otherwise, only the order within each process is known.
    */
   readonly hasRealTime: boolean;
   /** Whether the file identifies the process of each event. */
@@ -39,11 +40,15 @@ export interface ReadOptions {
   /** The name of a format. @default detected from the content */
   readonly format?: string;
   /**
-   * The meanings of the file's fields and words, as with `--map`. For example,
-   * `{ f: "kind", "status.acked": "ok" }`.
+   * Entries that specify what the file's field names and outcome words mean, as
+   * with `--map`. An example is `{ f: "kind", "status.acked": "ok" }`.
    */
   readonly map?: MapEntries;
-  /** Whether to reject a file that needs any interpretation. @default false */
+  /**
+   * Whether to reject a file that cannot be read without making assumptions.
+   *
+   * @default false
+   */
   readonly strict?: boolean;
 }
 
@@ -56,8 +61,8 @@ const origins = new WeakMap<History, { recording: Recording; copy: History }>();
 /**
  * Reads a history in any of the supported formats.
  *
- * @param chunks the file's bytes in pieces of any size, as from Node.js's
- * `createReadStream`, the `body` of a response, or a `Blob`'s `stream()`
+ * @param chunks the file's bytes in chunks of any size, such as the result of
+ * Node.js's `createReadStream`, a response's `body`, or a `Blob`'s `stream()`
  * @throws {HistoryError} if the file is malformed. The message gives the line
  * and the problem, but not the file's name.
  * @throws {TypeError} if an entry of `map` is malformed
@@ -94,7 +99,9 @@ export async function readHistory(
   };
 }
 
-/** Returns the events of a recording, without the rules of any model. */
+/**
+ * Returns the events of a recording, without applying any model-specific rules.
+ */
 export function eventsOf(recording: Recording): Normalized {
   return normalize(recording, { name: "the history", schema: "reader" });
 }

@@ -4,23 +4,26 @@
  * This is Wing and Gong's search ("Testing and Verifying Concurrent Objects",
  * JPDC 1993) with Lowe's just-in-time linearization ("Testing for
  * Linearizability", 2017). An operation is placed in the order only when a
- * completion requires it. A configuration consists of a level (the next
- * completion to pass), a state, the running operations that are already placed,
- * and the indeterminate operations that are already used.
+ * completion requires it. The search explores configurations. A configuration
+ * consists of a level (the index of the next completion to process), the
+ * object's state, the in-progress operations that have already been placed, and
+ * the indeterminate operations that have already been placed ("used").
  *
  * The search is exhaustive except for the following reductions, none of which
  * changes the verdict:
  *
  * - A read is placed as soon as the state allows it, because it changes
  *   nothing.
- * - Equal operations are interchangeable. Completed ones are therefore placed
- *   in order of completion, followed by indeterminate ones in order of
- *   invocation.
+ * - Equal operations are interchangeable, so the search tries them in only one
+ *   order: completed operations in order of completion, then indeterminate
+ *   operations in order of invocation.
  * - An indeterminate operation that would not change the state is skipped.
- * - A configuration is skipped if it was also reached with a subset of its
- *   indeterminate operations.
- * - An indeterminate operation must be followed by an operation that depends on
- *   it. Otherwise, the same state is reachable without it.
+ * - A configuration is skipped if the search has reached another configuration
+ *   that is identical except that it uses only a subset of the indeterminate
+ *   operations.
+ * - An indeterminate operation is placed only if the next operation depends on
+ *   its effect. Otherwise, the search can reach the same state without placing
+ *   the indeterminate operation.
  * - A state is discarded if a required operation can no longer happen from it,
  *   according to {@linkcode Model.mayLeadTo}.
  *
@@ -42,13 +45,15 @@ export interface Linearization {
   /** The verdict, which is `"unknown"` if the search reached its limits. */
   readonly linearizable: Validity;
   /**
-   * The longest order found, as indices of the intervals. If the history is
-   * linearizable, it contains every completed operation.
+   * The longest valid order that was found, as indices into the list of
+   * intervals. If the history is linearizable, this order contains every
+   * completed operation.
    */
   readonly order: readonly number[];
   /**
-   * The operations that real time allows next but the state does not. Empty if
-   * the history is linearizable.
+   * The operations that could come next according to real-time order, but that
+   * are impossible in the object's state. The list is empty if the history is
+   * linearizable.
    */
   readonly stuck: readonly number[];
   /** The number of configurations that were visited. */
@@ -79,7 +84,8 @@ export interface Limits {
 const MAX_RANK = 15;
 
 /**
- * The number of attempted transitions that cost as much as one configuration.
+ * The number of attempted transitions that count as one configuration toward
+ * the limit on configurations.
  */
 const ATTEMPTS_PER_CONFIGURATION = 32;
 
@@ -104,9 +110,10 @@ class Search {
   readonly #outlook: Lookahead | undefined;
   readonly #seen: Configurations;
   /**
-   * The heads of the lists of open configurations, which are waiting to be
-   * expanded. There is one list for each combination of level, number of used
-   * indeterminate operations, and visit (first or second).
+   * The heads of the linked lists of open configurations, which are waiting to
+   * be expanded. Each configuration is expanded in two visits (see `#expand`).
+   * There is one list for each combination of level, number of used
+   * indeterminate operations, and visit.
    */
   readonly #open: Int32Array;
   readonly #openCounts: Int32Array;
@@ -121,8 +128,8 @@ class Search {
   #isFound = false;
   #attempts = 0;
   /**
-   * For each operation, the last expansion that considered it. This lets an
-   * expansion skip an operation that is equal to one that it has already tried.
+   * For each operation, the number of the last expansion that considered it. An
+   * expansion uses this number to avoid trying equal operations twice.
    */
   readonly #met: Int32Array;
   #moment = 0;
@@ -227,8 +234,9 @@ class Search {
   }
 
   /**
-   * Returns the state before the last choice if that choice was indeterminate
-   * and no operation has observed it yet. Otherwise, returns `NONE`.
+   * If the configuration was reached by placing an indeterminate operation
+   * whose effect has not been observed yet, returns the state before that
+   * operation. Otherwise, returns `NONE`.
    */
   #unnoticed(id: number): number {
     const [parent, choice] = [this.#seen.parent(id), this.#seen.choice(id)];
@@ -326,8 +334,9 @@ class Search {
   }
 
   /**
-   * Removes the next open configuration. Returns `2 * id`, plus 1 for a second
-   * visit, or `NONE`.
+   * Removes the next open configuration from the queue. Returns `2 * id` for a
+   * first visit, `2 * id + 1` for a second visit, or `NONE` if the queue is
+   * empty.
    */
   #next(): number {
     while (this.#openCounts[this.#deepest] === 0) {
@@ -377,7 +386,10 @@ class Search {
   }
 }
 
-/** How a configuration was reached. */
+/**
+ * The parent configuration and the chosen operation that led to a
+ * configuration.
+ */
 interface Step {
   readonly parent: number;
   readonly choice: number;

@@ -17,7 +17,8 @@ const MAX_RUNNING = 50_000_000;
 
 /**
  * The invocation and completion times of operations, and their positions in the
- * bit sets.
+ * bit sets that record which operations have been linearized. An interval is
+ * one execution of an operation, from invocation to completion.
  */
 export class Timeline {
   /** The operation ID of each interval. */
@@ -29,8 +30,8 @@ export class Timeline {
   /** The completed intervals in order of completion, one per level. */
   readonly ended: Int32Array;
   /**
-   * The indeterminate intervals in order of invocation. Reads are omitted
-   * because they have no effect.
+   * The indeterminate intervals in order of invocation. Indeterminate reads are
+   * omitted because they have no effect.
    */
   readonly indeterminate: Int32Array;
   /**
@@ -39,18 +40,22 @@ export class Timeline {
    */
   readonly indeterminateBegun: Int32Array;
   /**
-   * Each interval's bit in `placed` if it completed, or in `used` if it is
-   * indeterminate.
+   * The position of each interval in a configuration's bit sets. Completed
+   * intervals are tracked in `placed`, and indeterminate intervals in `used`.
    */
   readonly bits: Int32Array;
   /** For each level, the index in `running` at which its intervals begin. */
   readonly runningFrom: Int32Array;
   /**
-   * The completed intervals that are running at each level, in order of
-   * completion.
+   * For each level, the intervals that are in progress at that level, in order
+   * of completion. Indeterminate intervals are excluded. The lists of all
+   * levels are concatenated.
    */
   readonly running: Int32Array;
-  /** The maximum number of completed intervals that run concurrently. */
+  /**
+   * The maximum number of concurrent intervals, excluding indeterminate
+   * intervals.
+   */
   readonly width: number;
   /** Whether the history has too much concurrency to be searched. */
   readonly isTooWide: boolean;

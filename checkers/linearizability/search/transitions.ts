@@ -6,10 +6,13 @@
 import { canonicalJson } from "../../util/json.ts";
 import { type Model } from "../model.ts";
 
-/** The result of an operation that is impossible in a state. */
+/**
+ * The value that `step` returns if an operation is impossible in the given
+ * state.
+ */
 export const IMPOSSIBLE = -1;
 
-/** The initial state. */
+/** The ID of the initial state. */
 export const INITIAL = 0;
 
 /**
@@ -28,8 +31,8 @@ export interface Transitions {
   mayLeadTo(state: number, operation: number): boolean;
   isRead(operation: number): boolean;
   /**
-   * Returns the state after an operation, or {@linkcode IMPOSSIBLE} if the new
-   * state depends on the previous state.
+   * Returns the state that an operation always produces, or {@linkcode
+   * IMPOSSIBLE} if the new state depends on the previous state.
    */
   result(operation: number): number;
   /**
@@ -44,7 +47,10 @@ export interface Transitions {
 /** The maximum number of cached transitions. */
 const MAX_CACHE_SIZE = 1 << 18;
 
-/** The estimated overhead of one state in bytes, excluding its key. */
+/**
+ * The estimated overhead of one state in bytes, excluding the key under which
+ * the state is interned.
+ */
 const BYTES_OF_STATE = 100;
 
 /**
@@ -160,8 +166,8 @@ function keyOf(state: unknown): string | number {
   if (typeof state === "string" || typeof state === "number") return state;
   if (state instanceof Map || state instanceof Set) {
     throw new TypeError(
-      "a model whose states are Maps or Sets needs a function `key`, which " +
-        "gives equal states the same string",
+      "a model whose states are Maps or Sets must define a `key` function that " +
+        "returns the same string for equal states",
     );
   }
   return canonicalJson(state);

@@ -1,5 +1,6 @@
 /**
- * Assigns roles to the fields of a record, based on their names and shapes.
+ * Assigns roles, such as process, function or time, to the fields of a record,
+ * based on each field's name and the shape of its value.
  *
  * @module
  */
@@ -30,7 +31,10 @@ const KEPT = new Set(["node", "final", "again"]);
 const STANDARD = new Set(
   ["type", "process", "f", "value", "time", "index", "error", ...KEPT],
 );
-/** The roles that a field can have inside a request and inside a result. */
+/**
+ * The roles that a field can have if it is nested in a request (`IN_REQUEST`)
+ * or in a result (`IN_RESULT`).
+ */
 const IN_REQUEST = new Set(["f", "key", "value", "input", "from", "to"]);
 const IN_RESULT = new Set(
   ["key", "value", "output", "status", "error", "success", "found", "flag"],
@@ -39,8 +43,9 @@ const TIME_ROLES = new Set(["time", "start", "end", "duration"]);
 const SIGNAL_ROLES = new Set(["status", "error", "success", "found", "flag"]);
 
 /**
- * The strength of a field's claim to a role. If several fields claim a role,
- * the lowest value wins.
+ * The priority of a field for a role, based on how the field's name matched. If
+ * several fields match the same role, the field with the lowest enum value gets
+ * the role.
  */
 enum Claim {
   Mapped,
@@ -96,7 +101,10 @@ export class Decoder {
     return this.#assemble(flattened, record, line);
   }
 
-  /** Reads only the standard fields, for a history that the workbench wrote. */
+  /**
+   * Decodes a record that the workbench wrote. Only the standard fields are
+   * interpreted, and all other fields are kept unchanged.
+   */
   decodeVerbatim(record: Fields): Parts {
     if (this.#isStandard(record)) return record as Parts;
     const { type, process, f, value, time, index, error, ...kept } = record;
@@ -242,7 +250,8 @@ export class Decoder {
     if (field.claim === Claim.Mapped) return true;
     const meaning = this.#meaningOf(field);
     if (field.role === "type") return meaning !== undefined;
-    // A function may be called `commit`, but not `invoke` or `ok`.
+    // An outcome word such as `commit` could be a function name, so only words
+    // such as `invoke` and `ok` identify the field as the event type.
     return meaning === "invoke" || meaning === "return" ||
       isOpType(fold(`${field.value}`));
   }
@@ -292,8 +301,8 @@ export class Decoder {
   }
 
   /**
-   * Returns the type of an event, or undefined if the field's word must be
-   * interpreted later by the rule for outcomes.
+   * Returns the type of an event, or undefined if the field's value must be
+   * interpreted later by the `outcomes` rule.
    */
   #eventType(field: Field): OpType | "return" | undefined {
     const word = asWord(field.value);
@@ -309,7 +318,10 @@ export class Decoder {
     return meaning;
   }
 
-  /** Checks whether another field with a different value has a better claim. */
+  /**
+   * Checks whether another field has the same role, a different value and a
+   * higher priority.
+   */
   #isOutranked(field: Field, fields: readonly Field[], line: number): boolean {
     const { role } = field;
     if (role === undefined || !isValueRole(role) || field.value === null) {
@@ -339,7 +351,10 @@ function keptName(path: string): string | undefined {
   return KEPT.has(name) ? name : undefined;
 }
 
-/** The roles whose field holds one value of the operation. */
+/**
+ * The roles that are filled by a single field, unlike the event type and the
+ * outcome, which several fields may indicate.
+ */
 type ValueRole = Exclude<Role, "type" | Signal["role"]>;
 
 function isValueRole(role: string): role is ValueRole {
@@ -369,7 +384,10 @@ function describeRole(role: string): string {
   return SIGNAL_ROLES.has(role) ? "part of the outcome" : `the ${role}`;
 }
 
-/** Returns the role of a boolean whose name is an outcome word. */
+/**
+ * Returns the role of a boolean field whose name is an outcome word, such as
+ * `timed_out`.
+ */
 function flagRole(name: string): "success" | "flag" | undefined {
   const meaning = meaningOfWord(name.replace(/^is(_|(?=[A-Z]))/, ""));
   if (meaning === undefined || /^\d/.test(name)) return undefined;
@@ -425,9 +443,10 @@ function resolveTimes(fields: readonly Field[]): void {
     const end = ends.find(isReturn) ?? ends.at(0);
     if (end !== undefined) end.role = "end";
   }
-  // A field named just `time` is treated as the start only if the user
-  // specifies this. Likewise, only the user can specify that a duration without
-  // a unit has the same unit as the start.
+  // Use a duration automatically only if the record has a start but no end, and
+  // the duration's field name includes a unit. In other cases the user must use
+  // `--map`, for example to declare that `time` is the start or that a duration
+  // has the same unit as the start.
   const needsDuration = has("start") && !has("end");
   for (const field of fields) {
     if (field.role !== "duration" || field.claim === Claim.Mapped) continue;

@@ -21,25 +21,29 @@ const MAX_JITTER_SHARE = 0.001;
 
 type Process = RecordedOperation["process"];
 
-/** The difference between the order of a file and the order of time. */
+/**
+ * A description of how the order of events in a file differs from chronological
+ * order.
+ */
 export interface Disorder {
   /** The largest step back in time, in ns. */
   readonly steppedBack: number;
-  /** The position of the event that makes this step. */
+  /** The position of the event at which the largest backward step occurs. */
   readonly at: number;
   /**
-   * The positions in chronological order, or undefined if the file's order
-   * applies.
+   * The positions of the events in chronological order, or undefined if the
+   * events should stay in file order.
    */
   readonly order?: readonly number[];
 }
 
 /**
- * Compares the order of events with their times. Events are sorted only if each
- * process's events are already in chronological order.
+ * Compares the file order of events with their timestamps. Events are sorted
+ * only if each process's events are already in chronological order.
  *
  * @param times the time of each event in ns, or NaN for an event without a time
- * @param restarts the positions at which the file's indices start again
+ * @param restarts the positions at which an event's index is not greater than
+ * the previous index
  */
 export function disorderOf(
   operations: readonly RecordedOperation[],
@@ -71,8 +75,9 @@ export function disorderOf(
 }
 
 /**
- * Checks whether time goes backward only at points where all earlier processes
- * have ended, as it does between concatenated logs.
+ * Checks whether time goes backward only at points after which no earlier
+ * process appears again, as happens at the boundaries between concatenated
+ * logs.
  */
 function stepsBackOnlyBetweenLogs(
   processes: readonly Process[],

@@ -1,5 +1,7 @@
 /**
- * Determines the order and times of a history that is recorded as events.
+ * Determines the order and times of events in a history that records
+ * invocations
+ * and completions separately.
  *
  * @module
  */
@@ -18,7 +20,10 @@ import {
 } from "./recording.ts";
 import { Times } from "./times.ts";
 
-/** The largest backward step that is plausible for a single clock, in ns. */
+/**
+ * The largest backward jump in time that is plausible for a single clock, in
+ * ns.
+ */
 const MAX_STEP_BACK = 1e9;
 
 /** The indices of a file's events. */
@@ -31,10 +36,11 @@ interface Indices {
 }
 
 /**
- * Puts events in order. The order of the file applies unless the file consists
- * of several logs, which are merged by time.
+ * Puts events in order. Events stay in file order unless the file consists of
+ * several concatenated logs, in which case they are sorted by time.
  *
- * @param areLinesOrdered whether the file's order applies regardless of times
+ * @param areLinesOrdered whether to keep the file order regardless of
+ * timestamps
  * @throws {HistoryError} if the order cannot be determined
  */
 export function orderEvents(
@@ -87,14 +93,14 @@ export function orderEvents(
     throw new HistoryError(
       `the time is ${stepBack} before that of an earlier line, and the events ` +
         "cannot be sorted by time. If the order of the lines is correct, add " +
-        `--map ignore=${field}. If these are several logs, give each client ` +
-        "its own process",
+        `--map ignore=${field}. If the file combines several logs, give each client ` +
+        "its own process ID",
       lineAt(disorder.at),
     );
   } else if (disorder.steppedBack > 0) {
     log.observe(
       `The clock goes backward by up to ${stepBack}. The order of the ` +
-        "lines is used, and each such event gets the latest time that precedes it.",
+        "lines is used, and each out-of-order timestamp is replaced with the highest timestamp before it.",
     );
   }
 
@@ -105,7 +111,9 @@ export function orderEvents(
         "file.",
     );
   } else if (clock.count < events.length) {
-    log.observe("Some events have no time and get that of the previous event.");
+    log.observe(
+      "Some events have no time, so they are given the time of the previous event.",
+    );
   }
   if (indices.count > 0 && (order !== undefined || !indices.all)) {
     log.observe("Events are renumbered from 0.");

@@ -23,7 +23,9 @@ import {
 export interface Interpretation {
   /** The `--map` entries. */
   readonly map: readonly string[];
-  /** Whether to reject a history that needs any interpretation. */
+  /**
+   * Whether to reject a history that cannot be read without making assumptions.
+   */
   readonly strict: boolean;
   /**
    * Whether the workbench wrote the file. If so, extra fields are kept as they
@@ -54,7 +56,7 @@ export interface Recording {
  * Decodes, pairs and orders the records of a file.
  *
  * @throws {HistoryError} if the records are not a well-formed history
- * @throws {TypeError} if an entry of the map is malformed
+ * @throws {TypeError} if a `--map` entry is malformed
  */
 export function interpret(
   file: Records,

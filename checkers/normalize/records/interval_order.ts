@@ -23,8 +23,9 @@ import { missingField, unusedFields } from "./suggestions.ts";
 import { Times } from "./times.ts";
 
 /**
- * The largest 64-bit time in Go, Java and Rust. Recorders use it as the end of
- * an operation that never completed.
+ * The maximum signed 64-bit integer, rounded to a JavaScript number. Test
+ * programs in Go, Java and Rust use this value as the end time of an operation
+ * that never completed.
  */
 const NEVER = 2 ** 63;
 
@@ -128,7 +129,10 @@ function readTimes(
   return times;
 }
 
-/** Returns an operation's end, or undefined for a value that means "never". */
+/**
+ * Returns an operation's end time, or undefined if the end time is missing or
+ * is a sentinel that means that the operation never completed.
+ */
 function endOf({ start, end }: Parts, line: number, log: Assumptions): unknown {
   if (isNothing(end)) return undefined;
   const isNever = end === "" || asNumber(end) >= NEVER ||
@@ -149,9 +153,10 @@ function asNumber(time: unknown): number {
 
 /**
  * Handles operations that have no end time, and operations that end after the
- * same process has started its next operation. Both kinds are allowed only if
- * they did not succeed, which the rule for outcomes checks later. The end time
- * of an unsuccessful operation does not matter, so it is set to the start time.
+ * same process has started its next operation. Such operations are allowed only
+ * if they did not succeed, which the `outcomes` rule checks later. The end time
+ * of an unsuccessful operation does not affect the verdict, so this function
+ * sets the end time to the start time.
  */
 function closeIrregularOperations(
   operations: readonly RecordedOperation[],
@@ -198,7 +203,7 @@ function orderSimultaneous(
       "order",
       "Several clients complete one operation and start another at exactly " +
         "the same time. Their operations are ordered by their start times. " +
-        "Record finer times to avoid a false alarm.",
+        "Use higher-resolution timestamps to avoid a false violation.",
     );
   }
   const middle = continuing.flatMap((events) =>

@@ -36,13 +36,19 @@ import {
 
 export class Pairing {
   readonly operations: RecordedOperation[] = [];
-  /** The events in the order of the file, unless the style is `operations`. */
+  /**
+   * The events in file order. This list is not used if each record is a whole
+   * operation (style `operations`).
+   */
   readonly events: EventId[] = [];
   readonly processes = new Processes();
   #style: Style | undefined;
-  /** The position of each process's open operation. */
+  /**
+   * For each process, the position in `operations` of its operation in
+   * progress.
+   */
   readonly #open = new Map<number, number>();
-  /** The processes that have completed an operation with `info`. */
+  /** The processes that have had an indeterminate (`info`) operation. */
   readonly #crashed = new Set<number>();
   /**
    * The error to throw if the file begins with a completion that has no
@@ -182,7 +188,10 @@ export class Pairing {
     this.events.push(completionOf(position));
   }
 
-  /** Adds a completion without an invocation, if the file has no invocations. */
+  /**
+   * Adds a completion that has no matching invocation. Such a completion is
+   * allowed only in a file that has no invocations at all.
+   */
   #addOrphan(process: number, parts: Parts, line: number): void {
     if (this.#orphan === undefined) {
       const refusal = this.#refuseOrphan(process, parts, line);
@@ -326,8 +335,8 @@ export function isListOfSteps(value: unknown): value is readonly unknown[] {
 }
 
 /**
- * Checks whether a completion's value matches an invocation's value, except for
- * filling in its placeholders.
+ * Checks whether a completion's value matches an invocation's value. A missing
+ * or `null` part of either value matches anything.
  */
 function mayComplete(invoked: unknown, completed: unknown): boolean {
   if (isNothing(invoked) || isNothing(completed)) return true;

@@ -1,5 +1,6 @@
 /**
- * A record of a history file after its fields have been given roles.
+ * Defines the representation of a history file's record after its fields have
+ * been assigned roles, such as process, function or time.
  *
  * @module
  */
@@ -11,7 +12,10 @@ import { type OpType } from "../../history.ts";
 export interface Signal {
   /** The field's name in the file, as a path if it is nested. */
   readonly field: string;
-  /** `flag` is a boolean whose name is an outcome word, as in `timed_out`. */
+  /**
+   * The kind of evidence. `flag` means a boolean field whose name is an outcome
+   * word, such as `timed_out`.
+   */
   readonly role: "status" | "error" | "success" | "found" | "flag" | "result";
   readonly value: unknown;
 }
@@ -22,7 +26,7 @@ export interface Signal {
  */
 export interface Parts {
   /**
-   * The event type. `return` is a completion whose outcome is given by other
+   * The event type. `return` means a completion whose outcome is given by other
    * fields.
    */
   readonly type?: OpType | "return";
@@ -52,8 +56,8 @@ export interface Parts {
    */
   readonly kept?: Fields;
   /**
-   * The record as it was written. It is absent if the record was already in the
-   * standard form.
+   * The original record from the file. This property is absent if the record
+   * was already in the standard form.
    */
   readonly source?: Fields;
 }

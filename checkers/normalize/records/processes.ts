@@ -12,7 +12,10 @@ import { isNothing } from "../values.ts";
 import { fieldOf, type Parts } from "./parts.ts";
 import { type RecordedOperation } from "./recording.ts";
 
-/** The number of names that the note lists. */
+/**
+ * The maximum number of process names to list in the note that explains the
+ * numbering.
+ */
 const NAMES_SHOWN = 8;
 
 export class Processes {
@@ -31,7 +34,7 @@ export class Processes {
 
   /**
    * Returns a provisional number for a record's process, or undefined if the
-   * file has no processes.
+   * file does not identify processes.
    *
    * @throws {HistoryError} if the process is malformed, or if only some records
    * have a process
@@ -74,8 +77,8 @@ export class Processes {
   }
 
   /**
-   * Returns the name of the process that has a provisional number, for use in
-   * messages.
+   * Returns the name to show in error messages for the process with the given
+   * provisional number.
    */
   nameOf(process: number): string {
     const named = this.#byName.entries().find((entry) => entry[1] === process);
@@ -107,7 +110,10 @@ export class Processes {
   }
 }
 
-/** Returns 3 for 3.0, which pandas writes in a column that has empty cells. */
+/**
+ * Converts a whole-number float such as 3.0 to an integer. The pandas library
+ * writes integers as floats if their column has empty cells.
+ */
 function withoutFraction(process: unknown): unknown {
   if (typeof process !== "object" || process === null) return process;
   const number = Number(floatText(process));

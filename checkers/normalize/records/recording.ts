@@ -1,5 +1,7 @@
 /**
- * The operations of a file, paired and in order, before any model is applied.
+ * Defines types for the operations of a history file after they have been
+ * paired
+ * and ordered, but before any model is applied.
  *
  * @module
  */
@@ -15,24 +17,28 @@ import { type Parts } from "./parts.ts";
  */
 export type Style = "events" | "operations" | "completions";
 
-/** A client's operation, or one event of the nemesis. */
+/** A client's operation, or one event of the nemesis (the fault injector). */
 export interface RecordedOperation {
   process: number | typeof NEMESIS;
   readonly f: string;
   /**
-   * The invocation. Unless the style is `events`, the same record is also the
-   * `response`.
+   * The record of the invocation. Unless the style is `events`, `request` and
+   * `response` are the same record.
    */
   readonly request: Parts;
-  /** The completion, or undefined if the file ends first. */
+  /**
+   * The record of the completion, or undefined if the file ends before the
+   * operation completes.
+   */
   response: Parts | undefined;
   /** The line of the request. */
   readonly line: number;
   /** The line of the response. */
   responseLine: number;
   /**
-   * If one record describes the whole operation but has no usable end time, the
-   * reason for that.
+   * The reason that the end time is unusable, for a record that describes a
+   * whole operation. `overlapping` means that the operation ends after the same
+   * process starts its next operation.
    */
   irregularEnd?: "missing" | "overlapping";
 }

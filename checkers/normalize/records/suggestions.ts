@@ -18,7 +18,10 @@ const UNCLASSIFIABLE =
   "the record has neither an event type (invoke, ok, fail " +
   "or info) nor the start and end times of a whole operation";
 
-/** Returns the unused fields whose values pass a test. */
+/**
+ * Returns the names of the fields that have no role and whose values satisfy a
+ * predicate.
+ */
 export function unusedFields(
   { unused = {} }: Parts,
   test: (value: unknown) => boolean,
@@ -26,7 +29,10 @@ export function unusedFields(
   return Object.keys(unused).filter((name) => test(unused[name]));
 }
 
-/** Returns an error that suggests the first candidate field for a role. */
+/**
+ * Returns an error that suggests mapping the first candidate field to the
+ * missing role.
+ */
 export function missingField(
   problem: string,
   line: number,
@@ -58,7 +64,8 @@ export function unclassifiable(parts: Parts, line: number): HistoryError {
     parts,
     (value) => typeof value === "string" || typeof value === "boolean",
   );
-  // Porcupine's events have a boolean `Kind`.
+  // In Porcupine's event format, the boolean field `Kind` is the event type,
+  // although its name suggests a function.
   if (typeof parts.f === "boolean") types.push(fieldOf(parts, "f"));
   return interval ??
     missingField(UNCLASSIFIABLE, line, "type", [

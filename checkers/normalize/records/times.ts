@@ -1,8 +1,8 @@
 /**
- * Converts recorded times to nanoseconds. Only their order affects a verdict,
- * so a wrong guess about the unit changes nothing but the times in a report. A
- * duration is never added to a time whose unit was guessed, because a wrong
- * guess could then change the order.
+ * Converts recorded timestamps to nanoseconds. Only the order of timestamps
+ * affects a verdict, so guessing the wrong unit changes only the times shown in
+ * a report. A duration is never converted to a guessed unit in order to compute
+ * an end time, because a wrong guess could then change the order.
  *
  * @module
  */
@@ -50,8 +50,8 @@ export class Times {
   #count = 0;
   #kind: "number" | "date" | undefined;
   /**
-   * The first time, if it is too large to be represented exactly as a
-   * JavaScript number.
+   * The first timestamp, stored only if it is too large to be represented
+   * exactly as a JavaScript number.
    */
   #begin: bigint | undefined;
   #hasFractions = false;
@@ -77,8 +77,8 @@ export class Times {
   }
 
   /**
-   * Adds a time. Throws a `HistoryError` if it is not of the same kind (number
-   * or date) as the earlier times.
+   * Records a timestamp. Throws a `HistoryError` if the timestamp is not of the
+   * same kind (number or date) as the earlier timestamps.
    */
   add(time: unknown, field: string, line: number): void {
     if (time === undefined || time === null) {
@@ -93,8 +93,8 @@ export class Times {
       const isTimeOfDay = typeof time === "string" && /^\d\d?:\d\d/.test(time);
       throw new HistoryError(
         isTimeOfDay
-          ? `the time ${show(time)} has no date. Write it as in ` +
-            `"2030-01-31 ${time}", or as a number`
+          ? `the time ${show(time)} has no date. Include a date, such as ` +
+            `"2030-01-31 ${time}", or use a numeric timestamp`
           : `the time ${show(time)} is neither a number nor a date such as ` +
             "2030-01-31T12:00:00.5Z",
         line,
@@ -124,15 +124,15 @@ export class Times {
   end(): number[] {
     if (this.#hasZones && this.#lacksZones) {
       throw new HistoryError(
-        "some times have a zone, such as Z or +01:00, and others have none. " +
-          "Give all of them one",
+        "some timestamps have a time zone, such as Z or +01:00, and others have none. " +
+          "Add a time zone to every timestamp",
       );
     }
     if (this.#lacksZones) {
       this.#log.apply(
         "times",
-        "The times have no zone. They are read as times in one zone, without " +
-          "a change of daylight saving time.",
+        "The timestamps have no time zone. They are all assumed to be in the same time zone, " +
+          "with no daylight saving transitions.",
       );
     }
     const all = this.#times;
@@ -168,7 +168,7 @@ export class Times {
         : [...this.#fields][0];
       throw new HistoryError(
         `the unit of "${unitless}" is not known, so the end of an operation ` +
-          `cannot be computed. Add it to the name, as in "${unitless}_ms"`,
+          `cannot be computed. Add the unit to the field name, for example "${unitless}_ms"`,
         line,
       );
     }
@@ -249,6 +249,9 @@ export class Times {
   }
 }
 
-/** ISO 8601, as most languages write it: date, time, fraction, and zone. */
+/**
+ * Matches the common variants of ISO 8601, and captures the date, time,
+ * fractional seconds and time zone.
+ */
 const DATE =
   /^\s*(\d{4}[-/]\d\d[-/]\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d+))?\s*(Z|UTC|GMT|[-+]\d\d(?::?\d\d)?)?\s*$/i;

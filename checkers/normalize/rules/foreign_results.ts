@@ -1,7 +1,8 @@
 /**
- * Rejects a history whose reads all return a different type than was written.
- * Such results are wrapped in a way that no rule recognizes, as in
- * `"Ok(Some(1))"`.
+ * Rejects a history in which every read returns a value of a different type
+ * from
+ * the written values. This suggests that the results are wrapped in a format
+ * that no normalization rule recognizes, such as `"Ok(Some(1))"`.
  *
  * @module
  */
@@ -11,8 +12,9 @@ import { type Operation, refusal } from "../operation.ts";
 import { isNothing, isScalar } from "../values.ts";
 
 /**
- * The minimum number of results with the wrong type for a history to be
- * rejected. A single such result could be a corrupt read.
+ * The minimum number of results with the wrong type that causes a history to be
+ * rejected. A single such result could be a real corrupt read, which the
+ * checker should report.
  */
 const MIN_RESULTS = 2;
 

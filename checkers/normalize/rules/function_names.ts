@@ -11,7 +11,10 @@ import { isListOfSteps } from "../records/pairing.ts";
 import { examplesOf, type Schema } from "../schema.ts";
 import { isNothing } from "../values.ts";
 
-/** Aliases that act on opposite ends of a list, so they are not synonyms. */
+/**
+ * Pairs of aliases that act on opposite ends of a list and therefore must not
+ * be treated as the same function.
+ */
 const OPPOSITES = [["lpush", "rpush"], ["lpop", "rpop"]];
 
 /** The maximum number of unknown functions that an error lists. */
@@ -95,13 +98,16 @@ function refuseUnknown(
       `Its functions are ${known.join(", ")}`,
     first.recorded.line,
     entries,
-    "If the file only uses other names",
+    "If the file just uses different names for these functions",
     "(if the functions behave differently, choose another --model or write " +
       "your own)",
   );
 }
 
-/** Returns the first function whose kind fits the shape of some operations. */
+/**
+ * Guesses from their arguments whether the given operations are queries or
+ * updates, and returns the model's first function of that kind.
+ */
 function likelyFunction(
   operations: readonly Operation[],
   { operations: declared }: Schema,

@@ -36,7 +36,10 @@ export const keys: Rule = {
         if (operation.key !== undefined) removeRepeatedKey(operation);
         else if (hasKeyInValue(operation)) {
           takeKeyFromValue(operation);
-          assume("A pair without a key field is [key, value].", operation);
+          assume(
+            "In records without a key field, a pair is read as [key, value].",
+            operation,
+          );
         }
       }
       context.isKeyed = true;
@@ -57,8 +60,8 @@ function canHaveKey({ schema: { kind } }: Operation): boolean {
 }
 
 /**
- * Marks a key as unused if the model has no keys, so that the rule
- * `unused-fields` handles it.
+ * Moves an operation's key to its unused fields, where the `unused-fields` rule
+ * handles it. This applies if the model or the operation does not take a key.
  */
 function disownKey(operation: Operation): void {
   const { key, recorded: { request } } = operation;
@@ -67,7 +70,10 @@ function disownKey(operation: Operation): void {
   operation.key = undefined;
 }
 
-/** Returns `[key, value]` if a value has that shape. */
+/**
+ * Splits a value into `[key, value]`, or returns undefined if the value does
+ * not have that shape.
+ */
 function splitKey(
   value: unknown,
   { schema }: Operation,
@@ -79,7 +85,10 @@ function splitKey(
   return isCas && !isPair(value[1]) && isScalar(value[0]) ? undefined : value;
 }
 
-/** Returns `[key, result]` if a result has that shape. */
+/**
+ * Splits an operation's result into `[key, result]`, or returns undefined if
+ * the result does not have that shape.
+ */
 function splitResult(operation: Operation): ReturnType<typeof splitKey> {
   const { schema, result } = operation;
   if (schema.kind !== "query") {
@@ -136,8 +145,8 @@ function areKeysInValues(
       updates.every(({ recorded }) => isNothing(recorded.request.value));
   if (areInvocationsSilent) {
     assume(
-      "All values are pairs, so they are read as [key, value]. If one object " +
-        "holds the pairs, add --map key=none.",
+      "All values are pairs, so they are read as [key, value]. If the pairs are the values " +
+        "of a single object, add --map key=none.",
     );
   } else {
     log.doubt(
@@ -177,7 +186,10 @@ function takeKeyFromValue(operation: Operation): void {
   removeKeyFromResult(operation);
 }
 
-/** Removes a key from values that repeat the key field. */
+/**
+ * Removes the key from an operation's argument and result if they repeat the
+ * value of its key field.
+ */
 function removeRepeatedKey(operation: Operation): void {
   const { key, schema, argument } = operation;
   const pair = splitKey(argument, operation);
@@ -201,7 +213,7 @@ function removeKeyFromResult(operation: Operation): void {
 function refuseUnusedArgument(operation: Operation, { style }: Context): void {
   const { schema, argument, recorded: { request } } = operation;
   if (schema.kind === "update" || isZeroValue(argument)) return;
-  // Some recorders copy the result of a read into its invocation.
+  // Some test programs copy the result of a read into its invocation event.
   const isCopy = style === "events" && request.input === undefined;
   if (!isCopy || schema.kind === "deletion") refuseArgument(operation);
 }
@@ -251,8 +263,8 @@ function doubtLockNames(
     request.input === undefined ? "value" : "input",
   );
   const text =
-    `All operations were read as those of one lock, although their ` +
-    `"${field}" differs.`;
+    `All operations were assumed to use the same lock, although their ` +
+    `"${field}" fields differ.`;
   log.observe(text);
   log.doubt(text, `key=${field}`);
 }

@@ -46,8 +46,9 @@ export const operands: Rule = {
 };
 
 /**
- * Checks whether values contain key fields, such as `{key: "x"}`, even for
- * queries, which have no other argument.
+ * Checks whether every operation's value is a record with a key field, such as
+ * `{key: "x"}`. At least one operation must be a query. A query takes no
+ * argument except a key, so its record cannot be ordinary data.
  */
 function haveKeyFieldsInValues({ operations, decoder }: Context): boolean {
   const hasKeyField = ({ recorded: { request: { value } } }: Operation) =>
@@ -206,8 +207,9 @@ function readNamedArguments(
 }
 
 /**
- * Returns the error for a write whose argument could be in either of two
- * fields, because one of them may merely be unset.
+ * Returns the error for a write whose argument could be in either the `from`
+ * field or the `to` field. The `to` field holds a zero value, which may mean
+ * that the field was never set.
  */
 function refuseUnsetArgument(
   { f, recorded: { line } }: Operation,
@@ -224,8 +226,8 @@ function refuseUnsetArgument(
 }
 
 /**
- * Finds the argument of an update whose invocation does not include an
- * argument.
+ * Infers the argument of an update whose invocation does not include one. The
+ * argument is either 1, for an increment, or a value from the completion.
  */
 function findMissingArgument(
   operation: Operation,
@@ -257,14 +259,15 @@ function findMissingArgument(
   assume(
     `${
       capital(withArticle(f))
-    } without an argument takes it from its completion.`,
+    } that was invoked without an argument uses the value in its completion.`,
     operation,
   );
 }
 
 /**
- * Returns the first value that is neither `null` nor undefined. Otherwise,
- * returns `null` if either value is `null`.
+ * Returns the first value that is neither `null` nor undefined. If there is no
+ * such value, returns `null` if either value is `null`, and undefined
+ * otherwise.
  */
 function firstGiven(first: unknown, second: unknown): unknown {
   return first ?? (second === undefined ? first : second);

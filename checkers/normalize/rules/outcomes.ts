@@ -37,8 +37,8 @@ import { isNothing, isRecord, isZeroValue } from "../values.ts";
  * either the meaning of an outcome word or one of the following:
  *
  * - `unsuccessful`: a flag such as `success: false`, without a reason.
- * - `not-found`: a flag `found: false`, which may also be an unset struct
- *   field.
+ * - `not-found`: the flag `found: false`, which may mean that the key was
+ *   missing or merely that the client never set the field.
  * - `timeout-message`: an error in free text that mentions a timeout.
  * - `message`: any other error in free text.
  * - `unknown`: a word that is not in the list.
@@ -105,8 +105,8 @@ export const outcomes: Rule = {
 
 /**
  * Interprets an event such as `{type: "fail", error: "empty"}`. Jepsen discards
- * such an operation, but the error claims that the operation found nothing, and
- * that claim can be checked.
+ * failed operations. This function keeps the information in the error, because
+ * the claim that the operation found nothing can be checked.
  */
 function readErrorOfFailure(
   operation: Operation,
@@ -136,7 +136,10 @@ function readErrorOfFailure(
   );
 }
 
-/** Sets the outcome, and returns whether a field states that it is `ok`. */
+/**
+ * Sets an operation's outcome, and returns whether any field explicitly reports
+ * success.
+ */
 function decide(
   operation: Operation,
   context: Context,
@@ -150,7 +153,8 @@ function decide(
   const isStatedOk = readings.has("ok") ||
     operation.recorded.response?.type === "ok";
   const statedFailure = readings.get("fail");
-  // The standard word `fail` guarantees that the operation did not happen.
+  // The standard status `fail` guarantees that the operation did not take
+  // effect, so it overrides any signal that suggests an indeterminate outcome.
   if (statedFailure?.role === "status" && statedFailure.value === "fail") {
     readings.delete("info");
     readings.delete("timeout-message");
@@ -249,7 +253,11 @@ function refuseWord(
   return unknownWord(field, value, lineOf(operation), { scope });
 }
 
-/** Interprets an error in free text, which leaves the outcome indeterminate. */
+/**
+ * Interprets a free-text error message. The operation is marked as
+ * indeterminate unless the message is ambiguous, in which case the history is
+ * rejected.
+ */
 function readMessage(
   operation: Operation,
   signal: Signal,
@@ -268,7 +276,8 @@ function readMessage(
     );
   }
   const topic = topicOf(show(value));
-  // Discarding a read that found nothing could hide a lost write.
+  // The message may mean that the key was not found. Treating such a read as
+  // indeterminate would discard its result, which could hide a lost write.
   const mayBeAbsence = topic === "absence" ||
     topic === undefined && operation.schema.kind === "query";
   if (mayBeAbsence) {
@@ -292,8 +301,9 @@ function readMessage(
 }
 
 /**
- * Interprets a flag such as `success: false`, which can mean a rejection or a
- * timeout. The stricter interpretation is used, and the ambiguity is recorded.
+ * Interprets a flag such as `success: false`, which can mean either a rejection
+ * or a timeout. This function assumes a rejection, which is the stricter
+ * interpretation, and records the ambiguity.
  */
 function readUnsuccessful(
   operation: Operation,
@@ -306,17 +316,19 @@ function readUnsuccessful(
   if (!isChecked && !field.includes(".")) {
     operation.outcome = "info";
     return assume(
-      `An operation with "${field}" false is indeterminate.`,
+      `An operation with "${field}" set to false is indeterminate.`,
       operation,
     );
   }
-  // In Go, `value, ok := store[key]` reports a missing key this way.
+  // In Go, `value, ok := store[key]` sets `ok` to false if the key is missing.
   const isLookup = schema.kind === "query" && /(^|\.)ok$/i.test(field);
   if (isLookup && !isZeroValue(result)) return;
   if (schema.kind === "query" && !isLookup) {
     operation.outcome = "fail";
     return assume(
-      `${capital(withArticle(operation.f))} with "${field}" false failed.`,
+      `${
+        capital(withArticle(operation.f))
+      } with "${field}" set to false is read as a failure.`,
       operation,
     );
   }
@@ -326,10 +338,10 @@ function readUnsuccessful(
   const text = isLookup
     ? `${
       capital(withArticle(operation.f))
-    } with "${field}" false is read as finding nothing.`
+    } with "${field}" set to false is read as finding nothing.`
     : `${
       capital(withArticle(operation.f))
-    } with "${field}" false is read as a definite failure.`;
+    } with "${field}" set to false is read as a definite failure.`;
   assume(text, operation);
   const refused = isCompareAndSet(operation.schema) ? "mismatch" : "fail";
   const flag = `${nameInPath(field)}.false`;
@@ -351,7 +363,10 @@ export function setRefused(operation: Operation): void {
   }
 }
 
-/** Marks an operation as having found no key, which is itself an observation. */
+/**
+ * Records that an operation found its key missing. The checker treats this as
+ * an observation of the key's state.
+ */
 function setAbsent(operation: Operation): void {
   const { schema, result } = operation;
   if (schema.kind === "query") {

@@ -1,6 +1,8 @@
 /**
- * The rule that unwraps results: rows such as `[5]`, replies such as
- * `{value: 5, error: null}`, and outcome words in place of a result.
+ * The rule that extracts results from database rows such as `[5]` and from
+ * reply
+ * objects such as `{value: 5, error: null}`. It also recognizes outcome words,
+ * such as "timeout", that appear in place of a result.
  *
  * @module
  */
@@ -23,7 +25,7 @@ import { type Query } from "../schema.ts";
 import { isNothing, isRecord, isZeroValue } from "../values.ts";
 import { WrittenValues } from "./written_values.ts";
 
-/** The words with which a client library reports an empty queue. */
+/** The words that client libraries return to indicate an empty queue. */
 const EMPTY = /^(empty|exhausted|none|null|nil)$/i;
 
 const OUTCOME_ROLES: readonly unknown[] = ["status", "error"];
@@ -53,8 +55,8 @@ class Unwrapper {
   }
 
   /**
-   * The written values, computed lazily because a history in the standard form
-   * never needs them.
+   * The values that the history's operations wrote. They are computed lazily
+   * because they are not needed for a history in the standard form.
    */
   get written(): WrittenValues {
     return this.#written ??= new WrittenValues(this.#context.operations);
@@ -87,8 +89,8 @@ class Unwrapper {
   }
 
   /**
-   * Unwraps a result from its rows and replies, which can be nested, as in
-   * `{value: [5]}`.
+   * Extracts a result from the rows and reply objects that wrap it. Wrappers
+   * can be nested, as in `{value: [5]}`.
    */
   #unwrapLayers(operation: Operation): void {
     const { schema, result } = operation;
@@ -117,7 +119,7 @@ class Unwrapper {
     this.#assume(
       value === null
         ? `${capital(f)} that returned an empty row found nothing.`
-        : `The result of ${f} is taken out of its row.`,
+        : `The result of ${f} is extracted from its row.`,
       operation,
     );
   }
@@ -158,7 +160,9 @@ class Unwrapper {
     }
     if (resultFrom === "value" || !isReply) {
       this.#assume(
-        `The result of ${withArticle(operation.f)} is taken out of its record.`,
+        `The result of ${
+          withArticle(operation.f)
+        } is extracted from its record.`,
         operation,
       );
     }
@@ -175,7 +179,10 @@ class Unwrapper {
     operation.resultFrom = isNothing(output) ? "payload" : "output";
   }
 
-  /** Unwraps the elements of a list, and recognizes an empty queue. */
+  /**
+   * Extracts each element of a list result from its row, and converts a result
+   * that indicates an empty queue to `null`.
+   */
   #unwrapValue(operation: Operation, schema: Query): void {
     const { f, result } = operation;
     const reportsEmpty = result === false || result === "" ||
@@ -195,7 +202,7 @@ class Unwrapper {
     if (cells.includes(undefined)) return;
     operation.result = cells;
     this.#assume(
-      `The elements of ${withArticle(f)} are taken out of their rows.`,
+      `The elements of ${withArticle(f)} are extracted from their rows.`,
       operation,
     );
   }
@@ -268,7 +275,7 @@ function refuseRecord(operation: Operation, record: Fields): MappingError {
     `the ${operation.f} returned ${
       show(record)
     }, and none of these fields is ` +
-      "known as the value",
+      "recognized as the value",
     lineOf(operation),
     [`value=${first}`],
     `If it is "${first}"`,
