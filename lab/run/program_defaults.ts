@@ -25,8 +25,8 @@ export interface ProgramFile {
 }
 
 /**
- * Returns the workload that a program serves, according to its source or its
- * lesson.
+ * Returns the workload that a program serves. The name comes from the program's
+ * `serve()` call or, failing that, from the lesson that uses the program.
  */
 export function workloadOf({ path, text }: ProgramFile): string | undefined {
   const [, served = ""] = /\bserve\(\s*["'`]([\w-]+)["'`]/.exec(text) ?? [];
@@ -85,7 +85,9 @@ export function withProgram(
 }
 
 /**
- * Switches to the short version of a challenge, keeping the seed. The current program is kept if it serves the challenge's workload. Otherwise the project's solution is used.
+ * Switches a run to the short version of a challenge, keeping the run's seed.
+ * The current program is kept if it serves the challenge's workload. Otherwise,
+ * the run uses the project's solution to the challenge.
  */
 export function withChallenge(
   run: SimulatedRun,

@@ -13,8 +13,8 @@ export interface ProgramSource {
   /** Path of the module whose default export is the node's program. */
   readonly main: string;
   /**
-   * The source of every module outside the library, by path from the project
-   * root.
+   * The source code of every module outside the library, keyed by its path
+   * relative to the project root.
    */
   readonly files: Readonly<Record<string, string>>;
   /** The WebAssembly modules, by file name. */
@@ -26,12 +26,15 @@ export interface Job {
   readonly run: SimulatedRun;
   readonly source: ProgramSource;
   /**
-   * The output required besides the verdict: the document that the page displays, a hash of the journal, or a readable trace.
+   * The output to return in addition to the verdict: the data that the page
+   * needs to display the run (`document`), a hash of the message journal, or a
+   * human-readable trace.
    */
   readonly want?: "document" | "hash" | "trace";
   /**
    * The virtual time, in ms, after which the worker reports each message just
-   * before delivering it. This is used to locate a hang.
+   * before delivering it. If the program hangs, the last report identifies the
+   * message that it was handling.
    */
   readonly reportDeliveriesFrom?: number;
 }
@@ -56,7 +59,9 @@ export interface Failure {
 /** The result of a job. */
 export interface Outcome {
   readonly verdict: Verdict;
-  /** The run's document, if the job requested it. */
+  /**
+   * The data that the page needs to display the run, if the job requested it.
+   */
   readonly document?: RunDocument;
   readonly measured: Measured;
   /** The first {@linkcode MAX_LOG} lines that the nodes logged. */
@@ -84,7 +89,8 @@ export type Answer =
   /** The run has reached the virtual time `time`, in ms. */
   | { readonly id: number; readonly kind: "progress"; readonly time: number }
   /**
-   * The run has ended and is being checked, so the timeout no longer applies.
+   * The run has ended and its history is being checked, so the page's timeout
+   * for detecting a hung program no longer applies.
    */
   | { readonly id: number; readonly kind: "judging"; readonly time: number }
   /**

@@ -18,8 +18,8 @@ export function relocateImports(
   to: string,
 ): string {
   return text.replaceAll(
-    // Match up to the statement's first quote, which always opens the
-    // specifier.
+    // Match up to the first quotation mark in the statement, which is always
+    // the start of the module specifier.
     /^(\s*(?:import|export)\b[^"';]*?)(["'])(\.{1,2}\/[^"'\n]*)\2/gm,
     (_, before: string, quote: string, specifier: string) => {
       const path = relative(dirname(to), join(dirname(from), specifier));

@@ -1,5 +1,7 @@
 /**
- * Converts between URL hashes and places in the lab.
+ * Converts between URL hashes and the lab's screens. Two terms recur: a *plan*
+ * holds the settings of the run that a screen shows, and a *claim* is an
+ * example run in a lesson step, together with its expected result.
  *
  * @module
  */
@@ -74,10 +76,11 @@ const views: Readonly<Record<string, View>> = {
 };
 
 /**
- * Returns the place that a URL hash names.
+ * Returns the screen and plan that a URL hash refers to.
  *
- * @param before the previous plan, which a short hash such as `#hunt` reuses
- * @throws {Error} if the hash is damaged or names an unknown lesson
+ * @param before the previous plan, which is reused if the hash names only a
+ * view, as `#hunt` does
+ * @throws {Error} if the hash is malformed or names an unknown lesson
  */
 export async function placeIn(hash: string, before?: Plan): Promise<Place> {
   const name = hash.slice(1);
@@ -103,7 +106,9 @@ export async function placeIn(hash: string, before?: Plan): Promise<Place> {
   return plan === undefined ? { screen: "start" } : { screen: "plan", plan };
 }
 
-/** Returns the plan that demonstrates a claim next to its lesson's text. */
+/**
+ * Returns the plan that shows a claim's run alongside the text of its lesson.
+ */
 export const planOfClaim = ({ lesson, step }: FoundStep, claim: Claim): Plan =>
   planForClaim(step, claim, addressOfStep(lesson, step));
 
@@ -131,7 +136,8 @@ export function planForEditing(
 const VISIBLE_LATENCY = 20;
 
 /**
- * Returns the plan that runs a lesson's starter program under its challenge.
+ * Returns the plan that runs a lesson's starter program with the settings of
+ * the lesson's challenge.
  */
 export function planForStarter({ exercise }: Lesson): Plan {
   const challenge = challenges.find(({ id }) => id === exercise.challenge);
@@ -159,7 +165,8 @@ export function claimShown(plan: Plan): number {
 }
 
 /**
- * Returns the first time, in ms, that the lesson's text mentions for a plan's run, or `undefined` if it mentions none.
+ * Returns the first timestamp in a plan's run that the lesson's text mentions,
+ * in ms, or `undefined` if the text mentions none.
  */
 export function momentOfLesson(
   plan: Plan,
@@ -171,8 +178,9 @@ export function momentOfLesson(
 }
 
 /**
- * Returns the URL hash of a place, in short form if a lesson defines the whole
- * plan.
+ * Returns the URL hash for a screen and its plan. If the plan is one of a
+ * lesson's unmodified example runs, the hash names only the lesson step and the
+ * claim.
  */
 export async function addressOfPlace(place: Place): Promise<string> {
   if (place.screen !== "plan") {

@@ -13,7 +13,11 @@ import {
 } from "../../viewer/report/summary.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 
-/** Returns the number of lost values, or else the headline of the first finding. */
+/**
+ * Returns a one-line summary of a run's result. This is the headline of the
+ * first finding if the run failed without losing values, and a description of
+ * the verdict otherwise.
+ */
 export function headlineOf(run: RunDocument): string {
   const [finding] = run.valid === false ? run.findings : [];
   if (finding === undefined || lostValues(run).length > 0) {
@@ -23,8 +27,9 @@ export function headlineOf(run: RunDocument): string {
 }
 
 /**
- * Returns a label for the period that the headline covers. The label is needed
- * because the cluster view shows only a single moment.
+ * Returns a label for the period that the headline covers. Without the label,
+ * the headline could appear to describe the moment that the cluster view is
+ * currently showing.
  */
 export const spanOf = (run: RunDocument): string =>
   run.forgiven || run.valid === false && lostValues(run).length > 0
@@ -64,11 +69,14 @@ const unseen: Readonly<Record<string, readonly [f: RegExp, label: string]>> = {
   kill: [/^kill$/, "no node was killed"],
   pause: [/^pause$/, "no node was paused"],
   "one-way": [/^start-one-way$/, "no one-way partition occurred"],
-  membership: [/^remove-member$/, "no node left"],
+  membership: [/^remove-member$/, "no node was removed"],
 };
 
 /**
- * Returns a note such as `No partition occurred in this run` if requested faults never occurred, because a passing verdict then proves nothing about them. Returns `undefined` if all of them occurred or the run did not pass.
+ * Returns a note such as `No partition occurred in this run` if some of the
+ * requested faults never occurred, because a passing verdict then does not show
+ * that the program tolerates those faults. Returns `undefined` if all requested
+ * faults occurred or the run did not pass.
  */
 export function missingFaultsNote(
   { nemesis }: SimulatedRun,

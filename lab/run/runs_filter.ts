@@ -5,7 +5,10 @@
  */
 import { type ListedRun } from "../../viewer/run/listing.ts";
 
-/** The statuses of a run, with the most urgent first. */
+/**
+ * The possible statuses of a run, starting with those that most need the user's
+ * attention.
+ */
 export const kinds = [
   "invalid",
   "unknown",

@@ -9,11 +9,14 @@ import { plain } from "../../checkers/findings/sentence.ts";
 
 /** The settings of a search. */
 export interface SearchOptions {
-  /** The base run. Each seed is this run's seed with a number appended. */
+  /**
+   * The base run. The search derives its seeds by appending a number to this
+   * run's seed.
+   */
   readonly run: SimulatedRun;
   /** The number of seeds. */
   readonly count: number;
-  /** Whether to stop starting seeds after the first invalid run. */
+  /** Whether to stop starting new runs once a run has been found invalid. */
   readonly stopsAtFirst: boolean;
 }
 
@@ -29,8 +32,8 @@ export class Search {
   /** The indexes of the invalid and unknown runs, in ascending order. */
   readonly failures: number[] = [];
   /**
-   * The failures, grouped by kind of finding in the same way as on the command
-   * line.
+   * The indexes of the invalid and unknown runs, grouped by kind of finding.
+   * The command line groups them in the same way.
    */
   readonly kinds = new Map<string, number[]>();
   valid = 0;
@@ -39,7 +42,10 @@ export class Search {
   isOver = false;
   /** The elapsed time, in ms. */
   took = 0;
-  /** The error that prevents every seed from running, or an empty string. */
+  /**
+   * An error that prevents the program from running with any seed, or an empty
+   * string if there is no such error.
+   */
   error = "";
   #next = 0;
 
@@ -102,16 +108,16 @@ export class Search {
 }
 
 /**
- * Returns whether two runs have identical settings, and thus identical
- * journals.
+ * Returns whether two runs have identical settings, in which case the
+ * deterministic simulation produces the same messages for both.
  */
 export const isSameRun = (a: SimulatedRun, b: SimulatedRun): boolean =>
   JSON.stringify(Object.entries(a).toSorted()) ===
     JSON.stringify(Object.entries(b).toSorted());
 
 /**
- * Inserts into a sorted list. The scan starts at the end because most results
- * arrive in order.
+ * Inserts a number into a sorted list. The scan starts at the end of the list
+ * because most runs finish in index order.
  */
 function insert(list: number[], n: number): void {
   list.splice(list.findLastIndex((item) => item < n) + 1, 0, n);
@@ -127,7 +133,10 @@ export const verdictLabel = ({ valid, kinds }: Verdict): string =>
 export const firstHeadline = ({ findings }: Verdict): string | undefined =>
   findings.length > 0 ? plain(findings[0].headline) : undefined;
 
-/** Returns the kinds of finding with their seeds, the most frequent first. */
+/**
+ * Returns each kind of finding with the indexes of the runs that produced it,
+ * starting with the most frequent kind.
+ */
 export const kindsOf = (
   { kinds }: Search,
 ): [kind: string, places: readonly number[]][] =>

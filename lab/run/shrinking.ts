@@ -1,5 +1,6 @@
 /**
- * Measures and describes the steps from a failing run to a smaller failing run.
+ * Measures and describes the steps of shrinking, which reduces a failing run to
+ * a smaller run that still fails.
  *
  * @module
  */
@@ -30,10 +31,13 @@ export interface Size {
   readonly nodes: number;
   /** The time limit, in seconds. */
   readonly time: number;
-  /** The number of operations, excluding the final operations. */
+  /**
+   * The number of operations, excluding those of the final phase, such as final
+   * reads.
+   */
   readonly operations: number;
   readonly faults: number;
-  /** The number of manual faults. */
+  /** The number of faults that the user injected manually. */
   readonly steps: number;
 }
 

@@ -14,7 +14,10 @@ export interface SweepSetting {
   readonly name: string;
   /** The default values, separated by commas. */
   readonly values: string;
-  /** The option that the program must support, such as `max-wait`. */
+  /**
+   * The command-line option that a program must support for this setting to
+   * apply, such as `max-wait`.
+   */
   readonly option?: string;
   turn(run: SimulatedRun, value: number): SimulatedRun;
 }
@@ -70,27 +73,35 @@ export const sweepSettings: readonly SweepSetting[] = [
 ];
 
 /**
- * Returns the settings that apply to a program, judging by the options that its
- * source mentions.
+ * Returns the settings that can be swept for a program. A setting that requires
+ * a command-line option is included only if the program's source mentions that
+ * option.
  */
 export const sweepSettingsFor = (text: string): SweepSetting[] =>
   sweepSettings.filter(({ option = "" }) => text.includes(option));
 
-/** The results for one value. Each figure is the median over several seeds. */
+/**
+ * The results for one value of the swept setting. Each measurement is the
+ * median over several seeds.
+ */
 export interface Point {
   readonly value: number;
-  /** The combined verdict, which is invalid if any seed was invalid. */
+  /**
+   * The combined verdict, which is invalid if the run with any of the seeds was
+   * invalid.
+   */
   readonly valid: Validity;
   readonly msgsPerOp: number;
   /**
-   * The median time for a value to reach every node, or for an operation to
-   * complete, in ms.
+   * The median latency, in ms. This is the time for a written value to become
+   * visible on every node if the workload measures that, and otherwise the time
+   * for an operation to complete.
    */
   readonly median: number;
   readonly max: number;
 }
 
-/** The number of seeds run for each value. */
+/** The number of seeds to try for each value of the swept setting. */
 const SEEDS = 3;
 
 /**
@@ -102,7 +113,7 @@ export function valuesIn(text: string): number[] {
     const value = Number(item);
     if (item.trim() !== "" && value >= 0 && value < Infinity) return value;
     throw new RangeError(
-      `Enter non-negative numbers separated by commas, such as 0, 50, 100, not "${item}".`,
+      `"${item}" is not a non-negative number. Enter non-negative numbers separated by commas, such as 0, 50, 100.`,
     );
   });
 }

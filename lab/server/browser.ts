@@ -16,10 +16,11 @@ const openers: Readonly<Partial<Record<string, readonly string[]>>> = {
 };
 
 /**
- * Starts the command that opens an address, and does not wait for it to exit.
+ * Starts the command that opens a URL in the browser, without waiting for the
+ * command to exit.
  *
- * @returns false if the command cannot be started, as on a machine without a
- * desktop
+ * @returns false if the command cannot be started, for example on a machine
+ * without a desktop environment
  */
 export function openInBrowser(
   address: string,

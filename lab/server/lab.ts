@@ -91,8 +91,8 @@ export async function labCommand(
 }
 
 /**
- * Builds the bundles ahead of the first request, and prints a notice if they
- * are not cached.
+ * Builds the JavaScript bundles before the first request arrives. Prints a
+ * notice if any bundle is not cached, because building takes a few seconds.
  */
 export function makePages(
   print: (line: string) => void,
@@ -107,8 +107,8 @@ export function makePages(
 }
 
 /**
- * Starts the server. Throws a `RunError` if the port is in use or not
- * permitted.
+ * Starts the server. Throws a `RunError` if the port is in use or the process
+ * is not allowed to listen on it.
  */
 async function listenOn(
   port: number,
@@ -130,7 +130,10 @@ async function listenOn(
   }
 }
 
-/** Throws a `UsageError` if the folder does not exist or is a single run. */
+/**
+ * Throws a `UsageError` if the folder does not exist, or if it is the folder of
+ * a single run rather than a store of runs.
+ */
 function checkStore(folder: string): void {
   if (!existsSync(folder) || !statSync(folder).isDirectory()) {
     throw new UsageError(`there is no folder ${folder}`);

@@ -1,5 +1,6 @@
 /**
- * An HTTP server for `Request` to `Response` handlers that works in Deno and Node.js.
+ * An HTTP server that works in both Deno and Node.js. It passes each `Request`
+ * to a handler and sends the `Response` that the handler returns.
  *
  * @module
  */

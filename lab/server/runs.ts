@@ -42,8 +42,8 @@ import {
 const BUDGET = 300;
 
 /**
- * The maximum size of results.json, in bytes. Larger results appear only in the
- * run's report.
+ * The maximum size of a results.json file that the list reads, in bytes. If the
+ * file is larger, the results can be viewed only in the run's report.
  */
 const MAX_RESULTS = 50 << 20;
 
@@ -63,9 +63,10 @@ export class Runs {
   constructor(readonly store: string) {}
 
   /**
-   * Returns the runs, newest first. Runs that were not read in time have the state `unread`.
+   * Returns the runs, newest first. Runs that could not be read within the time
+   * budget have the state `unread`.
    *
-   * @param budget the time to spend reading uncached runs, in ms
+   * @param budget the maximum time to spend reading uncached runs, in ms
    */
   async list(budget = BUDGET): Promise<ListedRun[]> {
     const ids = (await this.#ids()).toSorted(byDate);
@@ -97,8 +98,8 @@ export class Runs {
   }
 
   /**
-   * Lists the folders two levels below the store, without following symbolic
-   * links.
+   * Returns the IDs of the runs, which are the `workload/name` paths of the
+   * folders two levels below the store. Symbolic links are not followed.
    */
   async #ids(): Promise<string[]> {
     const workloads = await foldersIn(this.store);
@@ -142,7 +143,9 @@ async function foldersIn(path: string): Promise<string[]> {
 }
 
 /**
- * Returns a fingerprint that changes when a run's verdict changes. This is synchronous because, with thousands of runs, promises would cost more than the system calls.
+ * Returns a fingerprint that changes when a run's result files or folder are
+ * modified. The function is synchronous because, with thousands of runs, the
+ * overhead of promises would exceed the cost of the system calls.
  */
 function fingerprintOf(folder: string): string {
   const found = ["results.json", "results.edn", ""].map((name) =>
@@ -170,7 +173,7 @@ async function readRun(
         ...name,
         author: "workbench",
         state: isInProgress(folder) ? "under way" : "damaged",
-        told: "The run's folder contains no run files.",
+        told: "The run's folder contains no recognized files.",
       };
     }
     return author === "workbench"
@@ -235,7 +238,10 @@ async function readWorkbenchRun(folder: string): Promise<RunSummary> {
   };
 }
 
-/** Returns the headline of the first finding, as a sentence and as plain text. */
+/**
+ * Returns the headline of the first finding, both as a structured `Sentence`
+ * and as plain text.
+ */
 function summarize(
   [first, ...others]: readonly Pick<Finding, "headline">[],
 ): Pick<ListedRun, "headline" | "told"> {

@@ -1,10 +1,12 @@
 /**
- * The lab's request handler, which serves the pages, the list of runs and each run's report and files.
+ * The lab's request handler, which serves the pages, the list of runs and each
+ * run's report and files.
  *
- * Any page open in the user's browser can send requests to this server, so it
- * accepts only requests from its own pages. It also requires a loopback host
- * name, to prevent DNS rebinding. The files in a store are untrusted, so they
- * are served in a sandbox that cannot reach this server.
+ * Any page open in the user's browser can send requests to this server, so the
+ * server accepts requests only from the lab's own pages. It also requires a
+ * loopback host name, to prevent DNS rebinding. Stored runs are untrusted, so
+ * their files are served with a sandbox policy that prevents them from sending
+ * requests to this server.
  *
  * @module
  */
@@ -137,7 +139,7 @@ export function createLabHandler(store: string, port: number): Handler {
     if (pathname.startsWith("/playground/")) {
       return playground(request, pathname.slice("/playground/".length));
     }
-    throw new HttpError(404, `There is nothing at ${pathname}.`);
+    throw new HttpError(404, `${pathname} was not found.`);
   };
 
   return async (request) => {
@@ -238,8 +240,8 @@ async function list(request: Request, runs: Runs): Promise<Response> {
 }
 
 /**
- * Responds with a run's sparkline, or with `null` if it has none or is too
- * large.
+ * Responds with a run's sparkline, or with `null` if the run has no sparkline,
+ * for example because its history is too large.
  */
 async function shape(runs: Runs, rest: string): Promise<Response> {
   const id = rest.split("/").map(decoded).join("/");
@@ -267,7 +269,8 @@ function tagged(request: Request, value: object): Response {
 }
 
 /**
- * Serves the lab's main page and its assets. Programs run only in the browser.
+ * Serves the lab's main page and its assets. The server never executes node
+ * programs. They run only in the browser.
  */
 function playground(request: Request, name: string): Response {
   if (name === "") {
@@ -286,7 +289,7 @@ function playground(request: Request, name: string): Response {
   }
   if (name === "app.css") return pageResponse("text/css", playgroundStyle());
   if (name === "programs") return tagged(request, currentPrograms());
-  throw new HttpError(404, `There is nothing at /playground/${name}.`);
+  throw new HttpError(404, `/playground/${name} was not found.`);
 }
 
 /**
@@ -303,7 +306,7 @@ async function file(
     name === "" || name === "." || name === ".." || /[/\\\0]/.test(name)
   );
   if (outside) {
-    throw new HttpError(403, "The path does not name a file of a run.");
+    throw new HttpError(403, "The path is not a valid path to a run's file.");
   }
   const path = `${store}/${names.join("/")}`;
   const [workload, run, ...inside] = names;
@@ -348,7 +351,7 @@ function decoded(part: string): string {
   try {
     return decodeURIComponent(part);
   } catch {
-    throw new HttpError(403, "The path does not name a file of a run.");
+    throw new HttpError(403, "The path is not a valid path to a run's file.");
   }
 }
 
@@ -396,7 +399,10 @@ async function report(folder: string, method: string): Promise<Response> {
   return new Response(html, { headers });
 }
 
-/** Deletes a finished run. The request must carry the page's token. */
+/**
+ * Deletes a finished run. The request must include the CSRF token that is
+ * embedded in the page that lists the runs.
+ */
 async function remove(
   request: Request,
   runs: Runs,

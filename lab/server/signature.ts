@@ -1,5 +1,6 @@
 /**
- * Computes a run's sparkline, a small version of the curve in its timeline.
+ * Computes a run's sparkline, which is a miniature version of the chart in the
+ * run's timeline.
  *
  * @module
  */
@@ -11,11 +12,14 @@ import { readStoredRun } from "../../workbench/store/stored_run.ts";
 /** The number of samples in a sparkline. */
 const SAMPLES = 40;
 /**
- * The minimum of the vertical scale, so that small counts do not look like
- * peaks.
+ * The smallest count that is drawn at full height, so that small counts do not
+ * look like peaks.
  */
 const MIN_SCALE = 4;
-/** The size of the largest history that gets a sparkline, in bytes. */
+/**
+ * The maximum size of a history file for which a sparkline is computed, in
+ * bytes.
+ */
 const MAX_HISTORY_SIZE = 10 << 20;
 
 /**

@@ -15,7 +15,8 @@ export function glossaryIn(text: string): Glossary {
   const rows = text.matchAll(/^\| \*\*([\w -]+)\*\* *\| (.*?) *\|$/gm);
   return new Map(rows.map(([, word, meaning]) => [
     word.toLowerCase(),
-    // Remove links, because the manual's pages are not part of the lab.
+    // Remove links, because they point to documentation pages that the lab does
+    // not serve.
     marked.parseInline(meaning.replace(/: [^:]*\]\(.*\)$/, ""), {
       async: false,
     }).replaceAll(/<\/?a\b[^>]*>/g, ""),

@@ -15,7 +15,10 @@ import { programsIn, ReadFiles } from "./program_files.ts";
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
 /**
- * Returns the Content Security Policy of the page and its workers. It allows no requests except for the server's list of programs. The page runs untrusted programs, so the browser must enforce this even if a program bypasses the worker's guard.
+ * Returns the Content Security Policy of the page and its workers. The only URL
+ * that scripts may fetch is the server's list of programs. The page runs
+ * untrusted programs, and the browser enforces this policy even if a program
+ * bypasses the worker's own checks (see lab/worker/guard.ts).
  */
 export const playgroundPolicy = (host: PlaygroundHost): string =>
   [
@@ -32,7 +35,8 @@ export const playgroundPolicy = (host: PlaygroundHost): string =>
   ].join("; ");
 
 /**
- * Returns the contents of the lab's files by name. They belong in one folder.
+ * Returns the contents of the lab's files, keyed by file name. All of the files
+ * must be served from the same folder.
  */
 export const playgroundFiles = (
   host: PlaygroundHost,
@@ -49,8 +53,8 @@ export const playgroundFiles = (
  */
 export type PlaygroundHost = "files" | {
   /**
-   * The URL of the list of programs. It is absolute because the policy requires
-   * that.
+   * The URL of the list of programs. It must be absolute because a Content
+   * Security Policy cannot contain relative URLs.
    */
   readonly programs: string;
 };
@@ -96,7 +100,10 @@ const styles = [
 export const playgroundStyle = (): string =>
   styles.map((path) => readFileSync(`${root}${path}`, "utf8")).join("\n");
 
-/** Returns the solutions and the lessons' programs and pages. */
+/**
+ * Returns the source code of the solutions and lesson programs, and the HTML of
+ * the lesson pages.
+ */
 export function catalog(): Catalog {
   const pages = filesIn("lessons").filter((path) => /\/\d\w*\.md$/.test(path));
   const glossary = glossaryIn(files.read(`${root}docs/glossary.md`));

@@ -1,9 +1,10 @@
 /**
  * Renders a lesson's Markdown page as HTML for the lab.
  *
- * Pages are written to work on GitHub. Each page ends with a "Command line"
- * section that has a "Run N" heading for each claim. The lab collapses that
- * section and makes the links to it interactive:
+ * Lesson pages are written so that they are also readable on GitHub. Each page
+ * ends with a "Command line" section that has a "Run N" heading for each claim
+ * (an example run with an expected result). The lab collapses that section and
+ * turns the links to it into controls:
  *
  * - `[text](#run-2)` shows the run of the second claim.
  * - A link to `#command-line` whose text is code, such as `--latency=200`,
@@ -43,8 +44,8 @@ const VALUES =
   /(?<=\b(?:[Vv]alue|message|gets|receives|returns|reads|writes)\s)\d+(?:(?:,|,\sthen|\sand)\s\d+)*\b(?![.,]\d|\s(?:m?s|%|times|messages|values)\b)/g;
 
 /**
- * Outside code, styles values as tokens and prevents line breaks between
- * numbers and their units.
+ * Highlights workload values, such as the 32 in "value 32", and prevents line
+ * breaks between numbers and their units. Code is left unchanged.
  */
 const withValues = (html: string): string =>
   html.split(/(<code.*?<\/code>|<[^>]*>)/s).map((part) =>
@@ -98,8 +99,9 @@ const highlight = (line: string): string =>
   );
 
 /**
- * Turns a time such as "3.28 s" into a link to that moment in a run. The link
- * refers to the run that was last linked earlier on the page.
+ * Turns a timestamp such as "3.28 s" into a link to that moment in a run. The
+ * target is the run that the nearest preceding run link refers to, or the first
+ * run if there is no such link.
  */
 export function linkTimes(html: string): string {
   let claim = 1;

@@ -1,5 +1,6 @@
 /**
- * Finds and reads the programs in a folder. The page polls every second, so this must be cheap.
+ * Finds and reads the programs in a folder. The lab's page polls the server for
+ * changed programs every second, so these operations must be cheap.
  *
  * @module
  */
@@ -12,14 +13,14 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 const IGNORED = /^(?:\.|node_modules$)/;
 
 /**
- * The maximum number of entries in a folder. Larger folders are assumed to
- * contain data.
+ * The maximum number of entries in a folder that is searched for programs.
+ * Larger folders are assumed to contain data and are skipped.
  */
 const MAX_ENTRIES = 1000;
 
 /**
  * The maximum size of a program, in bytes. Larger files are assumed to be
- * generated.
+ * generated and are skipped.
  */
 const MAX_SIZE = 1 << 20;
 

@@ -8,7 +8,8 @@ import { type ProgramSource } from "../run/protocol.ts";
 import { ProgramError } from "./program.ts";
 
 /**
- * Returns the program's WebAssembly module, or `undefined` if it is TypeScript.
+ * Returns the program's WebAssembly module, or `undefined` if the program is
+ * given as source code.
  *
  * @throws {ProgramError} if the module is not loaded or the browser cannot run
  * it
@@ -26,7 +27,7 @@ export function compiledIn(
   }
   if (!main.endsWith(".wasm")) return undefined;
   throw new ProgramError(
-    `${main} is not loaded, because URLs do not include .wasm files. ` +
+    `${main} is not loaded, because a link to the lab cannot carry a .wasm file. ` +
       'Drop the file on this page, or click "Open a .wasm file".',
   );
 }

@@ -1,5 +1,7 @@
 /**
- * Blocks a program's access to the machine, the page and the network from a worker. The guard catches only accidental access. The page's Content Security Policy is the security boundary.
+ * Prevents a program that runs in a worker from accessing the machine, the page
+ * and the network. This guard catches only accidental access. Protection
+ * against malicious programs comes from the page's Content Security Policy.
  *
  * @module
  */
@@ -47,8 +49,8 @@ const values: Values = [
 ];
 
 /**
- * Installs the guard. Call this once, after the worker has saved the globals it
- * needs.
+ * Installs the guard. Call this once, after the worker has saved references to
+ * the globals that it needs, because the guard replaces them.
  */
 export function install(): void {
   guardWeb();

@@ -36,7 +36,8 @@ import { compiledIn } from "./compiled.ts";
 import * as guard from "./guard.ts";
 import { loadProgram, withProgramPaths } from "./program.ts";
 
-// Save the real clock before the guard hides it from programs.
+// Save a reference to the real clock before the guard (see guard.ts) blocks
+// access to it.
 const clock = performance.now.bind(performance);
 
 /** Callbacks that receive the progress of a run. */
@@ -69,8 +70,8 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
     reportDeliveriesFrom: reportDeliveriesFrom = Infinity,
   } = job;
   const workload = workloadOf(run);
-  // The guard is never lifted, because a program's callbacks can outlive its
-  // run.
+  // The guard is never turned off again, because a program's callbacks can
+  // still fire after its run has ended.
   guard.start();
   const program = compiledIn(source) ?? await loadProgram(source, library);
   const document = want === "document" ? new LiveDocument() : undefined;
@@ -146,10 +147,11 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
 }
 
 /**
- * Reports uncaught errors and unhandled rejections, as a node's process would.
+ * Reports uncaught errors and unhandled rejections, as the runtime would if the
+ * node ran in its own process.
  *
  * @returns a function that stops listening. It is not a `Disposable` because
- * Safari lacks `using` before 27.3.
+ * Safari versions before 27.3 do not support `using`.
  */
 function listenForUncaught(report: (text: string) => void): () => void {
   const onRejection = (event: PromiseRejectionEvent) => {
@@ -168,7 +170,10 @@ function listenForUncaught(report: (text: string) => void): () => void {
   };
 }
 
-/** Returns the error that a program threw, for the editor to mark. */
+/**
+ * Returns the error that a program threw, so that the editor can highlight its
+ * location.
+ */
 function thrownIn({ findings, logged = [] }: Simulation): Failure | undefined {
   const thrown = findings.find(({ type, called }) =>
     called === "crash" || type === "caught-error"

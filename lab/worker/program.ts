@@ -1,5 +1,7 @@
 /**
- * Loads a node program from source code. The loader strips types, resolves imports among the given files and links them to the worker's copy of the library.
+ * Loads a node program from source code. The loader strips type annotations,
+ * resolves imports between the given files, and redirects imports of the
+ * glomers library to the copy that is bundled with the worker.
  *
  * @module
  */
@@ -25,7 +27,8 @@ export class ProgramError extends Error {
   }
 }
 
-// Save these functions before the guard hides them from programs.
+// Save references to these functions before the guard (see guard.ts) blocks
+// access to them.
 const createObjectURL = URL.createObjectURL.bind(URL);
 const revokeObjectURL = URL.revokeObjectURL.bind(URL);
 
@@ -75,7 +78,9 @@ export async function loadProgram(
 }
 
 /**
- * Wraps a program so that a startup error points to the program's own code. Only the top stack frame is reported, and it could otherwise be inside the library.
+ * Wraps a program so that an error thrown during startup points to the
+ * program's own code. Error reports show only the top stack frame, which could
+ * otherwise be inside the library.
  */
 const withOwnErrorLocation = (program: Program): Program => (node) => {
   try {
@@ -96,7 +101,7 @@ const isProgram = (value: unknown): value is Program =>
 /** File paths by blob URL, for rewriting stack traces. */
 const paths = new Map<string, string>();
 
-/** The blob: modules of a program. */
+/** A program's modules, each of which is loaded from a `blob:` URL. */
 class Modules {
   readonly #addresses = new Map<string, string>();
   /**
@@ -289,7 +294,7 @@ function linked(
     if (type === "dynamic") {
       throw new ProgramError(
         `${file}, line ${line}: import() is not supported, because a node ` +
-          "may only wait for simulated events. Use a static import.",
+          "may only wait for events that the simulator controls. Use a static import.",
         { file, line },
       );
     }
@@ -351,7 +356,8 @@ export const withProgramPaths = (stack: string): string =>
  * to the program.
  */
 export function placeIn(stack: string): Omit<Failure, "message"> | undefined {
-  // Programs have relative paths such as mine/x.ts. All other frames have URLs.
+  // Stack frames in a program have relative paths such as mine/x.ts. All other
+  // frames have URLs.
   const text = withProgramPaths(stack);
   const [, file, line, column] =
     /(?:^|[\s(@])((?!\w+:)(?:[\w.-]+\/)*[\w.-]+\.[cm]?[jt]s):(\d+):(\d+)/m

@@ -1,5 +1,7 @@
 /**
- * Locates syntax errors and imported names in JavaScript. Browsers do not report the position when a module fails to load.
+ * Locates syntax errors and imported names in JavaScript. The lab needs this
+ * because browsers do not report the position of the error when a module fails
+ * to load.
  *
  * @module
  */

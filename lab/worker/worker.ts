@@ -11,7 +11,8 @@ import { install } from "./guard.ts";
 import { perform } from "./perform.ts";
 import { ProgramError } from "./program.ts";
 
-// Save postMessage before the guard hides it from programs.
+// Save a reference to postMessage before the guard (see guard.ts) blocks access
+// to it.
 const post: (answer: Answer) => void = postMessage.bind(globalThis);
 
 addEventListener("message", async ({ data }: MessageEvent<Request>) => {

@@ -15,11 +15,14 @@ import {
   versionVector,
 } from "./sequences.ts";
 
-/** The largest number of values that is cheap enough to send repeatedly. */
+/**
+ * The maximum number of missing values to send directly. Larger gaps require a
+ * bulk transfer, because sending them repeatedly would be too expensive.
+ */
 const MAX_SMALL_GAP = 100;
-/** The time between repetitions of a transfer request, in ms. */
+/** The time between retries of a transfer request, in ms. */
 const RETRY_INTERVAL = 250;
-/** The number of unanswered repetitions after which a transfer is abandoned. */
+/** The number of unanswered retries after which a transfer is abandoned. */
 const MAX_RETRIES = 10;
 
 /**
@@ -59,16 +62,16 @@ export interface AntiEntropyOptions<T> {
 /**
  * Push-pull anti-entropy (Demers et al., "Epidemic algorithms for replicated
  * database maintenance", 1987). The caller decides when to synchronize and with
- * which peer, and must call again if a message may have been lost.
+ * which peer, and must synchronize again if a message may have been lost.
  *
- * If up to 100 values are missing, they are sent on every call. More values are
- * sent in a bulk transfer, which normally happens only once, no matter how
- * often it is requested. The receiver runs one transfer at a time and keeps
- * repeating a numbered request. The sender answers the first copy of that
- * request with the values, and later copies with an empty reply. If the
- * receiver gets an empty reply first, the values were probably lost, so it
- * requests them again under a new number. This works without an estimate of the
- * latency.
+ * If up to 100 values are missing, they are sent on every synchronization.
+ * Larger gaps are filled by a bulk transfer, which normally sends the values
+ * only once, no matter how often they are requested. The node that lacks the
+ * values runs one transfer at a time and repeats a numbered request until it
+ * gets a reply. Its peer answers the first copy of that request with the
+ * values, and later copies with an empty reply. If an empty reply arrives
+ * first, the values were probably lost, so the next synchronization requests
+ * them under a new number. This scheme needs no estimate of the latency.
  *
  * This class uses the message types `digest`, `offer`, `repair`, `transfer` and
  * `transfer_data`.
@@ -144,7 +147,8 @@ export class AntiEntropy<T> {
   }
 
   /**
-   * Requests the values that are in a peer's version vector but missing here.
+   * Requests the values that a peer's version vector includes but this replica
+   * lacks.
    *
    * @example
    * ```ts
@@ -166,8 +170,9 @@ export class AntiEntropy<T> {
   }
 
   /**
-   * Sends a peer the values that are missing from its version vector, or offers
-   * them if there are many.
+   * Sends a peer the values that are missing from its version vector. If more
+   * than 100 are missing, sends an `offer` message instead, which prompts the
+   * peer to request a bulk transfer.
    *
    * @param among the values to consider, by default all known values
    *

@@ -21,7 +21,10 @@ export interface DiskLogOptions<T> {
   readonly file: string;
   /** The ID of the node that owns the log. Other nodes cannot open it. */
   readonly owner: string;
-  /** The version of the records. Increase it when their meaning changes. */
+  /**
+   * The version of the record format. Increase it when the meaning of the
+   * records changes.
+   */
   readonly version: number;
   /** The shape of a record. Records must be JSON values. */
   readonly record: Shape<T>;
@@ -33,8 +36,8 @@ export interface DiskLogOptions<T> {
   readonly ifDamaged?: string;
   /**
    * Whether the log is only ever rewritten as a whole, and never appended to. A
-   * rewrite is atomic, so a crash cannot leave a partial record, and a missing
-   * or damaged last record is treated as an error.
+   * rewrite is atomic, so a crash cannot leave a partial record in such a log.
+   * A missing or damaged last record is therefore treated as an error.
    *
    * @default false
    */
@@ -48,9 +51,8 @@ export interface Found<T> {
   /**
    * Whether records that had been written completely, and possibly synced, were
    * lost from the end of the log. Losing a partially written record is not
-   * considered damage, because nothing can have relied on it. The loss is
-   * reported again after every restart until {@linkcode DiskLog.repair} is
-   * called.
+   * considered damage, because that record was never reported as durable. The
+   * flag stays set across restarts until {@linkcode DiskLog.repair} is called.
    */
   readonly isDamaged: boolean;
 }
@@ -76,11 +78,11 @@ const PREFIX = 18;
 /**
  * An append-only log on a disk, which a node reads back after a restart.
  *
- * Each record is a line of text with its length, its CRC-32 and its JSON, so
- * the file is human-readable and corruption is detected. Damaged lines at the
- * end of the file are truncated, because a crash may have interrupted the
- * write. Damage in the middle would leave a gap in the log, so it causes a
- * {@linkcode DiskError}.
+ * Each record is stored as a line of text that contains the record's length,
+ * CRC-32 and JSON, so the file is human-readable and corruption is detected.
+ * Damaged lines at the end of the file are removed, because a crash may have
+ * interrupted the write. Removing a damaged line in the middle would leave a
+ * gap in the log, so such a line causes a {@linkcode DiskError} instead.
  *
  * @example
  * ```ts
@@ -114,7 +116,10 @@ export class DiskLog<T> {
    * The last queued replacement or sync. These operations run one at a time.
    */
   #last: Promise<void> = Promise.resolve();
-  /** The queued sync that has not started yet, which new callers share. */
+  /**
+   * The queued sync that has not started yet. Further calls to `sync` wait for
+   * this one instead of queuing another.
+   */
   #next: Promise<void> | undefined;
   /** The records appended while the file is being replaced. */
   #held: T[] | undefined;
@@ -143,10 +148,10 @@ export class DiskLog<T> {
 
   /**
    * Reads the log, or creates a new one. Call it once, before all other
-   * methods. The records that it returns are synced, even if the process that
-   * wrote them crashed before its own sync.
+   * methods. The records that it returns are durable, even if the process that
+   * wrote them crashed before syncing them.
    *
-   * @param initial the records of a new log, written together with the file
+   * @param initial the records to write if the file has to be created
    *
    * @throws {DiskError} if the log belongs to another node, has another
    * version, is damaged or cannot be written. The file is left unchanged.
@@ -368,8 +373,9 @@ function parseLines<T>(
   let isDamaged = false;
   for (let start = 0; start < bytes.length;) {
     const newline = bytes.indexOf(NEWLINE, start);
-    // A line without a newline is a partial write, unless it has its full
-    // length, in which case the newline itself is damaged.
+    // A line without a newline is normally the result of a partial write.
+    // However, if the line is as long as its prefix declares, it was written
+    // completely and the newline was corrupted later.
     if (newline < 0) {
       isDamaged ||= isWhole(bytes.subarray(start));
       break;

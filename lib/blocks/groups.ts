@@ -32,10 +32,10 @@ const MAX_WAITING = 100_000;
 /**
  * Batches values with group commit (DeWitt et al., SIGMOD 1984). Values that
  * arrive during a commit share the next commit. If a commit costs the same for
- * one value as for many, like a write to a store, throughput grows with the
+ * one value as for many, as a write to a store does, throughput grows with the
  * load. A value that arrives while no commit is running is committed
- * immediately. Values keep their order, and a failed group is not retried. Only
- * one commit runs at a time, unless `options` allows more.
+ * immediately. Values keep their order, and a failed commit is not retried.
+ * Only one commit runs at a time, unless `options` allows more.
  *
  * At most 100,000 values can wait. Further values are rejected with
  * {@linkcode ErrorCode.temporarilyUnavailable}.

@@ -9,14 +9,15 @@ import { integer, type Shape } from "../shapes.ts";
 
 /**
  * A family of spanning trees, one rooted at each node. Each tree is laid out
- * like a heap. It starts at its root and takes the nodes in the order of
- * `init`, wrapping around from the last node to the first. A node has at most
- * `fanOut` children, so the depth is logarithmic in the size of the cluster.
+ * like an array-based heap. The array lists the nodes in the order of the
+ * `init` message, starting at the root and wrapping around from the last node
+ * to the first. A node has at most `fanOut` children, so the depth is
+ * logarithmic in the size of the cluster.
  *
- * Most nodes are leaves, and trees whose roots are far enough apart share no
- * interior node. If a node is down, another tree therefore routes around it.
- * SplitStream uses such interior-node-disjoint trees (Castro et al., SOSP
- * 2003).
+ * Most nodes are leaves, and trees whose roots are far enough apart in the node
+ * list share no interior node. If an interior node of one tree is down, a
+ * disjoint tree can therefore still reach all other nodes. SplitStream uses
+ * interior-node-disjoint trees in this way (Castro et al., SOSP 2003).
  *
  * A tree is identified by the index of its root in {@linkcode Node.ids}.
  *
@@ -38,7 +39,7 @@ import { integer, type Shape } from "../shapes.ts";
  * ```
  */
 export class HeapTrees {
-  /** The shape of a node's index, for messages. */
+  /** The shape that validates a node's index in a message. */
   readonly index: Shape<number>;
   readonly #node: Node;
   readonly #fanOut: number;

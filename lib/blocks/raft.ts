@@ -60,8 +60,9 @@ export interface RaftOptions {
    */
   readonly electionTimeout?: number;
   /**
-   * The minimum time between two rounds of messages, in ms. Requests that
-   * arrive in between share the next round.
+   * The minimum time between two rounds, in ms. A round is one batch of
+   * messages from the leader to its followers. Requests that arrive between
+   * rounds are batched into the next round.
    *
    * @default 10
    */
@@ -138,7 +139,10 @@ const appended = message("appended", {
    */
   conflict: optional(tuple<[at: number, hint: number]>(natural, natural)),
 });
-/** A request for the last index of the leader's log. */
+/**
+ * A request for the last index of the leader's log, sent by a server that has
+ * lost entries.
+ */
 const extent = message("extent", {}, { index: natural });
 
 /** The leader's record of another server. */
@@ -193,7 +197,7 @@ interface Change extends Waiting<void> {
 interface Read extends Waiting<void> {
   /**
    * The round that a majority must confirm before the read is answered. The
-   * read also waits until the entry at its index has been applied.
+   * read also waits until the log has been applied up to `index`.
    */
   readonly round: number;
   readonly index: number;
@@ -205,7 +209,8 @@ const HEARTBEAT = 2;
 /** The maximum number of times that failed elections double the timeout. */
 const MAX_BACKOFF = 4;
 /**
- * The value of `#lostUpTo` while the server waits for the leader's last index.
+ * The sentinel value of `#lostUpTo` while the server waits for the leader to
+ * report its last log index.
  */
 const ASKED = Number.MAX_SAFE_INTEGER;
 /** The maximum number of entries in one message. */
@@ -221,9 +226,9 @@ const MAX_ENTRIES = 1000;
  *   majority (6.2), so that a partitioned node does not disrupt the others.
  * - Batching and pipelining (10.2). A leader sends entries while it writes them
  *   to its own disk, and does not wait for a reply before sending more.
- * - Reads without a log entry (6.4). A round of messages that starts after the
- *   read arrived proves that there is no later leader. Reads and writes share
- *   rounds.
+ * - Reads without a log entry (6.4). If a majority replies to a round of
+ *   messages that started after the read arrived, no newer leader existed when
+ *   the read arrived. Reads and writes share rounds.
  * - Rounds that go to a bare majority first. The other servers receive the
  *   entries after a timeout or with the next heartbeat.
  * - Snapshots (5) and single-server membership changes (4.1). A change waits
@@ -280,12 +285,15 @@ export class Raft<C, R> {
 
   // Followers and candidates
   /**
-   * The number of ticks since the last message from the leader. The next field
-   * is the election timeout, also in ticks.
+   * The number of ticks since the last message from the leader. An election
+   * starts when this count reaches `#electionTicks`.
    */
   #silence = 0;
   #electionTicks = 0;
-  /** The number of consecutive elections that failed despite enough support. */
+  /**
+   * The number of consecutive elections that produced no leader even though a
+   * majority supported this server.
+   */
   #failures = 0;
   /**
    * The servers whose vote or pre-vote for this server has arrived since the
@@ -391,8 +399,8 @@ export class Raft<C, R> {
   }
 
   /**
-   * The number of times that this server has started with its disk, including
-   * now.
+   * The number of times that this server has started with its current disk,
+   * including the current start.
    */
   get lives(): number {
     return this.#log.lives;
@@ -424,8 +432,8 @@ export class Raft<C, R> {
   }
 
   /**
-   * The leader's followers, each with the index up to which it has the leader's
-   * log on disk.
+   * The leader's followers. For each follower, `match` is the index up to which
+   * it has stored the leader's log on disk.
    */
   get followers(): ReadonlyMap<string, { readonly match: number }> {
     return this.#followers;
@@ -513,8 +521,9 @@ export class Raft<C, R> {
   #tick(): void {
     if (this.isLeader) return this.#tickAsLeader();
     this.#silence++;
-    // A server that is being removed may be needed until the change is
-    // committed (4.2.2), because it may be the only server with all entries.
+    // A server that is being removed must still be able to start elections
+    // until its removal is committed (4.2.2), because it may be the only server
+    // that has all entries.
     const isGone = !this.isMember && this.#log.changedAt <= this.#commit;
     if (this.#silence < this.#electionTicks || isGone) return;
     if (this.#lostUpTo > 0) return;
@@ -542,7 +551,7 @@ export class Raft<C, R> {
     );
   }
 
-  /** Forgets past elections, because one of them has produced a leader. */
+  /** Resets the election backoff, because an election has produced a leader. */
   #resetBackoff(): void {
     this.#failures = 0;
     this.#supporters.clear();
@@ -630,8 +639,9 @@ export class Raft<C, R> {
   /** Begins a later term, optionally casting this server's vote in it. */
   #beginTerm(term: number, vote?: string): void {
     this.#log.cast(term, vote);
-    // Ask again for the last index, because the new leader's log may be
-    // shorter.
+    // If this server is recovering lost entries, it must ask the new leader for
+    // its last index, because the new leader's log may be shorter than the old
+    // leader's.
     if (this.#lostUpTo > 0 && this.#lostUpTo < ASKED) this.#lostUpTo = Infinity;
   }
 
@@ -664,8 +674,8 @@ export class Raft<C, R> {
     this.#setLeader(this.#node.id);
     const [index] = this.#log.last;
     this.#saved = 0;
-    // Allow extra time for the first replies, which may take as long to arrive
-    // as the votes did.
+    // Give the followers extra time before counting them as unreachable,
+    // because their first replies may take as long to arrive as the votes did.
     const grace = 2 * this.#silence;
     for (const id of this.#others) this.#addFollower(id, index + 1, -grace);
     this.#first = index + 1;
@@ -821,7 +831,8 @@ export class Raft<C, R> {
   async change(id: string, isMember: boolean): Promise<void> {
     const leadership = this.#leadership;
     if (leadership === undefined) throw noLeader();
-    await this.confirm(); // This also waits for a commit in this term.
+    // Confirming also waits until an entry of this leader's term is committed.
+    await this.confirm();
     this.#checkLeads(leadership);
     if (this.#change !== undefined || this.#log.changedAt > this.#commit) {
       throw new RpcError(
@@ -853,8 +864,9 @@ export class Raft<C, R> {
   }
 
   /**
-   * Schedules a round for the pending requests, unless a round began within the
-   * batch interval.
+   * Schedules a round for the pending requests. If the previous round began
+   * less than one batch interval ago, the requests wait until that interval
+   * ends.
    */
   #wake(): void {
     if (this.#isResting) return;
@@ -999,7 +1011,7 @@ export class Raft<C, R> {
           this.#send(from, follower);
         }
       }
-      // Ignore a reply to an earlier message.
+      // Ignore the conflict if it was reported in reply to an outdated message.
       const isOld = at <= follower.match ||
         follower.isProbed && at !== follower.next - 1;
       if (!isOld) {
@@ -1043,9 +1055,10 @@ export class Raft<C, R> {
 
   /**
    * Handles entries from a leader. A term has only one leader, whose log has
-   * all committed entries. The message may be late or duplicated. The reply
-   * reports a match once the entries are on disk, and only up to the message's
-   * last entry, because the logs may differ after it.
+   * all committed entries. The message may be late or duplicated. The follower
+   * reports a matching index only after the entries are on disk. That index
+   * covers the log only up to the message's last entry, because later entries
+   * may differ from the leader's.
    *
    * @returns a promise that resolves when the reply is sent
    */
@@ -1071,7 +1084,8 @@ export class Raft<C, R> {
     }
     index += skipped;
     const fresh = entries.slice(skipped);
-    // Keep matching entries, because an old message must not truncate the log.
+    // Keep the entries that already match, so that a delayed message cannot
+    // remove newer entries from the log.
     const same = fresh.findIndex((entry, i) =>
       log.termAt(index + 1 + i) !== entry.term
     );
@@ -1128,14 +1142,16 @@ export class Raft<C, R> {
   /**
    * Asks the leader for its last index, after this server has lost entries that
    * may have counted toward a majority. The leader has all committed entries,
-   * so this server may vote again once its log reaches that index. An RPC
-   * ensures that an old reply is not mistaken for a new one.
+   * so this server may vote again once its log reaches that index. The request
+   * is sent as an RPC so that a delayed reply to an earlier request is not
+   * mistaken for the reply to this one.
    */
   #askExtent(leader: string): void {
     const { term } = this.#log;
     this.#lostUpTo = ASKED;
     const heard = (index: number) => void (this.#lostUpTo = index);
-    const again = () => heard(Infinity); // The next append asks again.
+    // After a failure, the next append message triggers another request.
+    const again = () => heard(Infinity);
     this.#node.rpc(leader, extent()).then(
       ({ index }) => this.#log.term === term ? heard(index) : again(),
       again,
@@ -1176,7 +1192,9 @@ export class Raft<C, R> {
     if (!this.isLeader || this.isMember || this.#log.changedAt > this.#commit) {
       return;
     }
-    this.#sendAll(); // Report the removal before stepping down (4.2.2).
+    // Notify the followers that this leader's removal is committed before
+    // stepping down (4.2.2).
+    this.#sendAll();
     this.#follow(this.#log.term);
   }
 

@@ -45,9 +45,9 @@ export function entryOf<C>(command: Shape<C>): Shape<RaftEntry<C>> {
 export type Position = [index: number, term: number];
 export const position: Shape<Position> = tuple<Position>(natural, natural);
 
-/** A state that replaces a prefix of the log. */
+/** A copy of the state machine's state, which replaces a prefix of the log. */
 export interface Snapshot {
-  /** The position of the last entry that it includes. */
+  /** The position of the last entry that the snapshot includes. */
   readonly at: Position;
   readonly members: string[];
   /** The state of the state machine. */
@@ -55,9 +55,10 @@ export interface Snapshot {
 }
 
 /**
- * The shape of the state in a snapshot, which only the state machine can
- * validate. The `json` shape would be too strict, because its depth limit is
- * meant for a client's value, and the state nests such values more deeply.
+ * The shape of the state in a snapshot. It accepts any value, because only the
+ * state machine can validate its state. The `json` shape would be too strict,
+ * because its nesting limit is meant for a single client value, and the state
+ * wraps such values in further levels of nesting.
  */
 const machineState: Shape<unknown> = {
   expected: "any",
@@ -70,12 +71,14 @@ export const snapshot: Shape<Snapshot> = object({
   state: machineState,
 });
 
-/** Increase this when the records below change. */
+/**
+ * The version of the on-disk format. Increase it when the records below change.
+ */
 const VERSION = 1;
 
 /**
- * The current term, the vote in that term, and the number of times that the
- * server has started.
+ * The record in the ballot file: the current term, the vote in that term, and
+ * the number of times that the server has started.
  */
 const ballot = object({
   term: natural,
@@ -94,7 +97,7 @@ const NEW: Of<typeof ballot> = { term: 0, lives: 0 };
 const REMEDY = "so restore the file or replace the node with a new one";
 const ifLost = {
   ballot: `the node might vote twice in a term, ${REMEDY}`,
-  log: `its entries may have counted for a majority, ${REMEDY}`,
+  log: `its entries may have counted toward a majority, ${REMEDY}`,
 };
 
 /**
@@ -103,8 +106,8 @@ const ifLost = {
 const beginning = object({ after: position, snapshot: optional(snapshot) });
 
 /**
- * An entry with its index. When the log is read back, the entry replaces all
- * earlier records at this or a higher index.
+ * An entry with its index. When the log is read back, this record replaces any
+ * previously read entries whose index is the same or higher.
  */
 interface Placed<C> {
   readonly index: number;
@@ -180,8 +183,8 @@ export class RaftLog<C> implements RaftLogView<C> {
   #safeBallot: Pick<RaftSafe, "term" | "vote"> = { term: 0, vote: undefined };
   #safeLast = 0;
   /**
-   * The last index that each pending call of {@linkcode saved} will make
-   * durable.
+   * For each pending call to {@linkcode saved}, the last log index that the
+   * call will make durable.
    */
   readonly #saving = new Set<{ last: number }>();
   /**
@@ -197,8 +200,8 @@ export class RaftLog<C> implements RaftLogView<C> {
    * (the term and vote) is written before the log file is created, and the log
    * file is created before the ballot records a nonzero term. A crash therefore
    * cannot leave a log without a ballot or a nonzero term without a log, so
-   * either case means that a file was lost. The loss of both files cannot be
-   * detected.
+   * finding either state means that a file was lost. If both files are lost,
+   * the server cannot detect the loss.
    *
    * @returns whether saved entries were lost from the end of the log
    * @throws {DiskError} if a file is missing or unusable. The files are left
@@ -243,9 +246,9 @@ export class RaftLog<C> implements RaftLogView<C> {
       if ("index" in record) this.#put(record.index, [record.entry]);
       else [this.#after, this.#snapshot] = [record.after, record.snapshot];
     }
-    // A leader keeps some entries that its snapshot already includes. If a
-    // damaged log was truncated within those entries, it must continue from the
-    // snapshot's position.
+    // A leader keeps some entries that its snapshot already includes. If damage
+    // truncated the log within those entries, the log now ends before the
+    // snapshot does, so it must continue from the snapshot's position.
     const { snapshot } = this;
     if (snapshot && this.last[0] < snapshot.at[0]) this.install(snapshot);
     this.#save();
@@ -266,7 +269,7 @@ export class RaftLog<C> implements RaftLogView<C> {
 
   /**
    * The number of times that the server has started with this disk, including
-   * now.
+   * the current start.
    */
   get lives(): number {
     return this.#lives;
@@ -409,8 +412,8 @@ export class RaftLog<C> implements RaftLogView<C> {
   }
 
   /**
-   * Rewrites the log after lost entries were recovered, so that later starts do
-   * not report the loss.
+   * Rewrites the log after lost entries were recovered, so that the loss is not
+   * reported again after a restart.
    */
   repair(): void {
     if (this.#log) this.#rewritten = this.#log.repair(this.#records());

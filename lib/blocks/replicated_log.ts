@@ -22,16 +22,16 @@ export interface ReplicatedLogOptions<T> {
   /** Merges entries into one that has the same effect. */
   readonly merge: (entries: readonly T[]) => T;
   /**
-   * Called with each valid entry that a running node had to read from lin-kv
-   * because no message reported it. The node's peers may have missed the same
-   * entry.
+   * Called with each valid entry that this node had to read from lin-kv after
+   * startup because no peer had reported the entry in a message. The node's
+   * peers may have missed the same entry.
    */
   readonly onRead?: (slot: number, entry: T) => void;
 }
 
 /**
- * The value of a slot. The first element lets a node recognize its own
- * proposal.
+ * The value of a slot. The first element identifies the proposing node's
+ * incarnation, so that a node can recognize its own proposal.
  */
 type Chosen<T> = [proposal: string, entry: T];
 
@@ -39,9 +39,12 @@ type Chosen<T> = [proposal: string, entry: T];
  * The number of slots that are merged into one segment, to speed up restarts.
  */
 const SEGMENT_SLOTS = 128;
-/** The maximum number of slots after the last segment. */
+/** The maximum number of slots that can follow the last stored segment. */
 const MAX_BACKLOG = 2 * SEGMENT_SLOTS;
-/** The time without a new slot after which a node reads the log, in ms. */
+/**
+ * How long a node waits without learning a new slot before it polls lin-kv, in
+ * ms.
+ */
 const SILENCE = 1000;
 /**
  * How long a node waits for a missing slot to arrive in a message before
@@ -58,8 +61,8 @@ const REORDERING = 100;
  * own proposals and from other nodes' messages. They fall back to reading
  * lin-kv when a slot is missing or when no new slot has arrived for a second.
  *
- * The number of round trips that a restarted node needs does not grow with the
- * log. To achieve this, the entries of every 128 slots are merged and stored
+ * The number of round trips that a restarted node needs to recover does not
+ * grow with the log. To achieve this, every 128 slots are merged and stored
  * again as a *segment*. Segment `i` is stored before any node writes to a slot
  * of segment `i + 2`. A restarted node reads the segments first, and then the
  * remaining slots. Client requests wait until the node has applied the whole
@@ -109,7 +112,10 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    */
   readonly #early = new Map<number, T | null>();
 
-  /** The slot after the last one for which this node has made a proposal. */
+  /**
+   * The index that follows the last slot for which this node has proposed an
+   * entry.
+   */
   #unproposed = 0;
   /** Settles when all proposals so far have completed. */
   #lastProposal: Promise<unknown> = Promise.resolve();
@@ -172,8 +178,8 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    * Proposes an entry for the next slot that this node believes to be free.
    * Several proposals may run concurrently, and they complete in order.
    *
-   * @returns the slot, and whether this entry was chosen for it. By then the
-   * slot and all before it have been applied.
+   * @returns the slot, and whether this entry was chosen for it. When the
+   * promise resolves, that slot and all earlier slots have been applied.
    *
    * @example
    * ```ts
@@ -207,7 +213,9 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     const saved = this.#saved;
     const choose = async () => {
       await saved;
-      const name = this.#node.incarnation; // A node proposes once per slot.
+      // The incarnation identifies the proposal, because an incarnation makes
+      // at most one proposal per slot.
+      const name = this.#node.incarnation;
       const chosen = await this.#slots.claim(slot, [name, entry]);
       await before;
       const isChosen = chosen !== null && chosen[0] === name;
@@ -221,9 +229,9 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   }
 
   /**
-   * Records a slot's chosen entry that another node has reported. The entry is
-   * applied once all earlier slots are known. The node reads any missing slots
-   * from lin-kv.
+   * Records the entry that was chosen for a slot, as reported by another node.
+   * The entry is applied once all earlier slots are known. The node reads any
+   * missing slots from lin-kv.
    *
    * @example
    * ```ts
@@ -283,7 +291,8 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    * Reads the log in lin-kv up to its end.
    *
    * @returns a promise that resolves when every entry chosen before the call is
-   * applied. An empty slot blocks all later slots.
+   * applied. Slots that follow an empty slot are not applied until it is
+   * filled.
    *
    * @example
    * ```ts
@@ -317,14 +326,17 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   }
 
   /**
-   * Reads slots until it finds an empty one. Slots learned from messages cannot
-   * show where the log ends, because those messages may be old.
+   * Reads slots from lin-kv until it finds an empty one. Messages from peers
+   * may be outdated, so only lin-kv can show where the log currently ends.
    */
   #readToEnd(): Promise<void> {
     return this.#isReady ? this.#readRecentSlots() : this.#readBacklog();
   }
 
-  /** Reads to the end in few round trips, for a node that has just started. */
+  /**
+   * Reads to the end of the log in a few round trips. A node uses
+   * this when it has just started.
+   */
   async #readBacklog(): Promise<void> {
     const first = this.#next;
     const found = await this.#slots.readFrom(first, MAX_BACKLOG);
@@ -332,9 +344,10 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   }
 
   /**
-   * Reads to the end with few messages, for a node that is probably only a few
-   * slots behind. The more slots it finds, the more it requests in the next
-   * round trip, so the node can also catch up with a busy writer.
+   * Reads to the end of the log with few messages. A node uses this when it is
+   * probably only a few slots behind. The more slots the node finds, the more
+   * it requests in the next round trip, so it can catch up even with a busy
+   * writer.
    */
   async #readRecentSlots(): Promise<void> {
     for (let found = 0;;) {
@@ -365,8 +378,8 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   }
 
   /**
-   * Writes the segments that end before a slot. A segment depends only on its
-   * slots, so all nodes write the same content.
+   * Writes the unsaved segments whose slots all precede slot `end`. A segment
+   * depends only on its slots, so all nodes write the same content.
    */
   async #save(end: number): Promise<void> {
     for (const [index, entries] of this.#unsaved) {

@@ -25,7 +25,7 @@ export interface RoundTripOptions {
 /**
  * An estimator of the round-trip time to another node. Its timeout is the
  * smoothed round-trip time plus four times the mean deviation. The timeout
- * doubles each time that it expires without a reply in between.
+ * doubles after each expiry, until a reply arrives.
  *
  * See Jacobson and Karels, "Congestion avoidance and control" (1988), and RFC
  * 6298.
@@ -52,7 +52,7 @@ export class RoundTrip {
   #deviation = 0;
   #expiries = 0;
 
-  /** Creates an estimate without measurements. */
+  /** Creates an estimator that has no measurements yet. */
   constructor(options: RoundTripOptions = {}) {
     const { initial = 1000, min = 200, max = 60_000, granularity = 0 } =
       options;

@@ -9,10 +9,10 @@ import { RoundTrip, type RoundTripOptions } from "./round_trip.ts";
 /** The options of {@linkcode SelectiveRepeat}. */
 export interface SelectiveRepeatOptions<T> extends RoundTripOptions {
   /**
-   * Sends items. They may be acknowledged one by one or together.
+   * Sends items. The receiver may acknowledge them individually or together.
    *
-   * @param last the previous transmission of these items, or undefined if this
-   * is the first
+   * @param last the previous transmission of these items, or undefined if they
+   * are being sent for the first time
    */
   readonly transmit: (items: readonly T[], last?: Sending) => void;
   /** The maximum number of transmissions per item. @default Infinity */
@@ -116,7 +116,8 @@ export class SelectiveRepeat<T> {
   }
 
   /**
-   * Records that an item has arrived, so that it is not retransmitted.
+   * Records that the receiver has acknowledged an item, so that the item is not
+   * retransmitted.
    *
    * @example
    * ```ts

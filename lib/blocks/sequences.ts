@@ -1,7 +1,7 @@
 /**
  * Numbered sequences of values, and version vectors that describe which values
- * a replica has. Each sequence has an *origin*, which is a name under which
- * only one writer appends.
+ * a replica has. Each sequence is identified by a name, called its *origin*,
+ * and has only one writer.
  *
  * A classic version vector (Parker et al., "Detection of mutual inconsistency
  * in distributed systems", 1983) has one number per origin, so it requires
@@ -291,8 +291,8 @@ export class Sequences<T> {
   }
 
   /**
-   * Returns the version vector of all known values. It is cheap to compute and
-   * does not change when values are added later.
+   * Returns the version vector of all known values. The vector is cheap to
+   * compute, and is a snapshot that later additions do not modify.
    *
    * @example
    * ```ts

@@ -12,9 +12,9 @@ const retry = { retry: true };
 /**
  * A log of numbered slots under one key prefix in a linearizable store. Each
  * slot is written once, by a compare-and-set that can create a key but never
- * change it. The first writer therefore wins the slot, all nodes see the same
- * value, and no single value grows with the log. All methods retry until the
- * store replies.
+ * change its value. The first writer therefore wins the slot, and all nodes see
+ * the same value. Because each slot has its own key, stored values do not grow
+ * with the log. All methods retry until the store replies.
  *
  * @example
  * ```ts
@@ -38,8 +38,8 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
    *
    * @param name the key prefix. Slot `i` has the key `name/i`.
    * @param shape the shape of a slot's value
-   * @param other the result for a slot with an invalid value. If it is omitted,
-   * reading such a slot throws a `TypeError`.
+   * @param other the value to return for a slot whose content does not match
+   * `shape`. If it is omitted, reading such a slot throws a `TypeError`.
    */
   constructor(
     private readonly kv: KV,
@@ -108,10 +108,10 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
     for (;;) {
       try {
         // A compare-and-set cannot require a key to be absent. Even with
-        // `create`, it also succeeds if the key holds `from`, and another
-        // program could have written any value that we might choose as a
-        // placeholder. Passing the same value as `from` and `to` makes that
-        // case harmless.
+        // `create`, it also succeeds if the key already holds `from`. No
+        // placeholder is safe to use as `from`, because another program could
+        // have written that value. Passing the new value as both `from` and
+        // `to` guarantees that an existing value never changes.
         const options = { ...retry, create: true };
         await this.kv.cas(this.#key(index), value, value, options);
         return value;
@@ -126,9 +126,9 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
   /**
    * Reads all slots from `first` up to the first empty slot in three round
    * trips. The first round trip reads slot `first`, the second probes the
-   * offsets 1, 2, 4, 8 and so on, and the third reads up to twice the highest
-   * offset found. If there are more than `expected` slots, each additional
-   * group of that size takes three more round trips.
+   * offsets 1, 2, 4, 8 and so on, and the third reads all slots up to twice the
+   * highest offset that held a value. If there are more than `expected` slots,
+   * each additional group of that size takes three more round trips.
    *
    * @param expected the maximum number of slots to read at once, which must be
    * a power of two

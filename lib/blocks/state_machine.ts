@@ -15,7 +15,8 @@ import { WriterChoice } from "./writer_choice.ts";
 
 /**
  * A batch of one node's commands. A node that has several batches in flight
- * sends each in its own lane, and batch numbers increase within each lane.
+ * assigns each of them to a different *lane*. A lane carries one batch at a
+ * time, so the batch numbers in a lane are applied in increasing order.
  */
 type Batch<C> = [lane: string, number: number, commands: C[]];
 type Slot<C> = [index: number, batches: Batch<C>[]];
@@ -60,8 +61,9 @@ export interface StateMachineOptions<C, R> {
   /** The minimum time between writes to the log, in ms. @default 2 */
   readonly interval?: number;
   /**
-   * The time that a node's batch of commands waits for the previous batch, in
-   * ms. A shorter time lowers latency but sends more messages to the writer.
+   * The maximum time that a node waits for its previous batch of commands to
+   * complete before it sends the next batch, in ms. A shorter time lowers
+   * latency but causes more messages to the writer.
    *
    * @default 100
    */
@@ -73,10 +75,10 @@ export interface StateMachineOptions<C, R> {
  * Using the State Machine Approach", 1990). All commands go through one
  * {@linkcode ReplicatedLog} in lin-kv, and every node applies each command
  * once, in log order. One node, the *owner*, normally writes for the whole
- * cluster (group commit). A node that gets no reply from the owner uses another
- * reachable writer or writes its own commands. Sharing a writer only saves
- * messages, because safety depends on the slots alone. A node can have only one
- * such machine.
+ * cluster (group commit). A node that gets no reply from the owner sends its
+ * commands to another reachable writer or writes them itself. Sharing a writer
+ * is only an optimization that saves messages. Safety depends only on each slot
+ * of the log being written once. A node can have only one such machine.
  *
  * | message | from            | to         | meaning                      |
  * | ------- | --------------- | ---------- | ---------------------------- |
@@ -141,21 +143,21 @@ export class StateMachine<C, R> {
   readonly #written;
 
   /**
-   * The number of the last batch applied in each lane. Repeated batches are
-   * skipped.
+   * The number of the most recently applied batch in each lane, which is used
+   * to skip duplicate batches.
    */
   readonly #applied = new Map<string, number>();
   /**
-   * Resolves when startup is complete. Batches must wait for it, because a
-   * batch submitted earlier could reuse a number from before the restart. It
-   * could also be read back as part of a merged segment of the log, which
-   * yields no results for individual commands.
+   * Resolves when startup is complete. Batches must wait for this promise,
+   * because a batch submitted during startup could reuse a batch number from
+   * before the restart. Such a batch could also be read back as part of a
+   * merged segment of the log, which yields no results for individual commands.
    */
   #starting: Promise<void> | undefined;
   #isReady = false;
   /**
-   * The number of this node's last batch. It is unique across all nodes and
-   * incarnations.
+   * The batch number that this node assigned most recently. Batch numbers are
+   * unique across all nodes and incarnations.
    */
   #number = 0;
   /** The callbacks that wait for results of this node's batches, by number. */
@@ -330,8 +332,8 @@ export class StateMachine<C, R> {
   }
 
   /**
-   * Sends the batches to the last writer as well, because that writer might
-   * keep winning every slot.
+   * Forwards batches to the peer that most recently reported a slot. If that
+   * peer keeps winning every slot, this node's own retries would never succeed.
    */
   #handOver(batches: readonly Batch<C>[]): void {
     const writer = this.#lastWriter;
@@ -342,7 +344,10 @@ export class StateMachine<C, R> {
     }
   }
 
-  /** Keeps a slot read from lin-kv, to report it with this node's next slot. */
+  /**
+   * Saves a slot that was read from lin-kv, so that it is reported to the peers
+   * along with the next slot that this node writes.
+   */
   #relayLater(slot: Slot<C>): void {
     this.#toRelay.push(slot);
     if (this.#toRelay.length > MAX_RELAYED) this.#toRelay.shift();
@@ -350,9 +355,9 @@ export class StateMachine<C, R> {
 
   /**
    * Reports a slot immediately to the peers that have batches in it, and later
-   * to the other peers. The report includes the slots that this node had to
-   * read from lin-kv first, because the peers on this node's side of a
-   * partition have missed them too.
+   * to the other peers. The report also includes the earlier slots that this
+   * node had to read from lin-kv. If a partition kept this node from hearing
+   * about those slots, the peers on the same side have missed them too.
    */
   #share(slot: Slot<C>): void {
     const relayed = this.#toRelay.splice(0);
@@ -386,8 +391,8 @@ function nonEmptyArray<T>(item: Shape<T>): Shape<T[]> {
 }
 
 /**
- * Merges batches, keeping all commands in order and the last number of each
- * lane.
+ * Merges batches, keeping all commands in order and the last batch number of
+ * each lane.
  */
 function merge<C>(batches: readonly Batch<C>[]): Batch<C>[] {
   const merged = batches.flatMap(([, , commands]) => commands);

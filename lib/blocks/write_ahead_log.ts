@@ -23,7 +23,8 @@ export interface WriteAheadLogOptions<T> {
    */
   readonly apply: (values: readonly T[]) => void;
   /**
-   * A replacement for `apply` that receives the values found at startup.
+   * A function that is called instead of `apply` with the values that are
+   * already in the log at startup.
    *
    * @default apply
    */
@@ -36,9 +37,10 @@ export interface WriteAheadLogOptions<T> {
  * and a restarted node replays that log. Every value that a client has seen
  * therefore survives a restart.
  *
- * Values that arrive during a write share the next slot. No slot is ever
- * rewritten. A delayed write from a killed incarnation fills a slot like any
- * other write, and the restarted node applies it on reaching that slot.
+ * Values that arrive during a write are batched into the next slot of the log.
+ * No slot is ever rewritten. If a write that the node sent before it was killed
+ * reaches the store late, it fills a slot like any other write. The restarted
+ * node applies those values when it tries to write the same slot.
  *
  * @example
  * ```ts

@@ -6,9 +6,15 @@
 import { type Node } from "../node.ts";
 import { type Timer } from "../runtime.ts";
 
-/** How long a node avoids the owner after a timeout, in ms. */
+/**
+ * How long a node stops sending batches to the owner (the default writer) after
+ * the owner times out, in ms.
+ */
 const AVOID_OWNER = 5000;
-/** How long a node writes its own batches after a deputy's timeout, in ms. */
+/**
+ * How long a node writes its own batches after a deputy (a fallback writer)
+ * times out, in ms.
+ */
 const AVOID_DEPUTIES = 1000;
 /** The shortest timeout for the owner, in ms. */
 const MIN_OWNER_TIMEOUT = 1000;
@@ -28,11 +34,12 @@ export interface Writer {
  * owner times out, the writer is a *deputy*: the first node, in cluster order,
  * that has reported a slot since then. A node writes its own batches if no such
  * node precedes it in that order. Each side of a partition therefore settles on
- * one writer without an election. After the partition heals, the next slot that
- * the owner reports makes it the deputy of every node, because it comes first
- * in the order.
+ * one writer without an election. After the partition heals, the owner becomes
+ * every node's deputy as soon as it reports a slot, because the owner comes
+ * first in the order.
  *
- * Nodes do not have to agree, because safety never depends on the choice.
+ * Nodes do not have to agree on the writer, because safety never depends on
+ * this choice.
  */
 export class WriterChoice {
   readonly #node: Node;
@@ -53,7 +60,8 @@ export class WriterChoice {
   choose(): Writer | undefined {
     const { id, ids: [owner], linKv } = this.#node;
     if (id === owner) return undefined;
-    // A writer may need a few round trips to a slow lin-kv.
+    // Allow enough time for the writer to make its round trips to lin-kv, which
+    // may be slow.
     const timeout = 2 * linKv.usualDelay;
     if (this.#ownerTimer === undefined) {
       return { id: owner, timeout: Math.max(timeout, MIN_OWNER_TIMEOUT) };
@@ -62,7 +70,10 @@ export class WriterChoice {
     return { id: this.#deputy, timeout };
   }
 
-  /** Records that a peer has reported a slot, so it is a working writer. */
+  /**
+   * Records that a peer has reported a slot, which shows that the peer is an
+   * active writer.
+   */
   heardFrom(peer: string): void {
     if (this.#deputyTimer !== undefined) return;
     const { id, ids } = this.#node;
@@ -81,7 +92,8 @@ export class WriterChoice {
       });
     } else if (writer.id === this.#deputy) {
       // If the link has failed in only one direction, the deputy's reports may
-      // still arrive, so ignore all deputies for a while.
+      // still arrive and would make it the deputy again. To prevent that,
+      // accept no deputy for a while.
       this.#deputy = undefined;
       this.#deputyTimer = node.after(AVOID_DEPUTIES, () => {
         this.#deputyTimer = undefined;
