@@ -10,12 +10,13 @@
  *
  * Nodes do not acknowledge each other's messages. Instead, the root's batches
  * carry its version vector, a compact description of all the values that it
- * has. Each follower compares that with its own and repairs any difference, in
- * either direction. An idle root sends empty batches as heartbeats.
+ * has. Every other node, called a follower, compares that vector with its own,
+ * requests the values that it lacks, and resends those that the root lacks. An
+ * idle root sends empty batches as heartbeats.
  *
  * A follower that stops receiving batches takes over as root. There is no
- * election because two roots do no harm. When they hear each other, the one
- * with the higher index steps down.
+ * election, because having two roots is safe. When two roots hear from each
+ * other, the root with the higher node index steps down.
  *
  * docs/broadcast.md describes the guarantees and the flags.
  */
@@ -63,13 +64,13 @@ interface Root {
   /** The root's version vector, as of its last message. */
   readonly has: VersionVector;
   /**
-   * The values of this node that should have reached the root by the time it
-   * sent that message.
+   * A version vector of the values that this node has had for long enough that
+   * they should have reached the root before it sent its last message.
    */
   readonly shouldHave: VersionVector;
   /**
-   * The number of ticks since that message. On the root itself, the number of
-   * ticks since its last batch.
+   * The number of ticks since the root's last message arrived. On the root
+   * itself, this is the number of ticks since it last sent a batch.
    */
   silentTicks: number;
 }
@@ -91,20 +92,29 @@ const ROUND_TIMEOUT = 300;
 
 /**
  * The time between two calls of `tick`, in ms. A longer tick means fewer
- * heartbeats. The root's silence is measured in ticks instead of clock time
- * because ticks stop while this node is paused, so a pause is not mistaken for
- * a failure of the root.
+ * heartbeats. A follower measures the root's silence in ticks instead of clock
+ * time. Ticks stop while the follower is paused, so it does not mistake its own
+ * pause for a failure of the root.
  */
 const TICK: Record<Mode, number> = {
   direct: 450,
   batched: 225,
   synchronized: 450,
 };
-/** The number of ticks without a batch after which a root sends a heartbeat. */
+/**
+ * The number of ticks that a root waits after its last batch before it sends a
+ * heartbeat.
+ */
 const HEARTBEAT_TICKS = 4;
-/** The number of ticks without a batch after which a follower takes over. */
+/**
+ * The number of ticks that a follower waits for a batch before it takes over as
+ * root.
+ */
 const TAKEOVER_TICKS = 6;
-/** The number of nodes that a root other than n0 probes per tick. */
+/**
+ * The number of nodes to which a replacement root (any root but n0) sends a
+ * direct heartbeat per tick.
+ */
 const PROBES_PER_TICK = 24;
 
 function modeFor(maxWait: number): Mode {
@@ -122,10 +132,10 @@ export default function broadcast(node: Node): void {
   const fanOut = node.option("fan-out", { default: 24, min: 1, integer: true });
   const isDurable = node.flag("durable");
   /**
-   * The trees along which batches are forwarded. There is one tree for each
-   * node, with that node at the top, and it is identified by that node's index.
-   * By default, in a cluster of up to 25 nodes, the top node sends directly to
-   * all others.
+   * The trees along which batches are forwarded. Each node is at the top of one
+   * tree, and that node's index identifies the tree. With the default
+   * `--fan-out` and up to 25 nodes, the top node sends directly to all other
+   * nodes.
    */
   const trees = new HeapTrees(node, fanOut);
 
@@ -161,14 +171,14 @@ export default function broadcast(node: Node): void {
   /** This node's version vector at the last tick. */
   let versionsAtLastTick: VersionVector = {};
   /**
-   * The version vector from one tick before that. Its values should no longer
-   * be in flight.
+   * This node's version vector two ticks ago. The values that it covers should
+   * no longer be in flight.
    */
   let settledVersions: VersionVector = {};
 
   /**
-   * The current root. Initially this is n0, whose first heartbeat is due in 2
-   * ticks.
+   * The current root. Initially this is n0, which sends its first heartbeat
+   * after two ticks.
    */
   let root: Root = {
     index: 0,
@@ -233,8 +243,8 @@ export default function broadcast(node: Node): void {
   // ------------------------------------------------------------------- clients
 
   /**
-   * With `--durable`, a log in lin-kv to which each value is written before it
-   * is broadcast.
+   * With `--durable`, a write-ahead log in the lin-kv service. Each value is
+   * written to this log before it is broadcast.
    */
   const log = isDurable
     ? new WriteAheadLog(node, {
@@ -272,8 +282,8 @@ export default function broadcast(node: Node): void {
   }
 
   /**
-   * Restores the logged values after a restart. The next repair sends the root
-   * any of them that it lacks.
+   * Restores the logged values after a restart. If the root lacks any of these
+   * values, the next repair sends them.
    */
   function recover(logged: readonly unknown[]): void {
     hold(logged);
@@ -294,7 +304,8 @@ export default function broadcast(node: Node): void {
   function startRound(): void {
     round = "collecting";
     roundTimer?.cancel();
-    // A value may wait for ROUND_TIMEOUT, this timer, and then ROUND_WINDOW.
+    // Leave room in `maxWait` for the other two delays of a value: up to
+    // ROUND_TIMEOUT before this round started, and ROUND_WINDOW at the root.
     roundTimer = node.after(maxWait - ROUND_TIMEOUT - ROUND_WINDOW, endRound);
   }
 
@@ -348,7 +359,8 @@ export default function broadcast(node: Node): void {
       root = { ...root, has: known.versions(), silentTicks: 0 };
       sendDown(trees.self, runs, root.has);
     } else {
-      sendDown(trees.self, runs); // The node has stepped down in the meantime.
+      // This node stepped down as root after it scheduled the batch.
+      sendDown(trees.self, runs);
     }
   }
 
@@ -383,8 +395,9 @@ export default function broadcast(node: Node): void {
   });
 
   /**
-   * Exchanges missing values with a peer in both directions, but sends only
-   * values that are included in `pushOnly`.
+   * Requests the values that this node lacks from a peer, and sends the values
+   * that the peer lacks. If `pushOnly` is given, only the values that it covers
+   * are sent.
    */
   function repair(
     peer: string,
@@ -428,8 +441,9 @@ export default function broadcast(node: Node): void {
   }
 
   /**
-   * Sends a heartbeat to the next few nodes that are not this root's children.
-   * The fault that made this node take over may also have broken its tree.
+   * Sends a heartbeat directly to the next few nodes that are not this root's
+   * children. Heartbeats sent down the tree may not reach those nodes, because
+   * the fault that caused the takeover may also have broken the tree.
    */
   function probeNextNodes(): void {
     const children = new Set(trees.children(trees.self));
@@ -453,7 +467,7 @@ export default function broadcast(node: Node): void {
     } else if (root.silentTicks >= TAKEOVER_TICKS) {
       takeOver();
     } else if (root.silentTicks > 1) {
-      repairWithRoot(); // The previous attempt may have been lost.
+      repairWithRoot(); // The previous repair messages may have been lost.
     }
   }
 

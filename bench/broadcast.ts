@@ -26,13 +26,16 @@ import { valid } from "./runs.ts";
 const area = "broadcast";
 
 /**
- * The number of runs per setting. The median is reported because the fraction
- * of operations that are broadcasts varies by seed, and the message count
- * varies with it.
+ * The number of runs per setting, each with a different seed. The fraction of
+ * operations that are broadcasts varies by seed, and so does the message count.
+ * The benchmark therefore reports the median of the runs.
  */
 const SEEDS = 11;
 
-/** The configurations that have their own targets. */
+/**
+ * The configurations of broadcast.ts, each with its message and latency
+ * targets.
+ */
 const settings = [
   {
     name: "3d, default",
@@ -51,7 +54,7 @@ const settings = [
     peer: quote(published.direct),
   },
   {
-    name: "3e, --max-wait 1300, frugal",
+    name: "3e, --max-wait 1300, fewest messages",
     args: ["--max-wait", "1300"],
     msgsPerOp: 0.5,
     median: 1000,
@@ -78,7 +81,10 @@ const maxWaits = [
   1400,
 ];
 
-/** Returns the options of stage 3d. The caller supplies the node count. */
+/**
+ * Returns the test options for stage 3d. The caller must pass the node count in
+ * `flags`.
+ */
 function options(seed: string, flags: readonly string[]) {
   const bin = new URL("../broadcast.ts", import.meta.url).pathname;
   return parseTestOptions([
@@ -169,7 +175,7 @@ function* rowsForSetting(
   });
   yield atMost(setting.max, {
     ...row,
-    figure: `${name}: maximal stable latency`,
+    figure: `${name}: maximum stable latency`,
     value: max,
     unit: "ms",
   });
@@ -198,7 +204,7 @@ export async function* rows(): AsyncGenerator<Row> {
 /** Measures the baseline, a direct broadcast without fault tolerance. */
 async function* limit(): AsyncGenerator<Row> {
   const { msgsPerOp, median } = medians(await measureSeeds([], SEEDS, direct));
-  const peer = "the limit, without fault tolerance";
+  const peer = "baseline without fault tolerance";
   yield noTarget({
     area,
     figure: "3d, direct broadcast without retries: messages",
@@ -228,7 +234,7 @@ async function* durability(): AsyncGenerator<Row> {
   });
   yield noTarget({
     area,
-    figure: "3d, --durable: maximal stable latency",
+    figure: "3d, --durable: maximum stable latency",
     value: max,
     unit: "ms",
     peer,
@@ -249,10 +255,11 @@ async function* frontier(): AsyncGenerator<Row> {
   for (const { label, msgsPerOp, max } of swept) {
     yield noTarget({
       area,
-      figure: `frontier, --max-wait ${label}: messages at ${max.toFixed()} ms`,
+      figure:
+        `frontier, --max-wait ${label}: messages (maximum latency ${max.toFixed()} ms)`,
       value: msgsPerOp,
       unit: "msgs/op",
-      peer: "drawn in docs/data/broadcast_frontier.svg",
+      peer: "plotted in docs/data/broadcast_frontier.svg",
     });
   }
 }
@@ -284,14 +291,14 @@ async function* scale(): AsyncGenerator<Row> {
       figure: `${nodes} nodes: messages per broadcast and recipient`,
       value: 2 * msgsPerOp / (nodes - 1),
       unit: "",
-      peer: "1 without batches",
+      peer: "would be 1 without batching",
     });
     yield atMost(Math.round(2 * smallest.rate), {
       ...row,
-      figure: `${nodes} nodes: busiest node, sent and received`,
+      figure: `${nodes} nodes: messages sent and received by the busiest node`,
       value: rate,
       unit: "msgs/s",
-      peer: "twice that of 25 nodes",
+      peer: "twice the rate with 25 nodes",
     });
     yield atMost(100, {
       ...row,
@@ -302,10 +309,11 @@ async function* scale(): AsyncGenerator<Row> {
     });
     yield atMost(2 * 100 * depth + 115, {
       ...row,
-      figure: `${nodes} nodes: maximal stable latency`,
+      figure: `${nodes} nodes: maximum stable latency`,
       value: max,
       unit: "ms",
-      peer: `${depth} hops up, ${depth} down, and an interval`,
+      peer:
+        `${depth} hops to the root, ${depth} hops back, and one batch interval`,
     });
   }
 }

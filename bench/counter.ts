@@ -1,5 +1,5 @@
 /**
- * Measures the messages and latency of counter.ts at several cluster sizes.
+ * Measures counter.ts's message count and latency at several cluster sizes.
  *
  * @module
  */
@@ -49,9 +49,13 @@ export async function* rows(): AsyncGenerator<Row> {
       value: Math.max(...msgsPerOp),
       unit: "msgs/op",
     };
-    // Half of pn-counter's operations are adds, and each must be written.
+    // pn-counter has no message target. Half of its operations are adds, and
+    // each add must be written to the key-value store.
     yield flags.includes("pn-counter")
-      ? noTarget({ ...messages, peer: "2 per write, 0.5 writes per operation" })
+      ? noTarget({
+        ...messages,
+        peer: "2 messages per write, 0.5 writes per operation",
+      })
       : atMost(1, { ...messages, peer: "own target" });
     yield noTarget({
       area,
@@ -69,17 +73,17 @@ export async function* rows(): AsyncGenerator<Row> {
     smallest ??= busiest;
     yield atMost(Math.round(2 * smallest), {
       area,
-      figure: `${nodes} nodes: busiest node, sent and received`,
+      figure: `${nodes} nodes: messages sent and received by the busiest node`,
       value: busiest,
       unit: "msgs/s",
-      peer: "twice that of 3 nodes",
+      peer: "twice the rate with 3 nodes",
     });
     yield noTarget({
       area,
       figure: `${nodes} nodes: messages per node`,
       value: net.servers.msgCount / 20 / nodes,
       unit: "msgs/s",
-      peer: "100 op/s over all nodes",
+      peer: "100 op/s across all nodes",
     });
   }
 }

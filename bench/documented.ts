@@ -1,6 +1,6 @@
 /**
- * Selects the figures that docs/data/results.md lists. The other figures are only
- * printed.
+ * Selects the benchmark results that appear in docs/data/results.md. The other
+ * results are only printed to the terminal.
  *
  * @module
  */
@@ -11,7 +11,10 @@
  */
 type Selection = readonly [area: string, figure: RegExp, label: string];
 
-/** The figures in each section of the page. The first matching row is used. */
+/**
+ * The results to list in each section of results.md. If a pattern matches
+ * several rows, the first row is used.
+ */
 export const documented: Readonly<Record<string, readonly Selection[]>> = {
   "Solutions": [
     [
@@ -74,7 +77,7 @@ export const documented: Readonly<Record<string, readonly Selection[]>> = {
     [
       "broadcast",
       /^400 nodes: most/,
-      "broadcast, 400 nodes: most peers of one node",
+      "broadcast, 400 nodes: maximum peers per node",
     ],
     ["counter", /^4: messages/, "4: messages, worst seed"],
     ["kafka", /^5c: messages/, "5c: messages, worst seed"],
@@ -84,7 +87,7 @@ export const documented: Readonly<Record<string, readonly Selection[]>> = {
       "kafka, 5 nodes under partitions: messages, mean of the seeds",
     ],
     ["txn", /^6c, .*: messages/, "6c: messages"],
-    ["txn", /^6c .*p99/, "6c, real processes: 99th percentile of latency"],
+    ["txn", /^6c .*p99/, "6c, real processes: 99th percentile latency"],
   ],
   "Node library": [
     [
@@ -115,7 +118,7 @@ export const documented: Readonly<Record<string, readonly Selection[]>> = {
       /^6c[^,]*100,000 operations$/,
       "memory per 100,000 operations of 6c",
     ],
-    ["report", /^3d, .*first/, "time to first display a report of 3d"],
+    ["report", /^3d, .*first/, "initial rendering time of the report for 3d"],
   ],
   "Checkers": [
     [

@@ -1,6 +1,6 @@
 /**
- * Plots messages against latency for our broadcast solution, for published
- * solutions, and for the theoretical lower bound.
+ * Plots messages per operation against latency for our broadcast solution, for
+ * published solutions, and for the theoretical lower bound.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { type PanelPoint } from "./panels.ts";
 export interface Point {
   /** Messages between servers per operation. */
   readonly msgsPerOp: number;
-  /** Stable latencies in ms. */
+  /** The median and maximum time until every read contains a value, in ms. */
   readonly median: number;
   readonly max: number;
 }
@@ -27,8 +27,8 @@ const published3d: readonly LabeledPoint[] = [
 ].map((point) => ({ ...point, label: `${point.author}, ${point.challenge}` }));
 
 /**
- * Maelstrom's measurements of a solution that batches values through one hub
- * node and tolerates no faults.
+ * Measurements, taken with Maelstrom, of a solution that sends values in
+ * batches through one hub node and tolerates no faults.
  */
 const bare: readonly LabeledPoint[] = [
   { msgsPerOp: 12.0, median: 75, max: 102, label: "" },
@@ -45,16 +45,17 @@ const BROADCASTS = 50 / 1000;
 const OPERATIONS = 100 / 1000;
 
 /**
- * Returns the minimum number of messages per operation if every value must
- * reach every node within `latency` ms, and values arrive as a Poisson process.
+ * Returns the minimum number of messages per operation, assuming that every
+ * value must reach every node within `latency` ms and that clients submit
+ * values as a Poisson process.
  *
  * Let `hop` be the network latency, and `gap` the mean time between values. A
  * message that arrives at time `r` can carry the values that were accepted
- * between `r - latency` and `r - hop`. A receiver needs its next message when
- * the oldest undelivered value is due, so it needs a message every `latency -
- * hop + gap` ms. If `latency` is less than two hops, there is no time to relay
- * a value through another node, so the bound applies separately to each pair of
- * nodes.
+ * between `r - latency` and `r - hop`. The next message must arrive by the
+ * deadline of the oldest undelivered value, so on average a receiver needs one
+ * message every `latency - hop + gap` ms. If `latency` is less than two hops,
+ * there is no time to relay a value through another node, so the bound applies
+ * separately to each pair of nodes.
  */
 export function lowerBound(latency: number): number {
   const others = NODES - 1;
@@ -78,7 +79,7 @@ export function plotFrontier(swept: readonly LabeledPoint[]): string {
       }));
     return [
       panels.swept("broadcast.ts, by --max-wait in ms", data(swept)),
-      panels.peers("published, fault-tolerant", data(published3d)),
+      panels.peers("published fault-tolerant solutions", data(published3d)),
       panels.others("a hub without fault tolerance", data(bare)),
     ];
   };
@@ -88,7 +89,7 @@ export function plotFrontier(swept: readonly LabeledPoint[]): string {
   });
   return panels.plotPanels(
     {
-      text: "3d: 25 nodes, 100 ms, 100 operations per second",
+      text: "3d: 25 nodes, 100 ms latency, 100 operations per second",
       left: "center",
       textStyle: { fontSize: 16 },
     },

@@ -1,6 +1,6 @@
 /**
- * Measures the messages, latency and throughput of kafka.ts, and how it scales
- * with the length of the log and the size of the cluster.
+ * Measures the message count, latency and throughput of kafka.ts, and how the
+ * solution scales with the length of the log and the size of the cluster.
  *
  * @module
  */
@@ -71,11 +71,14 @@ async function* partitions(): AsyncGenerator<Row> {
     figure: `5 nodes under partitions: messages, mean of ${SEEDS} seeds`,
     value: total / SEEDS,
     unit: "msgs/op",
-    peer: "500 op/s over all nodes",
+    peer: "500 op/s across all nodes",
   });
 }
 
-/** Measures real processes, with enough clients to reach each target rate. */
+/**
+ * Measures the throughput of real processes at several target request rates,
+ * using more clients for higher rates.
+ */
 async function* throughput(): AsyncGenerator<Row> {
   const seconds = 6;
   for (const [rate, clients] of [[1000, 4], [5000, 40], [20_000, 160]]) {
@@ -95,7 +98,8 @@ async function* throughput(): AsyncGenerator<Row> {
       value: reached,
       unit: "op/s",
     };
-    // The workbench and its clients share the two cores with the nodes.
+    // Only the lowest rate has a target, because the test runner and its
+    // clients compete with the nodes for the machine's two cores.
     yield rate === 1000 ? atLeast(0.8 * rate, measured) : noTarget(measured);
     yield noTarget({
       ...row,
@@ -113,7 +117,10 @@ async function* throughput(): AsyncGenerator<Row> {
 }
 
 interface Measured {
-  /** The number of successful operations, excluding final reads. */
+  /**
+   * The number of successful operations, excluding `assign` operations and
+   * final reads.
+   */
   readonly done: number;
   /** The latencies of successful sends in ms, in ascending order. */
   readonly sends: readonly number[];
@@ -135,7 +142,10 @@ async function measure({ storePath }: TestResult): Promise<Measured> {
   };
 }
 
-/** Checks that the bytes written per message do not grow with the log. */
+/**
+ * Checks that the number of bytes written to lin-kv per message does not
+ * increase as the log grows.
+ */
 async function* segments(): AsyncGenerator<Row> {
   const bytes: number[] = [];
   for (const seconds of [2, 20]) {
@@ -155,17 +165,17 @@ async function* segments(): AsyncGenerator<Row> {
   }
   yield noTarget({
     area,
-    figure: "written to lin-kv for a message, commits included",
+    figure: "bytes written to lin-kv per message, including offset commits",
     value: bytes[0],
     unit: "bytes",
-    peer: "2 s of 5c's command",
+    peer: "a 2 s run of stage 5c",
   });
   yield atMost(1.2, {
     area,
-    figure: "the same with a log ten times as long",
+    figure: "relative bytes per message when the log is ten times as long",
     value: bytes[1] / bytes[0],
     unit: "x",
-    peer: "O(batch), not O(log)",
+    peer: "should depend on the batch size, not the log length",
   });
 }
 
@@ -185,14 +195,14 @@ async function* scale(): AsyncGenerator<Row> {
       figure: `${nodes} nodes: messages`,
       value: net.servers.msgsPerOp ?? NaN,
       unit: "msgs/op",
-      peer: "1,000 op/s over all nodes",
+      peer: "1,000 op/s across all nodes",
     });
     yield noTarget({
       area,
-      figure: `${nodes} nodes: busiest node, sent and received`,
+      figure: `${nodes} nodes: messages sent and received by the busiest node`,
       value: busiestNode(journal, seconds),
       unit: "msgs/s",
-      peer: "1,000 op/s over all nodes",
+      peer: "1,000 op/s across all nodes",
     });
   }
 }

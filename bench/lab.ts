@@ -28,7 +28,8 @@ const run3d =
   "-w broadcast --program broadcast.ts --node-count 25 --rate 100 " +
   "--latency 100 --time-limit 20 --seed bench";
 /**
- * The flags of a run like the one that the lab first shows to a new visitor.
+ * The flags of a small run, similar to the run that the lab shows to a
+ * first-time visitor.
  */
 const small = "-w broadcast --program broadcast.ts --node-count 5 --rate 10 " +
   "--latency 100 --time-limit 10 --nemesis partition --nemesis-interval 3 " +
@@ -52,7 +53,10 @@ async function timeInDeno(): Promise<number> {
   return median(times);
 }
 
-/** Returns the time for the same run in an idle browser worker, in ms. */
+/**
+ * Returns the time to simulate and record stage 3d in a Web Worker of an
+ * otherwise idle page, in ms.
+ */
 async function timeInWorker(page: Page): Promise<number> {
   const job: Job = {
     run: parseRun(run3d.split(" ")),
@@ -117,8 +121,8 @@ async function timeToRerun(page: Page): Promise<number> {
   const times: number[] = [];
   for (let i = 0; i < TIMES; i++) {
     await page.keyboard.insertText("\n// changed");
-    // The edit would also trigger a run by itself, but only after a delay, so
-    // the shortcut takes effect first.
+    // The lab also reruns automatically after an edit, but only after a delay,
+    // so the keyboard shortcut starts the run first.
     const begun = Number(
       await page.evaluate(`(() => {
         globalThis.seenAt = undefined;
@@ -178,13 +182,14 @@ export async function* rows(): AsyncGenerator<Row> {
     }
     yield atMost(1000, {
       area,
-      figure: `first picture, ${name}`,
+      figure: `time to first render, ${name}`,
       value: median(pictures),
       unit: "ms",
       peer: "from navigation to the first drawing, in a new page",
     });
   }
-  // Open one page at a time, because playback occupies a core.
+  // Open one page at a time, because a page that is playing back a run keeps
+  // one CPU core busy.
   const still = await openPage(browser);
   await still.goto(site.address("#lesson").href);
   const page = await timeInWorker(still);
@@ -208,7 +213,7 @@ export async function* rows(): AsyncGenerator<Row> {
   });
   yield noTarget({
     area,
-    figure: "3d, from Control-Enter to the next verdict and picture",
+    figure: "3d, time from Ctrl-Enter until the new result is displayed",
     value: await timeToRerun(large),
     unit: "ms",
     peer: "for reference",
@@ -218,7 +223,7 @@ export async function* rows(): AsyncGenerator<Row> {
   await firstPicture(few);
   yield atMost(2000, {
     area,
-    figure: "5 nodes, from Control-Enter to the next verdict and picture",
+    figure: "5 nodes, time from Ctrl-Enter until the new result is displayed",
     value: await timeToRerun(few),
     unit: "ms",
     peer: "short enough for interactive editing",

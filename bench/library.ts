@@ -71,13 +71,21 @@ function checkReplies(output: string, inOrder: boolean): void {
     .map((line) => JSON.parse(line))
     .filter(({ body }) => body.type === "echo_ok");
   if (!inOrder) replies.sort((a, b) => a.body.in_reply_to - b.body.in_reply_to);
-  if (replies.length !== ECHOES) throw new Error(`${replies.length} replies`);
+  if (replies.length !== ECHOES) {
+    throw new Error(`expected ${ECHOES} replies, but got ${replies.length}`);
+  }
   replies.forEach(({ dest, body }, i) => {
     const id = i + 1;
     if (
       body.in_reply_to !== id || body.echo !== `Please echo ${id % 128}` ||
       dest !== `c${id % 10}`
-    ) throw new Error(`request ${id} got ${JSON.stringify({ dest, body })}`);
+    ) {
+      throw new Error(
+        `request ${id} received an incorrect reply: ${
+          JSON.stringify({ dest, body })
+        }`,
+      );
+    }
   });
 }
 
@@ -116,8 +124,8 @@ function buildGoEcho(): string[] | undefined {
 }
 
 /**
- * Returns the best result of each measurement, to reduce the noise from other
- * processes on the machine.
+ * Repeats each measurement `runs` times and returns the lowest result for each,
+ * to reduce the noise from other processes on the machine.
  */
 async function fastest(
   runs: number,
@@ -132,7 +140,10 @@ async function fastest(
   return best;
 }
 
-/** A process that receives one message at a time over its pipes. */
+/**
+ * A child process with which the benchmark exchanges one line at a time over
+ * stdin and stdout.
+ */
 class Conversation {
   readonly #process: Deno.ChildProcess;
   readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
@@ -150,7 +161,9 @@ class Conversation {
     if (line !== undefined) this.#writer.write(this.#encoder.encode(line));
     for (;;) {
       const { value } = await this.#reader.read();
-      if (value === undefined) throw new Error("the process ended");
+      if (value === undefined) {
+        throw new Error("the process exited before it printed a line");
+      }
       if (value.at(-1) === 10) return;
     }
   }
@@ -236,14 +249,14 @@ export async function* rows(): AsyncGenerator<Row> {
     figure: "200,000 echoes, relative to the bare loop",
     value: library / bare,
     unit: "x",
-    peer: "read, parse, print in Deno, without a library",
+    peer: "a Deno loop that reads, parses and prints without the library",
   });
   const go = buildGoEcho();
   if (go !== undefined) {
     const [seconds] = await fastest(2, () => pipe(go, input, false));
     yield atLeast(10, {
       area,
-      figure: "200,000 echoes, times faster than Go's library",
+      figure: "200,000 echoes, speedup over the Go library",
       value: seconds / library,
       unit: "x",
       peer: `Maelstrom's Go library, ${seconds.toFixed(2)} s`,
@@ -258,7 +271,7 @@ export async function* rows(): AsyncGenerator<Row> {
   const goReply = go && (await fastest(3, () => latency(go)))[0];
   const replying = {
     area,
-    figure: "request to reply, one at a time, median",
+    figure: "request to reply, median latency of sequential requests",
     value: reply,
     unit: "us",
   };
@@ -268,7 +281,9 @@ export async function* rows(): AsyncGenerator<Row> {
     ? noTarget({ ...replying, peer: `bare loop ${bareReply.toFixed(0)} us` })
     : atMost(Math.round(goReply), {
       ...replying,
-      peer: `Go's library; bare loop ${bareReply.toFixed(0)} us`,
+      peer: `the target is the Go library's latency; bare loop ${
+        bareReply.toFixed(0)
+      } us`,
     });
 
   const [start, hello] = await fastest(
@@ -278,10 +293,10 @@ export async function* rows(): AsyncGenerator<Row> {
   );
   yield atMost(25, {
     area,
-    figure: "start of the process to init_ok",
+    figure: "time from process start to init_ok",
     value: start,
     unit: "ms",
-    peer: `Deno printing a line, ${hello.toFixed(1)} ms`,
+    peer: `a Deno program that prints one line takes ${hello.toFixed(1)} ms`,
   });
 
   if (Deno.build.os === "linux") {
@@ -320,7 +335,7 @@ export async function* rows(): AsyncGenerator<Row> {
     );
     yield noTarget({
       area,
-      figure: `lin-kv reads by RPC, ${atOnce} at once`,
+      figure: `lin-kv reads by RPC, ${atOnce} in flight`,
       value: count / latencies["0"] * 1000,
       unit: "/s",
       peer: "through the workbench's network",

@@ -99,13 +99,13 @@ function markdown(rows: readonly Row[]): string {
   return `# Benchmark figures
 
 These figures were measured by \`./run.sh bench\` at ${measuredAt()}, on
-${machine}. The command prints several hundred more, and
+${machine}. The command prints several hundred more figures, and
 \`./run.sh bench AREA\` runs a single area, such as \`broadcast\`.
 
-Message counts and stable latencies come from simulation unless a row says
-otherwise, so they are reproducible. Other times depend on the machine and its
+Unless a row says otherwise, message counts and stable latencies come from
+simulation and are therefore reproducible. Other timings depend on the machine and its
 load. The targets are the project's own, and
-[Results](../results.md#missed-targets) explains the ones that are missed.
+[Results](../results.md#missed-targets) explains the missed targets.
 
 ${tables.join("\n\n")}
 
@@ -119,8 +119,8 @@ ${sources()}
 }
 
 /**
- * Runs an area in its own process, so that other areas do not affect its
- * memory.
+ * Runs the benchmarks of one area in a separate process, so that other areas do
+ * not affect its memory measurements.
  */
 async function* measure(
   area: string,
@@ -136,7 +136,9 @@ async function* measure(
     yield JSON.parse(line);
   }
   const { code } = await process.status;
-  if (code !== 0) throw new RunError(`the bench of ${area} failed: see above`);
+  if (code !== 0) {
+    throw new RunError(`the ${area} benchmark failed; see the error above`);
+  }
 }
 
 const names = Object.keys(areas).join(", ");
@@ -170,7 +172,7 @@ async function main(signal: AbortSignal): Promise<number> {
     }
   }
   const missed = rows.filter((row) => !row.pass).length;
-  console.log(`\n${rows.length} figures, ${missed} missed`);
+  console.log(`\n${rows.length} figures, ${missed} missed their targets`);
   if (given.length === 0) {
     const path = new URL("../docs/data/results.md", import.meta.url);
     Deno.writeTextFileSync(path, markdown(rows));

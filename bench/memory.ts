@@ -1,7 +1,8 @@
 /**
- * Measures the memory that a run retains until it has been checked. Normally a
- * run retains only its history, because messages are streamed to disk. A second
- * measurement shows the cost of also keeping the messages in memory.
+ * Measures the memory that a simulated run retains until its history has been
+ * checked. Normally a run retains only its history, because messages are
+ * streamed to disk. A second measurement shows the cost of also keeping the
+ * messages in memory.
  *
  * @module
  */
@@ -14,7 +15,8 @@ import { atMost, noTarget, type Row } from "./row.ts";
 const area = "memory";
 const SECONDS = 60;
 /**
- * The limit in MB per 100,000 operations: 1 GB for 30 minutes at 1,000 op/s.
+ * The memory limit, in MB per 100,000 operations. At this limit, a 30-minute
+ * run at 1,000 op/s uses 1 GB.
  */
 const LIMIT = 1000 / 18;
 
@@ -57,7 +59,9 @@ export function* rows(): Generator<Row> {
       }`,
       value: measure(name, keepsJournal),
       unit: "MB",
-      peer: keepsJournal ? "" : "30 minutes at 1,000 op/s in 1 GB",
+      peer: keepsJournal
+        ? ""
+        : "a 30-minute run at 1,000 op/s should fit in 1 GB",
     });
     yield atMost(Math.floor(LIMIT), row(false));
     yield noTarget(row(true));

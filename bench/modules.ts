@@ -1,7 +1,7 @@
 /**
- * Measures WebAssembly nodes under virtual time. It compares the same simple
- * broadcast in Go, C and TypeScript, and checks that killed nodes do not leak
- * memory.
+ * Benchmarks WebAssembly nodes in the simulator. It compares Go, C and
+ * TypeScript implementations of the same simple broadcast algorithm, and checks
+ * that killed nodes do not leak memory.
  *
  * @module
  */
@@ -25,8 +25,8 @@ const peer = "own target";
 /** The number of node restarts in the leak check. */
 const KILLS = 1000;
 /**
- * The memory that V8 itself may retain, in MB. Each leaked node would add 2 to
- * 7 MB.
+ * The memory growth that the leak check allows, in MB, because V8 itself
+ * retains some memory. Each leaked node would add 2 to 7 MB.
  */
 const NOISE = 60;
 
@@ -72,7 +72,7 @@ export async function* rows(): AsyncGenerator<Row> {
       if (program === undefined) continue;
       const { ms, realTime } = await measure(program, flagsOf(id));
       const figure = `${id}, a plain broadcast in ${language}`;
-      const time = { area, figure, value: ms / 1000, unit: "s a run", peer };
+      const time = { area, figure, value: ms / 1000, unit: "s per run", peer };
       yield language === "Go" ? atMost(most, time) : noTarget(time);
       const pace = { ...time, value: realTime / ms, unit: "x real time" };
       yield language === "Go" ? atLeast(5, pace) : noTarget(pace);
@@ -112,7 +112,9 @@ function retainedMemory(path: string, flags: readonly string[]): number {
     ],
     stderr: "inherit",
   }).outputSync();
-  if (!success) throw new Error("the process that kills nodes has failed");
+  if (!success) {
+    throw new Error("the subprocess for the memory leak check failed");
+  }
   return Number(new TextDecoder().decode(stdout));
 }
 

@@ -24,7 +24,10 @@ const SECONDS = 4;
 
 interface Rate {
   readonly messages: number;
-  /** The share of one core that the workbench itself used. */
+  /**
+   * The fraction of one CPU core that the test runner used, excluding the node
+   * processes.
+   */
   readonly cpu: number;
 }
 
@@ -94,7 +97,7 @@ async function measure(pairs: number, balls: number): Promise<Rate> {
 }
 
 export async function* rows(): AsyncGenerator<Row> {
-  const peer = "own target, on two cores with the nodes";
+  const peer = "own target; the workbench and the nodes share two cores";
   for (const [pairs, balls] of [[1, 100], [2, 50], [5, 20]]) {
     const { messages, cpu } = await measure(pairs, balls);
     const figure = `${2 * pairs} processes, ${
@@ -112,7 +115,7 @@ export async function* rows(): AsyncGenerator<Row> {
       figure: `${figure}: workbench CPU time per message`,
       value: cpu / messages * 1e6,
       unit: "us",
-      peer: "of one core",
+      peer: "excludes the node processes",
     });
   }
 }

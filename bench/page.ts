@@ -9,9 +9,9 @@ export const openPage = (browser: Browser): Promise<Page> =>
   browser.newPage({ viewport: { width: 1440, height: 900 } });
 
 /**
- * Evaluates an expression in the page repeatedly until it returns a value.
- * Playwright's `waitForFunction` cannot be used, because the page's content
- * security policy blocks it.
+ * Evaluates an expression in the page repeatedly until the result is a positive
+ * number, and returns that number. Playwright's `waitForFunction` cannot be
+ * used, because the page's content security policy blocks it.
  */
 export async function pollPage(page: Page, question: string): Promise<number> {
   for (;;) {

@@ -1,6 +1,7 @@
 /**
- * Draws two side-by-side plots of messages against latency, which compare a
- * parameter sweep with other solutions.
+ * Draws two side-by-side plots of messages per operation against latency. Each
+ * plot compares our solution, at several values of one parameter, with other
+ * solutions.
  *
  * @module
  */
@@ -22,7 +23,8 @@ interface Range {
 const label = { show: true, formatter: "{b}", fontSize: 10 };
 
 /**
- * Creates the series of our measurements, in the order of the swept parameter.
+ * Creates the data series for our solution. The points must be sorted by the
+ * value of the parameter that was varied.
  */
 export const swept = (name: string, data: readonly PanelPoint[]) => ({
   name,
@@ -35,7 +37,7 @@ export const swept = (name: string, data: readonly PanelPoint[]) => ({
   labelLayout: { hideOverlap: true },
 });
 
-/** Creates the series of the solutions that ours is compared with. */
+/** Creates the data series for the other solutions in the comparison. */
 export const peers = (name: string, data: readonly PanelPoint[]) => ({
   name,
   type: "scatter" as const,

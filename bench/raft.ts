@@ -1,8 +1,8 @@
 /**
  * Compares lin_kv.ts with a basic Raft implementation, on five nodes with
- * disks. It measures message counts and latency, both at several batch
- * intervals and in real processes. It also measures the cost of concurrent
- * reads and the downtime after the leader is killed.
+ * disks. It measures message counts and latency in simulation at several batch
+ * intervals, and again with real processes. It also measures the cost of
+ * concurrent reads and the downtime after the leader is killed.
  *
  * @module
  */
@@ -26,8 +26,8 @@ const NODES = 5;
 const SEEDS = 3;
 const SECONDS = 10;
 /**
- * The time by which a leader has been elected, in ms. Earlier requests are
- * ignored.
+ * The time allowed for the first leader election, in ms. Requests that begin
+ * earlier are excluded from the latency and throughput measurements.
  */
 const START = 2000;
 const ELECTION_TIMEOUT = 1000;
@@ -180,15 +180,15 @@ function* compared(
     figure: `${name}: messages`,
     value: mine.msgsPerOp,
     unit: "msgs/op",
-    peer: `plain ${peer.msgsPerOp.toFixed(2)}`,
+    peer: `basic Raft ${peer.msgsPerOp.toFixed(2)}`,
   });
   for (const f of ["write", "read"] as const) {
     yield row(f === "write" ? limits.write : undefined, {
       area,
-      figure: `${name}: a ${f}, median`,
+      figure: `${name}: median ${f} latency`,
       value: mine[f].median,
       unit: "ms",
-      peer: `${rest(mine[f])}; plain ${all(peer[f])}`,
+      peer: `${rest(mine[f])}; basic Raft ${all(peer[f])}`,
     });
   }
 }
@@ -206,8 +206,8 @@ async function* grid(): AsyncGenerator<Row> {
         const name = `${rate.toLocaleString("en")} op/s, ${latency} ms${how}`;
         yield* compared(name, mine, await measure(plain, setting), {
           msgsPerOp: rate === 100 ? 6 : 1.5,
-          // With Maelstrom's delivery order, a request also waits for earlier
-          // messages to the same node.
+          // There is no latency target for Maelstrom's delivery order, in which
+          // a request also waits for earlier messages to the same node.
           write: rate === 100 && delivery === "independent"
             ? 4 * latency + 5
             : undefined,
@@ -247,12 +247,12 @@ async function* frontier(): AsyncGenerator<Row> {
           `--batch-interval ${interval}: messages`,
         value: measurement.msgsPerOp,
         unit: "msgs/op",
-        peer: `a write's median ${ms(measurement.write.median)} ms; ` +
+        peer: `median write latency ${ms(measurement.write.median)} ms; ` +
           "docs/data/raft_frontier.svg",
       };
       yield rate === 100 && interval === 50 ? atMost(3, row) : noTarget(row);
     }
-    const peer = pointOf("plain", await measure(plain, { rate, latency }));
+    const peer = pointOf("basic Raft", await measure(plain, { rate, latency }));
     drawn.push({ rate, latency, swept, plain: peer });
   }
   const folder = new URL("../docs/data/", import.meta.url);
@@ -261,7 +261,7 @@ async function* frontier(): AsyncGenerator<Row> {
   await Deno.writeTextFile(path, plotRaftFrontier(drawn));
 }
 
-// ----------------------------------------------------------- reads share rounds
+// ------------------------------------------------------------ concurrent reads
 
 /**
  * Returns the number of messages between servers when one node receives `count`
@@ -277,7 +277,8 @@ async function costOfReads(program: Program, count: number): Promise<number> {
   await cluster.ready();
   const { read, write } = workloads["lin-kv"];
   await cluster.call("n0", write({ key: 1, value: 1 }));
-  // Heartbeats are sent every 200 ms, so none falls within the measurement.
+  // Let the cluster settle. The reads below take much less time than the 200 ms
+  // between heartbeats, so periodic heartbeats should not affect the count.
   await cluster.pass(ELECTION_TIMEOUT);
   const { length } = cluster.journal.events;
   const reads = Array.from({ length: count }, () => read({ key: 1 }));
@@ -293,13 +294,13 @@ async function* reads(): AsyncGenerator<Row> {
     const rounds = count === 1 ? 1 : 2;
     yield atMost(6 * rounds, {
       area,
-      figure: `${count.toLocaleString("en")} simultaneous reads of one node`,
+      figure: `${count.toLocaleString("en")} concurrent reads sent to one node`,
       value: await costOfReads(linKv, count),
       unit: "messages",
       peer: (rounds === 1
-        ? "to the leader, to two others, and back"
-        : "the first goes at once, the others share the next round") +
-        `; plain ${peer.toLocaleString("en")}`,
+        ? "one round trip to the leader, plus one from the leader to each of two followers"
+        : "the first read is sent immediately, and the rest are batched into the next round") +
+        `; basic Raft ${peer.toLocaleString("en")}`,
     });
   }
 }
@@ -314,7 +315,11 @@ function leaderOf({ journal }: Simulation): string {
   const last = journal.events.findLast(({ type, time, packet }) =>
     type === "send" && time < KILLED_AT && packet.body.type === "append"
   );
-  if (last === undefined) throw new Error("nobody leads");
+  if (last === undefined) {
+    throw new Error(
+      "No leader found: no node sent an append message before the kill.",
+    );
+  }
   return last.packet.src;
 }
 
@@ -323,12 +328,13 @@ function leaderOf({ journal }: Simulation): string {
  * request, as a multiple of the election timeout.
  */
 async function downtime(subject: Subject, seed: string): Promise<number> {
-  // Use enough clients that some are free while the others wait for replies.
+  // Use enough clients that some can still send new requests while others are
+  // waiting for replies after the kill.
   const flags = ["--concurrency", "60n", "--seed", seed];
   const given = options(subject, { rate: 100, latency: 10 }, ...flags);
   const settings = { keepJournal: true };
-  // The two runs are identical until the kill, so a first run without the kill
-  // shows which node will be the leader.
+  // Run the seed once without the kill to find out which node to kill. Both
+  // runs are identical up to the kill, so they have the same leader.
   const first = await simulate(given, subject.program, settings);
   const node = leaderOf(first);
   const steps: FaultStep[] = [{ at: KILLED_AT, do: "kill", node }];
@@ -364,7 +370,7 @@ async function* kills(): AsyncGenerator<Row> {
     value: median(mine),
     unit: "election timeouts",
     peer: `max ${max(mine)}; ` +
-      `plain median ${median(peer).toFixed(2)}, max ${max(peer)}`,
+      `basic Raft median ${median(peer).toFixed(2)}, max ${max(peer)}`,
   });
 }
 
@@ -382,15 +388,17 @@ async function asProcesses(subject: Subject): Promise<Measured> {
 async function* processes(): AsyncGenerator<Row> {
   const mine = await asProcesses(ours);
   const peer = await asProcesses(plain);
-  const name = "real processes, 1,000 op/s asked";
+  const name = "real processes, target rate 1,000 op/s";
   yield noTarget({
     area,
-    figure: `${name}: reached`,
+    figure: `${name}: throughput`,
     value: mine.reached,
     unit: "op/s",
-    peer: `plain ${peer.reached.toFixed()}; two cores for nodes and clients`,
+    peer:
+      `basic Raft ${peer.reached.toFixed()}; the nodes and clients share two cores`,
   });
-  // The baseline also batches requests that a process reads at the same time.
+  // In this comparison, the basic Raft implementation also batches requests
+  // that arrive together on stdin.
   yield* compared(name, mine, peer, {});
 }
 

@@ -1,6 +1,6 @@
 /**
- * Plots messages against write latency for lin_kv.ts at each batch interval,
- * beside a basic Raft.
+ * Plots messages per operation against write latency for lin_kv.ts at each
+ * batch interval, and for a basic Raft implementation.
  *
  * @module
  */
@@ -37,13 +37,13 @@ export function plotRaftFrontier(both: readonly RaftPanel[]): string {
     }));
   return panels.plotPanels(
     both.map(({ rate, latency }, i) => ({
-      text: `5 nodes, ${latency} ms, ${rate.toLocaleString("en")} op/s`,
+      text: `5 nodes, ${latency} ms latency, ${rate.toLocaleString("en")} op/s`,
       left: panels.middleOf(i),
       textAlign: "center" as const,
       textStyle: { fontSize: 16 },
     })),
     {
-      names: both.map(() => "a write's median latency"),
+      names: both.map(() => "median write latency"),
       min: 20,
       max: 1000,
     },
@@ -51,7 +51,7 @@ export function plotRaftFrontier(both: readonly RaftPanel[]): string {
     both.map(({ latency, swept, plain }) => [
       panels.swept("lin_kv.ts, by --batch-interval in ms", data(swept)),
       panels.peers("basic Raft, without batching", data([plain])),
-      panels.limit("four hops", [
+      panels.limit("latency of four network hops", [
         [4 * latency, range.min],
         [4 * latency, range.max],
       ]),

@@ -23,8 +23,8 @@ const area = "report";
 const path = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 
 /**
- * Returns the flags of challenge 3d. With these flags, broadcasting by flooding
- * takes 48 messages per value.
+ * Returns the flags of challenge 3d. With these flags, the benchmark's `flood`
+ * node program sends 48 messages per broadcast value.
  */
 const run3d = (seconds: number) =>
   "-w broadcast --node-count 25 --rate 100 --latency 100 --topology tree4 " +
@@ -101,10 +101,15 @@ async function frameRate(page: Page, act: string): Promise<number> {
   );
 }
 
-/** Interactions that advance by one step per frame and then reverse. */
+/**
+ * Scripts that simulate user input once per frame. Each script reverses
+ * direction halfway through the measurement.
+ */
 const moves: Readonly<Record<string, string>> = {
   "zooming in and out": `wheel({ deltaY: frame < ${FRAMES / 2} ? -120 : 120 })`,
-  "panning, close": `wheel({ deltaX: frame < ${FRAMES / 2} ? 40 : -40 })`,
+  "panning while zoomed in": `wheel({ deltaX: frame < ${
+    FRAMES / 2
+  } ? 40 : -40 })`,
 };
 
 async function* inBrowser(
@@ -231,20 +236,22 @@ export async function* rows(): AsyncGenerator<Row> {
   const count = (messages?.count ?? 0).toLocaleString("en");
   yield atMost(3, {
     area,
-    figure: `3d, a file with ${count} messages`,
+    figure: `3d, size of a report with ${count} messages`,
     value: Deno.statSync(file).size / 1e6,
     unit: "MB",
     peer: "small enough for an email attachment",
   });
   if (CHROMIUM === undefined) {
-    console.error(skipped("first picture and frames are not measured"));
+    console.error(
+      skipped("the rendering time and frame rate are not measured"),
+    );
   } else {
     const browser = await launch();
     const times: number[] = [];
     for (let i = 0; i < 5; i++) times.push(await firstPicture(browser, file));
     yield atMost(1000, {
       area,
-      figure: `3d, ${count} messages, first picture`,
+      figure: `3d, ${count} messages, time to first render`,
       value: median(times),
       unit: "ms",
       peer: "no noticeable delay",
@@ -257,7 +264,7 @@ export async function* rows(): AsyncGenerator<Row> {
       area,
       figure: `echo, ${
         busy.result.operations.toLocaleString("en")
-      } operations, longest pause while the page is drawn`,
+      } operations, longest unresponsive period while the page loads`,
       value: await longestPause(browser, await busy.report()),
       unit: "ms",
       peer: "no noticeable delay",

@@ -13,7 +13,10 @@ export interface Row {
   readonly unit: string;
   /** The target as text, such as `<= 2.8`. */
   readonly target: string;
-  /** The origin of the target, such as another tool or a published number. */
+  /**
+   * A note printed beside the result, such as the source of the target or
+   * another tool's result.
+   */
   readonly peer: string;
   readonly pass: boolean;
 }
@@ -28,7 +31,7 @@ export function atLeast(limit: number, row: Measured): Row {
   return { ...row, target: `>= ${limit}`, pass: row.value >= limit };
 }
 
-/** Creates a row that is only informative and always passes. */
+/** Creates an informational row, which has no target and always passes. */
 export function noTarget(row: Measured): Row {
   return { ...row, target: "-", pass: true };
 }

@@ -17,7 +17,10 @@ export function valid<R extends Pick<TestResult, "valid" | "explanation">>(
   return result;
 }
 
-/** Returns the messages per second of the busiest node, excluding services. */
+/**
+ * Returns the number of messages per second that the busiest node sent and
+ * received. Services such as lin-kv do not count as nodes.
+ */
 export function busiestNode(journal: Journal, seconds: number): number {
   const counts = new Map<string, number>();
   for (const { time, type, packet } of journal.events) {

@@ -27,14 +27,23 @@ const peer = "own target";
 const RUNS = 4;
 
 export interface Measured {
-  /** The wall time, or the CPU time if the machine is busy, in ms. */
+  /**
+   * The wall-clock time or the CPU time, whichever is lower, in ms. The CPU
+   * time is lower on a busy machine.
+   */
   readonly ms: number;
-  /** The duration of the same run in real time, in ms. */
+  /**
+   * The simulated duration, which is how long the run would take in real time,
+   * in ms.
+   */
   readonly realTime: number;
   readonly messages: number;
 }
 
-/** Simulates a program with the given flags of `test`, and measures the run. */
+/**
+ * Simulates a program and measures the run. `flags` has the same syntax as the
+ * flags of the `test` command.
+ */
 export async function measure(
   program: Program | WebAssembly.Module,
   flags: string,
@@ -73,7 +82,8 @@ async function measureChallenge(challenge: Challenge): Promise<Measured> {
 const chat = message("chat", { text: string });
 
 /**
- * A node program that forwards every message and also answers echo requests.
+ * A node program that generates load by forwarding every `chat` message to a
+ * random peer. Each echo request starts more of these messages.
  */
 function chatter(node: Node): void {
   node.serve("echo", {

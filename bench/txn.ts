@@ -1,5 +1,5 @@
 /**
- * Measures the messages and latency of txn.ts at several cluster sizes.
+ * Measures txn.ts's message count and latency at several cluster sizes.
  *
  * @module
  */
@@ -41,7 +41,8 @@ export async function* rows(): AsyncGenerator<Row> {
   );
   yield atMost(0.3, {
     area,
-    figure: "6c, causal and read committed in sessions: messages",
+    figure:
+      "6c, checked for causal consistency and strong session read committed: messages",
     value: valid(simulated).net.servers.msgsPerOp ?? NaN,
     unit: "msgs/op",
     peer: `${quote(published.transactions)}, at read committed`,
@@ -49,7 +50,7 @@ export async function* rows(): AsyncGenerator<Row> {
   const real = await runTest(options(...flags, "--time-limit", "8"));
   yield atMost(5, {
     area,
-    figure: "6c as processes: p99 of a transaction",
+    figure: "6c with real processes: p99 transaction latency",
     value: valid(real).latencies["0.99"],
     unit: "ms",
     peer: "own target",
@@ -66,7 +67,8 @@ export async function* rows(): AsyncGenerator<Row> {
       figure: `${nodes} nodes, 1000 op/s: messages per node`,
       value: result.net.servers.msgCount / (5 * nodes),
       unit: "msgs/s",
-      peer: "log2 n neighbors, at most 50 batches per second",
+      peer:
+        "each node sends at most 50 batches per second to each of log2(n) peers",
     });
   }
 }

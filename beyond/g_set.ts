@@ -23,10 +23,10 @@ import {
 } from "../lib/maelstrom.ts";
 
 /**
- * The sender's whole set. Sending only the elements that the peer has not
- * acknowledged would keep messages small, but each node would have to track
- * what its peers have (Almeida, Shoker and Baquero, "Delta State Replicated
- * Data Types", 2018).
+ * A gossip message that contains the sender's whole set. Sending only the
+ * elements that the peer has not acknowledged would keep messages small, but
+ * each node would have to track which elements its peers have (Almeida, Shoker
+ * and Baquero, "Delta State Replicated Data Types", 2018).
  */
 const state = message("state", { elements: array(json) });
 
@@ -41,7 +41,7 @@ export default function gSet(node: Node): void {
   const set = new Map<string, unknown>();
   node.reveal("sets", { elements: set, isLasting: false });
 
-  /** Merges another state into this node's state by taking their union. */
+  /** Adds the given elements to this node's set. */
   function merge(elements: readonly unknown[]): void {
     for (const element of elements) set.set(canonicalJson(element), element);
   }

@@ -4,10 +4,10 @@
  *
  * The nodes replicate a log with Raft (Ongaro and Ousterhout, 2014; see
  * lib/blocks/raft.ts) and apply its commands to the store. Any node accepts
- * requests and forwards them to the leader in batches. If it cannot reach the
- * leader directly, it sends them through another node, called a relay. Writes
- * go through the log. Reads wait until a round of messages has confirmed that
- * the leader is still in charge.
+ * requests and forwards them to the leader in batches. A node that cannot reach
+ * the leader directly sends its batches through another node, called a relay.
+ * Writes go through the log. Before the leader answers a read, it exchanges a
+ * round of messages with a majority to confirm that it is still the leader.
  *
  * Even under partitions, message loss, duplication, reordering, pauses and
  * clock skew, operations are linearizable, each request takes effect at most
@@ -63,8 +63,8 @@ interface BatchResults {
 }
 
 /**
- * A batch of one node's writes. The node numbers its writes from 1 each time
- * that it starts.
+ * A batch of one node's writes. Each write has a sequence number, and the
+ * numbering begins again at 1 whenever the node restarts.
  */
 const batch = object({
   /**
@@ -75,8 +75,8 @@ const batch = object({
   /** The number of times that the sender has started. */
   life: natural,
   /**
-   * The number of the sender's oldest write in flight. The results of earlier
-   * writes are no longer needed.
+   * The sequence number of the sender's oldest write in flight. The sender no
+   * longer needs the results of earlier writes.
    */
   since: natural,
   writes: array(tuple<NumberedOp>(natural, op)),
@@ -98,8 +98,9 @@ type Forwarded = Of<typeof forward.request>;
 const addMember = message("add_member", { node_id: string }, {});
 const removeMember = message("remove_member", { node_id: string }, {});
 /**
- * A membership change for the leader of `term`. The term keeps a later leader
- * from treating a delayed copy as a new request.
+ * A request to the leader of `term` to add or remove a member. Including the
+ * term prevents a later leader from treating a delayed duplicate as a new
+ * request.
  */
 const change = message("change", {
   id: string,
@@ -135,9 +136,9 @@ export function serveClients(
 
 /**
  * How long a node keeps retrying a request, in ms. This is the default timeout
- * of Maelstrom's clients. Clients of the lin-kv workload actually wait for 1 s
- * or ten times the network latency, but a node cannot use that timeout because
- * it does not know the latency.
+ * of Maelstrom's clients. The lin-kv workload overrides that default with 1 s
+ * or ten times the network latency, but a node cannot compute the overridden
+ * timeout because it does not know the latency.
  */
 const RETRY_LIMIT = 5000;
 /** How long a node uses a relay before it tries the leader again, in ms. */
@@ -159,7 +160,7 @@ export default function linKv(
   const interval = node.option("batch-interval", { default: 10, max: 1000 });
   /**
    * The election timeout, in ms. A node starts an election when it has not
-   * heard from the leader for between one and two timeouts.
+   * heard from the leader for a random period of one to two times this value.
    */
   const timeout = node.option("election-timeout", { default: 1000, min: 10 });
   /**
@@ -195,10 +196,10 @@ export default function linKv(
     initial: 300,
     min: 50,
     max: RETRY_LIMIT,
-    granularity: 2 * interval, // A forwarded batch waits for the next round.
+    granularity: 2 * interval, // A batch may wait for a replication round.
   });
   let lastWrite = 0;
-  /** The numbers of the writes in flight, in ascending order. */
+  /** The sequence numbers of the writes in flight, in ascending order. */
   const inFlight = new Set<number>();
 
   /**
@@ -256,7 +257,8 @@ export default function linKv(
   }
 
   /**
-   * Chooses the next member in turn as the relay, skipping the `silent` node.
+   * Chooses a relay from the other members in round-robin order. `silent` is a
+   * node to skip because it has stopped replying.
    */
   function chooseRelay(silent?: string): string | undefined {
     const others = raft.members.filter((id) => id !== node.id && id !== silent);
@@ -275,8 +277,8 @@ export default function linKv(
     request: Forwarded,
   ): Promise<BatchResults | undefined> {
     const isRelay = relay?.id === dest;
-    // Limit the wait for a relay, because the leader may become reachable
-    // again.
+    // Wait at most one election timeout for a relay's reply, because the leader
+    // may become directly reachable again in the meantime.
     const replyTimeout = isRelay
       ? Math.min(roundTrip.timeout, timeout)
       : roundTrip.timeout;
@@ -355,8 +357,8 @@ export default function linKv(
       changes.term = term;
       changes.asked.clear();
     }
-    // Apply each request once, because a duplicate may arrive after the change
-    // has been reversed.
+    // Ignore duplicates of a request. Otherwise, a delayed duplicate could
+    // repeat a change that a later request has undone.
     const key = `${src} ${msg_id}`;
     const change = changes.asked.get(key) ?? raft.change(id, isMember);
     changes.asked.set(key, change);
@@ -399,8 +401,8 @@ export class Values {
 interface Session {
   readonly life: number;
   /**
-   * The number of the oldest write whose result is kept. Earlier writes were
-   * answered or abandoned.
+   * The sequence number of the oldest write whose result is kept. The sender
+   * has either received the results of earlier writes or stopped retrying them.
    */
   since: number;
   readonly answers: Map<number, Result>;
@@ -426,8 +428,8 @@ class Store extends Values implements RaftMachine<Batch, Result[]> {
       session = { life, since, answers: new Map() };
       this.#sessions.set(by, session);
     }
-    // Ignore a late batch from an earlier incarnation, which no longer needs a
-    // reply.
+    // Ignore a delayed batch that was sent before its sender restarted. The
+    // restarted sender is not waiting for the results.
     if (session.life > life) return writes.map(() => abandoned);
     const { answers } = session;
     const results = writes.map(([number, op]) => {

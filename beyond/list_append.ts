@@ -1,20 +1,23 @@
 #!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
 /**
- * Transactions on lists and registers under a choice of consistency models
+ * Transactions on lists and registers, with a configurable consistency model
  * (`--consistency MODEL`; see https://jepsen.io/consistency).
  *
  * Three models order writes through a shared log in lin-kv:
  *
  * - `strict-serializable`: every transaction runs at its position in the log.
- * - `serializable`: the same, but read-only transactions run locally.
+ * - `serializable`: writers use the log, but read-only transactions run
+ *   locally.
  * - `snapshot-isolation`: a transaction runs on the local snapshot, and runs
  *   again at its position in the log if a concurrent write conflicts with it.
  *
  * The other four run transactions locally and replicate their writes later:
  *
- * - `causal`: writes become visible together, and only after their causes.
- * - `monotonic-atomic-view`: writes become visible together.
- * - `read-committed`: each key's final write is replicated separately.
+ * - `causal`: a transaction's writes become visible together, and only after
+ *   the writes on which they depend.
+ * - `monotonic-atomic-view`: a transaction's writes become visible together.
+ * - `read-committed`: a transaction's last write to each key is replicated
+ *   separately.
  * - `read-uncommitted`: every write is replicated separately.
  *
  * The first three keep their guarantees and lose no acknowledged write under
@@ -74,15 +77,19 @@ interface Revealed {
   readonly isLasting: boolean;
   readonly unsettled: readonly PendingAppend[];
   /**
-   * Reports a write, the key's new value, and the stamp of that value. A stamp
-   * that is a log position has no origin. The stamp is omitted if a
-   * transaction's writes to one register become visible one at a time, because
-   * those writes all have the same stamp.
+   * Reports a write to the simulator, along with the key's new value and the
+   * stamp of that value. In models that use the log, the stamp is a log
+   * position with an empty origin. The stamp is omitted if a transaction's
+   * writes to one register become visible one at a time, because those writes
+   * share a stamp, which therefore cannot identify the value.
    */
   came?(write: Op, shown: unknown, version?: Stamp): void;
 }
 
-/** A first-in, first-out queue. `Array.shift` would copy a long array. */
+/**
+ * A first-in, first-out queue. It avoids `Array.shift`, which is slow on long
+ * arrays because it copies the remaining items.
+ */
 class Queue<T> {
   #items: T[] = [];
   /** The number of items at the start of `#items` that have been removed. */
@@ -119,11 +126,17 @@ function queueOf<T>(queues: Map<string, Queue<T>>, name: string): Queue<T> {
 
 /** One node's copy of the data. */
 class State {
-  /** The visible registers and lists, by the names of their keys. */
+  /**
+   * The visible registers and lists, indexed by the canonical JSON of their
+   * keys.
+   */
   readonly #values = new Map<string, unknown>();
   /** Lists that no reply or message refers to, so they can grow in place. */
   readonly #unshared = new Map<string, unknown[]>();
-  /** The appends that are not visible yet, by origin and in stamp order. */
+  /**
+   * The appends that are not visible yet, in one queue per originating node.
+   * Each queue is sorted by stamp.
+   */
   readonly pending = new Map<string, Queue<PendingAppend>>();
 
   /** Returns a key's value. Later appends do not modify the returned list. */
@@ -206,9 +219,9 @@ export default function listAppend(node: Node): void {
     case "snapshot-isolation":
       return serve(ordered().onSnapshot);
     case "causal": {
-      // A transaction must see its own appends, so it must know their positions
-      // in the list. Partitioned nodes cannot choose those positions
-      // independently.
+      // Transactions that append go through the log. A transaction must see its
+      // own appends, so it must know their positions in the list, and
+      // partitioned nodes cannot choose those positions independently.
       const { onSnapshot } = ordered();
       const run = createAvailableRunner(node, model, interval, state, revealed);
       return serve((txn) => (txn.some(isAppend) ? onSnapshot : run)(txn));
@@ -225,7 +238,7 @@ export default function listAppend(node: Node): void {
 /** Returns a transaction with the results of its reads, without applying it. */
 function execute(txn: readonly Op[], state: State, seesAppends = true): Op[] {
   const keysRead = new Set(txn.filter((op) => !isWrite(op)).map(nameOf));
-  /** A private copy of the keys that the transaction reads. */
+  /** A private copy of the values that the transaction reads. */
   const view = new State();
   for (const name of keysRead) view.set(name, state.read(name));
   return txn.map((op): Op => {
@@ -306,15 +319,16 @@ function createOrderedRunner(
 
 /**
  * A group of writes that become visible atomically. `time` is their Lamport
- * time. For each origin, `after` gives the number of its units that must be
- * visible before this unit.
+ * timestamp. `after` lists the unit's causal dependencies: for each originating
+ * node, the number of that node's units that must be visible first.
  */
 type Unit = [time: number, after: Record<string, number>, writes: Op[]];
 
 const units = array(tuple<Unit>(integer, record(natural), ops));
 /**
- * Consecutive units, starting at index `first`. `by` is the sender's
- * incarnation ID, which changes on every restart.
+ * A message that carries consecutive units, starting at index `first` of the
+ * sender's stream. `by` is the sender's incarnation ID, which changes on every
+ * restart.
  */
 const news = message("news", { by: string, first: natural, units });
 /** Acknowledges the first `count` units from the incarnation `by`. */
@@ -375,14 +389,19 @@ function createAvailableRunner(
   const receivedCounts = new Map<string, number>();
   /** The number of visible units from each incarnation. */
   const visible = new Map<string, number>();
-  /** Received units that are waiting for their causes, queued by origin. */
+  /**
+   * Received units whose dependencies are not visible yet, in one queue per
+   * origin.
+   */
   const waiting = new Map<string, Queue<{ src: string; unit: Unit }>>();
 
   function run(txn: Op[]): Op[] {
     const result = execute(txn, state, false);
     const writes = txn.filter(isWrite);
     if (writes.length === 0) return result;
-    // All units of a transaction share one time, which rules out write cycles.
+    // All units of a transaction share one timestamp, so every register orders
+    // the writes of two transactions the same way. This rules out write cycles
+    // (G0).
     time++;
     for (const unit of splitWrites[model](writes)) publish(unit);
     return result;
@@ -470,8 +489,9 @@ function createAvailableRunner(
 
   node.on(news, ({ by, first, units }, { src }) => {
     const known = receivedCounts.get(by) ?? 0;
-    // After a restart, skip the units that this node acknowledged before it was
-    // killed.
+    // A gap means that this node has restarted. The sender will not resend
+    // units that were acknowledged before the restart, so count them as
+    // visible.
     if (first > known) visible.set(by, first);
     const fresh = units.slice(Math.max(0, known - first));
     for (const unit of fresh) queueOf(waiting, by).push({ src, unit });
@@ -484,8 +504,9 @@ function createAvailableRunner(
     Object.entries(after).every(([by, n]) => n <= (visible.get(by) ?? 0));
 
   /**
-   * Applies every waiting unit whose causes are visible. A unit depends on the
-   * earlier units of its origin, so only the first of each queue can be next.
+   * Applies every waiting unit whose dependencies are visible. A unit depends
+   * on all earlier units from the same origin, so only the head of each queue
+   * needs to be checked.
    */
   function applyReadyUnits(): void {
     let hasProgressed = true;
@@ -503,7 +524,7 @@ function createAvailableRunner(
 
   // -------------------------------------------------------------------- lists
 
-  /** The time of each node's last unit. */
+  /** The Lamport timestamp of the last unit applied from each node. */
   const latest = new Map<string, number>();
   /** The time of the latest known append, whether or not it is visible yet. */
   let newest = -1;

@@ -1,5 +1,5 @@
 /**
- * Checks that reading a history and composing its report do not slow down when
+ * Checks that parsing a history and generating its report do not slow down when
  * every operation comes from a different client. The baseline is a history with
  * ten clients.
  *
@@ -17,7 +17,7 @@ const OPERATIONS = 100_000;
 const clients = {
   "ten clients": (i: number) => i % 10,
   "a client for each operation": (i: number) => i,
-  "a client with a name for each operation": (i: number) => `client ${i}`,
+  "a named client for each operation": (i: number) => `client ${i}`,
 } as const;
 
 function fileOf(clientOf: (i: number) => number | string): Blob {
@@ -68,7 +68,9 @@ export async function* rows(): AsyncGenerator<Row> {
     for (const part of ["reading", "page"] as const) {
       yield atMost(4, {
         area,
-        figure: `100,000 operations, ${name}: CPU time of the ${part}`,
+        figure: `100,000 operations, ${name}: CPU time to ${
+          part === "reading" ? "parse the history" : "generate the report"
+        }`,
         value: cost[part] / baseline[part],
         unit: "x the time with ten clients",
         peer: "own target",

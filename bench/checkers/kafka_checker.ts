@@ -12,16 +12,16 @@ import { atMost, noTarget, type Row } from "../row.ts";
 const area = "kafka_checker";
 const MESSAGES = 1_000_000;
 const PROCESSES = 5;
-/** How many messages a process sends before it polls. */
+/** The number of messages that a client sends between two polls. */
 const BATCH = 10;
 
 /**
- * Builds a history of concurrent clients. Each client sends to its own keys,
- * one key at a time, and polls the keys of the next client. Every message is
- * polled once.
+ * Builds a history of concurrent clients. Each client sends messages to its own
+ * keys, one key at a time, and polls the keys of the next client. Every message
+ * is returned by exactly one poll.
  *
- * @param messagesPerKey the number of messages before a client moves to a new
- * key
+ * @param messagesPerKey the number of messages that a client sends before it
+ * moves to a new key
  * @param scale the factor by which offsets are multiplied
  */
 function makeHistory(messagesPerKey: number, scale: number): History {
@@ -60,7 +60,10 @@ function makeHistory(messagesPerKey: number, scale: number): History {
   return history;
 }
 
-/** Returns the user CPU time of the fastest of three checks, in seconds. */
+/**
+ * Checks a history three times and returns the lowest user CPU time, in
+ * seconds.
+ */
 function measure(history: History): number {
   let fastest = Infinity;
   for (let i = 0; i < 3; i++) {
@@ -98,11 +101,12 @@ export function* rows(): Generator<Row> {
     figure: "offsets multiplied by 1e9: CPU time relative to dense offsets",
     value: sparse / dense,
     unit: "",
-    peer: "Jepsen's grows with offsets until memory runs out",
+    peer:
+      "the cost of Jepsen's checker grows with the offsets until it runs out of memory",
   });
   yield noTarget({
     area,
-    figure: "memory with history, after three checks",
+    figure: "memory after three checks, including the history",
     value: megabytes,
     unit: "MB",
     peer,

@@ -16,7 +16,7 @@ export function* rows(): Generator<Row> {
     yield atMost(0, {
       area: "linearizability_oracle",
       figure: `${name}, ${linearizable} linearizable histories and ${others} ` +
-        "others: wrong verdicts or orders",
+        "other histories: incorrect verdicts or linearization orders",
       value: wrong.length,
       unit: "",
       peer: "brute-force search",

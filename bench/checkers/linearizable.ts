@@ -18,7 +18,7 @@ interface Shape {
   readonly count: number;
   readonly clients: number;
   /**
-   * The fraction of writes that never return. Half of those writes never take
+   * The fraction of writes that never complete. Half of those writes never take
    * effect.
    */
   readonly unknown: number;
@@ -27,9 +27,10 @@ interface Shape {
 }
 
 /**
- * Generates a linearizable history of one register. Each operation takes effect
- * between its invocation and completion, or at any later time if it never
- * returns.
+ * Generates a linearizable history of one register. An operation that completes
+ * takes effect between its invocation and its completion. An operation that
+ * never completes may take effect at any time after its invocation, or not at
+ * all.
  */
 function registerHistory(
   { count, clients, unknown, values }: Shape,
@@ -109,7 +110,9 @@ function seconds(
   const start = performance.now();
   const { linearizable } = linearize(casRegister, intervals);
   if (linearizable !== (expected ?? linearizable)) {
-    throw new Error(`the verdict is ${linearizable}, not ${expected}`);
+    throw new Error(
+      `expected the verdict ${expected}, but got ${linearizable}`,
+    );
   }
   if (linearizable === "unknown") throw new Error("the search gave up");
   return (performance.now() - start) / 1000;
@@ -127,12 +130,15 @@ export function* rows(): Generator<Row> {
       figure,
       value: Math.max(once(), once(), once()),
       unit: "s",
-      peer: "the slowest of three",
+      peer: "the slowest of three runs",
     });
   for (
     const [words, unknown] of [
       ["10,000 operations, 10 clients", 0],
-      ["the same, with 1 write in 2,000 indeterminate", 0.0005],
+      [
+        "10,000 operations, 10 clients, 1 in 2,000 writes indeterminate",
+        0.0005,
+      ],
     ] as const
   ) {
     const shape = { count: 10_000, clients: 10, unknown, values: 5 };
@@ -156,7 +162,7 @@ export function* rows(): Generator<Row> {
   for (const crashed of [10, 20, 40]) {
     const shape = { count: 300, clients: 5, unknown: crashed / 200 };
     const words =
-      `300 operations, about ${crashed} crashed, all values different`;
+      `300 operations, about ${crashed} indeterminate writes, unique values`;
     yield slowest(
       10,
       words,
@@ -172,7 +178,7 @@ export function* rows(): Generator<Row> {
     const shape = { count: 1000, clients, unknown: 0 };
     yield slowest(
       10,
-      `1,000 operations of 5 values, ${clients} clients`,
+      `1,000 operations, ${clients} clients, 5 distinct values`,
       () => seconds(registerHistory({ ...shape, values: 5 }, random), true),
     );
     yield slowest(

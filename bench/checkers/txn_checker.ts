@@ -27,9 +27,10 @@ type Name = keyof typeof checkers;
 const names: readonly Name[] = ["rw-register", "list-append"];
 
 /**
- * The consistency models to check. Each entry has an isolation level that
- * satisfies the model, and an upper limit on k, where checking n transactions
- * takes time proportional to n^k.
+ * The consistency models to check. `isolation` is the isolation level of the
+ * simulated database that generates a valid history for the model. `exponent`
+ * is the target for scaling: the time to check n transactions may grow no
+ * faster than n^exponent.
  */
 const models: readonly {
   readonly model: string;
@@ -51,8 +52,8 @@ const models: readonly {
 ];
 
 /**
- * Cases that require a search for a total order, because the history has no
- * timestamps or is invalid.
+ * Cases in which the checker must search for a total order of the transactions,
+ * because the history has no timestamps or is invalid.
  */
 const searches: readonly (Pick<Job, "model" | "isolation" | "lacksTimes">)[] = [
   {
@@ -70,7 +71,10 @@ const searches: readonly (Pick<Job, "model" | "isolation" | "lacksTimes">)[] = [
 ];
 
 interface Job {
-  /** Whether to group operations by client, as files without timestamps do. */
+  /**
+   * Whether to discard the real-time order and list the operations client by
+   * client, as in a history file without timestamps.
+   */
   readonly lacksTimes?: boolean;
   readonly name: Name;
   readonly model: string;
@@ -82,7 +86,7 @@ interface Measurement {
   readonly valid: unknown;
   /** The CPU time of the check across all threads, in seconds. */
   readonly seconds: number;
-  /** Peak memory of the whole process, history included, in MB. */
+  /** The peak memory of the whole process, including the history, in MB. */
   readonly megabytes: number;
 }
 
@@ -112,7 +116,8 @@ function measure(
 }
 
 /**
- * Measures a job in a separate process, so that its peak memory is isolated.
+ * Measures a job in a separate process, so that other jobs do not affect its
+ * peak memory.
  *
  * @param expected the acceptable verdicts
  */
@@ -132,7 +137,9 @@ async function measureInSubprocess(
   }).output();
   const measured: Measurement = JSON.parse(new TextDecoder().decode(stdout));
   if (!expected.includes(measured.valid)) {
-    throw new Error(`${JSON.stringify(job)}: valid is ${measured.valid}`);
+    throw new Error(
+      `${JSON.stringify(job)}: unexpected verdict ${measured.valid}`,
+    );
   }
   return measured;
 }
@@ -174,7 +181,7 @@ export async function* rows(): AsyncGenerator<Row> {
         lacksTimes,
         "unknown",
       );
-      const how = lacksTimes ? "valid, without times" : "invalid";
+      const how = lacksTimes ? "valid, without timestamps" : "invalid";
       yield {
         ...common,
         figure: `rw-register, ${search.model}, ${
@@ -182,7 +189,7 @@ export async function* rows(): AsyncGenerator<Row> {
         }, ${how}: CPU time`,
         value: seconds,
         unit: "s",
-        target: "a verdict",
+        target: "a definite verdict",
         pass: valid !== "unknown",
       };
     }
@@ -210,8 +217,8 @@ export async function* rows(): AsyncGenerator<Row> {
       }
       const growth = {
         ...common,
-        figure: `${name}, ${model}: time grows from 100,000 to 1,000,000 by ` +
-          `an exponent of`,
+        figure: `${name}, ${model}: growth exponent of the CPU time ` +
+          `from 100,000 to 1,000,000 transactions`,
         value: Math.log10(times[2] / times[1]),
         unit: "",
       };

@@ -16,7 +16,10 @@ import { atMost, type Row } from "../row.ts";
 
 const area = "txn_oracle";
 const COUNT = 100_000;
-/** Models for which the register checker may answer Unknown. */
+/**
+ * The models for which the rw-register checker is allowed to return an unknown
+ * verdict.
+ */
 const incomplete: ReadonlySet<OracleModel> = new Set([
   "consistent-view",
   "parallel-snapshot-isolation",
@@ -35,7 +38,9 @@ export function* rows(): Generator<Row> {
       const mayBeUnknown = write === "w" && incomplete.has(model);
       yield atMost(0, {
         area,
-        figure: `${writes[write]}, ${model}: false alarms and misses`,
+        figure: `${
+          writes[write]
+        }, ${model}: false positives and false negatives`,
         value: falseAlarms.length + missed.length +
           (mayBeUnknown ? 0 : undecided.length),
         unit: "",
@@ -53,7 +58,9 @@ if (import.meta.main) {
     oracleModels.some((model) => model === name);
   if ((write !== "w" && write !== "append") || !isModel(model)) {
     throw new TypeError(
-      `expected w or append, then one of ${oracleModels.join(", ")}`,
+      `the first argument must be w or append, and the second must be one of ${
+        oracleModels.join(", ")
+      }`,
     );
   }
   console.log(compare(write, model, seeds(Number(count))));

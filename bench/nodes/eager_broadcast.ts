@@ -1,6 +1,6 @@
 /**
- * A TypeScript version of go_broadcast, which resends each value to every peer
- * until it is acknowledged.
+ * A TypeScript version of the Go node in go_broadcast. It sends each value to
+ * every peer, and retries until the peer acknowledges the value.
  */
 import { integer, message, type Node } from "../../lib/maelstrom.ts";
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env -S deno run
 /**
- * A node that returns every `ball` message to its sender, to load the network.
+ * A node that generates network load by sending every `ball` message back to
+ * its sender.
  */
 import {
   integer,

@@ -1,11 +1,13 @@
 #!/usr/bin/env -S deno run --allow-read=data --allow-write=data
 /**
- * The baseline for beyond/lin_kv.ts: basic Raft as in Figure 2 of Ongaro and
- * Ousterhout. Each request, including a read, is forwarded to the leader
- * separately and becomes one log entry, which is replicated without batching.
- * Pre-votes, pipelining and group commit still come from lib/blocks/raft.ts.
+ * The baseline for beyond/lin_kv.ts: basic Raft, as in Figure 2 of the paper by
+ * Ongaro and Ousterhout. Each request, including a read, is forwarded to the
+ * leader separately and becomes one log entry, which is replicated without
+ * batching. Because this node is built on lib/blocks/raft.ts, it still uses
+ * pre-votes, pipelining and group commit.
  *
- * Requests are never retried, because an unanswered one may have taken effect.
+ * Requests are never retried, because a request that received no reply may
+ * already have taken effect.
  */
 import {
   type Op,

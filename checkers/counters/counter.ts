@@ -51,9 +51,9 @@ interface Add {
   readonly isAcknowledged: boolean;
 }
 
-/** The values that a counter can settle on after some adds. */
+/** The possible final values of a counter after a given set of adds. */
 interface Sums {
-  /** The value after the acknowledged adds alone. */
+  /** The counter's value if only the acknowledged adds took effect. */
   readonly definite: bigint;
   readonly indeterminateCount: number;
   readonly acceptable: readonly Range[];
@@ -92,11 +92,11 @@ export interface CounterOptions {
  * Checks that each final read is the sum of all acknowledged adds and a subset
  * of the indeterminate adds. Different nodes may include different subsets,
  * because an indeterminate add may still be in flight. With `checkConvergence`,
- * their final reads must also be equal.
+ * the final reads of all nodes must also be equal.
  *
- * Earlier reads may be arbitrarily stale. Unlike Maelstrom, this checker
- * requires each of them to be within the range that the adds invoked so far can
- * produce.
+ * Reads before the final reads may be arbitrarily stale. Unlike Maelstrom, this
+ * checker still requires each such read to lie between the lowest and highest
+ * sums that the adds invoked so far can produce.
  */
 export function checkCounter(
   history: History,
@@ -222,9 +222,9 @@ function finalReadHeadline(value: unknown, { acceptable }: Sums): Sentence {
 }
 
 /**
- * Finds two final reads that differ. An indeterminate add may take effect
- * during the first round of final reads, so if there is a second round, only
- * its reads are compared.
+ * Finds two final reads from the same round that differ. An indeterminate add
+ * may take effect during the first round of final reads, so if the history has
+ * such an add, only the reads of the second round are compared.
  */
 function findDivergence(
   reads: readonly Op[],
@@ -258,7 +258,8 @@ export function mayHavePendingAdds(history: History): boolean {
 }
 
 /**
- * A read that is outside the range that the adds invoked so far can produce.
+ * A read whose value is lower or higher than any sum of the adds invoked so
+ * far.
  */
 interface OutOfBounds {
   readonly read: Op;
@@ -267,8 +268,9 @@ interface OutOfBounds {
 }
 
 /**
- * Extends a result with the reads that exceed the sum of all positive adds that
- * had begun, or fall below the sum of all negative ones.
+ * Adds out-of-bounds reads to a result. A read is out of bounds if it exceeds
+ * the initial value plus all positive adds invoked so far, or falls below the
+ * initial value plus all negative adds invoked so far.
  *
  * @param known reads that are already reported
  */

@@ -1,6 +1,6 @@
 /**
- * Finds the cause of a wrong read of a counter. Each function tests one
- * hypothesis against the history.
+ * Diagnoses why a read of a counter returned an incorrect value. Each possible
+ * cause has a function that tests it against the history.
  *
  * @module
  */
@@ -18,18 +18,21 @@ import { type History, type Op, type Pair, pairs } from "../history.ts";
 import { mentionsTimeout } from "../run/failures.ts";
 import { compare, isInteger } from "../util/integers.ts";
 
-/** The maximum number of adds, and of reads, in a timeline. */
+/**
+ * The maximum number of adds, and separately of reads, that a finding's
+ * timeline shows.
+ */
 const MAX_STEPS = 3;
 
 /**
- * The minimum number of adds for a pattern in the reads to be reported. With
- * fewer adds, the pattern may be a coincidence.
+ * The minimum number of acknowledged adds that is required before a pattern in
+ * the reads is reported. With fewer adds, the pattern may be a coincidence.
  */
 const MIN_ADDS_FOR_PATTERN = 5;
 
 /**
- * The maximum number of adds that may or may not have taken effect for which
- * all subsets are tried.
+ * The maximum number of optional adds, which a read may or may not include. The
+ * search tries every subset of these adds, so it gives up above this limit.
  */
 const MAX_OPTIONAL_ADDS = 6;
 
@@ -60,7 +63,8 @@ interface WrongRead {
 }
 
 /**
- * Returns the timeline of a wrong read, with a cause if one explains it.
+ * Returns the timeline of an incorrect read, and its likely cause if one is
+ * found.
  *
  * @param event the completion of the read
  * @param isPossible checks whether the read would be valid with another value
@@ -99,7 +103,7 @@ export function explainWrongRead(
   return { steps, ...explanation };
 }
 
-/** Returns the step for the completion of a read. */
+/** Returns the timeline step that shows the completion of a read. */
 export function readStep(read: Op): Step {
   const value = read.value ?? null;
   return clientStep(
@@ -121,7 +125,10 @@ function changedType(
     : {};
 }
 
-/** Tests whether each node's last read is the sum of that node's adds. */
+/**
+ * Tests whether each node's last read is the sum of only the adds that the same
+ * node handled.
+ */
 function onlyOwnAdds(
   { read, reads, adds }: WrongRead,
 ): Description | undefined {
@@ -148,7 +155,10 @@ function onlyOwnAdds(
   };
 }
 
-/** Checks whether a linearizable counter with these adds could return a read. */
+/**
+ * Checks whether a linearizable counter that received only these adds could
+ * have returned the read's value.
+ */
 function isExactSum(read: Read, adds: readonly Add[]): boolean {
   const effective = begunBefore(read, adds).filter((add) => !hasFailed(add));
   const isRequired = ({ complete }: Add): boolean =>
@@ -214,9 +224,9 @@ function failedAdds(wrong: WrongRead): Description | undefined {
 }
 
 /**
- * Tests whether the read exceeds the sum of all adds by an amount that applying
- * some adds again would explain. Losing a negative add would have the same
- * effect, so the test applies only if all adds are nonnegative.
+ * Tests whether the read exceeds the sum of all adds because some adds were
+ * applied more than once. Losing a negative add would also raise the value, so
+ * the test applies only if all adds are nonnegative.
  */
 function appliedTwice(wrong: WrongRead): Description | undefined {
   const { read, reads, adds } = wrong;
@@ -230,8 +240,9 @@ function appliedTwice(wrong: WrongRead): Description | undefined {
   if (startsElsewhere || effective.length === 0) return undefined;
   const sum = total(effective);
   const excess = read.change - sum;
-  // Repeating an add of 1 can produce any number, so a large excess is evidence
-  // only if it is a multiple of the sum or the counter was plausible earlier.
+  // Repeating an add of 1 can produce any number. An excess larger than the sum
+  // therefore counts as evidence only if it is a multiple of the sum, or if an
+  // earlier read returned a plausible value.
   const wasPlausible = reads.some(({ complete, change }) =>
     complete.index < read.complete.index && change > 0n && change <= sum
   );
@@ -240,7 +251,7 @@ function appliedTwice(wrong: WrongRead): Description | undefined {
   if (repeated === undefined) return undefined;
   const amount = excess % sum === 0n
     ? `${read.change / sum} times the sum of all adds`
-    : `${excess} more than all adds together`;
+    : `${excess} more than the sum of all adds`;
   return {
     // If several adds have the same delta, the history does not show which of
     // them was repeated.
@@ -254,8 +265,9 @@ function appliedTwice(wrong: WrongRead): Description | undefined {
 }
 
 /**
- * Greedily finds adds whose deltas total `sum`. An add may be used several
- * times, but a solution that uses each add once is preferred.
+ * Greedily searches for adds whose deltas total `sum`. Returns those adds if
+ * each is used once, an empty list if some add must be used several times, and
+ * undefined if the search finds no combination.
  */
 function addsWithSum(adds: readonly Add[], sum: bigint): Add[] | undefined {
   const descending = adds.toSorted((a, b) => compare(b.delta, a.delta));
@@ -271,7 +283,10 @@ function addsWithSum(adds: readonly Add[], sum: bigint): Add[] | undefined {
   return repeated && [];
 }
 
-/** Checks whether one add is the only way to produce its delta. */
+/**
+ * Checks whether `chosen` is a single add whose delta is smaller than all
+ * others, so that no other adds could explain the same excess.
+ */
 function isUnambiguous(chosen: readonly Add[], adds: readonly Add[]): boolean {
   if (chosen.length !== 1) return false;
   const [add] = chosen;

@@ -1,5 +1,6 @@
 /**
- * Checks the sums that the adds of a counter return, as Redis's `INCR` does.
+ * Checks counters whose add operation returns the new value, as Redis's `INCR`
+ * does.
  *
  * @module
  */
@@ -9,7 +10,10 @@ import { checkLinearizability } from "../linearizability/check.ts";
 import { type Model } from "../linearizability/model.ts";
 import { type CheckResult } from "../result.ts";
 
-/** The field of a completed add that holds the counter's value after it. */
+/**
+ * The name of the field in which a completed add reports the counter's new
+ * value.
+ */
 export const SUM = "sumAfter";
 
 /** Checks whether an event is a successful add that reports the new sum. */
@@ -61,7 +65,10 @@ function counter(init: bigint): Model<bigint> {
   };
 }
 
-/** Converts a value that `normalize` has already checked. */
+/**
+ * Converts a value to a bigint. History normalization has already verified that
+ * the value is an integer.
+ */
 function toBigInt(value: unknown): bigint {
   return BigInt(value as Integer);
 }

@@ -4,9 +4,11 @@
  * the read completed. Jepsen's `counter` checks these bounds, but only for
  * nonnegative adds.
  *
- * If all adds have the same delta, `countersOrder` also decides whether the reads
- * and adds have a valid order. Otherwise even one read poses a subset-sum problem,
- * so only the bounds and the monotonicity of reads are checked, and a note says so.
+ * If all adds have the same delta, `countersOrder` also decides whether the
+ * reads and adds have a valid order. With different deltas, validating even one
+ * read is a subset-sum problem. In that case, only the bounds and the
+ * monotonicity of reads are checked, and the result includes a note about this
+ * limitation.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/checker.clj
  *
@@ -25,7 +27,7 @@ import { counted, displayValue, eventName } from "../findings/words.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
 
-/** An add that may have happened. */
+/** An add that took effect or may have taken effect. */
 interface Add {
   readonly delta: bigint;
   readonly begin: number;
@@ -44,8 +46,8 @@ interface Read {
 }
 
 /**
- * Maps each anomaly that Jepsen does not look for to a description of the
- * property that Jepsen ignores.
+ * The anomalies that Jepsen does not detect, each with a description of the
+ * property that Jepsen leaves unchecked.
  */
 const ignoredByJepsen: Readonly<Record<string, string>> = {
   "non-monotonic": "whether the reads have a consistent order",
@@ -53,7 +55,7 @@ const ignoredByJepsen: Readonly<Record<string, string>> = {
 };
 
 /**
- * Checks every read of a linearizable counter whose initial value defaults to 0.
+ * Checks every read of a linearizable counter. The initial value defaults to 0.
  *
  * Runs in O(n log n) time for n operations.
  *
@@ -143,7 +145,8 @@ function bound(
 ): void {
   const begins = adds.toSorted((a, b) => a.begin - b.begin);
   const ends = adds.toSorted((a, b) => compare(a.end, b.end));
-  // The sums of the positive and negative adds that had been acknowledged.
+  // The sums of the positive and of the negative adds that were acknowledged
+  // before the current read began.
   const certain = { positive: 0n, negative: 0n };
   let done = 0;
   const byBegin = reads.toSorted((a, b) => a.begin - b.begin);
@@ -238,8 +241,8 @@ function unitOf(adds: readonly Add[]): bigint | undefined {
 }
 
 /**
- * Reports reads that reflect fewer adds than another read that completed before
- * they began.
+ * Reports each read that includes fewer adds than an earlier read did. A read
+ * counts as earlier only if it completed before the other read began.
  */
 function findRegressions(
   reads: readonly Read[],
@@ -284,27 +287,34 @@ interface Misfit {
 type Counted = Read & { readonly count: number };
 
 /**
- * Decides whether reads and adds with a single delta have an order that
- * respects real time. It assumes that each read is within its bounds and that
- * no read is behind a read that completed before it began.
+ * Decides whether the reads and adds have an order that respects real time,
+ * given that all adds have the same delta. It assumes that each read is within
+ * its bounds, and that no read includes fewer adds than a read that completed
+ * before it began.
  *
- * Let step v be the moment at which the counter includes v adds. It lies in a
- * window that starts when the last read of less than v begins and ends when the
- * first read of at least v completes. Both bounds increase with v. An add can
- * be step v if it overlaps that window, so its possible steps are consecutive,
- * and the bipartite graph of adds and steps is convex. An order exists if and
- * only if some matching assigns a step to every acknowledged add and an add to
- * every step up to the highest value read. If the times of two matched adds
- * contradict the order of their steps, the adds can be swapped, because the
- * bounds increase.
+ * Let step v be the moment at which the v-th add takes effect. Step v lies in a
+ * time window that opens when the last read that saw fewer than v adds begins,
+ * and closes when the first read that saw at least v adds completes. Both ends
+ * of the window increase with v. An add can be assigned to step v if it
+ * overlaps that window, so its possible steps are consecutive, and the
+ * bipartite graph of adds and steps is convex.
  *
- * The second condition follows from the first. Fill the steps in order, each
- * with the available add that completes soonest. If step v gets no add, then at
- * least v adds had begun by that time, because the reads are within bounds, so
- * one of them completed without a step. It is therefore enough to match the
- * acknowledged adds greedily (F. Glover, "Maximum matching in a convex
- * bipartite graph", 1967): the add with the earliest last step takes the first
- * free step.
+ * An order exists if and only if some matching (1) assigns a step to every
+ * acknowledged add, and (2) assigns an add to every step up to the highest
+ * count read. If the times of two matched adds contradict the order of their
+ * steps, the two adds can be swapped, because the ends of the windows increase
+ * with v.
+ *
+ * Condition (2) follows from condition (1). To see why, fill the steps in
+ * order, each with the available add that completes soonest, and suppose that
+ * no add is available for step v. Because the reads are within bounds, at least
+ * v adds had begun by that time, so one of those adds must have completed
+ * without being assigned a step, which contradicts (1).
+ *
+ * It is therefore enough to match the acknowledged adds greedily (F. Glover,
+ * "Maximum matching in a convex bipartite graph", 1967). The adds are sorted by
+ * their last possible step, and each add takes the first free step in its
+ * range.
  */
 function countersOrder(
   adds: readonly Add[],
@@ -349,8 +359,8 @@ interface Window {
 }
 
 /**
- * Returns the window of an add to which a maximum matching assigns no step, if
- * there is such an add.
+ * Matches adds to steps greedily. Returns the range of possible steps of the
+ * first add that cannot be matched, or undefined if every add is matched.
  */
 function unmatched(
   windows: readonly Window[],
@@ -372,8 +382,9 @@ function unmatched(
 }
 
 /**
- * Finds a range of steps that contains the unmatched window and into which more
- * adds must fit than there are steps.
+ * Finds a range of steps that explains why an add could not be matched. The
+ * range contains that add's possible steps, and has fewer steps than the number
+ * of adds that must take effect within it.
  */
 function findOverfullRange(
   { first, last }: Window,

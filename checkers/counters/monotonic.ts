@@ -1,6 +1,7 @@
 /**
- * Checks counters that only increase, as in TiDB's `monotonic` test. It uses
- * Elle's dependency graph of monotonic keys with real-time edges.
+ * Checks counters that only increase, as in Jepsen's `monotonic` test of TiDB.
+ * Like Elle, it looks for cycles in a graph that orders operations by the
+ * counter values that they observed and by real time.
  *
  * https://github.com/jepsen-io/elle/blob/main/src/elle/core.clj
  *
@@ -25,19 +26,22 @@ import { eventName, nameOf as formatKey } from "../findings/words.ts";
 import { sameJson, stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
 
-/** The counts that one operation returned. A missing count is -Infinity. */
+/**
+ * The counter values that one operation returned. A counter that had no value
+ * is recorded as -Infinity.
+ */
 interface Observation {
   readonly invoke: Op;
   readonly op: Op;
   readonly counts: ReadonlyMap<string, number | bigint>;
 }
 
-/** The key of the counter in a history without keys. */
+/** The placeholder key for a history that has a single, unnamed counter. */
 const ONLY = "";
 
 /**
- * The maximum number of operations that are tried as the starting point of a
- * shortest cycle.
+ * The maximum number of operations to try as starting points when searching for
+ * the shortest cycle.
  */
 const MAX_STARTS = 64;
 
@@ -95,7 +99,10 @@ export function checkMonotonic(history: History): CheckResult {
 const isCount = (value: unknown): value is number | bigint =>
   typeof value === "number" || typeof value === "bigint";
 
-/** Returns the counts in a result, or undefined if it has another form. */
+/**
+ * Returns the `[key, count]` pairs in an operation's result, or undefined if
+ * the result has an unrecognized format.
+ */
 function countsIn(
   { f, value: asked }: Op,
   { value }: Op,
@@ -185,7 +192,10 @@ class ShortestCycle {
     this.#cameFrom = new Int32Array(graph.size).fill(-1);
   }
 
-  /** Returns the shortest cycle through one of the first operations. */
+  /**
+   * Returns the shortest cycle that passes through any of the component's first
+   * `MAX_STARTS` operations.
+   */
   among(members: Int32Array): number[] {
     let best: number[] | undefined;
     for (
@@ -231,7 +241,10 @@ class ShortestCycle {
   }
 }
 
-/** Describes a cycle in which one operation returned less than an earlier one. */
+/**
+ * Describes a two-operation cycle in which the later operation returned a lower
+ * count than the earlier operation.
+ */
 function describeDecrease(cycle: readonly Observation[]): Description {
   const [first, second] = cycle.toSorted((a, b) => a.op.index - b.op.index);
   if (cycle.length > 2 || second.invoke.index < first.op.index) return {};
@@ -268,5 +281,9 @@ function whyBefore(a: Observation, b: Observation): string {
     } is ${shown} in the first ` +
       `and ${later} in the second`;
   }
-  throw new Error(`nothing puts ${eventName(a.op)} before ${eventName(b.op)}`);
+  throw new Error(
+    `found no dependency that orders ${eventName(a.op)} before ${
+      eventName(b.op)
+    }`,
+  );
 }

@@ -35,12 +35,13 @@ const canonicalNames: Readonly<Record<string, string>> = {
 };
 
 /**
- * Models that clients cannot distinguish from another model. A history
- * determines the version order only where clients observed it, so every
- * view-serializable history (Bernstein et al., Concurrency Control and Recovery
- * in Database Systems, 1987) can also be interpreted as conflict-serializable.
- * Clients also cannot observe the number of replicas or the database's internal
- * start timestamps.
+ * Maps each model that clients cannot distinguish from another model to that
+ * other model. A history determines the version order only where clients
+ * observed it, so every view-serializable history (Bernstein et al.,
+ * Concurrency Control and Recovery in Database Systems, 1987) can also be
+ * interpreted as conflict-serializable. Clients also cannot observe the number
+ * of replicas, which matters for 1SR, or the database's internal start
+ * timestamps, which matter for PL-FCV.
  */
 const indistinguishable: Readonly<Record<string, string>> = {
   "1SR": "PL-3",
@@ -155,8 +156,8 @@ const weakerBeyondElle: Relation = {
  * models.
  */
 const directlyProhibited: Relation = {
-  // Elle cannot distinguish the next two models from read-atomic and
-  // read-committed.
+  // Elle cannot distinguish causal-cerone from read-atomic, or
+  // monotonic-atomic-view from read-committed.
   "causal-cerone": ["internal", "G1a", "causality-violation"],
   "monotonic-atomic-view": ["observed-transaction-vanishes"],
   "PL-CS": ["G1", "G-cursor", "lost-update"],
@@ -167,8 +168,8 @@ const directlyProhibited: Relation = {
   "parallel-snapshot-isolation": ["internal", "G1a"],
   "PL-3": ["G1", "G2", "internal", "predicate-read-miss"],
   "PL-2": ["G1"],
-  // No version order can explain these anomalies. Elle does not check for the
-  // last anomaly in this list.
+  // No version order can explain the anomalies listed after G0. Elle does not
+  // check for reordered-appends.
   "PL-1": [
     "G0",
     "duplicate-elements",
@@ -334,7 +335,10 @@ export function prohibitedAnomalies(
   return prohibitedWith(allWeakerModels, models.map(canonical));
 }
 
-/** Returns the anomalies that Elle prohibits for the models. */
+/**
+ * Returns the anomalies that the models prohibit according to Elle's
+ * implications between models, without this project's additions.
+ */
 export function prohibitedByElle(
   models: readonly string[],
 ): ReadonlySet<string> {
@@ -362,8 +366,9 @@ export function impliedBy(anomalies: Iterable<string>): ReadonlySet<string> {
 }
 
 /**
- * Returns the models that the anomalies rule out. The weakest models are in
- * `not`, and the stronger ones are in `alsoNot`.
+ * Returns the models that the anomalies rule out. `not` lists the weakest of
+ * those models, and `alsoNot` lists the stronger models that are ruled out as a
+ * consequence.
  */
 export function ruledOut(
   anomalies: Iterable<string>,

@@ -19,10 +19,11 @@
  * | G-nonadjacent-item | ww, wr and several rw, no two of them adjacent   |
  * | G2-item            | ww, wr and several rw                            |
  *
- * The suffix `-process` or `-realtime` is added if the cycle also requires such
- * edges. On request, a cycle of wr edges and one rw edge is reported as a
- * `causality-violation` instead of a G-single-item. Bouajjani et al. call this
- * pattern `WriteCORead` (On Verifying Causal Consistency, POPL 2017).
+ * The suffix `-process` or `-realtime` is added if the cycle also requires
+ * `process` or `realtime` edges. If the caller enables causality checking, a
+ * cycle of wr edges and one rw edge is reported as a `causality-violation`
+ * instead of a G-single-item. Bouajjani et al. call this pattern `WriteCORead`
+ * (On Verifying Causal Consistency, POPL 2017).
  *
  * @module
  */
@@ -41,7 +42,10 @@ export const Rel = { ww: 1, wr: 2, rw: 4, process: 8, realtime: 16 } as const;
 
 export type RelName = keyof typeof Rel;
 
-/** An edge of a cycle, with the label that the cycle uses. */
+/**
+ * An edge of a cycle. A graph edge may have several labels, and `rel` is the
+ * label that this cycle relies on.
+ */
 export interface Step {
   readonly from: number;
   readonly to: number;
@@ -61,14 +65,17 @@ const ALL = ww | wr | rw | process | realtime;
  * The maximum number of edges that the G-single search visits per component.
  */
 const SEARCH_LIMIT = 30_000_000;
-/** The number of candidates that are compared to find a short cycle. */
+/**
+ * The maximum number of candidate cycles to compare when looking for a short
+ * cycle.
+ */
 const TRIES = 16;
 
 /** The result of a cycle search. */
 export interface Search {
   /** The cycles, shortest first. */
   readonly cycles: readonly Cycle[];
-  /** Whether a search was abandoned that might have found another cycle. */
+  /** Whether the search reached its work limit and may have missed a cycle. */
   readonly isIncomplete: boolean;
 }
 
@@ -135,7 +142,7 @@ function collapseRealtime(steps: readonly Step[]): Step[] {
   return result;
 }
 
-/** The search of one strongly connected component. */
+/** A search for cycles within one strongly connected component. */
 class ComponentSearch {
   readonly #found: Cycle[] = [];
   /** Whether the search may have missed a G-single cycle. */
@@ -145,9 +152,10 @@ class ComponentSearch {
   constructor(private readonly graph: Graph) {}
 
   /**
-   * Looks for a transaction that observes an effect without its cause, which is
-   * a path of wr edges closed by one rw edge. A cycle of two transactions is
-   * skipped because it is a fractured read.
+   * Looks for a transaction that observes an effect without its cause. In the
+   * graph, this anomaly appears as a cycle of wr edges and one rw edge. A cycle
+   * of only two transactions is skipped because it is classified as a fractured
+   * read instead.
    */
   findViolatedCausality(): void {
     const steps = this.#single(wr) ?? [];
@@ -318,8 +326,9 @@ class ComponentSearch {
 
   /**
    * Finds a cycle in which no two rw edges are adjacent. The search runs on a
-   * graph with two copies of each vertex. The odd copy is entered by rw edges
-   * and has no outgoing rw edges. The even copy is entered by all other edges.
+   * graph in which each vertex v has two copies, 2v and 2v + 1. Incoming rw
+   * edges lead to the odd copy, which has no outgoing rw edges. All other
+   * incoming edges lead to the even copy.
    */
   #nonadjacent(others: number): Step[] | undefined {
     const { size, start, to, mask } = this.graph;
