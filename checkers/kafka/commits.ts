@@ -5,12 +5,14 @@
  * By default the requirement is weak: at the end of the run, a node that
  * acknowledged commits must return some offset that was committed. The node may
  * return the most recently committed offset instead of the highest, and it need
- * not know of commits made at other nodes, because many programs keep offsets
- * in seq-kv or overwrite them. If convergence is checked, every node must
- * return the highest offset at the end, and the offset that a node reports must
- * never decrease.
+ * not know of commits made at other nodes. The default is this weak because
+ * many node programs store offsets in the sequentially consistent seq-kv
+ * service, or overwrite a higher offset with a lower one. If `checkConvergence`
+ * is set, every node must return the highest committed offset at the end, and
+ * the offset that a node reports must never decrease.
  *
- * A successful `assign` records the node's reply in `committed`. An
+ * An `assign` operation assigns keys to a client and queries their committed
+ * offsets. If it succeeds, it records the node's reply in `committed`. An
  * unsuccessful poll records the offsets that it tried to commit in `commit`.
  * Operations marked `final` begin after the nodes have had time to recover from
  * the faults.
@@ -35,7 +37,9 @@ interface Commit {
   readonly call: Call;
 }
 
-/** Commits, indexed by the number of their key. */
+/**
+ * An array of commits, indexed by the numeric ID that `Logs` gives each key.
+ */
 type Commits = Commit[];
 
 /** The commits that precede the invocation of an assign. */
@@ -122,7 +126,10 @@ export function findCommitAnomalies(
     }
   }
 
-  /** Returns the commits of an operation's node, or none if the node is unknown. */
+  /**
+   * Returns the commits recorded for the node that handled an operation, or an
+   * empty list if that node is unknown.
+   */
   function at(nodes: Map<string, Commits>, op: Op): Commits {
     const { node } = op;
     return node === undefined
@@ -193,8 +200,8 @@ export function findCommitAnomalies(
           describe: () => describeOffsets(key, mine, { call, offset }),
           explanation:
             `${description}, although ${format.whoAndWhen(mine.call.op)}, ` +
-            (assigns(mine.call.op.f) ? "had got " : "had committed ") +
-            `${mine.offset} there.`,
+            (assigns(mine.call.op.f) ? "had received " : "had committed ") +
+            `${mine.offset} at the same node.`,
         }));
       } else if (earlier && earlier.offset > offset) {
         anomalies.add("stale-commit", () => ({
@@ -219,7 +226,7 @@ export function findCommitAnomalies(
         describe: () => ({
           headline: say`The committed offset of ${
             nameOf(key)
-          } is ${`${offset}`}, but no client had committed that far`,
+          } is ${`${offset}`}, but no client had committed such a high offset`,
           steps: [offsetStep(call, key, offset)],
         }),
         explanation: `${description}, although ` +
@@ -234,7 +241,10 @@ export function findCommitAnomalies(
     }
   }
 
-  /** Finds an entry after `committed` and before `start`. */
+  /**
+   * Finds a log entry whose offset is greater than `committed` and less than
+   * `start`.
+   */
   function missed(name: string, committed: Integer, start: Integer): number {
     const key = logs.find(name);
     if (key === NONE) return NONE;
@@ -269,7 +279,10 @@ function describeOffsets(
   };
 }
 
-/** Checks whether a call began after the nodes had time to recover. */
+/**
+ * Checks whether a call belongs to the final phase, which begins once the nodes
+ * have had time to recover from the faults.
+ */
 export function isFinal({ invocation }: Call): boolean {
   return invocation.final === true;
 }

@@ -11,14 +11,20 @@ import { capital, counted } from "../findings/words.ts";
 import { type Describer } from "./descriptions.ts";
 import { type Formatter } from "./words.ts";
 
-/** The maximum number of unseen messages that a result lists for each key. */
+/**
+ * The maximum number of acknowledged but never polled messages that a result
+ * lists for each key.
+ */
 const UNSEEN_SHOWN = 32;
 /**
  * The maximum number of offsets that a result lists for a duplicated message.
  */
 const PLACES_SHOWN = 8;
 
-/** Finds offsets with several messages, and messages with several offsets. */
+/**
+ * Finds offsets that hold more than one message, and messages that appear at
+ * more than one offset.
+ */
 export function findConflicts(
   logs: Logs,
   format: Formatter,
@@ -71,7 +77,10 @@ export function findConflicts(
   }
 }
 
-/** Finds polls of messages whose send failed, or that were never sent. */
+/**
+ * Finds polls that returned a message whose send failed, or a message that no
+ * client sent.
+ */
 export function findPhantoms(
   logs: Logs,
   format: Formatter,
@@ -147,9 +156,9 @@ export function findPrecommittedReads(
  * Such a message is *lost* if a later message of its key was polled, and
  * *unseen* if its send was acknowledged.
  *
- * A message may appear at several offsets. Its first offset is then used to
- * determine how far the log was polled, and its last offset is used to
- * determine whether the message should have been seen.
+ * A message may appear at several offsets. In that case, a polled message shows
+ * only that polls reached its lowest offset, and a message that was never
+ * polled counts as lost only if polls reached its highest offset.
  *
  * @returns the number of messages that are not reported because they were
  * acknowledged after the last poll had begun
@@ -217,8 +226,8 @@ export function findMissing(
     }
     unseen.getOrInsertComputed(logs.keyOf.at(m), () => []).push(m);
   });
-  // Lost messages have their own finding, so prefer messages that are not lost
-  // as examples.
+  // Lost messages are already reported in a separate finding, so choose an
+  // unseen message that is not lost as the example, if there is one.
   const byKey = [...unseen].map(([key, messages]) => ({
     key,
     messages,

@@ -1,8 +1,10 @@
 /**
- * Finds dependency cycles between operations, as Jepsen does. The graph has
- * write-read (wr) edges, where one operation polled a message that another
- * sent, and real-time edges. Offsets are not used to order operations, because
- * sends are never isolated from each other.
+ * Finds dependency cycles between operations, as Jepsen does. The graph has two
+ * kinds of edges. A write-read (wr) edge leads from the operation that sent a
+ * message to an operation that polled it. A real-time edge leads from an
+ * operation to one that began after it completed. Offsets are not used to order
+ * operations, because the sends of concurrent operations may be interleaved in
+ * a log.
  *
  * @module
  */
@@ -24,7 +26,8 @@ export function findKafkaCycles(
   const { calls, messages, runStart, writer } = logs;
   if (!hasEdges(logs)) {
     anomalies.add("empty-transaction-graph", () => ({
-      explanation: "No two operations are ordered by time or by a message.",
+      explanation:
+        "No operation completed before another began, and no operation polled a message that another sent.",
     }));
     return;
   }
@@ -98,12 +101,14 @@ function hasEdges(logs: Logs): boolean {
 }
 
 /**
- * Checks whether the history can have a cycle, to avoid building a large graph.
+ * Checks whether the history could contain a cycle, so that the caller can skip
+ * building a large graph when it cannot.
  *
- * Suppose that each operation only sends or only polls. Then every wr edge
- * leads from a send to a poll, and a cycle must continue with a real-time edge.
- * If every send also began before the polls of its message completed, each send
- * in a cycle would begin after the previous one, which is impossible.
+ * Suppose that no operation both sends and polls. Then every wr edge leads from
+ * a send to a poll, and a cycle can leave that poll only through a real-time
+ * edge. Suppose also that every send began before any poll of its message
+ * completed. Then each send in a cycle would begin later than the previous send
+ * in the cycle, which is impossible.
  */
 function mayHaveCycles(logs: Logs): boolean {
   const { calls, runIsSend } = logs;

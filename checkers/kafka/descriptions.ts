@@ -1,7 +1,8 @@
 /**
- * Builds the headlines, timelines and causes of anomalies in the contents and
- * order of logs. Messages and entries are identified by their numbers in
- * {@linkcode Logs}.
+ * Builds the headline, timeline and cause for each anomaly in the contents or
+ * order of a Kafka-style log. An entry is a message together with an offset at
+ * which it was observed. Messages and entries are identified by the numeric IDs
+ * that {@linkcode Logs} assigns.
  *
  * @module
  */
@@ -102,9 +103,9 @@ export class Describer {
       ),
     ]);
     const subject = token(logs.values[message]);
-    // A duplicate need not mean that the send was applied twice. Polls that
-    // number messages inconsistently also produce duplicates, but they put
-    // other messages at the same offsets too.
+    // A duplicate does not always mean that the send was applied twice. A node
+    // that reports inconsistent offsets in its poll replies also produces
+    // duplicates, but in that case other messages appear at the same offsets.
     const isAppliedAgain = logs.writer[message] !== NONE &&
       !polls.has(undefined) &&
       shown.every((entry) => logs.entriesAt(entry).length === 1);
@@ -174,7 +175,7 @@ export class Describer {
       cause: {
         type: "changed-types",
         text:
-          say`The message changed its type between the send and the poll. Store and return messages unchanged.`,
+          say`The type of the message changed between the send and the poll. Store and return messages unchanged.`,
         facts: steps.flatMap(({ facts = [] }) => facts),
       },
       steps,
@@ -201,7 +202,8 @@ export class Describer {
   /**
    * Describes a message that no successful poll returned.
    *
-   * @param highest the message of the key with the highest offset that was polled
+   * @param highest the polled message that has the highest offset in the same
+   * log
    */
   neverPolled(message: number, highest = NONE): Description {
     const { logs } = this;
@@ -272,7 +274,10 @@ export class Describer {
     };
   }
 
-  /** Describes a client's first poll of a key, which began too late in the log. */
+  /**
+   * Describes a client's first poll of a key when that poll skipped the
+   * messages that it should have returned first.
+   */
   lateStart(call: Call, skipped: number, first: number): Description {
     const { logs } = this;
     const message = logs.messageAt.at(skipped);
@@ -286,8 +291,8 @@ export class Describer {
   }
 
   /**
-   * Describes final polls that never returned an entry, although earlier polls
-   * had returned it.
+   * Describes an entry that earlier polls returned, but that was missing from a
+   * client's polls in the final phase of the run.
    */
   missingAtNode(entry: number, emptyPolls: readonly Call[]): Description {
     const { logs } = this;
@@ -315,7 +320,10 @@ export class Describer {
     };
   }
 
-  /** Returns the systematic mistake that explains a skip or a repetition. */
+  /**
+   * Returns the systematic polling mistake, if any, that explains why a poll
+   * skipped or repeated a message.
+   */
   #pollCause({ op }: Call, isSkip: boolean): Cause | undefined {
     const pattern = findPollPattern(this.logs);
     if (pattern === undefined || !pattern.polls.has(op.index)) return undefined;
@@ -330,7 +338,10 @@ export class Describer {
     };
   }
 
-  /** Returns the step for the send or poll that reported an entry's offset. */
+  /**
+   * Returns the timeline step for the send or poll that reported an entry's
+   * offset.
+   */
   #source(entry: number): Step[] {
     const { logs } = this;
     const message = logs.messageAt.at(entry);
@@ -370,7 +381,7 @@ function shiftCause(shift: number, steps: readonly Step[]): Cause {
     type: "offsets-shifted",
     text: say`Every poll reports offsets that are ${
       Math.abs(shift)
-    } ${direction} than those in the replies to the sends. Both must number messages in the same way.`,
+    } ${direction} than those in the replies to the sends. Sends and polls must report the same offset for each message.`,
     facts: steps.flatMap(({ facts = [] }) => facts),
   };
 }

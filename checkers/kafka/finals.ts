@@ -28,14 +28,18 @@ import { type Formatter } from "./words.ts";
  */
 const MIN_EMPTY_POLLS = 5;
 /**
- * The minimum time, in ns, that the empty polls must span. The wait is needed
- * because a node may lag or serve a different subset of keys in each poll.
+ * The minimum time, in ns, that the empty polls must span. A short series of
+ * empty polls proves nothing, because a node may lag behind its peers or serve
+ * a different subset of keys in each poll.
  */
 const MIN_WAIT = 3e9;
 
-/** The progress of a client in the final phase. */
+/**
+ * The progress of a client in the final phase of the run, after the faults have
+ * ended.
+ */
 interface Reader {
-  /** The offset of the next poll of each key. */
+  /** For each key, the offset at which the client's next poll starts. */
   readonly positions: Map<number, Integer>;
   /** The empty polls since the last poll that returned a message. */
   empty: Call[];
@@ -48,13 +52,13 @@ export function findMissingAtNodes(
   anomalies: Anomalies,
 ): void {
   const readers = new Map<Op["process"], Reader>();
-  /** The index of the first final invocation. */
+  /** The history index of the first invocation in the final phase. */
   let settled = Infinity;
   for (const event of logs.events.view()) {
     const call = logs.calls[event < 0 ? ~event : event];
     if (isFinal(call)) settled = Math.min(settled, call.invocation.index);
     // After an indeterminate operation, the client is replaced by a new client,
-    // which does not keep the old positions.
+    // which does not inherit the old client's poll offsets.
     if (call.status === Status.info) readers.delete(call.op.process);
     if (event >= 0 || call.status !== Status.ok) continue;
     if (assigns(call.op.f)) {
@@ -110,7 +114,7 @@ export function findMissingAtNodes(
           `${format.key(key)} ${empty.length} times from offset ${position} ` +
           `between ${seconds(first.invocation)} and ${seconds(last.op)}, ` +
           `and every poll was empty (the last was op ${last.op.index}). ` +
-          `${counted(missing.length, "message")} from that offset on ` +
+          `${counted(missing.length, "message")} at or after that offset ` +
           `had been polled earlier.\n` +
           format.excerpt(key, [logs.rankAt(missing[0])]),
       }));

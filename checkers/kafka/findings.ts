@@ -1,5 +1,6 @@
 /**
- * Builds the findings of a Kafka check, with the root problem first.
+ * Builds the findings of a Kafka check, and lists root causes before their
+ * symptoms.
  *
  * @module
  */
@@ -28,7 +29,10 @@ const ROOT_ANOMALIES: readonly string[] = [
   "nonmonotonic-send",
 ];
 
-/** Returns the paragraph about the first instance of an anomaly. */
+/**
+ * Returns a paragraph that defines an anomaly type and explains its first
+ * instance.
+ */
 export function paragraphOf(anomalies: Anomalies, type: string): string {
   return `kafka, ${type} (${anomalies.counts.get(type)}): ${
     meanings[type]
@@ -37,10 +41,11 @@ export function paragraphOf(anomalies: Anomalies, type: string): string {
 }
 
 /**
- * Returns one finding for each type.
+ * Returns one finding for each anomaly type in `types`.
  *
- * @param pollsAreIncomplete whether polls skip messages that other polls return,
- * in which case skipping explains why a message was never polled
+ * @param pollsAreIncomplete whether some poll skipped a message that another
+ * poll returned. If so, the skips are listed before lost messages, because they
+ * explain why a message was never polled.
  */
 export function kafkaFindings(
   history: History,
@@ -59,8 +64,9 @@ export function kafkaFindings(
       const instance = anomalies.complete(anomalies.of(type)[0]);
       return findingOf(history, type, instance, paragraphOf(anomalies, type));
     });
-  // Findings with a known cause come first. G1a is an exception, because a
-  // failed send that took effect does not explain the other anomalies.
+  // Findings with a known cause come first. G1a (a poll returned a message
+  // whose send failed) is an exception, because its cause does not explain the
+  // other anomalies.
   const isSystematic = ({ type, cause }: Draft): boolean =>
     cause !== undefined && type !== "G1a";
   return [

@@ -11,22 +11,23 @@ import { countLeading } from "../util/count_leading.ts";
 import { assigns, type Logs, NONE } from "./logs.ts";
 
 /**
- * The largest lag of any poll, with its process and key. Times are in seconds.
+ * The largest lag of any poll, with the client (`process`) and key for which it
+ * was measured. Times are in seconds.
  */
 export interface Lag {
   readonly lag: number;
-  /** The time at which the poll began, since the start of the run. */
+  /** The time at which the poll began, measured from the start of the run. */
   readonly time: number;
   readonly process?: Op["process"];
   readonly key?: string;
 }
 
 /**
- * Finds the poll with the largest lag. Consider the oldest message that a
- * process has not yet seen. The lag of a poll is the time from when that
- * message was first known to exist until the poll began. While a process makes
- * no progress on a key, its last poll has the largest lag, so only that poll is
- * examined.
+ * Finds the poll with the largest lag. The lag of a poll is the age, when the
+ * poll began, of the oldest message that the client has still not seen after
+ * the poll. Age is measured from the time at which the message was first known
+ * to exist. If several consecutive polls return nothing new for a key, the last
+ * of them has the largest lag, so only that poll is examined.
  */
 export function worstLag(logs: Logs): Lag {
   const growth = logs.keys.map((): Growth => ({ offsets: [], times: [] }));
@@ -73,8 +74,8 @@ export function worstLag(logs: Logs): Lag {
         measure(process, consumer, key, place);
         if (!assigned.has(key)) places.delete(key);
       }
-      // Earlier polls cannot have lagged on keys that were not yet assigned to
-      // the client.
+      // Reset the time of the last poll, so that polls made before this
+      // assignment do not count as lagging on the newly assigned keys.
       consumer.lastPoll = -Infinity;
       for (const key of assigned) {
         if (f !== "assign" || key === NONE || places.has(key)) continue;
@@ -107,9 +108,9 @@ interface Growth {
 }
 
 interface Place {
-  /** The highest offset seen. */
+  /** The highest offset that the client has seen for the key. */
   readonly offset: Integer;
-  /** The time at which a higher offset was known to be in use. */
+  /** The earliest time at which a higher offset was known to be in use. */
   readonly until: number;
 }
 

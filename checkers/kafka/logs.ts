@@ -1,8 +1,9 @@
 /**
  * Stores a history of sends and polls in compact form. Keys, messages and
- * operations are small integers, and polled messages are stored in flat lists.
- * A log is a sorted list of the offsets in use, so time and memory do not
- * depend on the size of the offsets.
+ * operations are identified by small integers, and polled messages are stored
+ * in flat lists. Each log is stored as a sorted list of the offsets in use
+ * rather than as an array indexed by offset, so large offsets cost no extra
+ * time or memory.
  *
  * @module
  */
@@ -26,24 +27,30 @@ export interface Call {
   /** A {@linkcode Status}, which is `info` if the call never completed. */
   status: number;
   /**
-   * The call's runs are numbered from `firstRun` up to, but not including,
-   * `endRun`.
+   * The start of the range of runs that belong to this call. The range ends
+   * just before `endRun`. {@linkcode Logs} defines what a run is.
    */
   firstRun: number;
   endRun: number;
 }
 
-/** Checks whether a function sends or polls messages. */
+/**
+ * Checks whether operations with the function name `f` send or poll messages.
+ */
 export const touchesMessages = (f: string): boolean =>
   f === "send" || f === "poll" || f === "txn";
 
-/** Checks whether a function changes the keys that a client polls. */
+/**
+ * Checks whether operations with the function name `f` change the set of keys
+ * that a client polls.
+ */
 export const assigns = (f: string): boolean =>
   f === "assign" || f === "subscribe";
 
 /**
- * Checks whether an assignment restarts at offset 0. In Jepsen's histories, the
- * name of this field ends in `?`.
+ * Checks whether an `assign` operation makes the client poll from offset 0
+ * again. Jepsen's histories call the field `seek-to-beginning?`, so both
+ * spellings are accepted.
  */
 export const seeksToBeginning = (op: Op): boolean =>
   op.seek_to_beginning === true || op["seek-to-beginning?"] === true;
@@ -64,13 +71,14 @@ export function wasRebalanced({ op }: Call, key: string): boolean {
 type Pair = readonly [offset: Integer | null, message: unknown];
 
 /**
- * The logs that a history implies.
+ * The logs of all keys, reconstructed from a history.
  *
- * A *message* is a value that was sent to one key. An *entry* is an offset at
- * which a message was observed. A correct log has one entry for each message.
- * Messages and entries are each numbered across all keys. A *run* is the part
- * of a micro-operation that concerns one key. It consists of either one sent
- * message or a sequence of polled messages.
+ * A *message* is a value that was sent to one key. An *entry* is a message
+ * together with an offset at which it was observed. A correct log has one entry
+ * for each message. Messages and entries have numeric IDs that are unique
+ * across all keys. An operation consists of micro-operations, each of which is
+ * a send or a poll. A *run* is the part of a micro-operation that concerns one
+ * key. It consists of either one sent message or a sequence of polled messages.
  */
 export class Logs {
   /** The calls in order of invocation. */
@@ -100,14 +108,20 @@ export class Logs {
   // Columns indexed by entry.
   readonly messageAt = new IntList();
   readonly offsetAt: Integer[] = [];
-  /** The position of each entry in its log, from 0 and without gaps. */
+  /**
+   * The rank of each entry, which is its position in its log, counted from 0
+   * and ignoring unused offsets.
+   */
   #rankAt = new Int32Array(0);
 
   // Columns indexed by run.
   readonly runCall = new IntList();
   readonly runKey = new IntList();
   readonly runIsSend = new IntList();
-  /** The messages of run `r` are at `runStart[r]` .. `runStart[r+1]`. */
+  /**
+   * The index in `messages` at which each run starts. Run `r` ends just before
+   * `runStart[r + 1]`.
+   */
   readonly runStart = new IntList();
   readonly messages = new IntList();
   /** The offset of each element of `messages`, or NaN if it is unknown. */
@@ -233,7 +247,7 @@ export class Logs {
     return key;
   }
 
-  /** Returns the number of a key, or NONE if no operation used it. */
+  /** Returns the numeric ID of a key, or NONE if no operation used the key. */
   find(key: string): number {
     return this.#keyNumbers.get(key) ?? NONE;
   }
@@ -365,7 +379,10 @@ export class Logs {
     return this.calls[runCall.at(run)];
   }
 
-  /** Returns the entries that a call polled, for each key in order. */
+  /**
+   * Returns the entries that a call polled, grouped by key, in the order in
+   * which they were returned.
+   */
   polledBy({ firstRun, endRun }: Call): { key: number; entries: number[] }[] {
     const polls = [];
     for (let r = firstRun; r < endRun; r++) {
@@ -442,8 +459,9 @@ export class Logs {
 }
 
 /**
- * Maps the values sent to one key to their message numbers. A value may be any
- * JSON, but the values are usually 1, 2, 3 and so on.
+ * Maps the values sent to one key to their message IDs. A value may be any JSON
+ * value, but values are usually consecutive integers, which are stored in an
+ * array.
  */
 class MessageNumbers {
   readonly #ofIntegers: number[] = [];

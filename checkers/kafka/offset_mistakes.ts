@@ -1,6 +1,7 @@
 /**
- * Recognizes systematic mistakes with offsets. A mistake is reported only if every
- * comparable operation of the history shows it.
+ * Recognizes systematic mistakes in how a node program handles offsets, such as
+ * off-by-one errors. A mistake is reported only if it appears in every
+ * operation that could reveal it.
  *
  * @module
  */
@@ -20,14 +21,17 @@ export type PollMistake = "ignores-offset" | "starts-early" | "starts-late";
 /** A mistake, and the polls that show it. */
 export interface PollPattern {
   readonly mistake: PollMistake;
-  /** The indices of the polls' completions. */
+  /** The history indices of the polls' completion events. */
   readonly polls: ReadonlySet<number>;
 }
 
-/** A poll that continues an earlier one. Ranks are positions in the log. */
+/**
+ * A poll of a key that the same client has polled before. A message's rank is
+ * its position in the log.
+ */
 interface Continuation {
   readonly call: Call;
-  /** The rank of the highest message that the client had polled. */
+  /** The highest rank among the messages that the client had already polled. */
   readonly previous: number;
   /** The rank of the first message that the poll returned. */
   readonly first: number;

@@ -20,7 +20,7 @@ import { capital, counted, seconds } from "../findings/words.ts";
 import { type Describer } from "./descriptions.ts";
 import { type Formatter } from "./words.ts";
 
-/** The number of skipped messages that a result lists. */
+/** The maximum number of skipped messages that a result lists. */
 const SKIPPED_SHOWN = 8;
 
 /**
@@ -93,7 +93,11 @@ export function findDisorder(
     }
   }
 
-  /** Checks a client's first poll of a key, which begins at index `i`. */
+  /**
+   * Checks that a client's first poll of a key started at the required offset.
+   * `i` is the index in `logs.messages` of the first message that the poll
+   * returned.
+   */
   function begin(call: Call, key: number, i: number): void {
     const position = starts.get(call.op.process)?.get(key);
     const to = entryAt(i);
@@ -193,7 +197,10 @@ export function findDisorder(
   }
 }
 
-/** Describes a jump, given the difference between the ranks of two entries. */
+/**
+ * Describes a move from one log entry to another, given the difference between
+ * their positions in the log.
+ */
 function describeJump(delta: number): string {
   if (delta > 1) return `skipping ${counted(delta - 1, "message")}`;
   return delta === 0 ? "which is the same offset" : "which is a lower offset";
@@ -233,7 +240,10 @@ function restart(
 const startAfter = (committed: unknown): Integer =>
   isInteger(committed) ? successor(committed) : 0;
 
-/** Forgets the positions of keys that are no longer assigned. */
+/**
+ * Deletes a client's positions for the keys that are no longer assigned to it,
+ * or for all keys if it seeks to the beginning.
+ */
 function reassign(
   positions: Positions,
   logs: Logs,

@@ -1,5 +1,5 @@
 /**
- * The timeline steps of Kafka findings.
+ * Builds the steps that appear in the timeline of a Kafka finding.
  *
  * @module
  */
@@ -13,9 +13,11 @@ import { type Integer } from "../util/integers.ts";
 import { assigns, type Call, type Logs, NONE } from "./logs.ts";
 
 /**
- * Returns the step for the end of a call.
+ * Returns the timeline step for a call, placed at the time at which the call
+ * ended.
  *
- * @param action a verb phrase, to which the client and the outcome are added
+ * @param action a verb phrase. The step's text consists of the client's name,
+ * this phrase and the call's outcome.
  */
 export function callStep(
   { invocation: invoke, op }: Call,
@@ -31,7 +33,10 @@ export function callStep(
   };
 }
 
-/** Returns the step for the send of a message, or none if it was never sent. */
+/**
+ * Returns a list with the step for the send of a message, or an empty list if
+ * no client sent the message.
+ */
 export function sendSteps(logs: Logs, message: number): Step[] {
   if (logs.writer[message] === NONE) return [];
   const call = logs.calls[logs.writer[message]];
@@ -84,7 +89,7 @@ export function offsetStep(call: Call, key: string, offset: Integer): Step {
   );
 }
 
-/** Sorts steps into the order of the history. */
+/** Sorts steps chronologically. */
 export function inOrder(steps: readonly Step[]): Step[] {
   return steps.toSorted((a, b) =>
     a.at - b.at || (a.operation ?? 0) - (b.operation ?? 0)

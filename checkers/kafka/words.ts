@@ -27,8 +27,9 @@ export class Formatter {
   ) {}
 
   /**
-   * Describes the faults that occurred between the given operations. The text
-   * begins with a space.
+   * Describes the faults that occurred between the given operations. Unless it
+   * is empty, the text begins with a space, so that it can be appended to a
+   * sentence.
    */
   meanwhile(...ops: readonly Op[]): string {
     return ` ${meanwhile(this.faults, ops)}`.trimEnd();
@@ -86,8 +87,8 @@ export class Formatter {
     const lines: string[] = [];
     const from = Math.max(0, Math.min(...ranks) - AROUND);
     let hidden = false;
-    // Ranks differ from array indices if an offset holds several messages, so
-    // search for the rank.
+    // A rank is not an array index, because all messages at the same offset
+    // share one rank. Find the first entry by binary search instead.
     const first = countLeading(log.length, (i) => logs.rankAt(log[i]) < from);
     const end = Math.max(...ranks) + AROUND;
     for (let i = first; i < log.length; i++) {
@@ -126,16 +127,16 @@ export const meanings: Readonly<Record<string, string>> = {
   "int-nonmonotonic-poll": "a poll returned messages out of order, or twice",
   "poll-skip": "a client's poll omitted messages that follow those of its " +
     "previous poll",
-  "start-skip":
-    "a client's first poll of a key omitted the messages at which " +
-    "it had to start",
+  "start-skip": "a client's first poll of a key skipped messages that " +
+    "it should have returned first",
   "nonmonotonic-poll": "a client's poll returned an offset that its previous " +
     "poll had already reached",
   "int-nonmonotonic-send": "the offsets of one operation's messages are not " +
     "in the order of its sends",
   "nonmonotonic-send": "the offsets of one client's messages are not in the " +
     "order of its sends",
-  "int-send-skip": "other messages lie between those that one operation sent",
+  "int-send-skip":
+    "the messages that one operation sent are not consecutive in the log",
   "precommitted-read": "a transaction polled its own message before it " +
     "committed",
   "G1c": "information flowed between operations in a cycle",
@@ -143,12 +144,13 @@ export const meanings: Readonly<Record<string, string>> = {
     "their real-time order",
   "commit-skip": "a committed offset is higher than any that a client " +
     "committed, so a client that starts there misses messages",
-  "lost-commit": "after the faults had ended, a node reported an offset " +
-    "below an acknowledged commit, or none",
+  "lost-commit": "after the faults had ended, a node reported either no " +
+    "committed offset or an offset below an acknowledged commit",
   "nonmonotonic-commit": "a node reported a lower committed offset than it " +
     "had reported or acknowledged before",
   "unseen": "no successful poll returned some acknowledged messages",
-  "unseen-at-node": "a client's final polls returned nothing for seconds, " +
+  "unseen-at-node":
+    "a client's final polls returned nothing for several seconds, " +
     "although later messages had been polled before",
   "empty-transaction-graph": "the history proves nothing, because no " +
     "operation depends on another",

@@ -1,5 +1,6 @@
 /**
- * Converts a history to a model's operations, grouped by object.
+ * Converts the events of a history to the operations of a model, and groups
+ * them by the object (such as a register) that they access.
  *
  * @module
  */
@@ -18,7 +19,8 @@ export { looksKeyed } from "../util/keyed.ts";
  *
  * @param isKeyed whether values are `[key, value]` pairs, with one object per
  * key
- * @throws {TypeError} if a value is not such a pair
+ * @throws {TypeError} if `isKeyed` is set and a value is not a `[key, value]`
+ * pair
  */
 export function partsOf<State, Operation>(
   history: History,
@@ -41,7 +43,10 @@ export function partsOf<State, Operation>(
   return [...parts].map(([key, calls]) => ({ key, calls }));
 }
 
-/** Groups failed operations by object, converted as if they were indeterminate. */
+/**
+ * Groups failed operations by object. Each operation is converted for the model
+ * as if its outcome were indeterminate.
+ */
 export function failuresIn<State, Operation>(
   history: History,
   model: HistoryModel<State, Operation>,
@@ -77,7 +82,10 @@ function callOf({ invoke, complete }: Pair, isKeyed: boolean): Call {
   };
 }
 
-/** Returns the value of an event, without its key. */
+/**
+ * Returns the value of an event. In a keyed history, returns only the value
+ * part of the `[key, value]` pair.
+ */
 export function valueOf(op: Op, invoke: Op, isKeyed: boolean): unknown {
   if (!isKeyed || !Array.isArray(invoke.value)) return op.value;
   return valueAtKey(op, invoke.value[0]);

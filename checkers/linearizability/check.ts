@@ -1,5 +1,5 @@
 /**
- * Checks whether a history is linearizable with respect to any model.
+ * Checks whether a history is linearizable with respect to a given model.
  *
  * @module
  */
@@ -32,13 +32,16 @@ export interface LinearizabilityOptions {
    */
   readonly isKeyed?: boolean;
   /**
-   * The limits of the search. If it reaches one, the verdict is `"unknown"`.
+   * The resource limits of the search for a valid order. If the search reaches
+   * a limit, the verdict is `"unknown"`.
    *
-   * @default 20 million configurations and 900 MB, which takes about a minute
+   * @default 20 million configurations (partial orderings of the operations),
+   * which take about a minute to search, and 900 MB of memory
    */
   readonly limits?: Limits;
   /**
-   * Whether only the verdict is needed, so that violations are not explained.
+   * Whether the caller needs only the verdict. If so, violations are not
+   * explained.
    *
    * @internal
    */
@@ -72,7 +75,8 @@ export interface LinearizabilityOptions {
  * assert.equal(checkLinearizability([...history, op(3, "ok", 0)], model).valid, false);
  * ```
  *
- * @throws {TypeError} if the model lacks an operation, or an operation has no key
+ * @throws {TypeError} if the history contains an operation that the model does
+ * not support, or if an operation in a keyed history has no key
  */
 export function checkLinearizability<State>(
   history: History,
@@ -110,8 +114,8 @@ function checkModel<State, Operation>(
 }
 
 /**
- * Gives a model the default `operation` function, which omits failed calls and
- * returns all other calls unchanged.
+ * Adds the default `operation` function to a model that does not define one.
+ * The default omits failed calls and returns all other calls unchanged.
  */
 function withDefaultOperation<State>(
   model: Model<State>,
@@ -125,7 +129,8 @@ function withDefaultOperation<State>(
 /**
  * Builds the result of a check.
  *
- * @param decisions the decisions that determine the verdict and the findings
+ * @param decisions the per-object search results that determine the verdict and
+ * the findings
  * @param byKey the decisions that are shown in the details and the evidence
  * @param keyCount the number of keys, or undefined if there is only one object
  */

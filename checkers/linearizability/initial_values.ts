@@ -1,6 +1,7 @@
 /**
  * Infers the initial value of each key from the operations that could have run
- * first, for a database that had values before the history began.
+ * first. This is needed when the database already contained data before the
+ * history began.
  *
  * @module
  */
@@ -15,13 +16,13 @@ import { type Limits } from "./search/search.ts";
 /** A verdict that rests on initial values inferred from the history. */
 export interface Inferred {
   readonly result: CheckResult;
-  /** Values that might work as the initial value of every key. */
+  /** Candidates for a single initial value that all keys share. */
   readonly candidates: readonly unknown[];
 }
 
 /**
- * Functions that report what an operation reveals about the state. Each returns
- * undefined if it reveals nothing.
+ * Functions that report what an operation reveals about the state. Each
+ * function returns undefined if the operation reveals nothing.
  */
 export interface Traces<Operation> {
   /** Returns the only state that explains the operation's result. */
@@ -33,20 +34,23 @@ export interface Traces<Operation> {
   readonly left?: (operation: Operation) => string | undefined;
 }
 
-/** The keys of a history, each with its initial state, and their decisions. */
+/**
+ * The operations and initial state of each key, and the search result for each
+ * key.
+ */
 export interface Decided<Operation> {
   readonly parts: readonly Part<Operation, string>[];
   readonly decisions: readonly Decision[];
   /**
-   * The initial states that were observed for a key whose history is not valid
-   * from the model's default initial state.
+   * The plausible initial states of the first key for which an inferred state
+   * replaced the model's default.
    */
   readonly candidates: readonly string[];
 }
 
 /**
- * The state of a key that holds 0. It is the same in both of the models that
- * infer initial states.
+ * The state of a key that holds 0. The register model and the key-value model
+ * both represent it as this string.
  */
 const ZERO = "0";
 
@@ -94,8 +98,9 @@ export function decideFromAnyStart<Operation>(
       decisions[i] = results[position];
     }
   }
-  // `decide` stops searching expensive keys once another key has a violation.
-  // If that violation is now gone, those keys must be searched again.
+  // `decide` skips the keys that need a long search once any key has a
+  // violation. If an inferred initial value has removed that violation, the
+  // skipped keys must be searched now.
   if (hadViolation && !decisions.some(isViolation)) {
     const hard = unexplained();
     decide(model, hard.map((i) => parts[i]), limits)
@@ -110,8 +115,9 @@ function isViolation({ linearizable }: Decision): boolean {
 }
 
 /**
- * Checks whether `next` is better than `best`. Valid is better than undecided,
- * which is better than invalid. Ties go to the longer order.
+ * Checks whether `next` is better than `best`. A valid result is better than an
+ * undecided one, which is better than an invalid one. If the verdicts are
+ * equal, the result that linearized more operations is better.
  */
 function isBetter(next: Decision, best: Decision): boolean {
   if (next.linearizable === best.linearizable) {
@@ -121,10 +127,11 @@ function isBetter(next: Decision, best: Decision): boolean {
 }
 
 /**
- * Returns the observed initial states of a key, except for values that have a
- * more likely source. Such a source is a write that is recorded as failed, or a
- * write of the same value with another type, such as 2 for "2". Reading such a
- * value is a violation.
+ * Returns the observed initial states of a key, except for values that more
+ * likely came from a write in the history. Such a write either is recorded as
+ * failed or wrote the same value with a different type, such as 2 instead of
+ * "2". Reading such a value should be reported as a violation rather than
+ * explained by an initial value.
  */
 function plausibleStarts<Operation>(
   model: HistoryModel<string, Operation>,
@@ -132,7 +139,8 @@ function plausibleStarts<Operation>(
   part: Part<Operation, string>,
   failures: readonly Placeable<Operation>[],
 ): string[] {
-  // A compare-and-set usually fails on its comparison and then writes nothing.
+  // Ignore failed compare-and-sets, because they usually failed the comparison
+  // and therefore wrote nothing.
   const failed = new Set(failures.filter(({ invoke }) => invoke.f !== "cas"));
   const writers = [...part.calls, ...failed];
   const hasOtherSource = (state: string, end: number): boolean =>
@@ -192,9 +200,11 @@ export function initialValueNotes<Operation>(
     },
   );
   return [
-    `The initial value is assumed to be ${listed(values, "values")}, as the ` +
-    "first operations found. --initial states the initial value (in code: " +
-    "`initial`).",
+    `The initial value is assumed to be ${
+      listed(values, "values")
+    }, based on ` +
+    "what the first operations observed. To specify the initial value, use " +
+    "--initial (or the `initial` option in code).",
   ];
 }
 

@@ -24,7 +24,10 @@ import {
   type Traces,
 } from "./initial_values.ts";
 
-/** Checks a history in which every key starts as `initial`, by default `""`. */
+/**
+ * Checks a history in which every key has the initial value `initial`, which
+ * defaults to `""`.
+ */
 export function checkKeyValues(
   history: History,
   initial?: unknown,
@@ -42,8 +45,8 @@ export function checkKeyValues(
 }
 
 /**
- * Checks a history, allowing each key to start with the first value read from
- * it.
+ * Checks a history whose initial values are unknown. The first value read from
+ * a key may be taken as its initial value.
  */
 export function inferKeyValues(history: History): Inferred {
   const isKeyed = looksKeyed(history);

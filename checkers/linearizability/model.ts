@@ -1,7 +1,7 @@
 /**
- * Defines sequential specifications. A specification describes how an object
- * behaves when one client uses it at a time, which is all that a
- * linearizability check needs to know about the object.
+ * Defines the interface of a model, or sequential specification. A model
+ * describes how an object behaves when one client uses it at a time, which is
+ * all that a linearizability check needs to know about the object.
  *
  * @module
  */
@@ -32,16 +32,16 @@ export interface Call {
  * mutated.
  *
  * Only `name`, `init` and `step` are required. Operations are {@linkcode Call}s
- * unless the model converts them ({@linkcode HistoryModel}). Failed calls are
- * omitted. An indeterminate call has an undefined `output`, and may take effect
- * at any time after its invocation, or never.
+ * unless the model converts them ({@linkcode HistoryModel}). By default, failed
+ * calls are omitted. An indeterminate call has an undefined `output`. It may
+ * take effect at any time after its invocation, or never.
  */
 export interface Model<State, Operation = Call> {
   /** The name of the model, as shown in messages. */
   readonly name: string;
   /**
-   * The functions of the object, such as `["read", "write"]`. A history with any
-   * other function is rejected.
+   * The names of the operations that the object supports, such as
+   * `["read", "write"]`. A history with any other operation is rejected.
    *
    * @default any function
    */
@@ -91,8 +91,8 @@ export interface Model<State, Operation = Call> {
    */
   result?(operation: Operation): State | undefined;
   /**
-   * Checks whether an operation could become possible from a state without the
-   * state being overwritten first.
+   * Checks whether an operation is possible in the given state, or could become
+   * possible without an intervening operation that overwrites the state.
    *
    * Consider the given state and every state that is reachable from it through
    * operations that have no {@linkcode result}. This function may return false
@@ -105,8 +105,8 @@ export interface Model<State, Operation = Call> {
   mayLeadTo?(state: State, operation: Operation): boolean;
   /**
    * Returns the state in which an operation is possible, if there is exactly
-   * one such state. {@linkcode mayLeadTo} must then return true only for that
-   * state.
+   * one such state. For such an operation, {@linkcode mayLeadTo} must return
+   * true only for that state.
    *
    * @default undefined
    */
@@ -114,13 +114,13 @@ export interface Model<State, Operation = Call> {
   /**
    * Describes an operation in the past tense, such as `wrote 5`.
    *
-   * @default its JSON
+   * @default the operation as JSON
    */
   describe?(operation: Operation): string;
   /**
    * Describes a state in the present tense, such as `the value is 5`.
    *
-   * @default `the state is`, followed by its JSON
+   * @default `the state is`, followed by the state as JSON
    */
   describeState?(state: State): string;
 }
@@ -139,7 +139,7 @@ export interface HistoryModel<State, Operation>
    */
   operation(call: Call): Operation | undefined;
   /**
-   * Returns a verdict without a search in special cases.
+   * Decides linearizability directly in special cases that need no search.
    *
    * @internal
    * @returns undefined if a search is needed
@@ -147,10 +147,10 @@ export interface HistoryModel<State, Operation>
   shortcut?(intervals: readonly Interval<Operation>[]): Shortcut | undefined;
 }
 
-/** A verdict that needs no search. */
+/** A verdict that was reached without a search. */
 export interface Shortcut {
   readonly linearizable: boolean;
-  /** The violation, such as `1 was dequeued twice`. */
+  /** A description of the violation, such as `1 was dequeued twice`. */
   readonly why: string;
   /**
    * The operations that demonstrate the violation, as indices of the intervals.

@@ -12,7 +12,7 @@ import { multiRegister } from "./models/multi_register.ts";
 import { NOTHING } from "./models/register.ts";
 import { type Inferred } from "./initial_values.ts";
 
-/** Checks a history in which every key starts as `initial`. */
+/** Checks a history in which every key has the initial value `initial`. */
 export function checkMultiRegisters(
   history: History,
   initial: unknown,
@@ -22,15 +22,16 @@ export function checkMultiRegisters(
 }
 
 /**
- * Checks a history, allowing each key to start with the first value read from
- * it.
+ * Checks a history whose initial values are unknown. The first value read from
+ * a key may be taken as its initial value.
  */
 export function inferMultiRegisters(history: History): Inferred {
   const result = checkLinearizability(history, multiRegister());
   const values = valuesReadFirst(history);
   if (values.length === 0) return { result, candidates: [] };
   const note = "Each key is assumed to start with the value that was read " +
-    "first. --initial states the initial value (in code: `initial`).";
+    "first. To specify the initial value, use --initial (or the `initial` " +
+    "option in code).";
   return {
     result: { ...result, notes: [note] },
     candidates: values.map((value) => parseJson(value)),
@@ -39,8 +40,8 @@ export function inferMultiRegisters(history: History): Inferred {
 
 /**
  * Returns, as JSON, the values that were read from a key before any write to
- * that key had completed. Values that no transaction wrote to the key come
- * first.
+ * that key had completed. The list starts with the values that no earlier
+ * transaction tried to write to the key.
  */
 function valuesReadFirst(history: History): string[] {
   const unwritten = new Set<string>();

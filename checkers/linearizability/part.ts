@@ -8,7 +8,7 @@ import { type Op } from "../history.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type HistoryModel, type Interval, type Model } from "./model.ts";
 
-/** An operation of the model, with its events. */
+/** An operation of the model, with its invocation and completion events. */
 export interface Placeable<Operation> {
   readonly operation: Operation;
   readonly invoke: Op;
@@ -34,7 +34,10 @@ export type Explanation =
   & Description
   & Partial<Pick<Draft, "key" | "operations" | "details">>;
 
-/** Converts operations to the form that the search takes. */
+/**
+ * Converts operations to intervals, which are the input of the linearizability
+ * search.
+ */
 export function intervalsOf<Operation>(
   calls: readonly Placeable<Operation>[],
 ): Interval<Operation>[] {
@@ -45,7 +48,10 @@ export function intervalsOf<Operation>(
   }));
 }
 
-/** Returns the model with the initial state of a part. */
+/**
+ * Returns the model with its initial state replaced by the part's, if the part
+ * has one.
+ */
 export function modelOf<State, Operation>(
   model: HistoryModel<State, Operation>,
   { init }: Part<Operation, State>,

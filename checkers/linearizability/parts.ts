@@ -25,13 +25,19 @@ export { type Part, type Placeable } from "./part.ts";
 /** The result of the search for one object. */
 export interface Decision {
   readonly linearizable: Validity;
-  /** The longest order that was found. */
+  /** The longest valid sequence of operations that the search found. */
   readonly order: readonly Op[];
   /** The invocations of the operations that cannot follow that order. */
   readonly stuck: readonly Op[];
-  /** A paragraph about the search. It is empty if the object is linearizable. */
+  /**
+   * A paragraph that explains the search result. It is empty if the object is
+   * linearizable.
+   */
   readonly explanation: string;
-  /** The verdict of the model's shortcut, if the shortcut applies. */
+  /**
+   * The verdict that the model reached without a search (see
+   * `HistoryModel.shortcut`), if any.
+   */
   readonly shortcut?: Shortcut;
   /** Builds the finding. This may run further searches. */
   readonly describe?: () => Explanation;
@@ -49,14 +55,26 @@ export interface KeyDecision {
  */
 const SHOWN = 6;
 
-/** The maximum number of keys for which the evidence includes a long order. */
+/**
+ * The maximum number of keys whose evidence lists up to `LONG_ORDER_LENGTH`
+ * operations.
+ */
 const MAX_DETAILED_KEYS = 10;
-/** The length of the order in the evidence for those keys. */
+/**
+ * The maximum number of ordered operations in the evidence for each of the
+ * first `MAX_DETAILED_KEYS` keys.
+ */
 const LONG_ORDER_LENGTH = 1000;
-/** The length of the order in the evidence for the other keys. */
+/**
+ * The maximum number of ordered operations in the evidence for each remaining
+ * key.
+ */
 const SHORT_ORDER_LENGTH = 30;
 
-/** The number of configurations that each part gets in the first round. */
+/**
+ * The number of configurations (partial linearizations) that the first, short
+ * search of each object may visit.
+ */
 const FIRST_ROUND_CONFIGURATIONS = 5 * SHORT_SEARCH_CONFIGURATIONS;
 
 /**
@@ -79,8 +97,8 @@ export function decide<State, Operation>(
   let left = limits.configurations;
   const models = parts.map((part) => modelOf(model, part));
   const known = parts.map((part) => model.shortcut?.(intervalsOf(part.calls)));
-  // A part that is known to be invalid is still searched to find its longest
-  // order.
+  // Even if the shortcut has shown that a part is invalid, search the part to
+  // find its longest valid order for the report.
   const linearized = parts.map((part, i) => {
     if (known[i]?.linearizable === true) return LINEARIZABLE;
     const share = {
@@ -113,7 +131,9 @@ export function decide<State, Operation>(
   });
 }
 
-/** The result for a part that is linearizable without a search. */
+/**
+ * The result for a part that the model's shortcut has shown to be linearizable.
+ */
 const LINEARIZABLE: Linearization = {
   linearizable: true,
   order: [],
@@ -177,7 +197,7 @@ function describe<State, Operation>(
   model: Model<State, Operation>,
   { invoke, complete, operation }: Placeable<Operation>,
 ): string {
-  const end = complete ? seconds(complete) : "an unknown end";
+  const end = complete ? seconds(complete) : "an unknown time";
   const effect = model.describe?.(operation) ?? stringifyJson(operation);
   const action = complete ? effect : `${effect} (if it took effect)`;
   return `op ${invoke.index}, ${who(invoke)}, from ${
@@ -208,11 +228,11 @@ function explain<State, Operation>(
   const next = isUnknown
     ? "and these operations had to happen next, possibly after " +
       "indeterminate ones:"
-    : `and none of those that must have happened by op ${firstEnd} can come ` +
-      "next:";
+    : `and none of the operations that must have happened by op ${firstEnd} ` +
+      "can come next:";
   return [
     verdict,
-    `The first ${order.length} of ${calls.length} can be put into an order` +
+    `The first ${order.length} of ${calls.length} operations can be put into a valid order` +
     (shown.length < order.length
       ? `, which ends with`
       : shown.length > 0
@@ -224,7 +244,10 @@ function explain<State, Operation>(
   ].join("\n");
 }
 
-/** Returns the longest order of each key that is invalid or undecided. */
+/**
+ * Returns the longest valid order of operations for each key that is invalid or
+ * undecided.
+ */
 export function evidenceOf(keys: readonly KeyDecision[]): Evidence[] {
   const evidence: Evidence[] = [];
   for (const { key, decision: { linearizable, order, stuck } } of keys) {

@@ -42,7 +42,10 @@ export function checkVersions(history: History, isKeyed: boolean): CheckResult {
     const at = key === undefined ? "" : `key ${stringifyJson(key)}: `;
     /** For each version, an operation that returned it, preferably a write. */
     const known = new Map<string, Versioned>();
-    /** The highest version at the time of each client's current invocation. */
+    /**
+     * For each client, the operation with the highest version among those that
+     * completed before the client's current operation began.
+     */
     const before = new Map<Op["process"], Versioned | undefined>();
     let highest: Versioned | undefined;
     const add = (
@@ -53,7 +56,8 @@ export function checkVersions(history: History, isKeyed: boolean): CheckResult {
     ) =>
       anomalies.add(type, () => ({
         ops: [earlier.op.index, later.op.index],
-        // The evidence needs a key even if the history has none.
+        // The evidence in the report requires a key, so use a placeholder if
+        // the history has no keys.
         key: key ?? "register",
         describe: () => describeVersions(type, earlier, later),
         explanation: `versions: ${at}${why}`,
@@ -73,10 +77,12 @@ export function checkVersions(history: History, isKeyed: boolean): CheckResult {
           "old-version",
           last,
           now,
-          `${eventName(op)}, a ${op.f}, has version ${version}, though ` +
+          `${
+            eventName(op)
+          }, a ${op.f}, returned version ${version}, although ` +
             `${
               eventName(last.op)
-            } had ended with version ${last.version} before ` +
+            } had returned version ${last.version} before ` +
             "it began",
         );
       }
@@ -87,8 +93,12 @@ export function checkVersions(history: History, isKeyed: boolean): CheckResult {
           "ambiguous-version",
           same,
           now,
-          `version ${version} is ${same.value} to ${eventName(same.op)}, a ` +
-            `${same.op.f}, and ${value} to ${eventName(op)}, a ${op.f}`,
+          `version ${version} has the value ${same.value} in ${
+            eventName(same.op)
+          }, a ` +
+            `${same.op.f}, and the value ${value} in ${
+              eventName(op)
+            }, a ${op.f}`,
         );
       }
       if (same === undefined || !isRead) known.set(`${version}`, now);

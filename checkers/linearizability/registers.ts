@@ -63,12 +63,15 @@ export interface RegisterOptions extends LinearizabilityOptions {
  * Checks that each key is a linearizable register. The value of an operation is
  * `[key, value]`, or `[key, [from, to]]` for `cas`.
  *
- * A read that returns `null` or fails with error 20 observed that the key had no
- * value, which exposes a store that loses data. A compare-and-set that fails with
- * error 20 observed the same, and one that fails with error 22 observed a
- * different value. Knossos, and therefore Maelstrom, ignores these observations.
- * A compare-and-set that fails for any other reason is ignored here too, because
- * it may fail spuriously.
+ * A read that returns `null` or fails with error 20 (key does not exist) counts
+ * as an observation that the key had no value, so the check can detect a store
+ * that loses data. The same applies to a compare-and-set that fails with error
+ * 20. A compare-and-set that fails with error 22 (precondition failed) counts
+ *     as
+ * an observation that the key did not have the expected value. Knossos, the
+ * checker that Maelstrom uses, ignores these observations. Both checkers ignore
+ * a compare-and-set that fails for any other reason, because such a failure
+ * reveals nothing about the value.
  *
  * @example
  * ```ts
@@ -110,7 +113,8 @@ export function checkLinearizableRegisters(
 }
 
 /**
- * Checks registers, allowing each to start with the first value observed in it.
+ * Checks registers whose initial values are unknown. The first value observed
+ * in a register may be taken as its initial value.
  */
 export function inferRegisters(
   history: History,
@@ -132,7 +136,10 @@ export function inferRegisters(
   };
 }
 
-/** Reports the decisions, and separates the violations that Knossos would miss. */
+/**
+ * Builds the check result from the search results. Violations that Knossos
+ * would miss are reported separately.
+ */
 function report(
   context: Context<string, RegisterOperation>,
   { parts, decisions: strict }: Omit<Decided<RegisterOperation>, "candidates">,
@@ -172,7 +179,8 @@ function report(
     );
     return { key, decision: first ?? basic[i] };
   });
-  // Maelstrom does not count keys whose operations were all rejected.
+  // To match Maelstrom's key count, exclude keys whose only operations are
+  // rejected compare-and-sets.
   const keyCount =
     parts.filter(({ calls }) =>
       !calls.every(({ operation }) => isRefusal(operation))
@@ -222,9 +230,11 @@ function isIgnoredByKnossos(operation: RegisterOperation): boolean {
 }
 
 /**
- * Finds a read that found nothing although it began after the key had a value.
+ * Finds a read that returned no value although the key was known to have a
+ * value before the read began.
  *
- * @param order the longest order of the other operations
+ * @param order the longest valid order of the operations that Knossos would
+ * check
  */
 function findForgotten(
   part: Part<RegisterOperation, string>,
@@ -291,7 +301,7 @@ function isUpdateDuring(
     invoke.index < (read.complete?.index ?? Infinity);
 }
 
-/** The number of concurrent updates that a timeline shows. */
+/** The maximum number of concurrent updates that a timeline shows. */
 const MAX_CONCURRENT = 3;
 
 /**

@@ -1,6 +1,7 @@
 /**
- * Limits the searches that explain a violation. The limits measure work instead
- * of time, so an explanation is the same on every machine.
+ * Limits the extra searches that are run to explain a linearizability
+ * violation. The limits measure work instead of time, so an explanation is the
+ * same on every machine.
  *
  * @module
  */
@@ -9,7 +10,10 @@ import { type Interval, type Model } from "../model.ts";
 import { numbered } from "../search/linearize.ts";
 import { search } from "../search/search.ts";
 
-/** The default amount of work, in operations and configurations. */
+/**
+ * The default budget. Each operation processed and each configuration (partial
+ * linearization) visited costs one unit.
+ */
 const DEFAULT_WORK = 1_000_000;
 /**
  * The base number of configurations that one search may visit. An allowance for
@@ -19,7 +23,7 @@ const BASE_CONFIGURATIONS = 50_000;
 const CONFIGURATIONS_PER_OPERATION = 10;
 const MAX_BYTES = 200_000_000;
 
-/** An amount of work that several searches share. */
+/** A limit on the total work of several searches. */
 export class Budget {
   #remaining: number;
 
@@ -27,7 +31,7 @@ export class Budget {
     this.#remaining = work;
   }
 
-  /** Deducts work, and returns whether the budget covered it. */
+  /** Deducts `work` from the budget and returns whether any budget remains. */
   spend(work: number): boolean {
     this.#remaining -= work;
     return this.#remaining > 0;
@@ -55,12 +59,13 @@ export class Budget {
 }
 
 /**
- * Removes elements from a list for as long as the list still passes a test. The
- * test must be monotone, so that adding elements never makes it fail. Earlier
- * elements are removed first.
+ * Removes as many elements as possible from a list while keeping `hasProperty`
+ * true. The predicate must be monotone: if it is true for a list, it must
+ * remain true when elements are added. Earlier elements are removed first.
  *
- * @returns undefined if an inconclusive test leaves it unknown whether the
- * result is minimal
+ * @returns the reduced list, or undefined if the predicate returned `"unknown"`
+ * for the removal of a single element, in which case the list might not be
+ * minimal
  */
 export function minimize<T>(
   items: readonly T[],

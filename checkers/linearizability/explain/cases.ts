@@ -1,6 +1,7 @@
 /**
- * Explains a conflict, a small set of operations that cannot be linearized,
- * case by case. Each case gives the state in which a possible order fails.
+ * Explains a conflict by case analysis. A conflict is a small set of operations
+ * that cannot be linearized. Each case covers some of the possible orders and
+ * gives the state in which the next operation is impossible.
  *
  * @module
  */
@@ -23,23 +24,29 @@ export interface Argument {
   /** The sentences of the argument, such as one for each case. */
   readonly remarks: readonly Sentence[];
   /**
-   * The positions of the conflicting operations and of any other operations
-   * that the argument mentions.
+   * The indices in `Subject.calls` of the conflicting operations and of any
+   * other operations that the argument mentions.
    */
   readonly involved: readonly number[];
 }
 
-/** One way in which the orders fail. */
+/** A group of possible orders that all fail for the same reason. */
 interface Case {
-  /** The operation that distinguishes this case by coming first. */
+  /**
+   * The operation that this case puts first at the point where the possible
+   * orders diverge.
+   */
   readonly first: number;
   /** The operation that is impossible. */
   readonly next: number;
-  /** A clause about the state before that operation. */
+  /** A clause that describes the state just before the impossible operation. */
   readonly state: string;
 }
 
-/** Returns the cases of a conflict, or undefined if there are too many. */
+/**
+ * Builds a case analysis of a conflict. Returns undefined if it would need too
+ * many cases or operations.
+ */
 export function explainByCases<State, Operation>(
   subject: Subject<State, Operation>,
   { intervals }: Violation<Operation>,
@@ -115,5 +122,8 @@ export function nounOf(
   return `the ${ordinal}${invoke.f} by ${who(invoke)}`;
 }
 
-/** One word for each of up to {@linkcode MAX_OPERATIONS} operations. */
+/**
+ * The ordinals that distinguish similar operations. An argument involves at
+ * most {@linkcode MAX_OPERATIONS} operations.
+ */
 const ORDINALS = ["first", "second", "third", "fourth", "fifth", "sixth"];

@@ -19,12 +19,16 @@ import {
   stateKey,
 } from "./optional_operations.ts";
 
-/** The number of optional operations that a first, cheaper search considers. */
+/**
+ * The number of most recent optional operations that `isConflict` considers
+ * before it falls back to searching all of them.
+ */
 const RECENT_OPERATIONS = 64;
 
 /**
- * Returns a minimal conflict of recent operations, as positions in order of
- * completion, or undefined if the budget runs out.
+ * Finds a minimal conflict, preferring operations that completed shortly before
+ * the violation. Returns their indices in `intervals`, in order of completion,
+ * or undefined if the budget runs out.
  */
 export function minimalConflict<State, Operation>(
   model: Model<State, Operation>,
@@ -39,8 +43,8 @@ export function minimalConflict<State, Operation>(
     isConflict(model, intervals, new Set([...others, last]), budget);
   for (let size = 0;; size = Math.max(1, 2 * size)) {
     const recent = earlier.slice(Math.max(0, earlier.length - size));
-    // The complete prefix is already known to be a conflict, so it needs no
-    // search.
+    // The set of all earlier operations plus the last one is already known to
+    // be a conflict, so it needs no search.
     if (size >= earlier.length || conflicts(recent) === true) {
       const others = minimize(recent, conflicts);
       return others && [...others, last];
@@ -81,10 +85,12 @@ function isConflict<State, Operation>(
     ({ end = Infinity }) => end < cutoff ? "old" : "recent",
   );
   if (old.length > 0) {
-    // Omitting old operations can only remove linearizations.
+    // If a linearization exists without the old optional operations, it is also
+    // valid when they are available, so there is no conflict.
     if (search([model.init], recent) === true) return false;
-    // Conversely, starting from every state that the old operations could
-    // produce can only add linearizations.
+    // Conversely, if no linearization exists from any state that the old
+    // operations could produce, including them cannot help, so there is a
+    // conflict.
     const results = old.map(({ operation }) => model.result?.(operation));
     const starts = results.filter((state) => state !== undefined);
     const areKnown = starts.length === results.length;
@@ -139,7 +145,8 @@ function relevantOperations<State, Operation>(
     ({ operation }) => keyOf(model.result?.(operation)),
   );
   if (byResult.has(undefined)) return updates;
-  // The loop also visits the operations that it adds.
+  // Iterating over a Set also visits the elements added during the loop, so
+  // this computes the transitive closure.
   const relevant = new Set(required);
   for (const { operation } of relevant) {
     if (isUnconditional(model, operation)) continue;

@@ -1,6 +1,7 @@
 /**
- * Enumerates the orders that real time allows for a few conflicting operations,
- * each up to the point at which it fails.
+ * Enumerates the orders of a few conflicting operations that are consistent
+ * with real time. Each order is followed until it reaches an operation that the
+ * model rejects.
  *
  * @module
  */
@@ -21,9 +22,9 @@ const MAX_OPERATIONS = 8;
 const MAX_ORDERS = 200;
 
 /**
- * Enumerates the orders of the conflicting operations, together with the
- * updates that may determine the states in which they run. The resulting states
- * are therefore the same as in the whole history.
+ * Enumerates the orders of the conflicting operations. The orders also include
+ * every update that could have produced the state that a conflicting operation
+ * sees, so they reach the same states as orders of the whole history would.
  *
  * @param intervals the whole history
  * @param conflict the operations that are checked against the model. All other

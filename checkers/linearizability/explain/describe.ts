@@ -43,17 +43,19 @@ export interface Context<State, Operation> {
   readonly model: HistoryModel<State, Operation>;
   readonly isKeyed: boolean;
   /**
-   * Whether the caller only needs the verdict, so that no search is spent on
-   * explaining a violation.
+   * Whether the caller needs only the verdict. If so, the extra searches that
+   * explain a violation are skipped.
    */
   readonly isProbe?: boolean;
 }
 
 /**
- * Attaches an explanation to each decision that needs one. An explanation is
- * computed only when it is reported.
+ * Attaches an explanation to each decision (the search result for one object)
+ * that is invalid or undecided. Explanations are computed lazily, when they are
+ * reported.
  *
- * @param complete the same parts with all operations, if `parts` omits some reads
+ * @param complete the unfiltered version of `parts`, if the caller removed some
+ * reads from `parts`
  */
 export function withExplanations<State, Operation>(
   { history, model, isKeyed, isProbe = false }: Context<State, Operation>,
@@ -81,8 +83,8 @@ export function withExplanations<State, Operation>(
 }
 
 /**
- * Returns the key of a part as it appears in the history, or undefined if the
- * history has no keys.
+ * Returns the key of the object that a part's operations access, in the form in
+ * which the history records it. Returns undefined if the history has no keys.
  */
 export function keyOf(
   { calls: [first] }: Part<unknown, unknown>,
@@ -187,7 +189,8 @@ function describeConflict<State, Operation>(
     isUnconditional(model, operation)
   );
   const { remarks, involved } = proveConflict(subject, violation, conflict);
-  // The count includes the operations that the timeline adds to the conflict.
+  // Count every other operation that the timeline shows, including those that
+  // are not members of the conflict.
   const otherCount = new Set(involved).size - 1;
   const headline = isSingledOut
     ? say`${clause}, which is impossible`
@@ -202,7 +205,10 @@ function describeConflict<State, Operation>(
   };
 }
 
-/** Returns the most specific argument that a conflict has no order. */
+/**
+ * Returns the most specific argument that shows why the operations of a
+ * conflict cannot be linearized.
+ */
 function proveConflict<State, Operation>(
   subject: Subject<State, Operation>,
   violation: Violation<Operation>,
@@ -215,7 +221,7 @@ function proveConflict<State, Operation>(
   const cases = explainByCases(subject, violation, conflict) ??
     explainByCases(subject, violation, involved);
   if (cases !== undefined) return cases;
-  const anyOthers = "even with any other operations that may have taken effect";
+  const anyOthers = "regardless of which other operations took effect";
   if (involved.length > MAX_NAMED) {
     const remark =
       say`No order allows all ${conflict.length} operations below, ${anyOthers}.`;
@@ -277,7 +283,7 @@ function describePrefix<State, Operation>(
 ): Explanation {
   return {
     headline: noOrder(key),
-    remarks: [say`The violation has occurred by the time of this operation:`],
+    remarks: [say`The violation occurred no later than this operation:`],
     steps: timelineOf([calls[last]], key),
   };
 }
@@ -290,7 +296,7 @@ function describeUndecided<State, Operation>(
   return {
     headline: say`Undecided${atKey(key)}: the search for an order was stopped`,
     remarks: [
-      say`The object has ${total}, ${indeterminate.length} of them indeterminate. Fewer clients, fewer timeouts or more keys make the search cheaper.`,
+      say`The object has ${total}, ${indeterminate.length} of them indeterminate. To make the search cheaper, use fewer clients or more keys, or reduce the number of timeouts.`,
     ],
   };
 }

@@ -29,7 +29,10 @@ const MAX_STEPS = 4;
 /** The maximum number of failed operations in the details. */
 const MAX_LISTED = 20;
 
-/** Errors after which a request may still have been processed. */
+/**
+ * A pattern for connection errors, after which the server may still have
+ * processed the request.
+ */
 const LOST_CONNECTION =
   /(connection|socket)[\s_-]*(reset|closed|lost)|ECONNRESET|broken[\s_-]*pipe|deadline[\s_-]*exceeded/i;
 
@@ -44,9 +47,10 @@ function hasIndefiniteError({ complete }: Placeable<unknown>): boolean {
  * Returns a minimal set of failed operations that make the history linearizable
  * if they are treated as indeterminate, or undefined if no such set is found.
  *
- * An operation with a definite error is considered only if no other operation
- * wrote its value. In a history with few distinct values, some rejected write
- * would otherwise explain almost any stale read by coincidence.
+ * An operation whose error indicates a definite failure is considered only if
+ * no other operation wrote the same value. Without this restriction, in a
+ * history with few distinct values, almost any stale read could be blamed on a
+ * rejected write that happened to have the same value.
  *
  * @param failures the object's failed operations, converted as if they were
  * indeterminate
@@ -62,8 +66,9 @@ export function findFailedWriters<State, Operation>(
   ): Validity => {
     if (!budget.spend(calls.length)) return "unknown";
     // A failed operation, such as a rejected compare-and-set, may already be in
-    // `calls` because its rejection says something about the state. That entry
-    // must be replaced.
+    // `calls` because its rejection reveals something about the state. Remove
+    // that entry, so that the operation does not appear both as rejected and as
+    // indeterminate.
     const replaced = new Set(indicesOf(removed));
     const intervals = intervalsOf([
       ...calls.filter(({ invoke }) => !replaced.has(invoke.index)),
@@ -92,7 +97,8 @@ export function findFailedWriters<State, Operation>(
   if (minimal === undefined) return undefined;
   // Treating an operation as indeterminate also removes the constraint that its
   // rejection put on the state. That alone may make the history valid, even if
-  // the operation had no effect.
+  // the operation had no effect. To rule this out, check that the history is
+  // still invalid when the operation is omitted entirely.
   const refusals = new Set(indicesOf(calls));
   const allTookEffect = minimal.every((call) =>
     !refusals.has(call.invoke.index) ||
@@ -114,7 +120,7 @@ function writtenBy(invoke: Op, key: unknown): string {
  * Describes failed operations that explain a violation.
  *
  * @param observer the first operation that is impossible unless the failed
- * operations took effect, if it is known
+ * operations took effect, or undefined if that operation is not known
  */
 export function describeFailedWriters(
   key: unknown,
@@ -154,8 +160,8 @@ function causeOf(writers: readonly Placeable<unknown>[]): Cause {
     return { type: "failed-operation-took-effect", text: say`${test}`, facts };
   }
   const advice = isSingle
-    ? "Its error leaves the outcome open, so record it as `info`"
-    : "Their errors leave the outcome open, so record them as `info`";
+    ? "Its error does not show whether it took effect, so record it as `info`"
+    : "Their errors do not show whether they took effect, so record them as `info`";
   return {
     type: "timeout-recorded-as-failure",
     text:

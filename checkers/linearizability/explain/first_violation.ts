@@ -6,17 +6,20 @@
 import { type Interval, type Model } from "../model.ts";
 import { type Budget } from "./budget.ts";
 
-/** A prefix of a history that becomes invalid with its last completion. */
+/**
+ * A prefix of a history that is linearizable until its last operation
+ * completes.
+ */
 export interface Violation<Operation> {
   /**
-   * The operations invoked in the prefix, at their positions in the history.
-   * Operations that are still running at the end of the prefix are treated as
-   * indeterminate.
+   * The operations invoked in the prefix, with the same indices as in the full
+   * list. Operations that are still running at the end of the prefix are
+   * treated as indeterminate.
    */
   readonly intervals: readonly Interval<Operation>[];
   /**
-   * The operation that completes last. It is part of every conflict in the
-   * prefix.
+   * The index of the operation that completes last. Every set of operations in
+   * the prefix that cannot be linearized includes this operation.
    */
   readonly last: number;
 }
@@ -26,7 +29,8 @@ export interface Violation<Operation> {
  * runs out.
  *
  * @param intervals operations that are not linearizable, in order of invocation
- * @param guess the likely end of the prefix, which is tried first
+ * @param guess the history index at which the prefix probably ends. The binary
+ * search tries this index first.
  */
 export function firstViolation<State, Operation>(
   model: Model<State, Operation>,
@@ -54,10 +58,11 @@ export function firstViolation<State, Operation>(
 }
 
 /**
- * Looks for an earlier cause of the violation: a running operation that
+ * Looks for the root cause of the violation: a concurrent operation that
  * produced the state observed by the last operation, and that is itself
  * impossible. For example, if a compare-and-set to 5 wrongly succeeds but is
- * acknowledged only after a read of 5, the read is merely a consequence.
+ * acknowledged only after a read returns 5, the compare-and-set is at fault,
+ * although the read completes first.
  */
 function impossibleSource<State, Operation>(
   model: Model<State, Operation>,

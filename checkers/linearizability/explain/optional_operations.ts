@@ -19,17 +19,20 @@ export interface Requirement<Operation> {
 
 /** The maximum size of a set of states. */
 const MAX_STATES = 1024;
-/** The number of characters in a state's key that cost one unit of work. */
+/**
+ * The number of characters of a serialized state that count as one unit of work
+ * against the budget.
+ */
 const CHARACTERS_PER_UNIT = 16;
 
 /**
- * The error that aborts a search from within `step`. An exception is needed
- * because `step` must be deterministic, so its result cannot signal that a
- * limit was reached.
+ * The error that aborts a search from within `step` when a limit is reached.
+ * `step` cannot return undefined instead, because the search would take that to
+ * mean that the operation is impossible.
  */
 class LimitReached extends Error {}
 
-/** Returns a string that is equal for equal states. */
+/** Serializes a state so that equal states produce the same string. */
 export function stateKey<State, Operation>(
   model: Model<State, Operation>,
   state: State,

@@ -1,6 +1,6 @@
 /**
- * Recognizes a value that was added once but observed several times, which is
- * the usual result of a retry that is applied again.
+ * Recognizes a value that was added once but observed several times. This
+ * usually means that a request was retried and took effect more than once.
  *
  * @module
  */
@@ -22,8 +22,8 @@ import {
 } from "./subject.ts";
 
 /**
- * The functions that remove an element, each with the words that messages use
- * for adding and removing that element.
+ * The operations that remove an element, by function name. Each entry gives the
+ * name of the corresponding insert operation and the verbs to use in findings.
  */
 const REMOVALS: ReadonlyMap<
   string,
@@ -34,8 +34,9 @@ const REMOVALS: ReadonlyMap<
 ]);
 
 /**
- * Describes the last operation if its result repeats the value of an append, and
- * if applying that append again makes the prefix linearizable.
+ * Describes a violation in which a read returned several copies of a value that
+ * was appended only once. Returns undefined unless applying the append several
+ * times would make the history linearizable up to that read.
  *
  * @param failures the object's failed operations
  */
@@ -83,7 +84,7 @@ export function describeRepeatedAppend<State, Operation>(
     cause: {
       type: "applied-twice",
       text:
-        say`Applying the append more than once explains this result. If requests are retried, give each an ID and ignore duplicates.`,
+        say`Applying the append more than once explains this result. If requests are retried, give each request an ID and ignore duplicates.`,
       facts: [eventFact(call.invoke), eventFact(reader.complete)],
     },
     subject: { value },

@@ -6,7 +6,10 @@
 import { type Model } from "../model.ts";
 import { type Violation } from "./first_violation.ts";
 
-/** The positions of the operations that show a read to be stale. */
+/**
+ * The operations that prove that a read is stale, as indices into the list of
+ * intervals.
+ */
 export interface StaleRead {
   /**
    * The last write of the value that was read, or undefined if the read
@@ -14,13 +17,16 @@ export interface StaleRead {
    */
   readonly writer: number | undefined;
   /**
-   * A write of another value that began after every write of this value had
-   * completed, and that completed before the read began.
+   * A write of a different value. It began after every write of the value that
+   * was read had completed, and it completed before the read began.
    */
   readonly overwriter: number;
 }
 
-/** Returns the proof that the last operation, a read, is stale, if there is one. */
+/**
+ * Tries to prove that the violation's last operation, which must be a read, is
+ * stale. Returns undefined if it finds no proof.
+ */
 export function proveStale<State, Operation>(
   model: Model<State, Operation>,
   { intervals, last }: Violation<Operation>,
@@ -34,7 +40,9 @@ export function proveStale<State, Operation>(
   for (const [id, { operation, end = Infinity }] of intervals.entries()) {
     if (model.isRead?.(operation)) continue;
     const state = model.result?.(operation);
-    // An operation such as an append could have produced any value.
+    // If an update's result depends on the previous state, as with an append,
+    // the update could have produced the value that was read, so no proof is
+    // possible.
     if (state === undefined) return undefined;
     if (!explains(state)) {
       if (end < read.begin) overwriter = id;

@@ -1,6 +1,7 @@
 /**
- * Defines the object whose history is being explained, and builds phrases about
- * its operations.
+ * Defines `Subject`, an object (such as a register) whose linearizability
+ * violation is being explained, and provides helpers that describe its
+ * operations in words.
  *
  * @module
  */
@@ -24,16 +25,21 @@ export interface Subject<State, Operation> {
   readonly model: HistoryModel<State, Operation>;
   /** The object's key, or undefined if the history has no keys. */
   readonly key: unknown;
-  /** The operations that were searched, in order of invocation. */
+  /**
+   * The operations that the search tried to linearize, in order of invocation.
+   */
   readonly calls: readonly Placeable<Operation>[];
 }
 
-/** The functions whose result is a value that the object contained. */
+/** The names of the operations that return a value stored in the object. */
 const OBSERVERS: ReadonlySet<string> = new Set(
   ["read", "get", "dequeue", "pop"],
 );
 
-/** Returns the value of an event without its key. */
+/**
+ * Returns the value of an event. In a keyed history, returns only the value
+ * part of the `[key, value]` pair.
+ */
 export function valueIn(event: Op, key: unknown): unknown {
   return key === undefined ? event.value : valueAtKey(event, key);
 }
@@ -60,7 +66,7 @@ export function clauseOf(
   return say`${client} ${action}${atKey(key)}${outcome}`;
 }
 
-/** Returns a step for each operation, in order of completion. */
+/** Returns a timeline step for each operation, in order of completion. */
 export function timelineOf(
   calls: readonly Placeable<unknown>[],
   key: unknown,

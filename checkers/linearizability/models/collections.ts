@@ -9,8 +9,8 @@ import { type ElementOperation, NULL_ELEMENT } from "./empty_takes.ts";
 import { queueContents, queueOrder } from "./queue_order.ts";
 
 /**
- * An operation that adds one element or reads all elements. Elements are JSON
- * strings.
+ * An operation that adds one element or reads all elements. Elements are
+ * serialized as JSON.
  */
 export type SetOperation =
   | { readonly f: "add"; readonly element: string }
@@ -94,9 +94,10 @@ const queueNames = { enqueue: "put", dequeue: "take" } as const;
 const stackNames = { push: "put", pop: "take" } as const;
 
 /**
- * An unordered queue, partitioned by element. The state is the number of copies
- * of one element. Dequeues that return no element are ignored here and checked
- * by {@linkcode wholeUnorderedQueue}.
+ * An unordered queue in which each distinct element is checked separately. The
+ * state is the number of copies of that element in the queue. Dequeues that
+ * return no element are ignored here and checked by
+ * {@linkcode wholeUnorderedQueue}.
  */
 export const unorderedQueue: HistoryModel<number, ElementOperation> = {
   name: "unordered-queue",
@@ -110,7 +111,7 @@ export const unorderedQueue: HistoryModel<number, ElementOperation> = {
   },
   describe: ({ f, element }) =>
     `${f === "put" ? "enqueued" : "dequeued"} ${element}`,
-  describeState: (count) => `it is in the queue ${count} times`,
+  describeState: (count) => `the element is in the queue ${count} times`,
 };
 
 /** The state of an unordered queue. */
@@ -119,13 +120,16 @@ interface Bag {
   readonly elements: readonly string[];
   /**
    * The number of indeterminate dequeues that have not been assigned an element
-   * yet. Such a dequeue can take effect at any later time, so the model
-   * postpones it until an operation requires the queue to be empty.
+   * yet. Such a dequeue can take effect at any later time, so the model applies
+   * it only when an operation requires the queue to be empty.
    */
   readonly spareTakes: number;
 }
 
-/** An unordered queue as a whole, including dequeues that find it empty. */
+/**
+ * An unordered queue whose elements are all checked together, which makes it
+ * possible to check dequeues that find the queue empty.
+ */
 export const wholeUnorderedQueue: HistoryModel<Bag, ElementOperation> = {
   name: "unordered-queue",
   init: { elements: [], spareTakes: 0 },
@@ -160,9 +164,9 @@ function describeElement(
 }
 
 /**
- * Returns the model of a FIFO queue or a stack. Because a search stores
- * millions of states, each state is a single string with a newline before each
- * element.
+ * Returns the model of a FIFO queue or a stack. A search stores millions of
+ * states, so to save memory each state is a single string with a newline before
+ * each element.
  *
  * @param takesFrom the end from which elements are removed
  */

@@ -1,6 +1,7 @@
 /**
- * Decides without a search whether a queue could have been empty when a dequeue
- * found nothing, provided that each element is enqueued once.
+ * Checks whether a queue could really have been empty each time a dequeue
+ * returned nothing. The check needs no search, but it requires that no element
+ * be enqueued more than once.
  *
  * @module
  */
@@ -12,15 +13,17 @@ import { type Interval, type Shortcut } from "../model.ts";
  * is a dequeue or a pop.
  */
 export interface ElementOperation {
-  /** `empty` is a completed take that returned `null`. */
+  /**
+   * The kind of operation. `empty` is a completed take that returned `null`.
+   */
   readonly f: "put" | "take" | "empty";
   /** The element as JSON, or null if there is none or it is unknown. */
   readonly element: string | null;
 }
 
 /**
- * An enqueued `null`. Taking it is indistinguishable from finding the queue
- * empty.
+ * The representation of an enqueued `null`. Dequeuing this element is
+ * indistinguishable from finding the queue empty.
  */
 export const NULL_ELEMENT = "null";
 
@@ -67,9 +70,10 @@ export function queueOperations(
 }
 
 /**
- * Returns the take of each element. Indeterminate takes are assigned to the
- * acknowledged elements that no completed take returned. The earliest take gets
- * the oldest element, which empties the queue as early as possible.
+ * Maps each element to the take that removed it. If an element's put was
+ * acknowledged but no completed take returned the element, an indeterminate
+ * take is assumed to have removed it. The earliest such take is matched with
+ * the oldest element, so that the queue becomes empty as early as possible.
  */
 export function withIndeterminateTakes(
   { puts, takes, indeterminateTakes }: QueueOperations,
@@ -106,9 +110,10 @@ const SHOWN = 3;
 /**
  * Finds a take that returned nothing although the queue was never empty while
  * the take ran. An element is definitely present from the end of its put to the
- * start of its take, a period called its stay. An empty result is therefore
- * wrong if and only if the stays cover the take's whole interval. The check
- * runs in O(n log n) time.
+ * start of the take that removes it. This period is called the element's stay.
+ * An empty result is wrong if and only if the stays of all elements together
+ * cover the whole duration of the take that returned it. The check runs in O(n
+ * log n) time.
  */
 export function findImpossibleEmpty(
   { puts, empties }: QueueOperations,

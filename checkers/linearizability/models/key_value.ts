@@ -1,6 +1,7 @@
 /**
- * Models one key of Porcupine's key-value store, which holds a string that can
- * be appended to.
+ * Models one key of the key-value store that the Porcupine linearizability
+ * checker uses in its tests. The key holds a string that clients can read,
+ * replace or append to.
  *
  * @module
  */
@@ -13,8 +14,9 @@ export interface KeyValueOperation {
 }
 
 /**
- * The sentinel state that replaces any string that is not a prefix of a
- * remaining `get` result.
+ * The sentinel state for strings that no remaining `get` can observe. The
+ * search substitutes it for any string that is not a prefix of the result of
+ * such a `get`.
  */
 const LOST = "\uffff lost";
 

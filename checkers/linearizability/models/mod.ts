@@ -1,5 +1,6 @@
 /**
- * The models of objects that are checked for linearizability.
+ * Exports the built-in models (sequential specifications) against which a
+ * history can be checked for linearizability.
  *
  * @module
  */

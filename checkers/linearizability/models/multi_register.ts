@@ -8,8 +8,8 @@ import { canonicalJson } from "../../util/json.ts";
 import { type HistoryModel } from "../model.ts";
 
 /**
- * One read or write of a transaction. The key is a string, and the value is
- * JSON.
+ * One read or write within a transaction. The key is a string, and the value is
+ * serialized as JSON.
  */
 export type MicroOperation = readonly [
   f: "read" | "write",
@@ -17,7 +17,10 @@ export type MicroOperation = readonly [
   value: string,
 ];
 
-/** The values of keys, as JSON. A missing key still has its initial value. */
+/**
+ * The value of each key, serialized as JSON. A key that is absent from the
+ * record still has its initial value.
+ */
 export type Registers = Readonly<Record<string, string>>;
 
 const names: ReadonlyMap<unknown, MicroOperation[0]> = new Map([
@@ -28,16 +31,17 @@ const names: ReadonlyMap<unknown, MicroOperation[0]> = new Map([
 ]);
 
 /**
- * Copies the registers to an object without a prototype, because a key may be
- * named "constructor".
+ * Copies the registers to an object without a prototype, so that a key such as
+ * "constructor" does not resolve to an inherited property.
  */
 const copied = (registers: Registers): Record<string, string> =>
   Object.assign(Object.create(null), registers);
 
 /**
- * Returns a model of registers with the single function `txn`. Its value is a
- * list of `[f, key, value]` triples, where `f` is `read` (or `r`) or `write`
- * (or `w`). A read of `null` means that the key was empty.
+ * Returns a model of registers whose only operation is `txn`. The value of a
+ * `txn` operation is a list of `[f, key, value]` triples, where `f` is `read`
+ * (or `r`) or `write` (or `w`). A read that returns `null` means that the key
+ * had no value.
  *
  * @param initial the initial values of particular keys
  * @param others the initial value of every other key. If it is undefined, the

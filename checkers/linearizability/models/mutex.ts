@@ -2,8 +2,9 @@
  * Models of locks, following the `mutex` model of Knossos and Jepsen's
  * Hazelcast tests.
  *
- * The functions are `acquire` and `release`. The caller is identified by the
- * `client` field of the value, or by the process if that field is absent.
+ * The operations are `acquire` and `release`. The caller is identified by the
+ * `client` field of the operation's value or, if that field is absent, by the
+ * operation's `process`.
  *
  * @module
  */
@@ -67,7 +68,7 @@ interface Holding {
   readonly owner: string | null;
   /** The number of acquisitions that the owner has not released. */
   readonly count: number;
-  /** The highest known fence, or null if there is none yet. */
+  /** The highest known fencing token, or null if there is none yet. */
   readonly fence: Fence | null;
   /** Whether `fence` belongs to the current owner. */
   readonly isOwnersFence: boolean;
@@ -119,9 +120,9 @@ export function reentrantMutex(
 }
 
 /**
- * Returns a mutex with fencing tokens. Each new owner gets a larger fence than
- * all previous owners, and a reentrant acquisition gets the owner's fence
- * again. An unknown fence matches any value.
+ * Returns a mutex with fencing tokens. Each new owner gets a larger token than
+ * all previous owners, and an owner that acquires the mutex again gets the same
+ * token. If an acquisition has no recorded token, its token is not checked.
  *
  * @param maxCount the maximum number of nested acquisitions
  */
@@ -199,7 +200,10 @@ function mutexOperation(call: Call): MutexOperation | undefined {
   };
 }
 
-/** Returns the numeric fence in the result of an acquisition, if it has one. */
+/**
+ * Returns the numeric fencing token in the result of an acquisition, or
+ * undefined if the result has none.
+ */
 export function fenceIn(result: unknown): Fence | undefined {
   const { fence } = fields(result);
   return typeof fence === "number" || typeof fence === "bigint"

@@ -19,15 +19,18 @@ export { type ElementOperation } from "./empty_takes.ts";
 const LINEARIZABLE: Shortcut = { linearizable: true, why: "", stuck: [] };
 
 /**
- * Checks a FIFO queue in O(n log n) time. Its history is linearizable unless an
- * element is dequeued twice or before it is enqueued, an element overtakes an
- * earlier element, or a dequeue finds nothing although the queue is never empty
- * while it runs (Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented
- * Linearizability Proofs", CONCUR 2013; Bouajjani, Emmi, Enea and Hamza, "On
- * Reducing Linearizability to State Reachability", ICALP 2015).
+ * Checks a FIFO queue in O(n log n) time. Its history is linearizable unless
+ * one of three things happens. First, an element is dequeued twice, or before
+ * it is enqueued. Second, an element is dequeued ahead of an element that was
+ * enqueued earlier. Third, a dequeue returns nothing although the queue is
+ * never empty during that dequeue. See Henzinger, Sezgin and Vafeiadis,
+ * "Aspect-Oriented Linearizability Proofs", CONCUR 2013, and Bouajjani, Emmi,
+ * Enea and Hamza, "On Reducing Linearizability to State Reachability", ICALP
+ * 2015.
  *
- * @returns undefined if an element is enqueued twice, or if indeterminate
- * dequeues might explain an element that was overtaken
+ * @returns undefined if a search is needed, because an element is enqueued
+ * twice or because an indeterminate dequeue might have removed an element that
+ * appears to have been skipped
  */
 export function queueOrder(
   intervals: readonly Interval<ElementOperation>[],
@@ -49,7 +52,7 @@ export function queueOrder(
 /**
  * Checks an unordered queue in O(n log n) time.
  *
- * @returns undefined if an element is enqueued twice
+ * @returns undefined if a search is needed because an element is enqueued twice
  */
 export function queueContents(
   intervals: readonly Interval<ElementOperation>[],
@@ -69,7 +72,7 @@ function violation(
   return { linearizable: false, why, stuck };
 }
 
-/** Finds a take of an element that was not in the queue. */
+/** Finds a dequeue that returned an element that was not in the queue. */
 function findImpossibleTake(
   { puts, takes, repeated }: QueueOperations,
 ): Shortcut | undefined {
@@ -101,8 +104,8 @@ function findImpossibleTake(
 }
 
 /**
- * Finds an element that was enqueued before another element but was dequeued
- * after that element, or was never dequeued.
+ * Finds a violation of FIFO order: element A was enqueued before element B, but
+ * B was dequeued while A was still in the queue.
  */
 function findOvertaken(
   puts: ReadonlyMap<string | null, Numbered>,
@@ -113,7 +116,7 @@ function findOvertaken(
   const byBegin = [...puts].filter(([element]) => takes.has(element))
     .sort(([, a], [, b]) => a.begin - b.begin);
   let next = 0;
-  // The element whose take begins last, among those enqueued so far.
+  // Among the elements enqueued so far, the one whose dequeue begins last.
   let last: string | null = null;
   let lastTakeBegin = -Infinity;
   for (const [element, put] of byBegin) {

@@ -7,7 +7,7 @@ import { ErrorCode, errorName } from "../../../lib/errors.ts";
 import { canonicalJson } from "../../util/json.ts";
 import { type Call, type HistoryModel } from "../model.ts";
 
-/** An operation on a register. Values are JSON strings. */
+/** An operation on a register. Values are serialized as JSON. */
 export type RegisterOperation =
   | { readonly f: "read" | "write"; readonly value: string }
   | { readonly f: "cas"; readonly from: string; readonly to: string }
@@ -21,20 +21,25 @@ export type RegisterOperation =
 /** The state of a register that has not been written yet. */
 export const NOTHING = "null";
 
-/** The sentinel for values that no remaining operation can distinguish. */
+/**
+ * The sentinel state that the search substitutes for any value that no
+ * remaining operation depends on.
+ */
 const LOST = "lost";
 
 const display = (value: string) => value === NOTHING ? "nothing" : value;
 
 /**
  * A register with read, write and compare-and-set. Unlike the `cas-register`
- * model of Knossos, it treats the following results as observations:
+ * model of Knossos, this model treats the following results as observations of
+ * the register's state:
  *
  * - A read that returns `null` or fails with error 20 (key does not exist)
  *   observed that the register had no value.
- * - A compare-and-set that fails with error 20 observed the same.
+ * - A compare-and-set that fails with error 20 also observed that the register
+ *   had no value.
  * - A compare-and-set that fails with error 22 (precondition failed) observed a
- *   different value.
+ *   value other than the expected one.
  *
  * All other failed operations are ignored.
  */

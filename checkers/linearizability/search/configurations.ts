@@ -1,8 +1,9 @@
 /**
- * The cache of configurations that a search has visited, as in Lowe ("Testing
- * for Linearizability", 2017) and Porcupine. Each record takes a few tens of
- * bytes. Records with equal hashes are compared exactly, so collisions cannot
- * change the verdict.
+ * Caches the configurations (partial linearizations) that a search has visited,
+ * as in Lowe ("Testing for Linearizability", 2017) and Porcupine. Each
+ * configuration is stored as a record of a few tens of bytes. Records with
+ * equal hashes are compared field by field, so hash collisions cannot change
+ * the verdict.
  *
  * @module
  */
@@ -32,10 +33,12 @@ export interface Draft {
   level: number;
   state: number;
   /**
-   * The running operations that are already linearized, with one bit per slot.
+   * A bit set of the operations in progress that are already linearized. Each
+   * operation occupies one bit position, called its slot, while it is in
+   * progress.
    */
   readonly placed: Int32Array;
-  /** The indeterminate operations that are linearized, with one bit each. */
+  /** A bit set of the indeterminate operations that are already linearized. */
   readonly used: Int32Array;
   /** The number of linearized operations. */
   depth: number;
@@ -44,9 +47,10 @@ export interface Draft {
 /**
  * A set of configurations (partial linearizations), numbered in insertion
  * order. Two configurations are *alike* if they differ only in their `used`
- * sets. A new configuration is not added if an existing configuration is alike
- * and has used a subset of the same indeterminate operations. The existing
- * configuration *subsumes* the new one, because it can reach everything that
+ * sets. A new configuration is not added if it is alike to an existing
+ * configuration whose `used` set is a subset of its own. The existing
+ * configuration *subsumes* the new one, because it still has all of the same
+ * indeterminate operations available and can therefore reach everything that
  * the new one can.
  */
 export class Configurations {
@@ -63,7 +67,8 @@ export class Configurations {
   #size = 0;
 
   /**
-   * @param placed the maximum number of concurrent completed operations
+   * @param placed the maximum number of operations in progress at the same
+   * time, not counting indeterminate operations
    * @param used the number of indeterminate operations
    */
   constructor(placed: number, used: number) {

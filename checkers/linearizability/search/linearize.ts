@@ -9,7 +9,10 @@ import { type Interval, type Model } from "../model.ts";
 import { type Limits, type Linearization, search } from "./search.ts";
 import { ModelTransitions } from "./transitions.ts";
 
-/** The base number of configurations for a short search. */
+/**
+ * The base limit on the number of configurations (partial linearizations) that
+ * a short search may visit.
+ */
 export const SHORT_SEARCH_CONFIGURATIONS = 10_000;
 
 /**
@@ -19,7 +22,8 @@ export const SHORT_SEARCH_CONFIGURATIONS = 10_000;
 const LONGEST_ORDER_CONFIGURATIONS = 5 * SHORT_SEARCH_CONFIGURATIONS;
 
 /**
- * The default limits of a search, which amount to about a minute or a gigabyte.
+ * The default limits of a search, which allow about a minute of running time
+ * and about a gigabyte of memory.
  */
 export const DEFAULT_LIMITS: Limits = {
   configurations: 20_000_000,
@@ -60,8 +64,9 @@ export function linearize<State, Operation>(
   const [transitions, operations] = numbered(model, intervals);
   const found = search(transitions, operations, limits);
   if (found.linearizable === true) return found;
-  // Pruning can shorten the longest order that the search reports, so search
-  // again without pruning.
+  // Pruning abandons an order as soon as it is certain to fail, so the first
+  // search may not have found the longest valid order. Search again without
+  // pruning to find that order for the report.
   const configurations = Math.min(
     LONGEST_ORDER_CONFIGURATIONS,
     limits.configurations,
@@ -76,8 +81,8 @@ export function linearize<State, Operation>(
 }
 
 /**
- * Returns a model's transitions, and the intervals with each operation replaced
- * by its ID.
+ * Prepares the input of a search. Returns the model's state transitions and a
+ * copy of the intervals in which each operation is replaced by a numeric ID.
  */
 export function numbered<State, Operation>(
   model: Model<State, Operation>,

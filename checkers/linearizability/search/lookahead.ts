@@ -1,8 +1,9 @@
 /**
- * Prunes the search by looking ahead at the remaining operations. It discards
- * states from which a required operation can no longer happen
- * ({@linkcode Model.mayLeadTo}), and merges states that no remaining operation can
- * distinguish ({@linkcode Model.lost}).
+ * Prunes the linearizability search by looking ahead at the remaining
+ * operations. The search discards states from which a required operation can no
+ * longer happen ({@linkcode Model.mayLeadTo}). It also merges all states that
+ * no remaining operation can distinguish into one sentinel state, called the
+ * lost state ({@linkcode Model.lost}).
  *
  * @module
  */
@@ -11,8 +12,9 @@ import { type Timeline } from "./timeline.ts";
 import { IMPOSSIBLE, type Transitions } from "./transitions.ts";
 
 /**
- * The maximum number of distinct operations that are possible in more than one
- * state. Above this number, lookahead would be too slow and is disabled.
+ * The limit on the number of distinct operations that may be possible in more
+ * than one state. If a history exceeds this limit, lookahead is disabled
+ * because it would be too slow.
  */
 const MAX_OPERATIONS = 5000;
 
@@ -25,28 +27,35 @@ const LOOKAHEAD = 16;
 /** The cached lookahead for one state. */
 interface Prospect {
   /**
-   * The operations that the state may lead to, ordered by their first
-   * completion.
+   * The operations that are possible in this state or could become possible
+   * before it is overwritten, ordered by their first completion.
    */
   readonly awaited: readonly number[];
   /**
-   * The last completion of an operation that distinguishes this state from the
-   * lost state.
+   * The latest completion time of any operation that distinguishes this state
+   * from the lost state.
    */
   readonly distinguishableUntil: number;
 }
 
-/** A group of equal operations. */
+/**
+ * A group of intervals that all perform the same operation, such as all reads
+ * that returned 5.
+ */
 interface Kind {
   readonly operation: number;
   /**
-   * Whether the operation is possible in the lost state, which implies that it
-   * is a read.
+   * Whether the operation is possible in the lost state. This is true only for
+   * reads, because no group is created for an update that is possible in that
+   * state.
    */
   readonly isPossibleIfLost: boolean;
   /** The completed intervals, in order of completion. */
   readonly ended: readonly number[];
-  /** The last completion, or Infinity if an operation is indeterminate. */
+  /**
+   * The latest completion time in the group, or Infinity if any of its
+   * intervals is indeterminate.
+   */
   readonly lastEnd: number;
 }
 
@@ -71,12 +80,17 @@ export class Lookahead {
    * completion.
    */
   readonly #kinds = new Map<number, Kind>();
-  /** The groups that are possible in exactly one state, by that state. */
+  /**
+   * For each state, the groups whose operation is possible only in that state.
+   */
   readonly #onlyIn = new Map<number, Kind[]>();
   /** The groups that may be possible in several states. */
   readonly #anywhere: Kind[] = [];
   readonly #prospects: (Prospect | undefined)[] = [];
-  /** For each operation, the intervals whose result may lead to it. */
+  /**
+   * For each operation, the intervals that write a state from which the
+   * operation could become possible.
+   */
   readonly #sources = new Map<number, Sources>();
   /**
    * For each state, the intervals whose operation overwrites the object with
@@ -128,8 +142,8 @@ export class Lookahead {
   }
 
   /**
-   * Returns the lost state if no remaining operation can distinguish the two
-   * states. Otherwise, returns `state`.
+   * Returns the lost state if no remaining operation can distinguish `state`
+   * from the lost state. Otherwise, returns `state`.
    */
   settled(state: number, level: number): number {
     if (state === this.#lost) return state;
@@ -170,8 +184,9 @@ export class Lookahead {
   }
 
   /**
-   * Checks whether no remaining interval can enable an operation before its
-   * next completion.
+   * Checks whether the next pending occurrence of an operation can no longer be
+   * enabled, because no interval that could produce a suitable state remains to
+   * be linearized before that occurrence completes.
    */
   #isCutOff(operation: number, draft: Draft): boolean {
     const timeline = this.#timeline;
