@@ -18,7 +18,7 @@ Deno.test("echoes: a correct node's replies match and have latencies", async () 
 Deno.test("echoes: a missing reply is excused if its node was paused", async () => {
   const { run, result } = await simulated(
     echo,
-    `${load} --rate 200 --latency 500 --nemesis pause --nemesis-interval 1`,
+    `${load} --time-limit 60 --nemesis pause --nemesis-interval 10`,
   );
   assert.equal(result.valid, true);
   const verdicts = new Set(echoesOf(run).map(({ verdict }) => verdict));
