@@ -6,11 +6,11 @@
 
 /** The allowed range and the default of a numeric option. */
 export interface OptionRange {
-  /** The value if the argument is missing. */
+  /** The value to use if the option is not given. */
   readonly default: number;
-  /** The smallest value. @default 0 */
+  /** The minimum allowed value. @default 0 */
   readonly min?: number;
-  /** The largest value. @default none */
+  /** The maximum allowed value. @default none */
   readonly max?: number;
   /** Whether the number must be an integer. @default false */
   readonly integer?: boolean;
@@ -22,9 +22,9 @@ export class UsageError extends Error {
 }
 
 /**
- * A parser for a program's arguments. The program requests each argument that
- * it supports, and {@linkcode end} then rejects any argument that was not
- * requested.
+ * A parser for a program's arguments. The program calls one of the parser's
+ * methods for each option that it supports, and {@linkcode end} then rejects
+ * any arguments that remain.
  */
 export class CommandLine {
   readonly #args: readonly string[];
@@ -102,7 +102,7 @@ export class CommandLine {
   }
 
   /**
-   * Consumes an argument.
+   * Removes the option `--name` and its value from the remaining arguments.
    *
    * @returns its value, "" if it has no value, or undefined if it is absent
    */

@@ -15,8 +15,8 @@
 export interface Disk {
   /**
    * Reads a whole file, or returns undefined if it does not exist. The result
-   * includes data that has not been synced, even if an earlier process wrote
-   * it, so call {@linkcode sync} before relying on it.
+   * includes data that has not been synced, possibly left by an earlier
+   * process. Call {@linkcode sync} before assuming that the data is durable.
    */
   read(file: string): Promise<Uint8Array | undefined>;
   /** Adds bytes to the end of a file, and creates the file if necessary. */

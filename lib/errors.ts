@@ -66,8 +66,8 @@ export function errorName(code: number): string | undefined {
 }
 
 /**
- * A protocol error. A failed request rejects with it, and a handler throws it
- * to send an error reply.
+ * A protocol error. The promise of a failed request rejects with this error,
+ * and a handler can throw it to send an error reply.
  *
  * @example
  * ```ts

@@ -8,8 +8,9 @@ import { messageOf } from "./errors.ts";
 import { lockFile } from "./file_lock.ts";
 
 /**
- * Opens a node's subfolder of `folder`, which must exist. The subfolder stays
- * locked against other processes until this process exits.
+ * Opens a node's subfolder of `folder`, creating the subfolder if necessary.
+ * `folder` itself must already exist. The subfolder stays locked against other
+ * processes until this process exits.
  *
  * @throws {DiskError} if `folder` is missing or unusable, or another process
  * has locked the subfolder
@@ -138,5 +139,5 @@ function explainFolderError(folder: string, error: unknown): string {
       `run it with --allow-read=${folder} and ` +
       `--allow-write=${folder} to use this folder`;
   }
-  return `it can't be used: ${messageOf(error)}`;
+  return `the folder can't be used: ${messageOf(error)}`;
 }

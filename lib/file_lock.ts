@@ -4,7 +4,10 @@
  * @module
  */
 
-/** An open file. Deno 2.2 and 2.5 do not have `tryLockSync`. */
+/**
+ * An open file. `tryLockSync` is optional because Deno 2.2 and 2.5 do not have
+ * it.
+ */
 interface LockableFile {
   lockSync(exclusive: boolean): void;
   tryLockSync?(exclusive: boolean): boolean;
@@ -17,7 +20,9 @@ const RETRY_INTERVAL = 50;
 /** The longest time that a worker may take to start, in ms. */
 const WORKER_START_TIMEOUT = 30_000;
 
-/** The states that the probing worker reports through shared memory. */
+/**
+ * The states that the worker in `becomesFree` reports through shared memory.
+ */
 const ProbeState = { starting: 0, waiting: 1, free: 2 } as const;
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Parses and serializes JSON. Integers of any size are preserved exactly, and
- * other numbers that a double cannot preserve can be detected.
+ * `parseExact` detects any other number that would lose precision as a double.
  *
  * @module
  */
@@ -53,13 +53,17 @@ function parseWith(
   );
 }
 
-/** Half the length of the shortest number that a double may fail to preserve. */
+/**
+ * The distance between the characters that `hasLongNumber` samples. It is half
+ * of 16, the number of digits at which a double may start to lose precision.
+ */
 const SAMPLE_STEP = 8;
 
 /**
  * Checks for 16 consecutive characters that are digits or a decimal point. The
- * function first samples every eighth character. Such a run must include two
- * consecutive samples, so most texts need no full scan.
+ * function first samples every eighth character. Any run of 16 characters
+ * includes two consecutive samples, so a full scan is needed only if two
+ * consecutive samples both match.
  */
 function hasLongNumber(text: string): boolean {
   let hits = 0;
@@ -126,7 +130,7 @@ export function stringify(value: unknown, space?: number): string {
 
 /**
  * Serializes a value so that equal values produce the same text, regardless of
- * the order of their keys. The value must have the shape {@linkcode json}.
+ * the order of their keys. The value must pass the {@linkcode json} validator.
  *
  * @example
  * ```ts

@@ -35,8 +35,9 @@ export interface CasOptions extends KVOptions {
    * Whether to create the key if it does not exist. `lww-kv` does not support
    * this.
    *
-   * A key that holds `from` is still overwritten, even if `from` is `null`. To
-   * create a key without ever changing it, pass the new value as `from` too.
+   * An existing key whose value equals `from` is still overwritten, even if
+   * `from` is `null`. To create a key without changing an existing value, pass
+   * the same value as both `from` and `to`.
    */
   readonly create?: boolean;
 }
@@ -77,7 +78,7 @@ export class KV {
   readonly #retry: Retry;
 
   /**
-   * Creates a node's client of a service.
+   * Creates a client through which a node accesses a service.
    *
    * @param service the service's name, such as `lin-kv`
    */
@@ -107,7 +108,8 @@ export class KV {
   }
 
   /**
-   * Reads the value of a key. Without a shape, its type is `unknown`.
+   * Reads the value of a key. The value is validated against `shape`, which
+   * also determines the result type.
    *
    * @throws {RpcError} `keyDoesNotExist` or `timeout`
    * @throws {TypeError} if the value does not have the given shape
@@ -178,7 +180,8 @@ export class KV {
     options?: KVOptions,
   ): Promise<T | D>;
   /**
-   * Reads the value of a key without validating it, or returns the default.
+   * Reads the value of a key without validating it, or returns the default if
+   * the key does not exist.
    *
    * @throws {RpcError} `timeout`
    */
@@ -189,7 +192,8 @@ export class KV {
     options?: KVOptions,
   ): Promise<unknown>;
   /**
-   * Reads a value or the default. This legacy overload has no shape parameter.
+   * Reads the value of a key, or returns the default if the key does not exist.
+   * This legacy overload has no shape parameter.
    */
   readOr(
     key: string,

@@ -25,8 +25,8 @@ export function outgoing(message: Outgoing | Body): Outgoing {
 }
 
 /**
- * Normalizes a request, which may be a bare body in the legacy API. A request
- * without a declared reply accepts any reply.
+ * Normalizes a request, which may be a bare body in the legacy API. If the
+ * request declares no shape for its reply, any reply is accepted.
  */
 export function outgoingRequest(
   request: OutgoingRequest<Body> | Body,
@@ -60,7 +60,10 @@ export function resolveMessageType(
   );
 }
 
-/** Separates the shape from the options. Legacy calls have no shape. */
+/**
+ * Separates the shape from the options. Legacy calls pass the options in place
+ * of the shape.
+ */
 export function shapeAndOptions<O extends object>(
   shape: Shape<unknown> | O | undefined,
   options: O | undefined,

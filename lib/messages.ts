@@ -19,7 +19,7 @@ export interface Body {
   readonly msg_id?: number;
   /** The `msg_id` of the request that a reply answers. */
   readonly in_reply_to?: number;
-  /** The fields of this type. */
+  /** The other fields, which depend on the message type. */
   readonly [field: string]: unknown;
 }
 
@@ -52,7 +52,7 @@ export interface OutgoingRequest<R extends Body> extends Outgoing {
 export type Arguments<B> = Record<never, never> extends B ? [fields?: B]
   : [fields: B];
 
-/** The reply to a request of type `T`, which has the type `T_ok`. */
+/** The reply to a request of type `T`. The reply's `type` field is `T_ok`. */
 export type ReplyTo<T extends string, R> = { readonly type: `${T}_ok` } & R;
 
 /** A message type. Call it to create a message. */

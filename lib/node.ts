@@ -95,7 +95,7 @@ const initRequest = object({ node_id: string, node_ids: array(string) });
  */
 export class Node implements RpcClient {
   #id = "";
-  /** The folder of `--data-dir`. */
+  /** The folder specified by `--data-dir`. */
   #dataFolder: string | undefined;
   #incarnation = "";
   #ids: readonly string[] = [];
@@ -118,11 +118,11 @@ export class Node implements RpcClient {
   }
 
   /**
-   * A unique ID for this run of the node, made of the node's ID and 104 random
-   * bits. It is empty before `init`. A restarted node keeps its node ID but
-   * gets a new incarnation, so its peers can detect that it has lost its
-   * in-memory state. The probability of a collision in a million starts is
-   * below 10^-19.
+   * An ID that is unique to each start of the node, made of the node's ID and
+   * 104 random bits. It is empty before `init`. A restarted node keeps its node
+   * ID but gets a new incarnation, so its peers can detect that it has lost its
+   * in-memory state. The probability that any two of a million starts get the
+   * same incarnation is below 10^-19.
    *
    * @throws {UsageError} if it is read too early, like {@linkcode id}
    *
@@ -184,7 +184,7 @@ export class Node implements RpcClient {
   readonly #timeouts = new Map<string, number>();
   /**
    * The most recent requests that timed out. A late reply to such a request
-   * lengthens the destination's next timeout.
+   * increases the timeout for subsequent requests to that destination.
    */
   readonly #timedOut = new Map<number, { dest: string; start: number }>();
   readonly #initHooks: (() => Awaitable<void>)[] = [];
@@ -193,7 +193,9 @@ export class Node implements RpcClient {
   /** The client requests that are on hold, with their arrival times in ms. */
   #held: { message: Message; since: number }[] = [];
   #lastMsgId: number;
-  /** The types of the ignored messages that have been logged. */
+  /**
+   * The message types for which an "ignored a message" warning has been logged.
+   */
   readonly #warned = new Set<string>();
   #unfinished = 0;
   #idle: (() => void)[] = [];
@@ -299,7 +301,8 @@ export class Node implements RpcClient {
 
   /**
    * Returns the value of the command-line option `--name`, which must be one of
-   * `values`. Call it under the same rules as {@linkcode option}.
+   * `values`. Call this method once per option, before the program function
+   * returns.
    *
    * @param byDefault the result if the argument is missing
    *
@@ -328,8 +331,8 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Checks whether the command line has the flag `--name`. Call it under the
-   * same rules as {@linkcode option}.
+   * Checks whether the command line has the flag `--name`. Call this method
+   * once per flag, before the program function returns.
    *
    * @example
    * ```ts
@@ -349,8 +352,8 @@ export class Node implements RpcClient {
 
   /**
    * Returns this node's disk, which is a subfolder of `--data-dir FOLDER`, or
-   * undefined if that option is absent. Call it under the same rules as
-   * {@linkcode option}, and use the disk only after `init`.
+   * undefined if that option is absent. Call this method once, before the
+   * program function returns, and use the disk only after `init`.
    *
    * @throws {UsageError} if `--data-dir` has no value or the runtime does not
    * support disks
@@ -385,8 +388,8 @@ export class Node implements RpcClient {
 
   /**
    * Exposes this node's state to the simulator, which checks it after every
-   * event (see `workbench/cluster/invariants/`). It has no effect in a real
-   * process. Call it once, with an object that the program then updates in
+   * event (see `workbench/cluster/invariants/`). This method has no effect in a
+   * real process. Call it once, with an object that the program then updates in
    * place.
    *
    * @param kind the name of the invariants that apply to the state
@@ -412,8 +415,8 @@ export class Node implements RpcClient {
   // ---- handlers
 
   /**
-   * Registers a handler for each request of a Maelstrom workload, like
-   * {@linkcode on}.
+   * Registers a handler for each request type of a Maelstrom workload. The
+   * handlers behave like those registered with {@linkcode on}.
    *
    * @throws {UsageError} if the workload is unknown, or a handler is missing or
    * already registered
@@ -450,9 +453,9 @@ export class Node implements RpcClient {
    * the node sends it as an error reply. Any other error is logged and answered
    * with {@linkcode ErrorCode.crash}.
    *
-   * If a client's request takes more than 4.5 s, the node does not send the
-   * reply. Maelstrom's clients time out after 5 s, and Maelstrom stops reading
-   * a node's output if the node replies to a client that no longer exists.
+   * If the reply to a client is not ready within 4.5 s, the node does not send
+   * it. Maelstrom's clients time out after 5 s, and Maelstrom stops reading a
+   * node's output if the node replies to a client that no longer exists.
    *
    * @throws {UsageError} if the type already has a handler
    *
@@ -477,7 +480,7 @@ export class Node implements RpcClient {
       message: Message,
     ) => Awaitable<ReplyTo<NoInfer<T>, NoInfer<R>> | void>,
   ): void;
-  /** Registers a handler for messages without a reply. */
+  /** Registers a handler for messages that expect no reply. */
   on<B>(
     type: MessageType<string, B>,
     handle: (body: B, message: Message) => Awaitable<void>,
@@ -503,7 +506,9 @@ export class Node implements RpcClient {
 
   #addHandler(type: string, handler: Handler): void {
     if (type === "init") {
-      throw new UsageError("a node handles init itself: use onInit");
+      throw new UsageError(
+        "a node handles init itself: use onInit to run code at initialization",
+      );
     }
     if (typeof handler.handle !== "function") {
       throw new UsageError(`no handler for ${type}`);
@@ -735,7 +740,10 @@ export class Node implements RpcClient {
     this.#reply(request, { type: "error", code, text: message });
   }
 
-  /** Logs the first message of each type that the node could not handle. */
+  /**
+   * Logs a warning about an unsupported or malformed message, at most once per
+   * message type.
+   */
   #warnOnce({ src, body }: Message, code: number, reason: string): void {
     const isRefused = code === ErrorCode.notSupported ||
       code === ErrorCode.malformedRequest;
@@ -789,8 +797,8 @@ export class Node implements RpcClient {
   /**
    * Sends a message that expects no reply.
    *
-   * @throws {TypeError} if `dest` is not a string, for example because it was
-   * picked from an empty list
+   * @throws {TypeError} if `dest` is not a string, for example because it is
+   * the `undefined` result of picking from an empty list
    *
    * @example
    * ```ts
@@ -823,8 +831,8 @@ export class Node implements RpcClient {
    * @throws {RpcError} the error in the reply, {@linkcode ErrorCode.timeout} if
    * no reply arrives, or {@linkcode ErrorCode.crash} if the reply does not have
    * the declared shape
-   * @throws {TypeError} if `dest` is not a string, for example because it was
-   * picked from an empty list
+   * @throws {TypeError} if `dest` is not a string, for example because it is
+   * the `undefined` result of picking from an empty list
    *
    * @example
    * ```ts
@@ -964,8 +972,8 @@ export class Node implements RpcClient {
     options?: RetryOptions,
   ): Promise<R>;
   /**
-   * Retries a plain object as a request and returns the reply without
-   * validating it.
+   * Sends a plain object as a request, retries until a reply arrives, and
+   * returns the reply without validating it.
    */
   retry(dest: string, body: Body, options?: RetryOptions): Promise<Body>;
   async retry(
@@ -990,8 +998,8 @@ export class Node implements RpcClient {
   // ---- time and randomness
 
   /**
-   * Returns the node's clock in ms. The clock may jump, so use it to measure
-   * durations and not to order events.
+   * Returns the time on the node's clock, in ms. Use it only to measure
+   * durations. The clock may jump, so it cannot be used to order events.
    *
    * @example
    * ```ts
@@ -1047,7 +1055,8 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Resolves after about `ms` ms, or rejects as soon as the signal is aborted.
+   * Resolves after about `ms` milliseconds, or rejects as soon as the signal is
+   * aborted.
    *
    * @example
    * ```ts
@@ -1075,9 +1084,10 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Waits up to 4 s for a promise and returns undefined if it takes longer,
-   * because clients time out after 5 s. The node already suppresses late
-   * replies, so use this only to take some other action on a timeout.
+   * Waits up to 4 s for a promise and returns undefined if it takes longer. The
+   * limit is just below the 5 s after which clients time out. The node already
+   * suppresses late replies, so this method is needed only if the program must
+   * take some other action on a timeout.
    *
    * @example
    * ```ts
@@ -1107,7 +1117,8 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Runs a task once, in about `ms` ms. If it throws, the error is logged.
+   * Runs a task once, after about `ms` milliseconds. If it throws, the error is
+   * logged.
    *
    * @example
    * ```ts
@@ -1130,8 +1141,8 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Runs a task about every `ms` ms. Each interval varies randomly by up to
-   * 25%.
+   * Runs a task about every `ms` milliseconds. Each interval varies randomly by
+   * up to 25%.
    *
    * @throws {RangeError} if `ms` is not positive
    *
@@ -1251,7 +1262,10 @@ function withoutReply(message: Message): Message {
   return { ...message, body: { ...message.body, msg_id: undefined } };
 }
 
-/** Returns an error's message and stack. Only V8 puts the message in the stack. */
+/**
+ * Returns an error's message and stack. The message is prepended if the stack
+ * lacks it, as it does in engines other than V8.
+ */
 function traceOf(error: unknown): string {
   if (!(error instanceof Error) || !error.stack) return String(error);
   const { stack, message } = error;

@@ -33,8 +33,8 @@ export class PauseDetector {
   }
 
   /**
-   * Records that the process is running. If the previous observation was long
-   * ago, also records the interval as a pause.
+   * Records that the process is running. If the previous observation was at
+   * least `MIN_PAUSE` ms ago, also records the interval as a pause.
    */
   observe(): void {
     const now = this.#now();
@@ -55,8 +55,8 @@ export class PauseDetector {
   }
 
   /**
-   * An upper bound on how long the input that was read at the last observation
-   * had been waiting, in ms.
+   * An upper bound on how long the most recently read input waited because of a
+   * pause, in ms.
    */
   get inputAge(): number {
     const { start, end } = this.#pause;

@@ -9,12 +9,12 @@ import { type Timer } from "./runtime.ts";
 
 /** The timeout of each attempt, in ms. */
 const ATTEMPT_TIMEOUT = 10_000;
-/** The bounds of the estimated reply time, in ms. */
+/** The lower and upper bounds of the estimated reply time, in ms. */
 const MIN_USUAL = 50;
 const MAX_USUAL = 2000;
 /**
- * The longest interval between attempts, in ms, unless replies usually take
- * longer.
+ * The maximum interval between attempts, in ms. If the estimated reply time is
+ * longer, that estimate is the maximum instead.
  */
 const MAX_GAP = 1000;
 
@@ -43,7 +43,8 @@ export class Retry {
   }
 
   /**
-   * Resolves to the first reply. The request must be idempotent.
+   * Sends a request repeatedly and resolves to the first reply. The request
+   * must be idempotent.
    *
    * @param request sends one attempt with the given options
    *

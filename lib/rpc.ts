@@ -42,13 +42,14 @@ export interface RpcClient {
     options?: RpcOptions,
   ): Promise<R>;
   /**
-   * Returns the time in ms. The clock may jump, so do not order events by it.
+   * Returns the time in ms. The clock may jump, so do not use it to order
+   * events.
    */
   now(): number;
   /** Returns a random number in [0, 1). */
   random(): number;
-  /** Resolves in about `ms` ms. */
+  /** Resolves after about `ms` milliseconds. */
   sleep(ms: number): Promise<void>;
-  /** Runs a task once, in about `ms` ms. */
+  /** Runs a task once, after about `ms` milliseconds. */
   after(ms: number, task: () => void): Timer;
 }

@@ -8,20 +8,21 @@ import { type Disk } from "./disk.ts";
 
 /**
  * The clock, randomness, network and disk of a node. {@linkcode run} supplies
- * the real ones, and the simulator supplies virtual ones.
+ * real implementations, and the simulator supplies simulated ones.
  */
 export interface Runtime {
   /** The arguments after the program's name on the command line. */
   readonly args: readonly string[];
   /**
-   * Returns the time in ms. The clock may jump, so do not order events by it.
+   * Returns the time in ms. The clock may jump, so do not use it to order
+   * events.
    */
   now(): number;
   /**
    * Returns an upper bound on how long the current incoming message waited
    * before the node read it, in ms.
    *
-   * @default messages have not waited
+   * @default the waiting time is assumed to be 0
    */
   inputAge?(): number;
   /**
@@ -29,7 +30,7 @@ export interface Runtime {
    * each time that it starts.
    */
   random(): number;
-  /** Calls a function once, in about `ms` ms. */
+  /** Calls a function once, after about `ms` milliseconds. */
   setTimer(callback: () => void, ms: number): Timer;
   /** Sends a message. Its body is already JSON text. */
   send(src: string, dest: string, body: string): void;
@@ -41,7 +42,7 @@ export interface Runtime {
    */
   warn?(text: string): void;
   /**
-   * Opens a node's disk in the folder of `--data-dir`.
+   * Opens a node's disk in the folder specified by `--data-dir`.
    *
    * @default nodes have no disk
    * @throws {DiskError} if the disk cannot be used

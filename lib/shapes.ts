@@ -20,11 +20,11 @@ export interface Shape<T> {
 export type Of<S> = S extends Shape<infer T> ? T : never;
 
 /**
- * The shape of any JSON value, including `null`, that every node can read back
- * unchanged. Its numbers must be finite, its strings must be valid Unicode, and
- * it may be nested at most 500 levels deep. A field with this shape must be
- * present. A received number that would have to be rounded is parsed as `NaN`,
- * so it does not have this shape.
+ * The shape of any JSON value, including `null`, that survives serialization
+ * and parsing unchanged. Its numbers must be finite, its strings must be valid
+ * Unicode, and it may be nested at most 500 levels deep. A field with this
+ * shape must be present. A received number that would have to be rounded is
+ * parsed as `NaN`, so it does not have this shape.
  *
  * @example
  * ```ts
@@ -54,7 +54,8 @@ function isWritable(value: unknown, depth: number): boolean {
 }
 
 /**
- * The shape of a valid Unicode string, which has no unpaired surrogates.
+ * The shape of a valid Unicode string, that is, a string without unpaired
+ * surrogates.
  *
  * @example
  * ```ts
@@ -174,8 +175,8 @@ export function array<T>(item: Shape<T>): Shape<T[]> {
 }
 
 /**
- * Returns the shape of an array that may also be `null`, because Go encodes an
- * empty (nil) slice as `null`.
+ * Returns a shape that matches an array or `null`. It accepts `null` because Go
+ * encodes an empty (nil) slice as `null`.
  *
  * @example
  * ```ts
@@ -218,7 +219,8 @@ export function tuple<T extends unknown[]>(
 }
 
 /**
- * Returns a shape that matches the values of either shape.
+ * Returns a shape that accepts any value that matches at least one of two
+ * shapes.
  *
  * @example
  * ```ts

@@ -95,7 +95,10 @@ const NEWLINE = 10;
 /** A writer for stdout that batches the messages of one tick into one write. */
 class Output {
   readonly #encoder = new TextEncoder();
-  /** A UTF-16 code unit takes at most three bytes in UTF-8. */
+  /**
+   * The encoding buffer, sized for the worst case of three UTF-8 bytes per
+   * UTF-16 code unit.
+   */
   readonly #bytes = new Uint8Array(3 * MAX_BATCH);
   #text = "";
   #closed = false;
@@ -122,8 +125,8 @@ class Output {
     const bytes = this.#encode(this.#text);
     this.#text = "";
     // A slow reader, such as a pager, blocks the write but still needs every
-    // reply. Exclude this time from pause detection so that no requests are
-    // dropped.
+    // reply. Exclude the blocked time from pause detection, because the node
+    // drops client requests after a long pause.
     this.#pauses.excluding(() => this.#write(bytes));
   }
 
@@ -186,8 +189,8 @@ function waitSync(ms: number): void {
 /** The maximum number of characters per write, which bounds memory use. */
 const MAX_BATCH = 1 << 18;
 /**
- * The longest delay of `setTimeout`, in ms. A longer delay would fire
- * immediately.
+ * The longest delay that `setTimeout` supports, in ms. A timer with a longer
+ * delay would fire immediately.
  */
 const MAX_TIMER = 2 ** 31 - 1;
 /** The pause before the next write to a full pipe, in ms. */
@@ -202,11 +205,12 @@ const SHUTDOWN_TIMEOUT = 5000;
  * status 1.
  *
  * Logs go to stderr, as do any input lines that are not messages. If stdout is
- * full, the node blocks until it is read. If stderr is full and nonblocking,
- * log lines are lost.
+ * full, the node blocks until the reader consumes some output. If stderr is
+ * full and nonblocking, log lines are lost.
  *
- * If the process is stopped for more than 4.5 s, it drops the client requests
- * that it reads in the next 250 ms, because their clients may have timed out.
+ * If the process is suspended for more than 4.5 s, it drops the client requests
+ * that it reads in the first 250 ms after resuming, because their clients may
+ * have timed out.
  *
  * @example
  * ```ts
@@ -282,7 +286,8 @@ export async function run(program: Program): Promise<void> {
     }
     output.flush();
   }
-  // No more replies will arrive, so some handlers may never finish.
+  // Limit the wait, because stdin is closed and a handler that is waiting for a
+  // reply may never finish.
   await Promise.race([node.settled(), node.sleep(SHUTDOWN_TIMEOUT)]);
   output.flush();
   Deno.exit(0);

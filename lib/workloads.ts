@@ -74,7 +74,7 @@ export type Counter = {
 /** An object without fields. */
 export type Empty = Record<never, never>;
 
-/** The requests of each workload, by workload and by type. */
+/** The request definitions, keyed by workload name and then by message type. */
 export type Workloads = {
   /** A service that replies with the value that it received. */
   readonly "echo": {
@@ -241,9 +241,9 @@ export const workloads: Workloads = {
 /** The name of a workload. */
 export type Workload = keyof Workloads;
 
-/** The fields of a request of this type. */
+/** The fields of a request of message type `M`. */
 export type RequestOf<M> = M extends MessageType<string, infer B> ? B : never;
-/** The reply to a request of this type. */
+/** The reply to a request of message type `M`. */
 export type ReplyOf<M> = M extends RequestType<infer T, infer _, infer R>
   ? ReplyTo<T, R>
   : never;

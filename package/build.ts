@@ -1,6 +1,7 @@
 /**
  * Builds the checkers as an npm package. The package contains modules, type
- * declarations, and a single-file bundle for pages that have no bundler.
+ * declarations, and a single-file bundle for web pages that are built without a
+ * bundler.
  *
  * @module
  */
@@ -91,7 +92,7 @@ function manifest() {
     ["core-js/", "papaparse"].map((name) => {
       const [, id, version] = /^npm:\/?(.+)@([\d.]+)/.exec(imports[name]) ?? [];
       if (id === undefined) {
-        throw new RunError(`deno.json has no version of ${name}`);
+        throw new RunError(`deno.json does not specify a version for ${name}`);
       }
       return [id, version];
     }),
@@ -99,8 +100,8 @@ function manifest() {
   return {
     name: "gossip-glomers-checkers",
     version: readVersion(),
-    description: "Checkers of histories: linearizability, transactional " +
-      "consistency, counters, sets, queues, as Knossos and Elle do",
+    description: "History checkers for linearizability, transactional " +
+      "consistency, counters, sets and queues, similar to Knossos and Elle",
     keywords: ["jepsen", "linearizability", "serializability", "isolation"],
     license,
     type: "module",

@@ -100,7 +100,10 @@ function forNode(name: string, code: string): string {
   return `${first}import { Deno } from "./deno.js";\n${outputText}`;
 }
 
-/** Returns whether a file is an entry point, which must load the polyfills. */
+/**
+ * Returns whether a file is an entry point. Entry points always import
+ * `deno.js`, which loads the polyfills.
+ */
 const isEntry = (name: string) =>
   name !== "deno.js" &&
   existsSync(`${root}package/entries/${name.replace(/js$/, "ts")}`);

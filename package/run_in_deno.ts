@@ -34,8 +34,8 @@ export async function runInDeno(
     ["run", "--quiet", "--allow-all", "--no-lock", module, ...args],
     { stdio: "inherit", env: { DENO_NO_UPDATE_CHECK: "1", ...process.env } },
   );
-  // The terminal sends these signals to both processes, so ignore them here and
-  // wait for the child to exit.
+  // Forward these signals to the child instead of exiting, so that this process
+  // waits for the child's exit status.
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(signal, () => child.kill(signal));
   }
@@ -59,7 +59,10 @@ function isRecent(deno: string): boolean {
   }
 }
 
-/** Returns the path of the cached Deno, and downloads it on first use. */
+/**
+ * Returns the path of the cached Deno executable, and downloads it on first
+ * use.
+ */
 function fetched(): string {
   const cache = process.env.XDG_CACHE_HOME || join(homedir(), ".cache");
   const folder = join(cache, "glomers");
@@ -67,7 +70,7 @@ function fetched(): string {
   if (existsSync(deno)) return deno;
   console.error(
     `Simulated programs need a sandbox, which Node.js lacks. Fetching Deno ` +
-      `${VERSION} from npm, once, into ${folder} ...`,
+      `${VERSION} from npm into ${folder} (first run only) ...`,
   );
   const work = join(folder, `fetch-${process.pid}`);
   try {
@@ -91,7 +94,7 @@ function fetched(): string {
       `Deno can't be fetched: ${
         error instanceof Error ? error.message : error
       }` +
-        "\nInstall Deno 2.9 or later (https://deno.com), and run this again.",
+        "\nInstall Deno 2.9 or later (https://deno.com) and run this command again.",
     );
     process.exit(2);
   } finally {

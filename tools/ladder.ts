@@ -77,7 +77,8 @@ export interface Claim {
 }
 
 /**
- * The settings that satisfy a stronger model on lists than on registers,
+ * The model that a setting satisfies on lists, if it is stronger than the model
+ * that the setting satisfies on registers. Lists can have stronger guarantees
  * because the solution applies appends in the same order on every node.
  */
 const listModels: Readonly<Record<string, string>> = {
@@ -143,7 +144,7 @@ async function costOf(
   const seconds = 10;
   const rate = 1000;
   // Each client waits for its reply, so higher latency needs more clients to
-  // reach the rate.
+  // reach the target request rate.
   const clients = Math.max(2, Math.ceil(rate * latency * 10 / 1000 / 2));
   const run = parseRun([
     ...`-w ${workload} --program beyond/list_append.ts`.split(" "),
@@ -256,7 +257,7 @@ function proofTable(
         const violation = violatedModel === undefined
           ? "-"
           : rejected === undefined
-          ? `**none of ${tried} seeds rejected**`
+          ? `**no violation in ${tried} seeds**`
           : `${violatedModel}: ${rejected.verdict.kinds[0]}, seed ${tried}`;
         return `| ${rung} | ${satisfiedModel} | ${passed} | ${violation} |`;
       },
@@ -306,8 +307,7 @@ as many as the rate requires.
 
 The last two columns come from a cluster of three nodes. They show the percentage
 of transactions that one node answers within a second while it is partitioned from
-its peers, and while it cannot reach lin-kv either. Half of these transactions
-write.
+its peers, and while it cannot reach lin-kv either. Half of these transactions include a write.
 
 **Registers**
 
@@ -330,7 +330,7 @@ ${proofTable(found, "txn-rw-register")}
 
 **Lists**
 
-Lists [need an agreed order](../list_append.md#ordering-appends), so some settings
+All nodes must [apply appends in the same order](../list_append.md#ordering-appends), so some settings
 satisfy a stronger model than the one requested.
 
 ${proofTable(found, "txn-list-append")}
@@ -366,7 +366,9 @@ async function ladder(
   for await (const [{ claim }, verdict] of pool.all(jobsOf())) {
     progress.ended(verdict.valid === false);
     const result = found.get(claim);
-    if (result === undefined) throw new Error("a job without a claim");
+    if (result === undefined) {
+      throw new Error("a job refers to an unknown claim");
+    }
     result.seeds++;
     if (verdict.valid === true) result.valid++;
   }

@@ -23,8 +23,9 @@ import { measuredAt } from "./measured_at.ts";
 const commandFlags = {
   "seeds": number("count", {
     value: "N",
-    help: "runs per cell, or fewer if they are slow; the last passing cell " +
-      "of a row gets 300",
+    help:
+      "runs per parameter value, or fewer if the runs are slow; the highest " +
+      "passing value is confirmed with 300 runs",
     default: 20,
   }),
   "seed": seedPrefixFlag("limits"),
@@ -113,8 +114,8 @@ const subjects: readonly Baseline[] = [
 ];
 
 /**
- * A parameter to raise. Its values start in the range that `deno task soak`
- * covers and go up to extremes.
+ * A parameter to raise. Its lowest values are in the range that `deno task
+ * soak` covers, and its highest values are far beyond that range.
  */
 interface Parameter {
   readonly name: string;
@@ -163,7 +164,7 @@ const parameters: readonly Parameter[] = [
 const COMMON = "--nemesis-interval 4 --time-limit 20";
 
 /**
- * One cell of a results table, which is one solution at one value of a
+ * A cell of the results table, representing one solution at one value of a
  * parameter.
  */
 interface Cell {
@@ -213,8 +214,8 @@ const costOf = ({ dial, value }: Cell): number =>
   dial.name === "Load" ? value / 100 : dial.name === "Size" ? value / 10 : 1;
 
 /**
- * The highest relative cost at which a cell is confirmed. Larger runs would
- * take hours.
+ * The highest relative cost (see `costOf`) at which a cell is run with
+ * `CONFIRMING_SEEDS` seeds. Confirming a more expensive cell would take hours.
  */
 const MAX_COST = 2;
 
@@ -340,8 +341,8 @@ async function limits(
   const held = new Set<Cell>();
 
   /**
-   * Runs a cell's seeds until there are `upTo` in total or too many have
-   * failed.
+   * Runs more seeds for a cell, until `upTo` seeds have run in total or
+   * `MAX_FAILURES` seeds have failed.
    */
   async function run(cell: Cell, upTo: number): Promise<Count> {
     const count = counts.getOrInsertComputed(

@@ -1,6 +1,6 @@
 /**
- * Lint rules for node programs, which are the solutions in the project root and
- * in `beyond/`, and the programs of the lessons. The rules forbid code that
+ * Lint rules for node programs. They apply to the lesson programs and to the
+ * solutions in the project root and in `beyond/`. The rules forbid code that
  * works in a real process but breaks a simulation.
  *
  * @module

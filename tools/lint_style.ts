@@ -7,7 +7,9 @@ import { relative, resolve } from "node:path";
 
 const ROOT = resolve(import.meta.dirname ?? "", "..");
 
-/** The paths of files that are frozen copies from a release. */
+/**
+ * A pattern that matches the paths of files copied unchanged from a release.
+ */
 const RELEASED_FILE = /^tests[/\\]released[/\\][^/\\]+[/\\]/;
 
 type Spread = Deno.lint.SpreadElement | Deno.lint.JSXSpreadAttribute;
@@ -46,7 +48,8 @@ const noLiteralSpread: Deno.lint.Rule = {
       context.report({
         node,
         message: "Spreading a literal has no effect",
-        hint: "Write its elements in place, and let the formatter break lines.",
+        hint:
+          "Inline the elements of the literal, and let the formatter break lines.",
       });
     };
     return { SpreadElement: check, JSXSpreadAttribute: check };

@@ -1,5 +1,5 @@
 /**
- * Identifies the version of the code on which figures were measured.
+ * Identifies the version of the code on which measurements were taken.
  *
  * @module
  */

@@ -31,7 +31,7 @@ export const syntax: Command = {
   name: "mutants",
   synopsis: "[--seeds N] [--update] [NAME ...]",
   description:
-    "Plants one-line bugs and searches for a seed that detects each bug.",
+    "Injects one-line bugs and searches for a seed that detects each bug.",
   flags: commandFlags,
   takesPositionals: true,
 };
@@ -48,7 +48,7 @@ export function parseMutantsOptions(args: readonly string[]) {
  */
 const MUST_BE_CAUGHT = 0.95;
 
-/** The result of searching seeds for a mutant's bug. */
+/** The result of searching for a seed that exposes a mutant's bug. */
 export interface Catch {
   readonly mutant: Mutant;
   /**
@@ -143,8 +143,8 @@ function describe(result: Catch | TestCatch): string {
 }
 
 /**
- * The outcome of the search for a mutant's bug, and the text to add if the
- * search had a false alarm.
+ * The outcome of the search for a mutant's bug, and the text to add if the same
+ * seeds or test also fail without the bug.
  */
 type Description = readonly [outcome: string, alarm: string];
 

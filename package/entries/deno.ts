@@ -109,7 +109,9 @@ class File {
    * @throws {Error} if the path is a folder
    */
   tryLockSync(): boolean {
-    if (statSync(this.path).isDirectory()) throw new Error("not to be locked");
+    if (statSync(this.path).isDirectory()) {
+      throw new Error("cannot lock a folder");
+    }
     const owner = Number(readFileSync(this.path, "utf8"));
     if (owner > 0 && owner !== process.pid && isAlive(owner)) return false;
     writeFileSync(this.path, `${process.pid}`);
@@ -323,7 +325,8 @@ const made = {
 /** The real `Deno` object, or a shim for the parts that the project uses. */
 export const Deno: Real = globalThis.Deno ?? made as unknown as Real;
 
-// Deno reports uncaught errors as events, so do the same in Node.js.
+// Deno reports uncaught errors as global `error` and `unhandledrejection`
+// events. Emulate these events in Node.js.
 if (globalThis.Deno === undefined) {
   globalThis.addEventListener ??= ((type: string, listen: EventListener) => {
     if (type === "unhandledrejection") {

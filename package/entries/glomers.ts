@@ -28,7 +28,8 @@ if (first === "--version") {
 const names = workbenchCommands.map(({ name }) => name);
 const asksForHelp = wantsHelp(process.argv.slice(2));
 
-// Node.js has no sandbox for untrusted programs, so these commands need Deno.
+// Node.js has no sandbox for untrusted programs, so the `simulate` command must
+// run in Deno.
 if (
   command === "simulate" && process.versions.deno === undefined && !asksForHelp
 ) {
@@ -40,7 +41,7 @@ if (
   console.error(
     `${calledAs("")}: ` +
       (near === undefined
-        ? "--bin is missing: name the node program to test"
+        ? "--bin is missing: use it to specify the node program to test"
         : `unknown command ${first}; did you mean ${near}?`),
   );
   process.exit(2);

@@ -1,7 +1,8 @@
 /**
- * Uses Node.js to run a node program that was written for Deno. It strips the
- * types, and it starts the program's default export itself because older
- * versions of Node.js have no `import.meta.main`.
+ * Uses Node.js to run a Maelstrom node program that was written for Deno. This
+ * script strips the TypeScript types. It also starts the program's default
+ * export, because the program cannot start itself in older versions of Node.js,
+ * which lack `import.meta.main`.
  *
  * Usage: `node run_program.js FILE [ARGUMENTS]`
  *
@@ -22,7 +23,7 @@ const { default: program }: { readonly default?: Program } = await import(
 );
 if (typeof program !== "function") {
   console.error(
-    `${path} has no function as its default export: a node is ` +
+    `${path} has no function as its default export: declare the program as ` +
       "`export default function (node: Node) { ... }`",
   );
   process.exit(1);

@@ -11,7 +11,8 @@ import { transform } from "sucrase";
 type Next<C, R> = (specifier: string, context: C) => Promise<R>;
 
 /**
- * The bundled node library, which programs import by name or by source path.
+ * The URL of the bundled node library. Imports of "glomers" and of the
+ * library's source file both resolve to this URL.
  */
 const library = new URL("./maelstrom.js", import.meta.url).href;
 const source = new URL("../../lib/maelstrom.ts", import.meta.url).href;

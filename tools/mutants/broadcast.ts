@@ -60,7 +60,7 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-sent-once",
-    bug: "a lost submission is not resent",
+    bug: "a node does not resend its values to a peer after a message is lost",
     file: "broadcast.ts",
     from: "antiEntropy.push(peer, has, pushOnly);",
     to: "",
@@ -68,7 +68,8 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-transfer-once",
-    bug: "a lost bulk transfer is never requested under a new number",
+    bug:
+      "a lost bulk transfer is never requested again with a new transfer number",
     file: "lib/blocks/anti_entropy.ts",
     from: "this.#transferNumber++;",
     to: "",
@@ -116,7 +117,7 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-no-recovery",
-    bug: "a restarted node does not read its slots",
+    bug: "a restarted node does not recover the values in its write-ahead log",
     file: "lib/blocks/write_ahead_log.ts",
     from: "recover(found.flatMap(({ values }) => values));",
     to: "",

@@ -15,7 +15,7 @@ export interface Replacement {
 
 /** A bug in a solution or the library, which a simulation must detect. */
 export interface Bug extends Replacement {
-  /** The flags of `simulate` that should detect the bug. */
+  /** The flags with which `simulate` should detect the bug. */
   readonly flags: string;
 }
 

@@ -35,7 +35,7 @@ const linearizabilityBugs: readonly CheckerBug[] = [
   },
   {
     name: "check-null-read-skipped",
-    bug: "multi-register skips reads of null",
+    bug: "the multi-register checker skips reads of null",
     file: "checkers/linearizability/models/multi_register.ts",
     from: 'f === "read" && type !== "ok"',
     to: 'f === "read" && (type !== "ok" || value === null)',
@@ -162,7 +162,8 @@ const counterBugs: readonly CheckerBug[] = [
 const queueBugs: readonly CheckerBug[] = [
   {
     name: "check-queue-overtaking",
-    bug: "an element of a FIFO queue may overtake one that is dequeued later",
+    bug:
+      "an element of a FIFO queue may be dequeued before an element that was enqueued earlier",
     file: "checkers/linearizability/models/queue_order.ts",
     from: "if (lastTakeBegin <= (take?.end ?? Infinity)) continue;",
     to: "if (lastTakeBegin < Infinity) continue;",
@@ -171,7 +172,7 @@ const queueBugs: readonly CheckerBug[] = [
   {
     name: "check-queue-empty-between",
     bug:
-      "an empty dequeue is accepted unless a single element was queued throughout it",
+      "a dequeue may return nothing unless one element was in the queue for its entire duration",
     file: "checkers/linearizability/models/empty_takes.ts",
     from: "if (stay.from >= occupiedUntil) periods.push([]);",
     to: "periods.push([]);",
@@ -179,7 +180,7 @@ const queueBugs: readonly CheckerBug[] = [
   },
   {
     name: "check-queue-loses-one",
-    bug: "total-queue misses a loss of exactly one message",
+    bug: "the total-queue checker misses the loss of exactly one message",
     file: "checkers/queues/queue.ts",
     from: "missing.length > mayBeTaken;",
     to: "missing.length > mayBeTaken + 1;",

@@ -14,8 +14,8 @@ export const late = "--nemesis kill --nemesis-interval 0.5 --latency 400 " +
   "--latency-dist exponential --time-limit 20";
 export const noKills = all.replace(",kill", "");
 /**
- * Flags that detect liveness bugs, in which clients are still not served after
- * the faults have ended.
+ * Flags for detecting liveness bugs, in which clients are still not served
+ * after the faults have ended.
  */
 export const recovery = "--latency 20 --time-limit 20 --nemesis-interval 4 " +
   "--recovers-within 5";

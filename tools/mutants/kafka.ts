@@ -14,7 +14,7 @@ const kafka = `-w kafka --node-count 3 --concurrency 2n --rate 100 ` +
  */
 const longKafka = `-w kafka --node-count 3 --concurrency 8n --rate 200 ` +
   `--key-count 1 --max-writes-per-key 10000 --check-convergence ${all}`;
-/** Flags that run long enough to fill several log segments. */
+/** Flags for a run that is long enough to fill several log segments. */
 const kafkaSegments = kafka.replace("--rate 100", "--rate 300")
   .replace("--time-limit 20", "--time-limit 40");
 
@@ -164,8 +164,9 @@ export const kafkaBugs: readonly Bug[] = [
     from: "return number <= (this.#applied.get(lane) ?? 0);",
     to: "const last = this.#applied.get(lane) ?? 0; return number <= last && " +
       "Math.floor(number / INCARNATION) === Math.floor(last / INCARNATION);",
-    // The bug needs a paused writer that later processes batches from nodes
-    // that were killed during its pause.
+    // The bug appears only if the node that writes batches to the log is paused
+    // and, after resuming, processes batches from nodes that were killed during
+    // the pause.
     flags: "-w kafka --node-count 2 --concurrency 2n --rate 20 --latency 5 " +
       "--nemesis pause,kill --nemesis-interval 3 --time-limit 300",
   },
@@ -181,7 +182,7 @@ export const kafkaBugs: readonly Bug[] = [
   {
     name: "kafka-old-message-ends-log",
     bug:
-      "a restarted node stops reading the log at an old slot that a peer reports",
+      "a restarted node mistakes an old slot that a peer reports for the end of the log",
     file: "lib/blocks/replicated_log.ts",
     from: "this.#reading = this.#readToEnd();",
     to: "this.#reading = this.#early.size > 0 ? this.#fillGaps() : " +
@@ -190,7 +191,8 @@ export const kafkaBugs: readonly Bug[] = [
   },
   {
     name: "kafka-waits-for-owner",
-    bug: "a node stops submitting batches after its writer times out once",
+    bug:
+      "a node stops submitting batches after one request to the writing node times out",
     file: "lib/blocks/state_machine.ts",
     from: "this.#writers.timedOut(writer);",
     to: "this.#starting = new Promise(() => {});",

@@ -34,9 +34,10 @@ const changes = "-w lin-kv --node-count 3 --concurrency 2n --rate 20 --disk " +
 const slowDisks = raft.replace("--disk", "--disk --disk-latency 100") +
   " -- --election-timeout 100";
 /**
- * Flags for process crashes during slow syncs, followed by power failures. The
- * request rate is low because syncing a later entry would also persist the
- * earlier entries and hide the missing sync.
+ * Flags for process crashes during slow syncs, followed by power failures.
+ * These flags expose a bug that skips a sync. The request rate is low because
+ * syncing a later entry would also persist the earlier entries and hide the
+ * bug.
  */
 const crashes = "-w lin-kv --node-count 3 --concurrency 2n --rate 2 --disk " +
   "--disk-latency 100 --nemesis kill --nemesis-interval 0.3 --p-process-crash 0.5 " +
@@ -159,7 +160,7 @@ export const raftBugs: readonly Bug[] = [
   {
     name: "raft-snapshot-not-restored",
     bug:
-      "a restarted node skips its snapshot's entries without restoring the state",
+      "a restarted node skips the entries that its snapshot covers but does not load the snapshot",
     file: "lib/blocks/raft.ts",
     from: "this.#machine.restore(snapshot.state);",
     to: "",

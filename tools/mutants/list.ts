@@ -36,7 +36,10 @@ export const mutants: readonly Mutant[] = Object.entries(bugsOf).flatMap((
   [script, bugs],
 ) => bugs.map((bug) => ({ ...bug, script })));
 
-/** The mutants of the solutions and the library, and then those of the checkers. */
+/**
+ * The mutants of the solutions and the library, followed by the mutants of the
+ * checkers.
+ */
 export const allMutants: readonly (Mutant | CheckerBug)[] = [
   ...mutants,
   ...checkerBugs,

@@ -41,9 +41,9 @@ export function mutate(
 }
 
 /**
- * Copies the project into an empty folder and plants the bug in the copy.
+ * Copies the project into an empty folder and injects the bug into the copy.
  *
- * @param extra further folders to copy
+ * @param extra additional folders to copy
  */
 export async function plant(
   bug: Replacement,

@@ -29,7 +29,8 @@ export const txnBugs: readonly Bug[] = [
     from: "clock = Math.max(clock, time[0]);",
     to: "",
     // At this rate, conflicts are so rare that the solution without the bug
-    // produces serializable histories.
+    // produces serializable histories. A serializability violation therefore
+    // indicates the bug.
     flags: "-w txn-rw-register --node-count 3 --rate 2 --time-limit 40 " +
       "--consistency-models strong-session-serializable -- --interval 1",
   },

@@ -49,7 +49,10 @@ export const baseline: Setting = {
   fault: "none",
 };
 
-/** The fraction of answered operations below which a result is flagged. */
+/**
+ * The minimum fraction of operations that must be answered. Results below this
+ * threshold are flagged.
+ */
 export const MIN_ANSWERED = 0.99;
 
 /** Formats a latency. */
@@ -112,7 +115,7 @@ export function settingsOf(grid: Grid): Setting[] {
   ];
 }
 
-/** Returns the run of a solution under a setting. */
+/** Returns the simulation options for running a solution under a setting. */
 export function runOf(subject: Subject, setting: Setting): SimulatedRun {
   const { latency, spread, nodes, fault } = setting;
   const { flags, nodeArguments = [] } = subject;
@@ -148,9 +151,9 @@ export interface Figures {
    */
   readonly messages: number;
   /**
-   * The latency quantiles. The median is the median of the runs' medians, and
-   * each other quantile is the maximum across the runs. Absent if no operation
-   * ended with `ok`.
+   * The latency quantiles. `median` is the median of the per-run medians, and
+   * `p99` and `max` are the highest values of any run. This field is absent if
+   * no operation ended with `ok`.
    */
   readonly latency?: Times;
   readonly stable?: Times;
@@ -173,7 +176,10 @@ function combineTimes(
   };
 }
 
-/** Aggregates runs. Throws if a run was aborted and has no figures. */
+/**
+ * Aggregates the results of several runs. Throws if a run was aborted and has
+ * no measurements.
+ */
 function figuresOf(
   ended: readonly (readonly [SimulatedRun, Verdict])[],
 ): Figures {

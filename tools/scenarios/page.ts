@@ -44,8 +44,9 @@ const verdict = ({ broken, seeds }: Figures) =>
   broken > 0 ? ` **✗ ${broken} of ${seeds}**` : "";
 
 /**
- * Renders a table with a row per solution and latency distribution. A solution
- * whose rows are identical gets one row.
+ * Renders a table with a row per solution and latency distribution. If a
+ * solution's results are identical for all distributions, they are merged into
+ * one row.
  */
 function bySpread(
   rows: Rows,
@@ -172,7 +173,7 @@ failures that the [guarantees](../solutions.md#guarantees) allow.
 ![Operation latency of each solution as a function of network latency](../pictures/scenarios/latency.svg)
 
 The table shows the median and 99th percentile of operation latency in ms. If fewer
-than 99% of the operations were answered, the percentage follows.
+than 99% of the operations were answered, the cell also shows the percentage that were answered.
 
 ${latencyTable(rows, grid)}
 
@@ -188,7 +189,7 @@ ${sizeTable(rows, grid)}
 
 ![Percentage of operations that each solution answers under each fault](../pictures/scenarios/faults.svg)
 
-The table shows the highest \`--availability\` that every seed met at a latency of
+The table shows the highest \`--availability\` threshold that every run met at a latency of
 ${
     ms(baseline.latency)
   }. As in Maelstrom, only operations that end with \`ok\` count. No
